@@ -164,7 +164,7 @@ function lostOfRegister(part: readonly Operation[], left: Left, model: Kind): nu
   for (const operation of part) {
     const value = writtenBy(model.access?.(operation));
     if (value === undefined) continue;
-    if (present.has(value)) endedBy.set(value, operation.returned);
+    if (present.has(value)) endedBy.set(value, Math.max(operation.returned, endedBy.get(value) ?? -1));
     if (operation.outcome === "ok") newest = Math.max(newest, operation.invoked);
   }
   if (newest < 0) return undefined;

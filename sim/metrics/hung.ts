@@ -43,6 +43,7 @@ export class HungOperations {
   /** Call it once, when the run has ended. */
   finish(): Interrupted[] {
     const all = this.#interrupted.splice(0).filter(({ lateNs }) => lateNs > 0);
+    if (this.#isBacklog(all, [...this.#latencies.values()])) return all;
     const limits = new Map<string, number>();
     for (const { name } of all) if (!limits.has(name)) limits.set(name, this.#limitNs(name, all));
     return all.filter(({ name, lateNs }) => lateNs > limits.get(name)!);
@@ -56,16 +57,23 @@ export class HungOperations {
     return copy;
   }
 
+  /** In a growing queue, no operation has waited much longer than the last one served, but all of them will. */
+  #isBacklog(interrupted: readonly Interrupted[], completed: readonly Histogram[]): boolean {
+    const least = Math.max(MIN_OPERATIONS, BACKLOG_SHARE * completed.reduce((sum, { count }) => sum + count, 0));
+    if (interrupted.length < least) return false;
+    const p90 = new Map(Array.from(this.#latencies, ([name, latencies]) => [name, latencies.percentile(900)!]));
+    const queued = interrupted.filter(({ name, lateNs }) => lateNs > Math.max(MIN_OUTAGE_NS, p90.get(name) ?? 0));
+    return queued.length >= least;
+  }
+
   /** The longest wait of an operation that is merely in flight. */
   #limitNs(name: string, interrupted: readonly Interrupted[]): number {
     const late = interrupted.filter((one) => one.name === name && one.lateNs > MIN_OUTAGE_NS);
     if (late.length === 0) return MIN_OUTAGE_NS;
     const latencies = this.#latencies.get(name) ?? new Histogram();
+    if (this.#isBacklog(late, [latencies])) return 0;
     if (latencies.count < MIN_OPERATIONS) return Math.max(MIN_PARTIAL_NS, 2 * (latencies.max ?? 0));
     const p90 = latencies.percentile(900)!;
-    // In a growing queue, no operation has waited much longer than the last one served, but all of them will.
-    const queued = late.filter(({ lateNs }) => lateNs > p90).length;
-    if (queued >= Math.max(MIN_OPERATIONS, BACKLOG_SHARE * latencies.count)) return 0;
     return Math.max(MIN_OUTAGE_NS, 2 * p90, 2 * (this.#slowestBeforeFaults?.get(name) ?? latencies.max!));
   }
 }

@@ -422,7 +422,7 @@ export class Run {
     try {
       const merges = this.scenario.protocol.promises?.["converged"] !== undefined;
       const left = { held: heldBy(this.world), logs: logsOf(this.world), merges, wipes: this.#wipes?.wipes };
-      return writesLost(this.#seen, model, { ...left, settledNs: this.#faults.lastEndNs });
+      return writesLost(this.#seen, model, { ...left, settledNs: this.#faults.lastChangeNs });
     } catch (error) {
       if (typeof model === "object") return null; // A custom model that throws is reported by the checks that use it.
       throw error;
