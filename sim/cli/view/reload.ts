@@ -1,4 +1,4 @@
-/** What `view --watch` adds to the viewer: a script that reloads the page after each run. The address keeps the moment. */
+/** What `view --watch` adds to the viewer: a script that reloads the page after each run. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -26,6 +26,8 @@ for (;;) {
   else if (!banner.isConnected) document.body.append(banner);
   if (showsTrace && status.revision !== shown) break;
 }
+// An event's number means nothing in another run.
+history.replaceState(null, "", location.href.replace(/(?<=[#&])e=[0-9]+&?/, ""));
 location.reload();
 `;
 
