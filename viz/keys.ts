@@ -18,7 +18,14 @@ export function handleKey(event: KeyboardEvent, viewer: Viewer | undefined, acti
   if (event.key === "o") return done(actions.openFile());
   if (event.key === "t") return done(toggleTheme());
   if (viewer === undefined) return false;
+  if (viewer.element.isConnected) revealPane(event, viewer);
   return byKey(event, viewer) || byViewKey(event, viewer) || handleFindKey(event, viewer, viewer.element) || byPlace(event, viewer);
+}
+
+/** A shortcut opens the pane in which its effect shows. */
+function revealPane({ key, code }: KeyboardEvent, { panes }: Viewer): void {
+  if (/^[/bpP]$/.test(key)) panes.reveal("details");
+  else if (/^[-+=0x]$/.test(key) || /^Key[WASD]$/.test(code)) panes.reveal("timeline");
 }
 
 function byKey(event: KeyboardEvent, viewer: Viewer): boolean {

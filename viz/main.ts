@@ -17,6 +17,7 @@ import "./history/history.css";
 import "./style/seen.css";
 import "./style/summary.css";
 import "./style/source.css";
+import "./style/panes.css";
 import "./history/page.css";
 import "./live/page.css";
 import "./live/stage.css";

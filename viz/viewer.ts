@@ -26,6 +26,7 @@ import { summaryPanel } from "./panels/summary.ts";
 import { timelinePanel } from "./panels/timeline/timeline.ts";
 import { transcriptPanel } from "./panels/transcript.ts";
 import { transportPanel } from "./panels/transport.ts";
+import { Panes } from "./panes/panes.ts";
 import type { BundledScenario } from "./scenarios.ts";
 import { onThemeChange } from "./theme.ts";
 import type { Panel, View } from "./view.ts";
@@ -45,6 +46,7 @@ export class Viewer implements View {
   readonly palette: Palette;
   readonly link: Link;
   readonly find: Finder;
+  readonly panes: Panes;
   readonly element: HTMLElement;
   readonly closed: AbortSignal;
   shown: Shown | undefined;
@@ -99,25 +101,24 @@ export class Viewer implements View {
     });
     // The worker reads the opening moment while the panels are built.
     this.#askWorker(0);
-    const [summary, sequence] = [summaryPanel(this), sequencePanel(this, () => this.#toggleSequence())];
-    const [header, cluster, state, transport, timeline, clients, inspector, transcript] = [headerPanel(this, actions, scenarios), clusterPanel(this), statePanel(this), transportPanel(this, actions), timelinePanel(this, sequence && (() => this.#toggleSequence())), clientsPanel(this), inspectorPanel(this), transcriptPanel(this)];
+    const panes = (this.panes = new Panes(this, () => this.#resize()));
+    const [summary, sequence] = [summaryPanel(this), sequencePanel(this, () => panes.toggle("timeline"))];
+    const [header, cluster] = [headerPanel(this, actions, scenarios, panes.buttons), clusterPanel(this)];
+    const [state, transport] = [statePanel(this), transportPanel(this, actions)];
+    const timeline = panes.whileOpen("timeline", timelinePanel(this, sequence && (() => panes.toggle("sequence"))));
+    const [clients, inspector] = [clientsPanel(this), inspectorPanel(this)];
+    const transcript = panes.whileOpen("details", transcriptPanel(this));
     const [source, debug] = [sourcePanel(this), debugPanel(this, actions)];
     const probability = new ProbabilityPanel(this, actions.workshop);
     // The timeline first: a canvas that sets a font makes the browser settle the styles that are changed so far.
     this.#panels = [timeline, clients, header, cluster, transport, probability, ...[summary, sequence, source, debug].filter((panel) => panel !== undefined)];
     this.#onWindow = [timeline, clients];
     this.#texts = [state, inspector, transcript];
-    this.element = h("div", { class: "viewer" }, header.element,
-      h("main", { class: sequence === undefined ? "desk" : "desk shows-sequence" },
-        sequence?.element,
-        source?.element,
-        h("div", { class: "stage" }, cluster.element, state.element),
-        transport.element,
-        timeline.element,
-        clients.element,
-        h("aside", { class: "side", "aria-label": "Details" }, summary?.element, debug?.element, inspector.element, probability.element, transcript.element),
-      ),
-    );
+    const stage = h("div", { class: "stage" }, cluster.element, state.element);
+    const details = [summary, debug, inspector, probability, transcript].map((panel) => panel?.element);
+    const side = h("aside", { class: "side", "aria-label": "Details" }, ...details);
+    panes.fill(sequence?.element, source?.element, stage, transport.element, timeline.element, clients.element, side);
+    this.element = h("div", { class: "viewer" }, header.element, panes.desk);
     this.#observer = new ResizeObserver(() => this.#resize());
     this.session.onChange = (only) => this.#invalidate(only);
     onThemeChange(() => this.#resize(), closed);
@@ -132,8 +133,7 @@ export class Viewer implements View {
     this.#address = "";
     document.title = `${this.run.story.header.scenario} · Splitbrain`;
     this.#observer.observe(this.element);
-    // It gives room to what the clients saw.
-    this.#observer.observe((this.#panels[0] as Panel).element);
+    for (const pane of this.element.querySelectorAll(".timeline, .cluster, .state, .seen")) this.#observer.observe(pane);
     this.#resize();
   }
 
@@ -151,11 +151,6 @@ export class Viewer implements View {
     return details?.event.id === session.event ? details.effects.map(({ event }) => event) : [];
   }
 
-  #toggleSequence(): void {
-    this.element.querySelector(".desk")?.classList.toggle("shows-sequence");
-    this.#resize();
-  }
-
   #close(): void {
     this.link.close();
     this.session.close();
@@ -166,6 +161,7 @@ export class Viewer implements View {
 
   #resize(): void {
     if (this.closed.aborted) return;
+    this.panes.resize();
     for (const panel of [...this.#panels, ...this.#texts]) panel.resize?.();
     this.#invalidate();
   }
@@ -192,6 +188,7 @@ export class Viewer implements View {
     if (!isRushing) this.#askWorker(now);
     this.run.pages.pause(isRushing);
     for (const panel of this.#panels) panel.update();
+    this.panes.update();
     if (isRushing) return this.#invalidate();
     const isMoving = this.session.event !== this.#drawnEvent;
     this.#drawnEvent = this.session.event;
@@ -227,7 +224,9 @@ export class Viewer implements View {
       this.#addressTimer = 0;
       // The page may be on its way to another run or to a comparison, whose address must stand.
       if (!this.element.isConnected || location.href !== href || besideIn(location.hash) !== undefined) return;
-      const text = this.#prefix + addressText({ ...this.session.address, ...this.find.address });
+      // A link with a window or an axis opens the timeline.
+      const omitted = this.panes.isOpen("timeline") ? {} : { window: undefined, axis: undefined };
+      const text = this.#prefix + addressText({ ...this.session.address, ...this.find.address, ...omitted });
       if (text === this.#address) return;
       this.#address = text;
       history.replaceState(null, "", `#${text}`);
@@ -246,5 +245,6 @@ export class Viewer implements View {
     const address = parseAddress(text);
     this.find.visit(address);
     this.session.visit(address);
+    this.panes.visit(address);
   }
 }

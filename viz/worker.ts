@@ -27,8 +27,10 @@ import { outcomeOfTrace } from "./workerOutcome.ts";
 import { overviewsOf } from "./workerOverviews.ts";
 import { complaintOf, meaningsOf, protocolOf, traceOf, wordsOf } from "./workerRun.ts";
 import { sequenceOf } from "./workerSequence.ts";
+import { staleReadsIn } from "./workerStaleReads.ts";
 import { runSummary } from "./workerSummary.ts";
 import { doTask } from "./workerTasks.ts";
+import { zoneLatenciesOf } from "./workerZones.ts";
 
 const PROGRESS_MS = 200;
 /** Runs of at most so many pages go to the page whole. */
@@ -75,7 +77,7 @@ async function open(file: TraceFile): Promise<RunData> {
   const result = upgradedResult(trace.footer.result);
   const { story, ...data } = index.finish({ ...trace.footer, result, cutShort: trace.cutShort });
   const words = wordsOf(trace.header.protocol);
-  const desk = new Desk(trace, index, words);
+  const desk = new Desk(trace, index, words, protocolOf(trace.header.protocol));
   opened = { trace, desk, finds: new Finds(trace, words, anew) };
   const pages = Math.ceil(index.count / PAGE);
   const rows = pages > SHORT ? [] : Array.from({ length: pages }, (_, page) => desk.rows(page));
@@ -83,7 +85,9 @@ async function open(file: TraceFile): Promise<RunData> {
   const summary = story.result && story.complete ? runSummary(trace, story.result, file instanceof Blob) : undefined;
   const ofServices = summary && servicesSequenceOf(trace, summary);
   const diagram = ofServices ?? { sequence: summary && sequenceOf(trace, summary, words) };
-  return { ...data, rows, overviews: overviewsOf(trace, desk, { ...data, story }), story: { ...story, outcome, summary, ...diagram, troubles: index.count > MANY ? story.troubles : troublesUnderCuts(trace, desk, story) } };
+  const staleReads = story.result?.metrics?.["staleness.share"] && index.count <= MANY ? staleReadsIn(trace) : undefined;
+  const marks = { staleReads, zoneLatencies: zoneLatenciesOf(trace.header) };
+  return { ...data, rows, overviews: overviewsOf(trace, desk, { ...data, story }), story: { ...story, outcome, summary, ...diagram, ...marks, troubles: index.count > MANY ? story.troubles : troublesUnderCuts(trace, desk, story) } };
 }
 
 function servicesSequenceOf(trace: Trace, { story, account, steps }: RunSummary) {

@@ -1,6 +1,6 @@
 /** Judges the history of the open run, for its picture. Only the worker imports this. */
 import { protocols } from "../protocols/index.ts";
-import { anyModelOf, check, fits, type HistoryEvent, judgedOf, knownLevel, type Verdict } from "../sim/check/index.ts";
+import { anyModelOf, check, CheckError, fits, type HistoryEvent, judgedOf, knownLevel, type Verdict } from "../sim/check/index.ts";
 import { recognise } from "../sim/check/models/recognise.ts";
 import { ScenarioDocument } from "../sim/scenario/reading/document.ts";
 import { isLevel } from "../sim/scenario/format/index.ts";
@@ -42,7 +42,20 @@ export function counterexampleIn(trace: Trace, consistency: string): number[] {
   return known !== undefined && fits(consistency, anyModelOf(known)) ? counterexampleInvocations(events, { consistency, model: known, budget: BUDGET }) : [];
 }
 
-function modelOfRun({ header }: Trace, events: readonly HistoryEvent[]): { readonly model: string | undefined; readonly isTransactional: boolean } {
+/** Checks a level that the run did not. Undefined if its model does not have that level, or is a module. */
+export function levelVerdictIn(trace: Trace, consistency: string): Verdict | undefined {
+  const events = eventsOf(trace);
+  const model = modelOfRun(trace, events).model ?? recognise(events);
+  if (model === undefined || (typeof model === "string" && isModule(model))) return undefined;
+  try {
+    return fits(consistency, anyModelOf(model)) ? check(events, { consistency, model, budget: BUDGET }) : undefined;
+  } catch (error) {
+    if (error instanceof CheckError) return undefined;
+    throw error;
+  }
+}
+
+export function modelOfRun({ header }: Trace, events: readonly HistoryEvent[]): { readonly model: string | undefined; readonly isTransactional: boolean } {
   const protocol = protocols[header.protocol];
   const isTransactional = events[0]?.f === "txn" && protocol?.transactions !== undefined;
   return { model: modelNamed(header.source) ?? (isTransactional ? recognise(events) : (protocol?.model as string | undefined)), isTransactional };

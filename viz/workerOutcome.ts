@@ -46,7 +46,9 @@ export function outcomeOf({ expect, question, incident }: Stated, result: RunRes
       comparison: one.limit?.comparison,
       event: one.event,
     })),
-    metrics: Object.fromEntries(Object.entries(result.metrics ?? {}).map(([key, value]) => measured(key, value))),
+    metrics: Object.fromEntries(
+      Object.entries(result.metrics ?? {}).map(([key, value]) => measured(key, value, result)),
+    ),
     question: question && { asks: question.asks, answer: answer ?? "", change: settingsText(question.change) },
     outage: incident && outageOf(incident),
   };
@@ -59,11 +61,19 @@ function statusOf({ verdict, harm, event }: ExpectationResult, isHarmDemanded: b
 }
 
 /** In a result, the key of a duration ends in `Ns`. */
-function measured(key: string, value: number | null): [name: string, Measurement] {
+function measured(key: string, value: number | null, { lowerBounds = {} }: RunResult): [name: string, Measurement] {
   const name = key.replace(/Ns$/, "");
   const info = metricInfo(name);
   const better = info?.isWelcome === true ? "higher" : info?.isHarmful === true ? "lower" : undefined;
-  return [name, { value, unit: shownUnit(name) ?? (name === key ? "number" : "duration"), better }];
+  return [
+    name,
+    {
+      value,
+      unit: shownUnit(name) ?? (name === key ? "number" : "duration"),
+      better,
+      ...(Object.hasOwn(lowerBounds, name) && { isLowerBound: true }),
+    },
+  ];
 }
 
 function outageOf(incident: Omit<Incident, "cured">): OutageShown {

@@ -12,6 +12,7 @@ import { serve } from "../../sim/cli/view/serve.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { Run } from "../../sim/run/run.ts";
 import { OUTLINE_VERSION } from "../../sim/trace/outline.ts";
+import { openPanes } from "../viz/panes.ts";
 
 const PER_OPERATION = 24;
 const RATE = 2000;
@@ -90,6 +91,7 @@ export async function measureReplay(
   const browser = await chromium.launch({ executablePath: program, args: ["--no-sandbox", "--disable-gpu"] });
   try {
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
+    await openPanes(page.context());
     // The browser's own caches and the first start of a renderer are no matter of ours.
     await page.goto(`${server.url}#list`);
     await page.waitForTimeout(SETTLING_MS);

@@ -12,6 +12,7 @@ import { afterAll, test } from "vitest";
 import { findChromium } from "../../sim/cli/view/chromium.ts";
 import { slow } from "../cases.ts";
 import { lagMs, trackWork } from "./idle.ts";
+import { openPanes } from "./panes.ts";
 
 const VIEWER = fileURLToPath(new URL("../../.dist/viewer", import.meta.url));
 
@@ -66,6 +67,7 @@ export function browserTest(name: string, body: (page: Page) => Promise<void>, o
     const context = await (await browser(path)).newContext({ viewport: { width: 1440, height: 900 }, ...options });
     context.setDefaultTimeout(TIMEOUT_MS);
     await trackWork(context);
+    if (options.storageState === undefined) await openPanes(context);
     const page = await context.newPage();
     const complaints: string[] = [];
     page.on("pageerror", (error) => complaints.push(String(error.stack ?? error)));

@@ -96,6 +96,6 @@ export const settled = (page: Page): Promise<void> => waitUntilIdle(page, true);
 
 /** Waits until the replay of a run is open and drawn. */
 export async function replayDrawn(page: Page): Promise<void> {
-  await page.waitForSelector(".inspector .event-sentence");
+  await page.waitForSelector(".inspector .event-sentence", { state: "attached" });
   await drawn(page);
 }

@@ -1,8 +1,8 @@
 /** Copies of a key: which node has which version, and who is behind. */
 import { formatValue } from "../../sim/explain/value.ts";
-import type { DrawnReplicas } from "../../sim/protocol.ts";
+import type { AnyProtocol, DrawnReplicas } from "../../sim/protocol.ts";
 import type { Copy } from "./data.ts";
-import { inner, isRecord, type Fields } from "./fields.ts";
+import { inner, isRecord, type Fields, type Known } from "./fields.ts";
 
 /** So many keys may be chosen from; of a run with more, who wants another one names it. */
 const KEYS_LISTED = 200;
@@ -18,20 +18,25 @@ export interface Copies {
 }
 
 /** `wanted`: the key to draw; without it, or where nobody has it, one of which nodes have different copies. */
-export function copiesOf(drawn: DrawnReplicas, nodes: readonly Fields[], wanted: string | undefined): Copies {
+export function copiesOf(
+  drawn: DrawnReplicas,
+  nodes: readonly Fields[],
+  wanted: string | undefined,
+  replicasOf?: Known["replicasOf"],
+): Copies {
   const keys = keysOf(drawn, nodes);
   const key =
     wanted ??
     keys.slice(0, Math.ceil(LOOKS / nodes.length)).find(
       (one) =>
         new Set(
-          copiesFor(drawn, nodes, one)
+          copiesFor(drawn, nodes, one, replicasOf?.(one))
             .map(({ state }) => state)
-            .filter((state) => state !== "none"),
+            .filter((state) => state !== "none" && state !== "foreign"),
         ).size > 1,
     ) ??
     keys[0];
-  return { key, keys, of: key === undefined ? nodes.map(() => NONE) : copiesFor(drawn, nodes, key) };
+  return { key, keys, of: key === undefined ? nodes.map(() => NONE) : copiesFor(drawn, nodes, key, replicasOf?.(key)) };
 }
 
 const NONE: Copy = { values: [], state: "none" };
@@ -51,10 +56,27 @@ function keysOf({ field }: DrawnReplicas, nodes: readonly Fields[]): string[] {
 const inOrder = (keys: Iterable<string>): string[] =>
   [...keys].sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
 
-function copiesFor(drawn: DrawnReplicas, nodes: readonly Fields[], key: string): Copy[] {
+function copiesFor(
+  drawn: DrawnReplicas,
+  nodes: readonly Fields[],
+  key: string,
+  isReplica?: readonly boolean[],
+): Copy[] {
   const held = nodes.map((fields) => entryOf(drawn, fields, key));
-  const marks = held.map((entry) =>
-    entry === undefined
+  return statesOf(drawn, held, isReplica).map((state, node) => ({
+    values: held[node] === undefined ? [] : textsOf(inner(held[node], drawn.value), drawn.siblings === true),
+    state,
+  }));
+}
+
+/** Compares each node's entry for one key with those of the key's other replicas. */
+export function statesOf(
+  drawn: DrawnReplicas,
+  held: readonly unknown[],
+  isReplica?: readonly boolean[],
+): Copy["state"][] {
+  const marks = held.map((entry, node) =>
+    entry === undefined || isReplica?.[node] === false
       ? undefined
       : (JSON.stringify(
           drawn.version === undefined
@@ -63,14 +85,40 @@ function copiesFor(drawn: DrawnReplicas, nodes: readonly Fields[], key: string):
         ) ?? ""),
   );
   const states = drawn.version === undefined ? commonest(marks) : newest(marks);
-  return held.map((entry, node) =>
-    entry === undefined
-      ? NONE
-      : {
-          values: textsOf(inner(entry, drawn.value), drawn.siblings === true),
-          state: states.get(marks[node] as string) as Copy["state"],
-        },
+  return marks.map((mark, node) =>
+    isReplica?.[node] === false ? "foreign" : mark === undefined ? "none" : states.get(mark)!,
   );
+}
+
+/**
+ * Asks the protocol's `holds`, with the fields that each node shows as its state. If `holds` needs a field that the trace
+ * lacks, the replicas are the nodes that have the key.
+ */
+export function replicasBy(
+  holds: NonNullable<AnyProtocol["holds"]>,
+  drawn: DrawnReplicas,
+  names: readonly string[],
+  nodes: readonly Fields[],
+): Known["replicasOf"] {
+  const having = (key: string): boolean[] => nodes.map((fields) => entryOf(drawn, fields, key) !== undefined);
+  let isComplete = true;
+  const states = nodes.map((fields, node) => {
+    const get = (_: object, name: string): unknown => {
+      isComplete &&= name === "self" || fields.has(name);
+      return name === "self" ? names[node] : fields.get(name);
+    };
+    // A node that has not joined yet shows nothing.
+    return fields.size === 0 ? undefined : new Proxy({}, { get });
+  });
+  return (key) => {
+    try {
+      const found = states.map((state) => isComplete && state !== undefined && holds(state, key));
+      if (isComplete) return found;
+    } catch {
+      isComplete = false;
+    }
+    return having(key);
+  };
 }
 
 function entryOf({ field }: DrawnReplicas, fields: Fields, key: string): unknown {

@@ -4,8 +4,11 @@
 export interface Copy {
   /** Its value in a few characters; of siblings, one text each. Empty where it holds none. */
   readonly values: readonly string[];
-  /** Against the copies of the others: `same`, where there are no versions, is what most have. */
-  readonly state: "newest" | "older" | "same" | "other" | "none";
+  /**
+   * Against the copies of the others: `same`, where there are no versions, is what most have.
+   * `foreign`: the node is not a replica of the key, so it is not compared.
+   */
+  readonly state: "newest" | "older" | "same" | "other" | "none" | "foreign";
 }
 
 export interface LogExtent {

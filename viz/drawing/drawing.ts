@@ -52,7 +52,7 @@ export function drawingOf(
   hasRoles: boolean,
   known: Known,
 ): Drawing {
-  const copies = drawn.replicas === undefined ? undefined : copiesOf(drawn.replicas, nodes, key);
+  const copies = drawn.replicas === undefined ? undefined : copiesOf(drawn.replicas, nodes, key, known.replicasOf);
   const isAboutNode = copies?.key !== undefined && names.includes(copies.key);
   const [own, ofParts] = [drawn.log === undefined ? [] : [drawn.log], logsOfParts(drawn)];
   const logs = hasRoles ? [...ofParts, ...own] : [...own, ...ofParts];

@@ -10,6 +10,8 @@ export interface Known {
   aheadNs(node: number, field: string): number;
   /** Whether the field was ever anything else than at the node's start. */
   hasChanged(node: number, field: string): boolean;
+  /** By node, whether it is a replica of the key. Undefined if every node is. */
+  readonly replicasOf?: ((key: string) => readonly boolean[]) | undefined;
 }
 
 export function isRecord(value: unknown): value is { readonly [key: string]: unknown } {

@@ -61,6 +61,7 @@ const SIBLING_WIDE = 34;
 
 /** Its value in a frame that says how new it is; siblings stand side by side. */
 function copyLine({ values, state }: Copy): Line {
+  if (state === "foreign" && values.length === 0) return textLine("no replica", "is-none");
   if (state === "none") return textLine("–", "is-none");
   const told = values.map((text) => shortened(text, values.length > 1 ? SIBLING_WIDE : VALUE_WIDE, SIZE, 500));
   const shown =

@@ -17,7 +17,10 @@ export function drawnLegend({ story }: Run): readonly Entry[] {
       mark(box(hasVersions ? "copy is-newest" : "copy")),
       hasVersions ? "has the latest version of the key" : "has the most common value of the key",
     ],
-    [mark(box("copy is-older")), hasVersions ? "has a stale version" : "has a different value"],
+    [
+      mark(box(hasVersions ? "copy is-older" : "copy is-other")),
+      hasVersions ? "has a stale version" : "has a different value",
+    ],
     ["–", "does not have the key"],
   ];
   const ofLogs: readonly Entry[] = [

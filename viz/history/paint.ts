@@ -23,6 +23,7 @@ export interface Look {
   readonly isHidden?: (operation: number) => boolean;
   readonly refuting: ReadonlySet<number>;
   readonly culprit: number | undefined;
+  readonly isStale?: (at: number) => boolean;
 }
 
 const LEAST_TEXT = 34;
@@ -72,7 +73,7 @@ function paintBar(context: CanvasRenderingContext2D, look: Look, at: number, lef
   const { bar } = look.layout;
   const { isOpen } = look.layout.extents[at]!;
   const isCulprit = at === look.culprit;
-  const ink = isCulprit ? "--bad" : kind === "look" ? "--message-5" : "--message-1";
+  const ink = look.isStale?.(at) ? "--stale" : isCulprit ? "--bad" : kind === "look" ? "--message-5" : "--message-1";
   context.globalAlpha = look.isFaint(at) ? look.faint : 1;
   const width = right - left;
   context.beginPath();

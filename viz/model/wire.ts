@@ -110,7 +110,9 @@ export interface Shown {
   /** By node. */
   readonly nodes: readonly (readonly FieldShown[])[];
   /** The open field, by node: a log's rows in view, or a record; undefined where the node shows none. */
-  readonly open: { readonly field: string; readonly top: number; /** Of logs: the row at which they part. */ readonly parting: number | undefined; /** The rows that the evidence names. */ readonly named: readonly number[]; readonly of: readonly OpenField[] } | undefined;
+  readonly open: { readonly field: string; readonly top: number; /** Of logs: the row at which they part. */ readonly parting: number | undefined; /** The rows that the evidence names. */ readonly named: readonly number[]; readonly of: readonly OpenField[];
+    /** If each key has its own replicas: by key and node, whether the node is one. */
+    readonly replicas?: ReadonlyMap<string, readonly boolean[]> } | undefined;
   /** Set if the event erased a difference between the logs: the nodes are then shown as they were just before it. */
   readonly isBefore?: boolean;
   /** The open node, in full. */

@@ -230,6 +230,7 @@ class ClientsPanel implements Panel {
       faint: FAINT,
       isFaint: (at) => this.#refuting.size > 0 && !this.#refuting.has(at),
       isHidden,
+      isStale: (at) => this.#view.run.story.staleReads?.has(data.operations[at]!.event) === true,
       culprit: data.cycle.length > 0 ? undefined : data.refutation.at(-1)?.at,
     });
     context.strokeStyle = color("--bad");

@@ -7,12 +7,13 @@ import { WayInCluster } from "../find/wayInCluster.ts";
 import { KeyChoice } from "../drawing/keyChoice.ts";
 import { drawnLegend } from "../drawing/legend.ts";
 import { sectionsOf } from "../drawing/sections.ts";
-import { arrange, type Cell, type Section } from "../model/layout/arrange.ts";
-import { cutLinks, groupsUnder, type Point } from "../model/layout/cluster.ts";
+import { RIM } from "../model/layout/areas.ts";
+import { arrange, arrangeZones, type Cell, type Section } from "../model/layout/arrange.ts";
+import { cutLinks, groupsReached, groupsUnder, type Point } from "../model/layout/cluster.ts";
 import type { Run } from "../model/run.ts";
 import type { FaultSpan } from "../model/narrative/story.ts";
 import type { Panel, View } from "../view.ts";
-import { ClusterClients } from "./clusterClients.ts";
+import { ClusterClients, type ClientRow } from "./clusterClients.ts";
 import { ClusterGround } from "./clusterGround.ts";
 import { MessageDots } from "./clusterMessages.ts";
 import { ClusterNodes } from "./clusterNodes.ts";
@@ -63,7 +64,7 @@ class ClusterPanel implements Panel {
   constructor(view: View) {
     this.#view = view;
     const { run } = view;
-    this.#ground = new ClusterGround(run);
+    this.#ground = new ClusterGround(run, (group, places) => this.#clients.boxesOf(group, places));
     this.#dots = new MessageDots(view);
     this.#nodes = new ClusterNodes(view);
     this.#way = new WayInCluster(view);
@@ -128,24 +129,44 @@ class ClusterPanel implements Panel {
     if (key === this.#placedFor) return;
     const from = this.#places.of.length > 0 ? this.#current().of : undefined;
     this.#placedFor = key;
-    const groups = groupsUnder(cutLinks(faults, run.endpoints.length), run.nodes.length, run.endpoints.length);
+    const cuts = cutLinks(faults, run.endpoints.length);
+    const groups = groupsUnder(cuts, run.nodes.length, run.endpoints.length);
     const { sections, isTiered } = sectionsOf(run.story.header, groups, row);
     this.#sections = sections;
-    this.#places = this.#placesFor(sections, isTiered);
+    const reached = this.#clients.endpoints.map((client) => groupsReached(client, sections, cuts, run.endpoints.length));
+    this.#places = this.#placesFor(isTiered, reached);
+    const isOnNoSide = reached.some(({ length }) => length > 1) && reached.every(({ length }) => length > 0);
+    if (isOnNoSide) this.#clients.explainRow(`can reach ${groups.length > 2 ? "several" : "both"} sides`, this.#places);
     const isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
     this.#moving = glide && from !== undefined && !isStill ? { from, began: performance.now() } : undefined;
   }
 
-  #placesFor(sections: readonly Section[], isTiered: boolean, counts = 0): Places {
-    const { x: width, y: height } = this.#size;
-    const room = { left: 8, top: 2 + counts, width: width - 16, height: height - this.#clients.height - counts };
-    const { places, radius, said, ...cell } = arrange(sections, room, this.#nodes.words.offersFor(this.#nodes.figures.rooms), isTiered);
+  /** `reached`: by client, the sides of a partition that it can reach. A client that reaches only one is drawn there. */
+  #placesFor(isTiered: boolean, reached: readonly (readonly number[])[], counts = 0, hasSides = true): Places {
+    const [{ x: width, y: height }, { endpoints, height: high }] = [this.#size, this.#clients];
+    const isSplit = hasSides && this.#sections.some(({ group }) => group > 0);
+    const sideOf = reached.map((groups) => (isSplit && groups.length === 1 ? groups[0] : undefined));
+    const sections = this.#sections.map((one) => ({ ...one, footer: sideOf.includes(one.group) ? high + RIM : 0 }));
+    const below = sideOf.includes(undefined) ? high : 8;
+    const room = { left: 8, top: 2 + counts, width: width - 16, height: height - below - counts };
+    const offers = this.#nodes.words.offersFor(this.#nodes.figures.rooms);
+    const asZones = this.#view.run.story.zoneLatencies && arrangeZones(sections, room, offers);
+    const { places, radius, said, sides, ...cell } = asZones ?? arrange(sections, room, offers, isTiered);
+    if (isSplit && sides === undefined) return this.#placesFor(isTiered, reached, counts, false);
     this.#said = said;
     // Among marks by the hundred, messages would be hidden below them.
     if (said < 0) this.#nodes.element.after(this.#dots.under);
     else this.#nodes.element.before(this.#dots.under);
-    if (counts === 0 && this.#nodes.words.hidesRoles(said)) return this.#placesFor(sections, isTiered, COUNTS_HIGH);
-    return { ...cell, of: [...places, ...this.#clients.placesIn(width, height)], nodeRadius: radius, width, top: counts };
+    if (counts === 0 && this.#nodes.words.hidesRoles(said)) return this.#placesFor(isTiered, reached, COUNTS_HIGH, hasSides);
+    const rows = [...new Set(sideOf)].map((group): ClientRow => {
+      const clients = endpoints.filter((_, at) => sideOf[at] === group);
+      if (group === undefined) return { clients, group, left: 3, width: width - 6, top: height - high };
+      const nodes = sections.flatMap((one) => (one.group === group ? one.nodes : []));
+      return { ...sides![group]!, clients, group, top: d3.max(nodes, (node) => places[node]!.y)! + cell.below + RIM };
+    });
+    const cutOff = endpoints.filter((_, at) => reached[at]!.length === 0);
+    const ofClients = this.#clients.place(rows, cutOff, { x: width / 2, y: height - 14 });
+    return { ...cell, of: [...places, ...ofClients], nodeRadius: radius, width, top: counts };
   }
 
   #current(): Places {

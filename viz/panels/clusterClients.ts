@@ -1,10 +1,13 @@
-/** The clients in the cluster's picture: a row of chips below the nodes. */
+/** The clients in the cluster's picture: chips on their side of a partition, or else in a row below the nodes. */
 import { s, setAttribute } from "../dom.ts";
 import { clientSpanAt, isOfWorkload } from "../model/indexing/clientLanes.ts";
+import { firstAbove } from "../model/indexing/columns.ts";
 import type { Point } from "../model/layout/cluster.ts";
+import { textWidth } from "../theme.ts";
 import type { View } from "../view.ts";
 import type { Places } from "./cluster.ts";
 import { shortened } from "./clusterWords.ts";
+import type { Box } from "./clusterZoneLinks.ts";
 
 /** More clients than these share one chip, and so do those for whom there is no room. */
 const CLIENTS_UP_TO = 12;
@@ -13,67 +16,121 @@ const MOST_STEP = 64;
 const GAP = 6;
 const HIGH = 32;
 const ZONES_HIGH = 12;
-const ZONE_ROOM = 54;
+const ZONE_ROOM = 58;
+/** How many operations back a client's last result is searched for. */
+const OPERATIONS_SEARCHED = 500;
+
+export interface ClientRow {
+  /** Endpoints. */
+  readonly clients: readonly number[];
+  /** The side of the partition; undefined for the row below all nodes. */
+  readonly group: number | undefined;
+  readonly left: number;
+  readonly top: number;
+  readonly width: number;
+}
+
+interface Chip {
+  readonly mark: SVGGElement;
+  readonly clients: readonly number[];
+  readonly group: number | undefined;
+  readonly half: number;
+  readonly isCutOff: boolean;
+}
 
 export class ClusterClients {
   readonly element = s("g", { class: "clients" });
+  /** The endpoints of the workload's clients, or of a test's own machine. */
+  readonly endpoints: readonly number[];
   readonly #view: View;
-  readonly #marks: readonly SVGGElement[];
   readonly #below: number;
-  /** The clients of the workload, and a test's own machine. */
-  readonly #names: readonly string[];
-  /** How many have a chip of their own; the last stands for all others, too. */
-  #chips = 0;
+  #chips: readonly Chip[] = [];
 
   constructor(view: View) {
     this.#view = view;
-    const { run } = view;
-    const { clients, zones } = run.story.header;
+    const { nodes, clients, zones } = view.run.story.header;
+    const hasWorkload = clients.some(isOfWorkload);
     this.#below = zones === undefined ? 0 : ZONES_HIGH;
-    this.#names = clients.some(isOfWorkload) ? clients.filter(isOfWorkload) : clients;
-    this.#marks = this.#names
-      .slice(0, CLIENTS_UP_TO)
-      .map((name) => clientMark(name, zones?.[run.endpoints.indexOf(name)] ?? ""));
-    this.element.append(...this.#marks);
+    this.endpoints = clients.flatMap((name, at) => (!hasWorkload || isOfWorkload(name) ? [nodes.length + at] : []));
   }
 
+  /** Of one row. */
   get height(): number {
-    return this.#marks.length > 0 ? HIGH + this.#below : 8;
+    return HIGH + this.#below;
   }
 
-  placesIn(width: number, height: number): Point[] {
-    const { clients } = this.#view.run.story.header;
-    const widest = Math.max(...this.#names.slice(0, CLIENTS_UP_TO).map((name) => 2 * halfOf(name))) + GAP;
-    this.#chips = Math.min(this.#marks.length, Math.max(1, Math.floor((width - GAP) / widest)));
-    const step = Math.min(Math.max(MOST_STEP, widest), (width - GAP) / Math.max(1, this.#chips));
-    const first = width / 2 - (step * (this.#chips - 1)) / 2;
-    return clients.map((_, client) => ({
-      x: first + step * Math.min(client, this.#chips - 1),
-      y: height - 14 - this.#below,
-    }));
+  /** Makes the chips, and returns each client's place. A client without a chip, such as the operator, is at `rest`. */
+  place(rows: readonly ClientRow[], cutOff: readonly number[], rest: Point): Point[] {
+    const { endpoints, nodes, story } = this.#view.run;
+    const places = endpoints.map(() => rest);
+    this.#chips = rows.flatMap(({ clients, group, left, top, width }) => {
+      const halves = clients.slice(0, CLIENTS_UP_TO).map((client) => halfOf(endpoints[client]!));
+      const widest = 2 * Math.max(0, ...halves) + GAP;
+      const count = Math.min(halves.length, Math.max(1, Math.floor(width / widest)));
+      const step = Math.min(Math.max(MOST_STEP, widest), width / count);
+      return Array.from({ length: count }, (_, at): Chip => {
+        const own = clients.slice(at, at === count - 1 ? undefined : at + 1);
+        for (const client of own) places[client] = { x: left + width / 2 + step * (at - (count - 1) / 2), y: top + 18 };
+        const name = own.length > 1 ? `+${own.length}` : endpoints[own[0]!]!;
+        const zone = own.length > 1 ? "" : (story.header.zones?.[own[0]!] ?? "");
+        const mark = clientMark(name, shortened(zone, Math.min(ZONE_ROOM, step - 2), 10));
+        const half = Math.max(halfOf(name), zone === "" ? 0 : Math.min(ZONE_ROOM, step) / 2);
+        return { mark, clients: own, group, half, isCutOff: own.every((client) => cutOff.includes(client)) };
+      });
+    });
+    this.element.replaceChildren(...this.#chips.map(({ mark }) => mark));
+    return places.slice(nodes.length);
+  }
+
+  /** Says why the row below the nodes is on neither side of a partition, if there is room for that. */
+  explainRow(text: string, { of, width }: Places): void {
+    const last = this.#chips.findLast(({ group }) => group === undefined);
+    if (last === undefined) return;
+    const { x, y } = of[last.clients[0]!]!;
+    const left = x + last.half + GAP;
+    if (left + textWidth(text, 11) <= width)
+      this.element.append(s("text", { class: "clients-note", x: left, y, dy: "0.35em" }, text));
+  }
+
+  /** The chips on one side of a partition. */
+  boxesOf(group: number, { of }: Places): Box[] {
+    return this.#chips
+      .filter((chip) => chip.group === group)
+      .map(({ clients, half }) => {
+        const { x, y } = of[clients[0]!]!;
+        return { left: x - half - GAP, right: x + half + GAP, top: y, bottom: y + 16 + this.#below, name: "" };
+      });
   }
 
   draw(places: Places): void {
     const { run, session } = this.#view;
     const busy = new Set(run.operations.openAt(session.event).map((operation) => run.clientOf(operation)));
-    const others = this.#names.length - this.#chips;
-    this.#marks.forEach((mark, client) => {
-      const endpoint = run.endpoints.indexOf(this.#names[client] as string);
-      const place = places.of[endpoint] as Point;
-      const isLast = client === this.#chips - 1 && others > 0;
+    for (const { mark, clients, isCutOff } of this.#chips) {
+      const [endpoint, isOne] = [clients[0]!, clients.length === 1];
+      const { x, y } = places.of[endpoint]!;
       const lane = run.clientLanes.find((one) => one.endpoint === endpoint);
-      const isDown = !isLast && lane !== undefined && clientSpanAt(lane, session.event)?.status !== "up";
-      setAttribute(mark, "visibility", client < this.#chips ? "visible" : "hidden");
-      setAttribute(mark, "transform", `translate(${place.x} ${place.y})`);
-      setAttribute(
-        mark,
-        "class",
-        `client${isDown ? " is-down" : ""}${busy.has(endpoint) ? " is-busy" : ""}${run.nodeOf(session.event) === endpoint ? " is-current" : ""}`,
-      );
-      const name = mark.querySelector("text");
-      const text = isLast ? `+${others + 1}` : (run.endpoints[endpoint] ?? "");
-      if (name !== null && name.textContent !== text) name.textContent = text;
-    });
+      const classes = [
+        "client",
+        isOne && lane !== undefined && clientSpanAt(lane, session.event)?.status !== "up" && "is-down",
+        clients.some((client) => busy.has(client)) && "is-busy",
+        clients.includes(run.nodeOf(session.event)) && "is-current",
+        isCutOff && "is-cut-off",
+        isOne && this.#hasReadStale(endpoint) && "is-stale",
+      ];
+      setAttribute(mark, "transform", `translate(${x} ${y})`);
+      setAttribute(mark, "class", classes.filter(Boolean).join(" "));
+    }
+  }
+
+  /** Whether the client's last completed operation was a stale read. */
+  #hasReadStale(client: number): boolean {
+    const { run, session } = this.#view;
+    const [{ staleReads }, { start, end }] = [run.story, run.operations];
+    if (staleReads === undefined) return false;
+    const begun = firstAbove(start, session.event);
+    for (let at = begun - 1; at >= Math.max(0, begun - OPERATIONS_SEARCHED); at -= 1)
+      if (run.clientOf(at) === client && end[at]! <= session.event) return staleReads.has(end[at]!);
+    return false;
   }
 }
 
@@ -88,6 +145,6 @@ function clientMark(name: string, zone: string): SVGGElement {
     s("rect", { x: -half, y: -10, width: 2 * half, height: 20, rx: 5 }),
     s("text", { dy: "0.35em" }, name),
   );
-  if (zone !== "") mark.append(s("text", { class: "client-zone", y: 20 }, shortened(zone, ZONE_ROOM, 10)));
+  if (zone !== "") mark.append(s("text", { class: "client-zone", y: 20 }, zone));
   return mark;
 }

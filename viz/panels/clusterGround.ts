@@ -7,7 +7,9 @@ import type { Section } from "../model/layout/arrange.ts";
 import { cutLinks, type Point } from "../model/layout/cluster.ts";
 import type { Run } from "../model/run.ts";
 import type { FaultSpan } from "../model/narrative/story.ts";
+import { textWidth } from "../theme.ts";
 import type { Places } from "./cluster.ts";
+import { zoneLinks, type Box } from "./clusterZoneLinks.ts";
 
 /** Above this, only links that are cut are drawn; and of those only as many as can be told apart. */
 const LINKS_UP_TO = 11;
@@ -20,25 +22,21 @@ interface Link {
   readonly kind: string;
 }
 
-interface Box {
-  readonly left: number;
-  readonly top: number;
-  readonly right: number;
-  readonly bottom: number;
-  readonly name: string;
-}
-
 export class ClusterGround {
   readonly element = s("g");
   readonly #areas = s("g", { class: "areas" });
+  readonly #sides = s("g", { class: "areas" });
+  readonly #zoneLinks = s("g");
+  readonly #clientsOf: (group: number, places: Places) => Box[];
   readonly #links = s("g", { class: "links" });
   /** All in one path: there may be thousands. */
   readonly #neighbours = s("path", { class: "link is-neighbour" });
   readonly #run: Run;
 
-  constructor(run: Run) {
+  constructor(run: Run, clientsOf: (group: number, places: Places) => Box[]) {
+    this.#clientsOf = clientsOf;
     this.#run = run;
-    this.element.append(this.#areas, this.#neighbours, this.#links);
+    this.element.append(this.#sides, this.#zoneLinks, this.#areas, this.#neighbours, this.#links);
   }
 
   /** `drawing`: whether nodes follow each other in a row, or have neighbours. */
@@ -50,7 +48,7 @@ export class ClusterGround {
     selected?: number,
   ): void {
     const groups = d3.groups(sections, ({ group }) => group).map(([, of]) => of);
-    this.#drawAreas(places, sections, groups);
+    this.#drawAreas(places, groups);
     this.#drawNeighbours(links ?? [], places, selected);
     const nodesByGroup = groups.map((of) => of.flatMap(({ nodes }) => nodes));
     this.#drawLinks(places, [
@@ -59,34 +57,30 @@ export class ClusterGround {
     ]);
   }
 
-  #drawAreas(places: Places, sections: readonly Section[], groups: readonly (readonly Section[])[]): void {
+  #drawAreas(places: Places, groups: readonly (readonly Section[])[]): void {
+    const boxes = groups.map((of) => of.map((section) => boxAround(section, places)));
+    const isSplit = groups.length > 1;
     // A group that is one named section needs no second area.
-    const isAlone = (section: Section): boolean =>
-      groups.length > 1 && groups.some((of) => of.length === 1 && of[0] === section);
-    const named = sections
-      .filter(({ name }) => name !== "")
-      .map((section) => ({ ...boxAround(section, places), is: isAlone(section) ? "area is-apart" : "area is-named" }));
-    const apart =
-      groups.length < 2
-        ? []
-        : groups
-            .filter((of) => of.length > 1 || of[0]?.name === "")
-            .map((of) => ({
-              ...around(
-                of.map((section) => boxAround(section, places)),
-                of.length > 1 ? RIM : 0,
-              ),
-              is: "area is-apart",
-            }));
-    d3.select(this.#areas)
-      .selectAll<SVGGElement, Box & { readonly is: string }>("g")
-      .data([...apart, ...named])
+    const named = boxes.flatMap((of) => (isSplit && of.length === 1 ? [] : of.filter(({ name }) => name !== "")));
+    const apart = (isSplit ? boxes : []).map((of, group) => ({
+      ...around([around(of, of.length > 1 ? RIM : 0), ...this.#clientsOf(group, places)], 0),
+      name: of.length === 1 ? of[0]!.name : "",
+    }));
+    this.#drawBoxes(this.#sides, apart, "area is-apart");
+    this.#drawBoxes(this.#areas, named, "area is-named");
+    this.#zoneLinks.replaceChildren(...boxes.flatMap((of) => zoneLinks(of, this.#run.story.zoneLatencies ?? [])));
+  }
+
+  #drawBoxes(parent: SVGGElement, boxes: readonly Box[], is: string): void {
+    d3.select(parent)
+      .selectAll<SVGGElement, Box>("g")
+      .data(boxes)
       .join((enter) =>
         enter
           .append("g")
           .call((area) => (area.append("rect").attr("rx", 12), area.append("text").attr("class", "area-name"))),
       )
-      .each(function ({ left, top, right, bottom, name, is }) {
+      .each(function ({ left, top, right, bottom, name }) {
         const area = d3.select(this).attr("class", is);
         area
           .select("rect")
@@ -134,7 +128,9 @@ export class ClusterGround {
 
   /** Between groups that stand apart there is nothing to draw: the gap says it. */
   #linksUnder(faults: readonly FaultSpan[], groups: readonly (readonly number[])[], areAllLinked: boolean): Link[] {
-    const { nodes, endpoints } = this.#run;
+    const { nodes, endpoints, story } = this.#run;
+    // One labelled line stands for all links between two zones.
+    const zones = (story.zoneLatencies && story.header.zones) ?? [];
     const cuts = cutLinks(faults, endpoints.length);
     if (cuts.size === 0 && nodes.length > LINKS_UP_TO) return [];
     const links: Link[] = [];
@@ -146,7 +142,8 @@ export class ClusterGround {
           if (there && back) links.push({ from: a, to: b, kind: "link is-cut" });
           else if (there) links.push({ from: a, to: b, kind: "link is-one-way" });
           else if (back) links.push({ from: b, to: a, kind: "link is-one-way" });
-          else if (nodes.length <= LINKS_UP_TO && areAllLinked) links.push({ from: a, to: b, kind: "link" });
+          else if (nodes.length <= LINKS_UP_TO && areAllLinked && zones[a] === zones[b])
+            links.push({ from: a, to: b, kind: "link" });
         }
       }
     }
@@ -162,7 +159,9 @@ function boxAround({ nodes, name }: Section, { of, half, above, below }: Places)
     points.map(({ x, y }) => ({ left: x - half, right: x + half, top: y - above, bottom: y + below, name: "" })),
     RIM,
   );
-  return name === "" ? box : { ...box, top: box.top - TITLE, name };
+  if (name === "") return box;
+  const wider = Math.max(0, textWidth(name, 11, 600) + 18 - (box.right - box.left)) / 2;
+  return { left: box.left - wider, right: box.right + wider, top: box.top - TITLE, bottom: box.bottom, name };
 }
 
 function around(boxes: readonly Box[], rim: number): Box {

@@ -153,7 +153,7 @@ export class ClusterNodes {
       return span?.status !== "up" ? statusWords(span) : roleWords(span.role) || "up";
     });
     const copies = (shown?.drawing?.nodes ?? []).flatMap(({ copy }) =>
-      copy === undefined ? [] : [copy.state === "none" ? "missing" : copyWords[copy.state]],
+      copy === undefined || copy.state === "foreign" ? [] : [copy.state === "none" ? "missing" : copyWords[copy.state]],
     );
     const ofCopies = copies.length === 0 ? [] : [`${shown?.drawing?.key ?? ""}: ${countsOf(copies)}`];
     // That all are up says nothing where there is something else to say.

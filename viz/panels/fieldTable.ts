@@ -4,6 +4,7 @@ import { withReadableTimes } from "../../sim/explain/time-fields.ts";
 import { countOf } from "../../sim/explain/units.ts";
 import { formatValue } from "../../sim/explain/value.ts";
 import { h, setAttribute, setText } from "../dom.ts";
+import { inNodeOrder } from "../model/layout/nodeOrder.ts";
 import type { FieldShown } from "../model/wire.ts";
 import type { View } from "../view.ts";
 import { NodeHeads, type StateTable } from "./stateTable.ts";
@@ -21,9 +22,11 @@ export class FieldTable implements StateTable {
     this.element = h("div", { class: "record-table", style: `--nodes: ${view.run.nodes.length}` },
       h("div", { class: "table-scroll", tabindex: 0, role: "region", "aria-label": "All fields" },
         h("table", {},
-          h("thead", {}, h("tr", {}, h("th", { scope: "col" }, "field"), ...this.#heads.cells.map((cell) => h("th", { scope: "col" }, cell)))),
+          h("thead", {}, h("tr", {}, h("th", { scope: "col" }, "field"),
+            ...inNodeOrder(view.run, this.#heads.cells).map((cell) => h("th", { scope: "col" }, cell)))),
           h("tbody", {}, ...this.#rows.map(({ field, cells }) =>
-            h("tr", {}, h("th", { scope: "row" }, fieldLabel(field, view.run.story.header)), ...cells))),
+            h("tr", {}, h("th", { scope: "row" }, fieldLabel(field, view.run.story.header)),
+              ...inNodeOrder(view.run, cells)))),
         ),
       ),
     );

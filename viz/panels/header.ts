@@ -1,7 +1,7 @@
 /** Which run this is, how it was judged, and what else may be opened. */
 import { formatCount, formatDuration } from "../../sim/explain/units.ts";
 import type { TraceHeader } from "../../sim/trace/event.ts";
-import { h, icon, iconButton, s, setText } from "../dom.ts";
+import { h, icon, iconButton, s } from "../dom.ts";
 import { currentTheme, onThemeChange, toggleTheme } from "../theme.ts";
 import type { Panel, View } from "../view.ts";
 import type { BundledScenario } from "../scenarios.ts";
@@ -47,7 +47,12 @@ export function themeButton(until: AbortSignal): HTMLButtonElement {
   return button;
 }
 
-export function headerPanel(view: View, actions: PageActions, scenarios: readonly BundledScenario[]): Panel {
+export function headerPanel(
+  view: View,
+  actions: PageActions,
+  scenarios: readonly BundledScenario[],
+  paneButtons: HTMLElement,
+): Panel {
   const { run } = view;
   const { header, digest } = run.story;
   const element = h(
@@ -62,14 +67,10 @@ export function headerPanel(view: View, actions: PageActions, scenarios: readonl
       verdicts(view),
     ),
     h("div", { class: "header-actions" },
-      h("button", { type: "button", class: "text-button", title: "Show the client history and its consistency verdict (h)", click: () => view.find.toggleClients() }, icon("rows"), h("span", {}, "History")),
-      digestButton(digest),
+      paneButtons,
       scenarioMenu(actions, scenarios, header, view.closed),
-      h("button", { type: "button", class: "text-button", title: "Open a trace, scenario or history (o). You can also drop files on the page", click: actions.openFile }, icon("folder"), h("span", {}, "Open")),
-      actions.saveTrace !== undefined && h("button", { type: "button", class: "text-button", title: "Save this run's trace as a file", click: actions.saveTrace }, icon("save"), h("span", {}, "Save")),
       manualLink(),
-      themeButton(view.closed),
-      iconButton("question", "Keyboard shortcuts", "?", actions.showHelp),
+      moreMenu(actions, digest, view.closed),
     ),
     findingSection(view, actions),
   );
@@ -90,21 +91,25 @@ function facts(view: View): HTMLElement[] {
   return parts.map((part) => h("span", {}, part));
 }
 
-function digestButton(digest: string): HTMLElement {
-  const text = h("code", {}, digest);
-  const button = h("button", { type: "button", class: "digest", title: "A hash of all events. The same scenario and seed always give the same digest. Click to copy", "aria-label": `Copy digest ${digest}` }, text);
-  button.addEventListener("click", () => {
-    void navigator.clipboard?.writeText(digest).then(() => {
-      setText(text, "copied");
-      setTimeout(() => setText(text, digest), 900);
-    });
-  });
-  return button;
+const item = (title: string, below: string | Node, run: () => void): HTMLElement =>
+  h("button", { type: "button", class: "menu-item", click: run }, h("strong", {}, title), h("span", {}, below));
+
+function moreMenu({ openFile, saveTrace, showHelp }: PageActions, digest: string, until: AbortSignal): HTMLElement {
+  const title = "A hash of all events. The same scenario and seed always give the same digest";
+  const copy = (text: string): void => void navigator.clipboard?.writeText(text);
+  const items = [
+    item("Open a file (o)", "A trace, scenario or history. You can also drop it on the page", openFile),
+    ...(saveTrace === undefined ? [] : [item("Save the trace", "Download this run as a file", saveTrace)]),
+    item("Copy the digest", h("code", { class: "digest", title }, digest), () => copy(digest)),
+    item("Switch the theme (t)", "Light or dark", toggleTheme),
+    item("Keyboard shortcuts (?)", "For playing, stepping, zooming and searching", showHelp),
+  ];
+  const button = [icon("dots"), h("span", {}, "More")];
+  return menu({ class: "text-button", title: "More: files, digest, theme and shortcuts" }, button, items, until);
 }
 
 function scenarioMenu(actions: PageActions, scenarios: readonly BundledScenario[], header: TraceHeader, until: AbortSignal): HTMLElement {
   const { scenario, seed } = header;
-  const item = (title: string, below: string, run: () => void): HTMLElement => h("button", { type: "button", class: "menu-item", click: run }, h("strong", {}, title), h("span", {}, below));
   const items: HTMLElement[] = [];
   if (actions.runAgain !== undefined) items.unshift(item("Rerun with the next seed", `${scenario}, seed ${seed + 1}`, () => actions.runAgain?.(seed + 1)));
   if (header.source !== "") {

@@ -4,7 +4,7 @@ import { fieldLabel, termName } from "../../sim/explain/names.ts";
 import { withReadableTimes } from "../../sim/explain/time-fields.ts";
 import { countOf, formatBytes, formatCount, formatDuration } from "../../sim/explain/units.ts";
 import { formatValue } from "../../sim/explain/value.ts";
-import { h, icon } from "../dom.ts";
+import { h, icon, iconButton } from "../dom.ts";
 import { momentText } from "../model/layout/clocktext.ts";
 import { entryText, termOf } from "../model/layout/entries.ts";
 import { termToken } from "../model/layout/palette.ts";
@@ -29,7 +29,10 @@ class InspectorPanel implements Panel {
 
   constructor(view: View) {
     this.#view = view;
-    this.element = h("section", { class: "panel inspector", "aria-label": "Inspector" }, h("div", { class: "panel-head" }, h("h2", {}, "Inspector"), this.#tabs), this.#body);
+    const close = iconButton("cross", "Deselect the node", "esc", () => view.session.select(undefined));
+    close.classList.add("inspector-close");
+    const head = h("div", { class: "panel-head" }, h("h2", {}, "Inspector"), this.#tabs, close);
+    this.element = h("section", { class: "panel inspector", "aria-label": "Inspector" }, head, this.#body);
     hideCutLine(this.#body, this.element);
   }
 

@@ -72,6 +72,7 @@ export function clusterLegend(termName: string, hasTerms: boolean, hasLogs: bool
     ],
     ...(hasLogs ? ([["7 / 9", "committed entries / log length"]] as const) : []),
     [mark(disc({ class: "is-accent", "stroke-dasharray": "2 3" })), "node of the current event"],
+    [mark(bar(12, { class: "is-stale" })), "a client that has just read a stale value"],
     [
       mark(
         s("circle", { cx: 10, cy: 10, r: 4, class: "is-ink" }),
@@ -109,6 +110,7 @@ export function timelineLegend(termName: string, hasTerms: boolean): readonly En
       "a message, from send to delivery",
     ],
     [mark(path("M12 6l8 8M20 6l-8 8", { class: "is-line" })), "a lost message"],
+    [mark(bar(6, { class: "is-stale" })), "a stale read"],
     [mark(path("M16 5l5 5-5 5-5-5z", { class: "is-ink" })), "a protocol event, such as an election"],
     [
       mark(

@@ -4,7 +4,9 @@ import { formatCount } from "../../sim/explain/units.ts";
 import { listOf } from "../../sim/explain/value.ts";
 import { h, isNarrow, setAttribute, setText } from "../dom.ts";
 import { drawnIn } from "../drawing/drawing.ts";
-import { entryText, termOf, variants } from "../model/layout/entries.ts";
+import { conflictsAt, newestLeader, type Leader } from "../model/layout/conflicts.ts";
+import { entryText, termOf } from "../model/layout/entries.ts";
+import { inNodeOrder } from "../model/layout/nodeOrder.ts";
 import { termClass } from "../model/layout/palette.ts";
 import type { OpenField } from "../model/wire.ts";
 import type { View } from "../view.ts";
@@ -38,6 +40,7 @@ export class LogTable implements StateTable {
   /** On a phone an entry has two lines. */
   #rowHeight = HEIGHTS.wide;
   #longest = -1;
+  #leader: Leader | undefined;
   /** When the reader last laid a hand on it. */
   #touchedAt = -Infinity;
 
@@ -52,7 +55,7 @@ export class LogTable implements StateTable {
     this.#follow.addEventListener("click", () => this.#setFollowing("tail"));
     this.#part.addEventListener("click", () => this.#setFollowing("parting"));
     this.element = h("div", { class: "log-table", style: `--nodes: ${view.run.nodes.length}` },
-      h("div", { class: "log-head" }, h("span", { class: "log-index" }, "index"), ...this.#heads.cells),
+      h("div", { class: "log-head" }, h("span", { class: "log-index" }, "index"), ...inNodeOrder(view.run, this.#heads.cells)),
       this.#scroll,
       h("div", { class: "log-foot" }, this.#summary, this.#part, this.#follow),
     );
@@ -80,6 +83,7 @@ export class LogTable implements StateTable {
       this.#spacer.style.height = `${longest * this.#rowHeight}px`;
     }
     this.#hideUnused(of);
+    this.#leader = newestLeader(this.#view.run, this.#field, shown.event);
     const { log } = drawnIn(this.#view.run.story.header) ?? {};
     const commitField = (log?.field === this.#field ? log.safe : undefined) ?? this.#field.replace(/[^/]*$/, "commitIndex"); // A part's log has that part's commit index.
     const commits = shown.nodes.map((fields) => fields.find((field) => field.name === commitField)?.value);
@@ -94,7 +98,13 @@ export class LogTable implements StateTable {
     // In Paxos, logs that hold the same command from different ballots diverge in name only.
     const isInNameOnly = parting !== undefined && parting >= top && this.#isHarmless(parting, of.map((field) => (field.type === "log" ? field.entries[parting - top] : undefined)));
     const marked = named.length === 0 ? "" : `; this event concerns index ${listOf(named.slice(-3).map((row) => formatCount(row + 1)))}`;
-    setText(this.#summary, `${shown.isBefore === true ? "Just before this event: " : ""}${summaryOf(longest, highest, isInNameOnly ? undefined : parting)}${isInNameOnly || parting === undefined ? marked : ""}`);
+    setText(this.#summary, `${shown.isBefore === true ? "Just before this event: " : ""}${summaryOf(longest, highest, isInNameOnly ? undefined : parting)}${isInNameOnly || parting === undefined ? marked : ""}${this.#conflictNote()}`);
+  }
+
+  #conflictNote(): string {
+    const leader = this.#view.run.nodes[this.#leader?.node ?? -1];
+    const isMarked = this.#scroll.querySelector(".log-row:not([hidden]) .is-different") !== null;
+    return isMarked && leader !== undefined ? `. Red entries conflict with ${leader}, the newest leader` : "";
   }
 
   /** True for a row before the named ones whose entries differ only in their terms. */
@@ -116,7 +126,7 @@ export class LogTable implements StateTable {
     if (known !== undefined) return known;
     const index = h("span", { class: "log-index" });
     const cells = this.#view.run.nodes.map(() => h("span", { class: "log-cell" }));
-    const row = { element: h("div", { class: "log-row" }, index, ...cells), index, cells };
+    const row = { element: h("div", { class: "log-row" }, index, ...inNodeOrder(this.#view.run, cells)), index, cells };
     this.#rows.push(row);
     this.#scroll.append(row.element);
     return row;
@@ -128,7 +138,8 @@ export class LogTable implements StateTable {
     row.element.style.transform = `translateY(${position * this.#rowHeight}px)`;
     setText(row.index, String(index));
     const entries = of.map((field) => (field.type === "log" ? field.entries[at] : undefined));
-    const differs = this.#isHarmless(position, entries) ? [] : variants(entries);
+    const open = this.#view.shown!.open!;
+    const differs = this.#isHarmless(position, entries) ? [] : conflictsAt(position, open, this.#leader);
     row.element.classList.toggle("is-named", this.#view.shown?.open?.named.includes(position) === true);
     row.cells.forEach((cell, node) => {
       const entry = entries[node];
@@ -140,7 +151,7 @@ export class LogTable implements StateTable {
       const isLastCommitted = commit === index;
       const applied = this.#view.shown?.nodes[node]?.find(({ name }) => name === "applied")?.value;
       const isUnapplied = entry !== undefined && typeof applied === "number" && index > applied && !this.#field.includes("/");
-      setAttribute(cell, "class", `log-cell${isUnapplied ? " is-unapplied" : ""}${entry === undefined ? "" : ` of-term ${termClass(termOf(entry))}`}${isCompacted ? " is-compacted" : entry === undefined ? " is-empty" : ""}${isCommitted && !isCompacted ? " is-committed" : ""}${isLastCommitted ? " is-commit-mark" : ""}${(differs[node] ?? 0) > 0 ? " is-different" : ""}`);
+      setAttribute(cell, "class", `log-cell${isUnapplied ? " is-unapplied" : ""}${entry === undefined ? "" : ` of-term ${termClass(termOf(entry))}`}${isCompacted ? " is-compacted" : entry === undefined ? " is-empty" : ""}${isCommitted && !isCompacted ? " is-committed" : ""}${isLastCommitted ? " is-commit-mark" : ""}${differs[node] ? " is-different" : ""}`);
       setText(cell, isCompacted ? "in snapshot" : entry === undefined ? "" : `${entryText(entry)}${isUnapplied ? ", not applied" : ""}`);
     });
   }

@@ -1,8 +1,12 @@
 /** A record of every node as a table: a row a key, a column a node, and what differs between nodes marked. */
 import { withReadableTimes } from "../../sim/explain/time-fields.ts";
 import { formatCount } from "../../sim/explain/units.ts";
+import type { DrawnReplicas } from "../../sim/protocol.ts";
 import { h, setAttribute, setText } from "../dom.ts";
-import { cellText, variants } from "../model/layout/entries.ts";
+import { statesOf } from "../drawing/copies.ts";
+import { drawnIn } from "../drawing/drawing.ts";
+import { cellText } from "../model/layout/entries.ts";
+import { inNodeOrder } from "../model/layout/nodeOrder.ts";
 import { evidenceAt, keysNamed } from "../model/narrative/evidence.ts";
 import type { View } from "../view.ts";
 import { NodeHeads, type StateTable } from "./stateTable.ts";
@@ -22,6 +26,8 @@ export class RecordTable implements StateTable {
   readonly element: HTMLElement;
   readonly #view: View;
   readonly #field: string;
+  /** How to compare its values. Only a field of replicas has versions. */
+  readonly #drawn: DrawnReplicas;
   readonly #heads: NodeHeads;
   readonly #body = h("tbody");
   readonly #note = h("p", { class: "table-note" });
@@ -33,7 +39,9 @@ export class RecordTable implements StateTable {
     this.#view = view;
     this.#field = field;
     this.#heads = new NodeHeads(view);
-    const heads = this.#heads.cells.map((cell) => h("th", { scope: "col" }, cell));
+    const { replicas } = drawnIn(view.run.story.header) ?? {};
+    this.#drawn = replicas !== undefined && [replicas.field].flat().includes(field) ? replicas : { field };
+    const heads = inNodeOrder(view.run, this.#heads.cells).map((cell) => h("th", { scope: "col" }, cell));
     this.element = h("div", { class: `record-table${view.run.nodes.length <= NAMED_UP_TO ? " is-named" : ""}`, style: `--nodes: ${view.run.nodes.length}` },
       h("div", { class: "table-scroll", tabindex: 0, role: "region", "aria-label": field }, h("table", {}, h("thead", {}, h("tr", {}, h("th", { scope: "col" }, "key"), ...heads)), this.#body)),
       h("div", { class: "log-foot" }, this.#note),
@@ -56,7 +64,9 @@ export class RecordTable implements StateTable {
     });
     for (let at = Math.min(keys.length, ROWS_UP_TO); at < this.#rows.length; at += 1) (this.#rows[at] as Row).element.hidden = true;
     this.#showKey(keys);
-    setText(this.#note, noteOf(keys.length, different, this.#isShown.filter(Boolean).length));
+    const among = open.replicas === undefined ? "nodes" : "replicas";
+    const stale = this.#body.querySelector("tr:not([hidden]) .is-older") === null ? "" : "; stale values are pink";
+    setText(this.#note, noteOf(keys.length, different, this.#isShown.filter(Boolean).length, among) + stale);
   }
 
   /** Marks the keys that the current violation or step names. Scrolls to the first, or to the cluster's key, when that changes. */
@@ -87,36 +97,42 @@ export class RecordTable implements StateTable {
     if (known !== undefined) return known;
     const key = h("th", { scope: "row" });
     const cells = this.#view.run.nodes.map(() => h("td", {}, h("span", { class: "cell-main" }), h("span", { class: "cell-rest" })));
-    const row = { element: h("tr", {}, key, ...cells), key, cells };
+    const row = { element: h("tr", {}, key, ...inNodeOrder(this.#view.run, cells)), key, cells };
     this.#rows.push(row);
     this.#body.append(row.element);
     return row;
   }
 
-  /** True where all nodes hold the same. */
+  /** True where all replicas of the key hold the same. */
   #drawRow(row: Row, key: string, values: readonly unknown[]): boolean {
     row.element.hidden = false;
     setText(row.key, key);
-    const variant = variants(values);
-    const isSame = values.every((value, node) => !this.#isShown[node] || (variant[node] === 0 && (value === undefined) === (values[this.#isShown.indexOf(true)] === undefined)));
+    const isReplica = this.#view.shown?.open?.replicas?.get(key) ?? this.#isShown;
+    const states = statesOf(this.#drawn, values, isReplica);
+    const isSame = new Set(values.filter((_, node) => isReplica[node]).map((value) => JSON.stringify(value))).size <= 1;
     row.cells.forEach((cell, node) => {
       const value = values[node];
       cell.hidden = !this.#isShown[node];
-      const { main, rest, full } = value === undefined ? { main: "–", rest: "", full: "" } : cellText(withReadableTimes(value, /^[a-z]+$/i.test(key) ? key : this.#field), values.length <= NAMED_UP_TO);
-      setAttribute(cell, "class", `variant-${isSame ? 0 : Math.min(3, variant[node] ?? 0)}${value === undefined ? " is-missing" : ""}${isSame ? "" : " is-different"}`);
+      const { main, rest, full } = value === undefined ? { main: isReplica[node] ? "–" : "", rest: "", full: "" } : cellText(withReadableTimes(value, /^[a-z]+$/i.test(key) ? key : this.#field), values.length <= NAMED_UP_TO);
+      const state = states[node]!;
+      const differs = !isSame && state !== "foreign";
+      const remark = state === "older" ? " (stale)" : state === "foreign" ? " (not a replica of this key)" : "";
+      setAttribute(cell, "class", `is-${state === "none" ? "missing" : state}${differs ? " is-different" : ""}`);
       setText(cell.firstElementChild as Element, main);
       setText(cell.lastElementChild as Element, rest);
-      setAttribute(cell, "title", full === "" ? undefined : full);
-      setAttribute(cell, "aria-label", rest === "" ? undefined : full);
+      setAttribute(cell, "title", (full + remark).trim() || undefined);
+      setAttribute(cell, "aria-label", rest + remark === "" ? undefined : full + remark);
     });
     return isSame;
   }
 }
 
-function noteOf(keys: number, different: number, nodes: number): string {
+function noteOf(keys: number, different: number, nodes: number, among: string): string {
   if (keys === 0) return "No entries yet.";
   const left = keys > ROWS_UP_TO ? `, the first ${formatCount(ROWS_UP_TO)} shown` : "";
   const rows = `${formatCount(keys)} ${keys === 1 ? "key" : "keys"}${left}`;
   if (nodes === 1) return rows;
-  return different === 0 ? `${rows}: all nodes agree` : `${rows}: ${formatCount(different)} not the same on all nodes`;
+  return different === 0
+    ? `${rows}: all ${among} agree`
+    : `${rows}: ${formatCount(different)} not the same on all ${among}`;
 }

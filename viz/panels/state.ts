@@ -44,6 +44,8 @@ class StatePanel implements Panel {
   readonly #view: View;
   readonly #tabs: { readonly field: string | undefined; readonly button: HTMLButtonElement }[];
   readonly #menu: HTMLSelectElement | undefined;
+  /** On the first screen, this one list replaces the tabs and the menu. */
+  readonly #choice = h("select", { class: "state-choice", "aria-label": "State to show" });
   readonly #body = h("div", { class: "state-body" });
   readonly #tables = new Map<string | undefined, StateTable>();
 
@@ -52,16 +54,18 @@ class StatePanel implements Panel {
     const fields = view.run.story.fields.filter((field) => field.shape !== "scalar");
     const names: (string | undefined)[] = [...fields.filter((field) => field.shape === "log"), ...fields.filter((field) => field.shape === "record")].map((field) => field.name);
     const { overviewTabs } = view.run;
+    this.#choice.append(...[...overviewTabs, ...names, undefined].map((tab) => new Option(tabTitle(tab), tab ?? "")));
+    this.#choice.addEventListener("change", () => view.session.setTab(this.#choice.value || undefined));
     // A tab for each partition's log would fill the panel.
     const hasOverview = overviewTabs.some((tab) => tab !== CLIENTS_TAB);
     if (names.length > (hasOverview ? 1 : MOST_FIELD_TABS)) this.#menu = fieldMenu(view, names.splice(hasOverview ? 0 : 2) as string[]);
     this.#tabs = [...overviewTabs, ...names, undefined].map((field) => ({
       field,
       button: h("button", { type: "button", role: "tab", click: () => view.session.setTab(field) },
-        field === undefined ? "All fields" : field === GRAPH_TAB ? graphTitle(view) : titleOf(field.replace(/^\((.*)\)$/, "$1"))),
+        tabTitle(field)),
     }));
     this.element = h("section", { class: "panel state", "aria-label": "Node state" },
-      h("div", { class: "panel-head" }, h("h2", {}, "State"), h("div", { class: "segmented", role: "tablist" }, ...this.#tabs.map((tab) => tab.button)), this.#menu),
+      h("div", { class: "panel-head" }, h("h2", {}, "State"), h("div", { class: "segmented", role: "tablist" }, ...this.#tabs.map((tab) => tab.button)), this.#menu, this.#choice),
       this.#body,
     );
   }
@@ -74,6 +78,7 @@ class StatePanel implements Panel {
     const { session } = this.#view;
     for (const { field, button } of this.#tabs) setAttribute(button, "aria-selected", String(field === session.tab));
     if (this.#menu !== undefined) this.#menu.value = this.#tabs.some(({ field }) => field === session.tab) ? "" : (session.tab ?? "");
+    if (this.#choice.value !== (session.tab ?? "")) this.#choice.value = session.tab ?? "";
     const table = this.#table();
     if (this.#body.firstChild !== table.element) {
       this.#body.replaceChildren(table.element);
@@ -103,6 +108,9 @@ class StatePanel implements Panel {
     return table;
   }
 }
+
+const tabTitle = (tab: string | undefined): string =>
+  tab === undefined ? "All fields" : titleOf(tab.replace(/^\((.*)\)$/, "$1"));
 
 function fieldMenu({ session }: View, fields: readonly string[]): HTMLSelectElement {
   const options = fields.map((field) => h("option", { value: field }, field));

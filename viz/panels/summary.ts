@@ -1,14 +1,14 @@
 /** What happened: the outcome in a sentence, the numbered steps that led to it, and the scenario's description. */
 import { formatStepTimes } from "../../sim/explain/times.ts";
 import { h, setAttribute, setText, withCode } from "../dom.ts";
-import { isNeutral } from "../model/narrative/outcome.ts";
+import { isNeutral, measurementOf, metricText } from "../model/narrative/outcome.ts";
 import { currentRow } from "../model/narrative/rows.ts";
 import type { RunSummary } from "../model/narrative/story.ts";
 import type { Panel, View } from "../view.ts";
 import { hideCutLine } from "./fitting.ts";
 
 /** Undefined for a run without a result, such as a truncated trace. */
-export function summaryPanel(view: View): Panel | undefined {
+export function summaryPanel(view: View, title = "What happened"): Panel | undefined {
   const { summary } = view.run.story;
   if (summary === undefined) return undefined;
   const buttons = stepButtons(view, summary);
@@ -18,6 +18,7 @@ export function summaryPanel(view: View): Panel | undefined {
     { class: "summary-body", tabindex: 0, role: "group", "aria-label": "Steps" },
     h("p", { class: `summary-headline is-${toneOf(view, summary)}` }, summary.headline),
     buttons.length > 0 && h("ol", { class: "steps" }, ...buttons.map((button) => h("li", {}, button))),
+    staleNote(view),
     ...summary.notes.map(({ term, text }) =>
       h("p", { class: "summary-note" }, h("strong", {}, `${term}: `), ...withCode(text)),
     ),
@@ -27,8 +28,8 @@ export function summaryPanel(view: View): Panel | undefined {
     toggle.setAttribute("aria-expanded", String(!body.hidden));
     setText(toggle, body.hidden ? "Show" : "Hide");
   });
-  const head = h("div", { class: "panel-head" }, h("h2", {}, "What happened"), toggle);
-  const element = h("section", { class: "panel summary", "aria-label": "What happened" }, head, body);
+  const head = h("div", { class: "panel-head" }, h("h2", {}, title), toggle);
+  const element = h("section", { class: "panel summary", "aria-label": title }, head, body);
   hideCutLine(body, element);
   return {
     element,
@@ -39,6 +40,19 @@ export function summaryPanel(view: View): Panel | undefined {
       buttons.forEach((button, at) => setAttribute(button, "aria-current", at === current ? "step" : undefined));
     },
   };
+}
+
+/** Stale reads are reported even if no expectation covers them. */
+function staleNote({ run, session }: View): HTMLElement | undefined {
+  if (!measurementOf(run.outcome, "staleness.share")?.value) return undefined;
+  const events = [...(run.story.staleReads ?? [])];
+  const click = (): void => session.showEvent(events.find((event) => event > session.event) ?? events[0]!);
+  return h(
+    "p",
+    { class: "summary-note is-stale" },
+    h("strong", {}, `${metricText(run.outcome, "staleness.share")} of the reads were stale. `),
+    events.length > 0 && h("button", { type: "button", class: "link", click }, "Go to the next one"),
+  );
 }
 
 /** A pass is green only if nothing bad happened on the way. */

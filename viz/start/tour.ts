@@ -30,9 +30,9 @@ const steps: readonly Step[] = [
   },
   {
     scenario: "raft/leader-isolated",
-    at: ".timeline",
+    at: ".pane-button.of-timeline",
     title: "The timeline",
-    text: "Each node has a lane, and a thick bar marks the leader. Click to go to a point in time. Scroll to zoom in, down to a single message.",
+    text: "This button opens a lane for each node, in which a thick bar marks the leader. Scroll there to zoom in.",
   },
   {
     scenario: "raft/pause-leader",

@@ -6,8 +6,10 @@ import { isSegment } from "../../../sim/wire/segments.ts";
 import type { Trace } from "../../../sim/trace/decode.ts";
 import { eventSchema, TraceEvent } from "../../../sim/trace/event.ts";
 import { EventLookup } from "../../../sim/trace/lookup.ts";
+import type { AnyProtocol } from "../../../sim/protocol.ts";
+import { replicasBy } from "../../drawing/copies.ts";
 import { drawingOf, drawnIn } from "../../drawing/drawing.ts";
-import { sizeOf } from "../../drawing/fields.ts";
+import { isRecord, sizeOf, type Known } from "../../drawing/fields.ts";
 import { GRAPH_TAB, graphOf } from "../../drawing/graph.ts";
 import { CLIENTS_TAB, overviewOf, PARTITIONS_TAB } from "../../drawing/partitions.ts";
 import { JOURNAL_TAIL, workflowsIn, WORKFLOWS_TAB } from "../../drawing/workflows.ts";
@@ -34,11 +36,13 @@ export class Desk {
   readonly #index: Indexer;
   readonly #names: Names;
   readonly #words: Words;
+  readonly #protocol: AnyProtocol | undefined;
   readonly #paths = new FilePaths();
   /** How many blocks `#paths` has seen. */
   #pathBlocks = 0;
 
-  constructor(trace: Trace, index: Indexer, words: Words) {
+  constructor(trace: Trace, index: Indexer, words: Words, protocol?: AnyProtocol) {
+    this.#protocol = protocol;
     this.#trace = trace;
     this.#events = new EventLookup(trace, BLOCKS_KEPT);
     this.#index = index;
@@ -105,7 +109,7 @@ export class Desk {
     return {
       event: want.event,
       nodes: nodes.map((of) => of.map(summarised)),
-      open: want.field === undefined ? undefined : this.#openField(want, want.field),
+      open: want.field === undefined ? undefined : this.#openField(want, want.field, nodes),
       node: event?.map(inFull),
       drawing: this.#drawing(want, nodes),
       ...this.#overview(want, nodes),
@@ -158,8 +162,16 @@ export class Desk {
         const { time, nodeTime } = this.eventAt(sinceOf(node, name));
         return nodeTime - time;
       },
+      replicasOf: this.#replicasIn(nodes),
       hasChanged: (node, name) => sinceOf(node, name) > (starts[node] as number),
     });
+  }
+
+  #replicasIn(nodes: readonly (readonly FieldAt[])[]): Known["replicasOf"] {
+    const drawn = drawnIn(this.#trace.header)?.replicas;
+    if (drawn === undefined || this.#protocol?.holds === undefined) return undefined;
+    const fields = nodes.map((of) => new Map(of.map(({ field, value }) => [field, value])));
+    return replicasBy(this.#protocol.holds, drawn, this.#names.nodes, fields);
   }
 
   details(row: number): Details | undefined {
@@ -215,7 +227,7 @@ export class Desk {
     return event.kind === "duplicate" ? (this.#index.flights.of(event.of)?.[0] ?? start) : start;
   }
 
-  #openField(want: Want, field: string): Shown["open"] {
+  #openField(want: Want, field: string, nodes: readonly (readonly FieldAt[])[]): Shown["open"] {
     // Replicas may keep their copies in different fields, as a database and its consumer do. The first one shows them all.
     const copies = [drawnIn(this.#trace.header)?.replicas?.field ?? []].flat();
     const values = this.#names.nodes.map((_, node) => {
@@ -236,7 +248,10 @@ export class Desk {
       Math.max(0, ...logs.map(({ length }) => length)),
       firstInView ?? parting ?? (snapshot && snapshot - BEFORE_PARTING),
     );
-    return { field, top, parting, named, of: values.map((value) => opened(value, top, want.rows)) };
+    const replicasOf = copies.includes(field) ? this.#replicasIn(nodes) : undefined;
+    const keys = new Set(replicasOf && values.filter(isRecord).flatMap((record) => Object.keys(record)));
+    const replicas = replicasOf && new Map([...keys].map((key) => [key, replicasOf(key)]));
+    return { field, top, parting, named, ...(replicas && { replicas }), of: values.map((value) => opened(value, top, want.rows)) };
   }
 
   #changes(row: number): FieldDifference[] {

@@ -5,6 +5,7 @@
 import { areasFor, RIM, TITLE, type Area, type Cut } from "./areas.ts";
 import { homeAngle, type Point } from "./cluster.ts";
 import { bandsFor, inRows, onGrid } from "./grid.ts";
+import { ringFor } from "./ring.ts";
 
 /** The room of a disc with its words, around the disc's middle. */
 export interface Cell {
@@ -27,6 +28,8 @@ export interface Section {
   readonly group: number;
   /** Stands above them; empty where they have none. */
   readonly name: string;
+  /** The height that its group keeps free below the nodes, for clients. */
+  readonly footer?: number;
 }
 
 export interface Arrangement extends Cell {
@@ -35,6 +38,8 @@ export interface Arrangement extends Cell {
   readonly radius: number;
   /** Which of the offers was taken, by its place; -1: none, and discs are mere marks. */
   readonly said: number;
+  /** By group, without its footer. Undefined if there is no room to draw the groups apart. */
+  readonly sides?: readonly Area[];
 }
 
 const MOST_RADIUS = 30;
@@ -84,7 +89,8 @@ export function arrange(
         const cell = cellOf(radius, said);
         for (const cut of sections.length === 1 ? CUTS.slice(0, 1) : CUTS) {
           const places = placesIn(sections, areasOf(sections, whole, cut, isTiered ? cell : undefined), cell, place);
-          if (places !== undefined) return { ...cell, places, radius, said: index };
+          if (places !== undefined)
+            return { ...cell, places, radius, said: index, sides: sidesOf(sections, whole, cut[0]) };
         }
       }
     }
@@ -93,7 +99,42 @@ export function arrange(
   const isTooNarrow = areas.some(({ width, height }) => width < LEAST_AREA || height < LEAST_AREA);
   return isTooNarrow
     ? inRows([{ nodes: sections.flatMap(({ nodes }) => nodes), group: 0, name: "" }], [whole])
-    : inRows(sections, areas);
+    : { ...inRows(sections, areas), sides: sidesOf(sections, whole, UPRIGHT) };
+}
+
+/** The zones of each group around an ellipse. Undefined if there is no room for that. */
+export function arrangeZones(
+  sections: readonly Section[],
+  whole: Area,
+  offers: readonly Said[],
+): Arrangement | undefined {
+  const groups = groupsOf(sections);
+  const sides = sidesOf(sections, whole, UPRIGHT);
+  for (const [index, said] of offers.entries()) {
+    for (let radius = MOST_RADIUS; radius >= said.leastRadius; radius -= 1) {
+      const cell = cellOf(radius, said);
+      const rings = groups.flatMap((of, group) => ringFor(of, sides[group]!, cell) ?? []);
+      if (rings.length < sections.length) continue;
+      const areas = groups.flat().map(({ name }, at) => within(rings[at]!, name));
+      const places = placesIn(groups.flat(), areas, cell, onGrid);
+      if (places !== undefined) return { ...cell, places, radius, said: index, sides };
+    }
+  }
+  return undefined;
+}
+
+const groupsOf = (sections: readonly Section[]): Section[][] =>
+  [...new Set(sections.map(({ group }) => group))].map((group) => sections.filter((one) => one.group === group));
+
+/** An area for each group. */
+function sidesOf(sections: readonly Section[], whole: Area, cut: Cut): Area[] {
+  const groups = groupsOf(sections);
+  if (groups.length < 2) return [whole];
+  const members = groups.map((of) => of.flatMap(({ nodes }) => nodes));
+  const claims = members.map((nodes) => claimOf(nodes, members.flat().length));
+  return areasFor(claims, whole, GAP, cut).map((area, group) =>
+    within({ ...area, height: area.height - (groups[group]![0]!.footer ?? 0) }, ""),
+  );
 }
 
 function cellOf(radius: number, { width, height }: Said): Cell {
@@ -108,23 +149,8 @@ function areasOf(
   tier?: Cell,
 ): Area[] | undefined {
   const count = sections.reduce((sum, { nodes }) => sum + nodes.length, 0);
-  const groups = [...new Set(sections.map(({ group }) => group))].map((group) =>
-    sections.filter((section) => section.group === group),
-  );
-  const outer =
-    groups.length < 2
-      ? [whole]
-      : areasFor(
-          groups.map((of) =>
-            claimOf(
-              of.flatMap(({ nodes }) => nodes),
-              count,
-            ),
-          ),
-          whole,
-          GAP,
-          ofGroups,
-        ).map((area) => within(area, ""));
+  const groups = groupsOf(sections);
+  const outer = sidesOf(sections, whole, ofGroups);
   const areas = new Map<Section, Area>();
   for (const [index, of] of groups.entries()) {
     const area = outer[index] as Area;

@@ -1,5 +1,6 @@
 /** Who hears whom, and the ways between places in the cluster's picture. */
 import type { FaultSpan } from "../narrative/story.ts";
+import type { Section } from "./arrange.ts";
 
 export interface Point {
   readonly x: number;
@@ -26,6 +27,12 @@ export function groupsUnder(cuts: ReadonlySet<number>, nodes: number, width: num
   const groups = new Map<number, number[]>();
   for (let node = 0; node < nodes; node += 1) groups.set(rootOf(node), [...(groups.get(rootOf(node)) ?? []), node]);
   return [...groups.values()];
+}
+
+/** The groups in which a client can exchange messages with some node. */
+export function groupsReached(client: number, sections: readonly Section[], cuts: ReadonlySet<number>, width: number): number[] {
+  const isLinked = (node: number): boolean => !cuts.has(client * width + node) && !cuts.has(node * width + client);
+  return [...new Set(sections.filter(({ nodes }) => nodes.some(isLinked)).map(({ group }) => group))];
 }
 
 /** A node's place in the whole cluster, as an angle: the first at the top, the others clockwise. */

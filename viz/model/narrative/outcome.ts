@@ -25,6 +25,8 @@ export interface Check {
 export interface Measurement {
   readonly value: number | null;
   readonly unit: ShownUnit;
+  /** The true value may be higher, because something had not finished. */
+  readonly isLowerBound?: true;
   /** Undefined if neither direction is known to be better. */
   readonly better: "lower" | "higher" | undefined;
 }
@@ -70,8 +72,8 @@ export function measurementOf({ metrics }: RunOutcome, name: string): Measuremen
 }
 
 export function metricText(outcome: RunOutcome, name: string): string {
-  const { value = null, unit = "number" } = measurementOf(outcome, name) ?? {};
-  return formatMetric(value, unit);
+  const { value = null, unit = "number", isLowerBound } = measurementOf(outcome, name) ?? {};
+  return `${isLowerBound && value !== null ? "≥ " : ""}${formatMetric(value, unit)}`;
 }
 
 /** A metric that only has the value that the scenario describes, such as `alerts.fired: "== 0"`. That is no good news. */

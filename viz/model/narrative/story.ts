@@ -107,6 +107,13 @@ export interface Lifeline {
   readonly detail: string;
 }
 
+export interface ZoneLatency {
+  readonly a: string;
+  readonly b: string;
+  /** One way. */
+  readonly medianNs: number;
+}
+
 /** The rest of what the page knows of a run. */
 export interface Story {
   readonly header: TraceHeader;
@@ -122,6 +129,10 @@ export interface Story {
   readonly sequence?: readonly SequenceRow[] | undefined;
   /** Set if the sequence's `from` and `to` are positions in this list, and not endpoints. */
   readonly lifelines?: readonly Lifeline[] | undefined;
+  /** Added by the worker if the scenario sets latencies between a few zones. */
+  readonly zoneLatencies?: readonly ZoneLatency[] | undefined;
+  /** Added by the worker if there are any: the events at which stale reads completed. */
+  readonly staleReads?: ReadonlySet<number> | undefined;
   /** By node, in order of time. */
   readonly spans: readonly (readonly Span[])[];
   readonly faults: readonly FaultSpan[];

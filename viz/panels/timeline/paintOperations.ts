@@ -63,7 +63,8 @@ function paintBar(picture: Picture, { operation, left, right, top, height }: Ope
   const outcome = run.outcomeOf(operation);
   const [from, to] = [Math.max(-4, left), Math.min(width + 4, right)];
   const bar = Math.max(1.5, height - 2);
-  context.fillStyle = picture.color(outcomeTokens[outcome]);
+  const isStale = run.story.staleReads?.has(run.operations.end[operation] as number) === true;
+  context.fillStyle = picture.color(isStale ? "--stale" : outcomeTokens[outcome]);
   context.globalAlpha = outcome === "ok" || outcome === "mismatch" ? (height < ROW ? 0.5 : 0.24) : height < ROW ? 0.7 : 0.42;
   if (height < ROW) context.fillRect(from, top, to - from, bar);
   else {
@@ -102,4 +103,17 @@ function paintCounts(picture: Picture, lane: Lane): void {
     }
   }
   context.globalAlpha = 1;
+  paintStaleCounts(picture, lane, room / most);
+}
+
+/** Stale reads cover their share of each column of successes. */
+function paintStaleCounts(picture: Picture, lane: Lane, heightOfOne: number): void {
+  const counts = new Map<number, number>();
+  for (const event of picture.view.run.story.staleReads ?? []) {
+    const column = Math.floor(picture.xOf(event) / 2);
+    if (event >= picture.firstEvent && event <= picture.lastEvent) counts.set(column, (counts.get(column) ?? 0) + 1);
+  }
+  picture.context.fillStyle = picture.color("--stale");
+  for (const [column, count] of counts)
+    picture.context.fillRect(column * 2, lane.top + lane.height - 3, 1.6, -Math.max(1, count * heightOfOne));
 }

@@ -10,6 +10,7 @@ import { axisKinds, axisTitles } from "../../model/layout/axis.ts";
 import { tickText } from "../../model/layout/clocktext.ts";
 import { clientSpanAt, isOfWorkload } from "../../model/indexing/clientLanes.ts";
 import { termToken } from "../../model/layout/palette.ts";
+import { nodeOrder } from "../../model/layout/nodeOrder.ts";
 import type { Panel, View } from "../../view.ts";
 import { hasTerms } from "../cluster.ts";
 import { laneWords } from "../clusterWords.ts";
@@ -103,7 +104,11 @@ class TimelinePanel implements Panel {
     const arePrograms = overviewTabs.includes(CLIENTS_TAB) && clients.filter(isOfWorkload).length === clientLanes.length;
     const endpoints = clientLanes.map(({ endpoint }) => endpoint);
     const lanes = lanesFor(height, nodes.length, this.#rowOf, clients.length > 0, endpoints);
-    return arePrograms && lanes.height > height ? lanesFor(height, nodes.length, this.#rowOf, false, endpoints) : lanes;
+    const isCrowded = arePrograms && lanes.height > height;
+    const chosen = isCrowded ? lanesFor(height, nodes.length, this.#rowOf, false, endpoints) : lanes;
+    const ordered = [...chosen.nodes];
+    nodeOrder(this.#view.run).forEach((node, at) => (ordered[node] = chosen.nodes[at]!));
+    return { ...chosen, nodes: ordered };
   }
 
   #head(showSequence: (() => void) | undefined): HTMLElement {

@@ -1,0 +1,46 @@
+/** Which log entries conflict with the newest leader's log. The majority does not decide that: see Raft's Figure 8. */
+import type { Run } from "../run.ts";
+import type { OpenField } from "../wire.ts";
+import { termOf, variants } from "./entries.ts";
+import { isLeading } from "./roles.ts";
+
+export interface Leader {
+  readonly node: number;
+  /** -1 if the protocol shows none. */
+  readonly term: number;
+}
+
+/** The leader of the highest term so far, even if it has since crashed or stepped down. */
+export function newestLeader({ story, partitionLeaders }: Run, field: string, event: number): Leader | undefined {
+  const leaders = field.includes("/")
+    ? story.partLeaders.filter(({ part }) => field.startsWith(`${part}/`))
+    : [
+        ...story.spans.flatMap((spans) => spans.filter(({ role, status }) => status === "up" && isLeading(role))),
+        ...partitionLeaders
+          .filter(({ label }) => label.split(", ").includes(field))
+          .map((span) => ({ ...span, term: -1 })),
+      ];
+  const earlier = leaders.filter(({ from }) => from <= event);
+  return earlier.sort((a, b) => a.term - b.term || a.from - b.from).at(-1);
+}
+
+export interface LogRows {
+  readonly of: readonly OpenField[];
+  /** The position of the first entry in each of them. */
+  readonly top: number;
+  readonly parting: number | undefined;
+}
+
+/** By node. Without a leader's entry to compare with, no entry is preferred, and all that disagree are marked. */
+export function conflictsAt(position: number, { of, top, parting }: LogRows, leader: Leader | undefined): boolean[] {
+  const entries = of.map((log) => (log.type === "log" ? (log.entries[position - top] ?? undefined) : undefined));
+  const variant = variants(entries);
+  const log = leader && of[leader.node];
+  return entries.map((entry, node) => {
+    if (entry === undefined) return false;
+    if (leader !== undefined && entries[leader.node] !== undefined) return variant[node] !== variant[leader.node];
+    if (leader === undefined || log?.type !== "log" || position < log.length) return variant.some((one) => one > 0);
+    // Past the end of the leader's log, it will overwrite the entries of earlier terms.
+    return termOf(entry) >= 0 && leader.term >= 0 ? termOf(entry) < leader.term : position >= (parting ?? Infinity);
+  });
+}

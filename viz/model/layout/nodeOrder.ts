@@ -1,0 +1,38 @@
+/** The order of columns and lanes. In a large cluster, the story's nodes come first, so that they need no scrolling. */
+import type { Run } from "../run.ts";
+import { isLeading } from "./roles.ts";
+
+/** Up to this many nodes keep their order. */
+const FEW = 9;
+
+const orders = new WeakMap<Run, readonly number[]>();
+
+export function nodeOrder(run: Run): readonly number[] {
+  if (!orders.has(run))
+    orders.set(run, [...new Set([...(run.nodes.length > FEW ? storyNodes(run) : []), ...run.nodes.keys()])]);
+  return orders.get(run)!;
+}
+
+/** Reorders a list that has an item for each node. */
+export const inNodeOrder = <Item>(run: Run, items: readonly Item[]): Item[] =>
+  nodeOrder(run).map((node) => items[node]!);
+
+/** The most important first: those of a violation, the leaders, those that a step names, and the targets of faults. */
+function storyNodes(run: Run): number[] {
+  const { summary, troubles, faults } = run.story;
+  const steps =
+    summary === undefined ? [] : [...summary.steps.slice(summary.focus, summary.focus + 1), ...summary.steps];
+  const named = (names: readonly string[] = []): number[] => names.map((name) => run.nodes.indexOf(name));
+  const leadersAt = (event: number): number[] =>
+    [...run.nodes.keys()].filter((node) => isLeading(run.roleAt(node, event)?.role ?? ""));
+  const lists = [
+    named(troubles[0]?.nodes),
+    ...steps.map(({ event }) => leadersAt(event)),
+    ...steps.map(({ mentions }) => named(mentions?.names)),
+    ...faults.filter(({ did }) => did).map(({ nodes }) => nodes),
+    ...steps.map(({ event }) => [run.nodeOf(event)]),
+  ];
+  return lists
+    .map((nodes) => nodes.filter((node) => node >= 0 && !run.isClient(node)))
+    .flatMap((nodes) => (nodes.length > FEW ? [] : nodes));
+}

@@ -1,0 +1,40 @@
+/** Zones around an ellipse, so that the link between any two of them is visible. */
+import { RIM, TITLE, type Area } from "./areas.ts";
+import type { Cell, Section } from "./arrange.ts";
+import { homeAngle } from "./cluster.ts";
+
+/** More zones have too many links to label. */
+export const MOST_ZONES = 7;
+
+/** Between two zones, for the label of their link. */
+const GAP = { x: 44, y: 16 };
+/** The average width of a letter in a zone's name. */
+const LETTER = 6.4;
+/** Keeps rounding errors from making a row too narrow. */
+const SLACK = 0.5;
+
+/** An area for each section, just large enough for its nodes. Undefined if they would overlap. */
+export function ringFor(sections: readonly Section[], whole: Area, cell: Cell): Area[] | undefined {
+  const angles = sections.map((_, at) => homeAngle(at, sections.length));
+  const [xs, ys] = [stretched(angles.map(Math.cos)), stretched(angles.map(Math.sin))];
+  const areas = sections.map(({ nodes, name }, at): Area => {
+    const columns = nodes.length <= 3 ? nodes.length : Math.ceil(Math.sqrt(nodes.length));
+    const width = Math.max(columns * 2 * cell.half, name.length * LETTER) + 2 * RIM + SLACK;
+    const height = Math.ceil(nodes.length / columns) * (cell.above + cell.below) + 2 * RIM + TITLE + SLACK;
+    const [left, top] = [whole.left + xs[at]! * (whole.width - width), whole.top + ys[at]! * (whole.height - height)];
+    return { left, top, width, height };
+  });
+  const fits = (area: Area, at: number): boolean =>
+    area.width <= whole.width && area.height <= whole.height && areas.slice(0, at).every((one) => areApart(one, area));
+  return areas.every(fits) ? areas : undefined;
+}
+
+/** Scaled to reach from 0 to 1. */
+function stretched(values: readonly number[]): number[] {
+  const [least, most] = [Math.min(...values), Math.max(...values)];
+  return values.map((value) => (most - least < 1e-9 ? 0.5 : (value - least) / (most - least)));
+}
+
+const areApart = (a: Area, b: Area): boolean =>
+  Math.max(a.left - b.left - b.width, b.left - a.left - a.width) >= GAP.x ||
+  Math.max(a.top - b.top - b.height, b.top - a.top - a.height) >= GAP.y;
