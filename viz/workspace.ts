@@ -242,7 +242,9 @@ export class Workspace {
   /** By what is different, where the run that it came from is open as well. */
   #titleOf(run: OpenRun): string {
     const parent = parentAmong(run, this.#runs, nameOf);
-    return changeOf(nameOf(run), parent && nameOf(parent));
+    const { protocol } = nameOf(run);
+    const isNamed = parent === undefined && this.#runs.some((other) => nameOf(other).protocol !== protocol);
+    return `${isNamed ? `${protocol}: ` : ""}${changeOf(nameOf(run), parent && nameOf(parent))}`;
   }
 
   #tab(run: OpenRun): HTMLElement {

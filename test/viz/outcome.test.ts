@@ -81,6 +81,11 @@ test.each<[RunOutcome, RunOutcome, string]>([
     outcome("pass", 1, 1),
     "The change is a trade-off: linearizable now holds, but writes.lost rose from 0 to 1.",
   ],
+  [
+    outcome("pass", 0, 0.7),
+    outcome("fail", 0, 1),
+    "The change is a trade-off: linearizable is now violated, but availability rose from 70% to 100%.",
+  ],
   [outcome("fail", 0, 1), outcome("unknown", 0, 1), "No clear difference: not every check has a verdict in both runs."],
 ])("a comparison says whether the change helped (%#)", (a, b, headline) => {
   expect(effectOf(a, b, true).headline).toBe(headline);
@@ -88,10 +93,19 @@ test.each<[RunOutcome, RunOutcome, string]>([
 
 test("two unrelated runs are compared without speaking of a change", () => {
   const { headline, contrasts } = effectOf(outcome("fail", 3, 1), outcome("pass", 0, 1), false);
-  expect(headline).toBe("Run b did better: linearizable now holds.");
+  expect(headline).toBe("In these runs: run b is better on the linearizable check and writes.lost (0 against 3).");
   expect(contrasts.map(({ name, a, b, change }) => [name, a, b, change])).toEqual([
     ["linearizable", "violated", "holds", "better"],
     ["writes.lost", "3", "0", "better"],
     ["availability", "100%", "100%", undefined],
   ]);
+});
+
+test("a lower bound can be the worse figure, but never the better one", () => {
+  const withLatency = (value: number, isLowerBound?: true): RunOutcome => ({
+    checks: outcome("pass", 0, 1).checks,
+    metrics: { "latency.p99": { value, unit: "duration", better: "lower", ...(isLowerBound && { isLowerBound }) } },
+  });
+  expect(effectOf(withLatency(2e9), withLatency(1e9, true), true).result).toBe("same");
+  expect(effectOf(withLatency(1e9), withLatency(2e9, true), true).headline).toContain("rose from 1s to ≥ 2s");
 });

@@ -7,6 +7,7 @@ import { EventLookup } from "../../sim/trace/lookup.ts";
 import type { Compared, SideTwins } from "./data.ts";
 import { mergedRows } from "./merge.ts";
 import { partingSentence } from "./parting.ts";
+import { commonGround } from "./sameChecks.ts";
 import { twinsOf } from "./twins.ts";
 
 /** Blocks are read several times, and stay at hand: a worker that compares ends with its answer. `most`: how many events of each run have twins sought. */
@@ -27,6 +28,7 @@ export function compareTraces(a: Trace, b: Trace, wordsOf: (protocol: string) =>
   const untilNs = Math.min(timeA(from + found.a.twin.length), timeB(from + found.b.twin.length));
   const twins = { from, a: before(untilNs, found.a, from, timeA), b: before(untilNs, found.b, from, timeB) };
   return {
+    ...commonGround(a, b),
     parting:
       difference === undefined || difference.event === null
         ? undefined

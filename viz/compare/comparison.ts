@@ -3,6 +3,7 @@ import { h, iconButton } from "../dom.ts";
 import { parseAddress } from "../model/navigation/address.ts";
 import { clusterPanel } from "../panels/cluster.ts";
 import { brand, themeButton, type PageActions } from "../panels/header.ts";
+import { summaryPanel } from "../panels/summary.ts";
 import { whatIfMenu } from "../panels/whatIf.ts";
 import { onThemeChange } from "../theme.ts";
 import type { Panel } from "../view.ts";
@@ -91,9 +92,17 @@ export class Comparison {
       step: (by) => this.#step(by),
       difference: (by) => this.#toDifference(by),
     });
-    this.#panels = [strips, ...stages.flatMap(({ panels }) => panels)];
+    const stories = storiesOf(this.#sides);
+    this.#panels = [strips, ...(stories?.panels ?? []), ...stages.flatMap(({ panels }) => panels)];
     const stage = h("div", { class: "compare-stage" }, ...stages.map(({ element }) => element));
-    const desk = h("main", { class: "compare-desk" }, stage, this.#bar.element, strips.element, this.#rows.element);
+    const desk = h(
+      "main",
+      { class: "compare-desk" },
+      stage,
+      this.#bar.element,
+      strips.element,
+      (stories ?? this.#rows).element,
+    );
     this.element = h("div", { class: "viewer comparison" }, this.#header(a.actions), desk);
     onThemeChange(() => this.#resize(), closed);
     window.addEventListener("hashchange", () => this.#followAddress(), { signal: closed });
@@ -105,7 +114,8 @@ export class Comparison {
     const [a, b] = this.#sides;
     document.title = `${a.run.story.header.scenario} and ${b.run.story.header.scenario} · Splitbrain`;
     this.#toParting();
-    this.#toFailure();
+    this.#toFirstFault();
+    if (this.#isChange) this.#toFailure();
     this.#followAddress();
     this.#observer.observe(this.element);
     this.#resize();
@@ -151,7 +161,7 @@ export class Comparison {
     const summary = comparisonSummary({
       a: a.outcome,
       b: b.outcome,
-      isChange: parentAmong(b, [a], ({ story }) => story.header) === a,
+      isChange: this.#isChange,
       compared: this.#compared,
       goToDivergence: () => this.#toParting(),
     });
@@ -166,6 +176,26 @@ export class Comparison {
     const half = AROUND * run.story.typicalFlightNs;
     this.#go(this.#merged.from);
     session.setWindow(parting.timeNs - half * 0.6, parting.timeNs + half * 1.4);
+  }
+
+  get #isChange(): boolean {
+    const [{ run: a }, { run: b }] = this.#sides;
+    return parentAmong(b, [a], ({ story }) => story.header) === a;
+  }
+
+  /** A fault that both runs meet before they diverge shows no difference, so the divergence stays in view then. */
+  #toFirstFault(): void {
+    const faults = this.#sides.flatMap(({ run }) =>
+      run.story.faults
+        .filter(({ did }) => did)
+        .map(({ begin, end }) => ({ fromNs: run.timeOf(begin), untilNs: run.timeOf(Math.min(end, run.count - 1)) })),
+    );
+    const [first] = faults.filter(({ fromNs }) => fromNs > 0).sort((a, b) => a.fromNs - b.fromNs);
+    if (first === undefined || first.fromNs <= (this.#compared.parting?.timeNs ?? 0)) return;
+    const { session, run } = this.#lead;
+    const margin = Math.max((first.untilNs - first.fromNs) / 4, AROUND * run.story.typicalFlightNs);
+    session.goToTime(first.fromNs);
+    session.setWindow(first.fromNs - margin, first.untilNs + margin);
   }
 
   /** A change is made to see what becomes of a failure, so both runs open there if they have diverged by then. */
@@ -268,6 +298,19 @@ export class Comparison {
       if (text !== location.hash) history.replaceState(null, "", text);
     }, ADDRESS_MS);
   }
+}
+
+/** Different protocols have no events in common, so their stories replace the list of events. */
+function storiesOf(
+  sides: readonly [Side, Side],
+): { readonly element: HTMLElement; readonly panels: Panel[] } | undefined {
+  const [a, b] = sides.map(({ run }) => run.story.header.protocol);
+  const panels =
+    a === b
+      ? []
+      : sides.flatMap((side) => summaryPanel(side, `What happened to ${side.run.story.header.protocol}`) ?? []);
+  if (panels.length < 2) return undefined;
+  return { element: h("div", { class: "compare-stories" }, ...panels.map(({ element }) => element)), panels };
 }
 
 /** One run's half of the stage: its title, its What if menu and its cluster. */

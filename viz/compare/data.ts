@@ -1,4 +1,6 @@
 /** What a comparison of two runs comes to, as the worker tells the page. Everything here survives a structured clone. */
+import type { Check } from "../model/narrative/outcome.ts";
+import type { SettingDifference } from "./settings.ts";
 
 /** How an event of one run stands to the other run. */
 export const likenesses = ["same", "moved", "changed", "alone"] as const;
@@ -38,7 +40,13 @@ export interface MergedRows {
   readonly b: Int32Array;
 }
 
-export interface Compared {
+export interface CommonGround {
+  readonly differences: readonly SettingDifference[];
+  /** For each run, the results of the checks that only the other one's scenario has. */
+  readonly added: { readonly a: readonly Check[]; readonly b: readonly Check[] };
+}
+
+export interface Compared extends CommonGround {
   /** Where the runs go on for longer than is compared: up to when they are. Nanoseconds. */
   readonly untilNs: number | undefined;
   /** Undefined: the runs are equal. */

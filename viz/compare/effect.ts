@@ -1,4 +1,5 @@
 /** Whether the second of two runs turned out better than the first: by verdicts first, then by key figures. */
+import { listOf } from "../../sim/explain/value.ts";
 import {
   measurementOf,
   metricText,
@@ -6,6 +7,7 @@ import {
   type Measurement,
   type RunOutcome,
 } from "../model/narrative/outcome.ts";
+import { PLAIN_NAMES, type RunNames } from "./settings.ts";
 
 /** One verdict or figure of both runs. */
 export interface Contrast {
@@ -16,6 +18,7 @@ export interface Contrast {
   readonly change: "better" | "worse" | undefined;
   /** Verdicts, losses and expected metrics outweigh general performance. */
   readonly isDecisive: boolean;
+  readonly isMetric: boolean;
   /** The difference as a clause: "availability fell from 99% to 80%". */
   readonly clause: string;
 }
@@ -28,27 +31,45 @@ export interface Effect {
 
 /** Shown whenever they were measured. */
 const GENERAL = ["availability", "unavailable.longest", "latency.p99"];
+/** Also shown for two designs. After What if they would mislead: a crashed node sends fewer messages. */
+const COSTS = ["unavailable.worstClient", "latency.p50", "messages.perOperation"];
+/** The table has the rest. */
+const ADVANTAGES_NAMED = 2;
 /** Smaller differences are not called better or worse: for a ratio in percentage points, otherwise relative. */
 const LEAST_POINTS = 0.01;
 const LEAST_SHARE = 0.2;
 
-const openings = {
-  change: { better: "The change helped", worse: "The change made it worse", mixed: "The change is a trade-off" },
-  runs: { better: "Run b did better", worse: "Run b did worse", mixed: "Run b is a trade-off" },
-} as const;
+const openings = { better: "The change helped", worse: "The change made it worse", mixed: "The change is a trade-off" };
 
-/** `isChange`: the second run was derived from the first with What if. */
-export function effectOf(a: RunOutcome, b: RunOutcome, isChange: boolean): Effect {
-  const contrasts = contrastsOf(a, b);
+/** `isChange`: the second run was derived from the first with What if. A run is worse only if nothing in it is better. */
+export function effectOf(a: RunOutcome, b: RunOutcome, isChange: boolean, names = PLAIN_NAMES): Effect {
+  const contrasts = contrastsOf(a, b, isChange ? GENERAL : [...GENERAL, ...COSTS]);
   const changed = contrasts.filter(({ change }) => change !== undefined);
   const decisive = changed.some(({ isDecisive }) => isDecisive) ? changed.filter((one) => one.isDecisive) : changed;
   const [first] = decisive;
   if (first === undefined) return { result: "same", headline: unchanged(a, b, isChange), contrasts };
   const opposite = changed.find(({ change }) => change !== first.change);
-  const result = opposite !== undefined && decisive.includes(opposite) ? "mixed" : first.change!;
-  const opening = openings[isChange ? "change" : "runs"][result];
+  const isSideEffect = isChange && first.change === "better" && first.isDecisive && opposite?.isDecisive === false;
+  const result = opposite === undefined || isSideEffect ? first.change! : "mixed";
+  if (!isChange) return { result, headline: designHeadline(changed, names), contrasts };
+  const opening = openings[result];
   const headline = `${opening}: ${first.clause}${opposite === undefined ? "" : `, but ${opposite.clause}`}.`;
   return { result, headline, contrasts };
+}
+
+/** Names each run's main advantages, with its own figure first. */
+function designHeadline(changed: readonly Contrast[], names: RunNames): string {
+  const clauses = (["worse", "better"] as const).flatMap((change, side) => {
+    const advantages = changed
+      .filter((one) => one.change === change)
+      .slice(0, ADVANTAGES_NAMED)
+      .map(({ name, a, b, isMetric }) => {
+        const [own, other] = side === 0 ? [a, b] : [b, a];
+        return isMetric ? `${name} (${own} against ${other})` : `the ${name} check`;
+      });
+    return advantages.length === 0 ? [] : [`${names[side]} is better on ${listOf(advantages)}`];
+  });
+  return `${clauses.length > 1 ? "A trade-off" : "In these runs"}: ${clauses.join("; ")}.`;
 }
 
 function unchanged(a: RunOutcome, b: RunOutcome, isChange: boolean): string {
@@ -63,12 +84,12 @@ function unchanged(a: RunOutcome, b: RunOutcome, isChange: boolean): string {
 }
 
 /** Decisive ones first. */
-function contrastsOf(a: RunOutcome, b: RunOutcome): Contrast[] {
+function contrastsOf(a: RunOutcome, b: RunOutcome, figures: readonly string[]): Contrast[] {
   const isMetric = (name: string): boolean => (measurementOf(a, name) ?? measurementOf(b, name)) !== undefined;
   const expected = [...new Set([...a.checks, ...b.checks].map(({ name }) => name))];
   const losses = Object.keys({ ...a.metrics, ...b.metrics }).filter((name) => isLoss(name, a) || isLoss(name, b));
   const decisive = [...new Set([...expected.filter(isMetric), ...losses])];
-  const general = GENERAL.filter(
+  const general = figures.filter(
     (name) => !decisive.includes(name) && [a, b].some((run) => (measurementOf(run, name)?.value ?? null) !== null),
   );
   return [
@@ -78,10 +99,12 @@ function contrastsOf(a: RunOutcome, b: RunOutcome): Contrast[] {
   ];
 }
 
-/** Lost writes, or harmful events that the protocol counts, such as duplicates. */
+/** Stale reads, lost writes, or harmful events that the protocol counts, such as duplicates. */
 function isLoss(name: string, run: RunOutcome): boolean {
   const { value, better } = measurementOf(run, name) ?? {};
-  return /^writes\.lost$|\.(count|falseAlarms)$/.test(name) && better === "lower" && (value ?? 0) > 0;
+  return (
+    /^(staleness\.share|writes\.lost)$|\.(count|falseAlarms)$/.test(name) && better === "lower" && (value ?? 0) > 0
+  );
 }
 
 /** Whether the property held, regardless of what the scenario expected. */
@@ -106,6 +129,7 @@ function verdictContrast(name: string, first: RunOutcome, second: RunOutcome): C
     b: textB!,
     change: a === "holds" || a === "violated" ? change : undefined,
     isDecisive: true,
+    isMetric: false,
     clause,
   };
 }
@@ -114,13 +138,24 @@ function metricContrast(name: string, first: RunOutcome, second: RunOutcome, isD
   const [before, after] = [measurementOf(first, name), measurementOf(second, name)];
   const [a, b] = [metricText(first, name), metricText(second, name)];
   const hasRisen = (after?.value ?? 0) > (before?.value ?? 0);
-  const change = changeOf(before, after) ?? limitCrossed(name, first, second);
-  return { name, a, b, change, isDecisive, clause: `${name} ${hasRisen ? "rose" : "fell"} from ${a} to ${b}` };
+  const directed = before && COSTS.includes(name) ? { ...before, better: "lower" as const } : before;
+  const change = changeOf(directed, after) ?? limitCrossed(name, first, second);
+  return {
+    name,
+    a,
+    b,
+    change,
+    isDecisive,
+    isMetric: true,
+    clause: `${name} ${hasRisen ? "rose" : "fell"} from ${a} to ${b}`,
+  };
 }
 
 function changeOf(before: Measurement | undefined, after: Measurement | undefined): Contrast["change"] {
   const [from, to] = [before?.value ?? null, after?.value ?? null];
   if (from === null || to === null || from === to || before?.better === undefined) return undefined;
+  // A lower bound may be the larger value in truth.
+  if ((from < to ? before : after)?.isLowerBound) return undefined;
   const least = before.unit === "ratio" ? LEAST_POINTS : LEAST_SHARE * Math.max(from, to);
   if (Math.abs(to - from) < least) return undefined;
   return to > from === (before.better === "higher") ? "better" : "worse";

@@ -5,6 +5,7 @@ import { worstStatus, type RunOutcome, type Status } from "../model/narrative/ou
 import { figureTable, type Cell } from "../panels/figureTable.ts";
 import type { Compared } from "./data.ts";
 import { effectOf, type Contrast } from "./effect.ts";
+import { differenceText, runNames, type SettingDifference } from "./settings.ts";
 
 const verdictCells: { readonly [Kind in Status]: Cell } = {
   pass: { text: "✓ passed", tone: "good" },
@@ -24,12 +25,24 @@ export interface SummaryOptions {
 }
 
 export function comparisonSummary({ a, b, isChange, compared, goToDivergence }: SummaryOptions): HTMLElement {
-  const { result, headline, contrasts } = effectOf(a, b, isChange);
+  const { added, differences } = compared;
+  const names = runNames(differences);
+  const { result, headline, contrasts } = effectOf(
+    { ...a, checks: [...a.checks, ...added.a] },
+    { ...b, checks: [...b.checks, ...added.b] },
+    isChange,
+    names,
+  );
   const verdicts = [a, b].map((run) => {
     const status = worstStatus(run);
     return status === undefined ? { text: "no verdict" } : verdictCells[status];
   });
-  const columns = [{ name: "verdict", cells: verdicts }, ...contrasts.map(columnOf)];
+  // Verdicts on different expectations cannot be compared.
+  const isShared = added.a.length + added.b.length === 0;
+  const columns = [
+    ...(isShared ? [{ name: "verdict", cells: verdicts }] : []),
+    ...contrasts.map((one) => columnOf(one, isChange)),
+  ];
   const { parting, twins } = compared;
   const divergence =
     parting === undefined
@@ -48,13 +61,33 @@ export function comparisonSummary({ a, b, isChange, compared, goToDivergence }: 
   return h(
     "div",
     { class: "compare-headline" },
-    h("h1", { class: `is-${result}` }, headline),
-    figureTable("Outcomes of both runs", ["a", "b"], columns),
-    divergence,
+    h("h1", { class: isChange && `is-${result}` }, headline),
+    figureTable("Outcomes of both runs", names, columns),
+    differences.length > 0 && differencesLine(differences),
+    !differences.some(({ path }) => path === "protocol") && divergence,
   );
 }
 
-function columnOf({ name, a, b, change }: Contrast): { readonly name: string; readonly cells: readonly Cell[] } {
+const DIFFERENCES_NAMED = 4;
+const LONGEST_VALUE = 50;
+
+function differencesLine(differences: readonly SettingDifference[]): HTMLElement {
+  const named = differences.slice(0, DIFFERENCES_NAMED).map((one) => differenceText(one, LONGEST_VALUE));
+  const rest = differences.length > named.length ? `; and ${differences.length - named.length} more` : "";
+  const title = differences.map((one) => differenceText(one, Infinity)).join("\n");
+  return h(
+    "p",
+    { class: "compare-settings", title },
+    `The runs differ in ${named.join("; ")}${rest}. Each is one seed.`,
+  );
+}
+
+/** Of two designs, neither is the baseline, so the better figure is marked on either side. */
+function columnOf(
+  { name, a, b, change }: Contrast,
+  isChange: boolean,
+): { readonly name: string; readonly cells: readonly Cell[] } {
   if (change === undefined) return { name, cells: [{ text: a }, { text: b }] };
+  if (!isChange && change === "worse") return { name, cells: [{ text: a, note: "better", tone: "good" }, { text: b }] };
   return { name, cells: [{ text: a }, { text: b, note: change, tone: change === "better" ? "good" : "bad" }] };
 }
