@@ -146,5 +146,5 @@ it.each([3, 5, 7])(
 
 it.each(["no-validation", "fast-commit-discarded", "cycle-not-sorted"])("the same schedules expose %s", (name) => {
   const mutant = withMutant(epaxos, name);
-  expect(fc.sample(seeds, 2000).some((seed) => problemOf(play(mutant, 3, seed)) === "diverged")).toBe(true);
+  expect(fc.sample(seeds, 2000).some((seed) => problemOf(play(mutant, 5, seed)) === "diverged")).toBe(true);
 });
