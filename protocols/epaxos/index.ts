@@ -98,6 +98,7 @@ export const epaxos = defineProtocol<State, Message, Timer, Options, Rules, Show
     "validation.conflicted": "Recovery found a conflicting command that such a proposal omits.",
     "recovery.waited": "A recovery had to wait for conflicting commands to commit.",
   },
+  twins: { claims: (m) => (m.type === "PreAccept" ? { [`instance ${m.id}`]: m.command } : undefined) },
   words,
   mutants,
   swarm,
