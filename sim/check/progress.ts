@@ -268,6 +268,7 @@ interface Sentence {
   readonly format: TimeFormat;
 }
 
-function isIdle({ data }: TraceEvent): boolean {
-  return (data as { readonly did?: boolean } | null)?.did === false;
+/** A `heal` counts through the faults that it ends, which may have had no effect. */
+function isIdle({ name, data }: TraceEvent): boolean {
+  return name === "heal" || (data as { readonly did?: boolean } | null)?.did === false;
 }

@@ -114,7 +114,7 @@ export class FaultLog implements TraceSink {
       const { name, nodes, groups, did: found, amid, command } = event.data as FaultData;
       const to = event.name === "block" ? groups?.[1] : undefined;
       const did = found && amid === undefined;
-      if (did) this.lastChangeNs = event.time;
+      if (did && event.name !== "heal") this.lastChangeNs = event.time;
       this.#results.set(event.fault, { name: name ?? event.name, fault: event.name, fromNs: event.time, untilNs: null, nodes, ...(to && { to }), did, ...(command !== undefined && { command }) });
     } else if (event.kind === "crash" && event.fault >= 0) {
       const begun = this.#results.get(event.fault); // One that lay in wait has struck.
