@@ -17,6 +17,7 @@ import { growRows, largeClusterRow, printGrowRow } from "./grow.ts";
 import { busyWords, longTrace, measureReplay } from "./frames.ts";
 import { holdModel, holdTable } from "./hold.ts";
 import { printHunts } from "./hunts.ts";
+import { printLive } from "./live.ts";
 import { median } from "./median.ts";
 import { growth, memoryPerEvent, printGrowth } from "./memory.ts";
 import { exchangeWords, pingPongs } from "./pingpong.ts";
@@ -182,6 +183,7 @@ else if (process.argv[2] === "servers") printServers(fileURLToPath(new URL("../.
 else if (process.argv[2] === "snapshots") await printSnapshots(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "clusters") printClusters(fileURLToPath(new URL("../..", import.meta.url)));
 else if (process.argv[2] === "hunts") await printHunts(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
+else if (process.argv[2] === "live") await printLive(fileURLToPath(new URL("../..", import.meta.url)), row);
 else if (process.argv[2] === "explore") printExplore();
 else if (process.argv[2] === "grow") printGrow();
 else if (process.argv[2] === "nodes") printGrow([largeClusterRow()]);

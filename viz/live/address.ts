@@ -9,7 +9,9 @@ export async function fragmentOf(recording: Recording): Promise<string> {
   const { setups, actions, now, challenge } = recording;
   const areNames = setups.every((setup) => Object.keys(setup).length === 1 && /^[\w-]+$/.test(setup.protocol));
   const isPlain = areNames && actions.length === 0 && (now ?? challenge) === undefined;
-  return isPlain ? `live=${setups.map(({ protocol }) => protocol).join()}` : `session=${await pack(JSON.stringify(recording))}`;
+  return isPlain
+    ? `live=${setups.map(({ protocol }) => protocol).join()}`
+    : `session=${await pack(JSON.stringify(recording))}`;
 }
 
 /** Throws an error for the user. The worker checks the recording's contents. */
@@ -21,7 +23,8 @@ export async function recordingIn(hash: string): Promise<Recording> {
     if (challenge === undefined) throw new Error(`There is no challenge called ${id}.`);
     return { setups: [challenge.setup], actions: [], challenge: id };
   }
-  if (packed === null) return { setups: (parts.get("live") || "raft").split(",").map((protocol) => ({ protocol })), actions: [] };
+  if (packed === null)
+    return { setups: (parts.get("live") || "raft").split(",").map((protocol) => ({ protocol })), actions: [] };
   try {
     return JSON.parse((await unpack(packed)) ?? "");
   } catch {

@@ -25,7 +25,8 @@ export const challenges: readonly Challenge[] = [
     title: "Cause a stale read",
     task: "Every node of this store responds at once, and replicates later. Make a read miss a write that has completed.",
     hint: "Drag a node away from the others. Write at another node, wait for the response, and read at the isolated one.",
-    lesson: "The node responded from its own replica. That keeps it available in a partition, but it cannot know about newer writes.",
+    lesson:
+      "The node responded from its own replica. That keeps it available in a partition, but it cannot know about newer writes.",
     setup: { protocol: "lww-register" },
     contrast: raft,
     isSolved: ({ tally }) => tally.stale > 0,
@@ -35,7 +36,8 @@ export const challenges: readonly Challenge[] = [
     title: "Lose a write with a skewed clock",
     task: "This store keeps the write with the highest timestamp. Use a wrong clock to make it discard an acknowledged write.",
     hint: "Move one node's clock ahead and write there. After the response, write at another node, and let time pass.",
-    lesson: "The older write had the higher timestamp, so every replica kept it. The replicas agree, and the newer write is gone.",
+    lesson:
+      "The older write had the higher timestamp, so every replica kept it. The replicas agree, and the newer write is gone.",
     setup: { protocol: "lww-register" },
     contrast: raft,
     isSolved: (side, actions) => losesWrite(side) && uses(actions, "skew") && !uses(actions, "wipe"),
@@ -47,7 +49,10 @@ export const challenges: readonly Challenge[] = [
     hint: "Isolate the primary database and write there at once. Skip ahead until another is promoted, heal the network, and skip again.",
     lesson: "The new primary never received the write, and the old one discarded it when it rejoined.",
     setup: { protocol: "primary-backup-kv", options: { replication: "asynchronous" } },
-    contrast: { name: "majority replication", setup: { protocol: "primary-backup-kv", options: { replication: "majority" } } },
+    contrast: {
+      name: "majority replication",
+      setup: { protocol: "primary-backup-kv", options: { replication: "majority" } },
+    },
     isSolved: (side, actions) => losesWrite(side) && !uses(actions, "wipe"),
   },
   {
@@ -55,7 +60,8 @@ export const challenges: readonly Challenge[] = [
     title: "Read from a deposed leader",
     task: "This Raft has a bug: a leader serves reads without confirming that it still leads. Get a stale read from it.",
     hint: "Isolate the leader, and wait until the others elect a new one. Write at the new leader, then read at the old one.",
-    lesson: "A partitioned leader does not know that it has been replaced. Correct Raft contacts a majority before each read.",
+    lesson:
+      "A partitioned leader does not know that it has been replaced. Correct Raft contacts a majority before each read.",
     setup: { protocol: "raft", options: { mutant: "local-reads" } },
     contrast: { ...raft, name: "correct Raft" },
     isSolved: ({ tally }) => tally.stale > 0,
@@ -65,7 +71,8 @@ export const challenges: readonly Challenge[] = [
     title: "Break Raft with one lost disk",
     task: "This Raft is correct, but it trusts its disks. Erase only one, and get a leader elected that lacks a committed write.",
     hint: "Isolate a follower and write at the leader. Then crash the leader, erase the other follower's disk, and heal the network.",
-    lesson: "Two majorities share at least one node, and that node forgot the write. A node that lost its disk must rejoin as a new member.",
+    lesson:
+      "Two majorities share at least one node, and that node forgot the write. A node that lost its disk must rejoin as a new member.",
     setup: { protocol: "raft", nodes: 3 },
     isSolved: ({ violated }, actions) =>
       violated.includes("leader completeness") && actions.filter(({ type }) => type === "wipe").length === 1,

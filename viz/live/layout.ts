@@ -32,10 +32,12 @@ export const between = (a: Point, b: Point, share: number): Point => ({
 });
 
 export function layOut(groups: readonly number[], width: number, height: number): Layout {
-  const circles = [...new Set(groups)].toSorted((a, b) => a - b).map((group) => {
-    const slots = [...groups.keys()].filter((slot) => groups[slot] === group);
-    return { group, slots, size: 2 * (ringOf(slots.length) + MARGIN) + GAP };
-  });
+  const circles = [...new Set(groups)]
+    .toSorted((a, b) => a - b)
+    .map((group) => {
+      const slots = [...groups.keys()].filter((slot) => groups[slot] === group);
+      return { group, slots, size: 2 * (ringOf(slots.length) + MARGIN) + GAP };
+    });
   const arrangements = circles.map((_, last) => {
     const rows = circles.flatMap((__, at) => (at % (last + 1) === 0 ? [circles.slice(at, at + last + 1)] : []));
     const widths = rows.map((row) => sum(row.map(({ size }) => size)));
@@ -53,7 +55,7 @@ export function layOut(groups: readonly number[], width: number, height: number)
       const x = width / 2 + scale * (before + size / 2 - widths[at]! / 2) + space * (column - (row.length - 1) / 2);
       const ring = scale * ringOf(slots.length);
       for (const [position, slot] of slots.entries()) {
-        const angle = (2 * Math.PI * (position - (slots.length === 2 ? 0.5 : 0))) / slots.length;
+        const angle = (2 * Math.PI * (position - (slots.length % 2 === 0 ? 0.5 : 0))) / slots.length;
         nodes[slot] = { x: x + ring * Math.sin(angle), y: y - ring * Math.cos(angle) };
       }
       return { group, x, y, radius: (scale * (size - GAP)) / 2 };

@@ -4,6 +4,7 @@ import { h, iconButton, isNarrow } from "../dom.ts";
 import { regrouped } from "./layout.ts";
 import type { Player } from "./player.ts";
 import { DELAY_NS, SKEW_NS, type Action, type MessageView, type NodeView } from "./wire.ts";
+import { verbText } from "./words.ts";
 
 type Choice = readonly [label: string, action: Action];
 
@@ -24,10 +25,11 @@ export class Menu {
     const { name, operations, timers, status } = nodes[slot]!;
     const calls = operations
       .toSorted((a, b) => Number(b === "write") - Number(a === "write"))
-      .map((f): Choice => [`${f.charAt(0).toUpperCase()}${f.slice(1)} ${key}`, { type: "call", slot, f, key }]);
-    const fires = (status === "up" ? timers : []).map(
-      (one): Choice => [`Fire ${one.name} ${one.key && `(${one.key}) `}timer`, { type: "fire", side, slot, timer: one.name, key: one.key }],
-    );
+      .map((f): Choice => [`${verbText(f)} ${key}`, { type: "call", slot, f, key }]);
+    const fires = (status === "up" ? timers : []).map((one): Choice => [
+      `Fire ${one.name} ${one.key && `(${one.key}) `}timer`,
+      { type: "fire", side, slot, timer: one.name, key: one.key },
+    ]);
     this.show(name, anchor, [
       this.#group("Client", calls, "is-calls"),
       this.#group("Node", processChoices(status, slot)),
@@ -66,7 +68,12 @@ export class Menu {
       };
       return h("button", { type: "button", class: "live-button", click }, text);
     });
-    return h("div", { class: `live-choices ${kind}`, role: "group", "aria-label": label }, h("span", {}, label), h("div", {}, ...buttons));
+    return h(
+      "div",
+      { class: `live-choices ${kind}`, role: "group", "aria-label": label },
+      h("span", {}, label),
+      h("div", {}, ...buttons),
+    );
   }
 }
 

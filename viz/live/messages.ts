@@ -30,7 +30,10 @@ export class Messages {
       if (from === undefined || to === undefined) continue;
       const button = this.#buttons.get(one.id) ?? this.element.appendChild(this.#create(one.id));
       this.#buttons.set(one.id, button);
-      const hue = clients.some(({ name }) => name === one.from || name === one.to) ? "client" : this.#hueOf(one);
+      const hue =
+        one.message === "reply" || clients.some(({ name }) => name === one.from || name === one.to)
+          ? "client"
+          : this.#hueOf(one);
       const isReply = one.message === "reply" || !familyOf(one.message).endsWith(one.message.split("/").at(-1)!);
       setAttribute(button, "class", isReply ? "live-message is-reply" : "live-message");
       setAttribute(button, "aria-label", `${one.message} from ${one.from} to ${one.to}`);

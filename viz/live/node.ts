@@ -37,21 +37,38 @@ export class NodeFigure {
     h("div", { class: "live-label" }, this.#name, this.#role, this.#value),
   );
 
-  show(node: NodeView, client: ClientView | undefined, at: Point, { termName, key }: { termName: string; key: string }): void {
-    const { name, status, role, term, value, skewNs, timers: [timer] } = node;
+  show(node: NodeView, client: ClientView | undefined, at: Point, termName: string): void {
+    const {
+      name,
+      status,
+      role,
+      term,
+      value,
+      skewNs,
+      timers: [timer],
+    } = node;
     const isLong = name.length > LONGEST_NAME;
-    const standing = [status === "paused" ? status : role, term >= 0 && `${termName} ${term}`].filter(Boolean).join(" · ");
+    const standing = [status === "paused" ? status : role, term >= 0 && `${termName} ${term}`]
+      .filter(Boolean)
+      .join(" · ");
     const label = status === "down" ? "crashed" : standing;
-    setAttribute(this.element, "class", `live-node is-${status}${isLeading(role) && status !== "down" ? " is-leader" : ""}`);
+    setAttribute(
+      this.element,
+      "class",
+      `live-node is-${status}${isLeading(role) && status !== "down" ? " is-leader" : ""}`,
+    );
     setAttribute(this.element, "style", `${placedAt(at)};--hue:var(${term < 0 ? "--accent" : termToken(term)})`);
     setText(this.button, isLong ? `${name.slice(0, 2)}${/\d*$/.exec(name)![0]}` : name);
     setAttribute(this.button, "aria-label", [name, label].filter(Boolean).join(", "));
     setAttribute(this.button, "title", timer && `The ring shows its ${timer.name} timer`);
     setText(this.#name, isLong ? name : "");
     setText(this.#role, label);
-    setText(this.#value, value === undefined ? "" : `${key} ${value === "empty" ? "" : "= "}${value}${node.isStale ? " · stale" : ""}`);
+    setText(this.#value, node.isStale ? `${value} · stale` : value);
     setAttribute(this.#value, "class", node.isStale ? "live-value is-stale" : "live-value");
-    setText(this.#clock, Math.abs(skewNs) < 1e6 ? "" : `clock ${skewNs > 0 ? "+" : "−"}${formatDuration(Math.abs(skewNs))}`);
+    setText(
+      this.#clock,
+      Math.abs(skewNs) < 1e6 ? "" : `clock ${skewNs > 0 ? "+" : "−"}${formatDuration(Math.abs(skewNs))}`,
+    );
     const left = timer === undefined ? 0 : Math.min(1, timer.leftNs / Math.max(1, timer.lengthNs));
     setAttribute(this.#ring, "stroke-dasharray", `${(100 * left).toFixed(1)} 100`);
     showClient(this.#client, client);

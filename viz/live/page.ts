@@ -26,8 +26,16 @@ export class LivePage {
   readonly #tabs = h("div", { class: "live-tabs" });
   readonly #compare = h("span", { class: "live-compare" });
   readonly #problem = h("div", { class: "live-problem callout is-bad", role: "alert" });
-  readonly #key = h("select", { class: "live-select", "aria-label": "Key" }, ...KEYS.map((key) => h("option", { value: key }, `Key ${key}`)));
-  readonly #heal = button("Heal the network", () => this.#player.send({ do: "act", action: { type: "partition", groups: [] } }), "live-heal");
+  readonly #key = h(
+    "select",
+    { class: "live-select", "aria-label": "Key" },
+    ...KEYS.map((key) => h("option", { value: key }, `Key ${key}`)),
+  );
+  readonly #heal = button(
+    "Heal the network",
+    () => this.#player.send({ do: "act", action: { type: "partition", groups: [] } }),
+    "live-heal",
+  );
   #panels: readonly SidePanel[] = [];
 
   constructor(actions: PageActions, closed: AbortSignal) {
@@ -39,7 +47,16 @@ export class LivePage {
     this.element = h(
       "div",
       { class: "live is-loading" },
-      h("header", { class: "live-head" }, brand(actions.home), h("h1", {}, "Live cluster"), this.#compare, this.#key, sharing, themeButton(closed)),
+      h(
+        "header",
+        { class: "live-head" },
+        brand(actions.home),
+        h("h1", {}, "Live cluster"),
+        this.#compare,
+        this.#key,
+        sharing,
+        themeButton(closed),
+      ),
       this.#problem,
       h("main", {}, h("div", { class: "live-clusters" }, this.#tabs, this.#sides, this.#heal), this.#story.element),
       this.#transport.element,
@@ -47,7 +64,6 @@ export class LivePage {
     );
     this.#key.addEventListener("change", () => void player.send({ do: "select", key: this.#key.value }));
     player.onChange = () => this.#show();
-    addEventListener("resize", player.onChange, { signal: closed });
     closed.addEventListener("abort", () => {
       player.close();
       for (const { stage } of this.#panels) stage.close();
@@ -75,11 +91,20 @@ export class LivePage {
   #show(): void {
     const { frame, problem, setups } = this.#player;
     renderIfChanged(this.#problem, problem, () =>
-      problem === undefined ? [] : [h("pre", {}, problem), frame === undefined && h("a", { class: "live-button", href: "#live" }, "Start a new session")],
+      problem === undefined
+        ? []
+        : [
+            h("pre", {}, problem),
+            frame === undefined && h("a", { class: "live-button", href: "#live" }, "Start a new session"),
+          ],
     );
     if (frame === undefined) return;
     setAttribute(this.element, "class", frame.sides.length > 1 ? "live is-comparing" : "live");
-    if (renderIfChanged(this.#sides, setups, () => this.#buildSides(frame))) this.#select(0);
+    const focused = this.#panels.findIndex(({ element }) => element.contains(document.activeElement));
+    if (renderIfChanged(this.#sides, setups, () => this.#buildSides(frame))) {
+      this.#select(this.#panels[focused] === undefined ? setups.length - 1 : focused);
+      this.#panels[focused]?.element.querySelector("select")?.focus();
+    }
     for (const [side, panel] of this.#panels.entries()) panel.show(frame.sides[side]!);
     this.#heal.hidden = new Set(frame.groups).size < 2;
     if (document.activeElement !== this.#key) this.#key.value = frame.key;
@@ -91,13 +116,10 @@ export class LivePage {
     const player = this.#player;
     for (const { stage } of this.#panels) stage.close();
     this.#panels = sides.map((_, side) => new SidePanel(player, this.#menu, side));
-    this.#compare.replaceChildren(sides.length < MOST_SIDES ? protocolPicker(player, sides.length, "Compare with…") : "");
-    const tabs = sideNames(sides).map((name, side) =>
-      button(name, () => {
-        this.#select(side);
-        this.#show();
-      }),
+    this.#compare.replaceChildren(
+      sides.length < MOST_SIDES ? protocolPicker(player, sides.length, "Compare with…") : "",
     );
+    const tabs = sideNames(sides).map((name, side) => button(name, () => this.#select(side)));
     this.#tabs.replaceChildren(...(sides.length > 1 ? tabs : []));
     return this.#panels.map(({ element }) => element);
   }

@@ -1,6 +1,6 @@
 /** The page's end of a live session: it sends commands to the worker, and advances time while playing. */
 import type { CarriedModule } from "../model/navigation/carried.ts";
-import type { Command, Frame, LiveAnswer, Recording, Setup } from "./wire.ts";
+import type { Command, Frame, LiveAnswer, Recording, Setup, SideOptions } from "./wire.ts";
 
 /** By default a message is in flight for about half a second. */
 export const SPEEDS = [1 / 100, 1 / 25, 1 / 5, 1, 10] as const;
@@ -10,6 +10,7 @@ const LONGEST_FRAME_MS = 100;
 export class Player {
   frame: Frame | undefined;
   protocols: readonly string[] = [];
+  options: readonly SideOptions[] = [];
   setups: readonly Setup[] = [];
   challenge: string | undefined;
   problem: string | undefined;
@@ -41,13 +42,16 @@ export class Player {
     return this.send({ do: "open", recording, modules: this.#modulesOf(JSON.stringify(recording)) });
   }
 
-  /** Replaces, adds or removes one side, and repeats the actions that were not specific to it. */
+  /** Replaces, adds or removes one side, and repeats the actions. Those on its messages and timers must still fit. */
   setSide(side: number, setup: Setup | undefined): Promise<LiveAnswer> {
     const { recording } = this;
     const setups = setup === undefined ? this.setups.toSpliced(side, 1) : this.setups.toSpliced(side, 1, setup);
+    const [before, after] = [this.setups[side], setup].map((one) => JSON.stringify([one?.protocol, one?.["nodes"]]));
     const actions = recording.actions
-      .filter((action) => !("side" in action) || action.side !== side)
-      .map((action) => ("side" in action && action.side > side && !setup ? { ...action, side: action.side - 1 } : action));
+      .filter((action) => !("side" in action) || action.side !== side || before === after)
+      .map((action) =>
+        "side" in action && action.side > side && !setup ? { ...action, side: action.side - 1 } : action,
+      );
     const now = actions.length === 0 ? undefined : recording.now;
     return this.open({ setups, actions, now, challenge: side === 0 ? undefined : this.challenge });
   }
@@ -60,6 +64,7 @@ export class Player {
     if (command.do === "open") ({ setups: this.setups, challenge: this.challenge } = command.recording);
     if (command.do !== "advance") this.problem = undefined;
     this.protocols = answer.protocols ?? this.protocols;
+    this.options = answer.options ?? this.options;
     this.frame = answer.frame;
     this.onChange();
     if (!this.isPlaying || command.do !== "advance") this.onRecorded();
@@ -72,7 +77,7 @@ export class Player {
     this.#seeking = to;
     this.play(false);
     if (isBusy) return;
-    for (let sent; sent !== this.#seeking; ) await this.send({ do: "seek", to: (sent = this.#seeking) });
+    for (let sent; sent !== this.#seeking;) await this.send({ do: "seek", to: (sent = this.#seeking) });
     this.#seeking = undefined;
     this.onChange();
   }
@@ -88,6 +93,7 @@ export class Player {
 
   play(isPlaying: boolean): void {
     this.isPlaying = isPlaying;
+    if (isPlaying) this.problem = undefined;
     this.onChange();
     if (!isPlaying) this.onRecorded();
     void this.#tick();
@@ -108,7 +114,7 @@ export class Player {
     if (this.#isTicking) return;
     this.#isTicking = true;
     const isRunning = (): boolean => this.isPlaying && this.#holds.size === 0;
-    for (let last: number | undefined; isRunning(); ) {
+    for (let last: number | undefined; isRunning();) {
       const now = await new Promise(requestAnimationFrame);
       const elapsedMs = Math.min(LONGEST_FRAME_MS, now - (last ?? now));
       last = now;

@@ -1,7 +1,11 @@
 const rendered = new WeakMap<Element, string>();
 
 /** Rebuilds an element's children only if their data has changed, so that focus and hover survive a frame. */
-export function renderIfChanged(element: Element, data: unknown, build: () => (Node | string | false | undefined)[]): boolean {
+export function renderIfChanged(
+  element: Element,
+  data: unknown,
+  build: () => (Node | string | false | undefined)[],
+): boolean {
   const text = JSON.stringify(data) ?? "";
   if (rendered.get(element) === text) return false;
   rendered.set(element, text);

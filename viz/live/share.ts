@@ -26,12 +26,28 @@ export async function share(player: Player, menu: Menu, anchor: Element, actions
   const isLocal = ["127.0.0.1", "localhost", ""].includes(location.hostname);
   const scenarios = exported.flatMap((scenario, side) => [
     h("h3", {}, sideNames(frame.sides)[side]),
-    h("p", {}, h("code", {}, "splitbrain run"), " repeats it with the digest ", h("code", { class: "live-digest" }, scenario.digest), "."),
-    h("div", { class: "live-row" }, button("Download scenario", () => actions.saveText(scenario)), button("Open in the replay", () => actions.branch(scenario))),
+    h(
+      "p",
+      {},
+      h("code", {}, "splitbrain run"),
+      " repeats it with the digest ",
+      h("code", { class: "live-digest" }, scenario.digest),
+      ".",
+    ),
+    h(
+      "div",
+      { class: "live-row" },
+      button("Download scenario", () => actions.saveText(scenario)),
+      button("Open in the replay", () => actions.branch(scenario)),
+    ),
   ]);
   menu.show("Share this session", anchor, [
     h("div", { class: "live-row" }, link, copy),
-    h("p", {}, `The link contains every action.${isLocal ? " It points to this machine, so send others the scenario." : ""}`),
+    h(
+      "p",
+      {},
+      `The link contains every action.${isLocal ? " It points to this machine, so send others the scenario." : ""}`,
+    ),
     ...scenarios,
   ]);
 }

@@ -2,6 +2,7 @@
 import { h, icon, iconButton } from "../dom.ts";
 import { termToken } from "../model/layout/palette.ts";
 import type { Menu } from "./menu.ts";
+import { showOptions } from "./options.ts";
 import type { Player } from "./player.ts";
 import { renderIfChanged } from "./render.ts";
 import { Stage } from "./stage.ts";
@@ -37,19 +38,39 @@ export class SidePanel {
     const name = sideNames(sides)[side]!;
     this.#menu = menu;
     this.stage = new Stage(player, menu, side);
+    const options: HTMLElement = h(
+      "button",
+      { type: "button", class: "text-button", click: () => showOptions(player, menu, side, options) },
+      "Options",
+    );
+    const toggle = h(
+      "button",
+      { type: "button", class: "text-button live-state-toggle", "aria-expanded": "false" },
+      "State",
+    );
+    toggle.addEventListener("click", () => (toggle.ariaExpanded = String(this.#state.classList.toggle("is-shown"))));
     const head = h(
       "div",
       { class: "live-side-head" },
       protocolPicker(player, side, "Protocol"),
+      options,
+      toggle,
       h("span", { class: "live-settings", title: sides[side]!.settings }, sides[side]!.settings),
       sides.length > 1 && iconButton("cross", `Remove ${name}`, "", () => void player.setSide(side, undefined)),
       this.#checks,
     );
-    this.element = h("section", { class: "live-side", "aria-label": name }, head, this.stage.element, this.stage.messages.legend, this.#state);
+    this.element = h(
+      "section",
+      { class: "live-side", "aria-label": name },
+      head,
+      this.stage.element,
+      this.stage.messages.legend,
+      this.#state,
+    );
   }
 
   show(view: SideView): void {
-    const columns = Math.max(2, Math.floor((this.#state.clientWidth - NAME) / CELL));
+    const columns = Math.max(2, Math.floor((this.stage.width - NAME) / CELL));
     this.stage.show();
     renderIfChanged(this.#checks, view.checks, () => view.checks.map((check) => this.#chip(check)));
     const hasLogs = view.nodes.some(({ cells }) => cells.length > 0);
@@ -65,7 +86,10 @@ export class SidePanel {
   }
 }
 
-const row = (name: string, ...contents: HTMLElement[]): HTMLElement[] => [h("strong", {}, name), h("div", {}, ...contents)];
+const row = (name: string, ...contents: HTMLElement[]): HTMLElement[] => [
+  h("strong", {}, name),
+  h("div", {}, ...contents),
+];
 
 function fieldRows({ nodes }: SideView): HTMLElement[] {
   const rows = nodes.flatMap(({ name, fields }) => row(name, h("code", { title: fields }, fields)));
@@ -75,13 +99,24 @@ function fieldRows({ nodes }: SideView): HTMLElement[] {
 function logRows({ nodes, termName }: SideView, columns: number): HTMLElement[] {
   const logs = nodes.filter(({ cells, operations }) => cells.length + operations.length > 0);
   const lastOf = (cells: readonly Cell[]): number => cells.at(-1)?.index ?? 0;
-  const longest = logs.map(({ cells }) => cells).toSorted((a, b) => lastOf(b) - lastOf(a) || b.length - a.length)[0]!.slice(-columns);
+  const longest = logs
+    .map(({ cells }) => cells)
+    .toSorted((a, b) => lastOf(b) - lastOf(a) || b.length - a.length)[0]!
+    .slice(-columns);
   const first = longest[0]!.index;
   const rows = logs.flatMap(({ name, cells }) => {
     if (first === undefined) return row(name, ...cells.slice(-columns).map((cell) => cellOf(cell, termName)));
     if (lastOf(cells) < first)
       return row(name, h("span", { class: "hint" }, cells.length === 0 ? "empty" : `ends at entry ${lastOf(cells)}`));
-    return row(name, ...longest.map(({ index }) => cellOf(cells.find((cell) => cell.index === index), termName)));
+    return row(
+      name,
+      ...longest.map(({ index }) =>
+        cellOf(
+          cells.find((cell) => cell.index === index),
+          termName,
+        ),
+      ),
+    );
   });
   const notes = [
     first === undefined ? "Newest entries" : first === 1 ? "Logs" : `Logs from entry ${first}`,
@@ -96,5 +131,10 @@ function cellOf(cell: Cell | undefined, termName: string): HTMLElement {
   if (cell === undefined) return h("span", { class: "live-cell" });
   const { index, term, text, state } = cell;
   const title = `Entry${index ? ` ${index}` : ""}${term < 0 ? "" : `, ${termName} ${term}`}: ${text} (${CELL_STATES[state]})`;
-  return h("span", { class: `live-cell is-${state}`, style: `--hue:var(${termToken(term)})`, title }, term >= 0 && h("b", {}, String(term)), text);
+  return h(
+    "span",
+    { class: `live-cell is-${state}`, style: `--hue:var(${termToken(term)})`, title },
+    term >= 0 && h("b", {}, String(term)),
+    text,
+  );
 }

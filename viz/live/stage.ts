@@ -35,13 +35,17 @@ export class Stage {
     this.element.append(this.#ground, this.#clients, ...nodes, this.messages.element, this.#prompt);
     this.#observer = new ResizeObserver(([entry]) => {
       this.#size = entry!.contentRect;
-      this.show();
+      player.onChange();
     });
     this.#observer.observe(this.element);
   }
 
   close(): void {
     this.#observer.disconnect();
+  }
+
+  get width(): number {
+    return this.#size.width;
   }
 
   get #view(): SideView {
@@ -63,12 +67,14 @@ export class Stage {
     setAttribute(this.element, "style", `--zoom:${layout.zoom.toFixed(2)}`);
     for (const [slot, node] of view.nodes.entries()) {
       const [at, client] = [points[slot]!, view.clients.find((one) => one.slot === slot)];
-      this.#figures[slot]!.show(node, client, at, { termName: view.termName, key: this.#player.frame!.key });
+      this.#figures[slot]!.show(node, client, at, view.termName);
       places.set(node.name, at);
       if (client !== undefined) places.set(client.name, { x: at.x, y: at.y - CLIENT_OFFSET * layout.zoom });
     }
     const free = view.clients.filter(({ slot }) => slot === undefined);
-    free.forEach(({ name }, at) => places.set(name, { x: (width * (at + 0.5)) / free.length, y: height - CLIENT_ROW / 2 }));
+    free.forEach(({ name }, at) =>
+      places.set(name, { x: (width * (at + 0.5)) / free.length, y: height - CLIENT_ROW / 2 }),
+    );
     renderIfChanged(this.#clients, [free, width, height], () =>
       free.map((client) => {
         const label = h("span", { style: `max-width:${width / free.length - 4}px` });
@@ -91,7 +97,9 @@ export class Stage {
     return [
       ...islands.map(({ x, y, radius }) => s("circle", { class: kind, cx: x, cy: y, r: radius })),
       s("path", { d: links.join("") }),
-      ...latencies.map(([from, to, ns]) => s("text", { ...between(points[from]!, points[to]!, 0.5) }, formatDuration(ns))),
+      ...latencies.map(([from, to, ns]) =>
+        s("text", { ...between(points[from]!, points[to]!, 0.5) }, formatDuration(ns)),
+      ),
     ];
   }
 
@@ -109,7 +117,9 @@ export class Stage {
     if (this.#drag === undefined) return "";
     const [{ slot }, groups, { nodes }] = [this.#drag, this.#dropped(), this.#view];
     if (groups === undefined)
-      return this.#layout.islands.length > 1 ? "Drag into another circle to reconnect" : "Drag out of the circle to partition";
+      return this.#layout.islands.length > 1
+        ? "Drag into another circle to reconnect"
+        : "Drag out of the circle to partition";
     const others = nodes.filter((_, at) => at !== slot && groups[at] === groups[slot]).map(({ name }) => name);
     return others.length === 0 ? `Release to isolate ${nodes[slot]!.name}` : `Release to join ${others.join(", ")}`;
   }
@@ -143,7 +153,10 @@ export class Stage {
     button.addEventListener("pointerup", release);
     button.addEventListener("pointercancel", release);
     // A click by keyboard has no detail.
-    button.addEventListener("click", ({ detail }) => (!wasDragged || detail === 0) && this.#menu.forNode(this.#side, slot, button));
+    button.addEventListener(
+      "click",
+      ({ detail }) => (!wasDragged || detail === 0) && this.#menu.forNode(this.#side, slot, button),
+    );
     return figure;
   }
 
@@ -153,7 +166,8 @@ export class Stage {
       const pressed = new AbortController();
       this.#player.hold(pressed, true);
       pressed.signal.addEventListener("abort", () => this.#player.hold(pressed, false));
-      for (const type of ["pointerup", "pointercancel"]) addEventListener(type, () => pressed.abort(), { signal: pressed.signal });
+      for (const type of ["pointerup", "pointercancel"])
+        addEventListener(type, () => pressed.abort(), { signal: pressed.signal });
     };
     const click = (): void => {
       const message = this.#view.messages.find((one) => one.id === id);

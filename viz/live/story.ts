@@ -22,9 +22,21 @@ export class StoryPanel {
     tip("Click a message", " to drop or delay it. That is easier while paused."),
   );
   readonly #list = h("ol");
-  readonly #steps = h("div", { class: "live-steps", role: "log", "aria-label": "What happened" }, this.#list, this.#tips);
+  readonly #steps = h(
+    "div",
+    { class: "live-steps", role: "log", "aria-label": "What happened" },
+    this.#list,
+    this.#tips,
+  );
   readonly #summary = h("div", { class: "live-summary" });
-  readonly element = h("section", { class: "live-story", "aria-label": "Story" }, this.#challenge, h("h2", {}, "What happened"), this.#steps, this.#summary);
+  readonly element = h(
+    "section",
+    { class: "live-story", "aria-label": "Story" },
+    this.#challenge,
+    h("h2", {}, "What happened"),
+    this.#steps,
+    this.#summary,
+  );
   #items = new Map<string, HTMLElement>();
   /** A later write can replace a lost one, and the challenge stays solved. */
   #solvedAt = Infinity;
@@ -38,7 +50,9 @@ export class StoryPanel {
     const names = sides.length > 1 ? sideNames(sides) : [];
     this.#tips.hidden = actions.length > 1;
     const isSolvedNow = this.#showChallenge(frame);
-    const lost = sides.flatMap(({ checks }) => checks.filter(({ name, verdict }) => name === "writes.lost" && verdict === "fail"));
+    const lost = sides.flatMap(({ checks }) =>
+      checks.filter(({ name, verdict }) => name === "writes.lost" && verdict === "fail"),
+    );
     const isCompared = sides.length > 1 && sides.some(({ tally }) => tally.ended > 0);
     const [tallies, verdict] = isCompared ? [sides.map(tallyText), tradeOff(sides)] : [[], lost[0]?.detail];
     const isResized = renderIfChanged(this.#summary, [names, tallies, verdict], () => [
@@ -66,16 +80,27 @@ export class StoryPanel {
 
   #item({ at, kind, text, side, outcomes = [] }: Step, names: readonly string[]): HTMLElement {
     const click = (): void => void this.#player.seek(at - 1);
-    const time = h("button", { type: "button", class: "live-when", title: "Rewind to just before this", click }, secondsText(at));
+    const time = h(
+      "button",
+      { type: "button", class: "live-when", title: "Rewind to just before this", click },
+      secondsText(at),
+    );
     const title = h("p", {}, [names[side ?? -1], text].filter(Boolean).join(": "));
-    return h("li", { class: `is-${kind}` }, title, time, ...outcomes.map((one, index) => outcomeLine(one, names[index])));
+    return h(
+      "li",
+      { class: `is-${kind}` },
+      title,
+      time,
+      ...outcomes.map((one, index) => outcomeLine(one, names[index])),
+    );
   }
 
   /** True if it has just been solved. */
   #showChallenge({ sides, actions, now }: Frame): boolean {
     const challenge = challengeOf(this.#player.challenge);
     const applied = actions.filter(({ at }) => at <= now);
-    if (now < this.#solvedAt || applied.length === 0) this.#solvedAt = challenge?.isSolved(sides[0]!, applied) ? now : Infinity;
+    if (now < this.#solvedAt || applied.length === 0)
+      this.#solvedAt = challenge?.isSolved(sides[0]!, applied) ? now : Infinity;
     const isSolved = now >= this.#solvedAt;
     setAttribute(this.#challenge, "class", isSolved ? "live-challenge is-solved" : "live-challenge");
     const build = () => (challenge === undefined ? [] : isSolved ? this.#solved(challenge) : taskOf(challenge));
@@ -89,9 +114,20 @@ export class StoryPanel {
       await player.setSide(1, contrast!.setup);
       await player.send({ do: "advance", by: SKIP_NS });
     };
-    const compare = contrast && player.setups.length === 1 && h("button", { type: "button", class: "live-button is-strong", click }, `Try the same on ${contrast.name}`);
-    const onward = h("a", { class: "live-button", href: next ? `#challenge=${next.id}` : "#live=raft" }, next ? "Next challenge" : "Free play");
-    return [h("h2", {}, icon("check"), `Solved: ${title}`), h("p", {}, lesson), h("div", { class: "live-row" }, compare, onward)];
+    const compare =
+      contrast &&
+      player.setups.length === 1 &&
+      h("button", { type: "button", class: "live-button is-strong", click }, `Try the same on ${contrast.name}`);
+    const onward = h(
+      "a",
+      { class: "live-button", href: next ? `#challenge=${next.id}` : "#live=raft" },
+      next ? "Next challenge" : "Free play",
+    );
+    return [
+      h("h2", {}, icon("check"), `Solved: ${title}`),
+      h("p", {}, lesson),
+      h("div", { class: "live-row" }, compare, onward),
+    ];
   }
 }
 

@@ -9,7 +9,8 @@ import type { Frame } from "./wire.ts";
 const MOST_MARKS = 60;
 const REWIND_NS = 50e6;
 
-const speedText = (speed: number): string => (speed === 1 ? "Real time" : speed < 1 ? `${1 / speed}× slower` : `${speed}× faster`);
+const speedText = (speed: number): string =>
+  speed === 1 ? "Real time" : speed < 1 ? `${1 / speed}× slower` : `${speed}× faster`;
 
 export const button = (label: string, click: () => unknown, kind = ""): HTMLButtonElement =>
   h("button", { type: "button", class: `live-button ${kind}`, click }, label);

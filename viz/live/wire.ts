@@ -30,7 +30,13 @@ export type Action =
   | { readonly type: "call"; readonly slot: number; readonly f: string; readonly key: string }
   /** The group of each slot. A single group heals the network. */
   | { readonly type: "partition"; readonly groups: readonly number[] }
-  | { readonly type: "fire"; readonly side: number; readonly slot: number; readonly timer: string; readonly key: string }
+  | {
+      readonly type: "fire";
+      readonly side: number;
+      readonly slot: number;
+      readonly timer: string;
+      readonly key: string;
+    }
   | ({ readonly type: "drop" | "delay"; readonly side: number } & MessageRef);
 
 export type TimedAction = Action & { readonly at: number };
@@ -71,8 +77,8 @@ export interface NodeView {
   /** The one to draw comes first. */
   readonly timers: readonly TimerView[];
   readonly operations: readonly string[];
-  /** Its value of the selected key; undefined if it is not a replica of that key. */
-  readonly value: string | undefined;
+  /** What it has of the selected key, such as `k1 = 2`. */
+  readonly value: string;
   readonly isStale: boolean;
   readonly cells: readonly Cell[];
   readonly fields: string;
@@ -160,7 +166,22 @@ export type Command =
 
 export type LiveAsk = Command & { readonly type: "live" };
 
+export interface OptionView {
+  readonly name: string;
+  readonly summary: string;
+  /** Its default. */
+  readonly usual: string;
+  readonly choices?: readonly string[] | undefined;
+}
+
+export interface SideOptions {
+  /** The default number of nodes; undefined if the protocol has roles. */
+  readonly size: number | undefined;
+  readonly own: readonly OptionView[];
+}
+
 export interface LiveAnswer {
+  readonly options?: readonly SideOptions[];
   readonly frame?: Frame;
   readonly problem?: string;
   readonly protocols?: readonly string[];

@@ -3,11 +3,15 @@ import { countOf } from "../../sim/explain/units.ts";
 import { listOf } from "../../sim/explain/value.ts";
 import type { CheckView, SideView } from "./wire.ts";
 
+export const verbText = (verb: string): string =>
+  verb === "cas" ? "CAS" : verb.charAt(0).toUpperCase() + verb.slice(1);
+
 /** Each side is named by what sets it apart. */
 export function sideNames(sides: readonly SideView[]): string[] {
   const names = sides.map(({ protocol, settings }) => {
-    const isShared = sides.filter((other) => other.protocol === protocol).length > 1;
-    return isShared && settings !== "" ? `${protocol} (${settings})` : protocol;
+    const { length } = sides.filter((other) => other.protocol === protocol);
+    if (length === 1 || settings === "") return protocol;
+    return length === sides.length ? settings : `${protocol} (${settings})`;
   });
   return names.map((name, at) => (names.indexOf(name) < at ? `${name} #${at + 1}` : name));
 }
@@ -22,9 +26,20 @@ const failuresOf = ({ checks }: SideView): CheckView[] => checks.filter(({ verdi
 
 export function tallyText(side: SideView): string {
   const { ok, ended, pending, stale } = side.tally;
-  const harm = failuresOf(side).filter(({ name }) => stale === 0 || name !== "linearizable").map(checkText);
+  const harm = failuresOf(side)
+    .filter(({ name }) => stale === 0 || name !== "linearizable")
+    .map(checkText);
   const notes = [pending > 0 && `${pending} waiting`, stale > 0 && countOf(stale, "stale read"), ...harm];
   return [`${ok} of ${ended + pending} completed`, ...notes].filter(Boolean).join(", ");
+}
+
+function harmOf(side: SideView): string {
+  const harms = failuresOf(side).map(({ name }) => {
+    if (name === "invariants") return "violated an invariant";
+    if (name === "writes.lost") return "lost an acknowledged write";
+    return name === "linearizable" && side.tally.stale > 0 ? "returned stale data" : `failed the check “${name}”`;
+  });
+  return listOf(harms);
 }
 
 /** Undefined while an operation is pending, or if the sides did not get the same operations or checks. */
@@ -39,9 +54,13 @@ export function tradeOff(sides: readonly SideView[]): string | undefined {
   const intact = sides.filter((side) => !broken.includes(side));
   if (intact.length === 0) return "Every side failed a check.";
   if (broken.length === 0)
-    return best.length < sides.length ? `No check has failed, and ${named(best)} completed the most.` : "No check has failed.";
+    return best.length < sides.length
+      ? `No check has failed, and ${named(best)} completed the most.`
+      : "No check has failed.";
   const failed = broken.flatMap(failuresOf).filter(({ name }) => name !== "invariants");
-  if (!intact.every(({ checks }) => failed.every(({ name }) => checks.some((one) => one.name === name)))) return undefined;
-  if (most(intact) === most(sides)) return `${named(broken)} failed a check without completing more operations.`;
-  return `The trade-off: ${named(best)} completed more operations, but failed a check. ${named(intact)} gave up availability, and failed none.`;
+  if (!intact.every(({ checks }) => failed.every(({ name }) => checks.some((one) => one.name === name))))
+    return undefined;
+  const harm = (some: readonly SideView[]): string => listOf(some.map((one) => `${named([one])} ${harmOf(one)}`));
+  if (most(intact) === most(sides)) return `${harm(broken)}, without completing more operations.`;
+  return `The trade-off: ${named(best)} completed more operations, but ${best.length === 1 ? harmOf(best[0]!) : harm(best)}; ${named(intact)} gave up availability instead.`;
 }

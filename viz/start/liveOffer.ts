@@ -4,7 +4,13 @@ import { challenges } from "../live/challenges.ts";
 
 export function liveOffer(): HTMLElement {
   const cards = challenges.map(({ id, title, setup }, at) =>
-    h("a", { href: `#challenge=${id}` }, h("span", {}, `Challenge ${at + 1}`), h("strong", {}, title), h("code", {}, setup.protocol)),
+    h(
+      "a",
+      { href: `#challenge=${id}` },
+      h("span", {}, `Challenge ${at + 1}`),
+      h("strong", {}, title),
+      h("code", {}, setup.protocol),
+    ),
   );
   return h(
     "section",

@@ -26,17 +26,24 @@ export async function liveOf(args: Args): Promise<Live> {
   if (unfit !== undefined) throw new UsageError(`--${unfit} cannot be used with --live`, "It needs a finished run.");
   const what = args.text("what") ?? "raft";
   const names = existsSync(what) ? [what] : what.split(",").map((name) => name.trim());
-  if (names.length > MOST_SIDES) throw new UsageError(`--live shows at most ${MOST_SIDES} protocols, not ${names.length}`);
-  const unused = loadOptionsOf(args).overrides.find(({ path }) => Object.keys(setupIn({ [path.split(".")[0]!]: 0 })).length === 0);
+  if (names.length > MOST_SIDES)
+    throw new UsageError(`--live shows at most ${MOST_SIDES} protocols, not ${names.length}`);
+  const unused = loadOptionsOf(args).overrides.find(
+    ({ path }) => Object.keys(setupIn({ [path.split(".")[0]!]: 0 })).length === 0,
+  );
   if (unused !== undefined)
-    throw new UsageError(`--set ${unused.path} has no effect with --live`, "You start the operations and the faults yourself.");
+    throw new UsageError(
+      `--set ${unused.path} has no effect with --live`,
+      "You start the operations and the faults yourself.",
+    );
   const loaded: LoadedScenario[] = [];
   for (const name of names) loaded.push(await load(name, args));
   const fragment = await fragmentOf({ setups: loaded.map(setupOf), actions: [] });
   const runs = loaded.map((one) => carriedRun(one, fragment));
   const modules = runs.flatMap((run) => run.modules);
   const twin = modules.find(({ name, text }) => modules.some((other) => other.name === name && other.text !== text));
-  if (twin !== undefined) throw new UsageError(`two different modules are both called ${twin.name}`, "Pass the modules' own paths.");
+  if (twin !== undefined)
+    throw new UsageError(`two different modules are both called ${twin.name}`, "Pass the modules' own paths.");
   return { fragment, page: modules.length === 0 ? undefined : pageOf({ ...runs[0]!, modules }) };
 }
 
@@ -49,17 +56,25 @@ function load(name: string, args: Args): Promise<LoadedScenario> {
   }
   if (isTraceFile(name)) throw new UsageError("--live cannot be used with a trace", "Pass a protocol or a scenario.");
   if (/[./\\]/.test(name) || existsSync(name)) return loadScenario(name, options);
-  throw new UsageError(`there is no protocol '${name}'${didYouMean(name, Object.keys(protocols))}`, "See `splitbrain list protocols`.");
+  throw new UsageError(
+    `there is no protocol '${name}'${didYouMean(name, Object.keys(protocols))}`,
+    "See `splitbrain list protocols`.",
+  );
 }
 
 function setupOf({ scenario, registry }: LoadedScenario): Setup {
   if (scenario.deployment !== undefined || isAsyncNode(scenario.protocol))
-    throw new UsageError("--live cannot run services or async nodes, because it runs in the browser", "Omit --live to see a replay.");
+    throw new UsageError(
+      "--live cannot run services or async nodes, because it runs in the browser",
+      "Omit --live to see a replay.",
+    );
   const setup = setupIn(readData(scenario.source));
   try {
     prepare(setup, registry);
   } catch (error) {
-    throw error instanceof LiveError ? new UsageError(error.message, "Use a smaller one, as with --set nodes=5.") : error;
+    throw error instanceof LiveError
+      ? new UsageError(error.message, "Use a smaller one, as with --set nodes=5.")
+      : error;
   }
   return setup;
 }

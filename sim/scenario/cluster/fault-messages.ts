@@ -44,9 +44,9 @@ export function checkFaultMessages(file: ScenarioFile, protocol: AnyProtocol, re
     if (typeof when === "string" && !Object.hasOwn(protocol.events ?? {}, when))
       check(MESSAGE_TRIGGER.exec(when)?.[2], `faults.${position}.when`);
     if (item === undefined || item.isCommand === true) continue;
-    const path = `faults.${position}.${item.kind}`;
-    if (item.kind === "fireTimer") checkTimer(item.params.value?.timer, `${path}.timer`, protocol, reader);
-    if (["dropMessage", "delayMessage"].includes(item.kind)) check(item.params.value?.message, `${path}.message`);
+    const [path, value] = [`faults.${position}.${item.kind}`, Object(item.params.value)];
+    if (item.kind === "fireTimer") checkTimer(value.timer, `${path}.timer`, protocol, reader);
+    if (["dropMessage", "delayMessage"].includes(item.kind)) check(value.message, `${path}.message`);
     if (item.kind !== "clog") continue;
     const { message, copy } = (item.params.value ?? {}) as { message?: string; copy?: boolean };
     check(message, `faults.${position}.clog.message`);

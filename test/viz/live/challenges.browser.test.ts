@@ -66,7 +66,10 @@ for (const { id, title, contrast } of challenges) {
       if (contrast === undefined) return;
       await press(page, `Try the same on ${contrast.name}`);
       const sides = page.locator(".live-side");
-      expect(await sides.evaluateAll((all) => all.map((one) => !!one.querySelector(".is-fail")))).toEqual([true, false]);
+      expect(await sides.evaluateAll((all) => all.map((one) => !!one.querySelector(".is-fail")))).toEqual([
+        true,
+        false,
+      ]);
     },
     LAPTOP,
   );

@@ -41,7 +41,10 @@ browserTest(
     await expectNoBarriers(page);
 
     await press(page, "Share");
-    const [link, digest] = [await page.inputValue(".live-menu input"), await page.locator(".live-digest").last().textContent()];
+    const [link, digest] = [
+      await page.inputValue(".live-menu input"),
+      await page.locator(".live-digest").last().textContent(),
+    ];
     await expectNoBarriers(page);
     const [cwd, download] = [emptyFolder(), page.waitForEvent("download")];
     await press(page, "Download scenario");
@@ -102,8 +105,15 @@ browserTest(
     await open(page, `${base}#challenge=stale-read`);
     const [from, stage] = [(await node(page, "n1").boundingBox())!, (await page.locator(".live-stage").boundingBox())!];
     const screen = await page.context().newCDPSession(page);
-    for (const [type, boxes] of [["touchStart", [from]], ["touchMove", [stage]], ["touchEnd", []]] as const)
-      await screen.send("Input.dispatchTouchEvent", { type, touchPoints: boxes.map(({ x, y }) => ({ x: x + 20, y: y + 20 })) });
+    for (const [type, boxes] of [
+      ["touchStart", [from]],
+      ["touchMove", [stage]],
+      ["touchEnd", []],
+    ] as const)
+      await screen.send("Input.dispatchTouchEvent", {
+        type,
+        touchPoints: boxes.map(({ x, y }) => ({ x: x + 20, y: y + 20 })),
+      });
     await expect.poll(() => actions(page)).toEqual(["Partition: n1 | n2, n3, n4, n5"]);
     await node(page, "n2").tap();
     await page.getByRole("button", { name: "Write k1" }).tap();
@@ -116,10 +126,36 @@ browserTest(
     await press(page, "Try the same on Raft");
     await press(page, "raft");
     await expectNoBarriers(page);
-    const boxes = await page.locator(".live-disc:visible, .live-transport > *, .live-head > *").evaluateAll((all) => all.map((one) => one.getBoundingClientRect()));
-    expect(boxes.filter(({ left, right, top, bottom }) => left < 0 || top < 0 || right > 390 || bottom > 844)).toEqual([]);
+    const boxes = await page
+      .locator(".live-disc:visible, .live-transport > *, .live-head > *")
+      .evaluateAll((all) => all.map((one) => one.getBoundingClientRect()));
+    expect(boxes.filter(({ left, right, top, bottom }) => left < 0 || top < 0 || right > 390 || bottom > 844)).toEqual(
+      [],
+    );
   },
   PHONE,
+);
+
+browserTest(
+  "a changed option repeats the actions, and a wrong one leaves the session as it was",
+  async (page) => {
+    await open(page, `${base}#live=raft`);
+    const [leader] = await withRole(page, "leader");
+    await at(page, leader!, "Isolate");
+    await at(page, leader!, "Read k1");
+    await skip(page, 2);
+    await press(page, "Options");
+    await expectNoBarriers(page);
+    await page.getByRole("textbox", { name: "nodes" }).fill("51");
+    await press(page, "Apply, and repeat my actions");
+    expect(await page.textContent(".live-problem")).toContain("at most 15 nodes");
+    expect(await results(page)).toEqual(["timed out"]);
+    await press(page, "Options");
+    await page.getByRole("combobox", { name: "mutant" }).selectOption("local-reads");
+    await press(page, "Apply, and repeat my actions");
+    expect(await results(page)).toEqual(["read empty"]);
+  },
+  LAPTOP,
 );
 
 browserTest(

@@ -35,7 +35,10 @@ function play(setups: readonly Setup[], all: readonly Move[]): void {
 const names = Object.keys(protocols).filter((name) => isNightly || !name.startsWith("crdt-") || name === "crdt-or-set");
 
 test.each(names)("a random session of %s has the same digest and verdict as its scenario and its link", (protocol) => {
-  fc.assert(fc.property(moves, (all) => play([{ protocol }], all)), { numRuns: cases(1), endOnFailure: true });
+  fc.assert(
+    fc.property(moves, (all) => play([{ protocol }], all)),
+    { numRuns: cases(1), endOnFailure: true },
+  );
 });
 
 test("so have three sides with constant latencies, where actions coincide with other events", () => {
@@ -44,5 +47,8 @@ test("so have three sides with constant latencies, where actions coincide with o
     { protocol: "quorum-store", network: { latency: "1ms", duplicate: "10%" }, cpu: { perMessage: "1ms" } },
     { protocol: "lww-register", nodes: { eu: 2, us: 1 }, network: { latency: "5ms" } },
   ];
-  fc.assert(fc.property(moves, (all) => play(setups, all)), { numRuns: cases(5), endOnFailure: true });
+  fc.assert(
+    fc.property(moves, (all) => play(setups, all)),
+    { numRuns: cases(5), endOnFailure: true },
+  );
 });

@@ -1,8 +1,10 @@
 /** Answers the live page. A worker has one session at a time. */
+import { InputError } from "../../../sim/scenario/reading/diagnostics.ts";
 import { registryWith } from "../../workerModules.ts";
-import { complaintOf } from "../../workerRun.ts";
 import type { Command, LiveAnswer, Setup } from "../wire.ts";
+import { optionViews } from "./options.ts";
 import { LiveSession } from "./session.ts";
+import { USUAL_NODES } from "./setup.ts";
 
 let session: LiveSession | undefined;
 
@@ -10,7 +12,9 @@ export function answerLive(command: Command): LiveAnswer {
   try {
     return answer(command);
   } catch (error) {
-    return { problem: complaintOf(error) ?? (error instanceof Error ? error.message : String(error)) };
+    // The user has seen no scenario, so its lines and columns would not help.
+    if (!(error instanceof InputError)) return { problem: error instanceof Error ? error.message : String(error) };
+    return { problem: error.diagnostics.flatMap(({ message, hint }) => [message, hint ?? []].flat()).join("\n") };
   }
 }
 
@@ -19,7 +23,11 @@ function answer(command: Command): LiveAnswer {
     // A model or an invariant applies only to the side that names it.
     const modulesOf = (setup: Setup) => command.modules.filter(({ name }) => JSON.stringify(setup).includes(name));
     session = new LiveSession(command.recording, (setup) => registryWith(modulesOf(setup)));
-    return { frame: session.frame(), protocols: Object.keys(registryWith(command.modules)) };
+    const registry = registryWith(command.modules);
+    const options = command.recording.setups
+      .map(({ protocol }) => registry[protocol]!)
+      .map((protocol) => ({ size: protocol.roles ? undefined : USUAL_NODES, own: optionViews(protocol) }));
+    return { frame: session.frame(), protocols: Object.keys(registry), options };
   }
   if (session === undefined) return {};
   if (command.do === "act") session.act(command.action);

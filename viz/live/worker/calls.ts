@@ -5,6 +5,9 @@ import type { TraceEvent, TraceSink } from "../../../sim/trace/event.ts";
 import type { World } from "../../../sim/world/world.ts";
 import type { Outcome } from "../wire.ts";
 
+/** Until then a pending operation needs no explanation: a store may respond despite a partition. */
+const OVERDUE_NS = 50e6;
+
 export interface Call {
   readonly invocation: TraceEvent;
   completion?: TraceEvent;
@@ -30,7 +33,8 @@ export class Calls implements TraceSink {
 
   event(event: TraceEvent): void {
     const { kind, operation } = event;
-    if (kind === "invoke" && this.isInvoking) this.byOperation.set(operation, { invocation: { ...event }, contacted: [] });
+    if (kind === "invoke" && this.isInvoking)
+      this.byOperation.set(operation, { invocation: { ...event }, contacted: [] });
     const call = this.byOperation.get(operation);
     if (call === undefined || call.completion !== undefined) return;
     const client = call.invocation.node;
@@ -51,7 +55,9 @@ export class Calls implements TraceSink {
     if (node !== undefined && network.cutBy(client, node.index) >= 0) return { type: "unreachable" };
     if (node?.isRunning === false) return { type: node.isUp ? "paused" : "down" };
     const from = node?.index ?? client;
-    const reached = nodes.filter(({ index, isRunning }) => isRunning && (index === from || network.cutBy(from, index) < 0));
+    const reached = nodes.filter(
+      ({ index, isRunning }) => isRunning && (index === from || network.cutBy(from, index) < 0),
+    );
     return 2 * reached.length > nodes.length ? undefined : { type: "minority", reached: reached.length };
   }
 }
@@ -59,20 +65,25 @@ export class Calls implements TraceSink {
 export function outcomeOf(call: Call, world: World): Outcome {
   const { invocation, completion, contacted } = call;
   const [first, last] = [contacted[0], contacted.at(-1)].map((node) => world.nameOf(node ?? invocation.node));
-  const redirect = first === last ? "" : `${first} redirected the client to ${last}. `;
+  const redirect = first === last ? "" : `${first} may not serve this itself, and redirected to ${last}. `;
   if (completion?.kind === "ok") {
     const why = `${redirect}It took ${formatDuration(completion.time - invocation.time)}.`;
     return { state: "ok", text: resultText(invocation, completion), why };
   }
-  const why = `${redirect}${obstacleText(call.obstacle, last!, world.nodes.length)}`.trim();
-  if (completion === undefined) return { state: "pending", text: "waiting…", why };
+  const why = `${redirect}${obstacleText(call.obstacle, last!, world.nodes.length, invocation.name)}`.trim();
+  if (completion === undefined)
+    return { state: "pending", text: "waiting…", why: world.now - invocation.time > OVERDUE_NS ? why : "" };
   const { kind, reason } = completion;
   if (reason === "mismatch") return { state: "ok", text: "compare-and-set failed" };
   if (kind === "fail") return { state: "failed", text: `failed: ${reason}`, why };
   if (reason === "redirected")
     return { state: "unknown", text: "not served", why: `${why} ${last} knows of no node that can serve it.`.trim() };
   const open = invocation.data === null ? "" : " The update may still take effect.";
-  return { state: "unknown", text: reason === "timeout" ? "timed out" : `unknown: ${reason}`, why: `${why}${open}`.trim() };
+  return {
+    state: "unknown",
+    text: reason === "timeout" ? "timed out" : `unknown: ${reason}`,
+    why: `${why}${open}`.trim(),
+  };
 }
 
 export const valueText = (value: unknown): string => ((value ?? null) === null ? "empty" : formatValue(value, 40));
@@ -84,7 +95,7 @@ function resultText({ name, data: input }: TraceEvent, { data: output }: TraceEv
   return output === null || isSameValue(input, output) ? `${call} ok` : `${call} → ${valueText(output)}`;
 }
 
-function obstacleText(obstacle: Obstacle | undefined, node: string, size: number): string {
+function obstacleText(obstacle: Obstacle | undefined, node: string, size: number, f: string): string {
   switch (obstacle?.type) {
     case undefined:
       return "";
@@ -92,8 +103,10 @@ function obstacleText(obstacle: Obstacle | undefined, node: string, size: number
       return `${node} is on the other side of the partition.`;
     case "dropped":
       return "The request or its reply was dropped.";
-    case "minority":
-      return `${node} reaches only ${obstacle.reached} of ${size} nodes, so it cannot confirm anything with a majority.`;
+    case "minority": {
+      const unable = f === "read" ? "confirm that a value is current" : "store the update on a majority";
+      return `${node} reaches only ${obstacle.reached} of ${size} nodes, so it cannot ${unable}.`;
+    }
     default:
       return `${node} is ${obstacle?.type}.`;
   }

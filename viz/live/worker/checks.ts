@@ -1,4 +1,5 @@
 /** Runs the checkers of `splitbrain run` on a history that is still growing. */
+import { weigh } from "../../../sim/check/evidence.ts";
 import { operationsOf, type HistoryEvent, type Operation } from "../../../sim/check/history.ts";
 import { check } from "../../../sim/check/index.ts";
 import { writesLost } from "../../../sim/check/lost.ts";
@@ -45,6 +46,8 @@ export interface Finding {
   readonly at: number;
   readonly culprit: Operation | undefined;
   readonly isStale: boolean;
+  /** The completed write that a stale read did not see, if the counterexample has one. */
+  readonly missed: Operation | undefined;
 }
 
 export class Consistency {
@@ -76,19 +79,36 @@ export class Consistency {
 
   /** A checker reports one violation. A read has no effect, so leaving out a rejected one uncovers the next. */
   #search(level: string, history: readonly HistoryEvent[], now: number): CheckView | undefined {
-    for (const model = this.#model; ; ) {
+    for (const model = this.#model; ;) {
       const culprits = this.findings.filter((one) => one.level === level).map(({ culprit }) => culprit);
       if (culprits.some((one) => one?.f !== "read")) return undefined;
       const omitted = new Set(culprits.flatMap((one) => [one?.invokeEvent, one?.returnEvent]));
       const rest = history.filter(({ event }) => !omitted.has(event));
-      if (!rest.some(({ type }) => type === "ok"))
-        return { name: level, verdict: "unknown", detail: "No operation has completed yet." };
-      const { verdict, detail, failure } = check(rest, { consistency: level, budget: BUDGET, ...(model && { model }) });
+      if (!rest.some(({ type, f, error }) => (type === "ok" && f !== "write") || error === "mismatch"))
+        return { name: level, verdict: "unknown", detail: "No read has completed yet, so there is nothing to check." };
+      const { verdict, detail, failure, evidence } = check(rest, {
+        consistency: level,
+        budget: BUDGET,
+        ...(model && { model }),
+      });
+      const gap = verdict === "pass" ? evidence && weigh(false, evidence).reason : undefined;
+      if (gap !== undefined) return { name: level, verdict: "unknown", detail: gap };
       if (verdict !== "fail") return { name: level, verdict, detail };
       const operations = operationsOf(rest);
       const culprit = operations.find(({ returnEvent }) => returnEvent >= 0 && returnEvent === failure?.event);
       const isStale = culprit?.f === "read" && STORES.includes(model) && !isInvented(culprit, operations, model);
-      this.findings.push({ level, detail, at: level === "linearizable" ? (culprit?.returnedAt ?? now) : now, culprit, isStale });
+      const involved = isStale ? (failure?.operations ?? []).map((position) => operations[position]!) : [];
+      const missed = involved.find(
+        ({ f, input, returned }) => f === "write" && input !== culprit!.output && returned < culprit!.invoked,
+      );
+      this.findings.push({
+        level,
+        missed,
+        detail,
+        at: level === "linearizable" ? (culprit?.returnedAt ?? now) : now,
+        culprit,
+        isStale,
+      });
     }
   }
 }
@@ -104,7 +124,9 @@ function isInvented({ key, output, returned }: Operation, operations: readonly O
 export function invariantsView({ watch: { violations }, protocol }: World): CheckView[] {
   const [name, count, [first]] = ["invariants", protocol.invariants?.length ?? 0, violations];
   if (first !== undefined) return [{ name, verdict: "fail", detail: `${first.invariant}: ${first.message}` }];
-  return count === 0 ? [] : [{ name, verdict: "pass", detail: `No violation of ${countOf(count, "invariant")} so far.` }];
+  return count === 0
+    ? []
+    : [{ name, verdict: "pass", detail: `No violation of ${countOf(count, "invariant")} so far.` }];
 }
 
 /** `isSettled` is false while a write that seems lost may be on a crashed node, or about to be recovered. */
@@ -120,7 +142,9 @@ export function durabilityView(
   const lost = writesLost(history, model, { held: heldBy(world), logs: logsOf(world), merges, settledNs: world.now });
   if (lost === null) return [{ name, verdict: "unknown", detail: "There is no acknowledged write to check yet." }];
   if (lost === 0) return [{ name, verdict: "pass", detail: "No acknowledged write is lost." }];
-  if (isSettled) return [{ name, verdict: "fail", detail: `${countOf(lost, "acknowledged write")} lost: no replica has the data.` }];
-  const detail = "No running node has an acknowledged write. It counts as lost once all faults have ended and the cluster has recovered.";
+  if (isSettled)
+    return [{ name, verdict: "fail", detail: `${countOf(lost, "acknowledged write")} lost: no replica has the data.` }];
+  const detail =
+    "No running node has an acknowledged write. It counts as lost once all faults have ended and the cluster has recovered.";
   return [{ name, verdict: "unknown", detail }];
 }

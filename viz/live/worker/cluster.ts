@@ -27,7 +27,7 @@ export class LiveCluster {
   readonly calls = new Map<number, Call>();
   /** The `send` events of the messages in flight, by message. */
   readonly sends = new Map<number, TraceEvent>();
-  completions = 0;
+  historyLength = 0;
   readonly #encoder: TraceEncoder;
   readonly #tracker = new Calls(() => this.world);
   readonly #faults = new LiveFaults();
@@ -50,7 +50,7 @@ export class LiveCluster {
     const { kind, message } = event;
     if (kind === "send") this.sends.set(message, { ...event });
     else if (kind === "deliver" || kind === "drop") this.sends.delete(message);
-    else if (kind === "ok" || kind === "fail" || kind === "info") this.completions += 1;
+    else if (kind === "invoke" || kind === "ok" || kind === "fail" || kind === "info") this.historyLength += 1;
   }
 
   /** How long every node has been running without a fault. */
@@ -86,7 +86,12 @@ export class LiveCluster {
     for (const { item, ...fault } of this.#faultsOf(action)) {
       const written = { at: formatDuration(at), ...item };
       this.#written.faults.push(written);
-      const config = { ...fault, start: { type: "at", at: [at, at] }, lasts: undefined, text: JSON.stringify(written) } as const;
+      const config = {
+        ...fault,
+        start: { type: "at", at: [at, at] },
+        lasts: undefined,
+        text: JSON.stringify(written),
+      } as const;
       withoutMachine(() => this.world.schedules.inject(config));
       if (action.type !== "skew") this.#disturbedUntil = at + (action.type === "delay" ? DELAY_NS : 0);
     }
@@ -110,7 +115,8 @@ export class LiveCluster {
     const { world, prepared } = this;
     const f = this.#operationFor(wanted, slot);
     if (f === undefined || slot >= prepared.servers) return;
-    const client = world.config.workload.members?.findIndex(({ operations }) => operations.some((one) => one.f === f)) ?? slot;
+    const client =
+      world.config.workload.members?.findIndex(({ operations }) => operations.some((one) => one.f === f)) ?? slot;
     if (client < 0) return;
     const step = prepared.writeStep && (f === "read" ? "r" : prepared.writeStep);
     const to = world.topology.hasPrograms ? undefined : prepared.slots[slot];
@@ -131,12 +137,11 @@ export class LiveCluster {
 
   #operationFor(wanted: string, slot: number): string | undefined {
     const { operations, scenario } = this.prepared;
-    // A bank's client reads before its first transfer if its script has a read anywhere, even one that is still to come.
-    const isFirst = () => !this.#written.script.some((one) => one["client"] === this.clientAt(slot) && "read" in one);
-    if (scenario.model === "bank" && wanted === "transfer" && operations.includes("read") && isFirst()) return "read";
-    if (operations.includes(wanted)) return wanted;
     // Beside a register's write, a set adds and a counter increments.
-    return wanted === "write" ? operations.find((f) => f !== "read") : undefined;
+    const f = operations.includes(wanted) ? wanted : operations.find((one) => wanted === "write" && one !== "read");
+    // A bank's client reads in place of its first transfer if its script has any read, even a later one.
+    const isFirst = () => !this.#written.script.some((one) => one["client"] === this.clientAt(slot) && "read" in one);
+    return scenario.model === "bank" && f === "transfer" && operations.includes("read") && isFirst() ? "read" : f;
   }
 
   /** The scenario up to now, and the digest that this world would have if it ended now. */

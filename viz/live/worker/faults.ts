@@ -49,7 +49,10 @@ export class LiveFaults {
         this.#active.add(down);
         return [fault("crash", node, one(node), down, { lose: "disk" }), ...this.#end(paused), ...this.#end(down)];
       case "restart":
-        return [...(this.#active.has(down) ? this.#end(down) : [fault("restart", node, one(node))]), ...this.#end(paused)];
+        return [
+          ...(this.#active.has(down) ? this.#end(down) : [fault("restart", node, one(node))]),
+          ...this.#end(paused),
+        ];
       case "pause":
         this.#active.add(paused);
         return [fault("pause", node, one(node), paused)];

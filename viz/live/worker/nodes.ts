@@ -2,6 +2,7 @@
 import { equal } from "../../../sim/data/equal.ts";
 import { Log } from "../../../sim/data/log.ts";
 import { SortedMap } from "../../../sim/data/sorted-map.ts";
+import { withReadableTimes } from "../../../sim/explain/time-fields.ts";
 import { formatValue } from "../../../sim/explain/value.ts";
 import type { Drawn } from "../../../sim/protocol.ts";
 import type { SimulatedNode } from "../../../sim/world/node/simulated-node.ts";
@@ -15,6 +16,7 @@ import type { LiveCluster } from "./cluster.ts";
 type Shown = { readonly [field: string]: any };
 
 const MOST_CELLS = 12;
+const MOST_FIELDS = 5;
 const MOST_TIMERS = 4;
 /** The timers whose expiry changes the leader. */
 const ELECTION = /election|view|pacemaker/i;
@@ -37,10 +39,10 @@ export function nodeViews(cluster: LiveCluster, key: string): NodeView[] {
     return { node, shown, log: logOf(shown, drawn), ...standingOf(shown, index, world) };
   });
   const leaders = nodes.filter(({ role, log, part }) => isLeading(role) && log !== undefined && part === undefined);
-  const newest = leaders.toSorted((a, b) => b.term - a.term)[0];
+  const newest = leaders.toSorted((a, b) => b.term - a.term || lastTermOf(b.log!) - lastTermOf(a.log!))[0];
   const [pending, overwritten] = [world.pendingEvents(), overwrittenValues(cluster, key)];
   return nodes.map(({ node, shown, log, role, term }, slot): NodeView => {
-    const replica = attempt(() => replicaOf(node, shown, key, cluster));
+    const replica = holds(node, key) ? attempt(() => replicaOf(node, shown, key, cluster)) : undefined;
     const safe = shown[drawn.log?.safe ?? "commitIndex"];
     const ofLeader = newest !== undefined && newest.term >= term ? newest.log : undefined;
     return {
@@ -51,7 +53,11 @@ export function nodeViews(cluster: LiveCluster, key: string): NodeView[] {
       skewNs: node.clockNow - world.now,
       timers: timersOf(node, pending, world.now),
       operations: slot < prepared.servers ? prepared.operations : [],
-      value: replica && valueText(replica.value),
+      value: replica
+        ? replicaText(key, replica.value)
+        : holds(node, key) || !node.isUp || prepared.operations.length === 0
+          ? ""
+          : "not a replica",
       isStale: replica !== undefined && overwritten.has(replica.value ?? null),
       cells: drawn.graph ? vertexCells(shown, drawn.graph) : log ? cellsOf(log, safe, ofLeader) : [],
       fields: fieldsOf(shown, drawn),
@@ -67,7 +73,11 @@ function standingOf(shown: Shown, node: number, { protocol, config }: World) {
   const [role, term] = ["role", "term"].map((field) => shown[part === undefined ? field : `${part}/${field}`]);
   const { first, others, last } = protocol.drawn?.roles ?? {};
   const placed = (node === 0 ? first : node === config.nodes.length - 1 ? last : undefined) ?? others;
-  return { part, role: typeof role === "string" ? role : (declared ?? placed ?? ""), term: typeof term === "number" ? term : -1 };
+  return {
+    part,
+    role: typeof role === "string" ? role : (declared ?? placed ?? ""),
+    term: typeof term === "number" ? term : -1,
+  };
 }
 
 function timersOf(node: SimulatedNode, pending: ReturnType<World["pendingEvents"]>, now: number): TimerView[] {
@@ -84,18 +94,25 @@ function logOf(shown: Shown, drawn: Drawn): Log<any> | undefined {
   return Array.isArray(log) ? Log.of(structuredClone(log)) : log;
 }
 
+function termOf(entry: unknown): number {
+  const { term, ballot, view, epoch } = Object(entry);
+  return [term, ballot, view, epoch].find((one) => typeof one === "number") ?? -1;
+}
+
+const lastTermOf = (log: Log<any>): number => (log.length > log.base ? termOf(log.at(log.length - 1)) : -1);
+
 function cellsOf(log: Log<any>, safe: unknown, ofLeader: Log<any> | undefined): Cell[] {
   const from = Math.max(log.base, log.length - MOST_CELLS);
   return log.slice(from).map((entry, offset) => {
-    const [at, { term, ballot, view, epoch }] = [from + offset, Object(entry)];
+    const at = from + offset;
     const other = ofLeader !== undefined && at >= ofLeader.base ? ofLeader.at(at) : undefined;
     const isCommitted = typeof safe !== "number" || at < safe;
     // Paxos proposes a chosen value again under a new ballot.
     const differs = other !== undefined && (isCommitted ? entryText(entry) !== entryText(other) : !equal(entry, other));
     return {
       index: at + 1,
-      term: [term, ballot, view, epoch].find((one) => typeof one === "number") ?? -1,
-      text: entryText(entry),
+      term: termOf(entry),
+      text: Object.keys(Object(entry)).join() === "epoch,at" ? "no-op" : entryText(entry),
       state: differs ? "conflict" : isCommitted ? "committed" : "open",
     };
   });
@@ -116,16 +133,24 @@ function vertexCells(shown: Shown, graph: NonNullable<Drawn["graph"]>): Cell[] {
 
 const entryIn = (held: any, key: string): any => (held instanceof SortedMap ? held.get(key) : held?.[key]);
 
+const holds = ({ acting }: SimulatedNode, key: string): boolean =>
+  attempt(() => acting?.protocol.holds?.(acting.state, key)) !== false;
+
+const replicaText = (key: string, value: unknown): string =>
+  `${key} ${(value ?? null) === null ? "" : "= "}${valueText(value)}`;
+
 function replicaOf({ acting }: SimulatedNode, shown: Shown, key: string, { prepared }: LiveCluster) {
   if (acting === undefined || prepared.operations.length === 0) return undefined;
-  const { protocol, state } = acting;
-  if (protocol.holds?.(state, key) === false) return undefined;
+  const { protocol } = acting;
   const { field, value = "value" } = protocol.drawn?.replicas ?? {};
   if (field === undefined && prepared.scenario.model !== "kv") return undefined;
   const stores = field === undefined ? [acting.replicated()] : [field].flat().map((name) => shown[name]);
   const isKeyed = (store: unknown) => store === Object(store) && !(store instanceof Log) && !Array.isArray(store);
-  if (!stores.some(isKeyed) || (protocol.replicated !== undefined && acting.replicated() === undefined)) return undefined;
+  if (!stores.some(isKeyed) || (protocol.replicated !== undefined && acting.replicated() === undefined))
+    return undefined;
   const entry = stores.map((store) => entryIn(store, key)).find((one) => one !== undefined);
+  // Without a model, the protocol may store its data under keys of its own.
+  if (entry === undefined && prepared.scenario.model === undefined) return undefined;
   return { value: value in Object(entry) ? entry[value] : entry };
 }
 
@@ -143,8 +168,13 @@ function fieldsOf(shown: Shown, { fields = [], notes = [], queue, log, replicas 
   const declared = [...fields, ...notes, queue?.field, log?.field, ...[replicas?.field].flat()];
   const named = declared.filter((name): name is string => name !== undefined && name in shown);
   const names = named.length > 0 ? named : Object.keys(shown).filter((name) => !/(^|\/)(role|term)$/.test(name));
-  return names
-    .slice(0, 5)
-    .map((name) => `${name} ${formatValue(shown[name]?.toJSON?.() ?? shown[name], 240 / Math.min(5, names.length))}`)
-    .join(", ");
+  const texts = names.slice(0, MOST_FIELDS).map((name) => {
+    const value = shown[name]?.toJSON?.() ?? shown[name];
+    if (name !== replicas?.field) return `${name} ${formatValue(value, 100)}`;
+    const copies = Object.entries(value ?? {}).map(
+      ([key, copy]) => `${key}: ${formatValue(withReadableTimes(copy), 100)}`,
+    );
+    return copies.join(", ") || `no ${name}`;
+  });
+  return texts.join(", ");
 }

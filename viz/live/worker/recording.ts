@@ -6,13 +6,17 @@ import { LiveError, LONGEST_NS, MOST_NODES } from "./setup.ts";
 export const ACTION_NS = 1000;
 export const MOST_ACTIONS = 5000;
 
-const isBelow = (limit: number) => (value: unknown) => Number.isInteger(value) && Number(value) >= 0 && Number(value) < limit;
+const isBelow = (limit: number) => (value: unknown) =>
+  Number.isInteger(value) && Number(value) >= 0 && Number(value) < limit;
 const isText = (value: unknown): boolean => typeof value === "string";
 const isTime = isBelow(LONGEST_NS + 1);
 
 function fieldsOf(sides: number): { readonly [Type in Action["type"]]: { [field: string]: (value: any) => boolean } } {
   const [slot, side] = [isBelow(MOST_NODES), isBelow(sides)];
-  const [node, message] = [{ slot }, { side, from: isText, to: isText, message: isText, nth: (nth: number) => isTime(nth) && nth > 0 }];
+  const [node, message] = [
+    { slot },
+    { side, from: isText, to: isText, message: isText, nth: (nth: number) => isTime(nth) && nth > 0 },
+  ];
   return {
     crash: node,
     restart: node,
@@ -40,7 +44,8 @@ export function checkRecording(recording: Recording): void {
   for (const action of actions) {
     const { type, at, ...rest } = Object(action);
     const fields = Object.entries(known.get(type) ?? {});
-    if (fields.length === 0 || fields.length !== Object.keys(rest).length || !isTime(at) || at <= earliest) throw damaged;
+    if (fields.length === 0 || fields.length !== Object.keys(rest).length || !isTime(at) || at <= earliest)
+      throw damaged;
     if (!fields.every(([name, isValid]) => isValid(rest[name]))) throw damaged;
     earliest = at + ACTION_NS;
   }

@@ -61,7 +61,8 @@ export class LiveSession {
 
   /** Discards the actions that came after this time before a rewind. */
   act(action: Action): void {
-    if (this.#applied >= MOST_ACTIONS) throw new LiveError(`the session has reached its limit of ${MOST_ACTIONS} actions`);
+    if (this.#applied >= MOST_ACTIONS)
+      throw new LiveError(`the session has reached its limit of ${MOST_ACTIONS} actions`);
     const grid = "side" in action ? ACTION_NS : ROUND_NS;
     const at = (Math.floor(this.#now / grid) + 1) * grid;
     this.#actions = [...this.#actions.slice(0, this.#applied), { ...action, at }];
@@ -99,7 +100,8 @@ export class LiveSession {
   #runTo(time: number): void {
     let to = time;
     for (let next; (next = this.#actions[this.#applied]) !== undefined && next.at <= to; this.#applied += 1) {
-      for (const [side, { cluster }] of this.#sides.entries()) if (!("side" in next) || next.side === side) cluster.apply(next);
+      for (const [side, { cluster }] of this.#sides.entries())
+        if (!("side" in next) || next.side === side) cluster.apply(next);
       to = Math.max(to, next.at + ACTION_NS);
     }
     for (const { cluster } of this.#sides) cluster.advanceTo(to);

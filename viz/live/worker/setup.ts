@@ -1,4 +1,5 @@
 /** From a setup to the scenario that a live cluster starts with: no faults, and an empty script. */
+import { protocols as bundledProtocols } from "../../../protocols/index.ts";
 import type { Registry } from "../../../sim/campaign/jobs/run-job.ts";
 import type { ScenarioData } from "../../../sim/campaign/shrink/data.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
@@ -14,10 +15,23 @@ import type { Setup } from "../wire.ts";
 /** An input that a live session cannot take. */
 export class LiveError extends Error {}
 
+export const USUAL_NODES = 5;
 export const MOST_NODES = 15;
 export const LONGEST_NS = 3600e9;
 
-const CLUSTER_KEYS = ["protocol", "model", "invariants", "options", "nodes", "roles", "seed", "network", "clocks", "disk", "cpu"];
+const CLUSTER_KEYS = [
+  "protocol",
+  "model",
+  "invariants",
+  "options",
+  "nodes",
+  "roles",
+  "seed",
+  "network",
+  "clocks",
+  "disk",
+  "cpu",
+];
 
 /** Long enough to see a message travel, and well below the protocols' timeouts. */
 const LATENCY = "15ms..20ms";
@@ -42,9 +56,20 @@ export interface Prepared {
 /** Throws an InputError or a LiveError. */
 export function prepare(setup: Setup, registry: Registry): Prepared {
   const protocols = (name: string) => (Object.hasOwn(registry, name) ? registry[name] : undefined);
+  const bundled = Object.values(bundledProtocols);
   const parse = (data: object): Scenario =>
-    parseScenario(JSON.stringify(data, null, 1), { file: "the cluster", protocols, protocolNames: Object.keys(registry) });
-  const cluster = { version: 1, ...sizeOf(setup, protocols(setup.protocol)), network: { latency: LATENCY }, ...setupIn(setup) };
+    parseScenario(JSON.stringify(data, null, 1), {
+      file: "the cluster",
+      protocols,
+      bundled,
+      protocolNames: Object.keys(registry),
+    });
+  const cluster = {
+    version: 1,
+    ...sizeOf(setup, protocols(setup.protocol)),
+    network: { latency: LATENCY },
+    ...setupIn(setup),
+  };
   // The network may name clients, whose number is not known yet.
   const { protocol, world } = parse({ ...cluster, network: undefined });
   if (world.nodes.length > MOST_NODES)
@@ -59,7 +84,9 @@ export function prepare(setup: Setup, registry: Registry): Prepared {
   const workload = workloadOf(protocol, serving.length);
   const data = { ...cluster, duration: `${LONGEST_NS}ns`, workload, expect: { invariants: true } };
   // The script decides which model the history has.
-  const sample = writeStep && { workload: { ...workload, script: [{ at: 0, client: "c1", txn: [`${writeStep} k1`] }] } };
+  const sample = writeStep && {
+    workload: { ...workload, script: [{ at: 0, client: "c1", txn: [`${writeStep} k1`] }] },
+  };
   const parseWith = (keys: object): Scenario => parse({ ...data, ...sample, ...keys });
   const slots = [...new Set([...serving, ...all])];
   const operations = hasOnlyTransactions ? ["read", "write"] : single;
@@ -68,7 +95,8 @@ export function prepare(setup: Setup, registry: Registry): Prepared {
 
 function sizeOf(setup: Setup, protocol: AnyProtocol | undefined): object {
   if ("nodes" in setup || "roles" in setup) return {};
-  return protocol?.roles === undefined ? { nodes: 5 } : { roles: rolesFor(protocol.roles, 6) };
+  // Three controllers leave three nodes for the data.
+  return protocol?.roles === undefined ? { nodes: USUAL_NODES } : { roles: rolesFor(protocol.roles, 6) };
 }
 
 /** A client follows redirects but does not retry, so that the user sees what the chosen node does. */

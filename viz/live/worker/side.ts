@@ -2,6 +2,7 @@
 import type { HistoryEvent } from "../../../sim/check/history.ts";
 import { describeSent } from "../../../sim/explain/event.ts";
 import { termName } from "../../../sim/explain/names.ts";
+import { formatInstant } from "../../../sim/explain/times.ts";
 import { formatValue } from "../../../sim/explain/value.ts";
 import { median } from "../../../sim/kernel/distribution.ts";
 import { messagesInFlight } from "../../../sim/world/network/in-flight.ts";
@@ -11,7 +12,7 @@ import { outcomeOf, type Call } from "./calls.ts";
 import { Consistency, durabilityView, invariantsView } from "./checks.ts";
 import { LiveCluster } from "./cluster.ts";
 import { nodeViews } from "./nodes.ts";
-import type { Prepared } from "./setup.ts";
+import { USUAL_NODES, type Prepared } from "./setup.ts";
 
 /** How long after the last fault a missing write counts as lost. Consensus has to replay its log first. */
 const RECOVERY_NS = { consensus: 2e9, others: 300e6 };
@@ -24,7 +25,7 @@ export const lacksLeader = (nodes: readonly NodeView[]): boolean =>
 export class Side {
   cluster: LiveCluster;
   readonly #consistency: Consistency;
-  #checked: { readonly completions: number; readonly history: readonly HistoryEvent[] } | undefined;
+  #checked: { readonly historyLength: number; readonly history: readonly HistoryEvent[] } | undefined;
 
   constructor(prepared: Prepared, levels: readonly string[]) {
     this.cluster = new LiveCluster(prepared);
@@ -46,10 +47,16 @@ export class Side {
     const calls = [...cluster.calls.values()];
     const ended = calls.flatMap(({ completion }) => completion ?? []);
     const stale = new Set(this.#consistency.findings.flatMap((one) => (one.isStale ? [one.culprit?.invokeEvent] : [])));
-    const settings = Object.entries(prepared.data["options"] ?? {});
+    const { options, seed, nodes: size } = prepared.data;
+    const given = {
+      ...Object(options),
+      nodes: typeof size === "number" && size !== USUAL_NODES ? size : undefined,
+      seed,
+    };
+    const settings = Object.entries(given).filter(([, value]) => value !== undefined);
     return {
       protocol: prepared.scenario.protocolName,
-      settings: settings.map(([name, value]) => `${name}: ${formatValue(value)}`).join(", "),
+      settings: settings.map(([name, value]) => `${name}=${formatValue(value)}`).join(", "),
       termName: termName(header),
       nodes,
       clients: header.clients.map((name, at) => {
@@ -62,7 +69,7 @@ export class Side {
       violated: [...new Set(world.watch.violations.map(({ invariant }) => invariant))],
       tally: {
         ended: ended.length,
-pending: calls.length - ended.length,
+        pending: calls.length - ended.length,
         ok: ended.filter(({ kind, reason }) => kind === "ok" || reason === "mismatch").length,
         stale: stale.size,
       },
@@ -70,15 +77,14 @@ pending: calls.length - ended.length,
   }
 
   #checks(nodes: readonly NodeView[]): CheckView[] {
-    const { world, completions, history, prepared, faultFreeNs } = this.cluster;
-    if (this.#checked?.completions !== completions) {
-      this.#checked = { completions, history: [...history] };
+    const { world, historyLength, history, prepared, faultFreeNs } = this.cluster;
+    if (this.#checked?.historyLength !== historyLength) {
+      this.#checked = { historyLength, history: [...history] };
       this.#consistency.update(this.#checked.history, world.now);
     }
     const recoveryNs = RECOVERY_NS[world.protocol.promises?.["linearizable"] === true ? "consensus" : "others"];
-    const isBusy = [...this.cluster.calls.values()].some(({ completion }) => completion === undefined);
     const isSettled = faultFreeNs >= recoveryNs && !lacksLeader(nodes);
-    const durability = durabilityView(world, prepared.scenario, isBusy ? [...history] : this.#checked.history, isSettled);
+    const durability = durabilityView(world, prepared.scenario, this.#checked.history, isSettled);
     return [...invariantsView(world), ...this.#consistency.views, ...durability];
   }
 
@@ -87,20 +93,29 @@ pending: calls.length - ended.length,
     const outcome = outcomeOf(call, this.cluster.world);
     const finding = this.#consistency.findings.find(({ culprit }) => culprit?.invokeEvent === call.invocation.id);
     if (finding === undefined) return outcome;
+    const { missed, detail } = finding;
+    const why =
+      missed === undefined
+        ? detail
+        : `The write of ${formatValue(missed.input)} had completed at ${formatInstant(missed.returnedAt)}.`;
     const state = finding.isStale ? "stale" : "wrong";
-    return { state, text: `${outcome.text} (${finding.isStale ? "stale" : `not ${finding.level}`})`, why: finding.detail };
+    return { state, text: `${outcome.text} (${finding.isStale ? "stale" : `not ${finding.level}`})`, why };
   }
 
   /** Elections, the protocol's own timeline, and the first violation of each invariant. */
   steps(): Step[] {
     const { story, world } = this.cluster;
-    const moments = story.tell([]).moments.filter(({ kind, effect }) => kind === "leader" || (kind === "node" && effect !== "restart"));
+    const moments = story
+      .tell([])
+      .moments.filter(({ kind, effect }) => kind === "leader" || (kind === "node" && effect !== "restart"));
     const violations = new Map(world.watch.violations.toReversed().map((one) => [one.invariant, one]));
     return [
       ...moments.map(({ timeNs: at, text }): Step => ({ at, kind: "event", text })),
-      ...[...violations.values()].map(
-        ({ time: at, invariant, message }): Step => ({ at, kind: "violation", text: `“${invariant}” is violated: ${message}` }),
-      ),
+      ...[...violations.values()].map(({ time: at, invariant, message }): Step => ({
+        at,
+        kind: "violation",
+        text: `“${invariant}” is violated: ${message}`,
+      })),
     ];
   }
 
@@ -123,7 +138,16 @@ pending: calls.length - ended.length,
       counts.set(link, nth);
       const progress = send === undefined ? 0.5 : (world.now - send.time) / Math.max(1, time - send.time);
       const text = send === undefined ? name : describeSent(send, header, world.protocol.words ?? {})[1];
-      return { id, from: world.nameOf(from), to: world.nameOf(to), message: name, nth, progress, text, canDrop: !isOrdered };
+      return {
+        id,
+        from: world.nameOf(from),
+        to: world.nameOf(to),
+        message: name,
+        nth,
+        progress,
+        text,
+        canDrop: !isOrdered,
+      };
     });
   }
 
@@ -131,7 +155,8 @@ pending: calls.length - ended.length,
     const { world, prepared } = this.cluster;
     const zones = prepared.slots.map((node) => world.config.zones[node]);
     const firsts = [...new Set(zones)].map((zone) => zones.indexOf(zone));
-    const between = (a: number, b: number) => median(world.network.link(prepared.slots[a]!, prepared.slots[b]!).config.latency);
+    const between = (a: number, b: number) =>
+      median(world.network.link(prepared.slots[a]!, prepared.slots[b]!).config.latency);
     if (firsts.length > MOST_ZONES) return [];
     return firsts.flatMap((a) => firsts.filter((b) => a < b).map((b) => [a, b, between(a, b)] as const));
   }

@@ -1,6 +1,8 @@
 /** The story of a session: the user's actions, and what the clusters did in between. */
+import { addTo } from "../../../sim/check/lists.ts";
 import { formatDuration } from "../../../sim/explain/units.ts";
 import { DELAY_NS, SKEW_NS, type Action, type Step, type TimedAction } from "../wire.ts";
+import { verbText } from "../words.ts";
 import type { Side } from "./side.ts";
 
 const MOST_ACTIONS = 60;
@@ -24,15 +26,23 @@ export function stepsOf(actions: readonly TimedAction[], sides: readonly Side[])
     const events = starts.flatMap((from, index) => between(from, starts[index + 1]));
     return [...events, ...steps.filter(({ kind }) => kind === "violation")].map((step) => ({ ...step, side }));
   });
-  return [...own, ...others].toSorted((a, b) => a.at - b.at);
+  return [...own, ...merged(others, sides.length)].toSorted((a, b) => a.at - b.at);
 }
 
-const capitalized = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
+/** An event that every side has at the same time is listed once, without a side. */
+function merged(steps: readonly Step[], sides: number): Step[] {
+  const equals = new Map<string, Step[]>();
+  for (const step of steps) addTo(equals, `${step.at} ${step.text}`, step);
+  return [...equals.values()].flatMap((all) => {
+    const { side: _, ...shared } = all[0]!;
+    return new Set(all.map(({ side }) => side)).size === sides ? [shared] : all;
+  });
+}
 
 function actionText(action: Action, nameOf: (slot: number) => string): string {
   switch (action.type) {
     case "call":
-      return `${capitalized(action.f)} ${action.key} at ${nameOf(action.slot)}`;
+      return `${verbText(action.f)} ${action.key} at ${nameOf(action.slot)}`;
     case "partition": {
       const members = (group: number) => action.groups.flatMap((one, slot) => (one === group ? [nameOf(slot)] : []));
       const groups = [...new Set(action.groups)].map((group) => members(group).join(", "));
@@ -49,6 +59,6 @@ function actionText(action: Action, nameOf: (slot: number) => string): string {
     case "wipe":
       return `Restart ${nameOf(action.slot)} with an empty disk`;
     default:
-      return `${capitalized(action.type)} ${nameOf(action.slot)}`;
+      return `${verbText(action.type)} ${nameOf(action.slot)}`;
   }
 }

@@ -1,0 +1,120 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { protocols } from "../../../protocols/index.ts";
+import { run } from "../../../sim/run/run.ts";
+import { distance, layOut } from "../../../viz/live/layout.ts";
+import type { Action, Recording, Setup } from "../../../viz/live/wire.ts";
+import { tradeOff } from "../../../viz/live/words.ts";
+import { LiveSession } from "../../../viz/live/worker/session.ts";
+import { LiveError } from "../../../viz/live/worker/setup.ts";
+import { scenarioFrom } from "../../../viz/workerRun.ts";
+import { cases } from "../../cases.ts";
+import { actionFor } from "./play.ts";
+
+const [raft, register] = [{ protocol: "raft" }, { protocol: "lww-register" }];
+const call = (f: string, slot: number): Action => ({ type: "call", f, slot, key: "k1" });
+const isolateFirst: Action = { type: "partition", groups: [1, 0, 0, 0, 0] };
+
+/** With a second after each action. */
+function played(setups: readonly Setup[], ...actions: readonly Action[]): LiveSession {
+  const session = new LiveSession({ setups, actions: [] }, () => protocols);
+  for (const action of actions) {
+    session.act(action);
+    session.advance(1e9);
+  }
+  return session;
+}
+
+const outcomes = (session: LiveSession) => session.frame().steps.flatMap((step) => step.outcomes?.[0]?.text ?? []);
+const verdictOf = (session: LiveSession, check: string) =>
+  session.frame().sides[0]!.checks.find(({ name }) => name === check)?.verdict;
+
+test("each stale read is flagged and no other, and rewinding takes the verdict back", () => {
+  const session = played([register], isolateFirst, call("write", 1), call("read", 0), call("read", 2), call("read", 0));
+  const all = ["wrote 1", "read empty (stale)", "read 1", "read empty (stale)"];
+  expect(outcomes(session)).toEqual(all);
+  expect(session.frame().sides[0]!.nodes.map(({ isStale }) => isStale)).toEqual([true, false, false, false, false]);
+  session.seek(2.5e9);
+  expect([outcomes(session), verdictOf(session, "linearizable")]).toEqual([["wrote 1"], "unknown"]);
+  session.seek(6e9);
+  expect(outcomes(session)).toEqual(all);
+});
+
+test("a write whose only replica is down is not lost, but it is once that disk is erased", () => {
+  const start = [isolateFirst, call("write", 0)];
+  const heal: Action = { type: "partition", groups: [] };
+  expect(verdictOf(played([register], ...start, { type: "crash", slot: 0 }, heal), "writes.lost")).toBe("unknown");
+  const erased = played([register], ...start, { type: "wipe", slot: 0 }, heal);
+  expect(verdictOf(erased, "writes.lost")).toBe("fail");
+  const { result } = run(scenarioFrom(erased.export()[0]!.source, { name: "live", seed: undefined }));
+  expect([result.verdict, result.metrics["writes.lost"]]).toEqual(["fail", 1]);
+});
+
+test("a key is compared only among its replicas", () => {
+  const { nodes } = played([{ protocol: "quorum-store", options: { N: 3 } }], call("write", 0)).frame().sides[0]!;
+  expect(nodes.filter(({ value }) => value === "k1 = 1")).toHaveLength(3);
+  expect(nodes.filter(({ isStale }) => isStale)).toEqual([]);
+});
+
+test("a comparison states a trade-off only if each side is better at something", () => {
+  const said = (...actions: Action[]) => tradeOff(played([raft, register], ...actions).frame().sides);
+  expect(said()).toBeUndefined();
+  expect(said(isolateFirst, call("write", 1), call("read", 0))).toMatch(
+    /^The trade-off: lww-register .* stale data; raft/,
+  );
+  expect(said({ type: "skew", slot: 0 }, call("write", 0), call("write", 1))).toMatch(/^lww-register lost .* without/);
+});
+
+const consensus = ["raft", "multi-paxos", "viewstamped", "epaxos", "hotstuff", "abd"];
+
+test.each(consensus)("no check ever fails on %s while its disks are intact", (protocol) => {
+  const moves = fc.array(fc.tuple(fc.nat(8), fc.nat(100_000), fc.nat(150)), { minLength: 25, maxLength: 25 });
+  const restarts = [0, 1, 2, 3, 4].map((slot): Action => ({ type: "restart", slot }));
+  const property = fc.property(fc.noBias(moves), (all) => {
+    const session = played([{ protocol }], call("write", 0));
+    const wait = (ms: number): void => {
+      session.advance(ms * 1e6);
+      expect(session.frame().sides[0]!.checks.filter(({ verdict }) => verdict === "fail")).toEqual([]);
+    };
+    for (const [kind, choice, ms] of all) {
+      const action = actionFor(session.frame(), kind, choice);
+      if (action !== undefined && action.type !== "wipe") session.act(action);
+      wait(ms);
+    }
+    for (const action of [...restarts, { type: "partition", groups: [] } as const]) session.act(action);
+    for (let count = 0; count < 15; count += 1) wait(200);
+  });
+  fc.assert(property, { numRuns: cases(1), endOnFailure: true });
+});
+
+test("a recording with an arbitrary value in any field opens, or is refused as an input error", () => {
+  const fields = fc.constantFrom("type", "at", "slot", "f", "key", "side", "nth", "now", "actions", "setups");
+  const property = fc.property(fields, fc.jsonValue({ maxDepth: 1 }), (field, value) => {
+    const valid = { setups: [register], actions: [{ ...call("write", 0), at: 1e6 }], now: 2e6 };
+    const changed = field in valid ? { [field]: value } : { actions: [{ ...valid.actions[0], [field]: value }] };
+    try {
+      new LiveSession({ ...valid, ...changed } as Recording, () => protocols).frame();
+    } catch (error) {
+      expect(error).toBeInstanceOf(LiveError);
+    }
+  });
+  fc.assert(property, { numRuns: cases(100) });
+});
+
+test("every node is on the stage, and inside the circle of its own partition only", () => {
+  const size = fc.integer({ min: 200, max: 1500 });
+  const property = fc.property(
+    fc.array(fc.nat(5), { minLength: 1, maxLength: 15 }),
+    size,
+    size,
+    (groups, width, height) => {
+      const { nodes, islands } = layOut(groups, width, height);
+      expect(nodes.filter(({ x, y }) => x > 0 && x < width && y > 0 && y < height)).toHaveLength(groups.length);
+      const around = nodes.map((node) =>
+        islands.filter((one) => distance(one, node) <= one.radius).map(({ group }) => group),
+      );
+      expect(around).toEqual(groups.map((group) => [group]));
+    },
+  );
+  fc.assert(property, { numRuns: cases(100) });
+});

@@ -1,0 +1,50 @@
+/** The form that changes one side's size and options. The session's actions are then repeated on it. */
+import { h } from "../dom.ts";
+import type { Menu } from "./menu.ts";
+import type { Player } from "./player.ts";
+import type { OptionView } from "./wire.ts";
+
+type Values = { [name: string]: unknown };
+
+export function showOptions(player: Player, menu: Menu, side: number, anchor: Element): void {
+  const setup = { ...player.setups[side]! };
+  const options: Values = { ...Object(setup["options"]) };
+  const { size, own } = player.options[side]!;
+  const general = [
+    ...(size === undefined ? [] : [{ name: "nodes", summary: "The number of nodes.", usual: String(size) }]),
+    { name: "seed", summary: "The seed for all randomness.", usual: "1" },
+  ];
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    menu.element.close();
+    void player.setSide(side, { ...setup, options });
+  };
+  const fields = [...general.map((one) => field(one, setup)), ...own.map((one) => field(one, options))];
+  const apply = h("button", { class: "live-button is-strong" }, "Apply, and repeat my actions");
+  menu.show(`Options of ${setup.protocol}`, anchor, [
+    h("form", { class: "live-options", submit }, h("div", {}, ...fields), apply),
+  ]);
+}
+
+function field({ name, summary, usual, choices }: OptionView, values: Values): HTMLElement {
+  const value = typeof values[name] === "string" ? values[name] : (JSON.stringify(values[name]) ?? "");
+  const listed = choices?.filter((one) => one !== usual).map((one) => h("option", { selected: one === value }, one));
+  const control =
+    listed === undefined
+      ? h("input", { value, placeholder: usual })
+      : h("select", { class: "live-select" }, h("option", { value: "" }, usual), ...listed);
+  control.addEventListener("input", () => {
+    if (control.value.trim() === "") delete values[name];
+    else values[name] = valueOf(control.value.trim());
+  });
+  return h("label", { title: summary }, name, control);
+}
+
+/** `3` is a number and `true` a boolean, as in a scenario. `20ms` stays text. */
+function valueOf(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}

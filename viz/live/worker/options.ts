@@ -1,0 +1,24 @@
+/** The options of a protocol that fit into a form field. */
+import type { AnyProtocol, Shape } from "../../../sim/protocol.ts";
+import { defaultOf } from "../../../sim/scenario/reading/collections.ts";
+import { formatDuration, formatDurationRange, formatRatio } from "../../../sim/scenario/values/quantities.ts";
+import type { OptionView } from "../wire.ts";
+
+export function optionViews({ options = {}, mutants = {} }: AnyProtocol): OptionView[] {
+  const own = Object.entries(options as { readonly [name: string]: Shape }).flatMap(([name, whole]) => {
+    const shape = whole.type === "either" ? whole.scalar : whole;
+    if (["fields", "list", "map"].includes(shape.type)) return [];
+    const choices = shape.type === "choice" ? shape.of : shape.type === "boolean" ? ["true", "false"] : undefined;
+    return [{ name, summary: whole.summary ?? "", usual: defaultText(shape), choices }];
+  });
+  const choices = Object.keys(mutants);
+  return choices.length === 0 ? own : [{ name: "mutant", summary: "A bug to inject.", usual: "none", choices }, ...own];
+}
+
+function defaultText(shape: Shape): string {
+  const value: any = defaultOf(shape);
+  if (value === undefined) return "";
+  if (shape.type === "duration") return formatDuration(value);
+  if (shape.type === "durationRange") return formatDurationRange(value);
+  return shape.type === "ratio" ? formatRatio(value) : String(value);
+}
