@@ -10,8 +10,9 @@ import { balanceText } from "./explain/work.ts";
 import { formatMeasured, metricInfo } from "./metrics/index.ts";
 import { isMeasured } from "./metrics/kinds/kind.ts";
 import { seriesName } from "./metrics/labels.ts";
-import type { Counted } from "./metrics/metric.ts";
+import { ratio, type Counted } from "./metrics/metric.ts";
 import { lengthOf } from "./metrics/outages/outage.ts";
+import { splitSlice } from "./metrics/slices.ts";
 import type { AnyProtocol } from "./protocol.ts";
 import { isProgram, ownOperationsOf } from "./runtime/program.ts";
 import { isLevel } from "./scenario/format/index.ts";
@@ -166,8 +167,8 @@ function metricFor(
   return { ...measured, limit, isHarmHigh: isHarmHigh(expectation), isCounted: counted !== undefined, sentence };
 }
 
-const valueText = ({ name, value }: Measured, { limit }: ExpectationResult): string =>
-  `${name} is ${formatCompared(name, value, limit?.value ?? value)}`;
+const valueText = ({ name, value, isLowerBound }: Measured, { limit }: ExpectationResult): string =>
+  `${name} is ${formatCompared(name, value, limit?.value ?? value)}${isLowerBound ? " or more" : ""}`;
 
 function countText({ things, that }: Counted, count: number): string {
   if (that !== undefined && count !== 1) return `${formatCount(count)} ${things} ${that}`;
@@ -188,7 +189,8 @@ function declaredMeaning(name: string, protocol: AnyProtocol | undefined): strin
 
 type Measured = Omit<MetricSubject, "sentence" | "isCounted">;
 
-function metricOf(name: string, { metrics, courses = {}, series = [] }: RunResult): Measured | undefined {
+function metricOf(name: string, result: RunResult): Measured | undefined {
+  const { metrics, courses = {}, series = [], lowerBounds = {}, slices = [], window } = result;
   const key = [name, `${name}Ns`].find((one) => Object.hasOwn(metrics, one));
   const value = key === undefined ? null : (metrics[key] ?? null);
   if (value === null) return undefined;
@@ -197,7 +199,8 @@ function metricOf(name: string, { metrics, courses = {}, series = [] }: RunResul
     ? courses[family]
     : series.find(({ metric, labels }) => seriesName(metric, Object.values(labels)) === family);
   const unit = metricInfo(name)?.unit ?? (key === name ? "number" : "duration");
-  return { name, value, unit, course };
+  const scope = slices.find((slice) => slice.name === splitSlice(name).slice) ?? window;
+  return { name, value, unit, course, scope, isLowerBound: Object.hasOwn(lowerBounds, name) };
 }
 
 /** An expectation that demands harm names the bad side, and any other the good side. */
@@ -220,7 +223,10 @@ function endingOf({ kind, message }: Subject, result: RunResult): string {
   const last =
     held.find(({ name }) => /^(converged|eventual|check)$/.test(name)) ??
     held.find(({ name }) => name !== "availability" && metricOf(name, result));
-  const [availability, invoked] = [metrics["availability"] ?? null, metrics["operations.invoked"] ?? 0];
+  // The metric `availability` leaves out a warm-up, and these counts do not.
+  const count = (outcome: string): number => metrics[`operations.${outcome}`] ?? 0;
+  const invoked = count("invoked");
+  const availability = ratio(count("ok") + count("mismatch") + count("refused"), invoked);
   const measured = last && metricOf(last.name, result);
   if (kind === "level" && !/^(converged|eventual)$/.test(last?.name ?? "")) return "";
   return [

@@ -30,4 +30,4 @@ expect:
   strictSerializable: true
   locks.rolledBack.count: ">= 1"
   locks.rolledForward.count: "== 1"
-  latency.max: ">= 400ms"
+  latency.p50: ">= 400ms"

@@ -98,10 +98,11 @@ export class ClientMetrics {
     return clip(shift(clip(between, this.#config), this.delayNs), { fromNs: 0, untilNs: nowNs });
   }
 
-  slices(nowNs: number): SliceResult[] {
-    return (this.#config.slices ?? []).map(({ name, region, between }) => ({
+  slices(nowNs: number, nameOf: (client: number) => string): SliceResult[] {
+    return (this.#config.slices ?? []).map(({ name, region, clients, between }) => ({
       name,
       ...(region !== undefined && { region }),
+      ...(clients !== undefined && { clients: clients.map(nameOf) }),
       ...this.window(nowNs, between),
     }));
   }

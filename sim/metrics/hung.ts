@@ -19,15 +19,19 @@ const MIN_OPERATIONS = 10;
 const BACKLOG_SHARE = 0.01;
 
 export class HungOperations {
-  /** By name of operation, as is the next. */
+  /** By name of operation, as are the next two. */
   #latencies = new Map<string, Histogram>();
   #slowestBeforeFaults: ReadonlyMap<string, number> | undefined;
+  /** The slowest at the last two powers of two. The earlier one covers a quarter to a half of the operations. */
+  #slowestSoFar = new Map<string, readonly [earlier: number, later: number]>();
   #interrupted: Interrupted[] = [];
 
   complete(name: string, tookNs: number): void {
     let latencies = this.#latencies.get(name);
     if (latencies === undefined) this.#latencies.set(name, (latencies = new Histogram()));
     latencies.add(tookNs);
+    if ((latencies.count & (latencies.count - 1)) === 0)
+      this.#slowestSoFar.set(name, [this.#slowestSoFar.get(name)?.[1] ?? 0, latencies.max!]);
   }
 
   fault(): void {
@@ -53,6 +57,7 @@ export class HungOperations {
     const copy = new HungOperations();
     copy.#latencies = new Map(Array.from(this.#latencies, ([name, latencies]) => [name, latencies.copy()]));
     copy.#slowestBeforeFaults = this.#slowestBeforeFaults;
+    copy.#slowestSoFar = new Map(this.#slowestSoFar);
     copy.#interrupted = this.#interrupted.slice();
     return copy;
   }
@@ -61,8 +66,11 @@ export class HungOperations {
   #isBacklog(interrupted: readonly Interrupted[], completed: readonly Histogram[]): boolean {
     const least = Math.max(MIN_OPERATIONS, BACKLOG_SHARE * completed.reduce((sum, { count }) => sum + count, 0));
     if (interrupted.length < least) return false;
-    const p90 = new Map(Array.from(this.#latencies, ([name, latencies]) => [name, latencies.percentile(900)!]));
-    const queued = interrupted.filter(({ name, lateNs }) => lateNs > Math.max(MIN_OUTAGE_NS, p90.get(name) ?? 0));
+    // The early operations show which waits are usual, such as those of a few distant clients.
+    const usual = new Map<string, number>();
+    for (const [name, latencies] of this.#latencies)
+      usual.set(name, Math.max(latencies.percentile(900)!, this.#slowestSoFar.get(name)![0]));
+    const queued = interrupted.filter(({ name, lateNs }) => lateNs > Math.max(MIN_OUTAGE_NS, usual.get(name) ?? 0));
     return queued.length >= least;
   }
 

@@ -213,7 +213,8 @@ export class Metrics implements TraceSink {
 
   /** The measurement window, and those of the slices. */
   windows(): { readonly window: Span; readonly slices?: readonly SliceResult[] } {
-    const slices = this.#clients.slices(this.#nowNs);
+    const { nodes, clientNames = [] } = this.#config;
+    const slices = this.#clients.slices(this.#nowNs, (client) => clientNames[client - nodes]!);
     return { window: this.#clients.window(this.#nowNs), ...(slices.length > 0 && { slices }) };
   }
 

@@ -10,12 +10,15 @@ export interface Slice {
   /** Set if the scenario does not declare this slice, because it comes from a region of the clients. */
   readonly region?: string;
   /** By endpoint. Default: all. */
-  readonly clients?: readonly number[];
+  readonly clients?: readonly number[] | undefined;
   /** The times of invocation, without the end. Default: everything after the warm-up. */
   readonly between?: Span;
 }
 
-export interface SliceResult extends Span, Pick<Slice, "name" | "region"> {}
+export interface SliceResult extends Span, Pick<Slice, "name" | "region"> {
+  /** By name. Default: all. */
+  readonly clients?: readonly string[];
+}
 
 export const SLICED_METRIC = "^[^@()]+@[^@()]+$";
 

@@ -5,6 +5,7 @@ import { judgePromises } from "../scenario/protocol/promises.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { TimedNote } from "../world/node/supervisor.ts";
 import { judgeAnswers } from "./answers.ts";
+import { watchRetries } from "./early-retries.ts";
 import type { Judgement, RunFacts, Running } from "./subject.ts";
 import { harmToProtocol } from "./unchecked.ts";
 import { judgeWork } from "./work.ts";
@@ -33,10 +34,13 @@ function judgeProtocol(scenario: Scenario, { own, facts, work, ending, end, tall
 }
 
 export const protocolRunning: Running = {
-  judge: (run) => ({
-    sinks: [],
-    judge: (facts) => judgeProtocol(run.scenario, facts),
-    warnings: () => missingHandlers(run.world.supervisor.notes),
-    harm: harmToProtocol,
-  }),
+  judge(run, { lean }) {
+    const retries = lean === true ? undefined : watchRetries(run.scenario);
+    return {
+      sinks: retries === undefined ? [] : [retries],
+      judge: (facts) => judgeProtocol(run.scenario, facts),
+      warnings: () => [...missingHandlers(run.world.supervisor.notes), ...(retries?.warnings() ?? [])],
+      harm: harmToProtocol,
+    };
+  },
 };

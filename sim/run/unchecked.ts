@@ -6,10 +6,11 @@ import { byCount, countOf, formatCount, formatDuration, formatRatio } from "../e
 import { completedText, endingText, openText } from "../explain/work.ts";
 import { hasEffect } from "../faults/kinds.ts";
 import { withoutClients, type Observed } from "../metrics/evidence.ts";
-import { formatMeasured, metricInfo } from "../metrics/index.ts";
+import { formatMeasured } from "../metrics/index.ts";
 import { kindOf } from "../metrics/kinds/kind.ts";
 import { readLabelled } from "../metrics/labels.ts";
 import { lengthOf, MIN_PARTIAL_NS } from "../metrics/outages/outage.ts";
+import { stalenessMetrics } from "../metrics/staleness.ts";
 import { endedAs, workMetric, type WorkBalance, type WorkFigure } from "../metrics/work/balance.ts";
 import { CONVERGED_WITHIN, isLevel } from "../scenario/format/index.ts";
 import type { Facts } from "../scenario/outcome/expectations.ts";
@@ -167,7 +168,7 @@ const longNs = ({ ending }: Aftermath): number => Math.max(MIN_PARTIAL_NS, endin
 
 function staleReads(run: Aftermath, isLinearizable: boolean): UncheckedHarm[] {
   const { "staleness.share": share, "staleness.time.max": staleNs } = run.facts.metrics;
-  if (!share || run.expectations.some(({ name }) => metricInfo(name)?.kind === "staleness")) return [];
+  if (!share || run.expectations.some(({ name }) => Object.hasOwn(stalenessMetrics, name))) return [];
   const isBroken = isLinearizable && !run.expectations.some(({ name }) => isLevel(name));
   const text = (): string => `${formatRatio(share)} of the reads were stale, by up to ${formatDuration(staleNs ?? 0)}`;
   return harmIf(isBroken || (staleNs ?? 0) > longNs(run), "staleness.time.max", text);

@@ -65,6 +65,13 @@ test.each(["150ms", "lognormal(20ms 300ms)"])("operations in flight on links of 
   }
 });
 
+test("the operations in flight of one distant client among twelve are no backlog", () => {
+  const workload = { clients: 12, at: { eu: 11, au: 1 }, rate: "600/s", operations: { read: 1 }, retry: false };
+  const result = runOf({ nodes: { eu: 1 }, duration: "2s", network: { zones: { "eu-au": "250ms" } }, workload });
+  expect(result.metrics["operations.info"]).toBeGreaterThan(15);
+  expect(result.lowerBounds).toBeUndefined();
+});
+
 describe("a server that can do 100 operations a second, and gets 300", () => {
   const workload = { rate: "300/s", operations: { read: 1 }, retry: false, timeout: "1m", until: "1.5s" };
   const overloaded = { nodes: 1, cpu: { perMessage: "10ms" }, workload };

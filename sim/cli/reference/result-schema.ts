@@ -183,7 +183,7 @@ export const resultSchema: object = {
         description: "By metric whose value is only a lower bound, named as in `expect`: the reason.",
       },
       window: { ...object({ fromNs: count, untilNs: count }), description: "The period that rates and costs cover." },
-      slices: listOf(object({ name: text, region: text, fromNs: count, untilNs: count }, ["region"])),
+      slices: listOf(object({ name: text, region: text, clients: nodes, fromNs: count, untilNs: count }, ["region", "clients"])),
       caveats: { type: "object", additionalProperties: object({ text: { type: "string" }, isLowerBound: { type: "boolean" } }), description: "By metric that the question's answer quotes: what its figure leaves out." },
       alerts: alertsSchema,
       slo: sloSchema,

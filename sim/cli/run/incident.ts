@@ -4,6 +4,7 @@ import { formatMeasured, metricInfo } from "../../metrics/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Incident } from "../../scenario/scenario.ts";
 import { alignRows, paragraph, width } from "../output/terminal.ts";
+import { figuresOf } from "./figures.ts";
 import type { ReportStyle } from "./report.ts";
 import { expectationLines } from "./verdict.ts";
 
@@ -31,11 +32,11 @@ function comparison(result: RunResult, cured: RunResult, incident: Incident, col
   const expected = [...result.expectations, ...cured.expectations].map(({ name }) => name);
   const names = [...new Set([...Object.keys(reported), ...expected])].filter((name) => metricInfo(name) !== undefined);
   if (names.length === 0) return [];
-  const own = (name: string): string => `${text(name, valueOf(result, name))}${name in fitted ? " (fitted)" : ""}`;
+  const own = (name: string): string => `${figuresOf(result).text(name)}${name in fitted ? " (fitted)" : ""}`;
   const table: (readonly [heading: string, cell: (name: string) => string])[] = [
     ["reported", (name) => text(name, reported[name])],
     ["this run", own],
-    ["with the fix", (name) => text(name, valueOf(cured, name))],
+    ["with the fix", (name) => figuresOf(cured).text(name)],
   ];
   if (Object.keys(reported).length === 0) table.shift();
   const lines = alignRows([
@@ -47,10 +48,6 @@ function comparison(result: RunResult, cured: RunResult, incident: Incident, col
     `  ${name}`,
     ...alignRows(table.map(([heading, cell]) => [`    ${heading}`, cell(name)])),
   ]);
-}
-
-function valueOf({ metrics }: RunResult, name: string): number | null {
-  return metrics[metricInfo(name)?.unit === "duration" ? `${name}Ns` : name] ?? null;
 }
 
 const text = (name: string, value: number | null | undefined): string =>

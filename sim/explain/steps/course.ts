@@ -1,5 +1,6 @@
 /** A metric over the whole run, for the replay's chart and for the steps at which it crossed its limit. */
 import { Metrics, type MetricUnit } from "../../metrics/index.ts";
+import { splitSlice } from "../../metrics/slices.ts";
 import type { TraceEvent, TraceHeader, TraceSink } from "../../trace/event.ts";
 import { formatMetric } from "../units.ts";
 import { workloadSteps } from "../workload.ts";
@@ -23,10 +24,14 @@ const INTERVALS = 60;
 /** Measures the metric again from the trace, unless the result has its course. */
 export class CourseRecorder implements TraceSink {
   readonly #metric: MetricSubject;
+  /** Without its slice. */
+  readonly #name: string;
+  /** By endpoint; undefined for all. */
+  readonly #clients: readonly number[] | undefined;
   readonly #everyNs: number;
   readonly #metrics: Metrics | undefined;
   readonly #totals: (number | null)[] = [];
-  /** By interval: the latency of each operation that completed, NaN if it failed. */
+  /** By interval: the latency or wait of each operation, NaN if it failed. */
   readonly #latencies: number[][] = Array.from({ length: INTERVALS }, () => []);
   readonly #invokedNs = new Map<number, number>();
   readonly #stepOf: ReturnType<typeof workloadSteps>;
@@ -34,19 +39,24 @@ export class CourseRecorder implements TraceSink {
 
   constructor(metric: MetricSubject, header: TraceHeader, endNs: number, { metrics }: RunFacts) {
     this.#metric = metric;
+    this.#name = splitSlice(metric.name).metric;
+    this.#clients = metric.scope?.clients?.map((name) => header.nodes.length + header.clients.indexOf(name));
     this.#everyNs = Math.max(1, Math.ceil((endNs + 1) / INTERVALS));
     this.#stepOf = workloadSteps({ names: header, refusals: metrics.refusals });
-    this.#latency = /^latency\.(?:(.+)\.)?(?:p(\d+)|max|mean)$/.exec(metric.name);
+    this.#latency = /^latency\.(?:(.+)\.)?(?:p(\d+)|max|mean)$/.exec(this.#name);
     if (this.#isOfOperations || (metric.course !== undefined && !isTotal(metric.name))) return;
     const { nodes, clients, zones, durationNs } = header;
     const others = clients.findIndex((name) => name === "operator" || name.startsWith("final-"));
     const cluster = { nodes: nodes.length, names: nodes, clientNames: clients, zones };
     const workload = { clients: others < 0 ? clients.length : others, fromNs: 0, untilNs: durationNs };
-    this.#metrics = new Metrics({ ...metrics, ...cluster, ...workload });
+    const { slice } = splitSlice(metric.name);
+    const { fromNs, untilNs } = metric.scope ?? workload;
+    const slices = slice === undefined ? [] : [{ name: slice, clients: this.#clients, between: { fromNs, untilNs } }];
+    this.#metrics = new Metrics({ ...metrics, ...cluster, ...workload, fromNs, untilNs, slices });
   }
 
   get #isOfOperations(): boolean {
-    return this.#latency !== null || this.#metric.name === "availability" || this.#metric.name === "throughput";
+    return this.#latency !== null || this.#name === "availability" || this.#name === "throughput";
   }
 
   event(event: TraceEvent): void {
@@ -58,9 +68,20 @@ export class CourseRecorder implements TraceSink {
     const step = this.#isOfOperations ? this.#stepOf(event) : undefined;
     if (step === undefined || event.name !== (this.#latency?.[1] ?? event.name)) return;
     if (step === "invoke") return void this.#invokedNs.set(event.operation, event.time);
-    const latency = event.time - (this.#invokedNs.get(event.operation) ?? event.time);
+    const invokedNs = this.#invokedNs.get(event.operation) ?? event.time;
+    const latency = event.time - invokedNs;
     this.#invokedNs.delete(event.operation);
-    if (event.reason !== "end of run") this.#latencies[interval]!.push(step === "success" ? latency : NaN);
+    if (!this.#covers(event.node, invokedNs)) return;
+    // Operations that hang all end with the run, so they appear where they started.
+    if (this.#latency !== null && event.kind === "info" && this.#metric.isLowerBound === true)
+      this.#latencies[Math.floor(invokedNs / this.#everyNs)]?.push(latency);
+    else if (event.reason !== "end of run") this.#latencies[interval]!.push(step === "success" ? latency : NaN);
+  }
+
+  #covers(client: number, invokedNs: number): boolean {
+    const { fromNs = 0, untilNs = Infinity } = this.#metric.scope ?? {};
+    const isLate = this.#name !== this.#metric.name && invokedNs >= untilNs;
+    return invokedNs >= fromNs && !isLate && this.#clients?.includes(client) !== false;
   }
 
   /** Undefined if the trace does not show how the metric developed. */
@@ -97,10 +118,10 @@ export class CourseRecorder implements TraceSink {
 
   #ofInterval(all: readonly number[]): number | null {
     const done = all.filter((latency) => !Number.isNaN(latency)).sort((a, b) => a - b);
-    if (this.#metric.name === "throughput") return (done.length * 1e9) / this.#everyNs;
+    if (this.#name === "throughput") return (done.length * 1e9) / this.#everyNs;
     if (this.#latency === null) return all.length === 0 ? null : done.length / all.length;
     if (done.length === 0) return null;
-    if (this.#metric.name.endsWith(".mean")) return done.reduce((sum, one) => sum + one) / done.length;
+    if (this.#name.endsWith(".mean")) return done.reduce((sum, one) => sum + one) / done.length;
     const share = this.#latency[2] === undefined ? 1 : Number(`0.${this.#latency[2]}`);
     return done[Math.ceil(share * done.length) - 1]!;
   }

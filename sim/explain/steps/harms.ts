@@ -1,4 +1,5 @@
 /** The steps for harm that a run shows besides its subject. */
+import { splitSlice } from "../../metrics/slices.ts";
 import { formatCount, formatMetric } from "../units.ts";
 import type { Sources } from "./sources.ts";
 import type { Candidate } from "./step.ts";
@@ -12,7 +13,7 @@ export function otherHarmSteps({ facts, survey, reports }: Sources, weight: numb
       const { event = "", field = "", kind } = facts.metrics.declared?.[name.replace(/\.max$/, "")] ?? {};
       const samples = name.endsWith(".max") && kind !== "gauge" ? (emitted.get(event) ?? []) : [];
       const worst = samples.find(({ data }) => Object(data)[field] === value);
-      const text = isCounted ? sentence : `for the whole run, ${sentence}`;
+      const text = isCounted || splitSlice(name).slice !== undefined ? sentence : `for the whole run, ${sentence}`;
       const end = { event: times.length - 1, timeNs: times.at(-1) ?? 0, kind: "harm", text } as const;
       // An outage has its own step.
       if (worst === undefined) return name.startsWith("unavailable.") ? [] : [{ ...end, weight: weight - 10 - rank }];

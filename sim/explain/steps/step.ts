@@ -2,6 +2,7 @@
 import type { Brief } from "../../check/verdict.ts";
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import type { Course, MetricsConfig, MetricUnit } from "../../metrics/index.ts";
+import type { SliceResult } from "../../metrics/slices.ts";
 import type { Outage } from "../../metrics/outages/outage.ts";
 import type { Words } from "../event.ts";
 import type { Mentions } from "../free-text.ts";
@@ -42,6 +43,9 @@ export interface MetricSubject {
   readonly isHarmHigh?: boolean | undefined;
   /** The metric's course as the result has it, for a metric that the protocol declares. */
   readonly course?: Course | undefined;
+  readonly isLowerBound?: boolean | undefined;
+  /** The operations that it covers: its slice, or the measurement window. */
+  readonly scope?: Omit<SliceResult, "name"> | undefined;
   /** `78 records were processed twice`, or else `latency.max is 2s`. */
   readonly sentence: string;
   /** Whether the sentence says what the metric counts, in place of its name. */
