@@ -1,5 +1,6 @@
 import { defineConfig } from "vitest/config";
 import SlowFirst from "./sequencer.ts";
+import { coreFiles, fullGroups } from "./tiers.ts";
 
 /** See test/cases.ts: who draws more cases has more time for them. */
 const times = Math.max(1, Number(process.env["SPLITBRAIN_TEST_CASES"] ?? 1));
@@ -26,16 +27,21 @@ export const common = {
 /** These run clusters of processes on the wall clock. They go last, one at a time, so that other tests cannot starve them. */
 const realTime = ["test/real/{run,parts,maelstrom}.test.ts", "test/outside/*.test.ts"];
 
-export default defineConfig({
-  root,
-  test: {
-    reporters: ["default", "./test/progress.ts"],
-    globalSetup: "test/global-setup.ts",
-    sequence: { sequencer: SlowFirst },
-    projects: [
-      // vitest would leave a core free, which is half of a small machine.
-      { root, test: { ...common, name: "main", include: ["test/**/*.test.ts"], exclude: realTime, maxWorkers: "100%" } },
-      { root, test: { ...common, name: "real time", include: realTime, maxWorkers: 1, sequence: { groupOrder: 1 } } },
-    ],
-  },
+/** `npm test` has the mode `core`, and `npm run test:full` the mode `full`. Without a mode, every file runs. */
+const leftOut: { [mode: string]: string[] } = { core: fullGroups.flatMap(({ files }) => files), full: coreFiles };
+
+export default defineConfig(({ mode }) => {
+  const exclude = leftOut[mode] ?? [];
+  // vitest would leave a core free, which is half of a small machine.
+  const main = { name: "main", include: ["test/**/*.test.ts"], exclude: [...realTime, ...exclude], maxWorkers: "100%" };
+  const last = { name: "real time", include: realTime, exclude, maxWorkers: 1, sequence: { groupOrder: 1 } };
+  return {
+    root,
+    test: {
+      reporters: ["default", "./test/progress.ts", "./test/skipped.ts"],
+      globalSetup: "test/global-setup.ts",
+      sequence: { sequencer: SlowFirst },
+      projects: [main, last].map((project) => ({ root, test: { ...common, ...project } })),
+    },
+  };
 });

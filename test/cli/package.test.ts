@@ -48,6 +48,23 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
     expect(new Set(others.map((name) => basename(name).replace(/.*\.png$/, "a picture").replace(/.*\.md$/, "a page")))).toEqual(new Set(["a page", "protocol.ts", "swarm.ts", "a picture"]));
   });
 
+  it("can also be installed globally, and from git, as the README says", () => {
+    const env = { ...plainEnvironment(), NODE_EXTRA_CA_CERTS: process.env["NODE_EXTRA_CA_CERTS"] };
+    const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+    const [prefix, project] = [join(folder, "global"), join(folder, "from-git")];
+    mkdirSync(project);
+    writeFileSync(join(project, "package.json"), "{}");
+    const ways = [
+      { cwd: root, args: ["-g", "--prefix", prefix, "."], bin: join(prefix, "bin") },
+      { cwd: project, args: ["--save-dev", `git+file://${root}`], bin: join(project, "node_modules/.bin") },
+    ];
+    for (const { cwd, args, bin } of ways) {
+      const install = spawnSync("npm", ["install", "--prefer-offline", "--no-audit", ...args], { cwd, env });
+      expect(install.status, String(install.stderr)).toBe(0);
+      expect(inHome(join(bin, "splitbrain"), "--version").stdout).toContain(version);
+    }
+  }, 600_000);
+
   it("takes at most 60 MB and 20 packages", () => {
     const { packages } = JSON.parse(readFileSync(join(home, "node_modules/.package-lock.json"), "utf8")) as { readonly packages: object };
     expect(Object.keys(packages).length).toBeLessThanOrEqual(20);

@@ -1,0 +1,51 @@
+/** Divides the test files between `npm test` and `npm run test:full`. Every file is in exactly one of the two. */
+import { readdirSync, readFileSync } from "node:fs";
+
+interface Group {
+  /** Completes "12 files that…". */
+  readonly reason: string;
+  readonly has: (file: string, source: string) => boolean;
+}
+
+/** Files that take more than about five CPU seconds, and whose feature also has a test in `npm test`. */
+export const LONG = Object.entries({
+  alerts: "hunt",
+  campaign: "arbitraries fair first-protocols pool swarm",
+  check: "drawn-texts fast lattice verified views",
+  cli: "budgets hunt hunt-mutants hunt-resume hunt-swarm output-paths shrink-message stand-alone stored-journals",
+  explore: "agreement",
+  protocols: "mutants questions causal-store/visibility workflow/questions",
+  readme: "commands",
+  scenario: "boundaries drawn-texts incident",
+  viz: "survey",
+  wording: "garbled",
+}).flatMap(([folder, names]) => names.split(" ").map((name) => `test/${folder}/${name}.test.ts`));
+
+const GROUPS: readonly Group[] = [
+  { reason: "need Chromium", has: (_, source) => /[bB]rowserTest\b/.test(source) },
+  {
+    reason: "need Linux and a C compiler, a server or another program",
+    has: (file, source) =>
+      /^test\/(outside|guests\/(programs|servers|commands))\//.test(file) ||
+      /\b(program|conda|redis|slowRedis|server)Test\b|\bPYTHON\b/.test(source),
+  },
+  {
+    reason: "need git or the npm registry",
+    has: (file, source) => /^test\/(bench|nightly)\//.test(file) || /\(\s*"(git|npm)",/.test(source),
+  },
+  { reason: "run clusters on the wall clock", has: (file) => /^test\/real\/(run|parts)\./.test(file) },
+  { reason: "run long hunts, sweeps or property tests", has: (file) => LONG.includes(file) },
+];
+
+const files = readdirSync(new URL(".", import.meta.url), { recursive: true, encoding: "utf8" })
+  .filter((name) => name.endsWith(".test.ts") && !name.includes("node_modules"))
+  .map((name) => {
+    const file = `test/${name.replaceAll("\\", "/")}`;
+    const source = readFileSync(new URL(name, import.meta.url), "utf8");
+    return { file, group: GROUPS.find(({ has }) => has(file, source)) };
+  });
+
+const filesIn = (wanted?: Group): string[] => files.filter(({ group }) => group === wanted).map(({ file }) => file);
+
+export const coreFiles = filesIn(undefined);
+export const fullGroups = GROUPS.map((group) => ({ reason: group.reason, files: filesIn(group) }));
