@@ -5,6 +5,7 @@
  * write. Clocks must be synchronized.
  */
 import type { NodeId, Value } from "../../sim/protocol.ts";
+import { planOf } from "./placement.ts";
 import type { Looked } from "./messages.ts";
 import type { PendingRead, PendingWrite, State, StoreCtx } from "./state.ts";
 
@@ -31,13 +32,19 @@ interface LastWrite {
 /** Returns what the acknowledgement adds to the client's token. */
 export function traceWrite(state: State, { request, replicaSets }: PendingWrite, ctx: StoreCtx): { readonly last?: Value } {
   if (ctx.options.measure !== true) return {};
-  state.traced[request.operation] = { acknowledgedAt: ctx.now, replicas: replicaSets.flat(), appliedAt: undefined, servedAfter: undefined };
+  state.traced[request.operation] = { acknowledgedAt: ctx.now, replicas: [...new Set(replicaSets.flat())], appliedAt: undefined, servedAfter: undefined };
   return { last: { write: request.operation, by: ctx.self } };
 }
 
 export function onAppliedEverywhere(state: State, { request, appliedAt }: PendingWrite, ctx: StoreCtx): void {
   const traced = state.traced[request.operation];
-  if (traced !== undefined) emitIfComplete(state, request.operation, { ...traced, appliedAt, settledAt: ctx.now }, ctx);
+  if (traced === undefined) return;
+  // The fault that kept the write from these replicas also keeps their reads from being reported.
+  const missing = traced.replicas.filter((node) => appliedAt[node] === undefined);
+  const canBeMissed = missing.length > 0 && ctx.rules.isReached(ctx.options.R, missing, planOf(traced.replicas, ctx));
+  const assumed = canBeMissed ? Object.fromEntries(missing.map((node) => [node, 0])) : undefined;
+  const servedAfter = traced.servedAfter ?? assumed;
+  emitIfComplete(state, request.operation, { ...traced, appliedAt, servedAfter, settledAt: ctx.now }, ctx);
 }
 
 export function traceRead(state: State, { request, startedAt, responses }: PendingRead, ctx: StoreCtx): void {

@@ -15,12 +15,15 @@ import { clip, shift, type Span } from "./window.ts";
 /** The span is that of the workload. */
 export interface ClientsConfig extends Span, UpdatesConfig {
   readonly warmupNs?: number | undefined;
+  /** Clients wait for each response, so they do not offer a rate that the system could keep up with. */
+  readonly isClosedLoop?: boolean | undefined;
   readonly outages?: OutageOptions | undefined;
   readonly slices?: readonly Slice[] | undefined;
 }
 
 /** As a share of the window. A longer wait for the first response is an outage, which must lower the throughput. */
 const MAX_LEAD_IN = 0.1;
+const MAX_STRAGGLERS = 2;
 
 export class ClientMetrics {
   /** How much later the workload runs than the scenario says. */
@@ -33,11 +36,11 @@ export class ClientMetrics {
   #figures: SliceFigures[];
   #updates: Updates;
   #hung = new HungOperations();
-  /**
-   * Without a warm-up, nothing can complete at the start of the window. Responses are counted for that much longer, or
-   * a system that keeps up with 100 operations a second would measure 99.
-   */
+  /** Without a warm-up, nothing can complete at the start of the window, so responses count for that much longer. */
   #leadInNs: number | undefined;
+  /** The responses after the window, and those of them that were slower than all early ones. */
+  #late = { count: 0, slow: 0 };
+  #hasFailures = false;
 
   constructor(config: ClientsConfig) {
     const { fromNs, untilNs, warmupNs = 0, slices = [] } = config;
@@ -58,6 +61,10 @@ export class ClientMetrics {
     const { fromNs, untilNs } = this.#window;
     const lag = this.#updates.end(event, invocation);
     this.#leadInNs ??= Math.max(0, Math.min(atNs - fromNs, MAX_LEAD_IN * (untilNs - fromNs)));
+    if (atNs >= untilNs) {
+      this.#late.count += 1;
+      if (tookNs > this.#hung.slowestEarlyNs(event.name)) this.#late.slow += 1;
+    }
     this.#hung.complete(event.name, tookNs);
     for (const figures of this.#figures) {
       const { between } = figures.slice;
@@ -80,6 +87,7 @@ export class ClientMetrics {
     this.#updates.end(event, invocation);
     for (const figures of this.#figures)
       if (this.#covers(figures, client, timeNs)) figures.firstFailure ??= { event: event.id, timeNs: time };
+    this.#hasFailures = true;
     if (event.reason === "end of run") this.#hung.interrupt(operation);
     else if (event.kind === "info") this.#abandon(operation);
   }
@@ -153,12 +161,21 @@ export class ClientMetrics {
     copy.#figures = this.#figures.map((figures) => figures.copy());
     copy.#updates = this.#updates.copy();
     copy.#hung = this.#hung.copy();
+    copy.#late = { ...this.#late };
+    copy.#hasFailures = this.#hasFailures;
     copy.#leadInNs = this.#leadInNs;
     return copy;
   }
 
+  /** Whether every operation completed and no queue grew, so that the throughput is the offered rate. */
+  get #keptUp(): boolean {
+    const { warmupNs, isClosedLoop } = this.#config;
+    if (warmupNs || isClosedLoop || this.#hasFailures) return false;
+    return this.#late.slow <= Math.max(MAX_STRAGGLERS, this.#late.count / 2);
+  }
+
   #report(figures: SliceFigures, values: MetricValues, bounds: LowerBounds, nowNs: number): void {
-    figures.report(values, bounds, this.window(nowNs, figures.slice.between));
+    figures.report(values, bounds, this.window(nowNs, figures.slice.between), this.#keptUp);
     if (!this.#updates.isMeasured) return;
     const { ambiguity } = this.#updates;
     for (const [metric, value] of Object.entries(figures.staleness.values())) {

@@ -34,6 +34,11 @@ export class HungOperations {
       this.#slowestSoFar.set(name, [this.#slowestSoFar.get(name)?.[1] ?? 0, latencies.max!]);
   }
 
+  /** Of the first quarter to half of the completed operations of this name. */
+  slowestEarlyNs(name: string): number {
+    return this.#slowestSoFar.get(name)?.[0] ?? 0;
+  }
+
   fault(): void {
     this.#slowestBeforeFaults ??= new Map(
       [...this.#latencies].filter(([, { count }]) => count >= MIN_OPERATIONS).map(([name, { max }]) => [name, max!]),
@@ -69,7 +74,7 @@ export class HungOperations {
     // The early operations show which waits are usual, such as those of a few distant clients.
     const usual = new Map<string, number>();
     for (const [name, latencies] of this.#latencies)
-      usual.set(name, Math.max(latencies.percentile(900)!, this.#slowestSoFar.get(name)![0]));
+      usual.set(name, Math.max(latencies.percentile(900)!, this.slowestEarlyNs(name)));
     const queued = interrupted.filter(({ name, lateNs }) => lateNs > Math.max(MIN_OUTAGE_NS, usual.get(name) ?? 0));
     return queued.length >= least;
   }
@@ -82,6 +87,8 @@ export class HungOperations {
     if (this.#isBacklog(late, [latencies])) return 0;
     if (latencies.count < MIN_OPERATIONS) return Math.max(MIN_PARTIAL_NS, 2 * (latencies.max ?? 0));
     const p90 = latencies.percentile(900)!;
-    return Math.max(MIN_OUTAGE_NS, 2 * p90, 2 * (this.#slowestBeforeFaults?.get(name) ?? latencies.max!));
+    // Without a fault, a short wait is more probably the tail of the distribution.
+    const leastNs = this.#slowestBeforeFaults === undefined ? MIN_PARTIAL_NS : MIN_OUTAGE_NS;
+    return Math.max(leastNs, 2 * p90, 2 * (this.#slowestBeforeFaults?.get(name) ?? latencies.max!));
   }
 }

@@ -54,9 +54,10 @@ export class SliceFigures {
     return this.#clients?.has(endpoint) ?? true;
   }
 
-  report(values: MetricValues, bounds: LowerBounds, { fromNs, untilNs }: Span): void {
+  report(values: MetricValues, bounds: LowerBounds, { fromNs, untilNs }: Span, keptUp: boolean): void {
     values["availability"] = ratio(this.completed, this.invoked);
-    values["operations.perSecond"] = ratio(this.served, (untilNs - fromNs) / 1e9);
+    const served = keptUp && this.slice.between === undefined ? this.completed : this.served;
+    values["operations.perSecond"] = ratio(served, (untilNs - fromNs) / 1e9);
     this.latency.report(values, bounds);
   }
 

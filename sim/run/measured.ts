@@ -22,6 +22,7 @@ export function metricsOf(
     fromNs: config.workload.from,
     untilNs: config.workload.until,
     warmupNs,
+    isClosedLoop: config.workload.think !== undefined,
     delayNs,
     slices: operationsOnly ? undefined : slices,
     model: typeof model === "string" && !operationsOnly ? model : undefined,

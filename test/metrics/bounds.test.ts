@@ -80,6 +80,16 @@ describe("a server that can do 100 operations a second, and gets 300", () => {
     expect(runOf(overloaded).metrics).toMatchObject({ availability: 1, "operations.perSecond": 100 });
   });
 
+  test("has the same throughput under a slight overload, with a bounded inbox, and in a closed loop", () => {
+    const variants = [
+      { workload: { ...workload, rate: "105/s", arrivals: "regular" } },
+      { cpu: { perMessage: "10ms", inbox: 20 } },
+      { workload: { ...workload, rate: undefined, think: "0s", clients: 30 } },
+    ];
+    const rates = variants.map((variant) => runOf({ ...overloaded, ...variant }).metrics["operations.perSecond"]!);
+    for (const rate of rates) expect(Math.abs(rate - 100)).toBeLessThan(1);
+  });
+
   test("has only a lower bound on its median latency while the queue lasts", () => {
     const [cut, drained] = [runOf({ ...overloaded, duration: "1.5s" }), runOf(overloaded)];
     expect(cut.lowerBounds).toHaveProperty(["latency.p50"]);

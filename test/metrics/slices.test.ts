@@ -84,8 +84,8 @@ describe("the measurement window", () => {
     expect(metrics).toMatchObject({ "operations.invoked": 79, "cost.requests": 60, "cost.nodes": expect.closeTo(3) });
   });
 
-  test("gives the offered rate for a distant server that keeps up", () => {
-    expect(runOf({}, { clients: 1, at: { us: 1 }, rate: "100/s" }).metrics["operations.perSecond"]).toBe(399 / 4);
+  test("gives the offered rate if the server keeps up, although distant clients get their responses late", () => {
+    expect(runOf({}, { rate: "100/s" }).metrics["operations.perSecond"]).toBe(399 / 4);
   });
 });
 
