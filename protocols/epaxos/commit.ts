@@ -14,9 +14,9 @@ export type Path = "fast" | "slow" | "recovered";
 
 const nextId = ({ known }: State, { self }: EPaxosCtx): Id => idOf(self, (known[self] ?? 0) + 1);
 
-/** A node without a quorum takes no more commands, because each would have to be recovered later. */
+/** A node whose commands time out takes no more, because each would have to be recovered too. */
 export function onRequest(state: State, request: Request, ctx: EPaxosCtx): void {
-  if (state.isStalled) return ctx.reply(request, { type: "redirect" });
+  if (state.overdue.size > 0) return ctx.reply(request, { type: "redirect" });
   const first = nextId(state, ctx);
   ctx.emit("command.proposed", { command: first });
   submit(state, { request, first }, ctx);
@@ -122,10 +122,15 @@ export function onCommit(state: State, { id, command, deps }: Commit, _from: Nod
 function afterCommit(state: State, id: Id, path: Path, ctx: EPaxosCtx): void {
   const submission = state.submissions.get(id);
   if (submission !== undefined) {
-    const { first } = submission;
-    state.isStalled = false;
-    if (instanceOf(state, id).command === null) submit(state, submission, ctx);
-    else ctx.emit("command.committed", { command: first, path: first === id ? path : "recovered" });
+    const { request, first } = submission;
+    if (instanceOf(state, id).command !== null)
+      ctx.emit("command.committed", { command: first, path: first === id ? path : "recovered" });
+    else if (first === id) submit(state, submission, ctx);
+    else {
+      // Only once: the client retries too, and unlimited proposals would sustain an overload.
+      ctx.emit("command.abandoned", { command: first });
+      ctx.reply(request, { type: "redirect" });
+    }
   }
   executeAfter(state, id, ctx);
   resumeWaiting(state, ctx);

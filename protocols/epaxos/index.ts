@@ -84,6 +84,7 @@ export const epaxos = defineProtocol<State, Message, Timer, Options, Rules, Show
   promises: { linearizable: true, progress: { within: "3s" } },
   invariants,
   events,
+  optionalEvents: ["command.abandoned"],
   metrics,
   limits,
   timeline: {

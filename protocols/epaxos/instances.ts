@@ -6,6 +6,12 @@ import { showVertex } from "./graph.ts";
 import type { Commit, Message } from "./messages.ts";
 import { instanceOf, type Instance, type Round, type State } from "./state.ts";
 
+const MAX_BACKOFF = 3;
+
+/** Timeouts grow with the ballot. Otherwise recoveries on a slow network keep interrupting each other. */
+const backoff = ({ ballot }: Instance, { nodes }: EPaxosCtx): number =>
+  Math.min(MAX_BACKOFF, 1 + Math.ceil(ballot / nodes.length));
+
 /** Changes an instance. That is progress, so its recovery is postponed. */
 export function update(state: State, id: Id, change: Partial<Instance>, ctx: EPaxosCtx): void {
   const before = instanceOf(state, id);
@@ -13,9 +19,14 @@ export function update(state: State, id: Id, change: Partial<Instance>, ctx: EPa
   state.instances = state.instances.set(id, instance);
   if (instance.phase === "committed" || instance.ballot > before.ballot) endRound(state, id, ctx);
   if (instance.phase === "committed") {
+    state.overdue = state.overdue.delete(id);
     state.open = state.open.delete(id);
     ctx.cancelTimer("recover", id);
-  } else if (state.open.has(id)) ctx.setTimer("recover", ctx.options.recoveryTimeout, id);
+  } else if (state.open.has(id)) {
+    if (instance.ballot > 0 && state.submissions.has(id)) state.overdue = state.overdue.set(id, true);
+    const [[min, max], factor] = [ctx.options.recoveryTimeout, backoff(instance, ctx)];
+    ctx.setTimer("recover", [min * factor, max * factor], id);
+  }
   track(state, id, ctx);
 }
 
@@ -67,7 +78,7 @@ export function transmit(state: State, ctx: EPaxosCtx, id: Id): void {
   const message = requestOf(id, round, instanceOf(state, id));
   for (const node of round.step === "validate" ? round.quorum : ctx.peers)
     if (node !== ctx.self && (round.step === "wait" || round.replies[node] === undefined)) ctx.send(node, message);
-  ctx.setTimer("retransmit", ctx.options.retransmitTimeout, id);
+  ctx.setTimer("retransmit", ctx.options.retransmitTimeout * backoff(instanceOf(state, id), ctx), id);
 }
 
 function requestOf(id: Id, round: Round, { ballot, command, deps, proposal }: Instance): Message {

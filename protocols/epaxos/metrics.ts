@@ -8,6 +8,7 @@ export const events = {
   "slow-path.started": "A coordinator starts a second round trip. instance: its id.",
   "command.committed": "A coordinator learns that its command is committed. path: fast, slow or recovered.",
   "command.executed": "A coordinator executes its command. component: the number of commands in its cycle, or 1.",
+  "command.abandoned": "A coordinator redirects its client, because recovery has discarded the command twice.",
   "recovery.started": "A node starts to recover an instance. instance: its id; ballot: the new ballot.",
   "recovery.completed": "A recovery commits an instance. isNoOp: whether it discarded the command.",
 };
@@ -17,6 +18,7 @@ const derivedBy: Observer<{ readonly coordinators: Map<Id, number>; fast: number
   onEvent: {
     "command.proposed": ({ coordinators }, { command }, at) => void coordinators.set(command, at.source),
     "command.executed": ({ coordinators }, { command }) => void coordinators.delete(command),
+    "command.abandoned": ({ coordinators }, { command }) => void coordinators.delete(command),
     "command.committed"(memory, { path }: { path: Path }, at) {
       memory.commits += 1;
       if (path === "fast") memory.fast += 1;
@@ -27,7 +29,7 @@ const derivedBy: Observer<{ readonly coordinators: Map<Id, number>; fast: number
     for (const [command, source] of coordinators) {
       if (source !== at.source) continue;
       coordinators.delete(command);
-      at.emit("command.orphaned", { command });
+      at.emit("command.abandoned", { command });
     }
   },
   onEnd({ fast, commits }, at) {
@@ -37,7 +39,7 @@ const derivedBy: Observer<{ readonly coordinators: Map<Id, number>; fast: number
 
 const sinceProposal = {
   start: "command.proposed",
-  cancel: "command.orphaned",
+  cancel: "command.abandoned",
   key: "command",
   unit: "duration",
 } as const;
@@ -70,11 +72,11 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   },
   "commits.fast": { event: "commit.fast", derivedBy, summary: "Commands that committed in one round trip." },
   "commits.slow": { event: "commit.slow", derivedBy, summary: "Commands that committed in two round trips." },
-  "commands.orphaned": {
-    event: "command.orphaned",
+  "commands.abandoned": {
+    event: "command.abandoned",
     derivedBy,
     harm: "tolerated",
-    summary: "Commands whose coordinator stopped before it executed them. Only the clients' latency covers them.",
+    summary: "Commands whose coordinator stopped or gave up before it executed them. Only the clients' latency covers them.",
   },
   "instances.recovered": { event: "recovery.completed", summary: "Recoveries that committed an instance." },
 };
@@ -82,7 +84,7 @@ export const metrics: { readonly [name: string]: EventMetric } = {
 export const limits: readonly ModelLimit<Options>[] = [
   ({ faults, metrics: measured }) =>
     faults.length === 0 && (measured["instances.recovered.count"] ?? 0) > 0
-      ? "Instances were recovered in a run without faults. Timeouts do not adapt to latency or load: raise `recoveryTimeout`."
+      ? "Instances were recovered in a run without faults. If the network is slow or the load high, raise `recoveryTimeout`."
       : undefined,
   ({ metrics: measured }) =>
     (measured["execution.component.p50"] ?? 0) > 50

@@ -14,7 +14,6 @@ export function startRecovery(state: State, ctx: EPaxosCtx, id: Id): void {
   const promised = instanceOf(state, id).ballot;
   const own = promised - (promised % ctx.nodes.length) + ctx.nodes.indexOf(ctx.self) + 1;
   const ballot = own > promised ? own : own + ctx.nodes.length;
-  state.isStalled ||= state.submissions.has(id);
   ctx.emit("recovery.started", { instance: id, ballot });
   const vote = promise(state, id, ballot, ctx);
   startRound(state, id, { step: "recover", replies: {} }, ctx);
@@ -114,6 +113,7 @@ export function onValidateOK(state: State, m: ValidateOK, from: NodeId, ctx: EPa
   ctx.sometimes("recovery.waited");
   for (const { id } of rivals) discover(state, upTo(id), ctx);
   startRound(state, m.id, { ...round, step: "wait" }, ctx);
+  state.waiting = [...state.waiting, m.id];
   onWaiting(state, { type: "Waiting", id: m.id, support }, ctx.self, ctx);
 }
 
@@ -124,7 +124,9 @@ export function onWaiting(state: State, { id, support }: Waiting, _from: NodeId,
 }
 
 export function resumeWaiting(state: State, ctx: EPaxosCtx): void {
-  for (const [id, round] of Array.from(state.rounds.entries())) {
+  state.waiting = state.waiting.filter((id) => state.rounds.get(id)?.step === "wait");
+  for (const id of state.waiting) {
+    const round = state.rounds.get(id)!;
     const value = round.step === "wait" ? valueAfterWaiting(state, id, round) : null;
     if (value !== null) startAccept(state, id, value, ctx);
   }

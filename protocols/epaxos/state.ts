@@ -80,6 +80,8 @@ export interface State extends Machine {
   /** The known instances that are not committed here. Each has a recovery timer. */
   open: SortedMap<Id, true>;
   rounds: SortedMap<Id, Round>;
+  /** Includes every instance whose round is at the step `wait`. */
+  waiting: readonly Id[];
   /** The instances with so many votes for their proposal that no rival can have taken the fast path. */
   wellSupported: SortedMap<Id, true>;
   /** The committed instances that are not executed, each with an open one that it waits for, or null if not tried. */
@@ -87,8 +89,8 @@ export interface State extends Machine {
   /** By coordinator, the instance up to which all are executed. */
   executed: Deps;
   submissions: SortedMap<Id, Submission>;
-  /** A command of this node has timed out, and none has committed since. */
-  isStalled: boolean;
+  /** The submissions that are being recovered. */
+  overdue: SortedMap<Id, true>;
   graph: SortedMap<Id, Vertex>;
 }
 
@@ -100,11 +102,12 @@ export const boot = (): State => ({
   heartbeats: 0,
   open: SortedMap.of(),
   rounds: SortedMap.of(),
+  waiting: [],
   wellSupported: SortedMap.of(),
   pending: SortedMap.of(),
   executed: {},
   submissions: SortedMap.of(),
-  isStalled: false,
+  overdue: SortedMap.of(),
   graph: SortedMap.of(),
   ...bootMachine(),
 });

@@ -32,19 +32,19 @@ const agreement: Invariant<Shown, Commits> = {
 
 const commitsSurvive: Invariant<Shown, Commits> = {
   name: "commits survive view changes",
-  summary: "A primary starts its view with every operation that was committed in an earlier view.",
-  fields: ["role", "term", "commitIndex"],
+  summary: "A node starts normal operation in a view with every operation that was committed in an earlier view.",
+  fields: ["lastNormalView", "commitIndex"],
   begin: () => [],
   onChange(commits, node, view) {
     const [shown, before] = [view.shown(node)!, view.before(node)];
-    const { role, term, log } = shown;
+    const { lastNormalView, term, log } = shown;
     noteCommits(commits, node, shown);
-    if (role !== "leader" || (before?.role === role && before.term === term)) return undefined;
+    if (lastNormalView !== term || before?.lastNormalView === term) return undefined;
     const at = commits.findIndex((one, index) => one.view < term && !equal(one.command, log.at(index)?.command));
     const lost = commits[at];
     if (lost === undefined) return undefined;
     const message =
-      `${node} started view ${term} without op ${at + 1}, ${describeCommand(lost.command)}, ` +
+      `${node} entered view ${term} without op ${at + 1}, ${describeCommand(lost.command)}, ` +
       `which ${lost.node} had committed in view ${lost.view}`;
     return { message, nodes: [node] };
   },

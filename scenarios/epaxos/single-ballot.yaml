@@ -9,20 +9,21 @@ description: >-
 protocol: epaxos
 options: { recoveryTimeout: 300ms }
 nodes: 3
-duration: 3s
+duration: 4s
 network: { latency: 10ms }
 workload:
   clients: 2
   retry: false
-  timeout: 1500ms
+  timeout: 2500ms
   script:
     - { at: 100ms, client: c1, to: n1, write: k1 }
     - { at: 100ms, client: c2, to: n2, write: k1 }
-    - { at: 1600ms, client: c2, to: n2, read: k1 }
+    - { at: 2800ms, client: c2, to: n2, read: k1 }
 faults:
   - { name: n3 misses both writes, at: 100ms, for: 35ms, isolate: n3 }
-  - { name: only n1 accepts its write, at: 135ms, for: 865ms, isolate: n1 }
-  - { name: only n2 learns of the no-op, when: recovery.completed, for: 1s, isolate: n2 }
+  - { name: only n1 accepts its write, at: 135ms, for: 1800ms, isolate: n1 }
+  - { name: only n2 learns of the no-op, when: recovery.completed, for: 2s, isolate: n2 }
+  - { name: n3 is down until n1 returns, when: recovery.completed, for: 1450ms, crash: n3 }
 expect:
   invariants: true
   linearizable: true
