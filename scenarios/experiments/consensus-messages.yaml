@@ -1,0 +1,23 @@
+version: 1
+name: Messages against cluster size for five consensus protocols
+description: >-
+  One client writes without a pause, so nothing is batched. Every protocol's cost grows linearly with the cluster. For
+  each other node, a leader needs two messages per write, EPaxos three, and HotStuff eight. The counts include
+  heartbeats, and for HotStuff the client's messages to and from every replica.
+protocol: raft
+nodes: 4
+duration: 1200ms
+network: { latency: 1ms }
+workload: { clients: 1, think: 0s, keys: { count: 1000 }, operations: { write: 100 }, from: 500ms, until: 1s }
+experiment:
+  repeat: 1
+  cells:
+    raft: { protocol: raft }
+    multi-paxos: { protocol: multi-paxos }
+    viewstamped: { protocol: viewstamped }
+    epaxos: { protocol: epaxos, workload.target: any }
+    hotstuff: { protocol: hotstuff }
+  vary:
+    nodes: [4, 7, 10, 13]
+  measure: [messages.perOperation]
+  plot: { line: messages.perOperation, by: [nodes, cell] }
