@@ -94,22 +94,47 @@ function componentsOf(vertices: readonly Vertex[]): Vertex[][] {
     });
 }
 
-/** A branch keeps its row. */
-function place(vertices: readonly Vertex[]): Omit<Graph, "omitted"> {
-  const placed = new Map<string, PlacedVertex>();
-  const taken = new Set<string>();
-  const cycles: Graph["cycles"][number][] = [];
+/** A component, and those that have it as their nearest target. */
+interface Subtree {
+  readonly members: readonly Vertex[];
+  readonly column: number;
+  readonly children: Subtree[];
+}
+
+function forestOf(vertices: readonly Vertex[]): Subtree[] {
+  const roots: Subtree[] = [];
+  const byVertex = new Map<string, Subtree>();
   for (const members of componentsOf(vertices)) {
-    const targets = members.flatMap(({ edges }) => edges.flatMap((id) => placed.get(id) ?? []));
-    const [nearest] = targets.toSorted((a, b) => b.column - a.column || a.row - b.row);
-    const column = nearest === undefined ? 0 : nearest.column + 1;
-    let row = nearest?.row ?? 0;
-    while (members.some((_, at) => taken.has(`${column} ${row + at}`))) row += 1;
-    for (const [at, member] of members.entries()) {
-      placed.set(member.id, { ...member, column, row: row + at });
-      taken.add(`${column} ${row + at}`);
-    }
-    if (members.length > 1) cycles.push({ column, row, rows: members.length });
+    const targets = members.flatMap(({ edges }) => edges.flatMap((id) => byVertex.get(id) ?? []));
+    const [nearest] = targets.toSorted((a, b) => b.column - a.column);
+    const subtree = { members, column: (nearest?.column ?? -1) + 1, children: [] };
+    (nearest?.children ?? roots).push(subtree);
+    for (const { id } of members) byVertex.set(id, subtree);
   }
-  return { vertices: [...placed.values()], cycles };
+  return roots;
+}
+
+const longestBranch = (tree: Subtree): Subtree[] => [
+  tree,
+  ...(tree.children.map(longestBranch).toSorted((a, b) => b.length - a.length)[0] ?? []),
+];
+
+/** The longest branch is straight, and each other one takes a row below its neighbours. */
+function place(vertices: readonly Vertex[]): Omit<Graph, "omitted"> {
+  const placed: PlacedVertex[] = [];
+  const cycles: Graph["cycles"][number][] = [];
+  const firstFreeRow: number[] = [];
+  const placeBranch = (tree: Subtree): void => {
+    const branch = longestBranch(tree);
+    const row = Math.max(0, ...firstFreeRow.slice(tree.column, tree.column + branch.length + 1));
+    for (const { members, column } of branch) {
+      placed.push(...members.map((member, at) => ({ ...member, column, row: row + at })));
+      firstFreeRow[column] = row + members.length;
+      if (members.length > 1) cycles.push({ column, row, rows: members.length });
+    }
+    for (const { children } of branch.toReversed())
+      for (const child of children) if (!branch.includes(child)) placeBranch(child);
+  };
+  for (const root of forestOf(vertices)) placeBranch(root);
+  return { vertices: placed, cycles };
 }
