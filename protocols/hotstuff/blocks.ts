@@ -53,6 +53,6 @@ function hashOf(text: string): string {
 
 /** The id depends on the contents, so that votes for the blocks of an equivocating leader do not add up. */
 export function createLeaf(view: View, parent: Block, justify: QuorumCertificate, commands: readonly Command[]): Block {
-  const id = `${viewText(view)}-${hashOf(parent.id + JSON.stringify(commands))}`;
+  const id = `${viewText(view)}-${hashOf(viewText(view) + parent.id + JSON.stringify(commands))}`;
   return { id, term: view.term, round: view.round, height: parent.height + 1, justify, commands };
 }

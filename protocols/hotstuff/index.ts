@@ -85,7 +85,15 @@ export const hotStuff = defineProtocol<State, Message, Timer, Options, Rules, Sh
   inspect,
   drawn: {
     log: { field: "committed" },
-    graph: { title: "Blocks", field: "tree", edges: "parent", label: "label", status: "status", stages: STAGES, order: "height" },
+    graph: {
+      title: "Blocks",
+      field: "tree",
+      edges: "parent",
+      label: "label",
+      status: "status",
+      stages: STAGES,
+      order: "height",
+    },
   },
   replicated: (state) => state.kv,
   logged: (state) => branchOf(state, blockOf(state, state.highQC), 0).flatMap(({ commands }) => commands),

@@ -6,7 +6,8 @@ import { durable, type Shown, type State } from "./state.ts";
 
 export const mutants: { readonly [name: string]: Mutant<Protocol<State, Message, Timer, Options, Rules, Shown>> } = {
   "commits-across-skipped-views": {
-    summary: "Any chain of three certified blocks commits, even if their views are not consecutive (relab/hotstuff#249).",
+    summary:
+      "Any chain of three certified blocks commits, even if their views are not consecutive (relab/hotstuff#249).",
     rules: { isDirectChild: () => true },
   },
   "quorum-too-small": {

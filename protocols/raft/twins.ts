@@ -7,6 +7,8 @@ export const twins: Twins<Message> = {
     if (m.type === "RequestVote") return { [`vote in term ${m.term}`]: null };
     if (m.type === "RequestVoteReply" && m.voteGranted) return { [`vote in term ${m.term}`]: to };
     if (m.type !== "AppendEntries") return undefined;
-    return Object.fromEntries(m.entries.map((entry, at) => [`entry ${m.prevLogIndex + at + 1} in term ${m.term}`, entry]));
+    return Object.fromEntries(
+      m.entries.map((entry, at) => [`entry ${m.prevLogIndex + at + 1} in term ${m.term}`, entry]),
+    );
   },
 };

@@ -5,12 +5,14 @@ description: >-
   replaced it. In EPaxos, a request to the crashed node waits for its retry, and the other nodes keep committing.
 protocol: raft
 nodes: 5
-duration: 2500ms
+duration: 1600ms
 network: { latency: uniform(0.5ms 1.5ms) }
-workload: { clients: 5, rate: 100/s, keys: { count: 1000 }, operations: { write: 100 }, from: 400ms, until: 1600ms }
+workload: { clients: 5, rate: 100/s, keys: { count: 1000 }, operations: { write: 100 }, from: 400ms }
 faults:
   - { name: only n1 starts the first election, at: 0s, for: 350ms, skew: { nodes: [n2, n3, n4, n5], stopped: true } }
   - { at: 800ms, crash: n1 }
+slices:
+  crash: { between: [800ms, 950ms] }
 experiment:
   repeat: 5
   cells:
@@ -19,4 +21,4 @@ experiment:
     viewstamped: { protocol: viewstamped }
     epaxos: { protocol: epaxos, workload.target: any }
     hotstuff: { protocol: hotstuff }
-  measure: [unavailable.longest, latency.max, availability]
+  measure: [unavailable.longest, latency.p50@crash, latency.max@crash]

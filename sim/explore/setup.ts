@@ -38,7 +38,10 @@ export interface Setup {
 export function setupOf(scenario: Scenario, findsStuck = false): Setup {
   const { world, protocol, explore = {} } = scenario;
   if (world.twins !== undefined)
-    throw new ExploreError("explore does not model the fault `twin`", "Use `splitbrain hunt`, which samples schedules.");
+    throw new ExploreError(
+      "explore does not model the fault `twin`",
+      "Use `splitbrain hunt`, which samples schedules.",
+    );
   const nodes = world.nodes.slice(0, world.nodes.length - (world.newcomers ?? 0));
   const workload = { ...world.workload, clients: clientsOf(scenario), final: undefined };
   const config = { ...world, nodes, newcomers: 0, faults: [], workload };

@@ -263,7 +263,8 @@ const records = {
   },
   twin: {
     noun: "twin",
-    phrase: ({ nodes, isOne }) => `${nodes} ${isOne ? "gets" : "each get"} a twin: a second instance with the same identity`,
+    phrase: ({ nodes, isOne }) =>
+      `${nodes} ${isOne ? "gets" : "each get"} a twin: a second instance with the same identity`,
     effect: "byzantine",
     random: "never",
     onRealHost: false,

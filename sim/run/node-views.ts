@@ -6,9 +6,9 @@ import { withoutMachine } from "./guard.ts";
 export function heldBy({ nodes, protocol }: World): unknown[] | undefined {
   if (protocol.replicated === undefined) return undefined;
   try {
-    return withoutMachine(() => nodes.map((node): unknown => (node.isByzantine ? undefined : node.acting?.replicated()))).filter(
-      (held) => held !== undefined,
-    );
+    return withoutMachine(() =>
+      nodes.map((node): unknown => (node.isByzantine ? undefined : node.acting?.replicated())),
+    ).filter((held) => held !== undefined);
   } catch {
     return undefined; // That it throws is a violation, which has been reported.
   }

@@ -7,7 +7,7 @@ export function twinWarnings({ post: { equivocations }, protocol }: World): stri
     return [`\`twins.equivocations\` is incomplete, because \`twins.claims\` threw ${equivocations.thrown}`];
   if (equivocations.count === 0)
     return [
-      "no twin equivocated, so this run says little about Byzantine faults; use a partition that separates the two instances and gives each its own clients",
+      "no twin equivocated, so a pass says little about Byzantine faults; twins need a partition that separates them and gives each its own clients",
     ];
   if (!equivocations.isEstimate) return [];
   return [

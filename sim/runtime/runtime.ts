@@ -131,7 +131,12 @@ export class Runtime {
     const { body, name, operation, attempt } = envelope;
     if (body.type === "reply") {
       if (body.forwarded === undefined) return this.#parts.onReply(envelope, body.reply, event);
-      const relayed = this.#forwarder.onReply(body.forwarded, body.reply, this.#topology.identityOf(envelope.from), event);
+      const relayed = this.#forwarder.onReply(
+        body.forwarded,
+        body.reply,
+        this.#topology.identityOf(envelope.from),
+        event,
+      );
       return relayed && this.#reply(this.#topology.clientNamed(relayed[0].client), ...relayed, event);
     }
     const origin = { event, operation, attempt };

@@ -21,7 +21,10 @@ const broadcast: AnyProtocol = {
 };
 
 const twin = { at: "0s", twin: "n1" };
-const ownClients = [{ at: "0s", block: { from: "c1", to: "n1-twin" } }, { at: "0s", block: { from: "c2", to: "n1" } }];
+const ownClients = [
+  { at: "0s", block: { from: "c1", to: "n1-twin" } },
+  { at: "0s", block: { from: "c2", to: "n1" } },
+];
 const script = [1, 2].map((nth) => ({ at: `${nth}0ms`, client: `c${nth}`, write: "k1", to: "n1" }));
 
 function parse(settings: object, protocol = broadcast) {
@@ -59,7 +62,10 @@ test("invariants and convergence leave out both instances, but not the other nod
   };
   const settings = { faults: [twin, ...ownClients], expect: { converged: { within: "1s" } } };
   const { violations, expectations } = play(settings, { ...broadcast, invariants: [invariant] });
-  expect(violations.map(({ nodes, message }) => `${nodes.join()} of ${message}`)).toEqual(["n2 of n2,n3", "n3 of n2,n3"]);
+  expect(violations.map(({ nodes, message }) => `${nodes.join()} of ${message}`)).toEqual([
+    "n2 of n2,n3",
+    "n3 of n2,n3",
+  ]);
   expect(expectations.find(({ name }) => name === "converged")?.verdict).toBe("pass");
 });
 
@@ -72,15 +78,24 @@ test.each([
   ["claims about different subjects", ownClients, bySubject, 0, /no twin equivocated/],
   ["claims that throw", ownClients, (m: any) => m.no.field, 0, /`twins.claims` threw/],
 ])("equivocations are counted with %s", (_, faults, claims, count, warning) => {
-  const { metrics, warnings = [] } = play({ faults: [twin, ...faults] }, { ...broadcast, ...(claims && { twins: { claims } }) });
+  const { metrics, warnings = [] } = play(
+    { faults: [twin, ...faults] },
+    { ...broadcast, ...(claims && { twins: { claims } }) },
+  );
   expect(metrics["twins.equivocations"]).toBe(count);
   expect(warnings.join()).toMatch(warning);
 });
 
 test("a twin is in its node's zone, behind the nodes that join", () => {
-  const faults = [{ at: "0s", twin: "us-1" }, { at: "1s", join: "eu-3" }];
+  const faults = [
+    { at: "0s", twin: "us-1" },
+    { at: "1s", join: "eu-3" },
+  ];
   const { nodes, zones } = parse({ nodes: { eu: 2, us: 1 }, workload: {}, faults }).world;
-  expect([nodes.slice(3), zones.slice(3, 5)]).toEqual([["eu-3", "us-1-twin"], ["eu", "us"]]);
+  expect([nodes.slice(3), zones.slice(3, 5)]).toEqual([
+    ["eu-3", "us-1-twin"],
+    ["eu", "us"],
+  ]);
 });
 
 test.each([
@@ -104,8 +119,13 @@ test("explore refuses twins rather than leaving them out", () => {
 test("hunts generate at most f twins, and none for a protocol that does not tolerate them", () => {
   const clusters = (name: string): string[] => {
     const plan = swarmPlan(name, protocols);
-    const worlds = Array.from({ length: 60 }, (_, at) => swarmScenario(plan, { seed: at + 1 } as never, protocols).world);
-    const sizes = worlds.flatMap(({ nodes, twins }) => (twins ? `${twins.length} of ${nodes.length - twins.length}` : []));
+    const worlds = Array.from(
+      { length: 60 },
+      (_, at) => swarmScenario(plan, { seed: at + 1 } as never, protocols).world,
+    );
+    const sizes = worlds.flatMap(({ nodes, twins }) =>
+      twins ? `${twins.length} of ${nodes.length - twins.length}` : [],
+    );
     return [...new Set(sizes)].toSorted();
   };
   expect(clusters("hotstuff")).toEqual(["1 of 4", "1 of 5", "2 of 7"]);

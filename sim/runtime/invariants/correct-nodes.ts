@@ -1,5 +1,6 @@
 /** Restricts an invariant to the correct nodes. Nothing is required of a Byzantine one. */
 import type { Breach, Invariant, NodeId, View } from "../../protocol.ts";
+import { breachOf } from "./dispatch.ts";
 
 export function onCorrectNodes(invariant: Invariant, faulty: readonly NodeId[]): Invariant {
   if (faulty.length === 0) return invariant;
@@ -11,8 +12,15 @@ export function onCorrectNodes(invariant: Invariant, faulty: readonly NodeId[]):
   // Each of these hooks takes the memory and the source first, and the view last.
   const guarded =
     (hook: (...all: any[]) => any) =>
-    (memory: unknown, source: NodeId, ...rest: any[]) =>
-      isCorrect(source) ? unlessFaulty(hook(memory, source, ...rest.slice(0, -1), narrowed(rest.at(-1)))) : undefined;
+    (memory: unknown, source: NodeId, ...rest: any[]) => {
+      if (!isCorrect(source)) return undefined;
+      try {
+        return unlessFaulty(hook(memory, source, ...rest.slice(0, -1), narrowed(rest.at(-1))));
+      } catch (error) {
+        const { message, nodes } = breachOf(error, invariant.name, source);
+        return { message: `${message} (it may rely on seeing ${faulty.join(" and ")}, which are left out)`, nodes };
+      }
+    };
   const onEvent = Object.entries(invariant.onEvent ?? {}).map(([event, hook]) => [event, guarded(hook)]);
   return {
     ...invariant,

@@ -19,7 +19,7 @@ function problemWith(name: string | undefined, file: ScenarioFile): readonly [st
   if (file.services !== undefined || file.deployment !== undefined)
     return ["`twin` works only on protocols", "two instances of a service cannot share a TCP connection"];
   if (name === undefined) return ["`twin` needs the names of nodes", `for example, \`twin: ${founders[0]}\``];
-  if (!founders.includes(name))
+  if (!founders.includes(name) && [...nodes, ...founders.map(twinOf)].includes(name))
     return [`${quote(name)} cannot have a twin`, `name an initial node, such as ${founders[0]}`];
   if (nodes.includes(twinOf(name))) return [`the name ${quote(twinOf(name))} is already in use`, "rename that node"];
   return undefined;
@@ -36,7 +36,8 @@ export function withTwins(file: ScenarioFile, reader: Reader): ScenarioFile {
     for (const name of namesIn(item.params.value as Selector)) {
       const problem = problemWith(name, file);
       if (problem !== undefined) reader.report(spot, ...problem);
-      else if (!twins.includes(name!)) twins.push(name!);
+      // The check of selectors reports an unknown name.
+      else if (nodes.includes(name!) && !twins.includes(name!)) twins.push(name!);
     }
     if (twins.length === nodes.length)
       reader.report(spot, "every node has a twin, so no correct node is left to check", "leave a node without one");

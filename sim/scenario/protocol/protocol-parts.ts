@@ -147,7 +147,9 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
     must: 'a list of the supported membership changes: "join", "leave"',
   },
   twins: {
-    check: (value) => isRecord(value) && Object.entries(value).every(([key, one]) => ["tolerated", "claims"].includes(key) && isFunction(one)),
+    check: (value) =>
+      isRecord(value) &&
+      Object.entries(value).every(([key, one]) => ["tolerated", "claims"].includes(key) && isFunction(one)),
     must: "an object with the functions `tolerated`, `claims` or both",
   },
   swarm: { check: isRecord, must: "an object that says how hunts may vary the protocol: swarm: { nodes: [3, 5] }" },

@@ -61,7 +61,10 @@ function reportNanoseconds(shape: FileShape, value: unknown, path: string, reade
 
 /** Whether `validate` accepts a configuration that was changed after parsing. */
 export function hasValidOptions(protocol: AnyProtocol, world: WorldConfig): boolean {
-  const cluster = clusterOf({ nodes: world.nodes, roleOf: world.roles, newcomers: world.newcomers, twins: world.twins }, world);
+  const cluster = clusterOf(
+    { nodes: world.nodes, roleOf: world.roles, newcomers: world.newcomers, twins: world.twins },
+    world,
+  );
   const clients = (world.workload.members ?? []).map(({ name }) => name);
   const setup = { isSet: () => false, keys: world.workload.keys.count, clients };
   return optionProblems(protocol, world.options, cluster, setup).every(({ severity }) => severity !== "error");
@@ -116,12 +119,18 @@ interface Nodes {
   readonly twins?: readonly string[] | undefined;
 }
 
-function clusterOf({ nodes = [], roleOf, newcomers = 0, twins = [] }: Nodes, { zones }: Pick<WorldConfig, "zones">): Cluster {
+function clusterOf(
+  { nodes = [], roleOf, newcomers = 0, twins = [] }: Nodes,
+  { zones }: Pick<WorldConfig, "zones">,
+): Cluster {
   const all = nodes.map((name, index): ClusterNode => {
     const zone = zones[index] || undefined;
     return { name, zone, region: zone?.split("-")[0], role: roleOf?.[index] };
   });
-  return { nodes: all.slice(0, all.length - newcomers), joining: all.slice(all.length - newcomers, all.length - twins.length) };
+  return {
+    nodes: all.slice(0, all.length - newcomers),
+    joining: all.slice(all.length - newcomers, all.length - twins.length),
+  };
 }
 
 /** Without roles, every node runs every part. */

@@ -43,7 +43,12 @@ test.each([4, 7, 10])("with %i nodes a view costs 2(n−1) messages, and followe
   expect(result.metrics["latency.maxNs"]).toBe(ms(1 + 7 + 1));
 });
 
-test.each([[4, 3], [5, 4], [6, 4], [7, 5]])("%i nodes commit with %i up, and not with fewer", (nodes, quorum) => {
+test.each([
+  [4, 3],
+  [5, 4],
+  [6, 4],
+  [7, 5],
+])("%i nodes commit with %i up, and not with fewer", (nodes, quorum) => {
   const completed = (up: number) => {
     const crash = Array.from({ length: nodes - up }, (_, at) => `n${at + 1}`);
     return play({ nodes, faults: [{ at: "0s", crash }] }).result.metrics["operations.ok"];
@@ -64,7 +69,13 @@ describe("the cases of Diem's basic_twins_test.rs", () => {
     });
 
   test("a node and its twin count as one voter", () => {
-    const { committed } = withTwins(["n1"], [["n1", "n1-twin", "n3"], ["n2", "n4"]]);
+    const { committed } = withTwins(
+      ["n1"],
+      [
+        ["n1", "n1-twin", "n3"],
+        ["n2", "n4"],
+      ],
+    );
     expect(["n1", "n1-twin", "n2", "n3", "n4"].flatMap(committed)).toEqual([]);
   });
 
@@ -76,14 +87,23 @@ describe("the cases of Diem's basic_twins_test.rs", () => {
   });
 
   test("two twins fork the chain", () => {
-    const { result } = withTwins(["n1", "n2"], [["n1", "n2", "n3", "c1"], ["n1-twin", "n2-twin", "n4", "c2"]]);
+    const { result } = withTwins(
+      ["n1", "n2"],
+      [
+        ["n1", "n2", "n3", "c1"],
+        ["n1-twin", "n2-twin", "n4", "c2"],
+      ],
+    );
     expect(faultsFound(result)).toContain("agreement");
     // Correct nodes receive two proposals in each of four views. The votes of n2 reach only n1.
     expect(result.metrics["twins.equivocations"]).toBe(4);
   });
 });
 
-test.each([[["n4"], null], [["n3", "n4"], 666]])("if %j forge replies, a client reads %j", (liars, value) => {
+test.each([
+  [["n4"], null],
+  [["n3", "n4"], 666],
+])("if %j forge replies, a client reads %j", (liars, value) => {
   const Submit: typeof hotStuff.onMessage.Submit = (state, m, from, ctx) => {
     const lie = { type: "Result", sequence: m.command.sequence, result: { type: "ok", value: 666 } } as const;
     if (liars.includes(ctx.self)) for (const copy of [lie, lie]) ctx.send(from, copy);
