@@ -1,6 +1,7 @@
 /** The live page: one to three clusters, the story, and the time bar. */
 import { h, setAttribute } from "../dom.ts";
 import { brand, themeButton, type PageActions } from "../panels/header.ts";
+import { Splitter } from "../panes/splitter.ts";
 import { fragmentOf, isLive, recordingIn } from "./address.ts";
 import { Menu } from "./menu.ts";
 import { Player } from "./player.ts";
@@ -14,6 +15,11 @@ import { sideNames } from "./words.ts";
 
 /** Browsers limit how often a page may change its address. */
 const ADDRESS_DELAY_MS = 300;
+
+const SPLITS = {
+  story: { name: "live-story", label: "Width of the story", pane: ".live-story", within: "main", edge: "left" },
+  state: { name: "live-state", label: "Height of the state", pane: ".live-state-pane", within: "main", edge: "top" },
+} as const;
 
 export class LivePage {
   readonly element: HTMLElement;
@@ -104,6 +110,7 @@ export class LivePage {
     if (renderIfChanged(this.#sides, setups, () => this.#buildSides(frame))) {
       this.#select(this.#panels[focused] === undefined ? setups.length - 1 : focused);
       this.#panels[focused]?.element.querySelector("select")?.focus();
+      this.#addSplitters();
     }
     for (const [side, panel] of this.#panels.entries()) panel.show(frame.sides[side]!);
     this.#heal.hidden = new Set(frame.groups).size < 2;
@@ -122,6 +129,16 @@ export class LivePage {
     const tabs = sideNames(sides).map((name, side) => button(name, () => this.#select(side)));
     this.#tabs.replaceChildren(...(sides.length > 1 ? tabs : []));
     return this.#panels.map(({ element }) => element);
+  }
+
+  #addSplitters(): void {
+    for (const split of Object.values(SPLITS)) {
+      for (const pane of this.element.querySelectorAll(`${split.pane}:not(:has(.splitter))`)) {
+        const splitter = new Splitter(split, pane, this.element);
+        splitter.restore();
+        splitter.announce();
+      }
+    }
   }
 
   #select(chosen: number): void {

@@ -7,7 +7,7 @@ import type { Player } from "./player.ts";
 import { renderIfChanged } from "./render.ts";
 import { Stage } from "./stage.ts";
 import { checkText, sideNames } from "./words.ts";
-import type { Cell, CheckView, SideView } from "./wire.ts";
+import { ENVIRONMENT, type Cell, type CheckView, type SideView } from "./wire.ts";
 
 const ICONS = { pass: "check", fail: "cross", unknown: "minus" } as const;
 const CELL_STATES = { committed: "committed", open: "not committed", conflict: "conflicts with the leader" };
@@ -18,7 +18,8 @@ export function protocolPicker(player: Player, side: number, label: string): HTM
   const current = player.setups[side]?.protocol;
   const options = player.protocols.toSorted().map((name) => h("option", { selected: name === current }, name));
   const change = async (): Promise<void> => {
-    await player.setSide(side, { protocol: picker.value });
+    const shared = Object.entries(player.setups[0]!).filter(([key]) => ENVIRONMENT.includes(key));
+    await player.setSide(side, { ...Object.fromEntries(shared), protocol: picker.value });
     picker.value = current ?? "";
   };
   const prompt = current === undefined && h("option", { value: "", hidden: true, selected: true }, label);
@@ -65,7 +66,7 @@ export class SidePanel {
       head,
       this.stage.element,
       this.stage.messages.legend,
-      this.#state,
+      h("div", { class: "live-state-pane" }, this.#state),
     );
   }
 

@@ -53,9 +53,11 @@ export class Stage {
   }
 
   get #layout(): Layout {
-    const [{ nodes, clients }, { width, height }] = [this.#view, this.#size];
+    const [{ nodes, clients, latencies }, { width, height }] = [this.#view, this.#size];
     const reserved = clients.some(({ slot }) => slot === undefined) ? CLIENT_ROW : 0;
-    return layOut(this.#player.frame!.groups.slice(0, nodes.length), width, height - reserved);
+    const layout = layOut(this.#player.frame!.groups.slice(0, nodes.length), width, height - reserved);
+    // Smaller nodes leave room for the latencies on the links.
+    return latencies.length === 0 ? layout : { ...layout, zoom: 0.8 * layout.zoom };
   }
 
   show(): void {

@@ -3,7 +3,7 @@ import { h, icon, setAttribute } from "../dom.ts";
 import { challengeOf, challenges, type Challenge } from "./challenges.ts";
 import type { Player } from "./player.ts";
 import { renderIfChanged, secondsText } from "./render.ts";
-import { sideNames, tallyText, tradeOff } from "./words.ts";
+import { caveatsOf, sideNames, tallyText, tradeOff } from "./words.ts";
 import type { Frame, Outcome, Step } from "./wire.ts";
 
 /** Long enough for a client to time out. */
@@ -14,12 +14,18 @@ const tip = (what: string, rest: string): HTMLElement => h("li", {}, h("strong",
 export class StoryPanel {
   readonly #player: Player;
   readonly #challenge = h("div", { class: "live-challenge", "aria-live": "polite" });
+  readonly #offer = h(
+    "li",
+    {},
+    h("a", { class: "live-button", href: `#challenge=${challenges[0]!.id}` }, "Try a challenge"),
+  );
   readonly #tips = h(
     "ul",
     { class: "live-tips" },
     tip("Click a node", " to write, read, or crash it."),
     tip("Drag a node", " out of the circle to partition it, and back to heal."),
     tip("Click a message", " to drop or delay it. That is easier while paused."),
+    this.#offer,
   );
   readonly #list = h("ol");
   readonly #steps = h(
@@ -49,15 +55,18 @@ export class StoryPanel {
     const { sides, steps, actions } = frame;
     const names = sides.length > 1 ? sideNames(sides) : [];
     this.#tips.hidden = actions.length > 1;
+    this.#offer.hidden = this.#player.challenge !== undefined;
     const isSolvedNow = this.#showChallenge(frame);
     const lost = sides.flatMap(({ checks }) =>
       checks.filter(({ name, verdict }) => name === "writes.lost" && verdict === "fail"),
     );
     const isCompared = sides.length > 1 && sides.some(({ tally }) => tally.ended > 0);
     const [tallies, verdict] = isCompared ? [sides.map(tallyText), tradeOff(sides)] : [[], lost[0]?.detail];
-    const isResized = renderIfChanged(this.#summary, [names, tallies, verdict], () => [
+    const caveats = isCompared ? caveatsOf(sides, this.#player.setups).join(" ") : "";
+    const isResized = renderIfChanged(this.#summary, [names, tallies, verdict, caveats], () => [
       ...tallies.map((text, side) => h("p", {}, h("strong", {}, names[side]), `: ${text}`)),
       verdict !== undefined && h("p", { class: "live-verdict" }, verdict),
+      caveats !== "" && h("p", { class: "hint" }, caveats),
     ]);
     if (this.#showSteps(steps, names) || isResized || isSolvedNow) this.#steps.scrollTop = this.#steps.scrollHeight;
     if (isSolvedNow) this.element.scrollTop = 0;

@@ -13,6 +13,9 @@ export interface Setup {
   readonly [key: string]: unknown;
 }
 
+/** The keys of a setup that do not depend on its protocol. A fair comparison has the same on every side. */
+export const ENVIRONMENT = ["nodes", "seed", "network", "clocks", "disk", "cpu"];
+
 /** The `nth` oldest message of its type that is in flight between two endpoints. */
 export interface MessageRef {
   readonly from: string;
@@ -117,6 +120,7 @@ export interface SideView {
   readonly protocol: string;
   /** The settings that differ from the defaults. */
   readonly settings: string;
+  readonly hasClientProgram: boolean;
   readonly termName: string;
   /** By slot. */
   readonly nodes: readonly NodeView[];

@@ -1,7 +1,7 @@
 /** The wording of verdicts and comparisons. */
 import { countOf } from "../../sim/explain/units.ts";
 import { listOf } from "../../sim/explain/value.ts";
-import type { CheckView, SideView } from "./wire.ts";
+import { ENVIRONMENT, type CheckView, type Setup, type SideView } from "./wire.ts";
 
 export const verbText = (verb: string): string =>
   verb === "cas" ? "CAS" : verb.charAt(0).toUpperCase() + verb.slice(1);
@@ -63,4 +63,20 @@ export function tradeOff(sides: readonly SideView[]): string | undefined {
   const harm = (some: readonly SideView[]): string => listOf(some.map((one) => `${named([one])} ${harmOf(one)}`));
   if (most(intact) === most(sides)) return `${harm(broken)}, without completing more operations.`;
   return `The trade-off: ${named(best)} completed more operations, but ${best.length === 1 ? harmOf(best[0]!) : harm(best)}; ${named(intact)} gave up availability instead.`;
+}
+
+/** What differs beside the protocols, and may account for a difference in the results. */
+export function caveatsOf(sides: readonly SideView[], setups: readonly Setup[]): string[] {
+  const differ = (values: readonly unknown[]): boolean => new Set(values.map((one) => JSON.stringify(one))).size > 1;
+  const sizes = sides.map(({ nodes }) => nodes.length);
+  const keys = ENVIRONMENT.filter((key) => differ(key === "nodes" ? sizes : setups.map((setup) => setup[key])));
+  const programs = sideNames(sides).filter((_, side) => sides[side]!.hasClientProgram);
+  const checks = sides.map((side) => side.checks.flatMap(({ name }) => (name === "invariants" ? [] : name)));
+  return [
+    keys.length > 0 && `The clusters also differ in ${listOf(keys)}.`,
+    programs.length > 0 &&
+      programs.length < sides.length &&
+      `Only the clients of ${listOf(programs)} choose their own nodes, retries and timeout.`,
+    differ(checks) && "Not every check applies to every protocol.",
+  ].filter((one) => one !== false);
 }

@@ -89,10 +89,12 @@ browserTest(
     expect(await withRole(page, "candidate")).toEqual([]);
     await at(page, follower!, "Crash");
     await skip(page);
+    await page.getByRole("separator", { name: "Width of the story" }).press("ArrowLeft");
     await settled(page);
     await page.reload();
     await ready(page);
     expect(await actions(page)).toEqual([`Crash ${follower}`]);
+    expect((await page.locator(".live-stage").boundingBox())!.width).toBeLessThan(width);
     await press(page, "Undo");
     expect(await withRole(page, "crashed")).toEqual([]);
   },
@@ -226,7 +228,7 @@ browserTest(
     expect(await page.locator(".live-cell.is-conflict").allTextContents()).toEqual([expect.stringMatching(/k1 = 1$/)]);
     expect(await results(page)).toEqual(["timed out", "read 1 (stale)"]);
     if (process.env["SPLITBRAIN_WRITE_PICTURES"] !== "1") return;
-    await page.mouse.move(0, 0);
+    await page.mouse.click(200, 20);
     for (const colorScheme of ["light", "dark"] as const) {
       await page.emulateMedia({ colorScheme });
       await page.screenshot({ path: join(root, `viz/picture/live-${colorScheme}.png`) });

@@ -4,7 +4,7 @@ import { protocols } from "../../../protocols/index.ts";
 import { run } from "../../../sim/run/run.ts";
 import { distance, layOut } from "../../../viz/live/layout.ts";
 import type { Action, Recording, Setup } from "../../../viz/live/wire.ts";
-import { tradeOff } from "../../../viz/live/words.ts";
+import { caveatsOf, tradeOff } from "../../../viz/live/words.ts";
 import { LiveSession } from "../../../viz/live/worker/session.ts";
 import { LiveError } from "../../../viz/live/worker/setup.ts";
 import { scenarioFrom } from "../../../viz/workerRun.ts";
@@ -63,6 +63,22 @@ test("a comparison states a trade-off only if each side is better at something",
     /^The trade-off: lww-register .* stale data; raft/,
   );
   expect(said({ type: "skew", slot: 0 }, call("write", 0), call("write", 1))).toMatch(/^lww-register lost .* without/);
+});
+
+test("a comparison names what differs beside the protocol", () => {
+  const caveats = (...setups: Setup[]) => caveatsOf(played(setups).frame().sides, setups).join(" ");
+  expect(caveats(raft, register)).toBe("");
+  expect(caveats(raft, { protocol: "abd", network: { latency: "1ms" } })).toMatch(/differ in network.*clients of abd/);
+});
+
+test("a redirect to another region costs a round trip to it", () => {
+  const network = { latency: "30ms", zones: { eu: "1ms", us: "1ms", ap: "1ms" } };
+  const setup = { ...raft, nodes: { eu: 1, us: 1, ap: 1 }, network };
+  const follower = played([setup])
+    .frame()
+    .sides[0]!.nodes.findIndex(({ role }) => role === "follower");
+  // 2 ms for the redirect, 60 ms to the leader and back, and 60 ms for its round of heartbeats.
+  expect(played([setup], call("read", follower)).frame().steps.at(-1)!.outcomes![0]!.why).toContain("122ms");
 });
 
 const consensus = ["raft", "multi-paxos", "viewstamped", "epaxos", "hotstuff", "abd"];

@@ -3,6 +3,7 @@ import { formatDuration } from "../../../sim/explain/units.ts";
 import { formatValue, isSameValue } from "../../../sim/explain/value.ts";
 import type { TraceEvent, TraceSink } from "../../../sim/trace/event.ts";
 import type { World } from "../../../sim/world/world.ts";
+import { isLeading } from "../../model/layout/roles.ts";
 import type { Outcome } from "../wire.ts";
 
 /** Until then a pending operation needs no explanation: a store may respond despite a partition. */
@@ -13,6 +14,8 @@ export interface Call {
   completion?: TraceEvent;
   /** The nodes that the client has sent it to, in order. */
   readonly contacted: number[];
+  /** The role of the last of them at that time. */
+  role?: string;
   /** What stood in its way at the last of them. */
   obstacle?: Obstacle | undefined;
 }
@@ -38,8 +41,11 @@ export class Calls implements TraceSink {
     const call = this.byOperation.get(operation);
     if (call === undefined || call.completion !== undefined) return;
     const client = call.invocation.node;
-    if (kind === "send" && event.node === client && !this.#world().topology.hasPrograms) {
+    if (kind === "invoke") {
+      call.obstacle = this.#obstacleOf(call);
+    } else if (kind === "send" && event.node === client && !this.#world().topology.hasPrograms) {
       call.contacted.push(event.peer);
+      call.role = String(this.#world().node(event.peer).standing().role);
       call.obstacle = this.#obstacleOf(call);
     } else if (kind === "drop" && event.reason === "loss" && [event.node, event.peer].includes(client)) {
       call.obstacle = { type: "dropped" };
@@ -65,7 +71,8 @@ export class Calls implements TraceSink {
 export function outcomeOf(call: Call, world: World): Outcome {
   const { invocation, completion, contacted } = call;
   const [first, last] = [contacted[0], contacted.at(-1)].map((node) => world.nameOf(node ?? invocation.node));
-  const redirect = first === last ? "" : `${first} may not serve this itself, and redirected to ${last}. `;
+  const cause = isLeading(call.role ?? "") ? ` is not the ${call.role}, so it` : "";
+  const redirect = first === last ? "" : `${first}${cause} redirected the client to ${last}. `;
   if (completion?.kind === "ok") {
     const why = `${redirect}It took ${formatDuration(completion.time - invocation.time)}.`;
     return { state: "ok", text: resultText(invocation, completion), why };
@@ -78,7 +85,7 @@ export function outcomeOf(call: Call, world: World): Outcome {
   if (kind === "fail") return { state: "failed", text: `failed: ${reason}`, why };
   if (reason === "redirected")
     return { state: "unknown", text: "not served", why: `${why} ${last} knows of no node that can serve it.`.trim() };
-  const open = invocation.data === null ? "" : " The update may still take effect.";
+  const open = invocation.data === null ? "" : " The client cannot tell whether it took effect.";
   return {
     state: "unknown",
     text: reason === "timeout" ? "timed out" : `unknown: ${reason}`,

@@ -10,7 +10,7 @@ import type { Scenario } from "../../../sim/scenario/scenario.ts";
 import { countedKinds } from "../../../sim/scenario/workload/client-kinds.ts";
 import { operationsOf } from "../../../sim/scenario/workload/operations.ts";
 import { singleOperations } from "../../../sim/scenario/workload/transactions.ts";
-import type { Setup } from "../wire.ts";
+import { ENVIRONMENT, type Setup } from "../wire.ts";
 
 /** An input that a live session cannot take. */
 export class LiveError extends Error {}
@@ -19,19 +19,7 @@ export const USUAL_NODES = 5;
 export const MOST_NODES = 15;
 export const LONGEST_NS = 3600e9;
 
-const CLUSTER_KEYS = [
-  "protocol",
-  "model",
-  "invariants",
-  "options",
-  "nodes",
-  "roles",
-  "seed",
-  "network",
-  "clocks",
-  "disk",
-  "cpu",
-];
+const CLUSTER_KEYS = ["protocol", "model", "invariants", "options", "roles", ...ENVIRONMENT];
 
 /** Long enough to see a message travel, and well below the protocols' timeouts. */
 const LATENCY = "15ms..20ms";
@@ -66,9 +54,9 @@ export function prepare(setup: Setup, registry: Registry): Prepared {
     });
   const cluster = {
     version: 1,
-    ...sizeOf(setup, protocols(setup.protocol)),
     network: { latency: LATENCY },
     ...setupIn(setup),
+    ...sizeOf(setup, protocols(setup.protocol)),
   };
   // The network may name clients, whose number is not known yet.
   const { protocol, world } = parse({ ...cluster, network: undefined });
@@ -81,7 +69,10 @@ export function prepare(setup: Setup, registry: Registry): Prepared {
   const single = singleOperations(protocol);
   const hasOnlyTransactions = single.length === 0 && operationsOf(protocol).length > 0;
   const writeStep = hasOnlyTransactions ? (protocol.transactions?.[0] === "rw-register" ? "w" : "append") : undefined;
-  const workload = workloadOf(protocol, serving.length);
+  const workload = workloadOf(
+    protocol,
+    serving.map((node) => world.zones[node] ?? ""),
+  );
   const data = { ...cluster, duration: `${LONGEST_NS}ns`, workload, expect: { invariants: true } };
   // The script decides which model the history has.
   const sample = writeStep && {
@@ -94,16 +85,20 @@ export function prepare(setup: Setup, registry: Registry): Prepared {
 }
 
 function sizeOf(setup: Setup, protocol: AnyProtocol | undefined): object {
-  if ("nodes" in setup || "roles" in setup) return {};
+  if (protocol?.roles === undefined) return { nodes: setup["nodes"] ?? USUAL_NODES };
   // Three controllers leave three nodes for the data.
-  return protocol?.roles === undefined ? { nodes: USUAL_NODES } : { roles: rolesFor(protocol.roles, 6) };
+  return { nodes: undefined, roles: setup["roles"] ?? rolesFor(protocol.roles, 6) };
 }
 
 /** A client follows redirects but does not retry, so that the user sees what the chosen node does. */
-function workloadOf(protocol: AnyProtocol, servers: number): NonNullable<ScenarioData["workload"]> {
+function workloadOf(protocol: AnyProtocol, zones: readonly string[]): NonNullable<ScenarioData["workload"]> {
   if (operationsOf(protocol).length === 0) return {};
   if (countedKinds(protocol).length > 0) return { script: [] };
-  if (isProgram(protocol.client)) return { clients: servers, script: [] };
-  const timeout = protocol.instances === undefined ? "500ms" : "2s";
-  return { clients: servers, timeout, retry: { attempts: 1 }, network: { latency: "5ms" }, script: [] };
+  // A client is in its node's zone, so a redirect to another region costs a round trip to it.
+  const hasZones = !zones.includes("");
+  const at = Object.fromEntries(zones.map((zone) => [zone, zones.filter((one) => one === zone).length]));
+  const placed = { clients: zones.length, ...(hasZones && { at }) };
+  if (isProgram(protocol.client)) return { ...placed, script: [] };
+  const timeout = hasZones || protocol.instances !== undefined ? "2s" : "500ms";
+  return { ...placed, timeout, retry: { attempts: 1 }, ...(!hasZones && { network: { latency: "5ms" } }), script: [] };
 }

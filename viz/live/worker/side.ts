@@ -57,6 +57,7 @@ export class Side {
     return {
       protocol: prepared.scenario.protocolName,
       settings: settings.map(([name, value]) => `${name}=${formatValue(value)}`).join(", "),
+      hasClientProgram: world.topology.hasPrograms,
       termName: termName(header),
       nodes,
       clients: header.clients.map((name, at) => {
