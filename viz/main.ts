@@ -18,6 +18,7 @@ import "./style/seen.css";
 import "./style/summary.css";
 import "./style/source.css";
 import "./style/panes.css";
+import "./experiment/page.css";
 import "./history/page.css";
 import "./live/page.css";
 import "./live/stage.css";
@@ -25,6 +26,9 @@ import { countOf } from "../sim/explain/units.ts";
 import type { TraceHeader } from "../sim/trace/event.ts";
 import { addressBeside, besideIn, partsOf } from "./compare/address.ts";
 import { h } from "./dom.ts";
+import { save } from "./download.ts";
+import { Pool } from "./edit/pool.ts";
+import { ExperimentPage } from "./experiment/page.ts";
 import { Workbench } from "./edit/workbench.ts";
 import type { HistoryData } from "./history/data.ts";
 import { historyPage } from "./history/whole.ts";
@@ -34,7 +38,7 @@ import { LivePage } from "./live/page.ts";
 import { Clock } from "./model/navigation/clock.ts";
 import { carriedBy, type CarriedModule } from "./model/navigation/carried.ts";
 import { Link, OpenError, type Origin } from "./model/link.ts";
-import { addressOf, inFragment, pack, unpack, wantedBy, type Wanted } from "./model/navigation/origin.ts";
+import { addressOf, inFragment, pack, unpack, wantedBy, type Wanted, type WantedScenario } from "./model/navigation/origin.ts";
 import { findServed } from "./model/indexing/served.ts";
 import { brand, themeButton, type PageActions } from "./panels/header.ts";
 import { helpDialog } from "./panels/help.ts";
@@ -79,7 +83,10 @@ const actions: StartActions = {
   openFile: () => filePicker.click(),
   showHelp: () => (help.open ? help.close() : help.showModal()),
   home: () => go({ type: "list" }),
-  runScenario: ({ id }, seed) => go({ type: "bundled", id, seed }),
+  runScenario({ id, source }, seed) {
+    const of = { type: "bundled", id, seed } as const;
+    go(id.startsWith("experiments/") && hasExperiment(source) ? { type: "experiment", of } : of);
+  },
   branch: ({ name, source }) => void packed(name, source).then((text) => go({ type: "scenario", packed: text, seed: undefined })),
   saveText: ({ name, source }) => save(new Blob([source], { type: "text/yaml" }), name, "yaml"),
 };
@@ -150,7 +157,7 @@ async function load(title: string, originOf: () => Origin | Promise<Origin>, wan
     const branch: PageActions["branch"] = ({ name, source }) => void packed(name, source).then((text) => goBeside(address, { type: "scenario", packed: text, seed: undefined }));
     const more = { branch, debugTrace, ...(trace !== undefined && { saveTrace: () => save(trace, header.scenario, "trace") }), ...(again !== undefined && { runAgain: again }) };
     const run = new AbortController();
-    const all = { ...actions, ...more };
+    const all = { ...actions, ...more, runExperiment: experimentOf(header, origin, wanted) };
     const blob = origin.type === "open" ? origin.trace : (trace as Blob);
     const viewer = new Viewer(data, link, all, scenarios, run.signal, clock, prefixOf(wanted));
     workspace.add({ address, viewer, actions: all, trace: blob, close: () => run.abort() }, isShown);
@@ -158,6 +165,35 @@ async function load(title: string, originOf: () => Origin | Promise<Origin>, wan
     else if (wantsPlay) viewer.session.togglePlaying();
   } catch (error) {
     if (!left.aborted) complain([{ title: error instanceof OpenError ? error.title : "Could not open this run", message: error instanceof Error ? error.message : String(error) }]);
+  }
+}
+
+const hasExperiment = (source: string): boolean => /(^|[{,]\s*)"?experiment"?:/m.test(source);
+
+/** A trace has only its own cell, so its experiment is known only if it is a bundled one. */
+function experimentOf(header: TraceHeader, origin: Origin, wanted: Wanted): (() => void) | undefined {
+  if (origin.type === "run" && (wanted.type === "bundled" || wanted.type === "scenario"))
+    return hasExperiment(origin.source) ? () => go({ type: "experiment", of: wanted }) : undefined;
+  const bundled = scenarios.find(({ source }) => source.includes(`\nname: ${header.scenario}\n`));
+  if (bundled === undefined || !hasExperiment(bundled.source)) return undefined;
+  return () => go({ type: "experiment", of: { type: "bundled", id: bundled.id, seed: undefined } });
+}
+
+async function openExperiment(of: WantedScenario): Promise<void> {
+  const text = of.type === "bundled" ? scenarioOf(of.id)?.source : await unpack(of.packed);
+  // That says what is wrong with the link.
+  if (text === undefined) return open(of);
+  const source = { scenario: { name: of.type === "bundled" ? of.id : "scenario.yaml", source: text }, seed: of.seed };
+  const [left, pool] = [turnTo(() => loadingPage("Planning the experiment").element), new Pool(workshop, 1)];
+  try {
+    const planned = await pool.do({ type: "sweep-plan", ...source });
+    if (left.aborted || planned === undefined) return pool.close();
+    const shown = new ExperimentPage(source, planned, pool, { ...actions, openRun: go });
+    const tab = { address: addressOf({ type: "experiment", of }), title: planned.title, facts: "experiment" };
+    workspace.addPaper({ ...tab, element: shown.element, close: () => shown.close() });
+  } catch (error) {
+    pool.close();
+    if (!left.aborted) complain([{ title: "This experiment cannot be run", message: (error as Error).message }]);
   }
 }
 
@@ -199,14 +235,6 @@ function againOf({ protocol, scenario, source, undrawn = source }: TraceHeader, 
 
 /** A scenario for an address, with its name in the first line, for who waits for it. */
 const packed = (name: string, source: string): Promise<string> => pack(`# ${name}\n${source}`);
-
-/** Gives a file to the browser's downloads. */
-function save(file: Blob, name: string, extension: string): void {
-  const address = URL.createObjectURL(file);
-  const fileName = `${name.toLowerCase().replace(/[^a-z0-9]+/g, "-").replace(/^-|-$/g, "")}.${extension}`;
-  Object.assign(document.createElement("a"), { href: address, download: fileName }).click();
-  setTimeout(() => URL.revokeObjectURL(address), 10_000);
-}
 
 /** Opens files of every kind, the last one in front; and says what cannot be opened. */
 async function openFiles(files: readonly File[]): Promise<void> {
@@ -259,6 +287,8 @@ async function start(): Promise<void> {
 async function open(wanted: Wanted): Promise<void> {
   if (workspace.has(addressOf(wanted))) return workspace.show(addressOf(wanted));
   switch (wanted.type) {
+    case "experiment":
+      return openExperiment(wanted.of);
     case "list":
       return welcome();
     case "file":

@@ -11,6 +11,7 @@ import type { TraceFile } from "./model/indexing/served.ts";
 import { piecesOf, readPiece } from "./model/indexing/survey.ts";
 import type { Answer, Ask } from "./model/wire.ts";
 import type { TaskAsk } from "./edit/tasks.ts";
+import { answerTask } from "./experiment/tasks.ts";
 import { FileSource } from "./workerBlob.ts";
 import type { BringAsk } from "./start/brought.ts";
 import { broughtIn } from "./workerBring.ts";
@@ -29,7 +30,6 @@ import { complaintOf, meaningsOf, protocolOf, traceOf, wordsOf } from "./workerR
 import { sequenceOf } from "./workerSequence.ts";
 import { staleReadsIn } from "./workerStaleReads.ts";
 import { runSummary } from "./workerSummary.ts";
-import { doTask } from "./workerTasks.ts";
 import { zoneLatenciesOf } from "./workerZones.ts";
 
 const PROGRESS_MS = 200;
@@ -140,7 +140,7 @@ function compare({ a, b }: Extract<Ask, { type: "compare" }>): void {
 self.onmessage = ({ data: ask }: MessageEvent<Ask | TaskAsk | BringAsk | LiveAsk>): void => {
   if (ask.type === "bring") return void broughtIn(ask).then((brought) => postMessage(brought));
   if (ask.type === "live") return postMessage(answerLive(ask));
-  if (ask.type === "task") return postMessage(doTask(ask));
+  if (ask.type === "task") return void answerTask(ask).then((answer) => postMessage(answer));
   if (ask.type === "compare") return compare(ask);
   if (ask.type === "open" || ask.type === "run") return void begin(ask);
   if (opened === undefined) return;

@@ -16,7 +16,7 @@ import { withAnswer } from "../sim/scenario/outcome/question.ts";
 import { Run, type RunOptions, type RunOutcome } from "../sim/run/run.ts";
 import type { Scenario } from "../sim/scenario/scenario.ts";
 import { readTrace } from "../sim/trace/decode.ts";
-import type { Done, Failed, Read, Task, TaskAnswer, TaskAsk } from "./edit/tasks.ts";
+import type { Done, Failed, Read, ScenarioTask, Task, TaskAnswer, TaskAsk } from "./edit/tasks.ts";
 import type { CarriedModule } from "./model/navigation/carried.ts";
 import type { FixedOutcome } from "./model/narrative/outcome.ts";
 import type { ScenarioText } from "./model/wire.ts";
@@ -25,14 +25,14 @@ import { registryWith } from "./workerModules.ts";
 import { outcomeOf as outcomeOfResult } from "./workerOutcome.ts";
 
 /** A run that takes more is none that people wait for. */
-const MOST_EVENTS = 20_000_000;
+export const MOST_EVENTS = 20_000_000;
 /** Steps between two looks at how many there were. */
 const STEPS = 100_000;
 
 /** Whoever asks has the same modules each time. */
 let known: { readonly key: string; readonly registry: typeof protocols } = { key: "", registry: protocols };
 
-function registryFor(modules: readonly CarriedModule[]): typeof protocols {
+export function registryFor(modules: readonly CarriedModule[]): typeof protocols {
   const key = modules.map(({ name }) => name).join("\n");
   if (key !== known.key) known = { key, registry: registryWith(modules) as typeof protocols };
   return known.registry;
@@ -46,7 +46,7 @@ function scenarioOf({ name, source }: ScenarioText, registry: typeof protocols):
   return last.scenario;
 }
 
-export function doTask({ task, modules }: TaskAsk): TaskAnswer {
+export function doTask({ task, modules }: TaskAsk<ScenarioTask>): TaskAnswer {
   try {
     return { type: "done", done: done(task, registryFor(modules)) };
   } catch (error) {
@@ -54,7 +54,7 @@ export function doTask({ task, modules }: TaskAsk): TaskAnswer {
   }
 }
 
-function done(task: Task, registry: typeof protocols): Done[Task["type"]] {
+function done(task: ScenarioTask, registry: typeof protocols): Done[Task["type"]] {
   switch (task.type) {
     case "read":
       return read(task.scenario, registry);

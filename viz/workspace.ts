@@ -243,7 +243,10 @@ export class Workspace {
   #titleOf(run: OpenRun): string {
     const parent = parentAmong(run, this.#runs, nameOf);
     const { protocol } = nameOf(run);
-    const isNamed = parent === undefined && this.#runs.some((other) => nameOf(other).protocol !== protocol);
+    const isNamed =
+      parent === undefined &&
+      !nameOf(run).scenario.startsWith(`${protocol}:`) &&
+      this.#runs.some((other) => nameOf(other).protocol !== protocol);
     return `${isNamed ? `${protocol}: ` : ""}${changeOf(nameOf(run), parent && nameOf(parent))}`;
   }
 

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import type { PostMortem } from "../../sim/cli/explain/postmortem.ts";
 import { decidedIn } from "../../sim/explain/chances.ts";
 import { Chances } from "../../viz/edit/chances.ts";
-import type { TaskAsk } from "../../viz/edit/tasks.ts";
+import type { ScenarioTask, TaskAsk } from "../../viz/edit/tasks.ts";
 import { doTask } from "../../viz/workerTasks.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 import { smallStore } from "./small-store.ts";
@@ -15,7 +15,8 @@ const source = smallStore(8);
 function startWorker(): Worker {
   const worker = {
     onmessage: (_: { readonly data: unknown }): void => {},
-    postMessage: (ask: TaskAsk): void => queueMicrotask(() => worker.onmessage({ data: structuredClone(doTask(ask)) })),
+    postMessage: (ask: TaskAsk<ScenarioTask>): void =>
+      queueMicrotask(() => worker.onmessage({ data: structuredClone(doTask(ask)) })),
     terminate: (): void => {},
   };
   return worker as unknown as Worker;

@@ -4,11 +4,14 @@ import type { Trouble } from "../../sim/campaign/hunt/trouble.ts";
 import type { Told } from "../../sim/explain/way.ts";
 import type { Diagnostic } from "../../sim/scenario/reading/diagnostics.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { ExperimentDone, ExperimentTask } from "../experiment/wire.ts";
 import type { CarriedModule } from "../model/navigation/carried.ts";
 import type { FixedOutcome } from "../model/narrative/outcome.ts";
 import type { ScenarioText } from "../model/wire.ts";
 
-export type Task =
+export type Task = ScenarioTask | ExperimentTask;
+
+export type ScenarioTask =
   /** Reads a scenario as the command line does. */
   | { readonly type: "read"; readonly scenario: ScenarioText }
   /** Finds what may stand at a place in its text. */
@@ -63,7 +66,7 @@ export interface Completions {
 }
 
 /** What each task comes to. */
-export interface Done {
+export interface Done extends ExperimentDone {
   readonly read: Read;
   readonly complete: Completions | undefined;
   /** A text where there is no room for them: why. */
@@ -80,9 +83,9 @@ export interface Done {
 }
 
 /** Page to worker. */
-export interface TaskAsk {
+export interface TaskAsk<Asked extends Task = Task> {
   readonly type: "task";
-  readonly task: Task;
+  readonly task: Asked;
   /** Protocols and models that came with the page. */
   readonly modules: readonly CarriedModule[];
 }

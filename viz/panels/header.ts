@@ -20,6 +20,8 @@ export interface PageActions extends WhatIfActions, EditActions {
   runScenario(scenario: BundledScenario, seed?: number): void;
   /** Runs what is on the screen once more, all of its settings included; left out where its protocol is not at hand here. */
   runAgain?(seed: number): void;
+  /** Set if the run is one cell of an experiment. */
+  readonly runExperiment?: (() => void) | undefined;
   showHelp(): void;
   home(): void;
   /** Where the run was made in the page: saves its trace as a file. */
@@ -65,6 +67,8 @@ export function headerPanel(
         h("p", { class: "run-facts" }, ...facts(view)),
       ),
       verdicts(view),
+      actions.runExperiment &&
+        h("button", { type: "button", class: "link", click: actions.runExperiment }, "Run the whole experiment"),
     ),
     h("div", { class: "header-actions" },
       paneButtons,

@@ -24,7 +24,7 @@ const families: { readonly [folder: string]: string } = {
   outbox: "Events, outboxes and sagas",
   gossip: "Gossip and membership",
   counter: "Rolling upgrades",
-  experiments: "Experiments (a single run of each)",
+  experiments: "Experiments",
 };
 
 export interface Gallery {

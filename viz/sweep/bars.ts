@@ -5,6 +5,7 @@ import { h, s } from "../dom.ts";
 import { curveColour } from "./colour.ts";
 import { cellName, estimateOf, estimateText, interval, shareOfRuns } from "./format.ts";
 import type { NumberScale } from "./frame.ts";
+import { opensRun } from "./points.ts";
 
 export const slicesOf = (page: SweepPage, metric: string): string[] =>
   Object.keys(page.metrics).filter((name) => page.metrics[name]!.slice?.of === metric);
@@ -20,7 +21,7 @@ export function drawBars(page: SweepPage, plot: PlotData): HTMLElement {
       return h(
         "td",
         { title: `95% confidence interval: ${interval(figures && estimateOf(figures).ci95, unit)}` },
-        h("b", {}, estimateText(figures, unit)),
+        opensRun(h("b", {}, estimateText(figures, unit)), page, cell, figures?.medianSeed),
         h("span", { class: "off" }, shareOfRuns(cell, figures)),
         figures !== null && bar(figures, percent, curveColour(at, page.cells.length)),
       );
@@ -29,7 +30,11 @@ export function drawBars(page: SweepPage, plot: PlotData): HTMLElement {
   });
   const titles = ["slice", ...page.cells.map((cell) => cellName(page, cell))];
   const head = h("thead", {}, h("tr", {}, ...titles.map((title) => h("th", { scope: "col" }, title))));
-  return h("div", { class: "table-box" }, h("table", { class: "figures is-bars" }, head, h("tbody", {}, ...rows)));
+  return h(
+    "div",
+    { class: "table-box", tabindex: 0 },
+    h("table", { class: "figures is-bars" }, head, h("tbody", {}, ...rows)),
+  );
 }
 
 function scaleOver(all: readonly Figures[], isLog: boolean): NumberScale {

@@ -5,6 +5,7 @@ import { curveColour } from "./colour.ts";
 import type { CellData, PlotData, Steps, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
 import { cellName, figure, percent, tick } from "./format.ts";
 import { drawBottom, drawLeft, emphasise, frame, HEIGHT, legendOf, MARGIN, markOf, pointIn, swatch, ticksOf, WIDTH, type NumberScale } from "./frame.ts";
+import { opensRun, targetAt } from "./points.ts";
 
 interface Curve {
   readonly cell: CellData;
@@ -38,8 +39,24 @@ function drawOne(page: SweepPage, plot: PlotData, curves: readonly Curve[], x: N
   });
   drawLeft(box.svg, y, percent);
   drawBottom(box.svg, x, plot.metric, (value) => tick(Number(value), unit), ticksOf(x, plot.x === "log", 9));
+  if (page.replay !== undefined) box.svg.append(...curves.flatMap((curve, at) => runsOf(page, curve, at, x, y)));
   follow(box, curves, x, (value) => figure(value, unit));
   return box.element;
+}
+
+const MOST_POINTS = 40;
+
+/** A point for each run, or for evenly spaced ones. The keyboard stops only at the first, the middle and the last. */
+function runsOf(page: SweepPage, curve: Curve, position: number, x: NumberScale, y: NumberScale): SVGElement[] {
+  const { values, shares, seeds = [] } = curve.steps;
+  const last = Math.min(MOST_POINTS, seeds.length) - 1;
+  return Array.from({ length: last + 1 }, (_, nth) => {
+    const at = Math.round((nth * (seeds.length - 1)) / Math.max(1, last));
+    const [cx, cy] = [x(values[at]!), y(shares[at]!)];
+    const target = opensRun(targetAt(cx, cy), page, curve.cell, seeds[at]);
+    if (![0, last >> 1, last].includes(nth)) target.setAttribute("tabindex", "-1");
+    return s("g", { "data-curve": position }, s("circle", { cx, cy, r: 2.5, fill: curve.colour }), target);
+  });
 }
 
 function publishedNote(isSparse: boolean): HTMLElement {

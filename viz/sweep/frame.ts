@@ -19,9 +19,9 @@ export interface Frame {
 
 export function frame(label: string, legend?: HTMLElement): Frame {
   const marks = s("g");
-  const svg = s("svg", { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: "img", "aria-label": label, class: "plot" }, marks);
+  const svg = s("svg", { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: "group", "aria-label": label, class: "plot" }, marks);
   const tooltip = new Tooltip();
-  const element = h("div", { class: "plot-box" }, h("div", { class: "plot-scroll" }, h("div", { class: "plot-area" }, svg, tooltip.element)), legend);
+  const element = h("div", { class: "plot-box" }, h("div", { class: "plot-scroll", tabindex: 0 }, h("div", { class: "plot-area" }, svg, tooltip.element)), legend);
   return { element, svg, marks, tooltip };
 }
 

@@ -1,10 +1,11 @@
 /** The mean over two settings, as a map of colours with the figures in it. */
-import { axisLeft, group as groupBy, max, min, scaleBand, scaleLinear, scaleLog, select, type ScaleBand } from "d3";
+import { axisLeft, group as groupBy, max, min, scaleBand, scaleLinear, scaleLog, select, sort, type ScaleBand } from "d3";
 import { h, s } from "../dom.ts";
 import { rampColour } from "./colour.ts";
 import type { CellData, PlotData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
 import { estimateOf, figure, interval, shareOfRuns } from "./format.ts";
 import { CHARACTER, drawBottom, frame, HEIGHT, MARGIN, shortened, WIDTH, type Frame } from "./frame.ts";
+import { opensRun } from "./points.ts";
 
 /** Smaller fields have no room for their figure. */
 const LEAST_FIELD = 54;
@@ -32,6 +33,9 @@ export function drawHeat(page: SweepPage, { metric, by, y: colours }: PlotData):
     const place = { x: x(column)!, y: y(row)!, width: x.bandwidth(), height: y.bandwidth() };
     const text = `${figure(field.mean, unit, field.isLowerBound)}${field.mean === null || field.isWhole ? "" : "*"}`;
     const rect = drawField(box, place, field.mean === null ? undefined : shareOf(field.mean), text);
+    const measured = field.cells.filter(({ figures }) => figures[metric]);
+    const middle = sort(measured, ({ figures }) => estimateOf(figures[metric]!).value)[(measured.length - 1) >> 1];
+    if (middle !== undefined) opensRun(rect, page, middle, middle.figures[metric]!.medianSeed);
     rect.addEventListener("pointerleave", () => box.tooltip.hide());
     rect.addEventListener("pointerenter", () => {
       const [only] = field.cells as [CellData];
@@ -92,6 +96,8 @@ function fieldsOf({ cells }: SweepPage, metric: string, [across, up]: readonly [
 }
 
 function ramp(least: string, most: string, isPartial: boolean): HTMLElement {
-  const stops = Array.from({ length: 11 }, (_, at) => rampColour(at / 10)).join(", ");
-  return h("div", { class: "legend" }, least, h("span", { class: "ramp", style: `background:linear-gradient(to right, ${stops})` }), most, isPartial && h("span", { class: "legend-note" }, "* some runs had no value and are excluded"));
+  const stops = Array.from({ length: 21 }, (_, x) =>
+    s("rect", { x, width: 21 - x, height: 1, style: `fill:${rampColour(x / 20)}` }),
+  );
+  return h("div", { class: "legend" }, least, s("svg", { class: "ramp", viewBox: "0 0 21 1", "aria-hidden": "true" }, ...stops), most, isPartial && h("span", { class: "legend-note" }, "* some runs had no value and are excluded"));
 }

@@ -4,6 +4,7 @@ import { h, s } from "../dom.ts";
 import { curveColour } from "./colour.ts";
 import type { Figures, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
 import { cellName, estimateName, estimateOf, estimateText, interval, shareOfRuns } from "./format.ts";
+import { opensRun } from "./points.ts";
 
 /** More do not fit beside each other. */
 const MOST_CELLS = 8;
@@ -18,29 +19,37 @@ const isInBars = ({ metrics, plots }: SweepPage, name: string): boolean =>
 
 export function overviewTable(page: SweepPage): HTMLElement {
   const names = page.cells.map((cell) => h("th", { scope: "col" }, cellName(page, cell)));
-  const rows = Object.keys(page.metrics).filter((metric) => !isInBars(page, metric)).map((metric) => {
-    const { unit, summary, kind } = page.metrics[metric]!;
-    const all = page.cells.map(({ figures }) => figures[metric] ?? null);
-    const most = unit === "ratio" ? 1 : Math.max(...all.map((figures) => (figures === null ? 0 : estimateOf(figures).value)));
-    const cells = all.map((figures, at) =>
-      h(
-        "td",
-        { title: figures === null ? "no run had a value" : `95% confidence interval: ${interval(estimateOf(figures).ci95, unit)}` },
-        h("b", {}, estimateText(figures, unit)),
-        h("span", { class: "off" }, shareOfRuns(page.cells[at]!, figures)),
-        bar(figures, most, at, page.cells.length),
-      ),
-    );
-    const which = kind !== undefined && h("span", { class: "off" }, estimateName(page, metric));
-    return h("tr", {}, h("th", { scope: "row", title: summary }, metric, which), ...cells);
-  });
+  const rows = Object.keys(page.metrics)
+    .filter((metric) => !isInBars(page, metric))
+    .map((metric) => {
+      const { unit, summary, kind } = page.metrics[metric]!;
+      const all = page.cells.map(({ figures }) => figures[metric] ?? null);
+      const most =
+        unit === "ratio" ? 1 : Math.max(...all.map((figures) => (figures === null ? 0 : estimateOf(figures).value)));
+      const cells = all.map((figures, at) =>
+        h(
+          "td",
+          {
+            title:
+              figures === null
+                ? "no run had a value"
+                : `95% confidence interval: ${interval(estimateOf(figures).ci95, unit)}`,
+          },
+          opensRun(h("b", {}, estimateText(figures, unit)), page, page.cells[at]!, figures?.medianSeed),
+          h("span", { class: "off" }, shareOfRuns(page.cells[at]!, figures)),
+          bar(figures, most, at, page.cells.length),
+        ),
+      );
+      const which = kind !== undefined && h("span", { class: "off" }, estimateName(page, metric));
+      return h("tr", {}, h("th", { scope: "row", title: summary }, metric, which), ...cells);
+    });
   return h(
     "div",
-    { class: "table-box" },
+    { class: "table-box", tabindex: 0 },
     h(
       "table",
       { class: "figures is-overview" },
-      h("thead", {}, h("tr", {}, h("th", { scope: "col" }, ""), ...names)),
+      h("thead", {}, h("tr", {}, h("th", { scope: "col" }, "metric"), ...names)),
       h("tbody", {}, ...consistencyRows(page), ...rows),
     ),
   );

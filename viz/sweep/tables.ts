@@ -5,6 +5,7 @@ import { formatCount } from "../../sim/explain/index.ts";
 import { h, s } from "../dom.ts";
 import type { Figures, PublishedData, SweepPage, Unit } from "../../sim/campaign/sweep/page-data.ts";
 import { cellName, estimateText, figure, interval, percent, signed } from "./format.ts";
+import { opensRun } from "./points.ts";
 
 function head(...names: (string | HTMLElement)[]): HTMLElement {
   const cells = names.map((name) => h("th", { scope: "col", class: typeof name === "string" ? undefined : name.className }, name));
@@ -35,7 +36,7 @@ export function figuresTable(page: SweepPage, metric: string): HTMLElement {
     const differences = page.comparedWith.map((_, which) => h("td", { title: "The mean difference between runs with the same seed, and its 95% confidence interval" }, ...differenceParts(figures?.differences[which] ?? null, unit, cell.runs)));
     return h("tr", {}, ...cell.at.map((value, axis) => h("th", { scope: "row" }, page.axes[axis]!.values[value]!)), ...pooled, ...cells.slice(0, 2), ...differences, ...cells.slice(2), h("td", {}, String(cell.runs)), ...missing);
   });
-  return h("div", { class: "table-box" }, h("table", { class: "figures" }, head(...names), h("tbody", {}, ...rows)));
+  return h("div", { class: "table-box", tabindex: 0 }, h("table", { class: "figures" }, head(...names), h("tbody", {}, ...rows)));
 }
 
 /** The difference, and its interval below it. */
@@ -89,7 +90,7 @@ export function publishedTable(page: SweepPage): HTMLElement {
     });
     return h("tr", {}, ...at.map((value, axis) => h("th", { scope: "row" }, page.axes[axis]!.values[value]!)), ...cells, h("td", {}, distance.toFixed(3)), h("td", {}, criticalDistance === null ? "–" : criticalDistance.toFixed(3)), h("td", {}, trials === null ? "–" : String(trials)));
   });
-  return h("div", { class: "table-box" }, h("table", { class: "figures" }, head(...names), h("tbody", {}, ...rows)));
+  return h("div", { class: "table-box", tabindex: 0 }, h("table", { class: "figures" }, head(...names), h("tbody", {}, ...rows)));
 }
 
 /** Every cell's figure beside the published one. Shares differ by points, all else by percent. */
@@ -101,7 +102,7 @@ export function besideTable(page: SweepPage, { metric, rows }: PublishedData["ta
     const text = Number.isFinite(off) ? `${off > 0 ? "+" : ""}${unit === "ratio" ? `${(off * 100).toFixed(1)} points` : percent(off)}` : "–";
     return h("tr", {}, ...page.cells[cell]!.at.map((value, axis) => h("th", { scope: "row" }, page.axes[axis]!.values[value]!)), h("td", {}, figure(published, unit)), h("td", {}, h("b", {}, figure(mean, unit, isBound))), h("td", {}, interval(ci95, unit)), h("td", { class: Math.abs(off) > 0.1 ? "off is-far" : "off" }, text));
   });
-  return h("div", { class: "table-box" }, h("table", { class: "figures" }, head(...page.axes.map(({ path }) => path), "reference", "measured", "95% CI", "deviation"), h("tbody", {}, ...lines)));
+  return h("div", { class: "table-box", tabindex: 0 }, h("table", { class: "figures" }, head(...page.axes.map(({ path }) => path), "reference", "measured", "95% CI", "deviation"), h("tbody", {}, ...lines)));
 }
 
 /** A line for each cell of which not every run passed. */
@@ -109,7 +110,7 @@ export function passedTable(page: SweepPage): HTMLElement {
   const rows = page.cells.filter(({ runs, passed }) => passed < runs).map(({ at, runs, passed }) => {
     return h("tr", {}, ...at.map((value, axis) => h("th", { scope: "row" }, page.axes[axis]!.values[value]!)), h("td", {}, `${passed} of ${runs}`));
   });
-  return h("div", { class: "table-box" }, h("table", { class: "figures is-narrow" }, head(...page.axes.map(({ path }) => path), "passed"), h("tbody", {}, ...rows)));
+  return h("div", { class: "table-box", tabindex: 0 }, h("table", { class: "figures is-narrow" }, head(...page.axes.map(({ path }) => path), "passed"), h("tbody", {}, ...rows)));
 }
 
 const MOST_EXTREMES = 10;
@@ -123,7 +124,9 @@ export function extremesTable(page: SweepPage, metric: string): HTMLElement {
   });
   extremes.sort((a, b) => (b.extreme.value - a.extreme.value) * (which === "least" ? -1 : 1));
   const rows = extremes.slice(0, MOST_EXTREMES).map(({ cell, extreme }) => {
-    return h("tr", {}, h("th", { scope: "row" }, cellName(page, cell)), h("td", {}, figure(extreme.value, unit, extreme.isLowerBound)), h("td", {}, String(extreme.seed)), h("td", { class: "command" }, h("code", {}, extreme.command)));
+    return h("tr", {}, h("th", { scope: "row" }, cellName(page, cell)), h("td", {}, figure(extreme.value, unit, extreme.isLowerBound)),
+      h("td", {}, opensRun(h("span", {}, String(extreme.seed)), page, cell, extreme.seed)),
+      h("td", { class: "command" }, h("code", {}, extreme.command)));
   });
-  return h("div", { class: "table-box" }, h("table", { class: "figures" }, head("cell", which === "least" ? "min" : "max", "seed", h("span", { class: "command" }, "command")), h("tbody", {}, ...rows)));
+  return h("div", { class: "table-box", tabindex: 0 }, h("table", { class: "figures" }, head("cell", which === "least" ? "min" : "max", "seed", h("span", { class: "command" }, "command")), h("tbody", {}, ...rows)));
 }

@@ -1,4 +1,5 @@
 /** What the page of a sweep is made from, as the command line writes it into the page. */
+import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Pooled } from "../statistics/pooled.ts";
 import type { Difference } from "./difference.ts";
 
@@ -23,9 +24,19 @@ export interface SweepPage {
   readonly plots: readonly PlotData[];
   readonly reference?: ReferenceData | undefined;
   readonly published?: PublishedData | undefined;
+  /** Undefined if a browser cannot repeat the runs. */
+  readonly replay?: ReplayData | undefined;
   /** What makes this page again. */
   readonly command: string;
   readonly program: string;
+}
+
+export interface ReplayData {
+  /** The scenario, and each cell's changes to it. */
+  readonly text: string;
+  readonly overrides: readonly (readonly Override[])[];
+  /** For a page on disk: the viewer's file, in the same folder. */
+  readonly file?: string;
 }
 
 export interface MetricData {
@@ -75,6 +86,8 @@ export interface Figures {
   readonly differences: readonly (Difference | null)[];
   /** The distribution over the runs; thinned out where there are very many. */
   readonly curve: Steps;
+  /** The run in the middle, or the lower of two. */
+  readonly medianSeed?: number | undefined;
   /** The run with the greatest value, or the least where more is better. */
   readonly extreme: { readonly value: number; readonly seed: number; readonly command: string; readonly isLowerBound?: boolean };
 }
@@ -83,6 +96,8 @@ export interface Figures {
 export interface Steps {
   readonly values: readonly number[];
   readonly shares: readonly number[];
+  /** The run behind each value. A reference has none. */
+  readonly seeds?: readonly number[];
 }
 
 export interface PlotData {

@@ -15,7 +15,18 @@ import { isLevel, levels } from "../../scenario/format/index.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Axis } from "../../scenario/scenario.ts";
 import { VERSION } from "../../version.ts";
-import type { AxisData, CellData, Extreme, Figures, MetricData, PublishedData, ReferenceData, Steps, SweepPage } from "./page-data.ts";
+import type {
+  AxisData,
+  CellData,
+  Extreme,
+  Figures,
+  MetricData,
+  PublishedData,
+  ReferenceData,
+  ReplayData,
+  Steps,
+  SweepPage,
+} from "./page-data.ts";
 import { splitSlice } from "../../metrics/slices.ts";
 import { noteTexts } from "./notes.ts";
 import { plotsFor } from "./plots.ts";
@@ -39,13 +50,26 @@ export function pageData(planned: PlannedSweep, report: SweepReport, call: Sweep
   return {
     title: scenario.name,
     description: scenario.description.replace(/\s+/g, " ").trim(),
-    facts: [`${protocol}${mutant}`, `${countOf(cells.length, "cell")} × ${countOf(sweep.repeat, "seed")}, starting at seed ${sweep.firstSeed}`, `${countOf(runs, "run")}, ${countOf(events, "event")}`],
+    facts: [
+      `${protocol}${mutant}`,
+      `${countOf(cells.length, "cell")} × ${countOf(sweep.repeat, "seed")}, starting at seed ${sweep.firstSeed}`,
+      `${countOf(runs, "run")}, ${countOf(events, "event")}`,
+    ],
     verdict: sweepVerdict(report),
-    outcomes: outcomes.pass === runs && runs > 1 ? `all ${formatCount(runs)} runs passed` : `${formatCount(outcomes.pass)} of ${countOf(runs, "run")} passed`,
-    failures: failures.map(({ name, message, runs: times, job }) => `${name}: ${message} (${formatCount(times)} of ${countOf(runs, "run")}, first with seed ${[job.seed, ...Object.values(cells[job.index % cells.length]?.settings ?? {})].join(", ")})`),
+    outcomes:
+      outcomes.pass === runs && runs > 1
+        ? `all ${formatCount(runs)} runs passed`
+        : `${formatCount(outcomes.pass)} of ${countOf(runs, "run")} passed`,
+    failures: failures.map(
+      ({ name, message, runs: times, job }) =>
+        `${name}: ${message} (${formatCount(times)} of ${countOf(runs, "run")}, first with seed ${[job.seed, ...Object.values(cells[job.index % cells.length]?.settings ?? {})].join(", ")})`,
+    ),
     notes: noteTexts(sweep, cells),
     axes: experiment.axes.map(axisData),
-    cells: cells.map((cell, at) => ({ ...cellData(cell, planned, measured, call), consistency: consistencyOf(cell.metrics, planned.guarantees[at] ?? []) })),
+    cells: cells.map((cell, at) => ({
+      ...cellData(cell, planned, measured, call),
+      consistency: consistencyOf(cell.metrics, planned.guarantees[at] ?? []),
+    })),
     comparedWith: comparedWith(cells),
     metrics: Object.fromEntries(measured.map((metric) => [metric, metricData(metric, cells)])),
     plots: plotsFor(experiment, measured),
@@ -54,6 +78,10 @@ export function pageData(planned: PlannedSweep, report: SweepReport, call: Sweep
     command: `${call.program} sweep ${quoted(call.scenario)} --runs ${sweep.repeat} --seed ${sweep.firstSeed}${givenText(call)}`,
     program: VERSION,
   };
+}
+
+export function replayData({ plan, sweep }: PlannedSweep): ReplayData {
+  return { text: plan.text, overrides: sweep.cells.map(({ overrides }) => [...plan.overrides, ...overrides]) };
 }
 
 function metricData(metric: string, cells: readonly SweptCell[]): MetricData {
@@ -81,26 +109,60 @@ function cellData(cell: SweptCell, planned: PlannedSweep, measured: readonly str
   return { at, runs: cell.runs, passed: cell.kinds.pass, figures: Object.fromEntries(figures) };
 }
 
-function figuresOf(cell: SweptCell, metric: string, { sweep, experiment }: PlannedSweep, call: SweepCall): Figures | null {
+function figuresOf(
+  cell: SweptCell,
+  metric: string,
+  { sweep, experiment }: PlannedSweep,
+  call: SweepCall,
+): Figures | null {
   const summary = cell.metrics[metric];
   if (summary == null) return null;
   const { values, bounded } = cell.samples.column(resultName(metric));
   const value = extremeOf(metric) === "least" ? summary.min : summary.max;
   const seed = cell.samples.outcomes[values.indexOf(value)]?.seed ?? sweep.firstSeed;
-  const settings = settingsOf(experiment.axes, cell).map(({ path, value }) => ` --set ${quoted(`${path}=${plain(value)}`)}`).join("");
+  const settings = settingsOf(experiment.axes, cell)
+    .map(({ path, value }) => ` --set ${quoted(`${path}=${plain(value)}`)}`)
+    .join("");
   const { measured, missing, mean, ci95, pooled } = summary;
-  const percentiles = tailOf(metric).map((name) => ({ value: summary[name], ci95: summary[`${name}Ci95`], isLowerBound: isLowerBound(summary, name) }));
+  const percentiles = tailOf(metric).map((name) => ({
+    value: summary[name],
+    ci95: summary[`${name}Ci95`],
+    isLowerBound: isLowerBound(summary, name),
+  }));
   const differences = comparisonsOf(sweep.cells, summary).map((one) => one ?? null);
-  const inOrder = values.filter((value, run) => !Number.isNaN(value) && !bounded.has(run)).sort((a, b) => a - b);
+  const ranked = cell.samples.outcomes
+    .map(({ seed }, run) => ({ seed, value: values[run]!, isExact: !bounded.has(run) }))
+    .filter((run) => !Number.isNaN(run.value))
+    .sort((a, b) => a.value - b.value);
+  const [inOrder, medianSeed] = [ranked.filter(({ isExact }) => isExact), ranked[(ranked.length - 1) >> 1]?.seed];
   const command = `${call.program} run ${quoted(call.scenario)} --seed ${seed}${settings}${givenText(call)}`;
-  return { measured, missing, lowerBounds: bounded.size, mean, ci95, pooled, percentiles, differences, curve: stepsOf(inOrder, cell.runs), extreme: { value, seed, command, isLowerBound: isLowerBound(summary, isWelcome(metric) ? "min" : "max") } };
+  return {
+    measured,
+    missing,
+    lowerBounds: bounded.size,
+    mean,
+    ci95,
+    pooled,
+    percentiles,
+    differences,
+    medianSeed,
+    curve: stepsOf(inOrder, cell.runs),
+    extreme: { value, seed, command, isLowerBound: isLowerBound(summary, isWelcome(metric) ? "min" : "max") },
+  };
 }
 
-const levelSummary = (metric: string): string => (isLevel(metric) ? `The share of runs that did not violate this level.${levels[metric] === undefined ? "" : ` ${levels[metric]}`}` : "");
+const levelSummary = (metric: string): string =>
+  isLevel(metric)
+    ? `The share of runs that did not violate this level.${levels[metric] === undefined ? "" : ` ${levels[metric]}`}`
+    : "";
 
 /** A cell as the command line says it: one that is listed goes by its name. */
 function settingsOf(axes: readonly Axis[], { settings }: SweptCell): Override[] {
-  return axes.map(({ path, values }) => (path === CELL ? { path: `experiment.${CELL}`, value: JSON.stringify(settings[path]) } : { path, value: values.find(({ label }) => label === settings[path])?.text ?? "" }));
+  return axes.map(({ path, values }) =>
+    path === CELL
+      ? { path: `experiment.${CELL}`, value: JSON.stringify(settings[path]) }
+      : { path, value: values.find(({ label }) => label === settings[path])?.text ?? "" },
+  );
 }
 
 const extremeOf = (metric: string): Extreme => (isWelcome(metric) ? "least" : "greatest");
@@ -109,27 +171,53 @@ const extremeOf = (metric: string): Extreme => (isWelcome(metric) ? "least" : "g
 const MOST_STEPS = 1000;
 
 /** Evenly over the ranks, the last included. */
-function stepsOf(inOrder: readonly number[], total: number): Steps {
+function stepsOf(inOrder: readonly { readonly value: number; readonly seed: number }[], total: number): Steps {
   const count = Math.min(MOST_STEPS, inOrder.length);
   const ranks = Array.from({ length: count }, (_, at) => Math.ceil(((at + 1) / count) * inOrder.length));
-  return { values: ranks.map((rank) => inOrder[rank - 1] as number), shares: ranks.map((rank) => rank / total) };
+  const [runs, shares] = [ranks.map((rank) => inOrder[rank - 1]!), ranks.map((rank) => rank / total)];
+  return { values: runs.map(({ value }) => value), shares, seeds: runs.map(({ seed }) => seed) };
 }
 
-function referenceData(reference: Reference, comparisons: readonly Comparison[], cells: readonly SweptCell[]): ReferenceData {
+function referenceData(
+  reference: Reference,
+  comparisons: readonly Comparison[],
+  cells: readonly SweptCell[],
+): ReferenceData {
   const { title, source, notes, metric } = reference;
   const shown = comparisons.flatMap(({ settings, distance, criticalDistance, quantiles, trials }) => {
     const curve = curveOf(reference, settings);
     const cell = cells.findIndex((one) => one.settings === settings);
     if (curve === undefined || cell < 0) return [];
-    return [{ cell, curve: { values: [...curve.steps.values], shares: [...curve.steps.shares] }, isSparse: !curve.isWhole, trials, distance, criticalDistance, quantiles }];
+    return [
+      {
+        cell,
+        curve: { values: [...curve.steps.values], shares: [...curve.steps.shares] },
+        isSparse: !curve.isWhole,
+        trials,
+        distance,
+        criticalDistance,
+        quantiles,
+      },
+    ];
   });
   return { title, source, notes, metric, cells: shown };
 }
 
-function publishedData({ title, source, notes, metrics }: PublishedTable, besides: readonly Beside[], cells: readonly SweptCell[]): PublishedData {
+function publishedData(
+  { title, source, notes, metrics }: PublishedTable,
+  besides: readonly Beside[],
+  cells: readonly SweptCell[],
+): PublishedData {
   const tables = metrics.map((metric) => ({
     metric,
-    rows: besides.filter((one) => one.metric === metric).map(({ settings, published, mean, ci95 }) => ({ cell: cells.findIndex((one) => one.settings === settings), published, mean, ci95 })),
+    rows: besides
+      .filter((one) => one.metric === metric)
+      .map(({ settings, published, mean, ci95 }) => ({
+        cell: cells.findIndex((one) => one.settings === settings),
+        published,
+        mean,
+        ci95,
+      })),
   }));
   return { title, source, notes, tables: tables.filter(({ rows }) => rows.length > 0) };
 }
@@ -141,7 +229,8 @@ function givenText({ mutant, set = [] }: SweepCall): string {
 }
 
 /** A JSON text as YAML has it without quotes, where it needs none. */
-const plain = (value: string): string => (/^"[\w.%/()\s-]*"$/.test(value) && !/^"[-\d.]*"$|^"(true|false|null)"$/.test(value) ? value.slice(1, -1) : value);
+const plain = (value: string): string =>
+  /^"[\w.%/()\s-]*"$/.test(value) && !/^"[-\d.]*"$|^"(true|false|null)"$/.test(value) ? value.slice(1, -1) : value;
 
 /** For a shell. */
 const quoted = (text: string): string => (/^[\w./=%,:@-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);

@@ -1,13 +1,16 @@
 /** From a scenario on the command line to the plan of a sweep. Whatever is wrong with it is found before anything is run. */
 import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
+import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
 import { planOf, USUAL_REPEAT, type PlannedSweep } from "../../campaign/sweep/plan.ts";
 import { isPublishedTable, readPublished, type PublishedTable } from "../../campaign/sweep/published.ts";
 import { readReference, type Reference } from "../../campaign/sweep/reference.ts";
+import { isAsyncNode } from "../../guests/common/guest.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Experiment } from "../../scenario/scenario.ts";
 import { UsageError } from "../exit.ts";
+import { carriedRun } from "../export/page.ts";
 import { plannedModules, loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
 import { packagePath } from "../package.ts";
 import { displayPath, readScenario, slugOf } from "../load/scenario-source.ts";
@@ -25,6 +28,8 @@ export interface SweepTarget extends Pick<LoadOptions, "images"> {
 export interface NamedSweep extends PlannedSweep {
   /** For the names of files. */
   readonly slug: string;
+  /** What a browser needs to repeat the runs. Undefined for async nodes and services. */
+  readonly carried: CarriedRun | undefined;
 }
 
 /** Throws an InputError with every mistake in the scenario, or a UsageError. */
@@ -46,7 +51,8 @@ export async function planSweep(name: string, target: SweepTarget): Promise<Name
     budget: target.budget,
     ...plannedModules(loaded),
   });
-  return { ...planned, slug: slugFor(loaded) };
+  const carried = isAsyncNode(scenario.protocol) ? undefined : carriedRun(loaded, "");
+  return { ...planned, slug: slugFor(loaded), carried };
 }
 
 function slugFor({ slug, scenario }: LoadedScenario): string {

@@ -15,7 +15,7 @@ import { prepareFolder, writeWhole } from "../output/output.ts";
 import { programName } from "../program.ts";
 import { parseOverride } from "../run/scenario.ts";
 import { runSweep, type SweepCampaign } from "./campaign.ts";
-import { pageOf } from "./page.ts";
+import { pageOf, withReplay } from "./page.ts";
 import { planSweep, type NamedSweep } from "./plan.ts";
 import { formatSweep, type SweepSubject } from "./report.ts";
 import type { Terminal } from "../output/terminal.ts";
@@ -60,7 +60,8 @@ function report(name: string, planned: NamedSweep, campaign: SweepCampaign, sett
   const json = jsonOf(planned, campaign, comparisons, besides, files);
   const command = { program: programName(), scenario: name, mutant: args.text("mutant"), set: args.texts("set") };
   writeWhole(files.table, tableOf(campaign.report.cells, planned.sweep.measure), "the table");
-  writeWhole(files.page, pageOf(pageData(planned, campaign.report, command)), "the page");
+  const page = withReplay(pageData(planned, campaign.report, command), planned, `${base}.replay.html`);
+  writeWhole(files.page, pageOf(page), "the page");
   const text = JSON.stringify(json, null, 2);
   writeWhole(files.result, `${text}\n`, "the result");
   const style = { paint: terminal.paint, columns: terminal.columns, isQuiet: args.flag("quiet") };

@@ -3,21 +3,29 @@
  * part after `#`, which never leaves the browser: packed, before the moment that is shown.
  */
 export type Wanted =
-  | { readonly type: "bundled"; readonly id: string; readonly seed: number | undefined }
-  | { readonly type: "scenario"; readonly packed: string; readonly seed: number | undefined }
+  | WantedScenario
+  /** Every cell of that scenario's experiment. */
+  | { readonly type: "experiment"; readonly of: WantedScenario }
   /** A file that the page was given, which a page that is loaded anew has no longer. */
   | { readonly type: "file"; readonly name: string }
   | { readonly type: "list" }
   /** The trace that is served beside the page, if there is one. */
   | { readonly type: "trace" };
 
+export type WantedScenario =
+  | { readonly type: "bundled"; readonly id: string; readonly seed: number | undefined }
+  | { readonly type: "scenario"; readonly packed: string; readonly seed: number | undefined };
+
+const sweptIf = (parts: URLSearchParams, of: WantedScenario): Wanted =>
+  parts.has("sweep") ? { type: "experiment", of } : of;
+
 export function wantedBy({ search, hash }: Pick<Location, "search" | "hash">): Wanted {
   const [query, fragment] = [new URLSearchParams(search), new URLSearchParams(hash.slice(1))];
   const packed = fragment.get("run");
-  if (packed !== null) return { type: "scenario", packed, seed: seedOf(fragment) };
+  if (packed !== null) return sweptIf(fragment, { type: "scenario", packed, seed: seedOf(fragment) });
   const parts = ["scenario", "file", "scenarios"].some((name) => fragment.has(name)) ? fragment : query;
   const id = parts.get("scenario");
-  if (id !== null) return { type: "bundled", id, seed: seedOf(parts) };
+  if (id !== null) return sweptIf(parts, { type: "bundled", id, seed: seedOf(parts) });
   const name = parts.get("file");
   return name !== null ? { type: "file", name } : { type: parts.has("scenarios") ? "list" : "trace" };
 }
@@ -30,6 +38,8 @@ export function addressOf(wanted: Wanted): string {
       return `?scenario=${encodeURIComponent(wanted.id).replaceAll("%2F", "/")}${seed}`;
     case "scenario":
       return `?run#run=${wanted.packed}${seed}`;
+    case "experiment":
+      return `${addressOf(wanted.of)}&sweep`;
     case "file":
       return `?file=${encodeURIComponent(wanted.name)}`;
     case "list":

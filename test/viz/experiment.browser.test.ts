@@ -1,0 +1,80 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { parseXml } from "@rgrove/parse-xml";
+import type { Page } from "playwright-core";
+import { expect } from "vitest";
+import { pack } from "../../viz/model/navigation/origin.ts";
+import { folderWith, splitbrain } from "../cli/hunting.ts";
+import { barriersOn } from "./access.ts";
+import { browserTest, serveViewer } from "./browser.ts";
+
+const TEXT = `version: 1
+name: "Stores <b>&"
+protocol: raft
+nodes: 3
+duration: 2s
+workload: { clients: 2, rate: 30/s, until: 1500ms }
+faults: [{ at: 600ms, for: 300ms, isolate: n1 }]
+expect: { invariants: true }
+experiment:
+  repeat: 5
+  cells: { raft: { options.preVote: true }, register: { protocol: lww-register } }
+  measure: [latency.p50, linearizable]
+  plot: { cdf: latency.p50 }
+`;
+
+async function download(page: Page, name: string): Promise<string> {
+  const [file] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name }).first().click()]);
+  return readFileSync(await file.path(), "utf8");
+}
+
+function rowsOf(csv: string): { [column: string]: string }[] {
+  const [head, ...rows] = csv
+    .trim()
+    .split("\n")
+    .map((line) => line.split(","));
+  return rows.map((row) => Object.fromEntries(row.map((value, at) => [head![at], value])));
+}
+
+browserTest(
+  "an experiment has the figures of `sweep`, can be cancelled, and its points open their runs",
+  async (page) => {
+    const cwd = folderWith({ "scenario.yaml": TEXT });
+    const { files } = JSON.parse(
+      (await splitbrain(["sweep", "scenario.yaml", "--json", "--workers", "1"], { cwd })).stdout,
+    );
+    const table = readFileSync(join(cwd, files.table), "utf8");
+    const ranked = (cell: string) =>
+      rowsOf(table)
+        .filter((row) => row["cell"] === cell)
+        .sort((a, b) => Number(a["latency.p50Ns"]) - Number(b["latency.p50Ns"]));
+    const figures = (): Promise<string[]> => page.locator("table.figures td:not(.command)").allTextContents();
+    await page.goto(pathToFileURL(join(cwd, files.page)).href);
+    const written = await figures();
+    await page.locator('.is-overview [data-cell="1"]').first().click();
+    expect(await page.textContent(".digest")).toBe(ranked("register")[2]!["digest"]);
+
+    await page.goto(`${await serveViewer({})}?run#run=${await pack(TEXT)}`);
+    await page.getByRole("button", { name: "Run the whole experiment" }).click();
+    await page.getByText("Finished.", { exact: true }).waitFor();
+    expect(await figures()).toEqual(written);
+    expect(await download(page, "Download all runs")).toBe(table);
+    const mean = ranked("raft").reduce((sum, row) => sum + Number(row["latency.p50Ns"]), 0) / 5;
+    expect(Number(rowsOf(await download(page, "Download CSV"))[0]!["value"])).toBeCloseTo(mean);
+    const svg = await download(page, "Download SVG");
+    expect(parseXml(svg).text).toContain("register");
+    expect(svg).not.toMatch(/var\(|oklab|class=/);
+    expect(await barriersOn(page)).toEqual([]);
+    await page.locator('.plot [data-cell="0"]').last().press("Enter");
+    expect(await page.textContent(".digest")).toBe(ranked("raft")[4]!["digest"]);
+
+    await page.goBack();
+    await page.getByLabel("Seeds per cell").fill("50000");
+    await page.getByRole("button", { name: "Run", exact: true }).click();
+    await page.getByRole("button", { name: "Cancel" }).click();
+    const status = await page.getByText(/^Cancelled/).textContent();
+    const seeds = Number(/finished (\d+) of 50,000 seeds/.exec(status!)![1]);
+    expect(rowsOf(await download(page, "Download all runs"))).toHaveLength(2 * seeds);
+  },
+);

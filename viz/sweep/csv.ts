@@ -1,0 +1,40 @@
+/** The numbers behind a figure, as CSV. Durations are in nanoseconds, as in the sweep's own table. */
+import type { CellData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
+import { csvCell } from "../../sim/scenario/values/csv.ts";
+import { estimateOf } from "./format.ts";
+
+type Row = readonly (string | number | boolean | null | undefined)[];
+
+function csvOf({ axes, cells }: SweepPage, head: Row, rowsOf: (cell: CellData) => Row[]): string {
+  const rows = cells.flatMap((cell) => {
+    const settings = cell.at.map((value, axis) => axes[axis]!.values[value]);
+    return rowsOf(cell).map((row) => [...settings, ...row]);
+  });
+  const line = (row: Row): string => `${row.map((value) => csvCell(String(value ?? ""))).join(",")}\n`;
+  return [[...axes.map(({ path }) => path), ...head], ...rows].map(line).join("");
+}
+
+function unitOf({ metrics }: SweepPage, metric: string): string {
+  return metrics[metric]!.unit === "duration" ? "ns" : metrics[metric]!.unit;
+}
+
+/** A row for each cell and metric. */
+export function estimatesCsv(page: SweepPage, metrics: readonly string[]): string {
+  const head = ["metric", "unit", "runs", "measured", "statistic", "value", "ci95Low", "ci95High", "isLowerBound"];
+  return csvOf(page, head, (cell) =>
+    metrics.map((metric) => {
+      const figures = cell.figures[metric] ?? undefined;
+      const { value, ci95, isLowerBound } = figures === undefined ? {} : estimateOf(figures);
+      const subject = [metric, unitOf(page, metric), cell.runs, figures?.measured ?? 0];
+      return [...subject, figures?.pooled ? "pooled" : "mean", value, ci95?.[0], ci95?.[1], isLowerBound];
+    }),
+  );
+}
+
+/** A row for each step of each cell's curve. */
+export function distributionCsv(page: SweepPage, metric: string): string {
+  return csvOf(page, ["metric", "unit", "seed", "value", "share"], ({ figures }) => {
+    const { values = [], shares, seeds } = figures[metric]?.curve ?? {};
+    return values.map((value, at) => [metric, unitOf(page, metric), seeds?.[at], value, shares?.[at]]);
+  });
+}

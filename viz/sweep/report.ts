@@ -1,0 +1,190 @@
+/** The report of a sweep, for the page that `sweep` writes and for an experiment in the viewer. */
+import { h, withCode } from "../dom.ts";
+import { save } from "../download.ts";
+import { drawBars, slicesOf } from "./bars.ts";
+import { drawCdf } from "./cdf.ts";
+import type { PlotData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
+import { distributionCsv, estimatesCsv } from "./csv.ts";
+import { estimateName } from "./format.ts";
+import { drawHeat } from "./heat.ts";
+import { drawLines } from "./lines.ts";
+import { isListed, overviewTable } from "./overview.ts";
+import { svgOf } from "./svg.ts";
+import { besideTable, extremesTable, figuresTable, passedTable, publishedTable } from "./tables.ts";
+
+const drawings = { cdf: drawCdf, line: drawLines, heat: drawHeat, bars: drawBars } as const;
+
+export function introduction(page: SweepPage): HTMLElement {
+  return h(
+    "div",
+    {},
+    page.description !== "" && h("p", { class: "about" }, ...withCode(page.description)),
+    h(
+      "p",
+      { class: "facts" },
+      ...page.facts.map((fact) => h("span", {}, fact)),
+      h("span", { class: `chip is-${page.verdict}` }, page.outcomes),
+    ),
+    page.failures.length > 0 && h("ul", { class: "failures" }, ...page.failures.map((failure) => h("li", {}, failure))),
+    Boolean(page.notes?.length) &&
+      h("ul", { class: "warnings" }, ...page.notes!.map((note) => h("li", {}, ...withCode(note)))),
+  );
+}
+
+function section(title: string, about: string, ...content: Node[]): HTMLElement {
+  return h("section", {}, h("h2", {}, title), about !== "" && h("p", { class: "about" }, about), ...content);
+}
+
+/** `hint` says what a click on the figure opens. */
+function withDownloads(figure: HTMLElement, page: SweepPage, hint: string, csv: () => string): HTMLElement {
+  const title = figure.querySelector("h2")!.textContent;
+  const button = (format: string, type: string, text: () => string): HTMLElement => {
+    const click = (): void => save(new Blob([text()], { type }), `${page.title} ${title}`, format.toLowerCase());
+    return h("button", { type: "button", title: `Download “${title}”`, click }, `Download ${format}`);
+  };
+  const buttons = [button("SVG", "image/svg+xml", () => svgOf(figure)), button("CSV", "text/csv", csv)];
+  figure.append(h("div", { class: "downloads" }, page.replay && h("span", {}, hint), ...buttons));
+  return figure;
+}
+
+const MEDIAN_HINT = "Click a value to replay the cell's median run.";
+
+function overviewSection(page: SweepPage): HTMLElement {
+  const about =
+    "Unless noted, a figure is the mean of a cell's runs. " +
+    "For a consistency level, it is the share of runs that did not violate the level.";
+  const csv = (): string => estimatesCsv(page, Object.keys(page.metrics));
+  return withDownloads(section("Comparison", about, overviewTable(page)), page, MEDIAN_HINT, csv);
+}
+
+function plotSection(page: SweepPage, plot: PlotData): HTMLElement {
+  const by = plot.by.map((axis) => page.axes[axis]!.path).join(" and ");
+  const { metric, against } = plot;
+  const titles = {
+    cdf: `Distribution of ${metric}`,
+    line: against === undefined ? `${metric} by ${by}` : `${metric} against ${against}`,
+    heat: `${metric} by ${by}`,
+    bars: slicesOf(page, metric).length > 0 ? `${metric} by slice` : `${metric} by cell`,
+  } as const;
+  const estimate = estimateName(page, metric);
+  const isShort = page.cells.some(({ figures }) => figures[metric]?.missing || figures[metric]?.lowerBounds);
+  const short = isShort ? " It ends below 100% if some runs have no value, or only a lower bound." : "";
+  const order = against === undefined ? "" : ` A curve follows the values of ${page.axes[plot.by[0]!]!.path}.`;
+  const scale = plot.x === "log" || plot.y === "log" ? " The scale is logarithmic." : "";
+  const abouts = {
+    cdf: `Each curve is the cumulative distribution over a cell's runs, with markers at the quartiles.${short}`,
+    line: `Each point is the ${estimate}, with its 95% confidence interval.${order}`,
+    heat: `Each field is the ${estimate}${plot.by.length < page.axes.length ? ", averaged over the other settings" : ""}.`,
+    bars: `Each bar is the ${estimate}, with its 95% confidence interval.${scale}`,
+  } as const;
+  const figure = section(
+    titles[plot.kind],
+    `${page.metrics[plot.metric]!.summary} ${abouts[plot.kind]}`,
+    drawings[plot.kind](page, plot),
+  );
+  if (plot.kind === "cdf")
+    return withDownloads(figure, page, "Click a point to replay that run.", () => distributionCsv(page, metric));
+  const others = plot.kind === "bars" ? slicesOf(page, metric) : [against ?? []].flat();
+  return withDownloads(figure, page, MEDIAN_HINT, () => estimatesCsv(page, [metric, ...others]));
+}
+
+/** More lines would push the rest out of sight. */
+const MOST_LINES = 12;
+
+function folded(page: SweepPage, table: HTMLElement): HTMLElement {
+  if (page.cells.length <= MOST_LINES) return table;
+  return h("details", {}, h("summary", {}, `All ${page.cells.length} cells`), table);
+}
+
+/** Under which settings runs did not pass, where there is a choice of settings. */
+function passedSection(page: SweepPage): HTMLElement[] {
+  const isPassed = page.cells.every(({ runs, passed }) => passed === runs);
+  return isPassed || page.cells.length < 2
+    ? []
+    : [
+        section(
+          "Runs that did not pass",
+          "These cells had at least one run that did not pass.",
+          folded(page, passedTable(page)),
+        ),
+      ];
+}
+
+function publishedSection(page: SweepPage): HTMLElement[] {
+  const { reference } = page;
+  if (reference === undefined) return [];
+  const sources = h(
+    "p",
+    { class: "about" },
+    `${reference.title}.${reference.source === "" ? "" : ` ${reference.source}.`}`,
+    ...reference.notes.map((note) => h("span", { class: "note" }, ` ${note}`)),
+  );
+  if (reference.cells.length === 0)
+    return [
+      section("Compared with the reference", "The reference has no distribution for any of these cells.", sources),
+    ];
+  const where = reference.cells.some(({ isSparse }) => isSparse) ? " at the reference's quantiles" : "";
+  const about = `Each percentile is shown with its deviation from the reference. The distance is the Kolmogorov-Smirnov statistic, the largest gap between the two distributions${where}. Two samples of the same distribution exceed the critical value 5% of the time.`;
+  return [section("Compared with the reference", about, sources, publishedTable(page))];
+}
+
+function besideSection({ published, ...page }: SweepPage): HTMLElement[] {
+  if (published === undefined) return [];
+  const about = `${published.title}.${published.source === "" ? "" : ` ${published.source}.`} ${published.notes.join(" ")}`;
+  return [
+    section(
+      "Compared with the reference",
+      about,
+      ...published.tables.flatMap((table) => [h("h3", {}, table.metric), besideTable(page, table)]),
+    ),
+  ];
+}
+
+/** The tables of a metric's slices are folded into its own section. */
+function metricSection(page: SweepPage, metric: string): HTMLElement[] {
+  const { summary, slice } = page.metrics[metric]!;
+  if (slice !== undefined && Object.hasOwn(page.metrics, slice.of)) return [];
+  const tables = slicesOf(page, metric).flatMap((name) => [h("h3", {}, name), figuresTable(page, name)]);
+  const slices = tables.length === 0 ? [] : [h("details", {}, h("summary", {}, "By slice"), ...tables)];
+  return [section(metric, summary, folded(page, figuresTable(page, metric)), ...slices)];
+}
+
+export function footer(page: SweepPage): HTMLElement {
+  return h(
+    "footer",
+    {},
+    h(
+      "p",
+      {},
+      "Generated by ",
+      h("code", {}, page.command),
+      ` with Splitbrain ${page.program}. The same command gives the same results on every machine.`,
+    ),
+    h(
+      "p",
+      {},
+      "Confidence intervals are at the 95% level. Means use the wider of Student's interval and the BCa bootstrap, shares of runs use Clopper-Pearson, pooled percentiles use Woodruff's method, and percentiles over runs use order statistics (hover over a percentile to see its interval). All cells use the same seeds, so differences are paired by seed. If several settings vary, each difference is measured from the cell that has the first value of that setting and is otherwise the same.",
+    ),
+  );
+}
+
+export function sections(page: SweepPage): HTMLElement[] {
+  const measured = Object.keys(page.metrics);
+  return [
+    ...passedSection(page),
+    ...(isListed(page) ? [overviewSection(page)] : []),
+    ...page.plots.map((plot) => plotSection(page, plot)),
+    ...publishedSection(page),
+    ...besideSection(page),
+    ...measured.flatMap((metric) => metricSection(page, metric)),
+    ...measured
+      .slice(0, 1)
+      .map((metric) =>
+        section(
+          `Runs with the ${page.metrics[metric]!.extreme === "least" ? "lowest" : "highest"} ${metric}`,
+          "The most extreme run of each cell, and the command that reproduces it.",
+          extremesTable(page, metric),
+        ),
+      ),
+  ];
+}
