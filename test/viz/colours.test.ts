@@ -43,6 +43,15 @@ test("in Figure 8, the entries that are marked are exactly those that the new le
   expect(rows.map((at) => conflictsAt(at, then, leader))).toEqual(overwritten);
 });
 
+test("an old primary that restarts in its old role is not the newest leader", () => {
+  const { run } = openTrace(
+    traceOf(`{ version: 1, protocol: primary-backup, roles: { controller: 3, database: 2 }, duration: 4s,
+    options: { replication: asynchronous, deadAfter: 500ms }, faults: [{ at: 1s, for: 2s, crash: database-1 }] }`),
+  );
+  const leaders = [0.9e9, 2.9e9, 3.9e9].map((timeNs) => run.nodes[newestLeader(run, "log", run.eventAt(timeNs))!.node]);
+  expect(leaders).toEqual(["database-1", "database-2", "database-2"]);
+});
+
 test("without a leader, the majority's entry is not preferred", () => {
   const of = ["x", "x", "y"].map((entry) => ({ type: "log", length: 1, entries: [entry] }) as const);
   expect(conflictsAt(0, { of, top: 0, parting: 0 }, undefined)).toEqual([true, true, true]);

@@ -1,4 +1,5 @@
 /** Which log entries conflict with the newest leader's log. The majority does not decide that: see Raft's Figure 8. */
+import type { Span } from "../narrative/story.ts";
 import type { Run } from "../run.ts";
 import type { OpenField } from "../wire.ts";
 import { termOf, variants } from "./entries.ts";
@@ -10,12 +11,16 @@ export interface Leader {
   readonly term: number;
 }
 
+/** An old primary that restarts or resumes in its old role has not become the newest. */
+const isPromotion = ({ role, term }: Span, before: Span | undefined): boolean =>
+  isLeading(role) && (before?.role !== role || before.term !== term);
+
 /** The leader of the highest term so far, even if it has since crashed or stepped down. */
 export function newestLeader({ story, partitionLeaders }: Run, field: string, event: number): Leader | undefined {
   const leaders = field.includes("/")
     ? story.partLeaders.filter(({ part }) => field.startsWith(`${part}/`))
     : [
-        ...story.spans.flatMap((spans) => spans.filter(({ role, status }) => status === "up" && isLeading(role))),
+        ...story.spans.flatMap((spans) => spans.filter((span, at) => isPromotion(span, spans[at - 1]))),
         ...partitionLeaders
           .filter(({ label }) => label.split(", ").includes(field))
           .map((span) => ({ ...span, term: -1 })),
