@@ -9,6 +9,8 @@ import { HISTORY, kindOf, notAHistory, RESULT, SCENARIO } from "../sim/input/kin
 import { isModuleName } from "../sim/input/module-name.ts";
 import type { AnyProtocol } from "../sim/protocol.ts";
 import { formatDiagnostics, InputError } from "../sim/scenario/reading/diagnostics.ts";
+import { ScenarioDocument } from "../sim/scenario/reading/document.ts";
+import { embedTables } from "../sim/scenario/values/tables.ts";
 import { parseScenario, protocolsOf } from "../sim/scenario/parse.ts";
 import type { BringAsk, Brought, Problem } from "./start/brought.ts";
 import { registryWith } from "./workerModules.ts";
@@ -89,7 +91,10 @@ function scenarioIn(blob: Blob, { file, beside, modules }: Omit<BringAsk, "type"
       bundled: Object.values(protocols),
       files: lookUp,
     });
-    return { type: "scenario", scenario: { name: scenario.name, source: scenario.source }, used };
+    // The parsed source has only the first cell of an experiment.
+    const whole = scenario.experiment && new ScenarioDocument(source, file.name);
+    if (whole !== undefined) embedTables(whole, lookUp);
+    return { type: "scenario", scenario: { name: scenario.name, source: whole?.text ?? scenario.source }, used };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     const own = protocolsOf(source, []).find((name) => isModuleName(name) && !Object.hasOwn(known, name));

@@ -4,8 +4,8 @@ import { pathToFileURL } from "node:url";
 import { parseXml } from "@rgrove/parse-xml";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import { pack } from "../../viz/model/navigation/origin.ts";
-import { folderWith, splitbrain } from "../cli/hunting.ts";
+import { folderWith } from "../cli/hunting.ts";
+import { splitbrain } from "../cli/cli.ts";
 import { barriersOn } from "./access.ts";
 import { browserTest, serveViewer } from "./browser.ts";
 
@@ -40,7 +40,7 @@ function rowsOf(csv: string): { [column: string]: string }[] {
 browserTest(
   "an experiment has the figures of `sweep`, can be cancelled, and its points open their runs",
   async (page) => {
-    const cwd = folderWith({ "scenario.yaml": TEXT });
+    const cwd = folderWith({ "scenario.yaml": `\uFEFF${TEXT.replaceAll("\n", "\r\n")}` });
     const { files } = JSON.parse(
       (await splitbrain(["sweep", "scenario.yaml", "--json", "--workers", "1"], { cwd })).stdout,
     );
@@ -55,7 +55,8 @@ browserTest(
     await page.locator('.is-overview [data-cell="1"]').first().click();
     expect(await page.textContent(".digest")).toBe(ranked("register")[2]!["digest"]);
 
-    await page.goto(`${await serveViewer({})}?run#run=${await pack(TEXT)}`);
+    await page.goto(await serveViewer({}));
+    await page.setInputFiles("input[type=file]", join(cwd, "scenario.yaml"));
     await page.getByRole("button", { name: "Run the whole experiment" }).click();
     await page.getByText("Finished.", { exact: true }).waitFor();
     expect(await figures()).toEqual(written);
