@@ -30,9 +30,18 @@ interface LastWrite {
 }
 
 /** Returns what the acknowledgement adds to the client's token. */
-export function traceWrite(state: State, { request, replicaSets }: PendingWrite, ctx: StoreCtx): { readonly last?: Value } {
+export function traceWrite(
+  state: State,
+  { request, replicaSets }: PendingWrite,
+  ctx: StoreCtx,
+): { readonly last?: Value } {
   if (ctx.options.measure !== true) return {};
-  state.traced[request.operation] = { acknowledgedAt: ctx.now, replicas: [...new Set(replicaSets.flat())], appliedAt: undefined, servedAfter: undefined };
+  state.traced[request.operation] = {
+    acknowledgedAt: ctx.now,
+    replicas: [...new Set(replicaSets.flat())],
+    appliedAt: undefined,
+    servedAfter: undefined,
+  };
   return { last: { write: request.operation, by: ctx.self } };
 }
 

@@ -54,7 +54,9 @@ export const metrics: Readonly<Record<string, MetricInfo>> = {
 export function metricInfo(name: string): MetricInfo | undefined {
   const { metric, slice } = splitSlice(name);
   if (slice !== undefined) return metricInfo(metric);
-  return Object.hasOwn(metrics, name) ? metrics[name] : (latencyInfo(name) ?? declaredInfo(name) ?? workInfo(name) ?? partInfo(name));
+  return Object.hasOwn(metrics, name)
+    ? metrics[name]
+    : (latencyInfo(name) ?? declaredInfo(name) ?? workInfo(name) ?? partInfo(name));
 }
 
 /** Every metric that a scenario of this protocol may name, without labels. */
@@ -71,7 +73,8 @@ export function shownUnit(name: string): ShownUnit | undefined {
 }
 
 /** A metric's value in its unit. */
-export const formatMeasured = (name: string, value: number | null): string => formatMetric(value, shownUnit(name) ?? "number");
+export const formatMeasured = (name: string, value: number | null): string =>
+  formatMetric(value, shownUnit(name) ?? "number");
 
 /** As `run --json` prints them: durations are numbers of nanoseconds under a name that ends in `Ns`. */
 export function metricsJson(values: MetricValues): MetricValues {

@@ -333,7 +333,8 @@ export class Declared {
         values[`${seriesName(name, labels)}.count`] = 0;
         if (hasSum(metric)) values[`${seriesName(name, labels)}.sum`] = 0;
       }
-      for (const [labels, series] of figure.below()) this.#report(values, bounds, seriesName(name, labels), series, metric);
+      for (const [labels, series] of figure.below())
+        this.#report(values, bounds, seriesName(name, labels), series, metric);
     }
   }
 

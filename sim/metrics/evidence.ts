@@ -44,7 +44,12 @@ export function tooFewSamples(name: string, count: number): string | undefined {
 const SAMPLES_NEEDED = new Map(Object.entries({ p95: 20, p99: 100, p999: 1_000 }));
 
 /** `untilNs`: the end of the slice's period, if it has one. What happens after that does not concern it. */
-export function sliceEvidence(count: number, untilNs: number | undefined, { endNs }: RunEnd, whole: Evidence): Evidence {
+export function sliceEvidence(
+  count: number,
+  untilNs: number | undefined,
+  { endNs }: RunEnd,
+  whole: Evidence,
+): Evidence {
   if (untilNs === undefined) return { count, noun: "operation", gap: whole.gap };
   const gap = endNs < untilNs ? `the run ended at ${formatInstant(endNs)}, before the slice did` : undefined;
   return { count, noun: "operation", gap };

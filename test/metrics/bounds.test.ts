@@ -109,7 +109,9 @@ describe("recovery", () => {
     expect(plain[0]).toBeGreaterThan(2 * S);
     expect(raft({ at: "1s", crash: "all" }, { at: "3s", restart: ["n1", "n2", "n3"] })).toEqual(plain);
     expect(raft(crash, { at: "5s", join: ["n4"] })).toEqual(plain);
-    raft(crash, { at: "3.1s", join: ["n4"] }).forEach((ns, at) => expect(Math.abs(ns! - plain[at]!)).toBeLessThan(S / 10));
+    raft(crash, { at: "3.1s", join: ["n4"] }).forEach((ns, at) =>
+      expect(Math.abs(ns! - plain[at]!)).toBeLessThan(S / 10),
+    );
   });
 
   test("never ends if reads come back and writes do not", () => {

@@ -49,9 +49,15 @@ describe("slices", () => {
 
   test("appear in the report, also on a narrow terminal", () => {
     const result = runOf(split);
-    const lines = (columns: number) => sliceLines(result, { columns, paint: { dim: String } } as unknown as ReportStyle);
+    const lines = (columns: number) =>
+      sliceLines(result, { columns, paint: { dim: String } } as unknown as ReportStyle);
     expect(lines(100).at(-1)).toMatch(/^ {4}us +20 +0% +0 +≥1s +≥1s$/);
-    expect(lines(40).join("\n").split("\n").filter(({ length }) => length > 40)).toEqual([]);
+    expect(
+      lines(40)
+        .join("\n")
+        .split("\n")
+        .filter(({ length }) => length > 40),
+    ).toEqual([]);
   });
 
   test("leave every limit unknown if they have no operations", () => {

@@ -35,11 +35,7 @@ const SCOPES = new Map<string, Parameters<OutageTracker["clockOf"]>[0]>([
   ["unavailable.writes", "writes"],
 ]);
 
-export function availabilityValues(
-  tracker: OutageTracker,
-  outages: readonly Outage[],
-  nowNs: number,
-): MetricValues {
+export function availabilityValues(tracker: OutageTracker, outages: readonly Outage[], nowNs: number): MetricValues {
   const values: MetricValues = {
     "unavailable.total": tracker.invoked === 0 ? null : outages.reduce((sum, outage) => sum + lengthOf(outage), 0),
   };

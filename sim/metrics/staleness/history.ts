@@ -25,7 +25,7 @@ export interface KeyHistory {
 export function countBelow(sorted: readonly number[], limit: number): number {
   if (sorted.length === 0 || sorted[sorted.length - 1]! < limit) return sorted.length;
   let low = 0;
-  for (let high = sorted.length; low < high; ) {
+  for (let high = sorted.length; low < high;) {
     const middle = (low + high) >> 1;
     if (sorted[middle]! < limit) low = middle + 1;
     else high = middle;
