@@ -10,15 +10,17 @@ const MOST_FAULTS = 8;
 const LEAST_NAME = 5;
 
 /** The lines of a table; none where no fault was detected or caused an outage. */
-export function faultCostLines({ faults }: RunResult, { paint, columns }: ReportStyle): string[] {
+export function faultCostLines({ faults, window }: RunResult, { paint, columns }: ReportStyle): string[] {
   const struck = faults.filter(({ did, fault, detectionNs, unavailableNs }) => did && fault !== "heal" && (detectionNs !== null || (unavailableNs ?? 0) > 0));
   if (struck.length === 0) return [];
   const shown = dearest(struck);
+  // In a result from before there was a window, the next fault ended the measurement, so the recovery is unknown.
+  const cutBy = window === undefined ? faults : [];
   const starts = formatTimeColumn(shown.map(({ fromNs }) => fromNs));
-  const table = (room: number): string[] => alignRows([["  at", "fault", "detected in", "outage"], ...shown.map((fault, at) => faultRow(fault, starts[at] as string, room))]);
+  const table = (room: number): string[] => alignRows([["  at", "fault", "detected in", "outage"], ...shown.map((fault, at) => faultRow(fault, starts[at] as string, room, cutBy))]);
   const room = columns - Math.max(...table(LEAST_NAME).map(width)) + LEAST_NAME;
   const [head = "", ...rows] = table(room);
-  const lines = room >= LEAST_NAME ? [paint.dim(head), ...rows] : shown.map((fault, at) => faultSentence(faultRow(fault, starts[at] as string, Infinity), columns));
+  const lines = room >= LEAST_NAME ? [paint.dim(head), ...rows] : shown.map((fault, at) => faultSentence(faultRow(fault, starts[at] as string, Infinity, cutBy), columns));
   const left = struck.length - shown.length;
   return left > 0 ? [...lines, paint.dim(paragraph(`… and ${left} more with the same outage or a shorter one (see --json)`, columns, "  "))] : lines;
 }
@@ -35,12 +37,13 @@ function dearest(faults: readonly FaultResult[]): FaultResult[] {
   return byCost.slice(0, MOST_FAULTS).sort((a, b) => a.fromNs - b.fromNs);
 }
 
-function faultRow({ name, fault, nodes, to, command, detectionNs, unavailableNs, recoveryNs }: FaultResult, start: string, room: number): string[] {
+function faultRow({ name, fault, nodes, to, command, untilNs, detectionNs, unavailableNs, recoveryNs }: FaultResult, start: string, room: number, cutBy: readonly FaultResult[]): string[] {
   // A command's `nodes` only received it.
   const subject = command === undefined ? targetsOf({ nodes, to }) : argumentText(command);
   const whole = name === fault ? `${name} ${subject}`.trimEnd() : name;
   const called = width(whole) <= room ? whole : `${[...whole].slice(0, room - 1).join("").trimEnd()}…`;
-  const isOngoing = unavailableNs !== null && recoveryNs === null;
+  const isFollowed = untilNs !== null && cutBy.some((other) => other.did && other.fromNs >= untilNs);
+  const isOngoing = unavailableNs !== null && recoveryNs === null && !isFollowed;
   return [`  ${start}`, called, durationOr(detectionNs), `${unavailableNs === 0 ? "none" : durationOr(unavailableNs)}${isOngoing ? ", no recovery" : ""}`];
 }
 

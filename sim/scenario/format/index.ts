@@ -70,6 +70,17 @@ export function scenarioShape(protocol: AnyProtocol | undefined, protocolNames: 
   return shape;
 }
 
+const luck: FileShape = {
+  type: "oneOrMany",
+  summary: "Reseeds the run partway through: { from: 3.1s, seed: 7 }, or a list of these. Pending timers, messages in flight and the fault schedule are unchanged.",
+  of: {
+    type: "fields",
+    noun: "key of `luck`",
+    required: ["from", "seed"],
+    fields: { from: { type: "duration", summary: "The time at which the run is reseeded." }, seed: { type: "integer", min: 0, summary: "The new seed." } },
+  },
+};
+
 function buildShape(protocol: AnyProtocol | undefined, protocolNames: readonly string[], hasServices: boolean): FieldsShape {
   return {
     type: "fields",
@@ -88,16 +99,7 @@ function buildShape(protocol: AnyProtocol | undefined, protocolNames: readonly s
       nodes: { type: "nodes", default: 3, max: MOST_NODES, summary: "A node count (named n1, n2, …), a list of names, or counts by zone: { eu: 3, us: 2 } (eu-1, …) or { eu: { a: 2, b: 1 } } (eu-a-1, …)." },
       roles: { type: "roles", of: protocol && Object.keys(protocol.roles ?? {}), max: MOST_NODES, summary: "Node counts by role, used instead of `nodes` if the protocol has roles: { controller: 3, broker: { eu: 2, us: 1 } } (controller-1, …)." },
       seed: { type: "integer", min: 0, default: 1, summary: "The seed for all randomness. The same scenario and seed always give the same run." },
-      luck: {
-        type: "oneOrMany",
-        summary: "Reseeds the run partway through: { from: 3.1s, seed: 7 }, or a list of these. Pending timers, messages in flight and the fault schedule are unchanged.",
-        of: {
-          type: "fields",
-          noun: "key of `luck`",
-          required: ["from", "seed"],
-          fields: { from: { type: "duration", summary: "The time at which the run is reseeded." }, seed: { type: "integer", min: 0, summary: "The new seed." } },
-        },
-      },
+      luck,
       duration: { type: "duration", min: 1, default: seconds(10), summary: "The length of the run in virtual time." },
       network,
       clocks,

@@ -103,6 +103,11 @@ const final: FieldsShape = {
   fields: { after: { type: "duration", summary: "The delay before the final reads. It must be long enough for the protocol to settle, for example longer than a job's lease." } },
 };
 
+const warmup = {
+  type: "duration",
+  summary: "How much of the workload's start is left out of latency, availability, throughput, staleness and costs.",
+} as const;
+
 export function workload(protocol: AnyProtocol | undefined): FieldsShape {
   const served = protocol === undefined ? undefined : operationsOf(protocol);
   const hasCalls = loaderOf(protocol) !== undefined && interfaceOf(protocol)?.operations === undefined;
@@ -136,10 +141,7 @@ export function workload(protocol: AnyProtocol | undefined): FieldsShape {
       crossShard: { type: "ratio", summary: "For a sharded protocol: the percentage of transactions and bank transfers that span shards. The others stay on one shard. Default: keys are chosen without regard to shards." },
       inTurn: { type: "boolean", default: false, summary: "Makes each client cycle through `operations` in order, repeating each according to its weight, instead of choosing at random." },
       from: { type: "duration", default: 0, summary: "When clients start invoking operations." },
-      warmup: {
-        type: "duration",
-        summary: "How much of the workload's start is left out of latency, availability, throughput, staleness and costs.",
-      },
+      warmup,
       until: { type: "duration", summary: "When clients stop invoking operations. Default: `duration`, less the time that `converged` and `final` need." },
       final,
       timeout: { type: "duration", min: 1, default: seconds(1), summary: "How long a client waits for an operation, including retries. After that, the outcome is recorded as unknown." },
