@@ -2,9 +2,11 @@
 import type { HistoryEvent, Operation } from "../check/history.ts";
 import type { FaultCost } from "../metrics/index.ts";
 import { type Annotation, type TraceEvent, type TraceSink, VERSION } from "../trace/event.ts";
+import type { FaultConfig } from "../world/config.ts";
 import { stays } from "../world/faults/index.ts";
 import { sessionName } from "../runtime/program.ts";
 import { COMMAND_CALL, DEQUEUED, TEST_MACHINE } from "../trace/service-names.ts";
+import { isClockJump } from "../world/faults/skew.ts";
 import { HistoryColumns } from "./history-columns.ts";
 import type { FaultResult } from "../scenario/outcome/result.ts";
 
@@ -98,6 +100,11 @@ export class FaultLog implements TraceSink {
   /** The last time that a fault affected the cluster by starting or ending; 0 where none did. */
   lastChangeNs = 0;
   readonly #results = new Map<number, Omit<FaultResult, keyof FaultCost>>();
+  readonly #configOf: (fault: number) => FaultConfig | undefined;
+
+  constructor(configOf: (fault: number) => FaultConfig | undefined) {
+    this.#configOf = configOf;
+  }
 
   /** The kinds of those that had not ended, where they do something as long as they last. */
   get lasting(): string[] {
@@ -115,14 +122,16 @@ export class FaultLog implements TraceSink {
       const to = event.name === "block" ? groups?.[1] : undefined;
       const did = found && amid === undefined;
       if (did && event.name !== "heal") this.lastChangeNs = event.time;
-      this.#results.set(event.fault, { name: name ?? event.name, fault: event.name, fromNs: event.time, untilNs: null, nodes, ...(to && { to }), did, ...(command !== undefined && { command }) });
+      const untilNs = isClockJump(this.#configOf(event.fault)) ? event.time : null;
+      this.lastEndNs = untilNs ?? this.lastEndNs;
+      this.#results.set(event.fault, { name: name ?? event.name, fault: event.name, fromNs: event.time, untilNs, nodes, ...(to && { to }), did, ...(command !== undefined && { command }) });
     } else if (event.kind === "crash" && event.fault >= 0) {
       const begun = this.#results.get(event.fault); // One that lay in wait has struck.
       if (begun !== undefined) this.#results.set(event.fault, { ...begun, did: true });
       this.lastChangeNs = event.time;
     } else if (event.kind === "faultEnd") {
       const begun = this.#results.get(event.fault);
-      if (begun === undefined) return;
+      if (begun === undefined || isClockJump(this.#configOf(event.fault))) return;
       const { answer } = event.data as FaultData;
       this.#results.set(event.fault, { ...begun, untilNs: event.time, ...(answer !== undefined && { answer }) });
       this.lastEndNs = Math.max(this.lastEndNs, event.time);

@@ -129,7 +129,7 @@ export class Run {
   readonly #history: HistoryLog | undefined;
   /** What it comes to, while the run is judged. */
   #operations: readonly Operation[] | undefined;
-  readonly #faults = new FaultLog();
+  readonly #faults: FaultLog = new FaultLog((id) => this.scenario.world.faults[this.world.schedules.positions[id] ?? -1]);
   readonly #replication = new ReplicationSampler();
   readonly #lastWrite: LastWrite;
   readonly #progress: Progress;

@@ -1,4 +1,4 @@
-import type { Selector } from "../config.ts";
+import type { Selector, FaultConfig } from "../config.ts";
 import { selectNodes } from "./select.ts";
 import type { FaultDefinition } from "./fault.ts";
 
@@ -52,3 +52,7 @@ export const skew: FaultDefinition = {
     }
   },
 };
+
+/** A jump has nothing to end, so without `for` it is over at once. */
+export const isClockJump = (config: FaultConfig | undefined): boolean =>
+  config?.kind === "skew" && config.lasts === undefined && (config.params.value as Skew).by !== undefined;
