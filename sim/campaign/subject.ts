@@ -18,7 +18,7 @@ export interface Hunting {
   /** Whether a lean run has the digest and the failures of a full one, so that it need not be repeated for them. */
   isSameWhenLean?(scenario: Scenario): boolean;
   /** Its own fields. `covered` is added to the common keys. */
-  outcomeOf?(result: RunResult, scenario: Scenario): Partial<Outcome>;
+  outcomeOf?(result: RunResult, scenario: Scenario, plan?: CampaignPlan): Partial<Outcome>;
 }
 
 export type Subject = { readonly running: Running; readonly hunting: Hunting; readonly shrinking: Shrinking };

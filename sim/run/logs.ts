@@ -92,6 +92,8 @@ interface FaultData {
   readonly answer?: FaultResult["answer"];
 }
 
+const NO_COST = { detectionNs: null, unavailableNs: null, recoveryNs: null };
+
 /** Collects what each fault did. */
 export class FaultLog implements TraceSink {
   readonly takesRoutine = false;
@@ -112,7 +114,7 @@ export class FaultLog implements TraceSink {
   }
 
   /** With what each of them cost, by its number. */
-  results(costOf: (fault: number) => FaultCost): FaultResult[] {
+  results(costOf: (fault: number) => FaultCost = () => NO_COST): FaultResult[] {
     return [...this.#results].map(([fault, result]) => ({ ...result, ...costOf(fault) }));
   }
 

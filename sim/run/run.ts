@@ -102,8 +102,8 @@ export interface RunOptions {
   readonly programs?: WorldOptions["programs"];
   /** True: a failure of services gets a `story`. Tracing their code makes the run slower. */
   readonly explains?: boolean | undefined;
-  /** Set in the run without faults that a failure of `recovers` is compared with. */
-  readonly isControl?: boolean | undefined;
+  /** For the reruns that decide `recovers`: calls follow the workload in any case, and then the run ends. */
+  readonly addsCalls?: boolean | undefined;
   readonly isRerun?: boolean | undefined;
 }
 

@@ -48,7 +48,7 @@ export interface Judge {
   finish?(isComplete: boolean): MetricValues;
   convergence?(): Verdict | undefined;
   judge(facts: RunFacts): Judgement;
-  /** Withdraws each failure that a run without faults has too. */
+  /** Decides what needs a second run, such as whether a failure also occurs without faults. */
   control?(judgement: Judgement): Judgement;
   warnings(): string[];
   harm(aftermath: Aftermath): UncheckedHarm[];

@@ -30,5 +30,14 @@ export type AssertionNote =
       /** How many it recorded. */
       readonly operations: number;
       readonly tests?: number | undefined;
+      readonly doubt?: Doubt | undefined;
+      /** It got HTTP responses, and neither a server error nor a reset. */
+      readonly wasServed?: boolean;
       readonly error?: { readonly message: string; readonly stack: string } | undefined;
     };
+
+/** What contradicts a command's exit with 0: its own summary, or the only answers that it got. */
+export type Doubt =
+  | { readonly type: "failed" | "skipped"; readonly line: string }
+  | { readonly type: "status"; readonly status: number }
+  | { readonly type: "refused" };

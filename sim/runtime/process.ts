@@ -1,6 +1,6 @@
 /** What a host provides when its nodes are operating-system processes, as async nodes and services are. */
 import type { AnyMessage, AnyProtocol } from "../protocol.ts";
-import type { AssertionNote } from "./assertions.ts";
+import type { AssertionNote, Doubt } from "./assertions.ts";
 import type { Origin } from "./context.ts";
 import type { MarkTracer } from "./marks.ts";
 import type { ProcessEnding, ProgramErrorFacts } from "./program-error.ts";
@@ -238,6 +238,7 @@ export type ProcessNote = { readonly node: string } & (
       readonly random?: readonly number[] | undefined;
       readonly outcome: CallOutcome;
       readonly ignoredStatus?: number | undefined;
+      readonly doubt?: Doubt | undefined;
       readonly hasReturnedFalse?: boolean | undefined;
       readonly error?: UserError | undefined;
     }

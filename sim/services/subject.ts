@@ -1,5 +1,5 @@
 /** Services as the subject of runs and campaigns. */
-import type { Outcome } from "../campaign/jobs/job.ts";
+import type { Outcome, CampaignPlan, Finding } from "../campaign/jobs/job.ts";
 import type { Subject } from "../campaign/subject.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -8,16 +8,27 @@ import { searchFaults } from "./hunt/search.ts";
 import { statementsCovered } from "./hunt/statements.ts";
 import { targetsCovered } from "./hunt/targets.ts";
 import { servicesShrinking } from "./shrink/services.ts";
-import { findingsOf } from "./verdict/findings.ts";
+import { findingsOf, warningKey } from "./verdict/findings.ts";
 import { checksOnlyTest, ServicesJudge } from "./verdict/judge.ts";
 
 /** The expectations that are unknown if a process, a health check, a job or the test's `setup` never got going. */
 const STARTUP = ["startup", "health", "jobs", "setup"];
 
-function outcomeOf(result: RunResult, { deployment }: Scenario): Partial<Outcome> {
+/** Those about faults count only in a run that has none but the scenario's own, because a hunt's often miss. */
+function otherWarnings(result: RunResult, { world, random, warnings = [] }: Scenario, plan?: CampaignPlan): Finding[] {
+  const listed = world.faults.filter((_, at) => random?.isGenerated[at] !== true).length;
+  const hasPatterns = plan?.search ? listed > plan.search.ownFaults.length : plan?.cluster !== undefined;
+  const isOwn = !hasPatterns && (random === undefined || result.faults.some(({ did }) => did));
+  const all = isOwn ? (result.warnings ?? []) : result.expectations.flatMap(({ warning }) => warning ?? []);
+  const known = [...warnings, ...(result.services?.warnings ?? []).map(({ text }) => text)];
+  const byKey = new Map(all.filter((text) => !known.includes(text)).map((text) => [warningKey(text), text]));
+  return [...byKey].map(([key, text]) => ({ key, text }));
+}
+
+function outcomeOf(result: RunResult, scenario: Scenario, plan?: CampaignPlan): Partial<Outcome> {
   const { verdict, expectations, faults, metrics, recoveryCalls, services } = result as Required<RunResult>;
   const { assertions, faultsDuringCalls, namedAssertions, statements = [] } = services;
-  const findings = findingsOf(services);
+  const findings = [...findingsOf(services), ...otherWarnings(result, scenario, plan)];
   // A call of `client` that throws may never have reached a service.
   const calls = { invoked: metrics["operations.invoked"] ?? 0, answered: metrics["operations.ok"] ?? 0 };
   const hasNotStarted = expectations.some((one) => one.verdict === "unknown" && STARTUP.includes(one.name));
@@ -25,7 +36,7 @@ function outcomeOf(result: RunResult, { deployment }: Scenario): Partial<Outcome
     covered: [
       // A test's exports, and with them what is checked, are known only once it has run.
       ...expectations.filter((one) => one.verdict !== "unknown").map(({ name }) => `checked ${name}`),
-      ...targetsCovered(faults, deployment?.services),
+      ...targetsCovered(faults, scenario.deployment?.services),
       ...statementsCovered(statements),
       ...findings.map(({ key }) => `finding ${key}`),
     ],

@@ -128,7 +128,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
   const unfinished = plan.swarm !== undefined && statedIn(plan).expect === undefined ? result.unfinished : undefined;
   const unchecked =
     options.findsHarm === true ? (result.unchecked ?? []).filter(({ name }) => !LEFT_OUT_OF_HUNTS.includes(name)) : [];
-  const { covered = [], ...own } = huntingOf(scenario.protocol).outcomeOf?.(result, scenario) ?? {};
+  const { covered = [], ...own } = huntingOf(scenario.protocol).outcomeOf?.(result, scenario, plan) ?? {};
   return {
     kind: failures.length > 0 ? "fail" : isEndless ? "endless" : verdict,
     digest: result.digest,

@@ -13,6 +13,8 @@ export function formatGithub(result: HuntResult): string {
   const warnings = result.withoutVerdict.map(({ kind, seed, runs, message }) => command("warning", undefined, `${kind} (seed ${seed}, ${countOf(runs, "run")})`, message === "" ? kind : message));
   const missing = (result.missing ?? []).map((part) => command("warning", undefined, `shard ${part.shard} is missing`, `${missingSentence(part)}\n${part.command}`));
   const vacuous = result.verdict === "fail" ? [] : whyUntested(result).map((why) => command("warning", undefined, "nothing was tested", why));
+  const ofRuns = [...(result.unchecked ?? []).map(({ text }) => text), ...(result.warnings ?? [])];
+  warnings.push(...ofRuns.map((text) => command("warning", undefined, "splitbrain hunt", text)));
   return [...errors, ...warnings, ...vacuous, ...missing, ...auditWarnings(result.audit ?? []), command("notice", undefined, "splitbrain hunt", sentence(result))].join("\n");
 }
 

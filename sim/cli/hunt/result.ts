@@ -156,7 +156,7 @@ export interface HuntFailure {
 
 const NO_OUTAGE =
   "No run had an outage as long as monitoring.minOutage, so the alerts were not graded. Try more runs or a longer `duration`. If the scenario has its own `random` faults, give them a `length`.";
-const MAX_FINDINGS = 5;
+const MAX_FINDINGS = 10;
 
 const ONLY_FIXED_FAULTS =
   "no random fault affected any node, so the runs tested only the scenario's fixed faults; check `nodes` under `random`, or try more runs";
@@ -196,7 +196,8 @@ export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet
 /** The most frequent first, each as the first run had it. A journal of an earlier version has only the keys. */
 function findingWarnings(report: HuntCampaign["report"]): string[] {
   const all = Object.entries(coveredBy(report, "finding")).sort(([, a], [, b]) => b - a);
-  return all.slice(0, MAX_FINDINGS).map(([key, runs]) => {
+  return all.slice(0, MAX_FINDINGS + 1).map(([key, runs], at) => {
+    if (at === MAX_FINDINGS) return `the journal has ${countOf(all.length - at, "rarer warning")}, under \`findings\``;
     const first = report.findings?.[key];
     const seed = first === undefined ? "" : ` (${runs === 1 ? "" : "first with "}seed ${first.seed})`;
     return `in ${countOf(runs, "run")}${seed}, ${first?.text ?? key}`;

@@ -1,4 +1,5 @@
 /** What was tried for each kept failure, in words. */
+import type { Finding } from "../../campaign/jobs/job.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
 import { countOf, formatDuration } from "../../explain/index.ts";
 import { uncheckedText } from "../../explain/unchecked.ts";
@@ -15,6 +16,7 @@ export interface Attempt {
   /** Why it did not pass. */
   readonly detail?: string;
   readonly unchecked?: RunResult["unchecked"];
+  readonly warnings?: readonly Finding[];
 }
 
 export interface Kept {
@@ -40,19 +42,29 @@ function triedText(others: readonly Attempt[]): string {
 
 function sentencesOf({ verdict, attempts }: Kept): string[] {
   const [first, ...others] = attempts as [Attempt, ...Attempt[]];
+  const qualified = attempts.find(({ unchecked }) => unchecked !== undefined);
+  const where = qualified === first ? "" : `with seed ${qualified?.seed}, `;
   if (verdict === "pass")
-    return [triedText(others), ...(first.unchecked === undefined ? [] : [`But ${uncheckedText(first.unchecked)}`])];
+    return [triedText(others), ...(qualified?.unchecked ? [`But ${where}${uncheckedText(qualified.unchecked)}`] : [])];
   if (verdict === "unknown" || others.length === 0) return [first.detail ?? ""];
   const { seed, shiftNs, detail = "" } = others.at(-1) as Attempt;
   const moved = ` and its faults ${formatDuration(Math.abs(shiftNs))} ${shiftNs < 0 ? "earlier" : "later"}`;
   return [`It does not fail as it was kept, but fails with seed ${seed}${shiftNs === 0 ? "" : moved}.`, detail];
 }
 
+function warningsOf({ attempts }: Kept): string[] {
+  const all = attempts.flatMap(({ warnings = [] }) => warnings);
+  return [...new Set(all.map(({ key }) => key))].map((key) => {
+    const alike = all.filter((one) => one.key === key);
+    return `warning: in ${alike.length} of ${countOf(attempts.length, "run")}, ${alike[0]?.text}`;
+  });
+}
+
 export function keptLines(kept: Kept, { paint, columns }: Terminal): string[] {
   const colour = { pass: paint.green, fail: paint.red, unknown: paint.yellow }[kept.verdict];
   return [
     `${colour(MARKS[kept.verdict])} ${kept.file}`,
-    ...sentencesOf(kept).map((text) => paragraph(plainText(text), columns, "    ")),
+    ...[...sentencesOf(kept), ...warningsOf(kept)].map((text) => paragraph(plainText(text), columns, "    ")),
     ...(kept.verdict === "pass" ? [] : [`    rerun  ${programName()} run ${shellQuoted(kept.rerun)}`]),
   ];
 }
@@ -62,7 +74,7 @@ export function summaryLine(all: readonly Kept[]): string {
   const total = countOf(all.length, "kept failure");
   if (failed !== 0) return `FAIL: ${failed} of ${total} occurred again`;
   if (unknown !== 0) return `UNKNOWN: ${unknown} of ${total} had no verdict`;
-  const qualified = all.filter(({ attempts }) => attempts[0]?.unchecked !== undefined).length;
+  const qualified = all.filter(({ attempts }) => attempts.some(({ unchecked }) => unchecked)).length;
   const runs = countOf(all.flatMap(({ attempts }) => attempts).length, "run");
   return `PASS${qualified === 0 ? "" : `, but ${qualified} qualified`}: no failure in ${runs} of ${total}`;
 }

@@ -1,6 +1,7 @@
 /** Runs each kept failure as it is, and then its variations until one fails. */
 import { readdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { huntingOf } from "../../campaign/subject.ts";
 import { worst } from "../../check/verdict.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Args } from "../command.ts";
@@ -33,10 +34,15 @@ function filesOf(paths: readonly string[]): string[] {
   });
 }
 
-function attemptOf({ seed, verdict, expectations, unchecked, givenUp }: RunResult): Attempt {
+function attemptOf(result: RunResult, { scenario }: LoadedScenario): Attempt {
+  const { seed, verdict, expectations, unchecked, givenUp } = result;
+  const own = huntingOf(scenario.protocol).outcomeOf?.(result, scenario);
+  const texts = (own === undefined ? result : scenario).warnings ?? [];
+  const warnings = [...texts.map((text) => ({ key: text, text })), ...(own?.findings ?? [])];
+  const remarks = { ...(unchecked && { unchecked }), ...(warnings.length > 0 && { warnings }) };
   const findings = expectations.flatMap((one) => (one.verdict === verdict ? `${one.name}: ${one.detail}` : []));
   const detail = verdict === "pass" ? undefined : (givenUp ?? findings[0]);
-  return { seed, shiftNs: 0, verdict, ...(detail !== undefined && { detail }), ...(unchecked && { unchecked }) };
+  return { seed, shiftNs: 0, verdict, ...(detail !== undefined && { detail }), ...remarks };
 }
 
 /** Undefined if it was interrupted. `terminal` takes the progress. */
@@ -49,7 +55,7 @@ async function runKept(file: string, nearby: number, args: Args, terminal: Termi
   const isDone = result.verdict === "fail" || nearby === 0;
   const others = isDone ? [] : await runVariations(loaded, nearby, settings, (text) => terminal.progress(text));
   if (others === undefined) return undefined;
-  const attempts = [attemptOf(result), ...others.map(({ number: _, ...attempt }) => attempt)];
+  const attempts = [attemptOf(result, loaded), ...others.map(({ number: _, ...attempt }) => attempt)];
   const failed = others.find(({ verdict }) => verdict === "fail");
   // A variation may have too little time for a verdict, which says nothing about the bug.
   if (failed === undefined) return { file, verdict: result.verdict, attempts, rerun: file };

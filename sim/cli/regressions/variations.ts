@@ -14,10 +14,11 @@ export interface NumberedAttempt extends Attempt {
   readonly number: number;
 }
 
-function attemptOf({ seed, kind, failures: [failure], message }: Outcome, shiftNs: number): Attempt {
+function attemptOf({ seed, kind, failures: [failure], message, unchecked, findings }: Outcome, shiftNs: number): Attempt {
   const detail = failure === undefined ? message : `${failure.name}: ${failure.message}`;
   const verdict = kind === "pass" || kind === "fail" ? kind : "unknown";
-  return { seed, shiftNs, verdict, ...(detail !== undefined && { detail }) };
+  const remarks = { ...(unchecked && { unchecked }), ...(findings && { warnings: findings }) };
+  return { seed, shiftNs, verdict, ...(detail !== undefined && { detail }), ...remarks };
 }
 
 /** In their order, up to the first that fails. Undefined if it was interrupted. */
@@ -34,7 +35,7 @@ export async function runVariations(
   const executor = new ShrinkWorkers({ ...plan, ...modules }, { ...settings, workers: Math.min(workers, count) }).get();
   const release = onInterrupt(() => void executor.close());
   const variations = Array.from({ length: count }, (_, at) => variationOf(scenario, at + 1));
-  const outcomes = variations.map(({ seed, overrides }, index) => executor.run({ index, seed, overrides }));
+  const outcomes = variations.map(({ seed, overrides }, index) => executor.run({ index, seed, overrides, lean: true }));
   for (const outcome of outcomes) outcome.catch(() => undefined);
   const attempts: NumberedAttempt[] = [];
   let number = 1;

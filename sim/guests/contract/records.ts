@@ -114,10 +114,13 @@ export function readRecord(line: string, isOfSdk: boolean): ChannelRecord {
   return unreadable("it has none of the keys `always`, `sometimes`, `faultPoint` and `type`");
 }
 
+/** Python's `json.dumps` writes these numbers, which JSON lacks. */
+const STRING_OR_NON_FINITE = /"(?:[^"\\]|\\.)*"?|(NaN|-?Infinity)/g;
+
 /** Undefined if the text is not JSON. */
 export function parseJson(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return JSON.parse(text.replace(STRING_OR_NON_FINITE, (all, number?: string) => (number ? `"${all}"` : all)));
   } catch {
     return undefined;
   }

@@ -89,13 +89,14 @@ export function describeFailure(result: RunResult, command: string, folder: stri
 
 interface UndecidedHunt {
   readonly runs: number;
+  readonly warnings?: readonly string[] | undefined;
   readonly withoutVerdict: readonly { readonly message: string; readonly seed: number; readonly runs: number }[];
 }
 
-export function describeUndecided({ runs, withoutVerdict }: UndecidedHunt): string {
+export function describeUndecided({ runs, withoutVerdict, warnings = [] }: UndecidedHunt): string {
   const reasons = withoutVerdict.map(
     (one) => `  ${countOf(one.runs, "run")}, first with seed ${one.seed}: ${one.message}`,
   );
   const why = reasons.length === 0 ? ["  No fault took effect, or no operation completed."] : reasons;
-  return [`The verdict of ${countOf(runs, "run")} is unknown:`, ...why].join("\n");
+  return [`The verdict of ${countOf(runs, "run")} is unknown:`, ...why, ...section("Warnings", warnings)].join("\n");
 }

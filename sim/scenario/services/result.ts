@@ -25,6 +25,8 @@ export interface ServicesResult {
   readonly pendingCalls?: number;
   /** The requests that hang or keep failing, and the expectation that they affect. Only a run that `explains` has it. */
   readonly stall?: { readonly name: string; readonly story: DataStory };
+  /** The warnings of the run that are about its services and its test. */
+  readonly warnings?: readonly ServicesWarning[];
   /** Where promises were created that never settled. */
   readonly unsettled: readonly string[];
   /** The errors that calls of `client` threw, other than failed assertions, the most frequent first. */
@@ -43,6 +45,12 @@ export interface ServicesResult {
   readonly faultsDuringCalls?: number;
   /** The distinct statements, commands and HTTP requests that services sent. */
   readonly statements?: readonly StatementResult[];
+}
+
+export interface ServicesWarning {
+  readonly text: string;
+  /** A hunt counts the runs that have this key. Without one, it counts the same in another way, or expects it. */
+  readonly key?: string;
 }
 
 export interface StatementResult {
@@ -89,6 +97,8 @@ export interface TestFailure {
   readonly stack: string;
   /** The last lines that any process logged before it. */
   readonly logs: readonly LogLine[];
+  /** The instances that were down then. */
+  readonly down?: readonly { readonly node: string; readonly sinceNs: number }[];
   /** The requests that wrote what the assertion read. Only a run that `explains` has it. */
   readonly story?: DataStory;
   /** What the instances of those requests logged while they ran. */

@@ -16,6 +16,7 @@ import { Conversations, type Transmission } from "../../wire/conversations.ts";
 import { isRead, type Operation } from "../../wire/operation.ts";
 import { protocols } from "../../wire/protocols.ts";
 import { isSegment, type Segment } from "../../wire/segments.ts";
+import { Answers } from "./answers.ts";
 import type { StepWatch } from "./steps.ts";
 
 /** A request or reply that takes this long was retransmitted, or its receiver was paused. */
@@ -56,6 +57,7 @@ export class RequestWatch {
   readonly #killed = new Set<string>();
   /** By operation of the workload: the lowest HTTP status that its client has received. */
   readonly #bestStatuses = new Map<number, number>();
+  readonly answers = new Answers();
 
   constructor(orchestrator: Orchestrator, services: readonly ServiceConfig[], steps: StepWatch) {
     this.#steps = steps;
@@ -91,9 +93,10 @@ export class RequestWatch {
     const { type } = message;
     if (type === "RST" || (type === "FIN" && !this.#isUp(from))) this.#lostPeers.get(to)?.add(from);
     const { now } = this.#orchestrator;
+    if (!this.#services.has(to)) this.answers.onSegment(to, type, now);
     for (const transmission of this.#conversations.onDeliver({ type, from, to, segment: message })) {
       for (const request of this.#requestsOf(transmission)) request.completedNs ??= now;
-      if (!this.#services.has(to)) this.#noteStatuses(transmission);
+      if (!this.#services.has(to)) this.#noteStatuses(to, transmission);
       const watched = this.#inFlight.get(transmission);
       if (watched === undefined) continue;
       watched.request.arrivedNs = now;
@@ -107,10 +110,12 @@ export class RequestWatch {
     return status >= 400 ? status : undefined;
   }
 
-  #noteStatuses({ answered }: Transmission<string>): void {
+  #noteStatuses(to: string, { answered }: Transmission<string>): void {
     for (const one of answered) {
       const operation = this.#byOperation.get(one)?.operation;
-      if (operation === undefined || one.reply?.type !== "status") continue;
+      if (one.reply?.type !== "status") continue;
+      this.answers.onStatus(to, one.reply.status, this.#orchestrator.now);
+      if (operation === undefined) continue;
       this.#bestStatuses.set(operation, Math.min(one.reply.status, this.#bestStatuses.get(operation) ?? Infinity));
     }
   }

@@ -2,10 +2,12 @@
 import { advanceToEnd, withoutFaults } from "../../run/rerun.ts";
 import type { Run, RunOptions } from "../../run/run.ts";
 import type { Judgement } from "../../run/subject.ts";
+import { verdictOf } from "../../scenario/outcome/expectations.ts";
+import type { ExpectationResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import type { ServicesFacts } from "./facts.ts";
-import { WRONG_REPLIES } from "./recovery/verdict.ts";
+import { WRONG_REPLIES, lacksLaterCall } from "./recovery/verdict.ts";
 import { isSuite, REPEAT } from "./test-commands.ts";
 
 /** The result of one expectation in another run. */
@@ -14,16 +16,32 @@ function resultIn(original: Run, scenario: Scenario, options: RunOptions, wanted
   return result.expectations.find(({ name }) => name === wanted);
 }
 
-/** Whether further calls succeed after the same workload, without faults, final reads and expectations. */
-function succeedsWithoutFaults(original: Run): boolean {
-  const { world } = original.scenario;
-  const options = { ...world.options, checkFromNs: world.workload.until };
-  const calm = withoutFaults(original.scenario, { options, workload: { ...world.workload, final: undefined } });
-  const unchecked = { ...calm, expect: [], sometimes: undefined, monitoring: undefined, stop: undefined };
-  return resultIn(original, unchecked, { lean: true, isControl: true }, RECOVERS) !== undefined;
+/** `recovers` in a run that makes further calls after its workload, and checks nothing else. */
+function withFurtherCalls(original: Run, scenario: Scenario): ExpectationResult | undefined {
+  const world = { ...scenario.world, workload: { ...scenario.world.workload, final: undefined } };
+  const unchecked = { ...scenario, world, expect: [], sometimes: undefined, monitoring: undefined, stop: undefined };
+  return resultIn(original, unchecked, { lean: true, addsCalls: true }, RECOVERS);
 }
 
-export function withControls({ expectations, notAsked }: Judgement, original: Run, facts: ServicesFacts): Judgement {
+function succeedsWithoutFaults(original: Run): boolean {
+  const { options, workload } = original.scenario.world;
+  const calm = withoutFaults(original.scenario, { options: { ...options, checkFromNs: workload.until } });
+  return withFurtherCalls(original, calm) !== undefined;
+}
+
+/** In the run itself, a call after the last fault could change what `check` counts, or overwrite the fault's damage. */
+function withLaterCall(judgement: Judgement, original: Run, facts: ServicesFacts): Judgement {
+  const isOpen = judgement.notAsked.length > 0 && verdictOf(judgement.expectations) !== "fail" && lacksLaterCall(facts);
+  const found = isOpen ? withFurtherCalls(original, original.scenario) : undefined;
+  if (found === undefined) return judgement;
+  const detail = `${found.detail} The workload made no call after the last fault, so a second run did.`;
+  const result = { name: RECOVERS, verdict: found.verdict, detail };
+  const more = found.verdict === "fail" ? { symptom: "later calls" } : found.examined && { examined: found.examined };
+  return { expectations: [...judgement.expectations, { ...result, ...more }], notAsked: [] };
+}
+
+export function withControls(judgement: Judgement, original: Run, facts: ServicesFacts): Judgement {
+  const { expectations, notAsked } = withLaterCall(judgement, original, facts);
   const failed = (wanted: string) => expectations.find(({ name, verdict }) => name === wanted && verdict === "fail");
   // A failure after faults shows nothing if repeating the suite is enough to cause one.
   const isInDoubt = isSuite(facts) && failed("check") && facts.calls.firstFaultNs !== Infinity;

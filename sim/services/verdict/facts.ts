@@ -9,7 +9,7 @@ import type { TimedNote } from "../../world/node/supervisor.ts";
 import { LogLines } from "../cause/reruns/log-lines.ts";
 import { Lifetimes } from "./lifetimes.ts";
 import { programErrorsOf } from "./program-errors.ts";
-import { TestCalls, type Call } from "./test-calls.ts";
+import { TestCalls, type Call, type Span } from "./test-calls.ts";
 import { failsRun } from "./test-commands.ts";
 import { Traffic } from "./traffic.ts";
 
@@ -32,6 +32,8 @@ export class ServicesFacts {
   calls = new TestCalls([], [], []);
   errors: readonly ProgramErrorResult[] = [];
   isComplete = false;
+  /** Whether a program has logged that a certificate or a token is not valid yet. */
+  hasLoggedFutureDate = false;
 
   constructor(scenario: Scenario, explains: boolean) {
     this.scenario = scenario;
@@ -46,12 +48,12 @@ export class ServicesFacts {
     // An operation is over at its timeout, whatever the test's code does after that.
     const timeoutNs = this.hasOperations ? this.scenario.world.workload.timeout : Infinity;
     const calls = this.notesOf("call").map((note): Call => {
-      const { startedNs: fromNs, atNs, node, target, outcome, error, ignoredStatus, hasReturnedFalse } = note;
+      const { startedNs: fromNs, atNs, node, target, outcome, error, ignoredStatus, hasReturnedFalse, doubt } = note;
       const isFinal = node.startsWith(FINAL);
       const call = { fromNs, target, isFinal, isAdded: !isFinal && fromNs >= addedFromNs };
       return atNs - fromNs >= timeoutNs
         ? { ...call, untilNs: fromNs + timeoutNs, outcome: "error", error: { message: "a timeout", stack: "" } }
-        : { ...call, untilNs: atNs, outcome, error, ignoredStatus, hasReturnedFalse };
+        : { ...call, untilNs: atNs, outcome, error, ignoredStatus, hasReturnedFalse, doubt };
     });
     this.calls = new TestCalls(calls, faults, this.lifetimes.downtimes, this.waitsForRecovery);
     this.faults = faults;
@@ -65,6 +67,15 @@ export class ServicesFacts {
 
   /** Undefined for a machine of the test. */
   readonly serviceOf = (node: string) => this.services.find(({ instances }) => instances.includes(node));
+
+  /** The instances that were down at this time, without jobs. `exit` is set if the process had ended by itself. */
+  downAt(ns: number): { node: string; life: Span; exit: ProcessExitResult | undefined }[] {
+    return this.scenario.world.nodes.flatMap((node, index) => {
+      const life = this.serviceOf(node)?.isJob ? undefined : this.lifetimes.endedBefore(index, ns);
+      if (life === undefined) return [];
+      return { node, life, exit: this.exits.find((one) => one.node === node && one.atNs === life.untilNs) };
+    });
+  }
 
   get waitsForRecovery(): boolean {
     return this.scenario.deployment?.recoversWithinNs !== undefined;

@@ -18,6 +18,9 @@ const masked = (exit: ProcessExitResult): string =>
 export const failedRestartText = (exit: ProcessExitResult): string =>
   `${exit.node} could not start again after a fault: it ${exitText(exit)}`;
 
+/** Warnings that differ only in counts and times are one. */
+export const warningKey = (text: string): string => text.replace(/\d[\d.,]*( ?[a-zµ]+)?/g, "N");
+
 export function findingsOf(result: ServicesResult): Finding[] {
   const { exits, unsettled, caught = [], failedRestarts = [], programErrors = [] } = result;
   const errors = programErrors.filter(({ defects, kind, isExit }) => (defects > 0 || kind === "bug") && !isExit);
@@ -33,6 +36,7 @@ export function findingsOf(result: ServicesResult): Finding[] {
     ...errors.map((error) => ({ key: errorKey(error), text: programErrorText(error) })),
     ...crashes.map((exit) => ({ key: keyOf(exit), text: `${exit.node} ${exitText(exit)}` })),
     ...plain.map((text) => ({ key: text, text })),
+    ...(result.warnings ?? []).flatMap(({ key, text }) => (key === undefined ? [] : { key, text })),
   ];
   return all.filter(({ key }, at) => all.findIndex((one) => one.key === key) === at);
 }

@@ -32,9 +32,7 @@ import { judgeRecovery } from "./recovery/verdict.ts";
 import { statementsOf } from "./statements.ts";
 import { commonErrors } from "./test-calls.ts";
 import { judgeServices } from "./test.ts";
-import { warningsOf } from "./warnings.ts";
-
-const NO_COST = { detectionNs: null, unavailableNs: null, recoveryNs: null };
+import { warningsOf, FUTURE_DATE } from "./warnings.ts";
 
 /** Whether nothing that happens after the test's `check` has passed can change the verdict or the coverage. */
 export function checksOnlyTest({ expect, sometimes = [], stop, monitoring, world }: Scenario): boolean {
@@ -68,7 +66,7 @@ export class ServicesJudge implements Judge, TraceSink {
     if ((!options.lean || options.keepsAccount) && mayHaveAccount(scenario))
       this.#cluster = new ClusterRecorder(names, scenario.world.workload.clients);
     if (this.#facts.hasOperations) this.#finalReads = new FinalReads(scenario);
-    if (this.#facts.waitsForRecovery) this.#overtime = new RecoveryOvertime(this.#facts, faults, options.isControl);
+    if (this.#facts.waitsForRecovery) this.#overtime = new RecoveryOvertime(this.#facts, faults, options.addsCalls);
   }
 
   start(): void {
@@ -92,11 +90,12 @@ export class ServicesJudge implements Judge, TraceSink {
   annotation(annotation: Annotation): void {
     if (annotation.type !== "log" || annotation.level === SOMETIMES) return;
     const node = this.#facts.traffic.names[annotation.node] as string;
+    this.#facts.hasLoggedFutureDate ||= FUTURE_DATE.test(annotation.text);
     this.#facts.logs.add({ node, atNs: this.#nowNs, text: plainText(annotation.text.slice(0, MAX_LINE_LENGTH)) });
   }
 
   finish(isComplete: boolean): MetricValues {
-    const [facts, faults] = [this.#facts, this.#faults.results(() => NO_COST)];
+    const [facts, faults] = [this.#facts, this.#faults.results()];
     facts.finish(faults, isComplete, this.#overtime?.added[0]?.fromNs);
     facts.logs.keepBefore(facts.notes);
     const crashes = facts.exits.filter(({ isCrash }) => isCrash);
@@ -116,7 +115,7 @@ export class ServicesJudge implements Judge, TraceSink {
 
   readonly convergence = () => this.#finalReads?.verdict();
   readonly control = (judgement: Judgement) => withControls(judgement, this.#run, this.#facts);
-  readonly warnings = () => warningsOf(this.#facts);
+  readonly warnings = () => warningsOf(this.#facts).map(({ text }) => text);
   readonly harm = (aftermath: Aftermath) => harmToServices(this.#facts, aftermath);
   readonly explain = (all: RunResult) => (this.tracer ? withCauses(all, this.#run, this.tracer, this.#facts) : all);
 
@@ -135,13 +134,16 @@ export class ServicesJudge implements Judge, TraceSink {
     const [last, programs] = [facts.checks.at(-1), realInstances(scenario.deployment)];
     const failures = facts.failures.map((note) => {
       const { stage: name, node, atNs, message, stack } = note;
-      return { name, node, atNs, message, stack, logs: facts.logs.before(note) };
+      const down = facts.downAt(atNs).map((one) => ({ node: one.node, sinceNs: one.life.untilNs }));
+      return { name, node, atNs, message, stack, logs: facts.logs.before(note), ...(down.length > 0 && { down }) };
     });
+    const warnings = warningsOf(facts);
     const pendingCalls = calls.all.filter(({ outcome }) => outcome === "pending").length;
     const hangAtNs = hangOf({ ...verdicts, notes, calls, traffic, failures, failedRestarts });
     return {
       folder: scenario.deployment?.folder ?? ".",
       ...(programs.length > 0 && { realInstances: programs, ...(facts.isComplete && hangAtNs && { hangAtNs }) }),
+      ...(warnings.length > 0 && { warnings }),
       unsettled: [...new Set(facts.notesOf("unsettled").map(({ place }) => place))],
       exits: facts.exits,
       ...(failedRestarts.length > 0 && { failedRestarts }),

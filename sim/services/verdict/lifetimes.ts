@@ -55,6 +55,12 @@ export class Lifetimes {
     return current !== undefined && lengthOf(current) >= longestNs + STARTED_NS ? undefined : failed[0]?.fromNs;
   }
 
+  /** Its last life, if it was down at this time. */
+  endedBefore(node: number, ns: number): Span | undefined {
+    const changes = this.#changes[node]?.filter((time) => time <= ns) ?? [];
+    return changes.length % 2 === 0 ? this.#spans(changes, 0).at(-1) : undefined;
+  }
+
   hasStarted(node: number): boolean {
     return this.#spans(this.#changes[node] ?? [], 0).some(({ fromNs, untilNs }) => untilNs - fromNs >= STARTED_NS);
   }

@@ -5,6 +5,7 @@ import { countOf, formatCount } from "../../explain/units.ts";
 import { expects, type Aftermath } from "../../run/unchecked.ts";
 import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
 import { DEFECTS } from "../../scenario/services/config.ts";
+import { doubtfulSuccesses } from "./doubts.ts";
 import type { ServicesFacts } from "./facts.ts";
 import { uncheckedDefects } from "./program-errors.ts";
 import type { Call, StuckInstance } from "./test-calls.ts";
@@ -44,6 +45,7 @@ function oversights(run: ServicesFacts): UncheckedHarm[] {
       uncalled.length > 0 && `nothing calls the test's ${listOf(uncalled.map((name) => `\`${name}\``))}`,
     ),
     ...named("check", run.isCheckUncounted && "`check` evaluated no assertion, so it is not known what it compared"),
+    ...(ignoredErrors(calls) ? [] : doubtfulSuccesses(run)),
     ...named(
       "client",
       calls.length > 0 && !hasSent && "no call of `client` sent data to a service",

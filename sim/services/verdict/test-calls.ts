@@ -1,5 +1,6 @@
 /** Compares the calls of a test's `client` with the faults, to tell the failures that a fault explains from the others. */
 import { seconds } from "../../kernel/time.ts";
+import type { Doubt } from "../../runtime/assertions.ts";
 import type { CallOutcome, UserError } from "../../runtime/process.ts";
 import type { FaultResult } from "../../scenario/outcome/result.ts";
 import { stays } from "../../world/faults/index.ts";
@@ -15,6 +16,7 @@ export interface Call extends Span {
   readonly error?: UserError | undefined;
   /** Set if it returned, although it got only HTTP errors and asserted nothing. */
   readonly ignoredStatus?: number | undefined;
+  readonly doubt?: Doubt | undefined;
   readonly hasReturnedFalse?: boolean | undefined;
   /** Of `operations`: the instance that it went to, and whether it is a final read. */
   readonly target?: string | undefined;
@@ -76,6 +78,8 @@ export class TestCalls {
   /** Those that overlap neither a fault nor the recovery from one. */
   readonly faultFree: readonly Call[];
   readonly firstFaultNs: number;
+  /** 0 without faults, and Infinity if one never ended. */
+  readonly lastFaultEndNs: number;
   readonly #faults: readonly Span[];
   readonly #byTarget: readonly (readonly Call[])[];
   readonly #undisturbed: ReadonlySet<Call>;
@@ -97,6 +101,7 @@ export class TestCalls {
       .filter(({ did, fault }) => did && fault !== "heal")
       .map(({ fault, fromNs, untilNs }) => ({ fromNs, untilNs: untilNs ?? (stays(fault) ? Infinity : fromNs) }));
     this.firstFaultNs = this.#faults[0]?.fromNs ?? Infinity;
+    this.lastFaultEndNs = Math.max(0, ...this.#faults.map(({ untilNs }) => untilNs));
     this.#byTarget = byTarget(all);
     const known = new Map<number, number>();
     this.#recoveredNs = (untilNs) => {
@@ -112,10 +117,9 @@ export class TestCalls {
   }
 
   get stuck(): StuckInstance[] {
-    const endNs = Math.max(0, ...this.#faults.map(({ untilNs }) => untilNs));
     return this.#byTarget.flatMap((calls) => {
       const [instance, served] = [calls[0]?.target, calls.findLastIndex((call) => !hasFailed(call))];
-      const failed = calls.slice(served + 1).filter((call) => call.fromNs >= endNs);
+      const failed = calls.slice(served + 1).filter((call) => call.fromNs >= this.lastFaultEndNs);
       const [fromNs = 0, untilNs = 0] = [failed[0]?.fromNs, failed.at(-1)?.fromNs];
       const isLong = failed.filter((call) => this.#undisturbed.has(call)).length >= WAIT.calls;
       if (instance === undefined || served < 0 || !isLong || untilNs - fromNs < STUCK_NS) return [];

@@ -1,10 +1,12 @@
 /** The warnings of a run of services. */
 import { byCount, countOf, formatInstant, listOf } from "../../explain/index.ts";
+import type { UserError } from "../../runtime/process.ts";
+import type { ServicesWarning } from "../../scenario/services/result.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 import { warningsOfRecords } from "./assertions.ts";
 import { summaryOf } from "./error-summary.ts";
 import { notesOf, type ServicesFacts } from "./facts.ts";
-import { exitText, failedRestartText } from "./findings.ts";
+import { exitText, failedRestartText, warningKey } from "./findings.ts";
 import { adviceOnPorts, defaultsThatMattered } from "./programs.ts";
 import { commonErrors } from "./test-calls.ts";
 import { warningsOfCommands } from "./test-commands.ts";
@@ -43,49 +45,74 @@ function warningsOfStartup(notes: readonly TimedNote[]): string[] {
   return [`${state} when the run ended. A server must listen on 0.0.0.0. If it starts slowly, increase \`duration\``];
 }
 
-export function warningsOf(run: ServicesFacts): string[] {
-  const { calls, hasOperations, exits, failedRestarts } = run;
-  const notes = withoutHarmless(run);
-  const crashes = exits.filter(({ isCrash, node }) => isCrash && !failedRestarts.some((one) => one.node === node));
-  const [crash] = crashes;
+/** A command's exit code does not tell a failed assertion from an outage, but its traffic does. */
+function wrongAnswers({ notes, calls }: ServicesFacts): string[] {
+  const errors = notesOf(notes, "commandEnded").flatMap(({ stage, startedNs: fromNs, atNs: untilNs, ...one }) => {
+    const isAfterFault = fromNs >= calls.firstFaultNs && !calls.isDisturbed({ fromNs, untilNs });
+    const isAdded = calls.all.some((call) => call.isAdded && call.fromNs <= fromNs);
+    return (stage === "client" && one.wasServed && isAfterFault && !isAdded && one.error) || [];
+  });
+  const what = `${countOf(errors.length, "call")} failed after a fault had ended, without any server error`;
+  return firstOf(errors, (one) => `${what}; first, ${summaryOf(one)}`);
+}
+
+/** How OpenSSL, Go, Java, rustls and the libraries for JSON Web Tokens reject a date in the future. */
+export const FUTURE_DATE = /not.?yet.?valid|not.?valid.?yet|used before issued|jwt not active/i;
+
+function futureDates({ hasLoggedFutureDate, calls, failures }: ServicesFacts): string[] {
+  const hasThrown = [...failures, ...commonErrors(calls.all)].some(({ message }) => FUTURE_DATE.test(message));
+  if (!hasLoggedFutureDate && !hasThrown) return [];
+  return [
+    "a certificate or token was not yet valid. Every run starts on 2025-01-01, so issue it before that date, or during the run",
+  ];
+}
+
+const firstOf = <One>(all: readonly One[], textOf: (one: One) => string): string[] => all.slice(0, 1).map(textOf);
+const uncounted = (texts: readonly string[]): ServicesWarning[] => texts.slice(0, MAX_WARNINGS).map((text) => ({ text }));
+const counted = (texts: readonly string[], key?: string): ServicesWarning[] =>
+  texts.slice(0, MAX_WARNINGS).map((text) => ({ text, key: key ?? warningKey(text) }));
+
+function warningsOfTest({ notes, calls, hasOperations, caught }: ServicesFacts): ServicesWarning[] {
   const uncaught = notesOf(notes, "uncaught");
-  const caught = notesOf(notes, "asserted")[0]?.caught ?? [];
-  const early = calls.failMostlyWithoutFault
-    ? []
-    : commonErrors(calls.all.filter(({ untilNs }) => untilNs < calls.firstFaultNs));
+  const before = calls.failMostlyWithoutFault ? [] : calls.all.filter(({ untilNs }) => untilNs < calls.firstFaultNs);
+  const early = commonErrors(before);
   const earlyCount = early.reduce((sum, { count }) => sum + count, 0);
   // The history has the timeouts of `operations`.
   const hung = hasOperations ? 0 : (notesOf(notes, "unfinished").find(({ stage }) => stage === "client")?.count ?? 0);
+  const leaderless = notesOf(notes, "leaderless").map(
+    ({ error }) => `\`leader\` never returned an instance${error ? `; last, it threw ${summaryOf(error)}` : ""}`,
+  );
+  const about = (errors: readonly UserError[], start: string) => firstOf(errors, (one) => `${start}, ${summaryOf(one)}`);
+  return [
+    ...counted(about(uncaught, `the test did not catch ${countOf(uncaught.length, "error")}; first`), "uncaught"),
+    ...counted(leaderless, "leaderless"),
+    ...uncounted(about(caught, `the test caught ${countOf(caught.length, "failed assertion")}; first`)),
+    ...counted(about(early, `${countOf(earlyCount, "call")} failed before any fault; most often`), "early calls"),
+    ...counted(hung === 0 ? [] : [`${countOf(hung, "call")} of \`client\` never returned`], "hung calls"),
+  ];
+}
+
+export function warningsOf(run: ServicesFacts): ServicesWarning[] {
+  const { calls, exits, failedRestarts } = run;
+  const notes = withoutHarmless(run);
+  const crashes = exits.filter(({ isCrash, node }) => isCrash && !failedRestarts.some((one) => one.node === node));
+  const crashed = countOf(crashes.length, "process crash");
   const unsettled = notesOf(notes, "unsettled").map(
     ({ count, place, node, sinceNs }) =>
       `${countOf(count, "promise")} created at ${place} never settled (on ${node}, since ${formatInstant(sinceNs)})`,
   );
+  const isExpected = ({ type, atNs }: TimedNote): boolean =>
+    type === "unhealthy" && atNs >= calls.firstFaultNs && !calls.isCalmAt(atNs);
   return [
-    ...failedRestarts.slice(0, MAX_WARNINGS).map(failedRestartText),
-    ...warningsOfStartup(notes),
-    ...(crash === undefined
-      ? []
-      : [`${countOf(crashes.length, "process crash")}; first, ${crash.node} ${exitText(crash)}`]),
-    ...uncaught
-      .slice(0, 1)
-      .map((one) => `the test did not catch ${countOf(uncaught.length, "error")}; first, ${summaryOf(one)}`),
-    ...notesOf(notes, "leaderless").map(
-      ({ error }) => `\`leader\` never returned an instance${error ? `; last, it threw ${summaryOf(error)}` : ""}`,
-    ),
-    ...caught
-      .slice(0, 1)
-      .map((one) => `the test caught ${countOf(caught.length, "failed assertion")}; first, ${summaryOf(one)}`),
-    ...early
-      .slice(0, 1)
-      .map((one) => `${countOf(earlyCount, "call")} failed before any fault; most often, ${summaryOf(one)}`),
-    ...(hung === 0 ? [] : [`${countOf(hung, "call")} of \`client\` never returned`]),
-    ...notesOf(notes, "failedExec")
-      .slice(0, MAX_WARNINGS)
-      .map(({ command, node, failure }) => `\`${command}\` on ${node} ${failure}`),
-    ...unsettled.slice(0, MAX_WARNINGS),
-    ...adviceOnPorts(notes).slice(0, MAX_WARNINGS),
-    ...defaultsThatMattered(notes),
-    ...warningsOfCommands(run),
-    ...warningsOfRecords(notes),
+    ...uncounted(failedRestarts.map(failedRestartText)),
+    ...counted([...futureDates(run), ...warningsOfStartup(notes)]),
+    ...uncounted(firstOf(crashes, (one) => `${crashed}; first, ${one.node} ${exitText(one)}`)),
+    ...warningsOfTest(run),
+    ...counted(wrongAnswers(run), "wrong answers"),
+    ...counted(notesOf(notes, "failedExec").map(({ command, node, failure }) => `\`${command}\` on ${node} ${failure}`)),
+    ...uncounted(unsettled),
+    ...counted(adviceOnPorts(notes.filter((note) => !isExpected(note)))),
+    ...uncounted(adviceOnPorts(notes.filter(isExpected))),
+    ...[defaultsThatMattered(notes), warningsOfCommands(run), warningsOfRecords(notes)].flatMap((all) => counted(all)),
   ];
 }

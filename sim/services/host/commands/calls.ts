@@ -120,7 +120,7 @@ export class CommandCalls {
     else this.#launcher.machine(call.machine).wake(start);
   }
 
-  #finish(call: Call, { error, tests }: Outcome, { exit, systemCalls, operations }: Ending): void {
+  #finish(call: Call, { error, tests, doubt }: Outcome, { exit, systemCalls, operations }: Ending): void {
     const { ctx } = this.#launcher.machine(call.machine);
     const { now } = this.#run.orchestrator;
     this.#calls.delete(call);
@@ -130,7 +130,7 @@ export class CommandCalls {
     const isUnchecked = error === undefined && tests === undefined && operations === 0;
     const ignoredStatus = isUnchecked ? this.#run.requests.errorStatusOf(call.invoked.operation) : undefined;
     // A driver that is stopped for `eventually_` has neither failed nor succeeded.
-    if (exit !== undefined || isLate) this.#note(call, error === undefined ? "ok" : "error", { error, ignoredStatus });
+    if (exit !== undefined || isLate) this.#note(call, error === undefined ? "ok" : "error", { error, ignoredStatus, doubt });
     if (exit !== undefined && error !== undefined) this.#suspect(call, error);
     if (error === undefined) this.evidence += tests ?? 1;
     const costNs = Math.max(PACE_NS.least, systemCalls * PACE_NS.perSystemCall);
@@ -150,7 +150,7 @@ export class CommandCalls {
   #note(
     { machine: node, startedNs, operation, iteration, random }: Call,
     outcome: CallOutcome,
-    details?: { readonly error: UserError | undefined; readonly ignoredStatus: number | undefined },
+    details?: Pick<Outcome, "error" | "doubt"> & { readonly ignoredStatus: number | undefined },
   ): void {
     this.#run.orchestrator.note({ type: "call", node, startedNs, outcome, ...details, operation, iteration, random });
   }

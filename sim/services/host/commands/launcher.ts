@@ -56,8 +56,9 @@ export class Launcher {
     const finish = (ending: Ending): void => {
       this.#running.delete(request);
       const { operations } = ending;
-      const outcome = outcomeOf(command, ending);
-      const facts = { stage, command: commandText(command), startedNs, iteration, operations, ...outcome };
+      const { doubt, wasServed } = this.#site.run.requests.answers.since(node, startedNs);
+      const outcome = outcomeOf(command, ending, doubt);
+      const facts = { stage, command: commandText(command), startedNs, iteration, operations, wasServed, ...outcome };
       if (ending.exit !== undefined) orchestrator.note({ type: "commandEnded", node, ...facts });
       onEnd(outcome, ending);
     };

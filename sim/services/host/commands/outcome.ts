@@ -1,5 +1,6 @@
 /** Decides what a command's exit, its JUnit reports and its output show. */
 import { countOf } from "../../../explain/units.ts";
+import type { Doubt } from "../../../runtime/assertions.ts";
 import type { UserError } from "../../../runtime/process.ts";
 import type { Command } from "../../../scenario/services/config.ts";
 import { builtin } from "../../../guests/common/machine.ts";
@@ -7,12 +8,14 @@ import { OutputTail } from "../../../guests/programs/output-tail.ts";
 import { withColumn } from "../assertion-log.ts";
 import { placeInText, readJunit, type FailedTest, type JunitReport } from "./junit.ts";
 import type { Ending } from "./running-command.ts";
+import { summaryIn } from "./summary.ts";
 
 export interface Outcome {
   /** Undefined if it passed. */
   readonly error: UserError | undefined;
   /** How many tests its JUnit reports show to have run. Undefined if it wrote none. */
   readonly tests: number | undefined;
+  readonly doubt?: Doubt | undefined;
 }
 
 const MAX_REPORT_BYTES = 50e6;
@@ -86,7 +89,7 @@ function placeAround(output: readonly string[], at: number): string | undefined 
 }
 
 /** A failed test in a report counts even after an exit with 0, which `pytest | tee log` always has. */
-export function outcomeOf(command: Command, ending: Ending): Outcome {
+export function outcomeOf(command: Command, ending: Ending, ofTraffic?: Doubt): Outcome {
   const { exit, output } = ending;
   const name = `\`${commandText(command)}\``;
   if (exit === undefined) return { error: { message: `${name} was killed`, stack: "" }, tests: undefined };
@@ -94,7 +97,11 @@ export function outcomeOf(command: Command, ending: Ending): Outcome {
   const tests = reports.length === 0 ? undefined : reports.reduce((sum, report) => sum + report.tests, 0);
   const [first, ...others] = reports.flatMap(({ failures }) => failures);
   if (first !== undefined) return { error: errorOfTests([first, ...others]), tests };
-  if (exit.ending.type === "exit" && exit.ending.code === 0) return { error: undefined, tests };
+  if (exit.ending.type === "exit" && exit.ending.code === 0) {
+    // A test that its runner reports as passed may expect an error, and a recorded operation may have failed.
+    const summary = tests || ending.operations > 0 ? "passed" : summaryIn(output);
+    return { error: undefined, tests, doubt: summary === "passed" ? undefined : (summary ?? ofTraffic) };
+  }
   const { message, ...rest } = causeIn(output);
   return { error: { message: `${name} ${exit.reason}${message && ": "}${message}`, ...rest }, tests };
 }

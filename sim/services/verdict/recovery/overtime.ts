@@ -1,5 +1,6 @@
 /** Keeps calling services whose calls still fail after the last fault, until one succeeds or the limit has passed. */
 import { ms, seconds } from "../../../kernel/time.ts";
+import type { FaultResult } from "../../../scenario/outcome/result.ts";
 import type { Overtime } from "../../../world/node/supervisor.ts";
 import type { World } from "../../../world/world.ts";
 import type { FaultLog } from "../../../run/logs.ts";
@@ -15,6 +16,7 @@ const BACKOFF_DIVISOR = 3;
 const MAX_IN_FLIGHT = 4;
 /** Faults that calls trigger could prolong a run for ever. */
 const MAX_LIMITS = 4;
+const MAY_END_PROCESS = new Set(["stop", "deploy", "exec"]);
 
 export class RecoveryOvertime implements Overtime {
   addedNs = 0;
@@ -25,6 +27,7 @@ export class RecoveryOvertime implements Overtime {
   readonly withinNs: number;
   /** In a run without faults: makes a few more calls in any case, to see whether those would succeed. */
   readonly isControl: boolean;
+  readonly #addsCalls: boolean;
   readonly #run: ServicesFacts;
   readonly #waits: Waits;
   readonly #faults: FaultLog;
@@ -33,10 +36,11 @@ export class RecoveryOvertime implements Overtime {
   /** When the workload and the faults had ended, and how many calls there had been. */
   #start: { readonly atNs: number; readonly calls: number } | undefined;
 
-  constructor(run: ServicesFacts, faults: FaultLog, isControl = false) {
+  constructor(run: ServicesFacts, faults: FaultLog, addsCalls = false) {
     [this.#run, this.#waits, this.#faults] = [run, run.traffic.waits, faults];
     this.withinNs = run.scenario.deployment?.recoversWithinNs ?? 0;
-    this.isControl = isControl;
+    this.#addsCalls = addsCalls;
+    this.isControl = addsCalls && run.scenario.world.faults.length === 0;
   }
 
   attach(world: World): void {
@@ -55,11 +59,14 @@ export class RecoveryOvertime implements Overtime {
     return this.#waits.attempts.slice(this.#start?.calls ?? Infinity);
   }
 
-  /** The instances that have exited, and have `restart: no`. */
+  /** The instances with `restart: no` that a fault has ended, also through a signal or a command. */
   get lost(): string[] {
-    const { supervisor } = this.#world as World;
-    const mortal = this.#run.services.flatMap((one) => (one.restart || one.isJob ? [] : one.instances));
-    return mortal.filter((node) => !supervisor.isUp(node));
+    const mortal = this.#run.downAt(Infinity).filter(({ node }) => this.#run.serviceOf(node)?.restart === false);
+    return mortal.flatMap(({ node, life, exit }) => {
+      const hasEnded = ({ fault, nodes, fromNs }: FaultResult): boolean =>
+        MAY_END_PROCESS.has(fault) && nodes.includes(node) && life.fromNs < fromNs && fromNs <= life.untilNs;
+      return exit === undefined || this.#faults.results().some(hasEnded) ? node : [];
+    });
   }
 
   onTick(hasWorkload: boolean): number | undefined {
@@ -71,13 +78,17 @@ export class RecoveryOvertime implements Overtime {
     const goesOn = isInTime && (supervisor.hasUnendedFaults || (mayRecover && this.#callAgain(now)));
     this.#isOver = !goesOn;
     if (goesOn) this.addedNs = now + TICK_NS - this.#start.atNs;
-    else if (this.isControl) supervisor.conclude();
+    else if (this.#addsCalls) supervisor.conclude();
     return goesOn ? TICK_NS : undefined;
   }
 
   /** Makes a call if one is due. Returns false once the outcome is known. */
   #callAgain(now: number): boolean {
     const { isControl, withinNs } = this;
+    if (this.#addsCalls && this.added.length === 0) {
+      if (this.#isDue(now, 0)) this.#call();
+      return true;
+    }
     const open = isControl ? this.added : this.#waits.stalled;
     if (isControl ? open.some(({ isOk }) => isOk) : open.length === 0) return false;
     const hasFailed = (patienceNs: number) => (one: Attempt) =>

@@ -5,11 +5,13 @@ import type { Judgement } from "../../../run/subject.ts";
 import type { ExpectationResult, FaultResult } from "../../../scenario/outcome/result.ts";
 import { RECOVERS } from "../../../scenario/services/config.ts";
 import { stays } from "../../../world/faults/index.ts";
+import { doubtOf, doubtText } from "../doubts.ts";
 import type { ServicesFacts } from "../facts.ts";
 import { exitText } from "../findings.ts";
+import { isSuite } from "../test-commands.ts";
 import { commonestError } from "../test.ts";
 import type { Link } from "../traffic.ts";
-import type { Attempt } from "../waits.ts";
+import { WAIT, type Attempt } from "../waits.ts";
 import type { RecoveryOvertime } from "./overtime.ts";
 
 type RecoveryFacts = { readonly run: ServicesFacts; readonly overtime: RecoveryOvertime };
@@ -28,11 +30,12 @@ function faultText({ fault, nodes, fromNs }: FaultResult): string {
   return `the ${faultRecord(fault)?.noun ?? fault}${nodes.length === 0 ? "" : ` of ${listOf(nodes)}`} at ${formatInstant(fromNs)}`;
 }
 
-/** An instance that cannot start; or one that no longer uses a service that it had connected to; or the one that is called. */
+/** An instance that has exited; or one that no longer uses a service that it had connected to; or the one that is called. */
 function suspectOf(facts: RecoveryFacts, fault: FaultResult, first: Attempt): Suspect {
   const [{ run }, { links }] = [facts, facts.overtime];
   const serviceOf = (node: string): string | undefined => run.serviceOf(node)?.name;
-  const [exit] = run.failedRestarts;
+  const exits = run.downAt(Infinity).flatMap(({ exit }) => (exit && exit.atNs >= run.calls.firstFaultNs ? exit : []));
+  const [exit] = [...run.failedRestarts, ...exits];
   if (exit !== undefined) return { service: serviceOf(exit.node) ?? "", evidence: `: ${exit.node} ${exitText(exit)}` };
   const lastUseOf = ({ from, to }: Link): number =>
     Math.max(
@@ -87,31 +90,73 @@ function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): Expectat
   return { name: RECOVERS, verdict: "fail", detail, symptom, event: first.event, atNs: first.fromNs };
 }
 
+const skipped = (reason: string): Judgement => ({ expectations: [], notAsked: [{ name: RECOVERS, reason }] });
+const judged = (result: ExpectationResult): Judgement => ({ expectations: [result], notAsked: [] });
+
+/** `later` are the calls since the last fault, and `first` is the first of them to succeed. */
+function judgeSuccess({ run, overtime }: RecoveryFacts, later: readonly Attempt[], first: Attempt): ExpectationResult {
+  const { lastFaultEndNs: endNs, firstFaultNs, all } = run.calls;
+  const [limitNs, okNs] = [endNs + overtime.withinNs, first.untilNs as number];
+  const late = later.filter(({ fromNs, isOk }) => !isOk && limitNs <= fromNs && fromNs < first.fromNs);
+  // A client that retries by itself turns an outage into one long call.
+  const usual = all.filter(({ outcome, untilNs }) => outcome === "ok" && untilNs < firstFaultNs);
+  const patienceNs = usual.reduce((ns, one) => Math.max(ns, WAIT.factor * (one.untilNs - one.fromNs)), WAIT.hangNs);
+  const hasWaited = usual.length > 0 && okNs - Math.max(limitNs, first.fromNs) > patienceNs;
+  const [took, limit] = [formatDuration(okNs - endNs), formatDuration(overtime.withinNs)];
+  const failed = late.length === 0 ? "" : `, and ${countOf(late.length, "call")} failed after it`;
+  const excess = `succeeded until ${took} after the last fault. The limit is ${limit}${failed}`;
+  if (late.length >= WAIT.calls || hasWaited) {
+    const { event, fromNs: atNs } = later[0] as Attempt;
+    return { name: RECOVERS, verdict: "fail", detail: `No call ${excess}.`, symptom: "stalled", event, atNs };
+  }
+  const detail = `A call succeeded again ${took} after the last fault.`;
+  const warning = late.length > 0 && { warning: `no call ${excess}; \`recovers\` fails at ${WAIT.calls}` };
+  return { name: RECOVERS, verdict: "pass", detail, ...warning, examined: { count: later.length, noun: "call" } };
+}
+
+/** A client whose request hangs makes no more. One from before a crash may only have lost its connection. */
+function isUnanswered({ traffic: { links }, calls, serviceOf }: ServicesFacts): boolean {
+  const requests = links.filter(({ from, lastNs }) => !serviceOf(from) && lastNs >= calls.lastFaultEndNs);
+  const isAnswered = ({ from, to, lastNs }: Link): boolean =>
+    links.some((back) => back.from === to && back.to === from && back.lastNs >= lastNs);
+  return calls.all.some(({ outcome }) => outcome === "pending") && requests.length > 0 && !requests.some(isAnswered);
+}
+
+/** Whether only a further call can decide the expectation. */
+export function lacksLaterCall({ calls, traffic: { waits }, isComplete, waitsForRecovery }: ServicesFacts): boolean {
+  const lastNs = waits.attempts.at(-1)?.fromNs ?? Infinity;
+  return waitsForRecovery && isComplete && lastNs < calls.lastFaultEndNs && calls.lastFaultEndNs !== Infinity;
+}
+
 /** A run that cannot show a recovery skips the expectation, because a hunt adds it to runs of every shape. */
 export function judgeRecovery(run: ServicesFacts, overtime: RecoveryOvertime): Judgement {
-  const [facts, { lost }, { waits }] = [{ run, overtime }, overtime, run.traffic];
-  const skipped = (reason: string): Judgement => ({ expectations: [], notAsked: [{ name: RECOVERS, reason }] });
-  const judged = (result: ExpectationResult): Judgement => ({ expectations: [result], notAsked: [] });
+  const [facts, { lost }, { waits }, endNs] = [{ run, overtime }, overtime, run.traffic, run.calls.lastFaultEndNs];
   if (overtime.isControl && overtime.added.some(({ isOk }) => isOk))
     return judged({ name: RECOVERS, verdict: "pass", detail: "A further call succeeded." });
   const faults = run.faults.filter(({ did, fault }) => did && fault !== "heal");
   if (faults.length === 0) return skipped("no fault affected any node");
   const lasting = faults.find(({ fault, untilNs }) => untilNs === null && stays(fault));
   if (lasting !== undefined) return skipped(`${faultText(lasting)} never ended`);
-  const endNs = Math.max(...faults.map(endOf));
-  const later = waits.attempts.filter(({ fromNs }) => fromNs >= endNs);
-  if (!overtime.hasGivenUp) {
-    const { untilNs } = later.find(({ isOk }) => isOk) ?? {};
-    if (untilNs === undefined || (lost.length > 0 && waits.stalled.length > 0))
-      return skipped(
-        lost.length > 0
-          ? `${listOf(lost)} exited, and may not restart`
-          : "no call succeeded or failed for long after the last fault",
-      );
-    const detail = `A call succeeded again ${formatDuration(untilNs - endNs)} after the last fault.`;
-    return judged({ name: RECOVERS, verdict: "pass", detail, examined: { count: later.length, noun: "call" } });
-  }
-  if ((lastCall(facts)?.lastNs ?? 0) < endNs + overtime.withinNs)
+  if (overtime.hasGivenUp) {
+    const hasSent = (lastCall(facts)?.lastNs ?? 0) >= endNs + overtime.withinNs;
+    const hasExit = run.downAt(Infinity).some(({ exit }) => exit?.isCrash && exit.atNs >= run.calls.firstFaultNs);
+    if (hasSent || hasExit || isUnanswered(run)) return judged(failure(facts, faults));
     return skipped("the last calls failed without sending anything, so the test's own client may be stuck");
-  return judged(failure(facts, faults));
+  }
+  // The last run of a suite is one more call.
+  const lastRuns = run.notesOf("commandEnded").filter(({ stage }) => stage === "check" && isSuite(run));
+  const later = [
+    ...waits.attempts.filter(({ untilNs = Infinity }) => untilNs >= endNs),
+    ...lastRuns.map(({ startedNs, atNs, event, error }) => ({ fromNs: startedNs, untilNs: atNs, event, isOk: !error })),
+  ];
+  const successes = later.filter(({ isOk }) => isOk).sort((a, b) => (a.untilNs as number) - (b.untilNs as number));
+  if (lost.length > 0 && (successes.length === 0 || waits.stalled.length > 0))
+    return skipped(`a fault ended ${listOf(lost)}, which may not restart`);
+  const first = successes.find(({ fromNs, untilNs = 0 }) => fromNs >= endNs || untilNs > endNs + overtime.withinNs);
+  if (first === undefined) return skipped("no call succeeded or failed for long after the last fault");
+  const returned = run.calls.all.filter(({ fromNs, outcome }) => fromNs >= endNs && outcome === "ok");
+  const doubts = [...returned.map(doubtOf), ...lastRuns.filter(({ error }) => !error).map(({ doubt }) => doubt)];
+  const last = doubts.includes(undefined) ? undefined : doubts.at(-1);
+  if (last !== undefined) return skipped(`no call since the last fault shows a recovery: the last ${doubtText(last)}`);
+  return judged(judgeSuccess(facts, later, first));
 }
