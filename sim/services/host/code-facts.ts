@@ -14,8 +14,6 @@ export interface ProgramFacts extends CodeFacts, Marks {
   /** For a test: what its calls may depend on. */
   readonly usesIteration: boolean;
   readonly usesRandom: boolean;
-  /** For a test: its `check` may be able to fail without an assertion. */
-  readonly canThrow: boolean;
 }
 
 const LISTENS = /\.listen\(|\bserve\(|\bcreateServer\(|\bnew (WebSocket\.?)?Server\(/;
@@ -25,7 +23,6 @@ const FAULT_POINT = /\bfaultPoint\)?\(\s*(["'`])([^"'`$\\\n]+)\1/g;
 const SOMETIMES = /\bsometimes\)?\((?:[^;\n]*?,)?\s*(["'`])((?:(?!\1)[^$\\\n])+)\1\s*\)/g;
 /** The condition may have commas only in brackets, so that no string of the details is taken for the name. */
 const ALWAYS = /\balways\)?\((?:[^;\n(),]|\([^;\n()]*\))+,\s*(["'`])((?:(?!\1)[^$\\\n])+)\1\s*[,)]/g;
-const THROWS = /\bthrow\b|\breject\(/;
 const COMMENT = /^\s*(\/\/|\/?\*).*$/gm;
 
 const known = new WeakMap<Program, ProgramFacts>();
@@ -47,7 +44,6 @@ export function factsOf(program: Program): ProgramFacts {
       callsAlways: marked.some((text) => /\balways\b/.test(text)),
       usesIteration: texts.some((text) => /\biteration\b/.test(text)),
       usesRandom: texts.some((text) => /random|faker/i.test(text)),
-      canThrow: texts.some((text) => THROWS.test(text)),
       usesDisk: texts.some((text) => USES_DISK.test(text)),
     });
   }

@@ -11,7 +11,7 @@ import { problemWithExports, withoutUnrelated, type Exports } from "./exports.ts
 import { noteFindings } from "./findings.ts";
 import { LeaderWatch } from "./leader.ts";
 import type { RunningServices } from "./run.ts";
-import { checkedAgainstSource } from "./source-oversights.ts";
+import { checkedAgainstSource, mayThrow } from "./source-oversights.ts";
 import { TestProcess, type ClientCtx } from "./test-process.ts";
 
 const STAGES = ["setup", "client", "check"] as const;
@@ -285,7 +285,7 @@ export class TestDriver {
     const count = this.#assertions.ofClients + (this.#pending("check").length > 0 ? 0 : this.#newAssertions());
     const caught = JSON.parse(guest.entries.service.caught()) as TestError[];
     const program = this.#run.workspace.testProgram(this.#run.options.deployment.test as string);
-    const { canThrow } = factsOf(program);
+    const canThrow = mayThrow(program.sources.own);
     this.#orchestrator.note({ type: "asserted", node: TEST_MACHINE, count, caught, canThrow });
     const found = JSON.parse(guest.entries.service.oversights()) as Oversights;
     const oversights = checkedAgainstSource(found, this.#exports ?? {}, program.sources.own);
