@@ -53,6 +53,14 @@ export interface DiskFaults {
   failSync(): "clean" | "dirty" | undefined;
   /** From now on, crashes and bit rot also reach these files. */
   attach(files: GuestFiles): void;
+  readonly writeBack: WriteBack;
+}
+
+/** Makes the old entries of a guest's journal survive a crash without a sync. */
+export interface WriteBack {
+  /** Of how many entries the changes of names, and the data, had been written back at the last crash. */
+  readonly atCrash: { readonly names: number; readonly data: number } | undefined;
+  onAppend(position: number): void;
 }
 
 /** The ways in which a crash loses unsynced changes, and nothing else. */

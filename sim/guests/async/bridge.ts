@@ -77,8 +77,8 @@ export interface Bridge extends Computations, ServiceBridge {
   /** The entries of the file system's journal that survived, as JSON. */
   readJournal(): string;
   appendJournal(entry: object): void;
-  /** Whether the last crash lost the page cache. */
-  lostUnsynced(): boolean;
+  /** As JSON: whether it `lost` the page cache, and what had been written back. */
+  lastCrash(): string;
   /** Whether a write fails with `ENOSPC`. Always false for a node that a disk fault stops instead. */
   isDiskFull(): boolean;
   /** Decides whether an fsync fails with `EIO`, and returns what then happens to its pages. */

@@ -188,8 +188,8 @@ export class Guest {
       sometimes: (name) => ctx.sometimes(name),
       log: (level, text) => ctx.log(level, text),
       readJournal: () => this.#readJournal(),
-      appendJournal: (entry) => ctx.disk.append(JOURNAL, this.#traced(copyOut(entry, false) as object) as Value),
-      lostUnsynced: () => machine.lostUnsynced,
+      appendJournal: (entry) => this.#appendJournal(entry, service !== undefined),
+      lastCrash: () => JSON.stringify({ lost: machine.lostUnsynced, ...this.#diskFaults?.writeBack.atCrash }),
       isDiskFull: () => this.#diskFaults?.isFull() ?? false,
       failSync: () => this.#diskFaults?.failSync(),
       sync: (token) => ctx.disk.sync(token),
@@ -221,6 +221,12 @@ export class Guest {
     const connection = "fromPort" in output && "id" in output ? (output.id as number) : undefined;
     this.#tracer?.onOutput(output, JSON.parse(this.entries.service.origin(connection)) as CodeOrigin);
     return output;
+  }
+
+  #appendJournal(entry: unknown, isService: boolean): void {
+    const { disk } = this.#ctx;
+    if (isService) this.#diskFaults?.writeBack.onAppend(disk.read(JOURNAL).length);
+    disk.append(JOURNAL, this.#traced(copyOut(entry, false) as object) as Value);
   }
 
   #readJournal(): string {

@@ -10,6 +10,7 @@ import { DiskTroubles, FAILURE_NS, type DiskTrouble } from "./disk.ts";
 import { SAVED, type Damage, type Flaw } from "./medium.ts";
 import { isTorn, Store, type Loss } from "./store.ts";
 import type { World } from "../world.ts";
+import { JournalAges } from "./write-back.ts";
 
 export type StorageWorld = Pick<World, "cancel" | "cause" | "nameOf" | "now" | "recorder" | "savedBytes" | "schedule" | "streams" | "syncLatency">;
 
@@ -54,6 +55,7 @@ export class Storage implements Device {
   #refusalHandle = 0;
   #isDelegated = false;
   #guestFiles: GuestFiles | undefined;
+  #ages: JournalAges | undefined;
 
   constructor(world: StorageWorld, host: StorageHost, diary: Diary) {
     this.#diary = diary;
@@ -77,6 +79,7 @@ export class Storage implements Device {
       isFull: () => this.#troubles.fullBy !== undefined,
       failSync: () => (this.#troubles.isEmpty ? undefined : this.#troubles.failing(this.#world.streams)?.pages),
       attach: (files) => void (this.#guestFiles = files),
+      writeBack: (this.#ages ??= new JournalAges(this.#world)),
     };
   }
 
@@ -243,7 +246,8 @@ export class Storage implements Device {
     this.#syncHandle = 0;
     this.#refusalHandle = 0;
     this.#refusals = [];
-    this.#store.crash(lose, isTorn(lose) ? this.#world.streams.get(`${root}/torn/${this.#world.nameOf(this.#host.index)}`) : undefined);
+    const writtenBack = lose === "nothing" ? 0 : this.#ages?.crash(isTorn(lose));
+    this.#store.crash(lose, isTorn(lose) ? this.#world.streams.get(`${root}/torn/${this.#world.nameOf(this.#host.index)}`) : undefined, writtenBack);
   }
 
   /** The damage that checksums tell a node that starts; none where all is well, or nobody notices. */

@@ -62,10 +62,11 @@ export class Store extends WriteBuffer {
 
   /**
    * The node stopped: a sync under way never ends, and of what was written some is lost. `torn` draws how many of the
-   * writes are kept.
+   * writes are kept. The first `writtenBack` entries of a file always are.
    */
-  crash(lose: Loss, stream?: Stream): void {
-    const kept = this.#survivors(lose, stream);
+  crash(lose: Loss, stream?: Stream, writtenBack = 0): void {
+    const old = [...this.pending].findLastIndex((write) => write.type === "append" && write.at < writtenBack) + 1;
+    const kept = Math.max(old, this.#survivors(lose, stream));
     for (const write of [...this.pending].slice(0, kept)) this.#medium.apply(write);
     if (lose === "disk") this.#medium.wipe();
     this.discard();

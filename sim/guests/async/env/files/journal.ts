@@ -16,8 +16,8 @@ type Entry =
   | { readonly op: "fsync"; readonly inode: number }
   /** An fsync failed, and the kernel marked the file's unwritten pages as clean. */
   | { readonly op: "discard"; readonly inode: number }
-  /** A boot. `lost` says whether the crash before it lost the page cache. */
-  | { readonly op: "mount"; readonly lost: boolean };
+  /** A boot. `lost` says whether the crash before it lost the page cache. `WriteBack` explains the counts. */
+  | { readonly op: "mount"; readonly lost: boolean; readonly names?: number; readonly data?: number };
 
 /** A torn write keeps whole pages. */
 const PAGE_BYTES = 4096;
@@ -70,16 +70,19 @@ export function onSynced(token: number): void {
 
 /**
  * The simulated disk syncs the whole journal, so it also holds data of files that were not synced. This drops that data
- * wherever a crash lost the page cache. Entries after the last fsync are there only if the crash was torn, and stay.
+ * wherever a crash lost the page cache, unless it is old enough to have been written back. Entries after the last fsync
+ * and the last commit of names are there only if the crash was torn, and stay.
  */
 function survivors(entries: readonly Entry[]): Change[] {
   const kept: Change[] = [];
   const discarded = new Set<number>();
   let synced: Set<number> | undefined;
-  for (const entry of entries.toReversed()) {
+  let [names, data] = [0, 0];
+  for (const [at, entry] of [...entries.entries()].toReversed()) {
     if (entry.op === "mount") {
       if (!entry.lost) continue;
       synced = new Set();
+      ({ names = 0, data = 0 } = entry);
       discarded.clear();
     } else if (entry.op === "fsync") {
       synced?.add(entry.inode);
@@ -87,7 +90,7 @@ function survivors(entries: readonly Entry[]): Change[] {
     } else if (entry.op === "discard") discarded.add(entry.inode);
     else if (synced === undefined || (entry.op !== "write" && entry.op !== "truncate")) kept.push(entry);
     else if (entry.op === "write" && discarded.has(entry.inode)) continue;
-    else if (synced.size === 0 || synced.has(entry.inode)) kept.push(entry);
+    else if (at < data || (synced.size === 0 && at >= names) || synced.has(entry.inode)) kept.push(entry);
   }
   return kept.reverse();
 }
@@ -105,7 +108,7 @@ export function mount(): void {
   for (const path of ["/", "/app", "/tmp"]) apply({ op: "mkdir", path, inode: nextInode() });
   const entries = JSON.parse(host.readJournal()) as Entry[];
   if (entries.length === 0) return;
-  const mounted: Entry = { op: "mount", lost: host.lostUnsynced() };
+  const mounted: Entry = { op: "mount", ...JSON.parse(host.lastCrash()) };
   host.appendJournal(mounted);
   for (const change of survivors([...entries.filter((one) => Object(one) === one), mounted])) {
     try {
