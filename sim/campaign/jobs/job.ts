@@ -53,6 +53,8 @@ export interface PlannedModule {
   /** As messages name it. */
   readonly file: string;
   readonly text: string;
+  /** Set if `text` has paths of this machine: a hash of the rest. */
+  readonly identity?: string | undefined;
   /** The source map, as JSON. */
   readonly map: string;
 }

@@ -13,6 +13,7 @@ export const JOURNAL_VERSION = 1;
 interface NamedModule {
   readonly name: string;
   readonly digest: string;
+  readonly identity?: string;
 }
 
 /** What must be the same for a campaign to be carried on. */
@@ -65,7 +66,8 @@ export class JournalError extends Error {
 
 export function journalHeader(program: string, plan: CampaignPlan, firstSeed: number, steering?: string): JournalHeader {
   const { module, model, invariants, ...rest } = plan;
-  const named = (one: PlannedModule): NamedModule => ({ name: one.name, digest: digestOf(one.text) });
+  const named = (one: PlannedModule): NamedModule =>
+    ({ name: one.name, digest: digestOf(one.text), ...(one.identity && { identity: one.identity }) });
   return { journal: JOURNAL_VERSION, program, firstSeed, plan: { ...rest, module: module && named(module) }, ...(model !== undefined && { model: named(model) }),
     ...(invariants !== undefined && { invariants: named(invariants) }), ...(steering !== undefined && { steering }) };
 }
@@ -141,7 +143,7 @@ export function differencesOf(journal: JournalHeader, ours: JournalHeader): stri
     [differs(journal.plan.varied, plan.varied), "the settings that vary between runs"],
     [differs(chosen(journal.plan), chosen(plan)), "--vary or --default-options"],
     [journal.plan.mutant !== plan.mutant, `the mutant (${journal.plan.mutant ?? "none"} and ${plan.mutant ?? "none"})`],
-    [differs(journal.plan.module, plan.module), "the protocol module"],
+    [!isSameModule(journal.plan.module, plan.module), "the protocol module"],
     [differs(journal.model, ours.model), "the model module"],
     [differs(journal.invariants, ours.invariants), "the module of invariants"],
     [journal.firstSeed !== ours.firstSeed, `the first seed (${journal.firstSeed} and ${ours.firstSeed})`],
@@ -154,6 +156,10 @@ export function differencesOf(journal: JournalHeader, ours: JournalHeader): stri
   ];
   return rows.filter(([isDifferent]) => isDifferent).map(([, words]) => words);
 }
+
+/** A journal of an earlier version has no identity. */
+const isSameModule = (a: NamedModule | undefined, b: NamedModule | undefined): boolean =>
+  a?.name === b?.name && (a?.digest === b?.digest || (a?.identity !== undefined && a.identity === b?.identity));
 
 /** The profile is measured, not chosen, and varies between versions. A rerun's digest shows whether that matters. */
 const chosen = ({ swarm }: JournalHeader["plan"]): unknown => swarm && { ...swarm, profile: undefined };

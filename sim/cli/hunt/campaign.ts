@@ -205,8 +205,12 @@ function resumption(path: string, found: FoundJournal | undefined): string {
 export async function checkSame({ header, outcomes }: FoundJournal, executor: Executor, path: string, overridesOf: (index: number) => Job["overrides"] = () => undefined): Promise<void> {
   const [first] = repeatableRuns({ header, outcomes });
   if (first === undefined) return;
-  const again: Outcome | undefined = await executor.run({ index: first.index, seed: first.seed, overrides: overridesOf(first.index), lean: isChecksum(first.digest) });
+  const rerun = (lean: boolean): Promise<Outcome | undefined> =>
+    executor.run({ index: first.index, seed: first.seed, overrides: overridesOf(first.index), lean });
+  const again = await rerun(isChecksum(first.digest));
   if (again === undefined || again.digest === first.digest) return;
+  // A lean run of services has a digest too, and may end earlier than a full one.
+  if (!isChecksum(first.digest) && (await rerun(true))?.digest === first.digest) return;
   const change = again.digest === "" ? `now ends with “${again.message ?? again.kind}”` : `now has ${again.digest}`;
   throw new JournalError(
     `${path} was written by a different build of Splitbrain (${header.program}) or of the protocol: the run with seed ${first.seed} had the digest ${first.digest}, but ${change}`,

@@ -33,3 +33,6 @@ function sourceLineOf(path: string): string | undefined {
     return undefined;
   }
 }
+
+/** The path from a failure file's first folder to the scenario that was hunted, if the file records one. */
+export const huntedFileOf = (text: string): string | undefined => /^# source: "(.*)"\r?$/m.exec(text)?.[1];

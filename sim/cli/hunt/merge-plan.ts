@@ -1,8 +1,8 @@
 /** From the journal of a shard back to the plan of its hunt, on a machine that may have neither the scenario nor its module. */
 import { existsSync } from "node:fs";
 import { bundleFile, isNodeBundle } from "../../guests/async/bundle.ts";
-import { isDeployment } from "../../services/host/module.ts";
-import { resolve } from "node:path";
+import { isDeployment, relocated } from "../../services/host/module.ts";
+import { basename, resolve } from "node:path";
 import type { CampaignPlan, PlannedModule } from "../../campaign/jobs/job.ts";
 import { journalHeader } from "../../campaign/journal/journal.ts";
 import type { MergedShards } from "../../campaign/journal/merge.ts";
@@ -12,9 +12,19 @@ import type { PlannedHunt } from "./plan.ts";
 import { registryOf } from "../load/load-scenario.ts";
 import { writeWhole } from "../output/output.ts";
 
+type Checkout = Pick<MergedShards["campaign"], "module" | "folder">;
+
+/** Services need their project: the one in this folder, or else the one that a shard ran in. */
+function checkoutOf({ module, folder }: Checkout, file: string): Checkout {
+  if (module === undefined || !isDeployment(module)) return { module, folder };
+  const isElsewhere = existsSync(module.path) && !existsSync(resolve(folder, basename(file)));
+  return isElsewhere ? { module, folder: module.path } : { module: relocated(module, resolve(folder)), folder };
+}
+
 /** What the shards were planned by. */
 export async function planOfShards({ header, campaign }: { readonly header: MergedShards["header"]; readonly campaign: Pick<MergedShards["campaign"], "module" | "model" | "invariants" | "folder" | "slug" | "leftOut" | "notAsked"> }): Promise<PlannedHunt> {
-  const { module, model, invariants, folder, slug, leftOut, notAsked = [] } = campaign;
+  const { model, invariants, slug, leftOut, notAsked = [] } = campaign;
+  const { module, folder } = checkoutOf(campaign, header.plan.file);
   const plan: CampaignPlan = { ...header.plan, module, model, invariants };
   const opened = await (await import("../load/open-modules.ts")).openModules(plan);
   const registry = registryOf(opened);

@@ -25,7 +25,10 @@ function rerun({ plan, registry }: PlannedHunt, { index, seed, lean }: Job): Out
 export function differenceOnRerun(planned: PlannedHunt, journal: Journal): string | undefined {
   const runs = repeatableRuns(journal);
   for (const recorded of new Set([...runs.slice(0, 1), ...runs.slice(-1)])) {
-    const { digest, kind, message } = rerun(planned, { ...recorded, lean: isChecksum(recorded.digest) });
+    const asHunted = rerun(planned, { ...recorded, lean: true });
+    // Earlier versions had no lean runs.
+    const isFinal = asHunted.digest === recorded.digest || isChecksum(recorded.digest);
+    const { digest, kind, message } = isFinal ? asHunted : rerun(planned, recorded);
     const run = `the run with seed ${recorded.seed}`;
     if (digest === "") return `${run} ends with “${message ?? kind}” in this build`;
     if (digest !== recorded.digest) return `${run} had the digest ${recorded.digest}, and has ${digest} in this build`;

@@ -1,18 +1,30 @@
 /** Copies a failure file into the project, with its paths adjusted to the new folder. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, relative } from "node:path";
 import { protocolOf } from "../../scenario/parse.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
+import { huntedFileOf } from "../hunt/failure-name.ts";
+import { loadSource } from "../load/load-scenario.ts";
 import { readScenario } from "../load/scenario-source.ts";
-import { prepareFolder, systemReason } from "../output/output.ts";
+import { prepareFolder, systemReason, DEFAULT_FOLDER } from "../output/output.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { programName, shellQuoted } from "../program.ts";
 import { explicitText } from "../run/scenario.ts";
 
 export const KEPT_FOLDER = "regressions";
 
-export function keep(args: Args, terminal: Terminal): number {
+/** Where the file's paths start. One that was downloaded from CI is no longer in the folder in which a hunt wrote it. */
+function homeOf({ text, file, folder }: ReturnType<typeof readScenario>): string {
+  const hunted = huntedFileOf(text);
+  const home = [folder, DEFAULT_FOLDER].find((one) => hunted === undefined || existsSync(join(one, hunted)));
+  // Inside the project, the scenario may only have been renamed.
+  if (home !== undefined || !relative(".", folder).startsWith("..")) return home ?? folder;
+  const hint = "Copy the file into the folder that the hunt's --out named, and keep it from there.";
+  throw new UsageError(`${file} has been moved: its scenario ${hunted} is not found from there`, hint);
+}
+
+export async function keep(args: Args, terminal: Terminal): Promise<number> {
   const failure = args.text("failure") as string;
   if (!/\.ya?ml$/.test(failure) || !existsSync(failure))
     throw new UsageError(`${failure} is not a scenario file`, "Give the file in a hunt's `rerun` line.");
@@ -26,11 +38,16 @@ export function keep(args: Args, terminal: Terminal): number {
   const path = join(folder, `${name}.yaml`);
   // That comment lets a later hunt overwrite the file, and its path starts at the old folder.
   const text = explicitText(
-    { source: source.text.replace(/^# source: .*\n/m, ""), file: failure },
-    source.folder,
+    { source: source.text.replace(/^# source: .*\r?\n/m, ""), file: failure },
+    homeOf(source),
     folder,
   );
-  prepareFolder(folder);
+  const removeFolder = prepareFolder(folder);
+  const options = { seed: undefined, mutant: undefined, overrides: [] };
+  await loadSource({ ...source, text, folder }, options).catch((error: unknown) => {
+    removeFolder();
+    throw error;
+  });
   try {
     if (!existsSync(path) || readFileSync(path, "utf8") !== text) writeFileSync(path, text, { flag: "wx" });
   } catch (error) {

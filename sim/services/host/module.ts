@@ -1,7 +1,8 @@
 /** A deployment's bundles as one text, in the form in which campaigns pass a protocol module to their workers. */
+import { shortHash } from "../../guests/programs/cache.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import type { NodeBundle } from "../../guests/async/bundle.ts";
-import { displayPath } from "../../guests/common/machine.ts";
+import { displayPath, builtin } from "../../guests/common/machine.ts";
 import { readEnvFile, type Variables } from "./env-file.ts";
 import { Loader } from "./loader.ts";
 
@@ -22,17 +23,32 @@ export const isDeployment = ({ text }: { readonly text: string }): boolean => te
 export function moduleOf({
   base,
   cache: { bundles, envFiles, files, images },
-}: Loader): NodeBundle & { readonly name: string } {
+}: Loader): NodeBundle & { readonly name: string; readonly identity: string } {
   const packed: Packed = {
     bundles: [...bundles],
     envFiles: [...envFiles.keys()],
     files: [...files],
     ...(images.size > 0 && { images: [...images] }),
   };
-  return { name: SERVICES, path: base, file: SERVICES, text: MARK + JSON.stringify(packed), map: "{}" };
+  const identity = shortHash(JSON.stringify([[...bundles.values()].map(({ text }) => text), [...images.values()]]));
+  return { name: SERVICES, identity, path: base, file: SERVICES, text: MARK + JSON.stringify(packed), map: "{}" };
 }
 
 const unpack = (text: string): Packed => JSON.parse(text.slice(MARK.length)) as Packed;
+
+/** The module for a checkout in which the scenario's folder is `base`. */
+export function relocated<Module extends NodeBundle>(module: Module, base: string): Module {
+  const { isAbsolute, relative, resolve } = builtin("path");
+  const moved = (path: string): string => (isAbsolute(path) ? resolve(base, relative(module.path, path)) : path);
+  const { bundles, envFiles, files, images = [] } = unpack(module.text);
+  const packed: Packed = {
+    bundles: bundles.map(([path, bundle]) => [moved(path), { ...bundle, path: moved(bundle.path) }]),
+    envFiles: envFiles.map(moved),
+    files: files.map(moved),
+    images: images.map(([name, digest]) => [moved(name), digest]),
+  };
+  return { ...module, path: base, text: MARK + JSON.stringify(packed) };
+}
 
 export function loaderFrom({ path, text }: Pick<NodeBundle, "path" | "text">): Loader {
   const { bundles, variables = [], images } = unpack(text);
