@@ -25,13 +25,47 @@ export function cacheFolder(): string {
   throw new ProgramError(`the cache ${folder} must be a folder that only you can access`, hint);
 }
 
-/** Creates the folder `path` unless it exists. Several processes may try at once: the first to finish wins. */
+/** The name and size of each file. Reading them all would take as long as some entries take to make. */
+function listingOf(folder: string): unknown[] {
+  const { readdirSync, lstatSync } = builtin("fs");
+  try {
+    const names = readdirSync(folder).toSorted();
+    return names.map((name) => {
+      const status = lstatSync(`${folder}/${name}`);
+      return [name, status.isDirectory() ? listingOf(`${folder}/${name}`) : status.size];
+    });
+  } catch {
+    return [];
+  }
+}
+
+/** An empty file that marks an entry with these contents as complete. Programs see the entry, so it lies outside. */
+const sealOf = (path: string, contents = path): string => `${path}.${shortHash(JSON.stringify(listingOf(contents)))}`;
+
+/** The entries that this process has checked. */
+const checked = new Set<string>();
+
+/** False if it is missing, or a cleaner or a crash has removed or truncated any of its files. */
+export function isIntact(path: string): boolean {
+  const { existsSync } = builtin("fs");
+  if (!existsSync(path)) return false;
+  if (!checked.has(path) && existsSync(sealOf(path))) checked.add(path);
+  return checked.has(path);
+}
+
+export function removeEntry(path: string): void {
+  for (const one of [sealOf(path), path]) builtin("fs").rmSync(one, { recursive: true, force: true });
+}
+
+/** Creates the folder `path` unless it is intact. Several processes may try at once: the first to finish wins. */
 export function ensureEntry(path: string, fill: (folder: string) => void): void {
-  const { existsSync, mkdtempSync, renameSync, rmSync } = builtin("fs");
+  const { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } = builtin("fs");
+  if (existsSync(path) && !isIntact(path)) removeEntry(path);
   if (existsSync(path)) return;
   const draft = mkdtempSync(`${path}.draft-`);
   try {
     fill(draft);
+    writeFileSync(sealOf(path, draft), "");
     renameSync(draft, path);
   } catch (error) {
     if (!existsSync(path)) throw error;

@@ -1,6 +1,6 @@
 /** The cached results of jobs. An entry is valid while every file that the jobs looked at is unchanged. */
 import { builtin } from "../common/machine.ts";
-import { cacheFolder, ensureEntry, shortHash } from "./cache.ts";
+import { cacheFolder, ensureEntry, shortHash, isIntact, removeEntry } from "./cache.ts";
 import { isBelow, statusOf } from "./search-path.ts";
 
 export interface JobResult {
@@ -48,6 +48,7 @@ export function findJobResult(key: string, project: string): JobResult | undefin
   const { readFileSync, utimesSync } = builtin("fs");
   for (const name of entries().filter((one) => one.startsWith(PREFIX + shortHash(key)))) {
     const folder = `${cacheFolder()}/${name}`;
+    if (!isIntact(folder)) continue;
     const { inputs, output } = JSON.parse(readFileSync(`${folder}/.index.json`, "utf8")) as Index;
     if (entryName(key, project, inputs) !== name) continue;
     utimesSync(folder, new Date(), new Date());
@@ -64,8 +65,8 @@ export function storeJobResult(
   output: JobResult["output"],
   fill: (folder: string) => void,
 ): JobResult {
-  const { rmSync, writeFileSync } = builtin("fs");
-  for (const name of entries().slice(MAX_ENTRIES)) rmSync(`${cacheFolder()}/${name}`, { recursive: true, force: true });
+  const { writeFileSync } = builtin("fs");
+  for (const name of entries().slice(MAX_ENTRIES)) removeEntry(`${cacheFolder()}/${name}`);
   const folder = `${cacheFolder()}/${entryName(key, project, inputs)}`;
   ensureEntry(folder, (draft) => {
     fill(draft);

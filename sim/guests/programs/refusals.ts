@@ -3,12 +3,15 @@ import { InternalError } from "../../runtime/forbidden.ts";
 import { builtin } from "../common/machine.ts";
 import { ProgramError } from "./errors.ts";
 import { refusals, type Report } from "./messages.ts";
+import { fullFolderError } from "./temporary-folder.ts";
 
 /** The system calls that may wait in the kernel, by `process.arch` and number. */
 const waitingCalls: { readonly [arch: string]: { readonly [number: number]: string } } = {
   x64: { 0: "read", 1: "write", 17: "pread", 19: "readv", 20: "writev", 257: "openat" },
   arm64: { 56: "openat", 63: "read", 64: "write", 65: "readv", 66: "writev", 67: "pread" },
 };
+
+const [ENOSPC, EDQUOT] = [28, 122];
 
 const OUT_OF_REACH = "sim/guests/programs/README.md lists what is out of reach.";
 const CALL_LIST =
@@ -70,6 +73,7 @@ export function refusalOf({ id, values, bytes }: Report, cpuLimitMs: number, las
     case "assertion":
       return new InternalError(`an assertion about the state of ${who} failed at ${text}`);
     default:
+      if ((number === ENOSPC || number === EDQUOT) && text !== "inotify_add_watch") return fullFolderError();
       return new ProgramError(`${who} cannot go on: ${text} failed: ${errorText(number)}`);
   }
 }

@@ -38,7 +38,7 @@ function readJson<T>(path: string): T | undefined {
 
 const folderOf = (digest: string): string => `${imageCache()}/${DIGEST.exec(digest)?.[1] ?? "none"}`;
 
-export const isCached = (digest: string): boolean => statusOf(`${folderOf(digest)}/image.json`) !== undefined;
+export const isCached = (digest: string): boolean => cachedImage(digest) !== undefined;
 
 export function cachedImage(digest: string): CachedImage | undefined {
   const description = readJson<Description>(`${folderOf(digest)}/image.json`);

@@ -134,6 +134,9 @@ export async function unpackImage(
   try {
     const archive = await refusing("", openArchive(path, draft));
     const folder = `${cache}/${archive.digest.slice("sha256:".length)}`;
+    // A cleaner may have removed the files, and left the folders.
+    const isDamaged = fs.existsSync(folder) && !fs.statSync(`${folder}/image.json`, { throwIfNoEntry: false })?.size;
+    if (isDamaged) fs.rmSync(folder, { recursive: true, force: true });
     if (fs.existsSync(folder)) return archive.digest;
     await fill(archive, draft, onLayer);
     // Another process may have been first.

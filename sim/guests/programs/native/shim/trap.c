@@ -22,6 +22,14 @@ static void on_spin(ucontext_t *context) {
   raise_signals();
 }
 
+/* Whether the real disk is full. The fault `diskFull`, /dev/full and our limit on attributes give the same error. */
+static bool is_host_full(const struct call *call, long result) {
+  if ((result != -ENOSPC && result != -EDQUOT) || shared->is_disk_full) return false;
+  if (call->number == SYS_setxattr || call->number == SYS_lsetxattr || call->number == SYS_fsetxattr) return false;
+  struct stat status;
+  return RAW(fstat, INT(call->number == SYS_splice ? 2 : 0), &status) < 0 || !S_ISCHR(status.st_mode);
+}
+
 /* Signals are blocked in here. Those that it raises arrive when it returns, as after a real system call. */
 static void on_system_call(int signal, siginfo_t *info, void *context) {
   (void)signal;
@@ -46,6 +54,7 @@ static void on_system_call(int signal, siginfo_t *info, void *context) {
   if (call.number != SYS_nanosleep && call.number != SYS_clock_nanosleep) shared->idle_polls = 0;
   bool needs_pin = !runs_on_any_thread(call.number), was_pinned = needs_pin && pin();
   long result = shared->traces_calls ? dispatch_traced(&call) : dispatch(&call);
+  if (is_host_full(&call, result)) refuse(REFUSED_INTERNAL, -result, name_of_call(call.number));
   if (needs_pin) unpin(was_pinned);
   mark_sleep(&call, start);
   if (result == -EPIPE) adopt_sigpipe();
