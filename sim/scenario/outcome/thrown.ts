@@ -2,15 +2,7 @@
 import { accountLines } from "../../explain/cluster/words.ts";
 import { storyCode, storyLines } from "../../explain/data/report.ts";
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
-import {
-  exitLines,
-  frameLines,
-  lastLines,
-  programErrorLines,
-  RELATED_LOGS,
-  relatedLines,
-  storyFor,
-} from "../services/describe.ts";
+import { exitLines, frameLines, lastLines, programErrorLines, RELATED_LOGS, relatedLines, storyFor, DOWN, downLines } from "../services/describe.ts";
 import { targetsOf, type FaultResult, type RunResult } from "./result.ts";
 
 export interface Described {
@@ -46,6 +38,7 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
   const sections = [
     ...section("Code", storyCode(story)),
     ...section("What happened", account === undefined ? [] : accountLines(account)),
+    ...section(DOWN, downLines(failure)),
     ...section("Faults", account !== undefined || (isOfCluster && faults.length <= 2) ? [] : faultLines(faults)),
     ...section("Errors inside programs", services === undefined ? [] : programErrorLines(services, MAX_ERRORS)),
     ...section(RELATED_LOGS, relatedLines(failure)),
@@ -71,6 +64,7 @@ export function describeFailure(result: RunResult, command: string, folder: stri
     [where, origin, faults.length === 0 ? "No fault was injected." : undefined].filter(Boolean).join(" "),
     ...(story === undefined ? [] : [storyLines(story).join("\n")]),
     ...section("What happened", services?.account === undefined ? [] : accountLines(services.account)),
+    ...section(DOWN, downLines(failure)),
     ...section("Faults", faults),
     ...section("Errors inside programs", services === undefined ? [] : programErrorLines(services)),
     ...section(RELATED_LOGS, relatedLines(failure)),

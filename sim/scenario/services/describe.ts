@@ -39,6 +39,11 @@ export function logLines({ logs }: Pick<TestFailure, "logs">): string[] {
   });
 }
 
+export const DOWN = "Down at the failure";
+
+export const downLines = (failure: TestFailure | undefined): string[] =>
+  (failure?.down ?? []).map(({ node, sinceNs }) => `  ${node}, since ${formatInstant(sinceNs)}`);
+
 export const RELATED_LOGS = "Logged during these steps";
 
 export const relatedLines = (failure: TestFailure | undefined): string[] =>
@@ -98,6 +103,7 @@ export function servicesSections(result: ServicesResult | undefined): [title: st
   const story = (result.stall ?? failures[0])?.story;
   return [
     ...failures.map((failure): [string, string[]] => [`Failure in ${failure.name}`, errorLines(failure)]),
+    [DOWN, downLines(failures[0])],
     ["Cause", story === undefined ? [] : storyLines(story).map((line) => `  ${line}`)],
     ["Code", storyCode(story)],
     ["What happened", account === undefined ? [] : accountLines(account)],

@@ -3,6 +3,7 @@ import type { Work } from "../../../explain/data/exchange.ts";
 import { testMatches, testOverlap, type Finding, type Rerun } from "./experiments.ts";
 import { ancestryOf, Focus, type FailedAssertion } from "./focus.ts";
 import { hangOf, suspectsOfErrors, suspectsOfHang, type Hang } from "./hangs.ts";
+import { linkedSuspects } from "./links.ts";
 import { matchesIn } from "./patterns/index.ts";
 import type { Recording } from "./recorder.ts";
 import { withoutEmptyLanes } from "./roots.ts";
@@ -13,25 +14,27 @@ import { Teller } from "./teller.ts";
 const MAX_STEPS = 30;
 const MAX_REPEATS = 2;
 
-/** Undefined if no request or job touched anything that the assertion read. Without `rerun`, no pattern is named. */
+/** Undefined if no request, value or experiment links any step to the failure. Without `rerun`, no pattern is named. */
 export function storyOf(recording: Recording, failure: FailedAssertion, rerun?: Rerun): DataStory | undefined {
   const focus = new Focus(recording, failure);
   return storyFrom(focus, testMatches(matchesIn(focus), focus, rerun), rerun);
 }
 
-export function storyFrom(focus: Focus, finding: Finding | undefined, rerun?: Rerun): DataStory | undefined {
+function storyFrom(focus: Focus, finding: Finding | undefined, rerun?: Rerun): DataStory | undefined {
   const pattern = finding?.experiment && finding.match.name;
   const hang = pattern === undefined ? hangOf(focus) : undefined;
   // If the test's request is the only one that hangs, other requests' data may say why.
   if (hang !== undefined && hang.requests.length !== 1) return storyOfHang(hang, focus);
   const isNarrow = pattern !== undefined || finding?.repeats !== undefined;
-  const teller = new Teller(focus, suspectsOf(focus, finding?.match, isNarrow), pattern);
+  const suspects = suspectsOf(focus, finding?.match, isNarrow);
+  const teller = new Teller(focus, suspects, pattern);
   const story = told(teller, focus, hang);
-  if (story === undefined) return undefined;
-  if (finding === undefined) return withoutEmptyLanes(rerun ? withOverlap(story, teller.works, focus, rerun) : story);
-  const { experiment, repeats } = finding;
-  if (pattern && experiment) return { pattern, experiment, ...story };
-  return withoutEmptyLanes({ ...story, ...(repeats && { repeats }) });
+  const { experiment, repeats } = finding ?? {};
+  if (story && pattern && experiment) return { pattern, experiment, ...story };
+  const tested = story && rerun && finding === undefined ? withOverlap(story, teller.works, focus, rerun) : story;
+  const linked = (tested?.experiment ?? hang ?? repeats) ? suspects : linkedSuspects(suspects, focus);
+  const shown = linked === suspects ? tested : linked && told(new Teller(focus, linked), focus);
+  return shown && withoutEmptyLanes({ ...shown, ...(repeats && { repeats }) });
 }
 
 /** Tests the first two requests that overlap. */

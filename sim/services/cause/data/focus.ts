@@ -88,7 +88,7 @@ export class Focus {
     const accesses = this.reads.flatMap((one) => this.#innermost(one));
     this.items = [...new Map(accesses.map(({ store, name }) => [itemOf({ store, name }), { store, name }])).values()];
     this.#items = new Set(this.items.map(itemOf));
-    const writers = this.works.filter((work) => this.#isWriter(work));
+    const writers = this.works.filter((work) => this.isWriter(work));
     // A test may assert on its own variables, which any request can have influenced.
     this.writers = writers.length > 0 ? writers : this.works.filter((work) => work.kind !== "call");
     this.#weighClues();
@@ -135,7 +135,7 @@ export class Focus {
   }
 
   /** A request to a service that keeps its state itself may change that, whatever its method. */
-  #isWriter(work: Work): boolean {
+  isWriter(work: Work): boolean {
     const isOwnState = work.kind !== "call" && this.#items.has(`service ${serviceOf(work.node, this.recording.names)}`);
     return isOwnState || work.exchanges.some((one) => this.writes(one));
   }
@@ -228,5 +228,5 @@ export class Focus {
 }
 
 /** The weight of a clue such as `order-7`. */
-const IDENTIFIER = 4;
+export const IDENTIFIER = 4;
 const MAX_SUBJECTS = 2;

@@ -1,0 +1,34 @@
+/** Whether work has anything to do with a failure. Work that only came before it is no cause. */
+import { overlaps, writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
+import { IDENTIFIER, treeOf, type Focus } from "./focus.ts";
+import { faultsOn, hasGoneWrong, type Suspects } from "./suspects.ts";
+
+const isStored = ({ accesses }: Exchange): boolean => accesses.some(({ store }) => store !== "service");
+
+/** The test's last request, if that got a server error or no response. The test then saw no data. */
+function failedRequestOf({ failed, reads }: Focus): Exchange | undefined {
+  const last = reads.findLast(({ work }) => work === failed);
+  return last !== undefined && hasGoneWrong(last) ? last : undefined;
+}
+
+/**
+ * `suspects`, if one of them has an identifier of the failure's message, served the failed test, or wrote what that
+ * read. Otherwise only the request that failed, if a service got it.
+ */
+export function linkedSuspects(suspects: Suspects, focus: Focus): Suspects | undefined {
+  const { failed, reads, failure } = focus;
+  const request = failedRequestOf(focus);
+  const handlers = request?.handler === undefined ? [] : treeOf(request.handler);
+  // A handler can fail on what it has read, unless it could not read at all.
+  const inner = handlers.flatMap(({ exchanges }) => exchanges).filter((one) => isStored(one) && one.replied);
+  const wroteInput = ({ exchanges }: Work): boolean =>
+    exchanges.flatMap(writesOf).some((write) => inner.some(({ accesses }) => accesses.some((one) => overlaps(write, one))));
+  const own = failed === undefined || (reads.length === 0 && failure.name !== "always") ? [] : treeOf(failed);
+  const isLinked = (work: Work): boolean =>
+    focus.relevanceOf(work) >= IDENTIFIER ||
+    (request === undefined ? own.includes(work) || focus.isWriter(work) : !own.includes(work) && wroteInput(work));
+  if (suspects.works.some(isLinked)) return suspects;
+  const works = handlers.filter((work) => work.request !== undefined && hasGoneWrong(work.request)).slice(-2);
+  if (works.length === 0) return undefined;
+  return { match: undefined, works, landmarks: new Map(), faults: faultsOn(works, focus) };
+}
