@@ -5,7 +5,7 @@ import { readData } from "../../campaign/shrink/data.ts";
 import { inputError } from "../../scenario/reading/diagnostics.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
-import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
+import type { RunOptions, RunOutcome } from "../../run/run.ts";
 import type { TraceHeader } from "../../trace/event.ts";
 import { openTraceFile } from "../../trace/file.node.ts";
 import type { Args } from "../command.ts";

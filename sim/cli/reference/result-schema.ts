@@ -90,7 +90,9 @@ const services = object({
   account: { type: "object", description: "The faults, leaders and operations that led to a cluster's failure." },
   pendingCalls: count,
   stall: { ...object({ name: text, story }), description: "The requests that hang or keep failing." },
-  failures: listOf(object({ name: text, ...userError, logs: listOf(object({ node: text, atNs: count, text })), story }, ["story"])),
+  failures: listOf(object({ name: text, ...userError, logs: listOf(object({ node: text, atNs: count, text })), story,
+    down: listOf(object({ node: text, sinceNs: count })) }, ["story", "down"])),
+  warnings: listOf(object({ text, key: text }, ["key"])),
   unsettled: { ...listOf(text), description: "Where promises were created that never settled." },
   errors: listOf(object({ message: text, count })),
   delayNs: nanoseconds("By how much a late `setup` postponed the workload, the faults and the end."),
@@ -100,7 +102,7 @@ const services = object({
   faultFreeCalls: count,
   faultsDuringCalls: count,
   hangAtNs: nanoseconds("With real programs: a time at which the test, or the start of a service, had been waiting for long."),
-}, ["failedRestarts", "programErrors", "account", "stall", "pendingCalls", "hangAtNs",
+}, ["failedRestarts", "programErrors", "account", "stall", "pendingCalls", "hangAtNs", "warnings",
   "delayNs", "assertions", "namedAssertions", "caught", "faultFreeCalls", "faultsDuringCalls"]);
 
 const cost = object({

@@ -14,7 +14,10 @@ export interface NumberedAttempt extends Attempt {
   readonly number: number;
 }
 
-function attemptOf({ seed, kind, failures: [failure], message, unchecked, findings }: Outcome, shiftNs: number): Attempt {
+function attemptOf(
+  { seed, kind, failures: [failure], message, unchecked, findings }: Outcome,
+  shiftNs: number,
+): Attempt {
   const detail = failure === undefined ? message : `${failure.name}: ${failure.message}`;
   const verdict = kind === "pass" || kind === "fail" ? kind : "unknown";
   const remarks = { ...(unchecked && { unchecked }), ...(findings && { warnings: findings }) };

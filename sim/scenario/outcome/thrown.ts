@@ -2,7 +2,17 @@
 import { accountLines } from "../../explain/cluster/words.ts";
 import { storyCode, storyLines } from "../../explain/data/report.ts";
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
-import { exitLines, frameLines, lastLines, programErrorLines, RELATED_LOGS, relatedLines, storyFor, DOWN, downLines } from "../services/describe.ts";
+import {
+  exitLines,
+  frameLines,
+  lastLines,
+  programErrorLines,
+  RELATED_LOGS,
+  relatedLines,
+  storyFor,
+  DOWN,
+  downLines,
+} from "../services/describe.ts";
 import { targetsOf, type FaultResult, type RunResult } from "./result.ts";
 
 export interface Described {

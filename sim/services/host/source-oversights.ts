@@ -11,7 +11,11 @@ const MAX_STATEMENT_LINES = 6;
 function statementAt(place: string, files: Files): string | undefined {
   const [, path, line] = /^(.*):(\d+)$/.exec(place) ?? [];
   const file = files.find(({ name }) => `/${name}`.endsWith(`/${path}`) || `/${path}`.endsWith(`/${name}`));
-  const lines = file && bareCode(file).split("\n").slice(Number(line) - 1);
+  const lines =
+    file &&
+    bareCode(file)
+      .split("\n")
+      .slice(Number(line) - 1);
   return lines?.slice(0, MAX_STATEMENT_LINES).join("\n").split(/;\s*$/m)[0];
 }
 
@@ -24,7 +28,8 @@ function isIntended(reason: Oversights["vacuous"][number]["reason"], statement: 
 export function checkedAgainstSource(found: Oversights, exports: Exports, files: Files): Oversights {
   const vacuous = found.vacuous.filter(({ place, reason }) => !isIntended(reason, statementAt(place, files)));
   const helpers = helpersIn(exports);
-  const words = helpers.length === 0 ? [] : files.flatMap((file) => bareCode(file).match(/[\p{ID_Continue}$]+/gu) ?? []);
+  const words =
+    helpers.length === 0 ? [] : files.flatMap((file) => bareCode(file).match(/[\p{ID_Continue}$]+/gu) ?? []);
   const uncalled = helpers.filter((name) => words.indexOf(name) === words.lastIndexOf(name));
   return { ...found, vacuous, uncalled };
 }

@@ -68,7 +68,8 @@ function futureDates({ hasLoggedFutureDate, calls, failures }: ServicesFacts): s
 }
 
 const firstOf = <One>(all: readonly One[], textOf: (one: One) => string): string[] => all.slice(0, 1).map(textOf);
-const uncounted = (texts: readonly string[]): ServicesWarning[] => texts.slice(0, MAX_WARNINGS).map((text) => ({ text }));
+const uncounted = (texts: readonly string[]): ServicesWarning[] =>
+  texts.slice(0, MAX_WARNINGS).map((text) => ({ text }));
 const counted = (texts: readonly string[], key?: string): ServicesWarning[] =>
   texts.slice(0, MAX_WARNINGS).map((text) => ({ text, key: key ?? warningKey(text) }));
 
@@ -82,7 +83,8 @@ function warningsOfTest({ notes, calls, hasOperations, caught }: ServicesFacts):
   const leaderless = notesOf(notes, "leaderless").map(
     ({ error }) => `\`leader\` never returned an instance${error ? `; last, it threw ${summaryOf(error)}` : ""}`,
   );
-  const about = (errors: readonly UserError[], start: string) => firstOf(errors, (one) => `${start}, ${summaryOf(one)}`);
+  const about = (errors: readonly UserError[], start: string) =>
+    firstOf(errors, (one) => `${start}, ${summaryOf(one)}`);
   return [
     ...counted(about(uncaught, `the test did not catch ${countOf(uncaught.length, "error")}; first`), "uncaught"),
     ...counted(leaderless, "leaderless"),
@@ -109,7 +111,9 @@ export function warningsOf(run: ServicesFacts): ServicesWarning[] {
     ...uncounted(firstOf(crashes, (one) => `${crashed}; first, ${one.node} ${exitText(one)}`)),
     ...warningsOfTest(run),
     ...counted(wrongAnswers(run), "wrong answers"),
-    ...counted(notesOf(notes, "failedExec").map(({ command, node, failure }) => `\`${command}\` on ${node} ${failure}`)),
+    ...counted(
+      notesOf(notes, "failedExec").map(({ command, node, failure }) => `\`${command}\` on ${node} ${failure}`),
+    ),
     ...uncounted(unsettled),
     ...counted(adviceOnPorts(notes.filter((note) => !isExpected(note)))),
     ...uncounted(adviceOnPorts(notes.filter(isExpected))),

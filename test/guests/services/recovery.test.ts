@@ -52,6 +52,10 @@ const folder = folders()({
     const get = async (path) => Number(await (await fetch("http://api" + path)).text());
     export async function client() { if ((await get("/add")) !== ++added) throw new Error("wrong count"); }
     export const check = async () => assert.equal(await get("/"), added);`,
+  "retries.mjs": `export async function client() {
+      while (!(await fetch("http://broker/").catch(() => ({}))).ok) await new Promise((go) => setTimeout(go, 100));
+    }
+    export const check = () => true;`,
   "hangs.mjs": `export async function client() { if (!(await fetch("http://broker/")).ok) await new Promise(() => {}); }
     export const check = () => true;`,
   "operations.mjs": `let value = null;
@@ -118,7 +122,6 @@ test("final reads wait for the recovery", () => {
 
 test.each([
   [{ faults: [{ at: "1200ms", kill: "broker" }] }, /never ended/],
-  [{ services: { ...worker(), worker: { run: "worker.cjs", env: { EXITS: "1" }, restart: "no" } } }, /may not restart/],
   [{ test: "sold-out.mjs" }, /also fail in a run without faults/],
   [{ test: "stuck.mjs" }, /own client may be stuck/],
   [{ faults: [] }, /no fault/],
@@ -128,6 +131,50 @@ test.each([
     undefined,
     [{ name: "recovers", reason: expect.stringMatching(reason) }],
   ]);
+});
+
+test("a worker that exits by itself after a fault fails, although it may not restart", () => {
+  const services = { ...worker(), worker: { run: "worker.cjs", env: { EXITS: "1" }, restart: "no" } };
+  expect(simulate({ ...base, services, expect: within("2s") }).expectations[0]?.detail).toMatch(
+    /^worker never recovered from the kill of broker at 1\.200s: worker exited with code 1/,
+  );
+  for (const kind of ["kill", "stop"]) {
+    const faults = [{ at: "1200ms", for: "500ms", [kind]: "worker" }];
+    expect(simulate({ ...base, services, faults, expect: within("2s") }).verdicts["recovers"]).not.toBe("fail");
+  }
+});
+
+test("a recovery during the workload is held to the limit too", () => {
+  // The fault ends at 1.7 s and the worker is back at 7.2 s. There are two calls in each second.
+  const slow = { ...base, duration: "12s", services: worker({ RETRY_MS: "6000" }) };
+  const [late, barely, inTime] = ["2s", "4500ms", "6s"].map((limit) => simulate({ ...slow, expect: within(limit) }));
+  expect(late?.expectations[0]).toMatchObject({ verdict: "fail", detail: expect.stringContaining("7 calls failed") });
+  expect([barely?.verdict, barely?.warnings]).toEqual(["pass", [expect.stringContaining("2 calls failed after it")]]);
+  expect([inTime?.verdict, inTime?.warnings]).toEqual(["pass", undefined]);
+  const retrying = { ...slow, test: "retries.mjs", workload: { clients: 1, think: "300ms" } };
+  const verdicts = ["2s", "6s"].map((limit) => simulate({ ...retrying, expect: within(limit) }).verdicts["recovers"]);
+  expect(verdicts).toEqual(["fail", "pass"]);
+});
+
+test("if no call follows the last fault, a second run makes one, and the first keeps its calls", () => {
+  const early = { ...base, workload: { script: [{ at: "500ms", client: "c1" }] }, expect: within("2s") };
+  const results = [worker(), worker({ RETRY_MS: "100" })].map((services) => simulate({ ...early, services }));
+  expect(results.map(({ verdicts }) => verdicts["recovers"])).toEqual(["fail", "pass"]);
+  expect(results.map(({ metrics }) => metrics["operations.invoked"])).toEqual([1, 1]);
+});
+
+test("a clock jump is over at once, and a drift is not", () => {
+  const verdictWith = (skew: object) => {
+    const faults = [{ at: "500ms", skew: { nodes: "worker", ...skew } }, ...base.faults];
+    return simulate({ ...base, services: worker(), faults, expect: within("2s") }).verdicts["recovers"];
+  };
+  expect([verdictWith({ by: "1ms" }), verdictWith({ drift: "1%" })]).toEqual(["fail", undefined]);
+});
+
+test("the added calls of a test that has sold out count against nothing", () => {
+  const [workload, faults] = [{ ...base.workload, until: "3s" }, [{ at: "1900ms", for: "50ms", pause: "worker" }]];
+  const result = simulate({ ...base, workload, faults, services: worker(), test: "sold-out.mjs", expect: within("9s") });
+  expect([result.verdict, result.unchecked, Number(result.recoveryCalls) > 5]).toEqual(["pass", undefined, true]);
 });
 
 test("it needs a test, and cannot be false", () => {

@@ -22,7 +22,9 @@ export function linkedSuspects(suspects: Suspects, focus: Focus): Suspects | und
   // A handler can fail on what it has read, unless it could not read at all.
   const inner = handlers.flatMap(({ exchanges }) => exchanges).filter((one) => isStored(one) && one.replied);
   const wroteInput = ({ exchanges }: Work): boolean =>
-    exchanges.flatMap(writesOf).some((write) => inner.some(({ accesses }) => accesses.some((one) => overlaps(write, one))));
+    exchanges
+      .flatMap(writesOf)
+      .some((write) => inner.some(({ accesses }) => accesses.some((one) => overlaps(write, one))));
   const own = failed === undefined || (reads.length === 0 && failure.name !== "always") ? [] : treeOf(failed);
   const isLinked = (work: Work): boolean =>
     focus.relevanceOf(work) >= IDENTIFIER ||

@@ -130,7 +130,8 @@ export class CommandCalls {
     const isUnchecked = error === undefined && tests === undefined && operations === 0;
     const ignoredStatus = isUnchecked ? this.#run.requests.errorStatusOf(call.invoked.operation) : undefined;
     // A driver that is stopped for `eventually_` has neither failed nor succeeded.
-    if (exit !== undefined || isLate) this.#note(call, error === undefined ? "ok" : "error", { error, ignoredStatus, doubt });
+    if (exit !== undefined || isLate)
+      this.#note(call, error === undefined ? "ok" : "error", { error, ignoredStatus, doubt });
     if (exit !== undefined && error !== undefined) this.#suspect(call, error);
     if (error === undefined) this.evidence += tests ?? 1;
     const costNs = Math.max(PACE_NS.least, systemCalls * PACE_NS.perSystemCall);

@@ -27,7 +27,7 @@ static bool is_host_full(const struct call *call, long result) {
   if ((result != -ENOSPC && result != -EDQUOT) || shared->is_disk_full) return false;
   if (call->number == SYS_setxattr || call->number == SYS_lsetxattr || call->number == SYS_fsetxattr) return false;
   struct stat status;
-  return RAW(fstat, INT(call->number == SYS_splice ? 2 : 0), &status) < 0 || !S_ISCHR(status.st_mode);
+  return RAW(fstat, (int)call->arguments[call->number == SYS_splice ? 2 : 0], &status) < 0 || !S_ISCHR(status.st_mode);
 }
 
 /* Signals are blocked in here. Those that it raises arrive when it returns, as after a real system call. */
