@@ -169,7 +169,11 @@ function spansOf(faults: readonly FaultResult[], endNs: number): MonitoredRun["f
           {
             fault,
             fromNs,
-            untilNs: untilNs ?? (stays(kind) ? Math.min(endNs, repairedNs(faults[fault]!, faults)) : fromNs),
+            // An alert on a clock's offset may fire at any time after its jump.
+            untilNs:
+              stays(kind) && (untilNs ?? fromNs) === fromNs
+                ? Math.min(endNs, repairedNs(faults[fault]!, faults))
+                : (untilNs ?? fromNs),
             affectsDisk: kind.startsWith("disk") || hasEffect(kind, "diskFailure", "diskDamage"),
           },
         ],

@@ -4,7 +4,7 @@ import type { UserError } from "../../runtime/process.ts";
 import type { ServicesWarning } from "../../scenario/services/result.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 import { warningsOfRecords } from "./assertions.ts";
-import { summaryOf } from "./error-summary.ts";
+import { summaryOf, MAX_LINE_LENGTH } from "./error-summary.ts";
 import { notesOf, type ServicesFacts } from "./facts.ts";
 import { exitText, failedRestartText, warningKey } from "./findings.ts";
 import { adviceOnPorts, defaultsThatMattered } from "./programs.ts";
@@ -53,7 +53,7 @@ function wrongAnswers({ notes, calls }: ServicesFacts): string[] {
     return (stage === "client" && one.wasServed && isAfterFault && !isAdded && one.error) || [];
   });
   const what = `${countOf(errors.length, "call")} failed after a fault had ended, without any server error`;
-  return firstOf(errors, (one) => `${what}; first, ${summaryOf(one)}`);
+  return firstOf(errors, (one) => `${what}; first, ${summaryOf(one, 3 * MAX_LINE_LENGTH)}`);
 }
 
 /** How OpenSSL, Go, Java, rustls and the libraries for JSON Web Tokens reject a date in the future. */

@@ -136,7 +136,7 @@ test.each([
 test("a worker that exits by itself after a fault fails, although it may not restart", () => {
   const services = { ...worker(), worker: { run: "worker.cjs", env: { EXITS: "1" }, restart: "no" } };
   expect(simulate({ ...base, services, expect: within("2s") }).expectations[0]?.detail).toMatch(
-    /^worker never recovered from the kill of broker at 1\.200s: worker exited with code 1/,
+    /^worker never recovered from the kill of broker at 1\.200s: worker called process\.exit/,
   );
   for (const kind of ["kill", "stop"]) {
     const faults = [{ at: "1200ms", for: "500ms", [kind]: "worker" }];
@@ -168,12 +168,19 @@ test("a clock jump is over at once, and a drift is not", () => {
     const faults = [{ at: "500ms", skew: { nodes: "worker", ...skew } }, ...base.faults];
     return simulate({ ...base, services: worker(), faults, expect: within("2s") }).verdicts["recovers"];
   };
-  expect([verdictWith({ by: "1ms" }), verdictWith({ drift: "1%" })]).toEqual(["fail", undefined]);
+  expect([verdictWith({ by: "1ms" }), verdictWith({ drift: "100ppm" })]).toEqual(["fail", undefined]);
 });
 
 test("the added calls of a test that has sold out count against nothing", () => {
   const [workload, faults] = [{ ...base.workload, until: "3s" }, [{ at: "1900ms", for: "50ms", pause: "worker" }]];
-  const result = simulate({ ...base, workload, faults, services: worker(), test: "sold-out.mjs", expect: within("9s") });
+  const result = simulate({
+    ...base,
+    workload,
+    faults,
+    services: worker(),
+    test: "sold-out.mjs",
+    expect: within("9s"),
+  });
   expect([result.verdict, result.unchecked, Number(result.recoveryCalls) > 5]).toEqual(["pass", undefined, true]);
 });
 

@@ -6,7 +6,7 @@ const MAX_LINE_LENGTH = 200;
 
 /** Lines with counts: of pytest, Jest and Vitest, Cargo, RSpec and Minitest, and Mocha. */
 const COUNTS =
-  /^=* ?(\d+ \w+(, \d+ \w+)*|no tests ran) in [\d.]+s\b|^\s*Tests:? +\d+ |^test result: |^\d+ (examples?|runs|tests?), \d|^\s+\d+ (passing|failing)\b/;
+  /^=* ?(\d+ (x?failed|x?passed|skipped|deselected|errors?|warnings?)(, \d+ \w+)*|no tests ran) in [\d.]+s\b|^\s*Tests:? +\d+ |^test result: |^\d+ (examples?|runs|tests?), \d|^\s+\d+ (passing|failing)\b/;
 
 type Finding = "passed" | "failed" | "skipped";
 
