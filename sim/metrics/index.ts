@@ -22,7 +22,7 @@ import { LinkQueues } from "./link.ts";
 import { Messages } from "./messages.ts";
 import { type Invocation, type MetricMoment, type MetricValues } from "./metric.ts";
 import { isAnswer, Operations, type Tally } from "./operations.ts";
-import { availabilityValues, outageMoment } from "./outages/metrics.ts";
+import { availabilityValues, openWait, outageMoment } from "./outages/metrics.ts";
 import type { Outage } from "./outages/outage.ts";
 import { OutageTracker } from "./outages/tracker.ts";
 import { PartMetrics } from "./parts.ts";
@@ -205,7 +205,8 @@ export class Metrics implements TraceSink {
     reportCost(values, this.cost());
     for (const [name, value] of this.#extra) values[name] = value;
     for (const [name, info] of ofOutages) {
-      const reason = values[name] ? unfinished(info, { outages: this.outages() }) : undefined;
+      if (!values[name]) continue;
+      const reason = unfinished(info, { outages: this.outages() }) ?? openWait(name, this.#outages, nowNs);
       if (reason !== undefined) bounds[name] = reason;
     }
     return { values, bounds };

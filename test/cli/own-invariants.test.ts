@@ -2,12 +2,26 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { defineInvariant, explore, keyValueStore, protocols, raftWith, run, scenarios, scenarioText } from "../../sim/index.ts";
+import {
+  defineInvariant,
+  explore,
+  keyValueStore,
+  protocols,
+  raftWith,
+  run,
+  scenarios,
+  scenarioText,
+} from "../../sim/index.ts";
 import type { DrawnScenario, Invariant, RaftShown } from "../../sim/index.ts";
 import { splitbrain } from "./cli.ts";
 import { folderWith } from "./hunting.ts";
 
-const small = { protocol: "raft", duration: "1s", workload: { clients: 1, rate: "10/s" }, expect: { invariants: true } };
+const small = {
+  protocol: "raft",
+  duration: "1s",
+  workload: { clients: 1, rate: "10/s" },
+  expect: { invariants: true },
+};
 const restart = { ...small, nodes: 1, faults: [{ at: "700ms", for: "50ms", crash: "n1" }] };
 const noLeader = defineInvariant<RaftShown>("mine", (node) => node.role !== "leader");
 const moduleOf = (list: string): string => `import { defineInvariant } from "splitbrain";\nexport default ${list};\n`;
@@ -30,7 +44,10 @@ it("an invariant leaves the run unchanged, and its violation says what it read",
 it("a predicate can tell a restart from a change", () => {
   const invariants = [
     defineInvariant<RaftShown>("wrong", (node, { before }) => node.commitIndex >= before.commitIndex),
-    defineInvariant<RaftShown>("right", (node, { before, restarted }) => restarted || node.commitIndex >= before.commitIndex),
+    defineInvariant<RaftShown>(
+      "right",
+      (node, { before, restarted }) => restarted || node.commitIndex >= before.commitIndex,
+    ),
   ];
   expect(run(restart, { invariants }).violations).toMatchObject([
     { invariant: "wrong", message: expect.stringContaining("n1 restarted and has commitIndex 0 (was ") },
@@ -39,7 +56,10 @@ it("a predicate can tell a restart from a change", () => {
 
 it("a crashed leader is among `all`, and not among `up`", () => {
   const invariants = (["all", "up"] as const).map((nodes) =>
-    defineInvariant<RaftShown>(nodes, (_, context) => context[nodes].filter(({ role }) => role === "leader").length < 2),
+    defineInvariant<RaftShown>(
+      nodes,
+      (_, context) => context[nodes].filter(({ role }) => role === "leader").length < 2,
+    ),
   );
   const { violations } = run({ ...small, duration: "2s", faults: [{ at: "700ms", crash: "leader" }], invariants });
   expect(violations.map(({ invariant }) => invariant)).toEqual(["all"]);
@@ -59,7 +79,12 @@ it("a predicate that forgets to return does not pass", () => {
 it("a run warns about a misspelt field and an event that never occurred, but not about a field of leaders", () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
-  const idle: Invariant = { name: "idle", summary: "", begin: () => null, onEvent: { "snapshot.taken": () => undefined } };
+  const idle: Invariant = {
+    name: "idle",
+    summary: "",
+    begin: () => null,
+    onEvent: { "snapshot.taken": () => undefined },
+  };
   const invariants = [idle, defineInvariant("typo", (node) => node.commitIdx !== 3 && node.matchIndex !== 3)];
   expect(run(small, { invariants }).warnings).toEqual([
     "the invariant “idle” was never evaluated, so it tested nothing",

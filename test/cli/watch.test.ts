@@ -63,7 +63,11 @@ it("run --watch follows a scenario, its table and its modules' imports, with the
 });
 
 it("run --watch reloads what an async node imports", async () => {
-  const cwd = folderWith({ "editor/swap": "", "lib/boot.ts": "export const a = 1;", "s.yaml": scenario("protocol: ./mine.ts") });
+  const cwd = folderWith({
+    "editor/swap": "",
+    "lib/boot.ts": "export const a = 1;",
+    "s.yaml": scenario("protocol: ./mine.ts"),
+  });
   await splitbrain(["new", "node", "mine"], { cwd });
   save(cwd, "mine.ts", `import "./lib/boot.ts";\n${readFileSync(join(cwd, "mine.ts"), "utf8")}`);
   const { next, after } = watching(cwd, "s.yaml");

@@ -22,7 +22,8 @@ export function copyDeclarations(entries, from, to) {
     copied.add(target);
     const text = readFileSync(source, "utf8").replace(SPECIFIER, (written) => {
       // The declarations of `yaml` omit the extension, which an ES module such as ours must have.
-      const specifier = source.startsWith(YAML) && written.startsWith(".") && !/\.[jt]s$/.test(written) ? `${written}.js` : written;
+      const specifier =
+        source.startsWith(YAML) && written.startsWith(".") && !/\.[jt]s$/.test(written) ? `${written}.js` : written;
       if (/^\.\.?\/.*\.[jt]s$/.test(specifier))
         copy(declarationOf(join(dirname(source), specifier)), declarationOf(join(dirname(target), specifier)));
       if (specifier !== "yaml") return specifier;

@@ -48,10 +48,7 @@ export async function shrinkScenario(args: Args, terminal: Terminal): Promise<nu
   });
   const stop = (): ShrinkStop | undefined =>
     isInterrupted ? "interrupted" : performance.now() >= deadlineMs ? "time" : undefined;
-  const workers = new ShrinkWorkers(
-    { ...plan, ...plannedModules(loaded) },
-    settings,
-  );
+  const workers = new ShrinkWorkers({ ...plan, ...plannedModules(loaded) }, settings);
   try {
     expectManyRuns();
     const planned = { plan, registry: loaded.registry, loaded, slug };

@@ -5,7 +5,17 @@ import type { Invariant } from "../../protocol.ts";
 import type { ForbiddenError } from "../../runtime/forbidden.ts";
 import { EXAMPLE, invariantsProblem } from "../../scenario/protocol/own-invariants.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
-import { bundleModule, diagnosticAt, exportPlace, forbidden, frameOf, loadBundle, missingFile, ownFiles, type ModuleReference } from "./module.node.ts";
+import {
+  bundleModule,
+  diagnosticAt,
+  exportPlace,
+  forbidden,
+  frameOf,
+  loadBundle,
+  missingFile,
+  ownFiles,
+  type ModuleReference,
+} from "./module.node.ts";
 import { variablesIn } from "./outside-state.ts";
 import { invariantsPath } from "./scenario-source.ts";
 

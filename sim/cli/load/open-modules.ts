@@ -5,7 +5,11 @@ import { openInvariantsModule } from "./invariants-module.node.ts";
 import type { OwnModules } from "./load-scenario.ts";
 import { openProtocolModule } from "./module.node.ts";
 
-export async function openModules({ module, model, invariants }: Pick<CampaignPlan, keyof OwnModules>): Promise<OwnModules> {
+export async function openModules({
+  module,
+  model,
+  invariants,
+}: Pick<CampaignPlan, keyof OwnModules>): Promise<OwnModules> {
   return {
     module: module && (await openProtocolModule(module)),
     model: model && (await openModelModule(model)),

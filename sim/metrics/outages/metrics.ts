@@ -1,6 +1,7 @@
 /** Availability and outages as metrics. */
+import { MIN_AFFECTED } from "../../trace/outage.ts";
 import type { MetricInfo, MetricMoment, MetricValues } from "../metric.ts";
-import { lengthOf, type Outage } from "./outage.ts";
+import { lengthOf, MIN_PARTIAL_NS, type Outage } from "./outage.ts";
 import type { OutageTracker } from "./tracker.ts";
 
 const harm = (summary: string, scope?: MetricInfo["scope"]): MetricInfo => ({
@@ -41,6 +42,15 @@ export function availabilityValues(tracker: OutageTracker, outages: readonly Out
   };
   for (const [name, scope] of SCOPES) values[name] = tracker.clockOf(scope, nowNs)?.longestNs(nowNs) ?? null;
   return values;
+}
+
+/** Why a metric is a lower bound if its own wait never ended. That wait may be the end of a longer, partial outage. */
+export function openWait(metric: string, tracker: OutageTracker, nowNs: number): string | undefined {
+  const scope = SCOPES.get(metric);
+  const clock = scope && tracker.clockOf(scope, nowNs);
+  if (clock === undefined || clock.started < MIN_AFFECTED) return undefined;
+  const isOpen = clock.unfinishedNs(nowNs) >= Math.max(MIN_PARTIAL_NS, clock.longestNs(nowNs));
+  return isOpen ? "the longest time without a success never ended" : undefined;
 }
 
 /** The event with which the wait behind one of these metrics started. */

@@ -90,6 +90,9 @@ export function checkOwnInvariants(file: ScenarioFile, protocol: AnyProtocol, re
     }
     if (all.indexOf(name) !== all.lastIndexOf(name)) reader.report(spot, `two invariants are named “${name}”`);
     for (const event of Object.keys(onEvent).filter((one) => !events.includes(one)))
-      reader.report(spot, `“${name}” checks \`${event}\`, which is not an event of ${protocol.name}${didYouMean(event, events)}`);
+      reader.report(
+        spot,
+        `“${name}” checks \`${event}\`, which is not an event of ${protocol.name}${didYouMean(event, events)}`,
+      );
   }
 }

@@ -1,0 +1,168 @@
+/** What clients saw, as scenarios/guides/measuring.md defines it. */
+import { ms } from "../../../sim/protocol.ts";
+import {
+  ascending,
+  ofKind,
+  rankOf,
+  ratio,
+  statistic,
+  statistics,
+  type Figure,
+  type Figures,
+  type Operation,
+  type Recording,
+} from "./recording.ts";
+import { SLICE, SLO } from "./scenarios.ts";
+
+const completed = (operations: readonly Operation[]): Operation[] => operations.filter((one) => one.isCompleted);
+const times = (operations: readonly Operation[]): number[] => operations.map(({ took }) => took);
+
+export function operationCounts({ operations, events, nodeCount }: Recording): Figures {
+  const count = (...outcomes: string[]): number => operations.filter((one) => outcomes.includes(one.outcome)).length;
+  const sends = ofKind(events, "send");
+  const requests = sends.filter(({ node }) => node >= nodeCount);
+  const repeated = requests.filter(({ attempt, data }) => attempt > 1 && data.hedge !== true);
+  const redirected = repeated.filter(({ cause }) => {
+    const reply = events[cause]!.kind === "deliver" && sends.find(({ message }) => message === events[cause]!.message);
+    return reply && reply.data.type === "redirect" && typeof reply.data.to === "string";
+  });
+  return {
+    "operations.invoked": operations.length,
+    "operations.ok": count("ok"),
+    "operations.mismatch": count("mismatch"),
+    "operations.refused": count("refused"),
+    "operations.fail": count("fail"),
+    "operations.info": count("timeout", "pending"),
+    "operations.requests": requests.length,
+    "operations.hedges": requests.filter(({ data }) => data.hedge === true).length,
+    "operations.redirects": redirected.length,
+    "operations.retries": repeated.length - redirected.length,
+  };
+}
+
+function hanging({ operations, given }: Recording): Operation[] {
+  const firstFaultNs = Math.min(...given.faults.map(({ at }) => ms(at)));
+  const pending = operations.filter(({ outcome }) => outcome === "pending");
+  const peersOf = ({ f }: Operation): Operation[] => completed(operations).filter((one) => one.f === f);
+  const p90 = (one: Operation): number => statistic("p90", times(peersOf(one))) ?? 0;
+  const isQueued = (one: Operation): boolean => {
+    const inOrder = peersOf(one).toSorted((a, b) => a.end.id - b.end.id);
+    const early = inOrder.slice(0, 2 ** Math.floor(Math.log2(inOrder.length / 2)));
+    return one.took > Math.max(ms(100), p90(one), ...times(early));
+  };
+  const queued = pending.filter(isQueued);
+  const isBacklog = (waiting: Operation[], done: Operation[]) => waiting.length >= Math.max(10, done.length / 100);
+  if (isBacklog(queued, completed(operations))) return pending;
+  return pending.filter((one) => {
+    const peers = peersOf(one);
+    const healthy = peers.filter(({ end }) => end.time < firstFaultNs);
+    const usualNs = Math.max(p90(one), ...times(healthy.length < 10 ? peers : healthy));
+    const alike = queued.filter(({ f }) => f === one.f);
+    return isBacklog(alike, peers) || one.took > Math.max(ms(peers.length < 10 ? 1000 : 100), 2 * usualNs);
+  });
+}
+
+function latency(metric: string, operations: readonly Operation[], hung: readonly Operation[]): Figures {
+  const known = ascending(times(completed(operations)));
+  const waits = ascending(times(operations.filter((one) => one.outcome === "timeout" || hung.includes(one))));
+  const all = [...known, ...waits];
+  const figure = (name: string): Figure => {
+    if (waits.length === 0) return statistic(name, known);
+    const exact = name.startsWith("p") ? known[rankOf(name, all.length)] : undefined;
+    return exact ?? { atLeast: statistic(name, all)! };
+  };
+  return Object.fromEntries(
+    ["p50", "p95", "p99", "p999", "max", "mean"].map((name) => [`${metric}.${name}`, figure(name)]),
+  );
+}
+
+const written = ({ f, start }: Operation): unknown => (f === "cas" ? start.data[1] : start.data);
+
+/** The acknowledged writes that started after every write of this value had been acknowledged. */
+export function newerWrites(operations: readonly Operation[], key: string, value: unknown, nowId: number): Operation[] {
+  const writes = operations.filter(({ f, start }) => f !== "read" && start.key === key && start.id < nowId);
+  const sources = writes.filter((one) => written(one) === value && one.end.kind !== "fail");
+  const sinceId = Math.max(...sources.map(({ outcome, end }) => (outcome === "ok" ? end.id : Infinity)));
+  return writes.filter(({ outcome, start }) => outcome === "ok" && start.id > sinceId);
+}
+
+function staleness({ operations, given }: Recording, chosen: readonly Operation[]): Figures {
+  if (!["raft", "lww-register", "quorum-store"].includes(given.protocol)) return {};
+  const readsIn = (some: readonly Operation[]) =>
+    completed(some)
+      .filter(({ f }) => f === "read")
+      .map(({ start, end }) => {
+        const missed = newerWrites(operations, start.key, end.data, end.id).filter((one) => one.end.id < start.id);
+        return { versions: missed.length, ns: Math.max(0, ...missed.map((one) => start.time - one.end.time)) };
+      });
+  const reads = readsIn(chosen);
+  const behind = (least: number) => ratio(reads.filter(({ versions }) => versions >= least).length, reads.length);
+  const figures = {
+    "staleness.share": behind(1),
+    ...Object.fromEntries([2, 3, 5, 10].map((least) => [`staleness.behind${least}`, behind(least)])),
+    ...statistics(
+      "staleness.time",
+      ["p50", "p99", "max"],
+      reads.map(({ ns }) => ns),
+    ),
+    ...statistics(
+      "staleness.versions",
+      ["p50", "p99", "max"],
+      reads.map(({ versions }) => versions),
+    ),
+  };
+  if (given.workload["values"] === undefined || readsIn(operations).every(({ versions }) => versions === 0))
+    return figures;
+  return Object.fromEntries(
+    Object.entries(figures).map(([name, atLeast]) => [name, atLeast === null ? null : { atLeast }]),
+  );
+}
+
+/** The whole workload, a region, a period, and both together. */
+export function clientFigures(recording: Recording): Figures {
+  const { operations, given } = recording;
+  const hung = hanging(recording);
+  const firstResponseNs = Math.min(...completed(operations).map(({ end }) => end.time));
+  const shiftNs =
+    given.warmup > 0 ? 0 : Math.min(firstResponseNs, ms(given.until) / 10, ms(given.duration - given.until));
+  const slice = (suffix: string, clients: readonly string[], period?: typeof SLICE) => {
+    const [fromNs, untilNs] = [ms(period?.from ?? given.warmup), ms(period?.until ?? given.until)];
+    const theirs = operations.filter(({ client }) => clients.includes(client));
+    const chosen = theirs.filter(({ start }) => start.time >= fromNs && start.time < untilNs);
+    const movedNs = period === undefined ? shiftNs : 0;
+    const [firstNs, lastNs] = [fromNs + movedNs, untilNs + movedNs];
+    const responses = completed(theirs).filter(({ end }) => end.time >= firstNs && end.time < lastNs);
+    const byKind = ["read", "write", "cas"].map((f) =>
+      latency(
+        `latency.${f}`,
+        chosen.filter((one) => one.f === f),
+        hung,
+      ),
+    );
+    const figures: Figures = {
+      availability: ratio(completed(chosen).length, chosen.length),
+      "operations.perSecond": chosen.length === 0 ? undefined : (1e9 * responses.length) / (lastNs - firstNs),
+      ...Object.assign(latency("latency", chosen, hung), ...byKind),
+      ...staleness(recording, chosen),
+    };
+    return Object.entries(figures).map(([name, value]) => [name + suffix, value]);
+  };
+  return Object.fromEntries([
+    ...slice("", ["c1", "c2", "c3"]),
+    ...slice("@eu", ["c1", "c2"]),
+    ...slice("@middle", ["c1", "c2", "c3"], SLICE),
+    ...slice("@middle.us", ["c3"], SLICE),
+  ]);
+}
+
+export function slo({ operations, given }: Recording): Figures {
+  const isLate = ({ took }: Operation): boolean => took > ms(SLO.latency);
+  const counted = operations.filter((one) => one.outcome !== "pending" || isLate(one));
+  const attainment = completed(counted).filter((one) => !isLate(one)).length / counted.length;
+  const burnRate = (1 - attainment) / (1 - SLO.objective);
+  return {
+    "slo.attainment": attainment,
+    "slo.burnRate": burnRate,
+    "slo.budgetSpent": (burnRate * given.until) / SLO.window,
+  };
+}

@@ -1,0 +1,131 @@
+/** What the nodes did, as scenarios/reference.md defines it. */
+import { ms } from "../../../sim/protocol.ts";
+import { newerWrites } from "./clients.ts";
+import { emitted, ofKind, statistic, statistics, type Figures, type NodeState, type Recording } from "./recording.ts";
+
+const isRunning = ({ isUp, isPaused }: NodeState): boolean => isUp && !isPaused;
+
+/** The nodes at each multiple of an interval. */
+export function samplesOf({ given, events, states }: Recording, everyMs: number) {
+  return Array.from({ length: Math.floor(given.duration / everyMs) }, (_, index) => {
+    const timeNs = ms((index + 1) * everyMs);
+    return { timeNs, nodes: states[events.findLastIndex(({ time }) => time < timeNs)]! };
+  });
+}
+
+export const lastFaultNs = ({ events }: Recording): number =>
+  ofKind(events, "fault", "faultEnd").findLast(({ fault }, _, all) => all.find((one) => one.fault === fault)!.data.did)
+    ?.time ?? 0;
+
+export const clusterCounts = ({ events }: Recording): Figures => ({
+  "elections.started": emitted(events, "election.started").length,
+  "leader.changes": emitted(events, "election.won").length,
+  "faults.begun": ofKind(events, "fault").filter(({ data }) => data.did).length,
+  "nodes.crashes": ofKind(events, "crash").length,
+});
+
+export const processes = ({ events, lines }: Recording): Figures => ({
+  "process.crashes": ofKind(events, "crash").filter(({ fault }) => fault === -1).length,
+  "process.defects": lines.filter((line) => line.includes("TypeError")).length,
+});
+
+/** By event: whether a running leader has a quorum of followers that it can reach, and that have not given up on it. */
+function hasLeader({ given, names, events, states }: Recording): boolean[] {
+  const heard = names.map(() => new Set(names.keys()));
+  return events.map(({ id, time, kind, name, node, peer }) => {
+    if (kind === "emit" && name === "election.started") heard[node]!.clear();
+    if (kind === "deliver") heard[node]!.add(peer);
+    const active = given.faults.filter((one) => ms(one.at) <= time && time < ms(one.at + (one.for ?? 1e6)));
+    const isReachable = (state: NodeState, index: number): boolean =>
+      isRunning(state) && !active.some((fault) => fault["isolate"] === names[index]);
+    return states[id]!.some((leader, at, all) => {
+      const quorum = all.filter((one, index) => isReachable(one, index) && (index === at || heard[index]!.has(at)));
+      return leader.shown?.role === "leader" && isReachable(leader, at) && quorum.length > all.length / 2;
+    });
+  });
+}
+
+export function elections(recording: Recording): Figures {
+  const { given, events } = recording;
+  // The manual does not say when a slow or lossy link counts as working again.
+  if (given.protocol !== "raft" || ["connections", "overload", "bad network"].includes(given.family)) return {};
+  const wins = emitted(events, "election.won").map(({ time }) => time);
+  const gaps: { readonly ns: number; readonly isElection: boolean }[] = [];
+  let sinceNs: number | undefined = 0;
+  for (const [id, isLed] of hasLeader(recording).entries()) {
+    const { time } = events[id]!;
+    if (isLed && sinceNs !== undefined) gaps.push({ ns: time - sinceNs, isElection: wins.includes(time) });
+    sinceNs = isLed ? undefined : (sinceNs ?? time);
+  }
+  const won = gaps.filter(({ isElection }) => isElection).map(({ ns }) => ns);
+  const longest = Math.max(...gaps.map(({ ns }) => ns));
+  if (sinceNs === undefined)
+    return {
+      "election.time": won.at(-1),
+      ...statistics("election.time", ["p50", "p99"], won),
+      "election.time.max": longest,
+    };
+  const openNs = ms(given.duration) - sinceNs;
+  return { "election.time": { atLeast: openNs }, "election.time.max": { atLeast: Math.max(longest, openNs) } };
+}
+
+export function replication(recording: Recording): Figures {
+  if (recording.given.protocol !== "raft") return {};
+  const handlers = ofKind(recording.events, "boot", "deliver", "timer").filter(
+    ({ node }) => node < recording.nodeCount,
+  );
+  const periodOf = (index: number): number => Math.floor((handlers[index]?.time ?? -1) / ms(100));
+  const samples = handlers.filter((_, at) => periodOf(at) > periodOf(at - 1)).map(({ id }) => recording.states[id]!);
+  const lags = samples.flatMap((nodes, at) => {
+    const leaders = nodes.filter(({ isUp, shown }) => isUp && shown.role === "leader");
+    const [leader] = leaders.toSorted((a, b) => b.shown.commitIndex - a.shown.commitIndex);
+    if (leader === undefined) return [];
+    const sampled = (node: number): number =>
+      samples.slice(0, at + 1).findLast((one) => one[node]!.isUp)?.[node]!.shown.commitIndex ?? 0;
+    return nodes.flatMap((one, node) => (one === leader ? [] : Math.max(0, leader.shown.commitIndex - sampled(node))));
+  });
+  return {
+    ...statistics("follower.lag", ["p50", "p99", "max"], lags),
+    "log.entries.max": statistic(
+      "max",
+      samples.flat().map(({ isUp, shown }) => (isUp ? shown.log.length : 0)),
+    ),
+  };
+}
+
+/** The register shows all of its data, so the trace is enough to compare its replicas. */
+export function replicas(recording: Recording): Figures {
+  const { given, events, states, operations } = recording;
+  if (given.protocol !== "lww-register") return {};
+  const writes = operations.filter(({ f }) => f === "write");
+  const keys = [...new Set(writes.map(({ start }) => start.key))];
+  const copies = (nodes: readonly NodeState[], key: string) =>
+    nodes.filter(({ isUp }) => isUp).map(({ shown }) => shown.registers[key]);
+  const differ = (nodes: readonly NodeState[]): boolean =>
+    keys.some((key) => new Set(copies(nodes, key).map((copy) => JSON.stringify(copy))).size > 1);
+  const settledNs = Math.max(
+    lastFaultNs(recording),
+    ...writes.map(({ end, isCompleted }) => (isCompleted ? end.time : Math.min(end.time, ms(given.until)))),
+  );
+  const agreedNs = events[states.findLastIndex(differ) + 1]?.time;
+  const isLost = (key: string): boolean =>
+    copies(states.at(-1)!, key).every((copy) => newerWrites(operations, key, copy?.value, Infinity).length > 0);
+  const open = settledNs < ms(given.duration) ? { atLeast: ms(given.duration) - settledNs } : null;
+  return {
+    "convergence.time": agreedNs === undefined ? open : Math.max(0, agreedNs - settledNs),
+    "writes.lost": keys.filter(isLost).length,
+  };
+}
+
+export function twins({ given, names, events }: Recording): Figures {
+  const delivered = ofKind(events, "deliver").map(({ message }) => message);
+  const votesOf = (sender: string) =>
+    ofKind(events, "send")
+      .filter(({ node, name, message }) => names[node] === sender && name === "Vote" && delivered.includes(message))
+      .map(({ data }) => data);
+  const name = given.faults[0]!["twin"] as string;
+  const pairs = votesOf(name).flatMap((a) =>
+    votesOf(`${name}-twin`).filter((b) => a.view === b.view && a.block !== b.block),
+  );
+  return { "twins.equivocations": pairs.length };
+}
