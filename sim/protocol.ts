@@ -25,7 +25,6 @@ import { changed, replaced, type Upgrade } from "./protocol/version.ts";
 
 export { equal } from "./data/equal.ts";
 export { Log } from "./data/log.ts";
-export { changedEntries, recordValues } from "./data/noted-record.ts";
 export { SortedMap, type MapChange } from "./data/sorted-map.ts";
 export { ms, seconds, us } from "./kernel/time.ts";
 export * from "./protocol/client.ts";
@@ -33,7 +32,7 @@ export type { TimelineEntry, TimelineWording } from "./protocol/timeline.ts";
 export { copyState } from "./protocol/copy-state.ts";
 export type { Drawn, DrawnLog, DrawnPartitions, DrawnQueue, DrawnReplicas } from "./protocol/drawn.ts";
 export { defineClientKinds, type ClientKindDefinition } from "./protocol/client-kinds.ts";
-export type { Breach, Invariant, View } from "./protocol/invariant.ts";
+export * from "./protocol/invariant.ts";
 export { sample, type Distribution } from "./protocol/sample.ts";
 export type { EventMetric, MetricKind, Observation, Observer } from "./protocol/metric.ts";
 export type { Bounds, Explorable, GoalView } from "./protocol/explore.ts";

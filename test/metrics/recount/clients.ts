@@ -40,17 +40,25 @@ export function operationCounts({ operations, events, nodeCount }: Recording): F
   };
 }
 
+/** The slowest of the first quarter to half. */
+function slowestEarly(operations: readonly Operation[]): number {
+  const inOrder = operations.toSorted((a, b) => a.end.id - b.end.id);
+  return Math.max(0, ...times(inOrder.slice(0, 2 ** Math.floor(Math.log2(inOrder.length / 2)))));
+}
+
+function hasKeptUp({ operations, given }: Recording): boolean {
+  if (given.warmup > 0 || operations.some((one) => !one.isCompleted)) return false;
+  const late = operations.filter(({ end }) => end.time >= ms(given.until));
+  const earlier = ({ f, end }: Operation) => operations.filter((one) => one.f === f && one.end.id < end.id);
+  return late.filter((one) => one.took > slowestEarly(earlier(one))).length <= Math.max(2, late.length / 2);
+}
+
 function hanging({ operations, given }: Recording): Operation[] {
   const firstFaultNs = Math.min(...given.faults.map(({ at }) => ms(at)));
   const pending = operations.filter(({ outcome }) => outcome === "pending");
   const peersOf = ({ f }: Operation): Operation[] => completed(operations).filter((one) => one.f === f);
   const p90 = (one: Operation): number => statistic("p90", times(peersOf(one))) ?? 0;
-  const isQueued = (one: Operation): boolean => {
-    const inOrder = peersOf(one).toSorted((a, b) => a.end.id - b.end.id);
-    const early = inOrder.slice(0, 2 ** Math.floor(Math.log2(inOrder.length / 2)));
-    return one.took > Math.max(ms(100), p90(one), ...times(early));
-  };
-  const queued = pending.filter(isQueued);
+  const queued = pending.filter((one) => one.took > Math.max(ms(100), p90(one), slowestEarly(peersOf(one))));
   const isBacklog = (waiting: Operation[], done: Operation[]) => waiting.length >= Math.max(10, done.length / 100);
   if (isBacklog(queued, completed(operations))) return pending;
   return pending.filter((one) => {
@@ -58,7 +66,8 @@ function hanging({ operations, given }: Recording): Operation[] {
     const healthy = peers.filter(({ end }) => end.time < firstFaultNs);
     const usualNs = Math.max(p90(one), ...times(healthy.length < 10 ? peers : healthy));
     const alike = queued.filter(({ f }) => f === one.f);
-    return isBacklog(alike, peers) || one.took > Math.max(ms(peers.length < 10 ? 1000 : 100), 2 * usualNs);
+    const leastNs = ms(peers.length < 10 || given.faults.length === 0 ? 1000 : 100);
+    return isBacklog(alike, peers) || one.took > Math.max(leastNs, 2 * usualNs);
   });
 }
 
@@ -131,7 +140,8 @@ export function clientFigures(recording: Recording): Figures {
     const chosen = theirs.filter(({ start }) => start.time >= fromNs && start.time < untilNs);
     const movedNs = period === undefined ? shiftNs : 0;
     const [firstNs, lastNs] = [fromNs + movedNs, untilNs + movedNs];
-    const responses = completed(theirs).filter(({ end }) => end.time >= firstNs && end.time < lastNs);
+    const countsAll = period === undefined && hasKeptUp(recording);
+    const responses = completed(theirs).filter(({ end }) => countsAll || (end.time >= firstNs && end.time < lastNs));
     const byKind = ["read", "write", "cas"].map((f) =>
       latency(
         `latency.${f}`,
