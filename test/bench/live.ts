@@ -1,6 +1,6 @@
 /** How long an action takes to show in a live cluster: at the start, and after ten minutes of play. */
 import { join } from "node:path";
-import { chromium } from "playwright-core";
+import { chromium, type Browser, type Page } from "playwright-core";
 import { protocols } from "../../protocols/index.ts";
 import { findChromium } from "../../sim/cli/view/chromium.ts";
 import { serve } from "../../sim/cli/view/serve.ts";
@@ -11,7 +11,7 @@ import { actionFor } from "../viz/live/play.ts";
 import { busyWords } from "./frames.ts";
 import { median } from "./median.ts";
 
-const SAMPLES = 15;
+const SAMPLES = 9;
 const PLAYS = [
   { label: "raft, at the start", names: ["raft"], seconds: 0, speed: 1 / 25 },
   { label: "raft, 10 minutes at the default speed", names: ["raft"], seconds: 600, speed: 1 / 25 },
@@ -46,8 +46,6 @@ function cpuMs(act: () => void): number {
 /** Runs in the page: from a click on Write until the frame that lists it has been rendered. */
 async function timeWrite(): Promise<number> {
   const painted = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
-  document.querySelector<HTMLElement>(".live-disc")!.click();
-  await painted();
   const start = performance.now();
   await new Promise((resolve) => {
     new MutationObserver(resolve).observe(document.querySelector(".live-steps ol")!, { childList: true });
@@ -57,11 +55,28 @@ async function timeWrite(): Promise<number> {
   return performance.now() - start;
 }
 
+/** The median and the slowest time, and the mean CPU time of all the browser's processes, which load affects less. */
+async function timeWrites(browser: Browser, page: Page): Promise<number[]> {
+  const system = await browser.newBrowserCDPSession();
+  const usedMs = async (): Promise<number> =>
+    (await system.send("SystemInfo.getProcessInfo")).processInfo.reduce((sum, { cpuTime }) => sum + 1000 * cpuTime, 0);
+  const times: number[] = [];
+  let totalMs = 0;
+  while (times.length < SAMPLES) {
+    await page.locator(".live-disc").first().click();
+    await page.locator(".is-calls button").first().hover();
+    const before = await usedMs();
+    times.push(await page.evaluate(timeWrite));
+    totalMs += (await usedMs()) - before;
+  }
+  return [median(times), Math.max(...times), totalMs / SAMPLES];
+}
+
 export async function printLive(root: string, row: (...cells: string[]) => void): Promise<void> {
   const executablePath = findChromium();
   if (executablePath === undefined) throw new Error("no Chromium was found: install one, or set CHROME_PATH");
   console.log(`\nFrom a click to the frame that shows it, on five nodes (goal: 100 ms; ${busyWords()})\n`);
-  row("", "actions", "median, ms", "slowest, ms", "undo CPU, ms");
+  row("", "actions", "median, ms", "slowest, ms", "CPU, ms", "undo CPU, ms");
   const server = await serve({ viewer: join(root, ".dist/viewer"), trace: () => undefined, port: 0 });
   const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-gpu"] });
   try {
@@ -75,9 +90,7 @@ export async function printLive(root: string, row: (...cells: string[]) => void)
         `${server.url}#${await fragmentOf({ setups: sides.map(({ protocol }) => ({ protocol })), actions, now })}`,
       );
       await page.waitForSelector(".live-disc[aria-label]");
-      const times: number[] = [];
-      while (times.length < SAMPLES) times.push(await page.evaluate(timeWrite));
-      row(play.label, ...[actions.length, median(times), Math.max(...times), undoMs].map((one) => one.toFixed(0)));
+      row(play.label, ...[actions.length, ...(await timeWrites(browser, page)), undoMs].map((one) => one.toFixed(0)));
     }
   } finally {
     await browser.close();

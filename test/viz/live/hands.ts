@@ -1,9 +1,13 @@
 /** Operates the live page as a user does. */
-import type { Locator, Page } from "playwright-core";
+import type { BrowserContextOptions, Locator, Page } from "playwright-core";
 import { drawn } from "../idle.ts";
 
 /** With reduced motion a session starts paused, so time passes only when a test skips ahead. */
-export const LAPTOP = { viewport: { width: 1366, height: 768 }, reducedMotion: "reduce" } as const;
+export const LAPTOP = {
+  viewport: { width: 1366, height: 768 },
+  reducedMotion: "reduce",
+  storageState: { cookies: [], origins: [] },
+} satisfies BrowserContextOptions;
 export const PHONE = { ...LAPTOP, viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true } as const;
 
 export async function open(page: Page, url: string): Promise<void> {

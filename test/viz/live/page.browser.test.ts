@@ -223,6 +223,7 @@ browserTest(
     await skip(page, 2);
     await at(page, follower!, "Write k1");
     await skip(page);
+    await at(page, follower!, "Read k1");
     await at(page, leader!, "Read k1");
     await skip(page, 2);
     expect(await page.locator(".live-cell.is-conflict").allTextContents()).toEqual([expect.stringMatching(/k1 = 1$/)]);

@@ -21,10 +21,11 @@ const STORES: readonly unknown[] = ["kv", "register", "counter", "set"];
 
 /** The consistency levels that any side asks for, as far as each side's model can be checked for them. */
 export function levelsOf(sides: readonly Prepared[]): string[][] {
-  const wanted = sides.flatMap(({ parseWith }) => {
+  const wanted = sides.flatMap(({ parseWith, writeStep }) => {
     const { promised = [], model } = parseWith({ expect: undefined });
     const own = promised.flatMap(({ expectation }) => (expectation.type === "consistency" ? [expectation.level] : []));
-    return [...(STORES.includes(model) ? ["linearizable"] : []), ...own.filter((level) => !AT_END.includes(level))];
+    const usual = STORES.includes(model) ? ["linearizable"] : writeStep === undefined ? [] : ["serializable"];
+    return [...usual, ...own.filter((level) => !AT_END.includes(level))];
   });
   return sides.map((side) => [...new Set(wanted)].filter((level) => accepts(side, level)));
 }
