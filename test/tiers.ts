@@ -18,7 +18,7 @@ export const LONG = Object.entries({
   protocols: "mutants questions causal-store/visibility workflow/questions",
   readme: "commands",
   scenario: "boundaries drawn-texts incident",
-  viz: "survey",
+  viz: "live/replay survey",
   wording: "garbled",
 }).flatMap(([folder, names]) => names.split(" ").map((name) => `test/${folder}/${name}.test.ts`));
 

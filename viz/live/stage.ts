@@ -164,7 +164,8 @@ export class Stage {
 
   /** A pressed message stops, so that the click which follows still hits it. */
   #messageButton(id: number): HTMLElement {
-    const pointerdown = (): void => {
+    const pointerdown = ({ pointerId }: PointerEvent): void => {
+      button.setPointerCapture(pointerId);
       const pressed = new AbortController();
       this.#player.hold(pressed, true);
       pressed.signal.addEventListener("abort", () => this.#player.hold(pressed, false));

@@ -1,13 +1,10 @@
 /** Operates the live page as a user does. */
-import type { BrowserContextOptions, Locator, Page } from "playwright-core";
+import type { Locator, Page } from "playwright-core";
 import { drawn } from "../idle.ts";
+import { FIRST_VISIT } from "../panes.ts";
 
 /** With reduced motion a session starts paused, so time passes only when a test skips ahead. */
-export const LAPTOP = {
-  viewport: { width: 1366, height: 768 },
-  reducedMotion: "reduce",
-  storageState: { cookies: [], origins: [] },
-} satisfies BrowserContextOptions;
+export const LAPTOP = { ...FIRST_VISIT, reducedMotion: "reduce" } as const;
 export const PHONE = { ...LAPTOP, viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true } as const;
 
 export async function open(page: Page, url: string): Promise<void> {

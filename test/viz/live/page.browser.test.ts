@@ -161,6 +161,22 @@ browserTest(
 );
 
 browserTest(
+  "a session plays by itself, and stands still while a menu is open",
+  async (page) => {
+    await page.goto(`${base}#live=raft`);
+    await page.waitForSelector(".live-message");
+    await node(page, "n1").press("Enter");
+    // This returns only if the page has stopped advancing.
+    await drawn(page);
+    const held = (await page.textContent(".live-now"))!;
+    await page.keyboard.press("Escape");
+    await page.locator(".live-now", { hasNotText: held }).waitFor();
+    expect(parseFloat((await page.textContent(".live-now"))!)).toBeGreaterThan(parseFloat(held));
+  },
+  { ...LAPTOP, reducedMotion: "no-preference" },
+);
+
+browserTest(
   "a damaged link and an unknown protocol are explained",
   async (page) => {
     await page.goto(`${base}#session=abc`);

@@ -50,6 +50,12 @@ test("a write whose only replica is down is not lost, but it is once that disk i
   expect([result.verdict, result.metrics["writes.lost"]]).toEqual(["fail", 1]);
 });
 
+test("the story says when an action had no effect", () => {
+  const fire: Action = { type: "fire", side: 0, slot: 0, timer: "gossip", key: "" };
+  const { steps } = played([register], fire, { type: "crash", slot: 0 }, fire).frame();
+  expect(steps.map(({ text }) => text.endsWith("(no effect)"))).toEqual([false, false, true]);
+});
+
 test("a key is compared only among its replicas", () => {
   const { nodes } = played([{ protocol: "quorum-store", options: { N: 3 } }], call("write", 0)).frame().sides[0]!;
   expect(nodes.filter(({ value }) => value === "k1 = 1")).toHaveLength(3);

@@ -27,7 +27,10 @@ export class LiveCluster {
   readonly calls = new Map<number, Call>();
   /** The `send` events of the messages in flight, by message. */
   readonly sends = new Map<number, TraceEvent>();
+  /** The times of the actions that found nothing to act on, as when they are repeated with other options. */
+  readonly ineffective = new Set<number>();
   historyLength = 0;
+  #actionAt = 0;
   readonly #encoder: TraceEncoder;
   readonly #tracker = new Calls(() => this.world);
   readonly #faults = new LiveFaults();
@@ -50,6 +53,7 @@ export class LiveCluster {
     const { kind, message } = event;
     if (kind === "send") this.sends.set(message, { ...event });
     else if (kind === "deliver" || kind === "drop") this.sends.delete(message);
+    else if (kind === "fault" && Object(event.data).did === false) this.ineffective.add(this.#actionAt);
     else if (kind === "invoke" || kind === "ok" || kind === "fail" || kind === "info") this.historyLength += 1;
   }
 
@@ -80,6 +84,7 @@ export class LiveCluster {
    */
   apply(action: TimedAction): void {
     let { at } = action;
+    this.#actionAt = at;
     for (this.advanceTo(at - 1); this.world.nextEventAt === at; at += 1) this.advanceTo(at);
     this.advanceTo(at);
     if (action.type === "call") return this.#call(action);

@@ -16,7 +16,8 @@ export function stepsOf(actions: readonly TimedAction[], sides: readonly Side[])
     const nameOf = (slot: number) => named.map(({ cluster }) => cluster.nodeAt(slot)).find(Boolean) ?? "no node";
     const outcomes = action.type === "call" && sides.map((side) => side.outcomeOf(side.cluster.calls.get(at)));
     const side = "side" in action && { side: action.side };
-    return { at, kind: "action", text: actionText(action, nameOf), ...side, ...(outcomes && { outcomes }) };
+    const note = named.every(({ cluster }) => cluster.ineffective.has(at)) ? " (no effect)" : "";
+    return { at, kind: "action", text: actionText(action, nameOf) + note, ...side, ...(outcomes && { outcomes }) };
   });
   const starts = [...(actions.length > MOST_ACTIONS ? [] : [0]), ...own.map(({ at }) => at)];
   const others = sides.flatMap((one, side) => {
