@@ -12,7 +12,7 @@ export const LONG = Object.entries({
   alerts: "hunt",
   campaign: "arbitraries fair first-protocols pool swarm",
   check: "drawn-texts fast lattice verified views",
-  cli: "budgets hunt hunt-mutants hunt-resume hunt-swarm output-paths shrink-message stand-alone stored-journals watch",
+  cli: "budgets five-regions hunt hunt-mutants hunt-resume hunt-swarm output-paths shrink-message stand-alone stored-journals watch",
   explore: "agreement",
   metrics: "recount",
   protocols: "mutants questions causal-store/visibility workflow/questions",
