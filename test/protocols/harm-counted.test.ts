@@ -153,7 +153,22 @@ faults: [{ at: 50s, isolate: worker-1 }]`,
   },
 };
 
-const cases = { outages, lostWrites, jobs, records, workflows };
+/** Each instance of the leader has its own client, and a quorum with one correct node. */
+const twins: Case = {
+  scenario: `protocol: hotstuff
+nodes: 4
+duration: 1s
+workload: { clients: 2, rate: 20/s, until: 500ms }
+faults: [{ at: 0s, twin: [n1, n2] }, { at: 0s, partition: [[n1, n2, n3, c1], [n1-twin, n2-twin, n4, c2]] }]`,
+  counts: {
+    "twins.equivocations"(run) {
+      const blocks = run.sent<{ block: { id: string; round: number } }>("Propose").map(({ data }) => data.block);
+      return distinct(blocks.map(({ id }) => id)) - distinct(blocks.map(({ round }) => round));
+    },
+  },
+};
+
+const cases = { twins, outages, lostWrites, jobs, records, workflows };
 
 test.each(Object.entries(cases))("%s: each metric equals an independent count", (_, { scenario, counts }) => {
   const run = record(parse(`version: 1\n${scenario}\nexpect: { invariants: off }`));

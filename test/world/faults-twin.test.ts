@@ -69,6 +69,12 @@ test("invariants and convergence leave out both instances, but not the other nod
   expect(expectations.find(({ name }) => name === "converged")?.verdict).toBe("pass");
 });
 
+test("an invariant that throws names the instances that it does not see", () => {
+  const invariant = { name: "origins", summary: "", begin: () => null, onChange: (memory: any) => memory.n1 };
+  const { violations } = play({ faults: [twin] }, { ...broadcast, invariants: [invariant] });
+  expect(violations[0]?.message).toContain("it may rely on seeing n1 and n1-twin");
+});
+
 const bySubject = (m: any) => ({ [m.value]: true });
 test.each([
   ["the same inputs", [], undefined, 0, /no twin equivocated/],

@@ -54,7 +54,8 @@ class StatePanel implements Panel {
     const fields = view.run.story.fields.filter((field) => field.shape !== "scalar");
     const names: (string | undefined)[] = [...fields.filter((field) => field.shape === "log"), ...fields.filter((field) => field.shape === "record")].map((field) => field.name);
     const { overviewTabs } = view.run;
-    this.#choice.append(...[...overviewTabs, ...names, undefined].map((tab) => new Option(tabTitle(tab), tab ?? "")));
+    const title = (tab: string | undefined): string => (tab === GRAPH_TAB ? graphTitle(view) : tabTitle(tab));
+    this.#choice.append(...[...overviewTabs, ...names, undefined].map((tab) => new Option(title(tab), tab ?? "")));
     this.#choice.addEventListener("change", () => view.session.setTab(this.#choice.value || undefined));
     // A tab for each partition's log would fill the panel.
     const hasOverview = overviewTabs.some((tab) => tab !== CLIENTS_TAB);
@@ -62,7 +63,7 @@ class StatePanel implements Panel {
     this.#tabs = [...overviewTabs, ...names, undefined].map((field) => ({
       field,
       button: h("button", { type: "button", role: "tab", click: () => view.session.setTab(field) },
-        tabTitle(field)),
+        title(field)),
     }));
     this.element = h("section", { class: "panel state", "aria-label": "Node state" },
       h("div", { class: "panel-head" }, h("h2", {}, "State"), h("div", { class: "segmented", role: "tablist" }, ...this.#tabs.map((tab) => tab.button)), this.#menu, this.#choice),

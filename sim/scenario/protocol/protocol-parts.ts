@@ -14,6 +14,7 @@ import { wrongWork } from "./work-mistakes.ts";
 import { isOwnModel } from "./own-model.ts";
 import { operationsOf } from "../workload/operations.ts";
 import { readPromises } from "./promises.ts";
+import { twinsField } from "./twins.ts";
 import { realSystemFields } from "./real-system.ts";
 import type { ShapeOf } from "../reading/shape.ts";
 
@@ -146,12 +147,7 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
     check: (value) => Array.isArray(value) && value.every((item) => item === "join" || item === "leave"),
     must: 'a list of the supported membership changes: "join", "leave"',
   },
-  twins: {
-    check: (value) =>
-      isRecord(value) &&
-      Object.entries(value).every(([key, one]) => ["tolerated", "claims"].includes(key) && isFunction(one)),
-    must: "an object with the functions `tolerated`, `claims` or both",
-  },
+  twins: twinsField,
   swarm: { check: isRecord, must: "an object that says how hunts may vary the protocol: swarm: { nodes: [3, 5] }" },
   explore: {
     check: isExplorable,

@@ -1,0 +1,8 @@
+/** What a protocol's `twins` must be. */
+export const twinsField = {
+  check: (value: unknown): boolean =>
+    typeof value === "object" &&
+    value !== null &&
+    Object.entries(value).every(([key, one]) => ["tolerated", "claims"].includes(key) && typeof one === "function"),
+  must: "an object with the functions `tolerated`, `claims` or both",
+};
