@@ -5,7 +5,10 @@ import type { EPaxosCtx } from "./context.ts";
 import { includes } from "./dependencies.ts";
 import { commitOf, discover } from "./instances.ts";
 import type { CatchUp, Heartbeat } from "./messages.ts";
+import { thenResume } from "./recovery.ts";
 import type { State } from "./state.ts";
+
+const learn = thenResume(onCommit);
 
 export function onHeartbeatTimeout(state: State, ctx: EPaxosCtx): void {
   const offset = 1 + (state.heartbeats++ % ctx.peers.length);
@@ -27,6 +30,6 @@ export function onHeartbeat(state: State, { known, missing }: Heartbeat, from: N
 
 export function onCatchUp(state: State, { commits }: CatchUp, from: NodeId, ctx: EPaxosCtx): void {
   const news = commits.filter(({ id }) => state.open.has(id));
-  for (const commit of news) onCommit(state, commit, from, ctx);
+  for (const commit of news) learn(state, commit, from, ctx);
   if (news.length > ctx.options.maxEntries / 2) sendHeartbeat(state, from, ctx);
 }

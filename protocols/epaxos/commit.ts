@@ -7,7 +7,6 @@ import { conflictsIn, idOf, union, type Deps, type Id } from "./dependencies.ts"
 import { executeAfter } from "./execution.ts";
 import { roundOf, startRound, update } from "./instances.ts";
 import type { Accept, AcceptOK, Commit, PreAccept, PreAcceptOK } from "./messages.ts";
-import { resumeWaiting } from "./recovery.ts";
 import { instanceOf, type Decision, type Instance, type State, type Submission } from "./state.ts";
 
 export type Path = "fast" | "slow" | "recovered";
@@ -133,5 +132,4 @@ function afterCommit(state: State, id: Id, path: Path, ctx: EPaxosCtx): void {
     }
   }
   executeAfter(state, id, ctx);
-  resumeWaiting(state, ctx);
 }

@@ -8,13 +8,15 @@ export type Id = string;
 export const idOf = (coordinator: NodeId, number: number): Id => `${coordinator}.${number}`;
 export const coordinatorOf = (id: Id): NodeId => id.slice(0, id.lastIndexOf("."));
 export const numberOf = (id: Id): number => Number(id.slice(id.lastIndexOf(".") + 1));
+export const inOrder = (ids: readonly Id[]): Id[] =>
+  [...ids].sort((a, b) => numberOf(a) - numberOf(b) || (a < b ? -1 : 1));
 
 /** `{ n2: 7 }` stands for all conflicting commands among n2.1 to n2.7. */
 export type Deps = { readonly [coordinator: NodeId]: number };
 
 export const includes = (deps: Deps, id: Id): boolean => numberOf(id) <= (deps[coordinatorOf(id)] ?? 0);
 export const idsOf = (deps: Deps): Id[] => Object.entries(deps).map(([node, number]) => idOf(node, number));
-export const describeDeps = (deps: Deps): string => `{${idsOf(deps).sort().join(", ")}}`;
+export const describeDeps = (deps: Deps): string => `{${inOrder(idsOf(deps)).join(", ")}}`;
 export const upTo = (id: Id): Deps => ({ [coordinatorOf(id)]: numberOf(id) });
 
 export function union(a: Deps, b: Deps): Deps {

@@ -2,7 +2,7 @@
 import type { NodeId, Reply } from "../../sim/protocol.ts";
 import { applyOnce, isQuery, query, type Command } from "../multi-paxos/index.ts";
 import type { EPaxosCtx } from "./context.ts";
-import { accessesOf, conflict, coordinatorOf, covers, idOf, numberOf, type Id } from "./dependencies.ts";
+import { accessesOf, conflict, coordinatorOf, covers, idOf, inOrder, numberOf, type Id } from "./dependencies.ts";
 import { showVertex, trimGraph } from "./graph.ts";
 import { instanceOf, type State } from "./state.ts";
 
@@ -19,9 +19,6 @@ export function executeAfter(state: State, learned: Id, ctx: EPaxosCtx): void {
 export function executeAll(state: State, ids: readonly Id[], ctx: EPaxosCtx): void {
   for (const id of inOrder(ids)) if (state.pending.get(id) === null) search(state, id, ctx);
 }
-
-export const inOrder = (ids: readonly Id[]): Id[] =>
-  [...ids].sort((a, b) => numberOf(a) - numberOf(b) || (a < b ? -1 : 1));
 
 /** Tarjan's algorithm for strongly connected components, without recursion because a backlog can be deep. */
 function search(state: State, root: Id, ctx: EPaxosCtx): void {

@@ -3,14 +3,17 @@ import type { Command } from "../multi-paxos/index.ts";
 import { coordinatorOf, idOf, idsOf, numberOf, type Id } from "./dependencies.ts";
 import { instanceOf, type State, type Vertex } from "./state.ts";
 
-const KEPT_PER_COORDINATOR = 12;
+/** Few enough that the instances in progress stay in view. */
+const KEPT_PER_COORDINATOR = 3;
 
-export const labelOf = (command: Command | null): string =>
-  command === null ? "no-op" : `${command.f} ${command.key}`.trim();
+function labelOf(command: Command | null): string {
+  if (command === null) return "no-op";
+  return command.f === "txn" ? "txn" : `${command.f === "cas" ? "cas" : command.f.charAt(0)} ${command.key}`;
+}
 
 export function showVertex(state: State, id: Id, status: Vertex["status"], now: number): void {
   const { command, deps } = instanceOf(state, id);
-  const label = status === "initial" ? "unknown" : labelOf(command);
+  const label = status === "initial" ? id : `${id} ${labelOf(command)}`;
   const seenAt = state.graph.get(id)?.seenAt ?? now;
   state.graph = state.graph.set(id, { label, status, deps: idsOf(deps).filter((other) => other !== id), seenAt });
 }

@@ -6,7 +6,8 @@ import { defineProtocol } from "../../sim/protocol.ts";
 import { onCatchUp, onHeartbeat, onHeartbeatTimeout } from "./catch-up.ts";
 import * as commit from "./commit.ts";
 import { options, validate, type Options, type Rules, type Timer } from "./context.ts";
-import { executeAll, inOrder, sessionOf } from "./execution.ts";
+import { inOrder } from "./dependencies.ts";
+import { executeAll, sessionOf } from "./execution.ts";
 import { track, transmit, unlessCommitted } from "./instances.ts";
 import { invariants } from "./invariants.ts";
 import { words, type Message } from "./messages.ts";
@@ -43,10 +44,10 @@ export const epaxos = defineProtocol<State, Message, Timer, Options, Rules, Show
   },
   onMessage: {
     PreAccept: unlessCommitted(commit.onPreAccept),
-    PreAcceptOK: commit.onPreAcceptOK,
+    PreAcceptOK: recovery.thenResume(commit.onPreAcceptOK),
     Accept: unlessCommitted(commit.onAccept),
-    AcceptOK: commit.onAcceptOK,
-    Commit: commit.onCommit,
+    AcceptOK: recovery.thenResume(commit.onAcceptOK),
+    Commit: recovery.thenResume(commit.onCommit),
     Recover: unlessCommitted(recovery.onRecover),
     RecoverOK: recovery.onRecoverOK,
     Validate: unlessCommitted(recovery.onValidate),

@@ -1,5 +1,4 @@
 import { describeDeps, type Deps, type Id } from "./dependencies.ts";
-import { labelOf } from "./graph.ts";
 import type { Decision, Instance, Proposal, Rival } from "./state.ts";
 
 type About<Type, Fields> = Readonly<{ type: Type; id: Id } & Fields>;
@@ -32,7 +31,8 @@ export type Message =
   | Heartbeat
   | CatchUp;
 
-const value = ({ command, deps }: Decision): string => `${labelOf(command)} deps ${describeDeps(deps)}`;
+const value = ({ command, deps }: Decision): string => 
+  command === null ? "no-op" : `${command.f} ${command.key}`.trim() + ` deps ${describeDeps(deps)}`;
 
 export const words = {
   PreAccept: (m: PreAccept) => `PreAccept ${m.id} ${value(m)}`,

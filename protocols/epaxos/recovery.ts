@@ -123,7 +123,15 @@ export function onWaiting(state: State, { id, support }: Waiting, _from: NodeId,
   resumeWaiting(state, ctx);
 }
 
-export function resumeWaiting(state: State, ctx: EPaxosCtx): void {
+/** For a handler that may commit the rival of a waiting recovery. */
+export function thenResume<M>(handler: (state: State, m: M, from: NodeId, ctx: EPaxosCtx) => void): typeof handler {
+  return (state, m, from, ctx) => {
+    handler(state, m, from, ctx);
+    resumeWaiting(state, ctx);
+  };
+}
+
+function resumeWaiting(state: State, ctx: EPaxosCtx): void {
   state.waiting = state.waiting.filter((id) => state.rounds.get(id)?.step === "wait");
   for (const id of state.waiting) {
     const round = state.rounds.get(id)!;

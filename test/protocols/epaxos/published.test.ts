@@ -99,3 +99,25 @@ it("quorums are refused unless n ≥ max(2e + f − 1, 2f + 1) and 0 ≤ e ≤ f
 it.each(bundled("epaxos"))("%s passes", (name) => {
   expect(runFile(`scenarios/${name}.yaml`).expectations.filter(({ verdict }) => verdict !== "pass")).toEqual([]);
 });
+
+it("recoveries do not sustain an overload on lossy connections", () => {
+  const { result } = record(
+    parse(`
+      version: 1
+      protocol: epaxos
+      options: { slowQuorum: 4 }
+      nodes: 5
+      duration: 6s
+      network: { latency: 3ms..9ms, loss: 3%, fifo: true }
+      workload:
+        rate: [{ for: 500ms, rate: 60/s }, { rate: 8/s }]
+        keys: { count: 1 }
+        timeout: 1800ms
+        retry: { after: 600ms }
+        hedge: { after: 60ms }
+      faults: [{ at: 100ms, for: 800ms, partition: [[n1, n2], rest] }]
+      expect: { progress: { within: 4s } }
+    `),
+  );
+  expect(result.verdict).toBe("pass");
+});
