@@ -1,6 +1,7 @@
 /** The JSON Schema of the scenario file, from the same description as its validator, for editors. Draft-07, which they all read. */
 import { DECLARED_METRIC, declaredInfos, metrics, PART_METRIC } from "../../metrics/index.ts";
 import { latencyMetrics } from "../../metrics/latency.ts";
+import { SLICED_METRIC } from "../../metrics/slices.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { distributionNames } from "../values/distributions.ts";
 import { LEVEL_WITH_ARGUMENT, levels, OPERATION_METRIC } from "../format/expect.ts";
@@ -120,7 +121,8 @@ const converters: Converters = {
   map: ({ values }) => ({ type: "object", minProperties: 1, additionalProperties: schemaOf(values) }),
   list: ({ of }) => ({ type: "array", items: schemaOf(of) }),
   oneOrMany: ({ of, mayBeEmpty }) => ({ anyOf: [schemaOf(of), { type: "array", items: schemaOf(of), minItems: mayBeEmpty === true ? 0 : 1 }] }),
-  metric: ({ orLevel }) => ({ anyOf: [{ enum: [...Object.keys(metrics), ...(orLevel === true ? Object.keys(levels) : [])] }, { type: "string", pattern: OPERATION_METRIC }, { type: "string", pattern: DECLARED_METRIC }, { type: "string", pattern: PART_METRIC }, ...(orLevel === true ? [{ type: "string", pattern: LEVEL_WITH_ARGUMENT }] : [])] }),
+  metric: ({ orLevel }) => ({ anyOf: [{ enum: [...Object.keys(metrics), ...(orLevel === true ? Object.keys(levels) : [])] }, { type: "string", pattern: OPERATION_METRIC }, { type: "string", pattern: DECLARED_METRIC }, { type: "string", pattern: PART_METRIC },
+    { type: "string", pattern: SLICED_METRIC }, ...(orLevel === true ? [{ type: "string", pattern: LEVEL_WITH_ARGUMENT }] : [])] }),
   vary: () => ({ type: "object", minProperties: 1, additionalProperties: { anyOf: [{ type: "array", minItems: 1 }, { type: "object", minProperties: 1 }] } }),
   cells: () => ({ type: "object", minProperties: 1, additionalProperties: { type: "object" } }),
   anything: () => ({}),
