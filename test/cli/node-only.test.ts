@@ -12,7 +12,7 @@ test("`npm test` has a command-line test of every command", () => {
     .filter((file) => file.startsWith("test/cli/"))
     .map(read)
     .join("\n");
-  expect(commands.map(({ name }) => name).filter((name) => !source.match(`[[(]"${name}"|, "${name}", `))).toEqual([]);
+  expect(commands.map(({ name }) => name).filter((name) => !source.match(`\\["${name}[" ]`))).toEqual([]);
 });
 
 test("every file that is listed as long exists", () => {
