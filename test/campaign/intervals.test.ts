@@ -36,12 +36,18 @@ describe("the interval of a share", () => {
   test.each([1, 5, 20, 60])("of %d runs covers every true share with a probability of at least 0.95", (n) => {
     const intervals = upTo(n).map((k) => shareInterval(k, n));
     for (const p of upTo(200).map((step) => step / 200)) {
-      const chance = (k: number): number => (factorial(n) / factorial(k) / factorial(n - k)) * p ** k * (1 - p) ** (n - k);
+      const chance = (k: number): number =>
+        (factorial(n) / factorial(k) / factorial(n - k)) * p ** k * (1 - p) ** (n - k);
       expect(intervals.reduce((sum, one, k) => sum + (covers(one, p) ? chance(k) : 0), 0)).toBeGreaterThanOrEqual(0.95);
     }
   });
 
-  test.each([[0.05, 0], [0.3, 0.1], [0.5, 0.5], [0.1, 0.8]])("covers the paired difference of %d and %d", (gain, loss) => {
+  test.each([
+    [0.05, 0],
+    [0.3, 0.1],
+    [0.5, 0.5],
+    [0.1, 0.8],
+  ])("covers the paired difference of %d and %d", (gain, loss) => {
     const n = 20;
     let covered = 0;
     for (const a of upTo(n))
@@ -60,7 +66,12 @@ describe("the interval of a share", () => {
 
 describe("the interval of a mean", () => {
   // SciPy 1.17: t.ppf(0.975, df)
-  test.each([[4, 2.776445], [9, 2.262157], [29, 2.04523], [999, 1.962341]])("uses Student's quantile for %d degrees", (df, t) => {
+  test.each([
+    [4, 2.776445],
+    [9, 2.262157],
+    [29, 2.04523],
+    [999, 1.962341],
+  ])("uses Student's quantile for %d degrees", (df, t) => {
     expect(Math.abs(studentQuantile(df) - t)).toBeLessThan(0.001);
   });
 
@@ -75,7 +86,12 @@ describe("the interval of a mean", () => {
     ["exponential", 5, 0.85, exponential, 1],
     ["exponential", 30, 0.92, exponential, 1],
   ])("of %s samples of %d has a coverage above %d", (_, length, least, sample, truth) => {
-    const share = coverage(truth, (stream) => meanConfidence(Float64Array.from({ length }, () => sample(stream)), stream)!);
+    const share = coverage(truth, (stream) =>
+      meanConfidence(
+        Float64Array.from({ length }, () => sample(stream)),
+        stream,
+      )!,
+    );
     expect(share).toBeGreaterThan(least);
     expect(share).toBeLessThan(0.98);
   });
@@ -95,10 +111,18 @@ describe("a pooled percentile", () => {
   });
 
   // All operations of a run are shifted together, so the pooled values are normal with the variance 1 + spread².
-  test.each([[500, 0], [500, 1], [950, 0], [950, 1]])("at %d per mille covers the truth if runs spread by %d", (perMille, spread) => {
+  test.each([
+    [500, 0],
+    [500, 1],
+    [950, 0],
+    [950, 1],
+  ])("at %d per mille covers the truth if runs spread by %d", (perMille, spread) => {
     const share = coverage(inverseNormal(perMille / 1000) * Math.hypot(1, spread), (stream) => {
       const shifts = upTo(19).map(() => spread * normal(stream));
-      const runs = shifts.map((by): RunSample => ({ finished: upTo(29).map(() => [by + normal(stream), 1]), unfinished: [] }));
+      const runs = shifts.map((by): RunSample => ({
+        finished: upTo(29).map(() => [by + normal(stream), 1]),
+        unfinished: [],
+      }));
       return pooledPercentile(runs, perMille)!.ci95;
     });
     expect(share).toBeGreaterThan(0.92);

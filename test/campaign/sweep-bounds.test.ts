@@ -47,7 +47,11 @@ describe("a sweep with lower bounds", () => {
 
   test("bounds a difference on one side, or not at all", () => {
     expect(summarised(known, open).times[1]?.difference).toMatchObject({ mean: 17, bound: "lower", ci95: null });
-    expect(summarised(open, known, open).times.map((one) => one?.difference?.bound)).toEqual([undefined, "upper", "unknown"]);
+    expect(summarised(open, known, open).times.map((one) => one?.difference?.bound)).toEqual([
+      undefined,
+      "upper",
+      "unknown",
+    ]);
   });
 
   test("flags them in the CSV file, whose columns have distinct names", () => {
@@ -73,7 +77,10 @@ test("an earlier release's outcomes count with a warning, except those of aborte
   const old = (ns: number): Partial<Outcome> => ({ ...exactly(ns), qualifiers: undefined });
   const { times, notes } = summarised([old(4), { ...old(99), kind: "endless" }, exactly(6)]);
   expect(times[0]).toMatchObject({ mean: 5, measured: 2, missing: 1 });
-  expect(notes).toEqual([expect.stringContaining("earlier release recorded 1 of 3"), expect.stringContaining("leave out 1 of 3")]);
+  expect(notes).toEqual([
+    expect.stringContaining("earlier release recorded 1 of 3"),
+    expect.stringContaining("leave out 1 of 3"),
+  ]);
 });
 
 test("a sweep reports aborted runs, its runs' warnings, and a requested metric without a value", async () => {
@@ -83,7 +90,9 @@ faults: [{ at: 100ms, crash: leader }]
 experiment: { repeat: 2, vary: { workload.rate: [10/s, 5000/s] }, measure: [availability, link.wait.max] }`;
   const { cells, page } = await swept(text, 2000);
   expect(cells.map(({ metrics }) => metrics["availability"]?.measured)).toEqual([2, undefined]);
-  expect(page.notes?.join("\n")).toMatch(/link.wait.max has no value.*In 2 of 2 runs of `10\/s`: no fault.*leave out 2 of 2 runs of `5000\/s`/s);
+  expect(page.notes?.join("\n")).toMatch(
+    /link.wait.max has no value.*In 2 of 2 runs of `10\/s`: no fault.*leave out 2 of 2 runs of `5000\/s`/s,
+  );
 });
 
 test("a sweep of a cluster that dies says so, although it measures something else", async () => {
@@ -96,13 +105,17 @@ experiment: { repeat: 2, measure: messages.sent }`);
 });
 
 test("a level that always held has an exact interval, and can be plotted", async () => {
-  const { cells, page } = await swept("protocol: raft\nduration: 1s\nexperiment: { repeat: 2, plot: { bars: linearizable } }");
+  const { cells, page } = await swept(
+    "protocol: raft\nduration: 1s\nexperiment: { repeat: 2, plot: { bars: linearizable } }",
+  );
   expect(cells[0]?.metrics["linearizable"]?.ci95).toEqual([expect.closeTo(Math.sqrt(0.025), 9), 1]);
   expect(page.plots).toMatchObject([{ kind: "bars", metric: "linearizable" }]);
 });
 
 test("a sweep over the load plots latency against throughput without being asked", async () => {
-  const { page } = await swept("protocol: lww-register\nduration: 1s\nexperiment: { repeat: 1, vary: { workload.rate: [20/s, 40/s] } }");
+  const { page } = await swept(
+    "protocol: lww-register\nduration: 1s\nexperiment: { repeat: 1, vary: { workload.rate: [20/s, 40/s] } }",
+  );
   const against = page.plots.filter((plot) => plot.against === "operations.perSecond");
   expect(against.map(({ metric }) => metric)).toEqual(["latency.p50", "latency.p99"]);
 });
@@ -113,5 +126,7 @@ test.each([
   ["plot: { cdf: latency.p50, against: availability }", "applies only to a `line` plot"],
   ["percentiles: poled", "pooled"],
 ])("an experiment with %s is refused", (keys, message) => {
-  expect(() => scenarioOf(`protocol: raft\nslices: { early: { between: [0s, 1s] } }\nexperiment: { ${keys} }`)).toThrow(message);
+  expect(() => scenarioOf(`protocol: raft\nslices: { early: { between: [0s, 1s] } }\nexperiment: { ${keys} }`)).toThrow(
+    message,
+  );
 });

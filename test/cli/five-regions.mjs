@@ -39,7 +39,9 @@ function staleFor({ f, type, key, value, start }, operations) {
 function sliced(operations, slice = "all") {
   const [period, region] = slice.split(".");
   const [from, until] = PERIODS[period];
-  return operations.filter(({ start, client }) => start >= from && start < until && (CLIENTS[region]?.includes(client) ?? true));
+  return operations.filter(
+    ({ start, client }) => start >= from && start < until && (CLIENTS[region]?.includes(client) ?? true),
+  );
 }
 
 const stalenesses = (operations) => operations.flatMap((one) => one.staleFor ?? []);
@@ -78,14 +80,25 @@ for (const { settings, runs: length, metrics } of sweep.cells) {
   const runs = Array.from({ length }, (_, at) => operationsOf(settings.cell, sweep.seed + at));
   for (const [name, reported] of Object.entries(metrics).filter(([name]) => name !== "linearizable")) {
     const [metric, slice] = name.split("@");
-    confirm(`${name} of ${settings.cell}`, metric, runs.map((run) => sliced(run, slice)), reported);
+    confirm(
+      `${name} of ${settings.cell}`,
+      metric,
+      runs.map((run) => sliced(run, slice)),
+      reported,
+    );
     confirmed += 1;
   }
 }
 
 const [raft, quorum, gossip] = sweep.cells.map(({ metrics }) => metrics);
-assert.deepEqual([raft, quorum, gossip].map((one) => one["availability@during.asia"].mean), [0, 0, 1]);
-assert.deepEqual([raft, quorum, gossip].map((one) => one["staleness.share"].mean > 0), [false, false, true]);
+assert.deepEqual(
+  [raft, quorum, gossip].map((one) => one["availability@during.asia"].mean),
+  [0, 0, 1],
+);
+assert.deepEqual(
+  [raft, quorum, gossip].map((one) => one["staleness.share"].mean > 0),
+  [false, false, true],
+);
 assert.deepEqual([raft.linearizable.mean, gossip.linearizable.mean], [1, 0]);
 // Europe's quorum of three includes South America, which is 93 to 97 ms away. Local hops and a sync add a little.
 const europe = quorum["latency.p50@during.eu"].pooled.valueNs;

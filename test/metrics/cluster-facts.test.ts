@@ -62,7 +62,10 @@ describe("the time without a leader", () => {
 
 test("a node is billed from its join until it leaves, also while it is down", () => {
   const faults = "faults: [{ at: 1s, crash: n3 }, { at: 2s, leave: [n2, n3] }, { at: 5s, join: [n4, n5] }]";
-  const { metrics } = runOf("lww-register", `cost: { perNodeHour: 3600 }\nworkload: { rate: 5/s, until: 6s }\n${faults}`);
+  const { metrics } = runOf(
+    "lww-register",
+    `cost: { perNodeHour: 3600 }\nworkload: { rate: 5/s, until: 6s }\n${faults}`,
+  );
   expect(metrics["cost.nodes"]).toBeCloseTo(6 + 2 + 2 + 1 + 1, 6);
 });
 
@@ -71,7 +74,10 @@ test.each([
   ["{ at: 5999ms, join: [n7, n8] }", 0],
   ["{ at: 100ms, crash: n5 }, { at: 100ms, leave: n6 }", 1 / 5],
 ])("the residue with %s is %d", (faults, residue) => {
-  const { metrics } = runOf("gossip-rumours", `nodes: 6\nworkload: { rate: 5/s, from: 1s, until: 2s }\nfaults: [${faults}]`);
+  const { metrics } = runOf(
+    "gossip-rumours",
+    `nodes: 6\nworkload: { rate: 5/s, from: 1s, until: 2s }\nfaults: [${faults}]`,
+  );
   expect(metrics["rumour.residue"]).toBeCloseTo(residue, 12);
 });
 

@@ -14,7 +14,8 @@ export function metricOf(name: string): string {
 }
 
 /** A consistency level is measured as the share of the runs in which it held. */
-export const unitOf = (metric: string): MetricUnit => metricInfo(metric)?.unit ?? (isLevel(metric) ? "ratio" : "number");
+export const unitOf = (metric: string): MetricUnit =>
+  metricInfo(metric)?.unit ?? (isLevel(metric) ? "ratio" : "number");
 
 export const shownUnitOf = (metric: string): ShownUnit => shownUnit(metric) ?? unitOf(metric);
 

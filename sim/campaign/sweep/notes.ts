@@ -25,7 +25,11 @@ export const isAborted = ({ kind, message }: Outcome): boolean =>
 
 export function addNote<One extends Note>(notes: Map<string, One>, key: string, note: One): void {
   const known = notes.get(key) ?? { ...note, runs: 0 };
-  notes.set(key, { ...known, runs: known.runs + note.runs, metrics: [...new Set([...known.metrics, ...note.metrics])] });
+  notes.set(key, {
+    ...known,
+    runs: known.runs + note.runs,
+    metrics: [...new Set([...known.metrics, ...note.metrics])],
+  });
 }
 
 export function notesOf(outcome: Outcome): Notes {

@@ -38,7 +38,16 @@ export interface PlannedSweep {
 export const USUAL_REPEAT = 100;
 
 /** Collected where the experiment names nothing; what no run has is left out of the report. */
-export const USUAL_METRICS = ["availability", "latency.p50", "latency.p99", "unavailable.longest", "staleness.share", "election.time", "convergence.time", "messages.perOperation"];
+export const USUAL_METRICS = [
+  "availability",
+  "latency.p50",
+  "latency.p99",
+  "unavailable.longest",
+  "staleness.share",
+  "election.time",
+  "convergence.time",
+  "messages.perOperation",
+];
 
 /** Operations succeed once work is accepted, whatever becomes of it. */
 function workMeasures({ protocol }: Scenario): string[] {
@@ -58,18 +67,23 @@ export function planOf(scenario: Scenario, registry: Registry, settings: SweepSe
   const cells = cellsOf(experiment.axes);
   const usual = experiment.measure.length === 0 ? [...workMeasures(scenario), ...USUAL_METRICS] : [];
   const measured = withSlices([...experiment.measure, ...usual], experiment.slices);
-  const measure = [...new Set([...measured, ...(reference === undefined ? [] : [reference.metric]), ...(published?.metrics ?? [])])];
+  const measure = [
+    ...new Set([...measured, ...(reference === undefined ? [] : [reference.metric]), ...(published?.metrics ?? [])]),
+  ];
   const plan: CampaignPlan = {
     ...common,
     text: experiment.text,
     // What a question's scenario expects holds of the run that answers it, and not of every value.
-    overrides: scenario.question !== undefined && cells.length > 1 ? [{ path: "expect", value: "{ invariants: off }" }] : [],
+    overrides:
+      scenario.question !== undefined && cells.length > 1 ? [{ path: "expect", value: "{ invariants: off }" }] : [],
     measure: measure.map(resultName),
     ...(experiment.percentiles === "pooled" && { pools: true }),
   };
   const firstSeed = scenario.world.seed;
   // What is right value by value may still be wrong in combination.
-  const guarantees = cells.map((cell, index) => guaranteedLevels(scenarioOf(plan, { index, seed: firstSeed, overrides: cell.overrides }, registry)));
+  const guarantees = cells.map((cell, index) =>
+    guaranteedLevels(scenarioOf(plan, { index, seed: firstSeed, overrides: cell.overrides }, registry)),
+  );
   // Every outcome has the throughput. It stays out of the plan, which a journal of an earlier release must match.
   const throughput = usual.length > 0 && experiment.axes.some(isLoad) ? [THROUGHPUT] : [];
   const sweep: SweepPlan = {
@@ -86,6 +100,10 @@ export function planOf(scenario: Scenario, registry: Registry, settings: SweepSe
 /** Those that differ between the cells. */
 function protocolsIn({ axes }: Experiment): string[] {
   const varied = axes.find(({ path }) => path === "protocol")?.values.map(({ label }) => label);
-  const listed = axes.flatMap(({ values }) => values.flatMap(({ overrides = [] }) => overrides.filter(({ path }) => path === "protocol").map(({ value }) => JSON.parse(value) as string)));
+  const listed = axes.flatMap(({ values }) =>
+    values.flatMap(({ overrides = [] }) =>
+      overrides.filter(({ path }) => path === "protocol").map(({ value }) => JSON.parse(value) as string),
+    ),
+  );
   return varied ?? [...new Set(listed)];
 }

@@ -23,7 +23,8 @@ function usualPlots(metric: string, axes: readonly Axis[], measured: readonly st
   const hasKnee = load !== undefined && metricInfo(metric)?.kind === "latency";
   const knee: Plot[] = hasKnee ? [{ ...plot, kind: "line", by: [load.path], against: THROUGHPUT, y: "log" }] : [];
   const whole = splitSlice(metric).metric;
-  const isSliced = measured.includes(whole) && measured.some((one) => one !== whole && splitSlice(one).metric === whole);
+  const isSliced =
+    measured.includes(whole) && measured.some((one) => one !== whole && splitSlice(one).metric === whole);
   const cells = axes.reduce((product, { values }) => product * values.length, 1);
   const suitsBars = isSliced || (isLevel(metric) && plot.kind === "cdf");
   if (!suitsBars || cells > MOST_BARS) return [...knee, plot];

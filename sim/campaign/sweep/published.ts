@@ -98,7 +98,16 @@ export function besidePublished(table: PublishedTable, cells: readonly SweptCell
       const [published, summary] = [row?.figures[metric], metrics[metric]];
       return published === undefined || summary == null
         ? []
-        : [{ settings, metric, published, mean: summary.mean, ci95: summary.ci95, ...(summary.lowerBounds && { isLowerBound: true }) }];
+        : [
+            {
+              settings,
+              metric,
+              published,
+              mean: summary.mean,
+              ci95: summary.ci95,
+              ...(summary.lowerBounds && { isLowerBound: true }),
+            },
+          ];
     }),
   );
 }
