@@ -15,7 +15,7 @@ export const LONG = Object.entries({
   cli: "budgets five-regions hunt hunt-mutants hunt-resume hunt-swarm output-paths shrink-message stand-alone stored-journals watch",
   explore: "agreement",
   metrics: "recount",
-  protocols: "mutants questions causal-store/visibility workflow/questions",
+  protocols: "mutants questions causal-store/visibility epaxos/adversary workflow/questions",
   readme: "commands",
   scenario: "boundaries drawn-texts incident",
   viz: "live/replay survey",

@@ -31,7 +31,7 @@ export type Message =
   | Heartbeat
   | CatchUp;
 
-const value = ({ command, deps }: Decision): string => 
+const value = ({ command, deps }: Decision): string =>
   command === null ? "no-op" : `${command.f} ${command.key}`.trim() + ` deps ${describeDeps(deps)}`;
 
 export const words = {

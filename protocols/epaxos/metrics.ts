@@ -76,7 +76,8 @@ export const metrics: { readonly [name: string]: EventMetric } = {
     event: "command.abandoned",
     derivedBy,
     harm: "tolerated",
-    summary: "Commands whose coordinator stopped or gave up before it executed them. Only the clients' latency covers them.",
+    summary:
+      "Commands whose coordinator stopped or gave up before it executed them. Only the clients' latency covers them.",
   },
   "instances.recovered": { event: "recovery.completed", summary: "Recoveries that committed an instance." },
 };
