@@ -1,5 +1,6 @@
 /**
- * Folds over the event stream: the figures of a run, a file a family. The same fold works online and from a trace file.
+ * Folds over the event stream: the figures of a run, a file a family. The same fold works online and from a trace file,
+ * where election times lack the state of the links.
  */
 import type { Evidence } from "../check/evidence.ts";
 import { PassingMap } from "../data/passing-map.ts";

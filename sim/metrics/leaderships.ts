@@ -102,13 +102,12 @@ export class Leaderships {
     const isLinked = (node: number): boolean =>
       view === undefined || node === leader || (view.isOpen(leader, node) && view.isOpen(node, leader));
     const nodes = Object.hasOwn(this.#partNodes, part) ? this.#partNodes[part]! : [...Array(this.#nodes).keys()];
-    const reached = new Set(
-      nodes.filter((node) => !this.#stopped.has(node) && !candidates.has(node) && isLinked(node)),
-    );
-    if (reached.size < nodes.length) this.#degraded.add(part);
+    const reaches = (node: number): boolean =>
+      node >= 0 && !this.#stopped.has(node) && !candidates.has(node) && isLinked(node);
+    if (!nodes.every(reaches)) this.#degraded.add(part);
     else this.#degraded.delete(part);
     return (view?.quorums(part, leader) ?? [{ voters: nodes }]).every(
-      ({ voters, size = Math.floor(voters.length / 2) + 1 }) => voters.filter((one) => reached.has(one)).length >= size,
+      ({ voters, size = Math.floor(voters.length / 2) + 1 }) => voters.filter(reaches).length >= size,
     );
   }
 

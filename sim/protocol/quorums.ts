@@ -6,6 +6,6 @@ export interface Quorum {
 
 /**
  * The quorums that a leader needs now, all of them. `leader` is what its `inspect` shows, and `nodes` are the initial
- * nodes. Without this function, it needs a majority of those.
+ * nodes. Without this function, it needs a majority of those, or with `copes` of the nodes that are present.
  */
 export type Quorums<Shown, Options> = (leader: Shown, nodes: readonly string[], options: Options) => readonly Quorum[];

@@ -43,6 +43,9 @@ function declaredQuorums(world: World, part: string, leader: number): readonly Q
   const { parts = {} } = protocol;
   const nodes = Object.hasOwn(parts, part) ? topology.foundersOf(part) : topology.founders;
   const quorums = (part === "" ? protocol : parts[part])?.quorums;
+  const changesMembers = (protocol.copes?.length ?? 0) > 0 || leader >= topology.founders.length;
+  if (quorums === undefined && part === "" && changesMembers)
+    return [{ voters: world.present.map((node) => world.nameOf(node)) }];
   const shown = quorums && world.node(leader).acting?.show();
   if (quorums === undefined || shown === undefined) return [{ voters: nodes }];
   if (part === "") return quorums(shown, nodes, topology.options);

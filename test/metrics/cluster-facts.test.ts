@@ -1,4 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { run } from "../../sim/run/run.ts";
+import { scenarioOf } from "../alerts/scenario.ts";
 import { traced } from "./traced.ts";
 
 const S = 1e9;
@@ -37,6 +39,20 @@ describe("the time without a leader", () => {
     expect(longest(join, "{ at: 3s, for: 2s, crash: [n3, n4, n5] }")).toBeLessThan(S / 2);
     expect(longest(join, add, "{ at: 3s, for: 2s, crash: [n3, n4, n5] }")).toBe(2 * S);
     expect(longest(join, add, "{ at: 3s, for: 2s, crash: [n2, n3] }")).toBeLessThan(S / 2);
+  });
+
+  test("follows the nodes that are present if no quorums are declared, and is unknown if `quorums` throws", () => {
+    const scenario = scenarioOf(`protocol: raft
+duration: 4s
+workload: { clients: 0 }
+faults: [{ at: 700ms, transfer: n1 }, { at: 1s, reconfigure: { remove: [n2, n3] } }, { at: 2s, leave: [n2, n3] }]
+expect: { election.time.max: "< 1s" }`);
+    const { quorums: _, ...bare } = scenario.protocol;
+    const protocols = [
+      { ...bare, copes: ["leave" as const] },
+      { ...bare, quorums: () => JSON.parse("") },
+    ];
+    expect(protocols.map((protocol) => run({ ...scenario, protocol }).result.verdict)).toEqual(["pass", "unknown"]);
   });
 
   test("uses the phase 2 quorum of Flexible Paxos", () => {
