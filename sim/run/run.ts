@@ -74,7 +74,7 @@ export interface RunOptions {
   readonly sinks?: readonly TraceSink[] | undefined;
   /**
    * False: what the clients saw is kept only where an expectation asks about it, and the outcome's history is empty. It
-   * is all of a run that grows with it, but for what the protocol's own state does.
+   * is all of a run that grows with it, but for the protocol's own state and the updates that staleness needs.
    */
   readonly history?: boolean | undefined;
   /** Configurations that each consistency check may explore. */

@@ -1,6 +1,6 @@
 /**
  * What memory takes: of one pending event, and of a run as it grows. Without a trace and without a history that somebody
- * wants, a run remembers what is pending, and its protocol's state: four times the events take no more. Peaks are measured
+ * wants, a run remembers what is pending, its protocol's state, and four numbers for each write. Peaks are measured
  * in processes of their own.
  */
 import { execFileSync } from "node:child_process";
