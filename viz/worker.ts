@@ -11,7 +11,7 @@ import type { TraceFile } from "./model/indexing/served.ts";
 import { piecesOf, readPiece } from "./model/indexing/survey.ts";
 import type { Answer, Ask } from "./model/wire.ts";
 import type { TaskAsk } from "./edit/tasks.ts";
-import { answerTask } from "./experiment/tasks.ts";
+import { answerTask } from "./workerExperiment.ts";
 import { FileSource } from "./workerBlob.ts";
 import type { BringAsk } from "./start/brought.ts";
 import { broughtIn } from "./workerBring.ts";

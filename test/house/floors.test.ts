@@ -68,10 +68,12 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   { floor: "sim/cli", is: /^sim\/cli\//, may: ["sim", "protocols", "protocols/index.ts", "viz", "viz/worker.ts"] },
   { floor: "sim/index.ts", is: /^sim\/(index|library|verify|summary)\.ts$/, may: ["sim", "protocols", "protocols/index.ts"] },
   { floor: "viz/worker.ts", is: /^viz\/(worker|live\/worker|history\/judged)/, may: ["viz", "sim", "protocols", "protocols/index.ts"] },
+  // The page that `sweep` writes has no worker, so it applies a cell's settings and quotes CSV itself.
+  { floor: "viz/sweep", is: /^viz\/sweep\/(points|csv)\.ts/, may: ["viz", "sim/scenario", "types:sim/campaign"] },
   {
     floor: "viz",
     is: /^viz\//,
-    may: ["viz/worker.ts", "sim/data", "types:sim/input", "sim/trace", "sim/explain", "types:sim/campaign", "types:sim/scenario", "types:sim/metrics", "types:sim/check", "sim/version.ts", "types:sim/protocol.ts"],
+    may: ["viz/worker.ts", "viz/sweep", "sim/data", "types:sim/input", "sim/trace", "sim/explain", "types:sim/campaign", "types:sim/scenario", "types:sim/metrics", "types:sim/check", "sim/version.ts", "types:sim/protocol.ts"],
   },
 ];
 

@@ -3,7 +3,7 @@ import { protocols } from "../../protocols/index.ts";
 import { run as runScenario } from "../../sim/run/run.ts";
 import { bundledScenarios } from "../../sim/scenario/bundled.ts";
 import { readTrace, type Trace } from "../../sim/trace/decode.ts";
-import { commonGround } from "../../viz/compare/sameChecks.ts";
+import { commonGround } from "../../viz/workerSameChecks.ts";
 import { runNames } from "../../viz/compare/settings.ts";
 import { statesOf } from "../../viz/drawing/copies.ts";
 import { Desk } from "../../viz/model/indexing/desk.ts";
@@ -102,7 +102,7 @@ test("each side of a comparison gets the other's checks, and is named by what di
   });
   expect(differences).toEqual([{ path: "protocol", a: "raft", b: "lww-register" }]);
   const tuned = traceOf(split("protocol: raft\noptions: { preVote: true }\nexpect: { linearizable: true }"));
-  expect(runNames(commonGround(raft, tuned).differences)).toEqual(["preVote=default", "preVote=true"]);
+  expect(runNames(commonGround(raft, tuned).differences)).toEqual(["preVote=unset", "preVote=true"]);
 });
 
 test("latencies between zones come from the scenario, also without its protocol", () => {

@@ -1,6 +1,5 @@
 /** Runs the jobs of an experiment in workers. It keeps their outcomes, so a cancelled experiment can continue. */
 import type { Outcome } from "../../sim/campaign/jobs/job.ts";
-import { matrixSteering } from "../../sim/campaign/sweep/matrix.ts";
 import type { Pool } from "../edit/pool.ts";
 import type { ExperimentPlan, ExperimentReport, ExperimentSource } from "./wire.ts";
 
@@ -27,16 +26,15 @@ export class Runner {
 
   /** Ends early if the pool is closed. */
   async run(pool: Pool, seeds: number, onProgress: () => void): Promise<void> {
-    const { plan, sweep } = this.#planned;
-    const steering = matrixSteering(sweep.cells, sweep.firstSeed, () => {});
+    const task = { type: "sweep-job", ...this.#source, planned: this.#planned } as const;
     let next = this.finished;
     const work = async (): Promise<void> => {
       while (next < seeds * this.cells) {
-        const job = steering.jobs(next++, 1)[0]!;
-        const outcome = this.#outcomes[job.index] ?? (await pool.do({ type: "sweep-job", ...this.#source, plan, job }));
+        const index = next++;
+        const outcome = this.#outcomes[index] ?? (await pool.do({ ...task, index }));
         if (outcome === undefined) return;
-        if (outcome.diagnostics?.[0]) throw new Error(`${outcome.diagnostics[0].message} (with seed ${job.seed})`);
-        this.#outcomes[job.index] = outcome;
+        if (outcome.diagnostics?.[0]) throw new Error(`${outcome.diagnostics[0].message} (with seed ${outcome.seed})`);
+        this.#outcomes[index] = outcome;
         while (this.#outcomes[this.finished] !== undefined) this.finished += 1;
         onProgress();
       }

@@ -1,19 +1,19 @@
 /** Applies each run's checks to the other run too, and finds the settings that differ. Only the worker imports this. */
-import { equal } from "../../sim/data/equal.ts";
-import { run } from "../../sim/run/run.ts";
-import { upgradedResult } from "../../sim/run/stored-result.ts";
-import { isLevel } from "../../sim/scenario/format/index.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
-import { flowText } from "../../sim/scenario/reading/written.ts";
-import type { Expectation, Scenario } from "../../sim/scenario/scenario.ts";
-import type { Trace } from "../../sim/trace/decode.ts";
-import type { TraceHeader } from "../../sim/trace/event.ts";
-import type { Check } from "../model/narrative/outcome.ts";
-import { levelVerdictIn } from "../workerHistory.ts";
-import { mappingOf, plainData } from "../workerOutcome.ts";
-import { scenarioFrom } from "../workerRun.ts";
-import type { CommonGround } from "./data.ts";
-import type { SettingDifference } from "./settings.ts";
+import { equal } from "../sim/data/equal.ts";
+import { run } from "../sim/run/run.ts";
+import { upgradedResult } from "../sim/run/stored-result.ts";
+import { isLevel } from "../sim/scenario/format/index.ts";
+import type { RunResult } from "../sim/scenario/outcome/result.ts";
+import { flowText } from "../sim/scenario/reading/written.ts";
+import type { Expectation, Scenario } from "../sim/scenario/scenario.ts";
+import type { Trace } from "../sim/trace/decode.ts";
+import type { TraceHeader } from "../sim/trace/event.ts";
+import type { Check } from "./model/narrative/outcome.ts";
+import { levelVerdictIn } from "./workerHistory.ts";
+import { mappingOf, plainData } from "./workerOutcome.ts";
+import { scenarioFrom } from "./workerRun.ts";
+import type { CommonGround } from "./compare/data.ts";
+import type { SettingDifference } from "./compare/settings.ts";
 
 /** A longer run gets no further checks, because the comparison waits for them. */
 const MOST_EVENTS = 1_000_000;
@@ -21,14 +21,17 @@ const MOST_EVENTS = 1_000_000;
 const DESCRIPTIVE = ["version", "name", "description", "expect", "sometimes", "experiment", "question", "incident"];
 
 export function commonGround(a: Trace, b: Trace): CommonGround {
+  // Two seeds of one random schedule differ only in the seed. What if keeps the generated faults, so those are compared.
+  const text = a.header.undrawn !== undefined && b.header.undrawn !== undefined ? "undrawn" : "source";
+  const [first, second] = [a, b].map(({ header }) => settingsOf(header[text]!, header));
   return {
-    differences: differencesOf(settingsOf(a.header), settingsOf(b.header), ""),
+    differences: differencesOf(first, second, ""),
     added: { a: missingChecks(a, b), b: missingChecks(b, a) },
   };
 }
 
-function settingsOf({ source, undrawn = source, protocol, seed }: TraceHeader): object {
-  const written = Object.entries(mappingOf(plainData(undrawn))).filter(([key]) => !DESCRIPTIVE.includes(key));
+function settingsOf(source: string, { protocol, seed }: TraceHeader): object {
+  const written = Object.entries(mappingOf(plainData(source))).filter(([key]) => !DESCRIPTIVE.includes(key));
   return { ...Object.fromEntries(written), protocol, seed };
 }
 

@@ -1,20 +1,21 @@
 /** Plans, runs and summarizes an experiment with the code of `splitbrain sweep`. Only the worker imports this. */
 /// <reference types="vite/client" />
-import { serialExecutor } from "../../sim/campaign/jobs/executor.ts";
-import { runJob, type Registry } from "../../sim/campaign/jobs/run-job.ts";
-import { pageData, replayData } from "../../sim/campaign/sweep/page.ts";
-import { planOf, type PlannedSweep, type SweepSettings } from "../../sim/campaign/sweep/plan.ts";
-import { isPublishedTable, readPublished } from "../../sim/campaign/sweep/published.ts";
-import { readReference } from "../../sim/campaign/sweep/reference.ts";
-import { sweep } from "../../sim/campaign/sweep/sweep.ts";
-import { tableOf } from "../../sim/campaign/sweep/table.ts";
-import { parseScenario } from "../../sim/scenario/parse.ts";
-import type { TaskAnswer, TaskAsk } from "../edit/tasks.ts";
-import { complaintOf } from "../workerRun.ts";
-import { doTask, MOST_EVENTS, registryFor } from "../workerTasks.ts";
-import type { ExperimentDone, ExperimentSource, ExperimentTask } from "./wire.ts";
+import { serialExecutor } from "../sim/campaign/jobs/executor.ts";
+import { runJob, type Registry } from "../sim/campaign/jobs/run-job.ts";
+import { matrixSteering } from "../sim/campaign/sweep/matrix.ts";
+import { pageData, replayData } from "../sim/campaign/sweep/page.ts";
+import { planOf, type PlannedSweep, type SweepSettings } from "../sim/campaign/sweep/plan.ts";
+import { isPublishedTable, readPublished } from "../sim/campaign/sweep/published.ts";
+import { readReference } from "../sim/campaign/sweep/reference.ts";
+import { sweep } from "../sim/campaign/sweep/sweep.ts";
+import { tableOf } from "../sim/campaign/sweep/table.ts";
+import { parseScenario } from "../sim/scenario/parse.ts";
+import type { TaskAnswer, TaskAsk } from "./edit/tasks.ts";
+import { complaintOf } from "./workerRun.ts";
+import { doTask, MOST_EVENTS, registryFor } from "./workerTasks.ts";
+import type { ExperimentDone, ExperimentSource, ExperimentTask } from "./experiment/wire.ts";
 
-const references = import.meta.glob<string>("../../scenarios/experiments/reference/*.csv", {
+const references = import.meta.glob<string>("../scenarios/experiments/reference/*.csv", {
   query: "?raw",
   import: "default",
   eager: true,
@@ -33,7 +34,11 @@ export async function answerTask(ask: TaskAsk): Promise<TaskAnswer> {
 }
 
 async function done(task: ExperimentTask, protocols: Registry): Promise<ExperimentDone[ExperimentTask["type"]]> {
-  if (task.type === "sweep-job") return runJob(task.plan, task.job, { protocols });
+  if (task.type === "sweep-job") {
+    const { cells, firstSeed } = task.planned.sweep;
+    const [job] = matrixSteering(cells, firstSeed, () => {}).jobs(task.index, 1);
+    return runJob(task.planned.plan, job!, { protocols });
+  }
   const planned = plannedOf(task, protocols, task.type === "sweep-report" ? task.seeds : undefined);
   if (task.type === "sweep-plan") return { title: planned.scenario.name, plan: planned.plan, sweep: planned.sweep };
   // As when a finished sweep is resumed: every outcome is known, so nothing runs.
@@ -68,7 +73,7 @@ function plannedOf(
 }
 
 function referenceOf(name = ""): Pick<SweepSettings, "reference" | "published"> {
-  const text = references[`../../scenarios/experiments/reference/${name}.csv`];
+  const text = references[`../scenarios/experiments/reference/${name}.csv`];
   if (text === undefined) return {};
   return isPublishedTable(text)
     ? { published: readPublished(name, name, text) }
