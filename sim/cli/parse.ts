@@ -49,7 +49,8 @@ function configure(parser: Argv, terminal: Terminal): Argv {
 
 function describe(parser: Argv, command: Command): Argv {
   for (const [name, positional] of Object.entries(command.positionals ?? {})) parser.positional(name, positional);
-  for (const example of command.examples ?? []) parser.example(example[0], example[1]);
+  // Beside a description, a command would wrap at half the width, and could not be copied.
+  for (const [line, meaning] of command.examples ?? []) parser.example(`# ${meaning}`, "").example(line, "");
   if (command.common !== undefined)
     parser.group([...command.common], "Common options:").updateStrings({ "Options:": "Other options:" });
   return parser.options(command.options);

@@ -8,6 +8,6 @@ export const lostMetrics = {
     counted: { things: "acknowledged writes", that: "are gone at the end of the run" },
     ifUnmeasured: "It usually needs final reads: set `workload.final`, and leave them time to finish.",
     summary:
-      "Acknowledged writes that are gone at the end of the run: no running node has them and no final read returns them. In a set, log or queue each element counts. So does each write to a register that is missing from the nodes' logs, even if it was overwritten later; without complete logs, only a register's last write counts, at the end and after each loss of disks. Not measured if the protocol declares no `replicated` state and there are no final reads.",
+      "Acknowledged writes that are gone at the end of the run: no running node has them and no final read returns them. In a set, log or queue each element counts. For a register, each write that is missing from the nodes' logs counts, even if it was overwritten later. If the nodes keep no complete logs, only each register's last write can be checked, which happens at the end and after each loss of a disk. Not measured if the protocol declares no `replicated` state and there are no final reads.",
   },
 } as const satisfies Record<string, MetricInfo>;

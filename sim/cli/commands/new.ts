@@ -20,7 +20,7 @@ export const newCommand: Command = {
   usage: "new <kind> [name]",
   summary: "Create a service, protocol, scenario or CI workflow from a template",
   positionals: {
-    kind: { type: "string", choices: [...kinds, "workflow"], coerce: currentName, describe: "The template to use; workflow is the old name of ci" },
+    kind: { type: "string", choices: [...kinds, "workflow"], coerce: currentName, describe: `One of ${kinds.join(", ")}; workflow is the old name of ci` },
     name: { type: "string", describe: "The name to use for it and its files" },
   },
   options: {
@@ -28,7 +28,7 @@ export const newCommand: Command = {
     images: { type: "boolean", describe: "With --from: run the project's images, and not installed programs" },
     out: { ...options.out, describe: "Folder for the new files", defaultDescription: "the current folder" },
     json: options.json,
-    quiet: options.quiet,
+    quiet: { ...options.quiet, describe: "Do not list the new files and the next steps" },
   },
   examples: [["$0 new services shop", "Create an API, a worker and a test, with one bug to find"],
     ["$0 new services --from compose.yaml --images", "Write a scenario and a first test for your own services"],

@@ -47,7 +47,7 @@ export const healthcheck: FileShape = {
       test: words("A string for `sh -c`, or a list, which may start with `CMD` or `CMD-SHELL`."),
       interval: { type: "duration", summary: "The time between checks. Default: 30s." },
       timeout: { type: "duration", summary: "A check that takes longer has failed. Default: 30s." },
-      retries: { type: "integer", min: 0, summary: "So many failures in a row make it unhealthy. Default: 3." },
+      retries: { type: "integer", min: 0, summary: "This many failures in a row make it unhealthy. Default: 3." },
       startPeriod: { type: "duration", summary: "Failures do not count for this long after a start." },
       startInterval: { type: "duration", summary: "The time between checks in that period. Default: 5s." },
     },

@@ -76,7 +76,7 @@ export function expect(protocol: AnyProtocol | undefined): FieldsShape {
       fields: { within: { type: "duration", min: 1, max: seconds(3_600), summary: "The limit, counted from the end of the last fault." } },
       required: ["within"],
     },
-    summary: "For services: the workload goes on while its calls fail after the last fault, and the run fails if they still do after the limit. true means { within: 60s }. A hunt adds it, unless it is off.",
+    summary: "For services: calls must succeed again after the last fault. The workload is extended until one does, or until the limit has passed. true means { within: 60s }. A hunt adds it, unless it is off.",
   };
   const ofMetrics = metricFields(protocol);
   return {

@@ -72,7 +72,7 @@ export const schedule: FileShape = {
         min: 1,
         max: 10_000,
         summary:
-          "As the last step: takes up to this many fault-free steps in turn, including timers and retries. An open operation, or else a missed `explore.goal`, then violates the invariant “not stuck”.",
+          "As the last step: takes up to this many fault-free steps in turn, including timers and retries. If an operation is still open after that, or `explore.goal` is not reached, the invariant “not stuck” is violated.",
       },
       boot: text("Gives the `picks` and `syncs` for the first boot of this node."),
       client: text("The client that invokes the operation."),

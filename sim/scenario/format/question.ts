@@ -10,7 +10,7 @@ export const question: FieldsShape = {
     answer: {
       type: "text",
       summary:
-        "The answer, with metrics in braces. `{latency.max}` prints a value, `{writes.lost write|writes}` adds the singular or plural, and `{writes.lost? Yes|No}` prints the first text if the value is above zero and the second if not. The sentence may be false if the expectation on one of its metrics fails, so unless that metric has a `?` form, the report then prints a plain `In this run, writes.lost was 0.`",
+        "The answer, with metrics in braces. `{latency.max}` prints a value, `{writes.lost write|writes}` adds the singular or plural, and `{writes.lost? Yes|No}` prints the first text if the value is above zero and the second if not. If an expectation on a quoted metric fails, your sentence may be wrong, so the report prints only the value: `In this run, writes.lost was 0.` Use the `?` form to word both outcomes yourself.",
     },
     change: {
       type: "anything",
