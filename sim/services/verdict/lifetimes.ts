@@ -61,6 +61,12 @@ export class Lifetimes {
     return changes.length % 2 === 0 ? this.#spans(changes, 0).at(-1) : undefined;
   }
 
+  /** Infinity if it is down. */
+  upSinceNs(node: number): number {
+    const changes = this.#changes[node] ?? [];
+    return changes.length % 2 === 1 ? (changes.at(-1) as number) : Infinity;
+  }
+
   hasStarted(node: number): boolean {
     return this.#spans(this.#changes[node] ?? [], 0).some(({ fromNs, untilNs }) => untilNs - fromNs >= STARTED_NS);
   }

@@ -21,7 +21,7 @@ export interface Call extends Span {
   /** Of `operations`: the instance that it went to, and whether it is a final read. */
   readonly target?: string | undefined;
   readonly isFinal?: boolean | undefined;
-  /** It was made after the workload, to wait for a recovery. Its failure is evidence only for `recovers`. */
+  /** It was made after the workload, to wait for a recovery. Unless it hangs, it is evidence only for `recovers`. */
   readonly isAdded?: boolean | undefined;
 }
 
@@ -161,7 +161,9 @@ export class TestCalls {
 
   get stall(): Stall | undefined {
     const calls = this.all.filter((call) => !isTooYoung(call)).sort((a, b) => a.fromNs - b.fromNs);
-    const failed = calls.slice(calls.findLastIndex((call) => !hasFailed(call)) + 1).filter(({ isAdded }) => !isAdded);
+    const failed = calls
+      .slice(calls.findLastIndex((call) => !hasFailed(call)) + 1)
+      .filter(({ isAdded, outcome }) => !isAdded || outcome === "pending");
     const [fromNs = 0, lastNs = 0] = [failed[0]?.fromNs, failed.at(-1)?.fromNs];
     if (failed.length < WAIT.calls || lastNs - fromNs < WAIT.hangNs / 2) return undefined;
     const unexplained = failed.filter((call) => this.#undisturbed.has(call));

@@ -4,7 +4,7 @@ import type { UserError } from "../../runtime/process.ts";
 import type { ServicesWarning } from "../../scenario/services/result.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 import { warningsOfRecords } from "./assertions.ts";
-import { summaryOf, MAX_LINE_LENGTH } from "./error-summary.ts";
+import { summaryOf } from "./error-summary.ts";
 import { notesOf, type ServicesFacts } from "./facts.ts";
 import { exitText, failedRestartText, warningKey } from "./findings.ts";
 import { adviceOnPorts, defaultsThatMattered } from "./programs.ts";
@@ -53,7 +53,7 @@ function wrongAnswers({ notes, calls }: ServicesFacts): string[] {
     return (stage === "client" && one.wasServed && isAfterFault && !isAdded && one.error) || [];
   });
   const what = `${countOf(errors.length, "call")} failed after a fault had ended, without any server error`;
-  return firstOf(errors, (one) => `${what}; first, ${summaryOf(one, 3 * MAX_LINE_LENGTH)}`);
+  return firstOf(errors, (one) => `${what}; first, ${summaryOf(one)}`);
 }
 
 /** How OpenSSL, Go, Java, rustls and the libraries for JSON Web Tokens reject a date in the future. */
@@ -117,6 +117,7 @@ export function warningsOf(run: ServicesFacts): ServicesWarning[] {
     ...uncounted(unsettled),
     ...counted(adviceOnPorts(notes.filter((note) => !isExpected(note)))),
     ...uncounted(adviceOnPorts(notes.filter(isExpected))),
-    ...[defaultsThatMattered(notes), warningsOfCommands(run), warningsOfRecords(notes)].flatMap((all) => counted(all)),
+    ...counted(defaultsThatMattered(notes), "durable defaults"),
+    ...[warningsOfCommands(run), warningsOfRecords(notes)].flatMap((all) => counted(all)),
   ];
 }

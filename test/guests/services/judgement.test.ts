@@ -1,10 +1,12 @@
 /** What contradicts a pass, what is no cause, and what a crash keeps. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { crashFor } from "../../../sim/guests/common/guest.ts";
 import { parseJson } from "../../../sim/guests/contract/records.ts";
 import { run } from "../../../sim/run/run.ts";
 import { detailLines } from "../../../sim/scenario/outcome/thrown.ts";
 import { Answers } from "../../../sim/services/host/answers.ts";
+import { outcomeOf } from "../../../sim/services/host/commands/outcome.ts";
 import { summaryIn } from "../../../sim/services/host/commands/summary.ts";
 import { mayThrow } from "../../../sim/services/host/source-oversights.ts";
 import { folders } from "../async/support.ts";
@@ -47,6 +49,12 @@ test.each([
 ])("the summary of %j is %s", (output, type) => {
   const summary = summaryIn(output.split("\n"));
   expect(typeof summary === "object" ? summary.type : summary).toBe(type);
+});
+
+test("the error of unittest has the message that follows its diff", () => {
+  const output = ["FAIL: test_sum (t.Sum.test_sum)", "AssertionError: '5' != '4'", "- 5", "+ 4", " : the sum is wrong"];
+  const ending = { exit: crashFor({ type: "exit", code: 1 }), output, xmlFiles: [], systemCalls: 0, operations: 0 };
+  expect(outcomeOf("suite", ending).error?.quoted).toBe("AssertionError: '5' != '4' : the sum is wrong");
 });
 
 test("a command is in doubt if it got only server errors or resets", () => {

@@ -56,6 +56,15 @@ const folder = folders()({
       while (!(await fetch("http://broker/").catch(() => ({}))).ok) await new Promise((go) => setTimeout(go, 100));
     }
     export const check = () => true;`,
+  "freezes.cjs": `require("http").createServer(({ url }, response) => {
+      if (url === "/health") return response.end();
+      fetch("http://broker/check").then(() => response.end(), () => {});
+    }).listen(80);`,
+  "in-turn.mjs": `let last = Promise.resolve();
+    export const client = () => (last = last.then(async () => void (await fetch("http://api/"))));
+    export const check = () => true;`,
+  "healthy.mjs": `export { client } from "./in-turn.mjs";
+    export const check = async () => (await fetch("http://api/health")).ok;`,
   "hangs.mjs": `export async function client() { if (!(await fetch("http://broker/")).ok) await new Promise(() => {}); }
     export const check = () => true;`,
   "operations.mjs": `let value = null;
@@ -142,6 +151,13 @@ test("a worker that exits by itself after a fault fails, although it may not res
     const faults = [{ at: "1200ms", for: "500ms", [kind]: "worker" }];
     expect(simulate({ ...base, services, faults, expect: within("2s") }).verdicts["recovers"]).not.toBe("fail");
   }
+});
+
+test("a request that hangs and blocks its client fails, or qualifies the pass if the service still answers", () => {
+  const hung = { ...base, services: { ...worker(), api: { run: "freezes.cjs" } }, expect: within("2s") };
+  expect(simulate({ ...hung, test: "in-turn.mjs" }).verdicts["recovers"]).toBe("fail");
+  const { verdict, unchecked } = simulate({ ...hung, test: "healthy.mjs" });
+  expect([verdict, unchecked?.map(({ name }) => name)]).toEqual(["pass", ["progress"]]);
 });
 
 test("a recovery during the workload is held to the limit too", () => {

@@ -20,7 +20,7 @@ export function storyOf(recording: Recording, failure: FailedAssertion, rerun?: 
   return storyFrom(focus, testMatches(matchesIn(focus), focus, rerun), rerun);
 }
 
-function storyFrom(focus: Focus, finding: Finding | undefined, rerun?: Rerun): DataStory | undefined {
+export function storyFrom(focus: Focus, finding: Finding | undefined, rerun?: Rerun): DataStory | undefined {
   const pattern = finding?.experiment && finding.match.name;
   const hang = pattern === undefined ? hangOf(focus) : undefined;
   // If the test's request is the only one that hangs, other requests' data may say why.

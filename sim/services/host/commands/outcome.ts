@@ -74,7 +74,9 @@ function causeIn(output: readonly string[]): UserError {
   const named = lines.map((line) => line.trim()).join(" ");
   // pytest cuts its summary at the terminal's width, and unittest's has no message.
   const reason = output.findIndex((line) => ASSERTION.test(line));
-  const quoted = output[reason]?.replace(/^E +/, "");
+  // unittest puts the test's own message after the diff.
+  const afterDiff = output.slice(reason + 1).find((line) => !/^([-+? ] |$)/.test(line));
+  const quoted = output[reason]?.replace(/^E +/, "").concat(afterDiff?.startsWith(" : ") ? afterDiff : "");
   const isPartial = quoted !== undefined && lines.length === 1 && !named.includes(quoted);
   const message = isPartial ? `${named.replace(/ - .*/, "")}: ${quoted}` : named;
   const place = placeInText(lines.join("\n")) ?? (reason < 0 ? undefined : placeAround(output, reason));

@@ -114,12 +114,18 @@ function judgeSuccess({ run, overtime }: RecoveryFacts, later: readonly Attempt[
   return { name: RECOVERS, verdict: "pass", detail, ...warning, examined: { count: later.length, noun: "call" } };
 }
 
-/** A client whose request hangs makes no more. One from before a crash may only have lost its connection. */
-function isUnanswered({ traffic: { links }, calls, serviceOf }: ServicesFacts): boolean {
-  const requests = links.filter(({ from, lastNs }) => !serviceOf(from) && lastNs >= calls.lastFaultEndNs);
-  const isAnswered = ({ from, to, lastNs }: Link): boolean =>
-    links.some((back) => back.from === to && back.to === from && back.lastNs >= lastNs);
-  return calls.all.some(({ outcome }) => outcome === "pending") && requests.length > 0 && !requests.some(isAnswered);
+/**
+ * A client whose request hangs makes no more. That is the service's failure if the process that got the request still
+ * runs, and has not answered any machine of the test since.
+ */
+function isUnanswered({ traffic: { links, names }, calls, serviceOf, lifetimes }: ServicesFacts): boolean {
+  const hung = calls.all.filter(({ outcome }) => outcome === "pending");
+  const isHanging = ({ from, to, lastNs }: Link): boolean =>
+    !serviceOf(from) &&
+    hung.some(({ fromNs }) => fromNs <= lastNs) &&
+    lifetimes.upSinceNs(names.indexOf(to)) < lastNs &&
+    !links.some((back) => back.from === to && !serviceOf(back.to) && back.lastNs >= lastNs);
+  return links.some(isHanging);
 }
 
 /** Whether only a further call can decide the expectation. */
