@@ -23,7 +23,7 @@ export function inspectorPanel(view: View): Panel {
 class InspectorPanel implements Panel {
   readonly element: HTMLElement;
   readonly #view: View;
-  readonly #body = h("div", { class: "inspector-body" });
+  readonly #body = h("div", { class: "inspector-body", tabindex: 0 });
   readonly #tabs = h("div", { class: "segmented", role: "tablist", "aria-label": "Inspect" });
   #drawn: unknown;
 
