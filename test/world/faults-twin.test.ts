@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
+import { toleratesTwins } from "../../sim/campaign/shrink/fair.ts";
 import { swarmPlan, swarmScenario } from "../../sim/campaign/swarm/plan.ts";
 import { setupOf } from "../../sim/explore/setup.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
@@ -116,6 +117,12 @@ test.each([
 test("a protocol's own command `twin` keeps its meaning", () => {
   const own = { ...broadcast, commands: { twin: { type: "node" } }, onCommand: { twin() {} } } as const;
   expect(parse({ faults: [twin] }, own).world.nodes).toEqual(["n1", "n2", "n3"]);
+});
+
+test("shrinking keeps 3f+1 nodes for as long as it keeps the twin", () => {
+  const isFair = toleratesTwins({ nodes: 5, faults: [twin] }, protocols["hotstuff"]);
+  expect([4, 3].map((nodes) => isFair({ nodes, faults: [twin] }))).toEqual([true, false]);
+  expect(isFair({ nodes: 3, faults: [] })).toBe(true);
 });
 
 test("explore refuses twins rather than leaving them out", () => {

@@ -4,10 +4,12 @@
  */
 import type { AnyProtocol } from "../../protocol.ts";
 import { acceptsAnyMessage } from "../../runtime/any-message.ts";
+import { nodeNames } from "../swarm/cluster.ts";
+import { readOptions } from "../swarm/options.ts";
 import { guaranteesOf } from "../swarm/guarantees.ts";
 import type { SwarmData } from "../swarm/data.ts";
 import type { Failure } from "../jobs/job.ts";
-import { without, type Fields, type ScenarioData } from "./data.ts";
+import { faultsOf, without, type Fields, type ScenarioData } from "./data.ts";
 import type { Observation } from "./observe.ts";
 
 /** What is to come about when the trouble is over. */
@@ -40,6 +42,21 @@ export function keepsGuarantee(
     return () => true;
   const applies = (data: ScenarioData): boolean => Object.hasOwn(guaranteesOf(protocol, data as SwarmData), name);
   return applies(original) ? applies : () => true;
+}
+
+/** A smaller cluster tolerates fewer twins, and with too many even a correct protocol fails. */
+export function toleratesTwins(
+  original: ScenarioData,
+  protocol: AnyProtocol | undefined,
+): (candidate: ScenarioData) => boolean {
+  if (protocol?.twins?.tolerated === undefined) return () => true;
+  const tolerates = (data: ScenarioData): boolean => {
+    const twins = new Set(faultsOf(data).flatMap((fault) => fault["twin"] ?? []));
+    if (twins.size === 0) return true;
+    const options = readOptions(protocol, (data as SwarmData).options ?? {});
+    return twins.size <= protocol.twins!.tolerated!({ nodes: nodeNames(protocol, data as SwarmData), options });
+  };
+  return tolerates(original) ? tolerates : () => true;
 }
 
 /** A guest's timers are unknown, so only the scenario's own wait before its final reads is known to be long enough. */

@@ -21,7 +21,7 @@ import { foldedHeals, narrowerClogs } from "./clogs.ts";
 import { asScript, earlierEnd, fewerClients, fewerFaults, fewerNodes, fewerSteps, lastOperations, lighterLoad, onlyWhatFails, plainerOperations, plainerRoles } from "./cut.ts";
 import { faultsOf, pinsOf, readData, scriptOf, without, withPins, writeData, type Fields, type ScenarioData } from "./data.ts";
 import { described } from "./describe.ts";
-import { fairness, keepsFinalReads, keepsGuarantee, needsMutant } from "./fair.ts";
+import { fairness, keepsFinalReads, keepsGuarantee, needsMutant, toleratesTwins } from "./fair.ts";
 import { explicitFaults, fewerVictims, plainerKinds, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
 import { fewerDisturbed } from "./gentle.ts";
 import { shorterPeriods, smallerValues } from "./limits.ts";
@@ -111,7 +111,7 @@ export async function shrink(text: string, options: ShrinkOptions): Promise<Shru
     if (!observed.has(data)) observed.set(data, observe(data, target, protocols, (events) => (spent += events)));
     return observed.get(data);
   };
-  const checks = [keepsGuarantee(target, original, protocols[String(original["protocol"])]), fairness(target, original, found, look), needsMutant(original, look), ...shrinking.keepsEnd(original, options)];
+  const checks = [toleratesTwins(original, scenario.protocol), keepsGuarantee(target, original, protocols[String(original["protocol"])]), fairness(target, original, found, look), needsMutant(original, look), ...shrinking.keepsEnd(original, options)];
   const guard = new MessageGuard(target, () => faultsOf(search.data).length + (look(search.data)?.operations.length ?? 0));
   const search: Search = new Search(original, {
     attempt,
