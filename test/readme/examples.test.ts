@@ -29,6 +29,10 @@ test("the example history gets the verdict that its page shows", async () => {
   expect([code, stdout.slice(0, verdict?.length)]).toEqual([1, verdict]);
 });
 
+test("the README's property test is the one in the guide to invariants", () => {
+  expect(textsOf("README.md", "ts")).toEqual(textsOf("scenarios/guides/invariants.md", "ts").slice(0, 1));
+});
+
 const exampleWith = (text: string): string =>
   textsOf("protocols/writing.md", "ts").find((block) => block.includes(text)) ?? "";
 

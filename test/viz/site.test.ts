@@ -34,7 +34,7 @@ test("the home page has a card for each of the README's three routes", () => {
   const { features } = JSON.parse(homePage(read("README.md")).split("\n")[1] ?? "") as {
     features: { link: string; details: string }[];
   };
-  const routes = ["ask-a-model-a-question", "test-real-programs", "write-a-protocol-and-property-test-it"];
+  const routes = ["run-and-compare-scenarios", "property-test-an-invariant", "watch-in-the-browser"];
   expect(features.map(({ link }) => link.slice(1))).toEqual(routes);
   expect(anchorsOf("README.md")).toEqual(expect.arrayContaining(routes));
   for (const { details } of features) expect(details).toMatch(/^[^[`]+\.$/);

@@ -8,7 +8,7 @@ import { INDEX } from "./sidebar.ts";
 const ROUTES = 3;
 const INTRODUCTION = /^# (.*)\n\n((?:[^#\n].*\n)+)/;
 
-/** It replaces the README's picture, which shows the same run. */
+/** It replaces the README's picture of the replay, which shows the same run. */
 export const LIVE_REPLAY = `<iframe class="live-replay" title="Replay of a stale read in Raft" src="./${PLAYGROUND}${addressOf({ type: "bundled", id: "raft/stale-reads", seed: undefined })}&amp;play"></iframe>`;
 
 /** The first sentence of a Markdown text, as HTML without links. */
