@@ -10,7 +10,7 @@ import { viewerFolder } from "../package.ts";
 import { hashOf, withPolicy } from "../../../viz/policy.node.ts";
 
 /** What a mail takes along, and a chat shows. */
-const MOST_BYTES = 2_000_000;
+const MOST_BYTES = 2_500_000;
 /** A trace of this size compresses to about what a mail still accepts. */
 const MOST_TRACE_BYTES = 50_000_000;
 
