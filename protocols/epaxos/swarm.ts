@@ -17,5 +17,7 @@ export const swarm: Swarm<Options> = {
   guarantees: (run) => ({
     converged: { within: "3s" },
     ...(run.uses("transactions") && { strictSerializable: true }),
+    // Each retransmission on an ordered link then starts recoveries.
+    ...(run.options.recoveryTimeout[0] < run.stallNs && { progress: undefined }),
   }),
 };
