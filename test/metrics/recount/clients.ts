@@ -12,6 +12,7 @@ import {
   type Operation,
   type Recording,
 } from "./recording.ts";
+import { amountOf, missedByCounter, missedBySet } from "./collections.ts";
 import { SLICE, SLO } from "./scenarios.ts";
 
 const completed = (operations: readonly Operation[]): Operation[] => operations.filter((one) => one.isCompleted);
@@ -95,13 +96,18 @@ export function newerWrites(operations: readonly Operation[], key: string, value
   return writes.filter(({ outcome, start }) => outcome === "ok" && start.id > sinceId);
 }
 
+const missedByRegister = (operations: readonly Operation[], { start, end }: Operation): Operation[] =>
+  newerWrites(operations, start.key, end.data, end.id).filter((one) => one.end.id < start.id);
+
 function staleness({ operations, given }: Recording, chosen: readonly Operation[]): Figures {
-  if (!["raft", "lww-register", "quorum-store"].includes(given.protocol)) return {};
+  const isRegister = ["raft", "lww-register", "quorum-store"].includes(given.protocol);
+  const missedBy = isRegister ? missedByRegister : { counters: missedByCounter, sets: missedBySet }[given.family];
+  if (missedBy === undefined) return {};
   const readsIn = (some: readonly Operation[]) =>
     completed(some)
       .filter(({ f }) => f === "read")
-      .map(({ start, end }) => {
-        const missed = newerWrites(operations, start.key, end.data, end.id).filter((one) => one.end.id < start.id);
+      .map((read) => {
+        const [missed, { start }] = [missedBy(operations, read), read];
         return { versions: missed.length, ns: Math.max(0, ...missed.map((one) => start.time - one.end.time)) };
       });
   const reads = readsIn(chosen);
@@ -120,8 +126,9 @@ function staleness({ operations, given }: Recording, chosen: readonly Operation[
       reads.map(({ versions }) => versions),
     ),
   };
-  if (given.workload["values"] === undefined || readsIn(operations).every(({ versions }) => versions === 0))
-    return figures;
+  const goesDown = given.family === "counters" && operations.some((one) => amountOf(one) < 0);
+  const isAmbiguous = goesDown || given.workload["values"] !== undefined;
+  if (!isAmbiguous || readsIn(operations).every(({ versions }) => versions === 0)) return figures;
   return Object.fromEntries(
     Object.entries(figures).map(([name, atLeast]) => [name, atLeast === null ? null : { atLeast }]),
   );

@@ -19,7 +19,12 @@ const recounts = [
   recovery,
   blackouts,
 ];
-const special: { readonly [family: string]: typeof recounts } = { services: [processes], twins: [twins, totals] };
+const special: { readonly [family: string]: typeof recounts } = {
+  services: [processes],
+  twins: [twins, totals],
+  counters: [clientFigures],
+  sets: [clientFigures],
+};
 
 export const recount = (recording: Recording): Figures =>
   Object.assign({}, ...(special[recording.given.family] ?? recounts).map((one) => one(recording)));

@@ -129,6 +129,14 @@ const variants: { readonly [family: string]: { readonly [Key in keyof Case]?: fc
       values: oneOf(undefined, { distinct: 40 }),
     }),
   },
+  counters: {
+    protocol: oneOf("crdt-g-counter", "crdt-pn-counter"),
+    workload: record({ rate: rate(40, 80), keys: constant({ count: 2 }), timeout: oneOf("300ms", "10s") }),
+  },
+  sets: {
+    protocol: oneOf("crdt-g-set", "crdt-2p-set", "crdt-or-set"),
+    workload: record({ rate: rate(30, 60), keys: constant({ count: 2 }), values: oneOf(undefined, { distinct: 4 }) }),
+  },
   "lost writes": {
     protocol: constant("lww-register"),
     until: constant(1500),
