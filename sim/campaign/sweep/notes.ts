@@ -32,6 +32,9 @@ export function addNote<One extends Note>(notes: Map<string, One>, key: string, 
   });
 }
 
+/** The same for 292 and 5,021. */
+const topicOf = (text: string): string => templateOf(text.replace(/,(?=\d)/g, ""));
+
 export function notesOf(outcome: Outcome): Notes {
   const { seed, qualifiers } = outcome;
   const notes: Notes = new Map();
@@ -42,18 +45,21 @@ export function notesOf(outcome: Outcome): Notes {
   if (isAborted(outcome)) add("aborted");
   else if (qualifiers === undefined) add("outdated");
   const { warnings = [], lowerBounds = {}, caveats = {} } = qualifiers ?? {};
-  for (const text of warnings) add("warning", templateOf(text), text);
+  for (const text of warnings) add("warning", topicOf(text), text);
   for (const [name, text] of Object.entries(lowerBounds)) add("lowerBound", splitSlice(name).metric, text, [name]);
   for (const [name, text] of Object.entries(caveats))
-    add("caveat", `${splitSlice(name).metric} ${templateOf(text)}`, text, [name]);
+    add("caveat", `${splitSlice(name).metric} ${topicOf(text)}`, text, [name]);
   return notes;
 }
 
 const MOST_WARNINGS = 12;
 
 /** A note's metrics are slices of one metric. */
-const subjectOf = ([first = "", ...others]: readonly string[]): string =>
-  others.length === 0 ? first : `some slices of ${splitSlice(first).metric}`;
+function subjectOf(metrics: readonly string[]): string {
+  const { metric } = splitSlice(metrics[0]!);
+  if (metrics.length === 1) return metrics[0]!;
+  return metrics.includes(metric) ? `${metric} or its slices` : `some slices of ${metric}`;
+}
 
 /** One sentence for each kind of note in any cell, and for each requested metric without a value. */
 export function noteTexts({ measure, optional = [] }: SweepPlan, cells: readonly SweptCell[]): string[] {
@@ -84,7 +90,9 @@ function noteText({ kind, metrics, runs, seed, text }: Note, key: string, cells:
       return `In ${share}: ${example}.`;
     case "lowerBound":
       return `Only a lower bound is known for ${subjectOf(metrics)} in ${share}: ${example}.`;
-    case "caveat":
-      return `Caveat for ${subjectOf(metrics)} in ${share}: ${example}.`;
+    case "caveat": {
+      const isPooled = affected[0]!.metrics[metrics[0]!]?.pooled !== undefined;
+      return `Caveat for ${subjectOf(metrics)}${isPooled ? ", before pooling," : ""} in ${share}: ${example}.`;
+    }
   }
 }
