@@ -17,7 +17,7 @@ import { withCure } from "./scenario/outcome/incident.ts";
 import { withAnswer } from "./scenario/outcome/question.ts";
 import { unrepeatable } from "./run/repeatable.ts";
 import { runWithTimeLimit as runScenario } from "./guests/async/time-limit.ts";
-import { evidenceWarnings } from "./run/own-invariants.ts";
+import { invariantGaps } from "./runtime/invariants/evidence.ts";
 import { attachInvariants, invariantsProblem } from "./scenario/protocol/own-invariants.ts";
 
 export { protocols } from "../protocols/index.ts";
@@ -79,7 +79,7 @@ export function run(scenario: string | ScenarioObject, options: RunOptions = {})
   const warning = given && unrepeatable(parsed, given, result.digest);
   // In a test nobody reads the result's warnings.
   if (warning !== undefined) console.warn(`splitbrain: ${warning}`);
-  warnOnce((result.ownInvariants ?? []).flatMap(evidenceWarnings));
+  warnOnce((result.ownInvariants ?? []).flatMap(invariantGaps));
   const { incident, question } = parsed;
   const compared = incident === undefined ? result : withCure(result, incident, runScenario(incident.cured, { history: false }).result);
   const whole = question === undefined ? compared : withAnswer(compared, question, question.changed && runScenario(question.changed).result);

@@ -21,6 +21,7 @@ import type { ExpectationResult, RunResult } from "./scenario/outcome/result.ts"
 import { storyFor } from "./scenario/services/describe.ts";
 import type { Searchable } from "./trace/lookup.ts";
 import { missedWriteIn, type MissedWrite } from "./run/missed-write.ts";
+import { withBounds } from "./metrics/bounds.ts";
 
 export interface SummaryOptions {
   /** Undefined if it cannot be loaded. Its events then appear by their names. */
@@ -75,6 +76,7 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
         : {
             declared: protocol.metrics,
             refusals: protocol.refusals,
+            model: typeof protocol.model === "string" ? protocol.model : undefined,
             hasPrograms: isProgram(protocol.client),
             ownOperations: ownOperationsOf(protocol),
           },
@@ -190,7 +192,8 @@ function declaredMeaning(name: string, protocol: AnyProtocol | undefined): strin
 type Measured = Omit<MetricSubject, "sentence" | "isCounted">;
 
 function metricOf(name: string, result: RunResult): Measured | undefined {
-  const { metrics, courses = {}, series = [], lowerBounds = {}, slices = [], window } = result;
+  const { courses = {}, series = [], lowerBounds = {}, slices = [], window, leaderless } = result;
+  const metrics = withBounds(result);
   const key = [name, `${name}Ns`].find((one) => Object.hasOwn(metrics, one));
   const value = key === undefined ? null : (metrics[key] ?? null);
   if (value === null) return undefined;
@@ -200,7 +203,7 @@ function metricOf(name: string, result: RunResult): Measured | undefined {
     : series.find(({ metric, labels }) => seriesName(metric, Object.values(labels)) === family);
   const unit = metricInfo(name)?.unit ?? (key === name ? "number" : "duration");
   const scope = slices.find((slice) => slice.name === splitSlice(name).slice) ?? window;
-  return { name, value, unit, course, scope, isLowerBound: Object.hasOwn(lowerBounds, name) };
+  return { name, value, unit, course, scope, leaderless, isLowerBound: Object.hasOwn(lowerBounds, name) };
 }
 
 /** An expectation that demands harm names the bad side, and any other the good side. */

@@ -1,5 +1,6 @@
 /** Derives a run's outcome from its result and its scenario. Only the worker imports this. */
 import { parse } from "yaml";
+import { withBounds } from "../sim/metrics/bounds.ts";
 import { declareMetrics, formatMeasured, metricInfo, shownUnit } from "../sim/metrics/index.ts";
 import { demandsHarm } from "../sim/scenario/outcome/harm.ts";
 import type { Override } from "../sim/scenario/reading/overrides.ts";
@@ -47,7 +48,7 @@ export function outcomeOf({ expect, question, incident }: Stated, result: RunRes
       event: one.event,
     })),
     metrics: Object.fromEntries(
-      Object.entries(result.metrics ?? {}).map(([key, value]) => measured(key, value, result)),
+      Object.entries(withBounds(result) ?? {}).map(([key, value]) => measured(key, value, result)),
     ),
     question: question && { asks: question.asks, answer: answer ?? "", change: settingsText(question.change) },
     outage: incident && outageOf(incident),

@@ -13,6 +13,7 @@ import type { Setup } from "./setup.ts";
 import { stuckSummaryOf, type StuckSummary } from "./stuck/result.ts";
 import type { StuckSpace } from "./stuck/space.ts";
 import { varietyOf, type Variety } from "./variety.ts";
+import { invariantGaps } from "../runtime/invariants/evidence.ts";
 
 export interface Round {
   readonly bounds: Bounds;
@@ -213,7 +214,10 @@ function verdictOf(
   const gaps = gapsOf(cluster.setup, searches);
   const reason =
     cluster.setup.stuck === undefined
-      ? (whyEmpty(cluster, searches) ?? whyDoubtful(cluster, searches) ?? gaps.find(({ isChosen }) => !isChosen)?.text)
+      ? (whyEmpty(cluster, searches) ??
+        whyVacuous(cluster) ??
+        whyDoubtful(cluster, searches) ??
+        gaps.find(({ isChosen }) => !isChosen)?.text)
       : (whyNoProgressChecked(cluster.setup, searches) ?? whyDoubtful(cluster, searches));
   const warnings = gaps.map(({ text }) => text).filter((text) => text !== reason);
   return {
@@ -221,6 +225,9 @@ function verdictOf(
     ...(warnings.length > 0 && { warnings }),
   };
 }
+
+const whyVacuous = ({ setup: { invariants, evidence } }: Cluster): string | undefined =>
+  evidence.flatMap((one, index) => (one ? invariantGaps(one.of(invariants[index]!.name)) : []))[0];
 
 const byIdentity = (where: string): string =>
   `${where} depends on whether equal objects are the same object, which explore does not track; compare their fields instead of using ===, includes, indexOf or a Set of objects`;

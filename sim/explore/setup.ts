@@ -8,6 +8,7 @@ import type { Scenario } from "../scenario/scenario.ts";
 import type { WorkloadConfig, WorldConfig } from "../world/config.ts";
 import { outsiders } from "../world/endpoints.ts";
 import { ExploreError } from "./refusal.ts";
+import { evidenceFor, type Evidence } from "../runtime/invariants/evidence.ts";
 
 const MAX_NODES = 9;
 const DEFAULT_CLIENTS = 2;
@@ -21,6 +22,8 @@ export interface Setup {
   /** The endpoints from 0 up to this one run handlers: the nodes, and the clients if they are programs. */
   readonly processes: number;
   readonly invariants: readonly Invariant[];
+  /** By invariant, for the scenario's own: what it has examined in all searches. */
+  readonly evidence: readonly (Evidence | undefined)[];
   /** The consistency levels that the history is checked against. */
   readonly levels: readonly string[];
   /** The expectations and invariants that concern time or the end of a run. */
@@ -54,6 +57,7 @@ export function setupOf(scenario: Scenario, findsStuck = false): Setup {
     keys: Array.from({ length: explore.keys ?? 1 }, (_, index) => `k${index + 1}`),
     processes: topology.hasPrograms ? topology.names.length : nodes.length,
     invariants: invariants.filter(isCheckedAtEachStep),
+    evidence: invariants.filter(isCheckedAtEachStep).map(evidenceFor),
     ...(findsStuck ? { levels: [], unchecked: [] } : propertiesOf(scenario, invariants)),
     stuck: findsStuck ? stuckOf(scenario, topology) : undefined,
     isOrdered: { nodes: isFifo(world), clients: workload.network.fifo },

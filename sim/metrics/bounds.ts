@@ -4,6 +4,12 @@ import { Histogram, type HistogramJson } from "./histogram.ts";
 /** By metric whose value is only a lower bound: the reason, as a clause. */
 export type LowerBounds = Record<string, string>;
 
+type Values = { readonly [key: string]: number | null };
+
+/** A result's metrics, with the lower bounds of those that are null because nothing finished. */
+export const withBounds = (result: { readonly metrics: Values; readonly atLeast?: Values | undefined }): Values =>
+  result.atLeast === undefined ? result.metrics : { ...result.metrics, ...result.atLeast };
+
 export interface Measurement {
   readonly value: number;
   readonly isLowerBound: boolean;

@@ -66,6 +66,7 @@ export class ClientMetrics {
       if (tookNs > this.#hung.slowestEarlyNs(event.name)) this.#late.slow += 1;
     }
     this.#hung.complete(event.name, tookNs);
+    this.#countInherited(event, invocation);
     for (const figures of this.#figures) {
       const { between } = figures.slice;
       const isInWindow = between
@@ -88,6 +89,7 @@ export class ClientMetrics {
     for (const figures of this.#figures)
       if (this.#covers(figures, client, timeNs)) figures.firstFailure ??= { event: event.id, timeNs: time };
     this.#hasFailures = true;
+    this.#countInherited(event, invocation);
     if (event.reason === "end of run") this.#hung.interrupt(operation);
     else if (event.kind === "info") this.#abandon(operation);
   }
@@ -146,7 +148,7 @@ export class ClientMetrics {
   report(values: MetricValues, bounds: LowerBounds, nowNs: number): void {
     const [whole, ...slices] = this.#figures;
     this.#report(whole!, values, bounds, nowNs);
-    for (const figures of slices.filter(({ invoked }) => invoked > 0)) {
+    for (const figures of slices.filter(({ invoked, inherited }) => invoked + inherited > 0)) {
       const own: MetricValues = { "operations.invoked": figures.invoked };
       const ownBounds: LowerBounds = {};
       const { name } = figures.slice;
@@ -181,6 +183,15 @@ export class ClientMetrics {
     for (const [metric, value] of Object.entries(figures.staleness.values())) {
       values[metric] = value;
       if (value !== null && ambiguity !== undefined) bounds[metric] = ambiguity;
+    }
+  }
+
+  /** Clients of a closed loop that wait through a whole period invoke nothing. Their throughput is 0, not unknown. */
+  #countInherited({ node, time }: TraceEvent, { timeNs }: Invocation): void {
+    if (this.#config.isClosedLoop !== true) return;
+    for (const figures of this.#figures) {
+      const fromNs = (figures.slice.between?.fromNs ?? this.#window.fromNs) + this.delayNs;
+      if (timeNs < fromNs && time >= fromNs && figures.hasClient(node)) figures.inherited += 1;
     }
   }
 

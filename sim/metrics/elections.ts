@@ -33,6 +33,14 @@ export const electionMetrics: Readonly<Record<string, MetricInfo>> = {
 /** NaN if the protocol's events have no numeric term. */
 const termOf = (data: unknown): number => (typeof Object(data).term === "number" ? Object(data).term : NaN);
 
+export interface Absence {
+  readonly fromNs: number;
+  /** Missing if it has not ended. */
+  readonly untilNs?: number;
+  /** False if the same leader continued. */
+  readonly isElection: boolean;
+}
+
 /** The elections of one group of nodes that has one leader at a time. */
 export class Elections {
   /** The winner of the last election; -1 before the first. */
@@ -47,6 +55,8 @@ export class Elections {
   times = new Histogram();
   /** The longest absence of a leader that then continued. */
   absenceNs = 0;
+  /** Those that have ended. */
+  absences: Absence[] = [];
   /** The nodes that have called an election and not heard from the leader since. */
   candidates = new Set<number>();
   /** By node: the last election that it called, until that term or a later one has a leader. */
@@ -59,14 +69,19 @@ export class Elections {
   }
 
   win({ id, node, time, data }: TraceEvent): void {
-    this.lastWon = { event: id, timeNs: time };
-    this.lastNs = time - Math.min(this.lostAtNs ?? time, this.calls.get(node)?.timeNs ?? time);
-    this.times.add(this.lastNs);
+    this.elect(Math.min(this.lostAtNs ?? this.#startAbsence(time), this.calls.get(node)?.timeNs ?? time), { event: id, timeNs: time });
     this.leader = node;
     this.isLeading = true;
-    this.lostAtNs = undefined;
     this.candidates.clear();
     for (const [caller, { term }] of this.calls) if (caller === node || term <= termOf(data)) this.calls.delete(caller);
+  }
+
+  elect(fromNs: number, won: MetricMoment): void {
+    this.lastWon = won;
+    this.lastNs = won.timeNs - fromNs;
+    this.times.add(this.lastNs);
+    this.absences.push({ fromNs, untilNs: won.timeNs, isElection: true });
+    this.lostAtNs = undefined;
   }
 
   lose({ node }: TraceEvent): void {
@@ -74,13 +89,30 @@ export class Elections {
   }
 
   update(hasLeader: boolean, nowNs: number): void {
-    if (hasLeader) this.absenceNs = Math.max(this.absenceNs, nowNs - (this.lostAtNs ?? nowNs));
-    this.lostAtNs = hasLeader ? undefined : (this.lostAtNs ?? nowNs);
+    if (hasLeader && this.lostAtNs !== undefined) {
+      this.absenceNs = Math.max(this.absenceNs, nowNs - this.lostAtNs);
+      this.absences.push({ fromNs: this.lostAtNs, untilNs: nowNs, isElection: false });
+    }
+    this.lostAtNs = hasLeader ? undefined : (this.lostAtNs ?? this.#startAbsence(nowNs));
+  }
+
+  /**
+   * When a partition heals, the old leader reaches its voters for a round trip before it learns of their higher terms.
+   * That does not end the failover. Returns the start of the absence.
+   */
+  #startAbsence(nowNs: number): number {
+    const last = this.absences.at(-1);
+    if (last === undefined || last.isElection) return nowNs;
+    const { fromNs, untilNs = nowNs } = last;
+    const isContested = [...this.calls.values()].some(({ timeNs }) => timeNs >= fromNs);
+    if (!isContested || nowNs - untilNs >= untilNs - fromNs) return nowNs;
+    this.absences.pop();
+    return fromNs;
   }
 
   copy(): Elections {
     const nodes = { candidates: new Set(this.candidates), calls: new Map(this.calls) };
-    return Object.assign(new Elections(), this, nodes, { times: this.times.copy() });
+    return Object.assign(new Elections(), this, nodes, { times: this.times.copy(), absences: [...this.absences] });
   }
 }
 

@@ -6,6 +6,7 @@ import type { LowerBounds } from "./bounds.ts";
 import { Elections, electionValues, lastElected, openElections } from "./elections.ts";
 import type { Claim } from "./kinds/gaps.ts";
 import type { MetricMoment, MetricValues } from "./metric.ts";
+import { ELECTION_TIME, type Leaderless } from "./leaderless.ts";
 
 /** The part that an event or message belongs to: `config` for `config/election.won`, "" for the protocol itself. */
 export const partOf = (name: string): string => (name.includes("/") ? name.slice(0, name.lastIndexOf("/")) : "");
@@ -116,6 +117,13 @@ export class Leaderships {
     return electionValues(this.#groupsOf(part), nowNs);
   }
 
+  leaderless(): Leaderless[] {
+    return [...this.#groups].flatMap(([part, { absences, lostAtNs }]) => [
+      ...absences.map((absence) => ({ part, ...absence })),
+      ...(lostAtNs === undefined ? [] : [{ part, fromNs: lostAtNs, isElection: true }]),
+    ]);
+  }
+
   /** The metrics, also those of parts, that would be higher if the open elections never ended. */
   lowerBounds(nowNs: number): LowerBounds {
     const bounds: LowerBounds = {};
@@ -131,7 +139,7 @@ export class Leaderships {
 
   /** Undefined unless the claim is about the time without a leader, as `shard-2.election.time.max` is. */
   evidence({ metric }: Claim, nowNs: number): Evidence | undefined {
-    const match = /^(?:([^.]+)\.)?election\.time(?:\.\w+)?$/.exec(metric);
+    const match = ELECTION_TIME.exec(metric);
     const groups = match === null ? [] : this.#groupsOf(match[1]);
     if (groups.length === 0) return undefined;
     const count = groups.reduce((sum, { times }) => sum + times.count, openElections(groups, nowNs).length);

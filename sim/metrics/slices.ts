@@ -40,6 +40,8 @@ export class SliceFigures {
   completed = 0;
   /** The operations that completed within the slice's window, whenever they were invoked. */
   served = 0;
+  /** Those that were pending when its period started. */
+  inherited = 0;
   latency = new Latency();
   staleness = new Staleness();
   firstFailure: MetricMoment | undefined;

@@ -1,16 +1,14 @@
 /** Reports what the scenario's own invariants examined, in one run or in all runs of a hunt. */
-import type { InvariantEvidence } from "../runtime/invariants/evidence.ts";
+import { invariantGaps, type InvariantEvidence } from "../runtime/invariants/evidence.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 
+/** A gap is a warning only if the verdict on the invariants does not already state it. */
 export function withOwnInvariants(result: RunResult, ownInvariants: readonly InvariantEvidence[]): RunResult {
-  if (ownInvariants.length === 0) return result;
-  const warnings = [...(result.warnings ?? []), ...ownInvariants.flatMap(evidenceWarnings)];
+  const judged = result.expectations.find(({ name }) => name === "invariants");
+  if (ownInvariants.length === 0 || judged === undefined) return result;
+  const gaps = judged.verdict === "unknown" ? [] : ownInvariants.flatMap(invariantGaps);
+  const warnings = [...(result.warnings ?? []), ...gaps];
   return { ...result, ownInvariants, ...(warnings.length > 0 && { warnings }) };
-}
-
-export function evidenceWarnings({ name, evaluations, missingFields }: Omit<InvariantEvidence, "fields">): string[] {
-  if (evaluations === 0) return [`the invariant “${name}” was never evaluated, so it tested nothing`];
-  return missingFields.map((field) => `the invariant “${name}” reads \`${field}\`, which was always undefined`);
 }
 
 const PREFIX = "invariant ";
@@ -26,11 +24,11 @@ export const invariantsCovered = ({ ownInvariants = [] }: RunResult): string[] =
   ]);
 
 /** The gaps that no run of a hunt filled. */
-export function huntedInvariantWarnings(covered: { readonly [key: string]: number }): string[] {
+export function huntedInvariantGaps(covered: { readonly [key: string]: number }): string[] {
   return Object.keys(covered).flatMap((key) => {
     if (!key.startsWith(PREFIX)) return [];
     const [kind, name, field = ""] = JSON.parse(key.slice(PREFIX.length)) as Fact;
     const missingFields = kind === "read" && !(keyOf("found", name, field) in covered) ? [field] : [];
-    return evidenceWarnings({ name, evaluations: covered[keyOf("evaluated", name)] ?? 0, missingFields });
+    return invariantGaps({ name, evaluations: covered[keyOf("evaluated", name)] ?? 0, missingFields });
   });
 }

@@ -1,7 +1,7 @@
 import { HistoryError, type HistoryEvent, type Operation } from "../check/history.ts";
 import { check } from "../check/index.ts";
 import { snapshotOf, writesLost } from "../check/lost.ts";
-import { caveatsOf } from "../scenario/outcome/caveats.ts";
+import { resultFigures } from "./figures.ts";
 import { hasRealPrograms } from "../scenario/services/real-programs.ts";
 import { ignoredFaults } from "./ignored.ts";
 import { logsOf } from "./node-logs.ts";
@@ -10,7 +10,7 @@ import { transactionModels } from "../check/transactional.ts";
 import type { Verdict, VerdictKind } from "../check/verdict.ts";
 import { formatInstant, formatTime } from "../explain/index.ts";
 import type { LowerBounds, Sample } from "../metrics/bounds.ts";
-import { metricsJson, type Metrics } from "../metrics/index.ts";
+import type { Metrics } from "../metrics/index.ts";
 import type { RunEnd } from "../metrics/kinds/gaps.ts";
 import { ReplicationSampler } from "../metrics/replication.ts";
 import { TraceEncoder } from "../trace/encode.ts";
@@ -83,6 +83,8 @@ export interface RunOptions {
   readonly levels?: readonly string[] | undefined;
   /** Metrics for which the result's `caveats` say what they leave out. */
   readonly measure?: readonly string[] | undefined;
+  /** True: the caller judges what the scenario's own invariants examined, over many runs. */
+  readonly poolsEvidence?: boolean | undefined;
   /** True: `convergence.time` is measured whatever it costs, as it is when the scenario expects convergence. */
   readonly measuresConvergence?: boolean | undefined;
   /** Unless the verdict reads metrics: counts only operations, writes no trace, and has a checksum for a digest, except with `services`. */
@@ -300,7 +302,6 @@ export class Run {
     const { values: counted, bounds } = this.#metrics.figures();
     const measured = { ...counted, ...this.#replication.values(), ...monitored?.values };
     const work = this.#work.finish(this.#runEnd, measured);
-    const { values } = work;
     const facts = this.#facts(settledNs, work, monitored?.result.alerts, bounds);
     const judged = this.#judgeExpectations(facts, work);
     const { expectations, notAsked } = (!this.#options.isRerun && this.#subject.control?.(judged)) || judged;
@@ -327,13 +328,13 @@ export class Run {
       ...(notAsked.length + notAskedAtEnd.length > 0 && { notAsked: [...notAsked, ...notAskedAtEnd] }),
       ...(warnings.length > 0 && { warnings }),
       ...(lost.length > 0 && { lostChanges: lost }),
-      ...(this.#sometimes !== undefined && { sometimes: this.#sometimes.results(scenario.sometimes ?? [], values) }),
+      ...(this.#sometimes !== undefined && { sometimes: this.#sometimes.results(scenario.sometimes ?? [], facts) }),
       violations: this.#violations(),
       ...this.#subject.report?.(this.#verdicts(expectations)),
       faults,
       outages: this.#metrics.outages(),
       ...(scenario.random !== undefined && { schedule: scenario.random.schedule }),
-      ...this.#figures(facts), ...this.#timeSeries(), ...monitored?.result,
+      ...resultFigures(scenario, facts, this.#metrics, this.#options.measure), ...this.#timeSeries(), ...monitored?.result,
       cost: this.#metrics.cost(),
       files: {},
     };
@@ -350,6 +351,7 @@ export class Run {
     const [endNs, end] = [world.now, { ...this.#runEnd, undone, work: balances.map(({ name }) => name) }];
     return {
       invariants: scenario.protocol.invariants?.length ?? 0,
+      ownInvariants: this.#options.poolsEvidence === true ? [] : world.watch.evidence,
       violations: world.watch.violations,
       check: (level) => this.#levels.of(level),
       convergence: (withinNs) => this.#subject.convergence?.() ?? this.#judgeConvergence(settledNs, withinNs),
@@ -398,16 +400,6 @@ export class Run {
       const other = new Run(scenario, { history: false, programs, ...options, isRerun: true });
       return { seen: advance(other), result: other.finish().result };
     });
-  }
-
-  #figures(facts: Facts): Pick<RunResult, "metrics" | "lowerBounds" | "window" | "slices" | "caveats"> {
-    const { metrics, lowerBounds = {} } = facts;
-    return {
-      metrics: metricsJson(metrics),
-      ...(Object.keys(lowerBounds).length > 0 && { lowerBounds }),
-      ...this.#metrics.windows(),
-      ...caveatsOf(this.scenario, facts, this.#options.measure),
-    };
   }
 
   #timeSeries(): Pick<RunResult, "courses" | "series"> {

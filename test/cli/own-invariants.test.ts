@@ -76,7 +76,7 @@ it("a predicate that forgets to return does not pass", () => {
   expect(run(small, { invariants }).violations[0]?.message).toContain("must return true or false");
 });
 
-it("a run warns about a misspelt field and an event that never occurred, but not about a field of leaders", () => {
+it("a misspelt field or an event that never occurred makes a run unknown, but a field of leaders does not", () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const idle: Invariant = {
@@ -86,16 +86,32 @@ it("a run warns about a misspelt field and an event that never occurred, but not
     onEvent: { "snapshot.taken": () => undefined },
   };
   const invariants = [idle, defineInvariant("typo", (node) => node.commitIdx !== 3 && node.matchIndex !== 3)];
-  expect(run(small, { invariants }).warnings).toEqual([
+  const gaps = [
     "the invariant “idle” was never evaluated, so it tested nothing",
     "the invariant “typo” reads `commitIdx`, which was always undefined",
-  ]);
+  ];
+  expect(run(small, { invariants })).toMatchObject({
+    verdict: "unknown",
+    expectations: [{ detail: `None was violated, but ${gaps.join("; ")}.` }],
+  });
   expect(warn).toHaveBeenCalledTimes(2);
+  expect(run(small, { invariants: [...invariants, noLeader] })).toMatchObject({ verdict: "fail", warnings: gaps });
+  const sound = defineInvariant<RaftShown>("sound", (node) => node.role === "leader" || node.matchIndex === undefined);
+  expect(run(small, { invariants: [sound] }).verdict).toBe("pass");
+
+  const tiny = { ...small, nodes: 1, explore: { operations: 1, timeouts: 1 } };
+  const explored = [...invariants, sound].map((one) => explore(tiny, { invariants: [one] }));
+  expect(explored.map(({ verdict, reason }) => reason ?? verdict)).toEqual([...gaps, "pass"]);
 });
 
-it("a hunt warns about a field that no run had", async () => {
-  const { warnings } = await project(predicate("node.commitIdx !== node.term")).json("hunt", "sub/s.yaml", "--runs=2");
-  expect(warnings).toEqual(["the invariant “mine” reads `commitIdx`, which was always undefined"]);
+it("a field that no run had makes a hunt and a sweep unknown", async () => {
+  const { json } = project(predicate("node.commitIdx !== node.term"));
+  expect(await json("hunt", "sub/s.yaml", "--runs=2")).toMatchObject({
+    verdict: "unknown",
+    outcomes: { pass: 2 },
+    invariantGaps: ["the invariant “mine” reads `commitIdx`, which was always undefined"],
+  });
+  expect((await json("sweep", "sub/s.yaml", "--runs=1")).verdict).toBe("unknown");
 });
 
 it("the failure files of a hunt and of explore fail again, and a trace can be explained", async () => {

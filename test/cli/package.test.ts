@@ -162,6 +162,7 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
       `import { check, run } from "splitbrain";
 import { expect, test } from "vitest";
 import mine from "./mine.ts";
+import { textsOf } from "../readme/pages.ts";
 
 test("mine is linearizable under a partition", () => {
   const value = run({ protocol: mine, nodes: 3, duration: "3s", workload: { clients: 2, rate: "50/s", operations: { read: 1, write: 1 } }, faults: [{ at: "1s", for: "500ms", isolate: "n3" }], expect: { linearizable: true } });
@@ -180,5 +181,20 @@ test("mine is linearizable under a partition", () => {
     const { status, stdout, stderr } = inHome(process.execPath, checkoutProgram("vitest", "vitest"), "run", "--root", home, "--testTimeout=120000");
     expect(stdout + stderr).toMatch(/Tests\s+2 passed/);
     expect(status).toBe(0);
+  });
+
+  it("runs the vitest example of the guide to invariants, which fails with a wrong or a misspelt invariant", () => {
+    const [example = ""] = textsOf("scenarios/guides/invariants.md", "ts");
+    const seeded = example.replace("numRuns: 20", `numRuns: ${isNightly ? 20 : 3}, seed: 1, endOnFailure: true`);
+    const predicate = "node.lastApplied <= node.commitIndex";
+    const variants = { right: predicate, wrong: "node.term < 1", typo: "!(node.lastApplied > node.commitIdx)" };
+    const guide = join(home, "guide");
+    mkdirSync(guide);
+    for (const [name, text] of Object.entries(variants))
+      writeFileSync(join(guide, `${name}.test.ts`), seeded.replace(predicate, text));
+    const { stdout, stderr } = inHome(process.execPath, checkoutProgram("vitest", "vitest"), "run", "--root", guide);
+    expect(stdout).toMatch(/Tests\s+2 failed \| 1 passed/);
+    expect(stderr).toMatch(/FAIL\s+wrong\.test\.ts/);
+    expect(stderr).toMatch(/FAIL\s+typo\.test\.ts/);
   });
 });

@@ -117,7 +117,7 @@ describe("recovery", () => {
   test("never ends if reads come back and writes do not", () => {
     const faults = [{ at: "2s", crash: "n1" }];
     const result = runOf({ protocol: "quorum-store", options: { R: 1, W: 3 }, workload: { rate: "30/s" }, faults });
-    expect(result.metrics["recovery.timeNs"]).toBe(4 * S);
+    expect([result.metrics["recovery.timeNs"], result.atLeast?.["recovery.timeNs"]]).toEqual([null, 4 * S]);
     expect(result.lowerBounds).toHaveProperty(["recovery.time"]);
   });
 });

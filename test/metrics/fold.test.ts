@@ -8,6 +8,8 @@ import { run } from "../../sim/run/run.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
+import { electionTimeAt, isElectionTime } from "../../sim/metrics/leaderless.ts";
+import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 
 const parse = (text: string): Scenario => parseScenario(text, { file: "x.yaml", protocols: (name) => protocols[name], protocolNames: Object.keys(protocols) });
 
@@ -21,7 +23,7 @@ faults:
   - { at: 1s, for: 500ms, crash: leader }
   - { at: 2s, for: 500ms, isolate: leader }
 cost: { perNodeHour: 0.1, perMillionSyncs: 2 }
-expect: { availability: ">= 10%" }
+expect: { availability: ">= 10%", election.time: "< 3s" }
 `;
 
 describe("the fold", () => {
@@ -33,7 +35,10 @@ describe("the fold", () => {
     const { nodes, zones } = trace.header;
     const fold = new Metrics({ nodes: nodes.length, fromNs: 0, untilNs: 3_000_000_000, zones, prices: scenario.prices });
     trace.forEach(fold);
-    for (const name of ["convergence.time", "recovery.time", ...Object.keys(metrics).filter((one) => one.startsWith("election.time"))]) fold.set(name, result.metrics[`${name}Ns`] as number | null);
+    const { leaderless = [], virtualTimeNs } = trace.footer.result as RunResult;
+    for (const name of Object.keys(metrics).filter(isElectionTime))
+      fold.set(name, electionTimeAt(leaderless, name, virtualTimeNs));
+    for (const name of ["convergence.time", "recovery.time"]) fold.set(name, result.metrics[`${name}Ns`] as number | null);
     for (const name of ["writes.lost", "follower.lag.p50", "follower.lag.p99", "follower.lag.max", "log.entries.max"])
       fold.set(name, result.metrics[name] as number | null);
     expect(metricsJson(fold.values())).toEqual(result.metrics);

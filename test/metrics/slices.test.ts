@@ -35,9 +35,9 @@ describe("slices", () => {
   });
 
   test("separate the sides of a partition, and the time before it", () => {
-    const { metrics, lowerBounds, verdict } = runOf({ ...split, expect: { "latency.max@before": "== 80ms" } });
+    const { metrics, atLeast, lowerBounds, verdict } = runOf({ ...split, expect: { "latency.max@before": "== 80ms" } });
     expect(verdict).toBe("pass");
-    expect(metrics).toMatchObject({
+    expect({ ...metrics, ...atLeast }).toMatchObject({
       "availability@split": 0.5,
       "availability@split.eu": 1,
       "operations.perSecond@split.eu": 10,

@@ -120,7 +120,8 @@ export function withoutResult({ index, seed }: Job, known: Pick<Outcome, "kind" 
 
 function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options: RunOptions): Omit<Outcome, "index" | "seed"> {
   const coverage = new Coverage(scenario.world.nodes.length, isProgram(scenario.protocol.client));
-  const { finished, isEndless } = runGuarded(plan, { ...scenario, protocol: watchedProtocol(scenario, means.protocols, coverage) }, means, { ...options, sinks: [coverage] });
+  const poolsEvidence = plan.measure === undefined;
+  const { finished, isEndless } = runGuarded(plan, { ...scenario, protocol: watchedProtocol(scenario, means.protocols, coverage) }, means, { ...options, sinks: [coverage], poolsEvidence });
   const { result } = finished;
   // Of a run that was cut off, what broke in it is known, and nothing that is asked of its end.
   const failures = failuresOf(result).filter(({ name }) => !isEndless || result.violations.some(({ invariant }) => invariant === name));

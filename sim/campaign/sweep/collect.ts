@@ -5,6 +5,7 @@ import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { CampaignPlan, Outcome, Qualifiers } from "../jobs/job.ts";
 import { combined, type Frequencies, type RunSample } from "../statistics/pooled.ts";
 import { metricOf, percentileOf, THROUGHPUT } from "./names.ts";
+import { withBounds } from "../../metrics/bounds.ts";
 
 export function collect(
   { measure, pools }: CampaignPlan,
@@ -12,7 +13,7 @@ export function collect(
 ): Pick<Outcome, "metrics" | "qualifiers" | "samples"> {
   if (measure === undefined) return { metrics: {} };
   const names = measure.map(metricOf);
-  const values = Object.entries(result.metrics).filter(([name]) => name === THROUGHPUT || measure.includes(name));
+  const values = Object.entries(withBounds(result)).filter(([name]) => name === THROUGHPUT || measure.includes(name));
   const held = Object.entries(levels).map(([level, is]) => [level, is === "unknown" ? null : Number(is === "pass")]);
   return {
     metrics: Object.fromEntries([...values, ...held]),

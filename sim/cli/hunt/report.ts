@@ -52,7 +52,7 @@ function conclusion(result: HuntResult, { paint, columns }: ReportStyle): string
   ].join("\n");
 }
 
-export function verdictSentence({ verdict, ended, runs: count, failures: found, outcomes, unchecked }: HuntResult): string {
+export function verdictSentence({ verdict, ended, runs: count, failures: found, outcomes, unchecked, invariantGaps }: HuntResult): string {
   const cut = ended === "interrupted" ? "INTERRUPTED: " : ended === "incomplete" ? "INCOMPLETE: " : "";
   const all = countOf(count, "run");
   const harms = unchecked?.map(({ name, text, seed, runs: times }) => ({
@@ -65,7 +65,8 @@ export function verdictSentence({ verdict, ended, runs: count, failures: found, 
   if (ended === "startup") return `UNKNOWN: the services did not start in any of the first ${all}, so the hunt stopped`;
   if (verdict === "pass") return `${cut}PASS: no failure in ${all}${outcomes.pass < count ? `, of which ${formatCount(count - outcomes.pass)} had no verdict` : ""}${but}`;
   if (outcomes.pass < count) return `${cut}UNKNOWN: no failure, but ${formatCount(count - outcomes.pass)} of ${all} had no verdict`;
-  return `${cut}UNKNOWN: no failure in ${all}, but ${ended === "incomplete" ? "some runs are missing" : "nothing was tested"}`;
+  const untested = invariantGaps === undefined ? "nothing was tested" : "one of your invariants was not tested";
+  return `${cut}UNKNOWN: no failure in ${all}, but ${ended === "incomplete" ? "some runs are missing" : untested}`;
 }
 
 function failures(result: HuntResult, style: ReportStyle): string {

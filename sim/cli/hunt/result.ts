@@ -24,7 +24,7 @@ import type { WrittenFailure } from "./failures.ts";
 import type { MissingPart } from "./missing.ts";
 import type { PlannedHunt } from "./plan.ts";
 import type { ShrinkStop } from "./shrink.ts";
-import { huntedInvariantWarnings } from "../../run/own-invariants.ts";
+import { huntedInvariantGaps } from "../../run/own-invariants.ts";
 
 export interface HuntResult {
   readonly version: 1;
@@ -46,6 +46,8 @@ export interface HuntResult {
   readonly outages?: GradedOutages | undefined;
   /** Set if no generated run finished its work: what the protocol's `unfinished` said about the first. */
   readonly unfinished?: string | undefined;
+  /** Set if no run evaluated one of the scenario's own invariants, or had a field that it reads. */
+  readonly invariantGaps?: readonly string[] | undefined;
   /** Set if runs of a scenario passed with harm that no expectation covers. */
   readonly unchecked?: HuntCampaign["report"]["unchecked"];
   readonly failures: readonly HuntFailure[];
@@ -171,7 +173,7 @@ export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet
   const expected = recorded.expected ?? scenario.expect.map(expectationName);
   const isUnchecked = recorded.verdict === "pass" && scenario.deployment === undefined && (scenario.protocol.invariants ?? []).length === 0 && expected.every((name) => name === "invariants");
   const warnings = [...(isUnchecked ? [ONLY_EXCEPTIONS] : []), ...(scenario.warnings ?? []), ...(recorded.warnings ?? []), ...findingWarnings(report),
-    ...huntedInvariantWarnings(report.covered)];
+    ...(recorded.verdict === "fail" ? (recorded.invariantGaps ?? []) : [])];
   return {
     ...recorded,
     momentsNeverSeen: known.filter((event) => recorded.moments[event] === undefined),
@@ -210,6 +212,7 @@ export type HuntSubject = Pick<HuntResult, "scenario" | "protocol" | "mutant" | 
 export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenerated }: HuntSubject, { report, ended, elapsedMs, cpuTimeMs, journal, missing }: HuntCampaign, failures: readonly WrittenFailure[]): HuntResult {
   const verdict = ended === "incomplete" && report.failures.length === 0 ? "unknown" : verdictOf(report, isGenerated || protocol === SERVICES);
   const warnings = [...(report.onlyFixedFaults === true ? [ONLY_FIXED_FAULTS] : []), ...unfinishedWarning(report)];
+  const invariantGaps = huntedInvariantGaps(report.covered);
   return {
     version: 1,
     scenario,
@@ -227,6 +230,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     ...(report.outages !== undefined && { outages: report.outages }),
     ...(report.unfinished !== undefined && failures.length === 0 && { unfinished: report.unfinished }),
     ...(report.unchecked !== undefined && verdict === "pass" && { unchecked: report.unchecked }),
+    ...(invariantGaps.length > 0 && { invariantGaps }),
     failures: failures.map(failureJson),
     withoutVerdict: report.withoutVerdict.map(({ kind, message, seed, runs }) => ({ kind, message, seed, runs })),
     faults: report.faults,
@@ -243,7 +247,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     ...(isGenerated && generatedChecks(report)),
     leftOut: [],
     ...(warnings.length > 0 && failures.length === 0 && { warnings }),
-    ...(failures.length === 0 && report.outcomes.pass > 0 && whyUntested(report).length === 0 && { failureRate: { atMost: failureRateBound(report.outcomes.pass), confidence: CONFIDENCE } }),
+    ...(failures.length === 0 && report.outcomes.pass > 0 && isTested(report) && { failureRate: { atMost: failureRateBound(report.outcomes.pass), confidence: CONFIDENCE } }),
     ...(ended === "interrupted" && { interrupted: true }),
     ...(missing !== undefined && missing.length > 0 && { missing }),
     wallTimeMs: Math.round(elapsedMs * 10) / 10,
@@ -291,7 +295,7 @@ function verdictOf(report: HuntCampaign["report"], isGenerated: boolean): Verdic
   const { failures, outcomes, runs } = report;
   if (failures.length > 0) return "fail";
   const tolerated = isGenerated && outcomes.unknown <= MAX_UNKNOWN_SHARE * runs ? outcomes.unknown : 0;
-  return outcomes.pass + tolerated === runs && runs > 0 && whyUntested(report).length === 0 ? "pass" : "unknown";
+  return outcomes.pass + tolerated === runs && runs > 0 && isTested(report) ? "pass" : "unknown";
 }
 
 /** A correct protocol can leave work undone under faults, but hardly in this share of its runs. */
@@ -302,8 +306,11 @@ function unfinishedWarning({ partlyUnfinished: some, runs }: HuntCampaign["repor
   return [`${some.runs} of ${countOf(runs, "run")} left work unfinished. In the first: ${some.first}`];
 }
 
+const isTested = (report: HuntCampaign["report"]): boolean =>
+  whyUntested({ ...report, invariantGaps: huntedInvariantGaps(report.covered) }).length === 0;
+
 /** Why the absence of failures means nothing; empty if the runs did test the protocol. */
-export function whyUntested({ operations, outages, unfinished, faults, outcomes, protocol }: Pick<HuntResult, "operations" | "outages" | "unfinished" | "faults" | "outcomes"> & { readonly protocol?: string }): string[] {
+export function whyUntested({ operations, outages, unfinished, faults, outcomes, protocol, invariantGaps = [] }: Pick<HuntResult, "invariantGaps" | "operations" | "outages" | "unfinished" | "faults" | "outcomes"> & { readonly protocol?: string }): string[] {
   const isUnanswered = operations !== undefined && operations.invoked > 0 && operations.answered === 0;
   const isFaultFree = outcomes.pass + outcomes.unknown > 0 && Object.keys(faults).every((kind) => kind === "heal");
   const ifFaultFree =
@@ -314,6 +321,7 @@ export function whyUntested({ operations, outages, unfinished, faults, outcomes,
     ...(isUnanswered ? [protocol === SERVICES ? "No call of `client` succeeded, so the runs do not show that the services work." : "No operation got a response, so the runs do not show that the protocol works."] : []),
     ...(unfinished === undefined ? [] : [`Every run left its work unfinished, so the runs do not show that the protocol works. In the first: ${unfinished}`]),
     ...(outages !== undefined && outages.caught + outages.missed + outages.unknown === 0 ? [NO_OUTAGE] : []),
+    ...invariantGaps.map((gap) => `In these runs, ${gap}.`),
     ...(isFaultFree && !(isUnanswered && protocol === SERVICES) ? [`No fault affected any node. ${ifFaultFree}`] : []),
   ];
 }

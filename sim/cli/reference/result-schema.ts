@@ -179,6 +179,16 @@ export const resultSchema: object = {
       metrics: { type: "object", additionalProperties: { type: ["number", "null"] }, description: "Metrics by name. Durations are in nanoseconds, and their names end in Ns. Null means not measured." },
       courses: { type: "object", additionalProperties: object({ everyNs: { type: "integer" }, unit: { type: "string" }, values: { type: "array", items: { type: ["number", "null"] } }, staleSinceNs: { type: "integer" }, open: count }, ["staleSinceNs", "open"]), description: "A time series for each metric that the protocol declares: the maximum, or the number of events, in each interval of `everyNs`." },
       series: { type: "array", items: object({ metric: { type: "string" }, labels: { type: "object", additionalProperties: { type: "string" } }, everyNs: { type: "integer" }, unit: { type: "string" }, values: { type: "array", items: { type: ["number", "null"] } } }), description: "The same for each combination of labels, of the metrics that have labels." },
+      atLeast: {
+        type: "object",
+        additionalProperties: { type: "number" },
+        description: "The lower bounds of the metrics that are null because nothing finished, under the same keys.",
+      },
+      leaderless: {
+        type: "array",
+        items: object({ part: text, fromNs: count, untilNs: count, isElection: { type: "boolean" } }, ["untilNs"]),
+        description: "The periods without a leader, if an expectation limits an election time.",
+      },
       lowerBounds: {
         type: "object",
         additionalProperties: text,
@@ -195,6 +205,6 @@ export const resultSchema: object = {
       cost: { ...cost, description: "The cost of the run, if the scenario has prices." },
       files: object({ trace: { type: "string" }, history: { type: "string" }, scenario: { type: "string" }, schedule: { type: "string" } }, ["trace", "history", "scenario", "schedule"]),
     },
-    ["mutant", "outputDigest", "cpuTimeMs", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "lostChanges", "ownInvariants", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "lowerBounds", "window", "slices", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
+    ["mutant", "outputDigest", "cpuTimeMs", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "lostChanges", "ownInvariants", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "lowerBounds", "atLeast", "leaderless", "window", "slices", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
   ),
 };

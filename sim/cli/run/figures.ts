@@ -5,8 +5,9 @@ import { formatMeasured, metricInfo } from "../../metrics/index.ts";
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import type { Span } from "../../metrics/window.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
+import { withBounds } from "../../metrics/bounds.ts";
 
-export type Figures = Pick<RunResult, "metrics"> & Partial<Pick<RunResult, "expectations" | "outages" | "lowerBounds" | "window">>;
+export type Figures = Pick<RunResult, "metrics"> & Partial<Pick<RunResult, "expectations" | "outages" | "lowerBounds" | "atLeast" | "window">>;
 
 /** Metrics by the names that they have in expectations. */
 interface Figure {
@@ -21,7 +22,9 @@ interface Figure {
   counted(name: string, noun: string, plural?: string): string[];
 }
 
-export function figuresOf({ metrics, expectations = [], lowerBounds = {} }: Figures): Figure {
+export function figuresOf(result: Figures): Figure {
+  const { expectations = [], lowerBounds = {} } = result;
+  const metrics = withBounds(result);
   const unitOf = (name: string) => metricInfo(name)?.unit ?? "number";
   const value = (name: string): number | null => metrics[unitOf(name) === "duration" ? `${name}Ns` : name] ?? null;
   const number = (name: string): number => value(name) ?? 0;
@@ -60,16 +63,18 @@ export function clientRows(result: Figures): string[][] {
   const resent = [...part("operations.redirects", "redirected"), ...part("operations.retries", "retried"), ...part("operations.hedges", "hedged")];
   const versions = countOf(number("staleness.versions.max"), "version");
   const { window, lowerBounds = {} } = result;
+  const completed = number("operations.ok") + number("operations.mismatch") + number("operations.refused");
+  const isOfAll = window === undefined || result.metrics["availability"] === completed / number("operations.invoked");
   const why = (name: string): string => (lowerBounds[name] === undefined ? "" : ` (${lowerBounds[name]})`);
   return [
     ...row("operations", breakdown(text("operations.invoked"), outcomes.length === 1 && number("operations.ok") > 1 ? ["all ok"] : outcomes)),
     ...row("requests", breakdown(text("operations.requests"), resent)),
-    ...row("availability", [text("availability")]),
+    ...row("availability", [`${text("availability")}${isOfAll ? "" : " after the warm-up"}`]),
     ...row("throughput", window === undefined ? [] : part("operations.perSecond", `per second ${windowText(window)}`)),
     ...row("outages", outageParts(result)),
     ...row("durability", when(isShown("writes.lost"), `acknowledged writes lost: ${text("writes.lost")}`)),
     ...row("stale reads", when(number("staleness.share") > 0, `${text("staleness.share")} of reads, up to ${text("staleness.time.max")} and ${versions} behind${why("staleness.share")}`)),
-    ...row("latency", when(result.metrics["latency.p50Ns"] != null, `p50 ${text("latency.p50")}, p99 ${text("latency.p99")}, max ${text("latency.max")}${why("latency.max")}`)),
+    ...row("latency", when(withBounds(result)["latency.p50Ns"] != null, `p50 ${text("latency.p50")}, p99 ${text("latency.p99")}, max ${text("latency.max")}${why("latency.max")}`)),
   ];
 }
 
@@ -93,7 +98,8 @@ function electingParts({ metrics }: Figures): string {
 export function clusterRows(result: Figures): string[][] {
   const { number, text, isShown, part, counted } = figuresOf(result);
   const each = (name: string, noun: string): string[] => part(name, text(name) === "1" ? noun : `${noun}s`);
-  const leaderless = when(isShown("election.time.max"), `at most ${text("election.time.max")} without a leader${electingParts(result)}`);
+  const atMost = result.lowerBounds?.["election.time.max"] === undefined ? "at most " : "";
+  const leaderless = when(isShown("election.time.max"), `${atMost}${text("election.time.max")} without a leader${electingParts(result)}`);
   const queued = (name: string): string[] => when(isShown(`${name}.max`), `length p99 ${text(`${name}.p99`)}, max ${text(`${name}.max`)}`);
   const corruption = when(isShown("disk.found"), `corruption detected at ${countOf(number("disk.found"), "boot")}`);
   return [

@@ -1,5 +1,6 @@
 /** A metric over the whole run, for the replay's chart and for the steps at which it crossed its limit. */
 import { Metrics, type MetricUnit } from "../../metrics/index.ts";
+import { electionTimeAt, isElectionTime } from "../../metrics/leaderless.ts";
 import { splitSlice } from "../../metrics/slices.ts";
 import type { TraceEvent, TraceHeader, TraceSink } from "../../trace/event.ts";
 import { formatMetric } from "../units.ts";
@@ -45,6 +46,13 @@ export class CourseRecorder implements TraceSink {
     this.#stepOf = workloadSteps({ names: header, refusals: metrics.refusals });
     this.#latency = /^latency\.(?:(.+)\.)?(?:p(\d+)|max|mean)$/.exec(this.#name);
     if (this.#isOfOperations || (metric.course !== undefined && !isTotal(metric.name))) return;
+    if (metric.leaderless !== undefined && isElectionTime(metric.name)) {
+      for (let interval = 1; interval <= INTERVALS; interval += 1)
+        this.#totals.push(
+          electionTimeAt(metric.leaderless, metric.name, Math.min(endNs, interval * this.#everyNs - 1)),
+        );
+      return;
+    }
     const { nodes, clients, zones, durationNs } = header;
     const others = clients.findIndex((name) => name === "operator" || name.startsWith("final-"));
     const cluster = { nodes: nodes.length, names: nodes, clientNames: clients, zones };
@@ -52,7 +60,9 @@ export class CourseRecorder implements TraceSink {
     const { slice } = splitSlice(metric.name);
     const { fromNs, untilNs } = metric.scope ?? workload;
     const slices = slice === undefined ? [] : [{ name: slice, clients: this.#clients, between: { fromNs, untilNs } }];
-    this.#metrics = new Metrics({ ...metrics, ...cluster, ...workload, fromNs, untilNs, slices });
+    // The window may start late because of a warm-up, whose reads do not count.
+    const start = this.#name.startsWith("staleness.") ? { warmupNs: fromNs } : { fromNs };
+    this.#metrics = new Metrics({ ...metrics, ...cluster, ...workload, ...start, untilNs, slices });
   }
 
   get #isOfOperations(): boolean {

@@ -7,6 +7,7 @@ import type { Outage } from "../../metrics/outages/outage.ts";
 import type { Words } from "../event.ts";
 import type { Mentions } from "../free-text.ts";
 import type { Meanings, Timeline } from "../meaning.ts";
+import type { Leaderless } from "../../metrics/leaderless.ts";
 
 export interface Step {
   readonly event: number;
@@ -43,6 +44,7 @@ export interface MetricSubject {
   readonly isHarmHigh?: boolean | undefined;
   /** The metric's course as the result has it, for a metric that the protocol declares. */
   readonly course?: Course | undefined;
+  readonly leaderless?: readonly Leaderless[] | undefined;
   readonly isLowerBound?: boolean | undefined;
   /** The operations that it covers: its slice, or the measurement window. */
   readonly scope?: Omit<SliceResult, "name"> | undefined;
@@ -87,7 +89,7 @@ export interface RunFacts {
   readonly words: Words;
   readonly meanings: Meanings;
   readonly timeline: Timeline;
-  readonly metrics: Pick<MetricsConfig, "declared" | "refusals" | "hasPrograms" | "ownOperations">;
+  readonly metrics: Pick<MetricsConfig, "declared" | "refusals" | "hasPrograms" | "ownOperations" | "model">;
 }
 
 const MOST_STEPS = 7;

@@ -1,6 +1,6 @@
 /** Shows one step to one invariant. */
 import type { Invariant, View } from "../../protocol.ts";
-import { dispatch, type Occasion } from "../../runtime/invariants/dispatch.ts";
+import { dispatch, hasHook, type Occasion } from "../../runtime/invariants/dispatch.ts";
 import { copyMemory } from "../../runtime/invariants/memory.ts";
 import { programOf } from "../../runtime/program.ts";
 import type { State } from "../../runtime/snapshot.ts";
@@ -43,7 +43,7 @@ export interface Evaluation {
   readonly askedIsUp: string[];
 }
 
-export function evaluate({ topology, invariants }: Setup, call: Call, conditions: Conditions): Evaluation {
+export function evaluate({ topology, invariants, evidence }: Setup, call: Call, conditions: Conditions): Evaluation {
   const { observed, processes } = call;
   const { separates = false, constants, down = [] } = conditions;
   const vary = <Value>(value: Value): Value =>
@@ -55,6 +55,7 @@ export function evaluate({ topology, invariants }: Setup, call: Call, conditions
     askedIsUp: [],
   };
   const name = topology.nameOf(observed.endpoint);
+  const [invariant, examined] = [invariants[call.index] as Invariant, evidence[call.index]];
   const others = new Map<string, Process | undefined>();
   const other = (node: string): Process | undefined => {
     result.readsOthers = true;
@@ -75,7 +76,9 @@ export function evaluate({ topology, invariants }: Setup, call: Call, conditions
       },
       incarnation: (node) => (node === name ? observed.incarnation : (other(node)?.state.incarnation ?? 0)),
     };
-    result.isViolated = dispatch(invariants[call.index] as Invariant, result.memory, name, seen, view) !== undefined;
+    examined?.observe(seen.now);
+    const given = examined !== undefined && hasHook(invariant, seen) ? examined.begin(view) : view;
+    result.isViolated = dispatch(invariant, result.memory, name, seen, given) !== undefined;
     if (result.isViolated) break;
   }
   return result;

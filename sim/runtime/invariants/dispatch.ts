@@ -28,6 +28,11 @@ export function dispatch(
   }
 }
 
+const HOOKS = { change: "onChange", clientChange: "onClientChange", reply: "onReply", end: "onEnd" } as const;
+
+export const hasHook = (invariant: Invariant, occasion: Occasion): boolean =>
+  (occasion.type === "event" ? invariant.onEvent?.[occasion.event] : invariant[HOOKS[occasion.type]]) !== undefined;
+
 export function breachOf(error: unknown, name: string, node: NodeId | undefined): Breach {
   if (isForbidden(error)) throw error;
   return { message: `${name} threw ${thrownInWords(error)}`, nodes: node === undefined ? [] : [node] };

@@ -6,7 +6,7 @@ import { ShownTracker } from "../../trace/tracker.ts";
 import { breachOf, dispatch, type Occasion } from "./dispatch.ts";
 import { bitOf, FieldFilter } from "./field-filter.ts";
 import { copyMemory } from "./memory.ts";
-import { addedInvariants, Evidence, type InvariantEvidence } from "./evidence.ts";
+import { evidenceFor, type Evidence, type InvariantEvidence } from "./evidence.ts";
 
 export interface CheckedNode {
   readonly index: number;
@@ -20,7 +20,7 @@ export interface CheckedNode {
 interface Evaluated {
   readonly invariant: Invariant;
   memory: unknown;
-  readonly evidence: Evidence<Shown> | undefined;
+  readonly evidence: Evidence | undefined;
 }
 
 const CHANGE: Occasion = { type: "change" };
@@ -30,6 +30,7 @@ export class Invariants {
   readonly violations: Violation[] = [];
   readonly #onViolation: (violation: Violation) => void;
   readonly #all: readonly Evaluated[];
+  readonly #evidence: readonly Evidence[];
   readonly #ofChanges: readonly Evaluated[];
   readonly #ofReplies: readonly Evaluated[];
   readonly #ofClients: readonly Evaluated[];
@@ -63,8 +64,9 @@ export class Invariants {
     this.#all = invariants.map((invariant) => ({
       invariant,
       memory: invariant.begin(names),
-      evidence: addedInvariants.has(invariant) ? new Evidence(this.#view) : undefined,
+      evidence: evidenceFor(invariant),
     }));
+    this.#evidence = this.#all.flatMap(({ evidence }) => evidence ?? []);
     this.#ofChanges = this.#all.filter(({ invariant }) => invariant.onChange !== undefined);
     this.#ofReplies = this.#all.filter(({ invariant }) => invariant.onReply !== undefined);
     this.#ofClients = this.#all.filter(({ invariant }) => invariant.onClientChange !== undefined);
@@ -110,6 +112,7 @@ export class Invariants {
     this.#id = node.id;
     this.#now = tracker.current;
     this.#before = isChanged ? tracker.previous : this.#now;
+    for (const evidence of this.#evidence) evidence.observe(this.#now);
     return isChanged ? tracker : undefined;
   }
 
@@ -147,7 +150,7 @@ export class Invariants {
     event: number,
     time: number,
   ): void {
-    const breach = dispatch(invariant, memory, node, occasion, evidence?.begin() ?? this.#view);
+    const breach = dispatch(invariant, memory, node, occasion, evidence?.begin(this.#view) ?? this.#view);
     if (breach === undefined) return;
     try {
       this.report(invariant.name, breach, event, time);

@@ -11,11 +11,13 @@ import type { Violation } from "../../trace/event.ts";
 import { demandsHarm } from "./harm.ts";
 import type { ExpectationResult } from "./result.ts";
 import type { Expectation } from "../scenario.ts";
+import { invariantGaps, type InvariantEvidence } from "../../runtime/invariants/evidence.ts";
 
 /** What a run left, as far as expectations ask. Checkers are asked only for what is expected. */
 export interface Facts {
   /** How many invariants the protocol has. */
   readonly invariants: number;
+  readonly ownInvariants?: readonly InvariantEvidence[];
   readonly violations: readonly Violation[];
   /** The verdict on the history at a level of consistency, by the protocol's model. */
   check(level: string): Verdict;
@@ -62,10 +64,12 @@ function judgeOne(expectation: Expectation, facts: Facts): ExpectationResult {
 }
 
 /** `holds: false` says that one must break. */
-function judgeInvariants(holds: boolean, { violations, invariants }: Facts): ExpectationResult {
+function judgeInvariants(holds: boolean, { violations, invariants, ownInvariants = [] }: Facts): ExpectationResult {
   const name = "invariants";
   const [first] = violations;
   if (first === undefined) {
+    const gaps = holds ? ownInvariants.flatMap(invariantGaps) : [];
+    if (gaps.length > 0) return { name, verdict: "unknown", detail: `None was violated, but ${gaps.join("; ")}.` };
     if (holds) return { name, verdict: "pass", detail: invariants > 0 ? "No invariant was violated." : "The protocol declares no invariants; no handler threw an exception." };
     return { name, verdict: "fail", detail: "A violation was expected, but every invariant held.", symptom: "absent" };
   }

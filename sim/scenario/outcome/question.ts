@@ -9,6 +9,7 @@ import { readOtherwise, type Parse } from "./otherwise.ts";
 import type { Reader } from "../reading/reader.ts";
 import type { ExpectationResult, RunResult } from "./result.ts";
 import type { Question } from "../scenario.ts";
+import { withBounds } from "../../metrics/bounds.ts";
 
 /** Reports unknown metrics and malformed placeholders in both answers. */
 export function checkQuestion(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
@@ -74,7 +75,8 @@ const holds = ({ verdict }: ExpectationResult): boolean => verdict === "pass";
 const fixedYesOrNo = (template: string): string | undefined => /^(?:Yes|No)(?=[.,:;!])/.exec(template)?.[0];
 
 /** Replaces a sentence that may be false for this run: "jobs.dead.count was 0 and jobs.time.max was 2s." */
-function figuresOnly(template: string, { metrics: values }: RunResult): string {
+function figuresOnly(template: string, run: RunResult): string {
+  const values = withBounds(run);
   const figures = metricsIn(template).map((metric) =>
     valueOf(metric, values) === null ? `${metric} was not measured` : `${metric} was ${formatted(metric, values)}`,
   );

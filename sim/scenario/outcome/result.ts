@@ -11,6 +11,7 @@ import type { Span } from "../../metrics/window.ts";
 import type { WorkBalance } from "../../metrics/work/balance.ts";
 import type { ServicesResult } from "../services/result.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
+import type { Leaderless } from "../../metrics/leaderless.ts";
 
 export const RESULT_REVISION = 2;
 
@@ -73,6 +74,10 @@ export interface RunResult {
   readonly metrics: { readonly [name: string]: number | null };
   /** By metric whose value is only a lower bound, named as in `expect`: the reason, as a clause. */
   readonly lowerBounds?: { readonly [name: string]: string } | undefined;
+  /** The lower bounds of the metrics that are null because nothing finished, such as `convergence.timeNs`. */
+  readonly atLeast?: { readonly [key: string]: number } | undefined;
+  /** The periods without a leader. Set if an expectation limits an election time. */
+  readonly leaderless?: readonly Leaderless[] | undefined;
   /** What rates and costs cover: the workload, without its warm-up. Results of earlier versions lack it. */
   readonly window?: Span | undefined;
   /** Their figures are among the metrics, as in `availability@europe` and `latency.p50@europeNs`. */

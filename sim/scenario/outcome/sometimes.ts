@@ -1,7 +1,7 @@
 /** What a scenario's `sometimes` asks for, and whether a run came by it. */
-import type { MetricValues } from "../../metrics/index.ts";
+import { decides } from "../../metrics/bounds.ts";
 import { SOMETIMES, type Annotation, type TraceEvent, type TraceSink } from "../../trace/event.ts";
-import { compare } from "./expectations.ts";
+import { compare, type Facts } from "./expectations.ts";
 import type { ScenarioFile } from "../file.ts";
 import type { Comparison } from "../reading/leaves.ts";
 import type { Reader } from "../reading/reader.ts";
@@ -39,12 +39,13 @@ export class SometimesWatch implements TraceSink {
   }
 
   /** Whether each has come about, by a run's metrics at its end. What could not be measured has not. */
-  results(wanted: readonly Sometimes[], values: MetricValues): { readonly name: string; readonly reached: boolean }[] {
-    return wanted.map((one) => ({ name: one.name, reached: one.type === "moment" ? this.#heard.has(one.name) : one.metrics.every((condition) => holds(condition, values)) }));
+  results(wanted: readonly Sometimes[], facts: Facts): { readonly name: string; readonly reached: boolean }[] {
+    return wanted.map((one) => ({ name: one.name, reached: one.type === "moment" ? this.#heard.has(one.name) : one.metrics.every((condition) => holds(condition, facts)) }));
   }
 }
 
-function holds({ metric, comparison, value }: { readonly metric: string } & Comparison, values: MetricValues): boolean {
-  const measured = values[metric] ?? null;
-  return measured !== null && compare(measured, comparison, value);
+function holds({ metric, comparison, value }: { readonly metric: string } & Comparison, facts: Facts): boolean {
+  const measured = facts.metrics[metric] ?? null;
+  if (measured === null || !compare(measured, comparison, value)) return false;
+  return facts.lowerBounds?.[metric] === undefined || decides(measured, comparison, value);
 }

@@ -50,11 +50,18 @@ export function elections(recording: Recording): Figures {
   // The manual does not say when a slow or lossy link counts as working again.
   if (given.protocol !== "raft" || ["connections", "overload", "bad network"].includes(given.family)) return {};
   const wins = emitted(events, "election.won").map(({ time }) => time);
-  const gaps: { readonly ns: number; readonly isElection: boolean }[] = [];
+  const gaps: { readonly sinceNs: number; readonly ns: number; readonly isElection: boolean }[] = [];
   let sinceNs: number | undefined = 0;
   for (const [id, isLed] of hasLeader(recording).entries()) {
     const { time } = events[id]!;
-    if (isLed && sinceNs !== undefined) gaps.push({ ns: time - sinceNs, isElection: wins.includes(time) });
+    if (isLed && sinceNs !== undefined) gaps.push({ sinceNs, ns: time - sinceNs, isElection: wins.includes(time) });
+    const last = gaps.at(-1);
+    if (!isLed && sinceNs === undefined && last?.isElection === false && time < last.sinceNs + 2 * last.ns) {
+      const calls = emitted(events, "election.started").filter(
+        (call) => call.time >= last.sinceNs && call.time <= time,
+      );
+      if (calls.length > 0) sinceNs = gaps.pop()!.sinceNs;
+    }
     sinceNs = isLed ? undefined : (sinceNs ?? time);
   }
   const won = gaps.filter(({ isElection }) => isElection).map(({ ns }) => ns);

@@ -96,7 +96,7 @@ export async function record(given: Case): Promise<{ readonly recording: Recordi
   const { result } = run(scenario, { sinks: [{ event, annotation }], history: true, measuresConvergence: true });
   const names = [...nodes, "c1", "c2", "c3"];
   const operations = operationsIn(events, names, Object.keys(scenario.protocol.refusals ?? {}), ms(given.duration));
-  const reported = Object.entries(result.metrics).map(([key, value]) => {
+  const reported = Object.entries({ ...result.metrics, ...result.atLeast }).map(([key, value]) => {
     const name = key.replace(/Ns$/, "");
     return [name, value === null || result.lowerBounds?.[name] === undefined ? value : { atLeast: value }];
   });
