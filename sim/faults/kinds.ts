@@ -360,6 +360,16 @@ const records = {
     inMaelstrom: false,
     yieldsToCommand: true,
   },
+  killChild: {
+    noun: "worker kill",
+    isMomentary: true,
+    phrase: ({ nodes }) => `the newest worker process of ${nodes}, if any, is killed`,
+    effect: "repair",
+    random: "never",
+    onRealHost: false,
+    inMaelstrom: false,
+    yieldsToCommand: true,
+  },
   fireTimer: {
     noun: "early timer",
     isMomentary: true,

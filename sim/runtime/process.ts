@@ -38,10 +38,12 @@ export const PROMOTE = "(promote)";
 /** And so does a `ProgramAction`. The timer's key identifies it. */
 export const ACTION = "(fault)";
 export const EXEC_SUCCEEDED = "exec.succeeded";
+export const CHILD_KILLED = "child.killed";
 
 /** What a fault does inside a real program. */
 export type ProgramAction =
   | { readonly type: "exec"; readonly command: string }
+  | { readonly type: "killChild" }
   | { readonly type: "stall"; readonly fault: number; readonly call: number; readonly countsAll: boolean }
   | { readonly type: "resume"; readonly fault: number };
 
@@ -61,6 +63,7 @@ export interface Orchestrator {
   readonly tracer?: CodeTracer | undefined;
   readonly programs?: ProgramSettings | undefined;
   isUp(endpoint: string): boolean;
+  isPaused(node: string): boolean;
   /** The entry file that a deploy has installed on a node. */
   deployedOn(node: string): string | undefined;
   /** How many deploys have reached a node. */
@@ -190,6 +193,8 @@ export type ProcessNote = { readonly node: string } & (
   | ({ readonly type: "error"; readonly sinceNs: number } & ProgramErrorFacts)
   | ({ readonly type: "failedJob" } & UserError)
   | { readonly type: "unfinishedJob" }
+  /** `killChild` found no worker process. */
+  | { readonly type: "childless" }
   | { readonly type: "failedExec"; readonly command: string; readonly failure: string }
   /** At the end of the run, if a fault waited for any. */
   | { readonly type: "steps"; readonly steps: readonly StepRecord[] }

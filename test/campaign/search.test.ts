@@ -72,6 +72,25 @@ test("no pattern ends a reliable service or a job", async () => {
   expect(texts.filter((text) => /"(kill|crash|reset)":[^:]*"fake"|"job"|renamed/.test(text))).toEqual([]);
 });
 
+const kindsOn = (faults: readonly { kind: string; text: string }[], name: string): string[] =>
+  faults.filter(({ text }) => text.includes(`:"${name}"`)).map(({ kind }) => kind);
+
+test("every second early run gives each service one ordinary fault that lasts for seconds", async () => {
+  const faultsOf = await huntOf({ services: { a: program, b: program } });
+  const faults = [5, 7, 9, 11, 13, 15].flatMap(faultsOf);
+  for (const name of ["a", "b"])
+    expect(kindsOn(faults, name)).toEqual(["stop", "pause", "kill", "diskError", "killChild"]);
+  expect(kindsOn(faults, "c1")).toEqual(["block"]);
+  for (const { kind, lasts } of faults) if (kind !== "killChild") expect(lasts?.[0]).toBeGreaterThan(2e9);
+});
+
+test.each([
+  ["is not restarted", { services: { a: { ...program, restart: false } } }],
+  ["may not abort", { services: { a: program }, expect: { "process.defects": "== 0" } }],
+])("no sync fails in a program that %s", async (_, scenario) => {
+  expect(kindsOn(seeds(40).flatMap(await huntOf(scenario)), "a")).not.toContain("diskError");
+});
+
 const BUGS = [
   ["deep", "store", "folder-sync", /is lost/],
   ["deep", "store", "thread-race", /sold twice/],

@@ -99,10 +99,13 @@ export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, 
  * The plan of a campaign that is carried on. One that version 0.1.0 began asked its runs for less, and had them all alike: it goes
  * on by the text that it was begun by, under which they come to the same again.
  */
-export function asItBegan(planned: PlannedHunt, settings: HuntSettings): PlannedHunt {
-  const { plan, registry, firstSeed } = planned;
-  const path = journalPath(planned, settings);
+export function asItBegan(given: PlannedHunt, settings: HuntSettings): PlannedHunt {
+  const path = journalPath(given, settings);
   const begun = settings.resume && existsSync(path) ? readJournalFile(path)?.header.plan : undefined;
+  // A hunt of services that began without the ordinary faults keeps the order of its turns.
+  const search = begun?.search?.ordinary === undefined && given.plan.search !== undefined && begun?.search;
+  const planned = search ? { ...given, plan: { ...given.plan, search } } : given;
+  const { plan, registry, firstSeed } = planned;
   if (begun === undefined || plan.swarm !== undefined || begun.swarm !== undefined || begun.varied !== undefined || withoutExpect(begun) !== withoutExpect(plan)) return planned;
   const earlier = { ...plan, text: begun.text, varied: undefined };
   return { ...planned, plan: earlier, scenario: commonScenario(earlier, firstSeed, registry), notAsked: [] };

@@ -6,6 +6,7 @@ import { expectationName, type AuditedMutant } from "../../campaign/audit/audit.
 import type { Operations, OutcomeKind } from "../../campaign/jobs/job.ts";
 import type { AssertionTotal } from "../../campaign/hunt/assertions.ts";
 import { statementCoverage, type StatementCoverage } from "../../services/hunt/statements.ts";
+import { untriedFaults } from "../../services/hunt/untried.ts";
 import { targetCoverage, type TargetCoverage } from "../../services/hunt/targets.ts";
 import type { Acted } from "../../campaign/hunt/tally.ts";
 import { rulesOf } from "../../campaign/audit/rules.ts";
@@ -182,7 +183,9 @@ export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet
     rulesNeverReached: report.events === 0 ? [] : rulesOf(scenario.protocol).filter((rule) => report.covered[rule] === undefined && (plan.swarm !== undefined || mayBeReached(rule, scenario))),
     ...(scenario.deployment !== undefined ? generatedChecks(report) : plan.swarm === undefined && { expected: scenario.expect.map(expectationName) }),
     ...(scenario.deployment !== undefined && { moments: Object.fromEntries(Object.entries(recorded.moments).filter(([event]) => !event.startsWith("test."))) }),
-    untested: scenario.deployment !== undefined ? [] : untestedBy(plan, scenario.protocol, report),
+    untested: scenario.deployment
+      ? untriedFaults(scenario.deployment, report)
+      : untestedBy(plan, scenario.protocol, report),
     ...(scenario.deployment && {
       services: scenario.deployment.services.flatMap(({ name, isJob }) => (isJob ? [] : name)),
     }),

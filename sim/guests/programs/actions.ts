@@ -1,10 +1,12 @@
-/** Carries out the faults `exec` and `stall` in one boot of a real program. */
-import { EXEC_SUCCEEDED, type Orchestrator, type ProgramAction } from "../../runtime/process.ts";
+/** Carries out the faults `exec`, `killChild` and `stall` in one boot of a real program. */
+import { CHILD_KILLED, EXEC_SUCCEEDED, type Orchestrator, type ProgramAction } from "../../runtime/process.ts";
 import type { GuestCtx } from "../common/guest.ts";
 import type { Boot } from "./boot.ts";
 import { failureText } from "./health.ts";
 
 const MAX_LOGGED_LINES = 1_000;
+const SIGKILL = 9;
+const SHELL = /\/((ba|da|a|k|z)?sh|busybox)$/;
 
 export class Actions {
   readonly #ctx: GuestCtx;
@@ -21,6 +23,7 @@ export class Actions {
   /** It takes effect when the boot next settles. */
   start(action: ProgramAction): void {
     if (action.type === "exec") this.#exec(action.command);
+    else if (action.type === "killChild") this.#killChild();
     // To the program, the fault 0 would be none.
     else if (action.type === "stall") this.#boot.setStall(action.fault + 1, action.call, action.countsAll);
     else this.#boot.setStall(action.fault + 1, 0);
@@ -29,6 +32,16 @@ export class Actions {
   onRunEnd(node: string): void {
     for (const { command } of this.#running)
       this.#orchestrator.note({ type: "failedExec", node, command, failure: "was still running when the run ended" });
+  }
+
+  /** A pool starts its helpers, such as Python's resource tracker, before its workers. */
+  #killChild(): void {
+    const all = this.#boot.processes().filter(({ executable }) => !SHELL.test(executable));
+    const workers = all.filter((child) => all.some((one) => one.id === child.parent && one.executable === child.executable));
+    if (workers.length === 0) return this.#orchestrator.note({ type: "childless", node: this.#ctx.self });
+    const pid = Math.max(...workers.map(({ id }) => id));
+    this.#boot.request({ kind: "signal", id: SIGKILL, values: [false, pid] });
+    this.#ctx.emit(CHILD_KILLED, { pid });
   }
 
   #exec(command: string): void {

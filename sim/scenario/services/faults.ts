@@ -8,7 +8,7 @@ import { namedTargets } from "./jobs.ts";
 import { isServer, realKinds } from "./kinds.ts";
 
 /** They act on processes or on TCP connections, which a protocol does not have. */
-export const SERVICE_FAULTS: readonly string[] = ["exec", "stall", "hold", "reset"];
+export const SERVICE_FAULTS: readonly string[] = ["exec", "stall", "killChild", "hold", "reset"];
 
 /** The instances that are real programs. */
 export const programsIn = (services: readonly ServiceConfig[]): string[] =>
@@ -16,7 +16,7 @@ export const programsIn = (services: readonly ServiceConfig[]): string[] =>
 
 function checkProgramTargets({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
   for (const [at, fault] of faults.entries()) {
-    if (fault?.kind !== "exec" && fault?.kind !== "stall") continue;
+    if (fault === undefined || !["exec", "stall", "killChild"].includes(fault.kind)) continue;
     const named = namedTargets(fault.params);
     const simulated = services.filter(({ kind }) => !realKinds.includes(kind));
     const wrong =

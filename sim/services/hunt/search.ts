@@ -1,6 +1,6 @@
 /**
  * Chooses the faults of each run in a hunt of services. The first run has none, the next have one each, and then the
- * patterns take turns, so that a hunt of a dozen runs has tried most of them. The seed alone decides.
+ * patterns take turns with the ordinary faults, so that two dozen runs have tried most. The seed alone decides.
  */
 import { Stream } from "../../kernel/stream.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
@@ -11,6 +11,7 @@ import type { ServiceConfig } from "../../scenario/services/config.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
 import { time, type Fields } from "../../campaign/swarm/data.ts";
 import { clusterFaults, type ClusterPlan } from "./cluster.ts";
+import { mixedFaults, ordinaryFaults, ordinaryRuns, type Ordinary } from "./ordinary.ts";
 import * as patterns from "./patterns.ts";
 import type { Pattern, Stage, Targets } from "./stage.ts";
 
@@ -20,6 +21,8 @@ export interface SearchPlan extends SearchInput {
   readonly untilMs: number;
   /** Whether the workload may end with the faults, so that no later call overwrites their damage. */
   readonly mayEndEarly: boolean;
+  /** Absent in the journals of earlier versions, whose runs have only the patterns. */
+  readonly ordinary?: readonly Ordinary[];
 }
 
 export interface SearchInput {
@@ -51,6 +54,8 @@ const CLUSTER_TURNS: readonly Turn[] = [
 const probabilities = { secondPattern: 0.25, earlyEnd: 0.5, lastCrash: 0.25 };
 /** A shorter window gets only the `random` item. */
 const MIN_WINDOW_MS = 200;
+/** After the ordinary faults, one run in this many mixes them. */
+const MIX_EVERY = { cluster: 3, other: 5 };
 
 /** Undefined unless the scenario has services. `workload` is that of the hunt's runs. */
 export function searchPlan(
@@ -81,7 +86,7 @@ export function searchPlan(
   ];
   if (targets.all.length === 0 || untilMs - fromMs < MIN_WINDOW_MS) return undefined;
   const mayEndEarly = deployment.test !== undefined && [progress, script, servers].every((one) => one === undefined);
-  return { targets, fromMs, untilMs, mayEndEarly, ...input };
+  return { targets, fromMs, untilMs, mayEndEarly, ordinary: ordinaryRuns(scenario, untilMs - fromMs), ...input };
 }
 
 /** A trigger's `emitter` can be any instance, so patterns that end processes or connections there need all to be mortal. */
@@ -108,18 +113,31 @@ function faultsOf(stage: Stage, turn: number): Fields[] {
   return [pattern, second, hasLastCrash ? lastCrash : undefined].flatMap((one) => one?.(stage) ?? []);
 }
 
+/** A run has one ordinary kind, a mix of them, or the pattern whose turn has this number. */
+function choiceFor({ ordinary, targets }: SearchPlan, run: number): Ordinary | "mix" | number {
+  const later = run - 1 - SINGLE_FAULTS.length;
+  if (ordinary === undefined || later < 0) return run;
+  const rest = later - 2 * ordinary.length;
+  if (rest < 0) return later % 2 === 1 ? (ordinary[later >> 1] as Ordinary) : run - later / 2;
+  const every = targets.members.length > 0 ? MIX_EVERY.cluster : MIX_EVERY.other;
+  return rest % every === every - 1 ? "mix" : run - ordinary.length - Math.floor(rest / every);
+}
+
 /** The overrides that put a seed's faults in place of the `random` item; none if the run keeps that item. */
 export function searchFaults(plan: SearchPlan | undefined, cluster: ClusterPlan | undefined, seed: number): Override[] {
   if (plan === undefined) return clusterFaults(cluster, seed);
   const { targets, fromMs, untilMs, ownFaults, calmSeed, mayEndEarly } = plan;
   if (seed === calmSeed)
     return plan.startsCalm ? [{ path: "faults", value: JSON.stringify(ownFaults) }] : clusterFaults(cluster, seed);
-  const dice = new Dice(new Stream(`${seed}/campaign/search`));
-  const faults = faultsOf({ ...targets, from: fromMs, until: untilMs, dice }, seed - calmSeed);
-  if (faults.length === 0) return clusterFaults(cluster, seed);
-  const endsEarly = mayEndEarly && faults.length > 1 && dice.chance(probabilities.earlyEnd);
-  return [
-    ...faults.map((fault, at) => ({ path: `faults.${ownFaults.length + at}`, value: JSON.stringify(fault) })),
-    ...(endsEarly ? [{ path: "workload.until", value: time(untilMs) }] : []),
-  ];
+  const choice = choiceFor(plan, seed - calmSeed);
+  const stream = typeof choice === "number" ? `${calmSeed + choice}/campaign/search` : `${seed}/campaign/ordinary`;
+  const stage = { ...targets, from: fromMs, until: untilMs, dice: new Dice(new Stream(stream)) };
+  const listed = (faults: readonly Fields[]): Override[] =>
+    faults.map((fault, at) => ({ path: `faults.${ownFaults.length + at}`, value: JSON.stringify(fault) }));
+  if (choice === "mix") return listed(mixedFaults(stage, plan.ordinary ?? []));
+  if (typeof choice === "object") return listed(ordinaryFaults(stage, choice));
+  const faults = faultsOf(stage, choice);
+  if (faults.length === 0) return clusterFaults(cluster, calmSeed + choice);
+  const endsEarly = mayEndEarly && faults.length > 1 && stage.dice.chance(probabilities.earlyEnd);
+  return [...listed(faults), ...(endsEarly ? [{ path: "workload.until", value: time(untilMs) }] : [])];
 }

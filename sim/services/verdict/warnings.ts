@@ -115,6 +115,7 @@ export function warningsOf(run: ServicesFacts): ServicesWarning[] {
       notesOf(notes, "failedExec").map(({ command, node, failure }) => `\`${command}\` on ${node} ${failure}`),
     ),
     ...uncounted(unsettled),
+    ...uncounted(firstOf(notesOf(notes, "childless"), ({ node }) => `\`killChild\` found no worker process on ${node}`)),
     ...counted(adviceOnPorts(notes.filter((note) => !isExpected(note)))),
     ...uncounted(adviceOnPorts(notes.filter(isExpected))),
     ...counted(defaultsThatMattered(notes), "durable defaults"),

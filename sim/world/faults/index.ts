@@ -22,6 +22,7 @@ import { hold } from "./hold.ts";
 import { isolate } from "./isolate.ts";
 import { join } from "./join.ts";
 import { kill } from "./kill.ts";
+import { killChild } from "./killChild.ts";
 import { leave } from "./leave.ts";
 import { lostWrite } from "./lostWrite.ts";
 import { delayMessage, dropMessage } from "./messages.ts";
@@ -84,6 +85,7 @@ export const faults: { readonly [kind: string]: FaultDefinition } = {
   reset,
   hold,
   stall,
+  killChild,
   fireTimer,
   dropMessage,
   delayMessage,

@@ -134,6 +134,10 @@ export class Supervisor implements Orchestrator {
     return this.#named(endpoint).isUp;
   }
 
+  isPaused(node: string): boolean {
+    return this.isUp(node) && !this.#named(node).isRunning;
+  }
+
   isAway(node: string): boolean {
     return !this.#named(node).hasBeenThere;
   }

@@ -16,7 +16,7 @@ const BACKOFF_DIVISOR = 3;
 const MAX_IN_FLIGHT = 4;
 /** Faults that calls trigger could prolong a run for ever. */
 const MAX_LIMITS = 4;
-const MAY_END_PROCESS = new Set(["stop", "deploy", "exec"]);
+const MAY_END_PROCESS = new Set(["stop", "deploy", "exec", "killChild"]);
 
 export class RecoveryOvertime implements Overtime {
   addedNs = 0;
