@@ -240,6 +240,9 @@ function endingOf({ kind, message }: Subject, result: RunResult): string {
 
 const CHECKS = new Map([
   ["converged", "The replicas do not converge"],
+  ["agree", "The instances disagree"],
+  ["raft", "A safety property of Raft is violated"],
+  ["state", "The reported state violates an invariant"],
   ["recovers", "The services never recover"],
   ["progress", "The system stops making progress"],
   ...["setup", "client", "check", "always"].map((name) => [name, `The test fails in “${name}”`] as const),

@@ -21,6 +21,7 @@ export interface FaultRecord {
     | "delay" // Loses nothing, but makes messages, handlers or syncs late.
     | "messages" // Drops, duplicates or corrupts messages.
     | "shutdown" // Stops processes, which boot again when the fault ends.
+    | "worker" // Ends one process of an instance, which keeps running.
     | "freeze" // Suspends processes, which keep their memory.
     | "clock"
     | "diskFailure" // Fails or loses writes while it lasts.

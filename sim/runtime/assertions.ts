@@ -1,4 +1,5 @@
 /** What a run reports about the named assertions in its programs, and about a test that is made of commands. */
+import type { Value } from "../protocol.ts";
 
 /** `reachable` and `unreachable` come only from Antithesis's SDKs. */
 export type AssertionKind = "always" | "sometimes" | "reachable" | "unreachable";
@@ -15,7 +16,13 @@ export interface AssertionCount {
   readonly isOptional?: true;
 }
 
+/** What an instance reports of itself. In an update, null removes a field. */
+export type ReportedState = { readonly [field: string]: Value };
+
 export type AssertionNote =
+  /** `boot` counts the instance's boots, and `state` is all that this boot has reported, including `update`. */
+  | { readonly type: "state"; readonly boot: number; readonly update: ReportedState; readonly state: ReportedState }
+  | { readonly type: "agree"; readonly name: string; readonly key: Value; readonly value: Value }
   /** At the end of a process or of the run. Counts with the same kind and name add up. */
   | { readonly type: "assertions"; readonly counts: readonly AssertionCount[] }
   /** A line of the channel was not understood. `isInterrupted`: its writer was stopped in the middle of it. */

@@ -40,8 +40,17 @@ export const ACTION = "(fault)";
 export const EXEC_SUCCEEDED = "exec.succeeded";
 export const CHILD_KILLED = "child.killed";
 
-/** What a fault does inside a real program. */
+/** A call of one of the test's `actions`. */
+export interface TestAction {
+  readonly type: "action";
+  readonly name: string;
+  readonly node: string;
+  readonly leader: string | undefined;
+}
+
+/** What a fault does inside a real program, or in the test. */
 export type ProgramAction =
+  | TestAction
   | { readonly type: "exec"; readonly command: string }
   | { readonly type: "killChild" }
   | { readonly type: "stall"; readonly fault: number; readonly call: number; readonly countsAll: boolean }

@@ -17,7 +17,7 @@ export interface TestError extends UserError {
 }
 
 /** `operation` is one of the test's `operations`. */
-export type TestFunction = TestStage | "operation" | "leader";
+export type TestFunction = TestStage | "operation" | "leader" | "action";
 
 export interface TestOutcome {
   readonly error?: TestError;
@@ -36,6 +36,7 @@ export type ServiceReport =
       readonly type: "loaded";
       readonly exports: { readonly [name: string]: string };
       readonly operations?: readonly string[];
+      readonly actions?: readonly string[];
       readonly model?: string;
     }
   /** A call of the test has ended. Call 0 is the loading of its module. */

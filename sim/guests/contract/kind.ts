@@ -4,7 +4,7 @@ import type { Packet, ProgramAction } from "../../runtime/process.ts";
 import type { Command, Container, ServiceConfig } from "../../scenario/services/config.ts";
 import type { FileStep } from "../../scenario/services/steps.ts";
 import type { Crash, GuestCtx, GuestState } from "../common/guest.ts";
-import type { AssertionRecord, OperationRecord } from "./records.ts";
+import type { AssertionRecord, OperationRecord, StateRecord } from "./records.ts";
 
 /** The folder where a scenario's paths start. Programs see it as /app. */
 export interface ProjectFolder {
@@ -51,6 +51,11 @@ export interface ServicesRun {
   readonly workspace?: { readonly folder: string };
   /** Without it, programs get no channel for assertions. */
   readonly assertions?: AssertionSink;
+  /** Takes the state that programs report, on that channel or in their output. `add` says why a record is wrong. */
+  readonly states?: {
+    add(record: StateRecord, ctx: GuestCtx): string | undefined;
+    onLine(line: string, ctx: GuestCtx): void;
+  };
   /** A process reports each segment before it sends it, and discards the segment if this returns false. */
   readonly requests: { onSend(from: string, to: string, segment: AnyMessage): boolean };
   /** A process reports its lines, and its syncs and renames while they are watched. `onStep` says if a fault starts. */

@@ -1,6 +1,6 @@
 /** Reads one line of the channel for assertions: a record of ours, or one of an Antithesis SDK. */
 import type { Value } from "../../protocol.ts";
-import type { AssertionKind } from "../../runtime/assertions.ts";
+import type { AssertionKind, ReportedState } from "../../runtime/assertions.ts";
 
 export interface AssertionRecord {
   readonly type: "assertion";
@@ -21,7 +21,12 @@ export type OperationRecord = { readonly type: "operation"; readonly process: st
   | { readonly step: "ok" | "fail" | "info"; readonly error?: string | undefined }
 );
 
+export type StateRecord =
+  | { readonly type: "state"; readonly update: ReportedState }
+  | { readonly type: "agree"; readonly name: string; readonly key: Value; readonly value: Value };
+
 export type ChannelRecord =
+  | StateRecord
   | AssertionRecord
   | OperationRecord
   | { readonly type: "faultPoint"; readonly name: string }
@@ -94,6 +99,18 @@ function operation(fields: Fields): ChannelRecord {
   return isScalar(key) ? { ...common, step, f, key: String(key) } : unreadable("`key` must be a number or a string");
 }
 
+/** As numbers, two 64-bit hashes that differ only in their last digits would be equal. */
+const STRING_OR_NUMBER = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
+const isInexact = (token: string): boolean => /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token));
+
+function agreement(line: string): ChannelRecord {
+  const exact = line.replace(STRING_OR_NUMBER, (token) => (isInexact(token) ? `"${token}"` : token));
+  const { agree: name, key = null, value } = parseJson(exact) as Fields;
+  if (!isName(name)) return needsName("agree");
+  if (value === undefined) return unreadable("`agree` needs a `value`");
+  return { type: "agree", name, key: key as Value, value: value as Value };
+}
+
 /** `isOfSdk`: the line was written to the path of Antithesis's SDKs, where any other object is an event. */
 export function readRecord(line: string, isOfSdk: boolean): ChannelRecord {
   const fields = parseJson(line);
@@ -111,7 +128,10 @@ export function readRecord(line: string, isOfSdk: boolean): ChannelRecord {
   if (key === "always" || key === "sometimes") return ownAssertion(key, fields);
   if (key !== undefined) return isName(fields[key]) ? { type: "faultPoint", name: fields[key] } : needsName(key);
   if ("type" in fields) return operation(fields);
-  return unreadable("it has none of the keys `always`, `sometimes`, `faultPoint` and `type`");
+  if ("agree" in fields) return "state" in fields ? unreadable("it has both `agree` and `state`") : agreement(line);
+  if (isFields(fields["state"])) return { type: "state", update: fields["state"] as ReportedState };
+  if ("state" in fields) return unreadable("`state` must be an object");
+  return unreadable("it has none of the keys `always`, `sometimes`, `faultPoint`, `agree`, `state` and `type`");
 }
 
 /** Python's `json.dumps` writes these numbers, which JSON lacks. */

@@ -26,7 +26,7 @@ export class Actions {
     else if (action.type === "killChild") this.#killChild();
     // To the program, the fault 0 would be none.
     else if (action.type === "stall") this.#boot.setStall(action.fault + 1, action.call, action.countsAll);
-    else this.#boot.setStall(action.fault + 1, 0);
+    else if (action.type === "resume") this.#boot.setStall(action.fault + 1, 0);
   }
 
   onRunEnd(node: string): void {
@@ -37,7 +37,9 @@ export class Actions {
   /** A pool starts its helpers, such as Python's resource tracker, before its workers. */
   #killChild(): void {
     const all = this.#boot.processes().filter(({ executable }) => !SHELL.test(executable));
-    const workers = all.filter((child) => all.some((one) => one.id === child.parent && one.executable === child.executable));
+    const workers = all.filter((child) =>
+      all.some((one) => one.id === child.parent && one.executable === child.executable),
+    );
     if (workers.length === 0) return this.#orchestrator.note({ type: "childless", node: this.#ctx.self });
     const pid = Math.max(...workers.map(({ id }) => id));
     this.#boot.request({ kind: "signal", id: SIGKILL, values: [false, pid] });

@@ -56,6 +56,9 @@ const service: FieldsShape = {
       scalar: texts("Services that must be ready before this one starts, or have finished if they are jobs."),
       map: { type: "map", values: { type: "choice", of: ["started", "healthy", "completed"] } },
     },
+    state: texts(
+      "Reads each instance's state from its output: `etcd`, `hashicorp-raft`, or regular expressions whose named groups are fields.",
+    ),
     reliable: {
       type: "boolean",
       summary: "Random faults only delay, pause or partition it. Use it for a fake that keeps its state in memory.",

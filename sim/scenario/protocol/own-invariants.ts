@@ -18,7 +18,7 @@ export const EXAMPLE = 'export default [defineInvariant("name", (node) => …)]'
 
 type Registry = { readonly [name: string]: AnyProtocol };
 
-const attachedTo = (protocol: AnyProtocol): readonly Invariant[] | undefined => Reflect.get(protocol, ATTACHED);
+export const attachedTo = (protocol: AnyProtocol): readonly Invariant[] | undefined => Reflect.get(protocol, ATTACHED);
 
 /** A property parses thousands of scenarios, and much is cached by the protocol's identity. */
 const attached = new WeakMap<readonly Invariant[], WeakMap<AnyProtocol, AnyProtocol>>();
@@ -32,9 +32,9 @@ export function attachInvariants(protocols: Registry, invariants: readonly Invar
   return Object.fromEntries(Object.entries(protocols).map(([name, protocol]) => [name, known.get(protocol)!]));
 }
 
-/** The protocol that the scenario runs. */
+/** The protocol that the scenario runs. The verdict on services evaluates their invariants itself. */
 export function withScenarioInvariants(protocol: AnyProtocol, file: ScenarioFile): AnyProtocol {
-  const added = file.invariants === undefined ? undefined : attachedTo(protocol);
+  const added = file.invariants === undefined || file.services !== undefined ? undefined : attachedTo(protocol);
   if (added === undefined) return protocol;
   for (const invariant of added) addedInvariants.add(invariant);
   return { ...protocol, invariants: [...new Set([...(protocol.invariants ?? []), ...added])] };

@@ -88,6 +88,8 @@ export interface ServiceConfig {
   readonly place?: { readonly file: string; readonly line: number; readonly column: number; readonly excerpt?: string };
   /** Random schedules do not make it lose its memory or its data. */
   readonly isReliable: boolean;
+  /** The patterns that read its state from its output. */
+  readonly state?: readonly string[];
   /** Set for a replicated server, and for its Sentinels. */
   readonly replication?: Replication;
 }
@@ -118,6 +120,10 @@ export interface Deployment {
   /** The entry files that `deploy` faults install. */
   readonly releases: readonly string[];
   readonly cluster?: Cluster | undefined;
+  /** `raft` or a module's path. They check the state that instances report. */
+  readonly invariants?: string;
+  /** The test's `actions` that a hunt may call. */
+  readonly actions?: readonly string[];
   /** The limit of `expect.recovers`. */
   readonly recoversWithinNs?: number | undefined;
   /** The commands that they install. */
@@ -127,6 +133,11 @@ export interface Deployment {
   /** What a failure file has recorded, by the image's name. */
   readonly imageDigests?: { readonly [image: string]: string } | undefined;
 }
+
+/** Whether the scenario says that its instances report their state. */
+export const reportsState = (deployment: Deployment | undefined): boolean =>
+  deployment !== undefined &&
+  (deployment.invariants !== undefined || deployment.services.some(({ state }) => state !== undefined));
 
 /** For a path that does not exist. */
 export const folderHint = (folder: string): string | undefined =>
@@ -145,7 +156,7 @@ export interface Cluster {
   readonly instances: readonly string[];
   readonly hasLeader: boolean;
   readonly hasOperations: boolean;
-  /** It is a replicated server, whose primary is the leader unless the test exports `leader`. */
+  /** It needs no `leader` from the test: it is a replicated server, or its instances report their roles. */
   readonly hasPrimary?: boolean;
   /** As in `TestInterface`. */
   readonly isGuessed?: boolean;
@@ -156,6 +167,9 @@ export interface TestInterface {
   readonly operations: readonly string[] | undefined;
   readonly model: string | undefined;
   readonly hasLeader: boolean;
+  readonly actions?: readonly string[] | undefined;
+  /** The test refers to its `actions` itself, so they may be an unrelated table. */
+  readonly usesActions?: boolean;
   /** Nothing but the name of its `leader` suggests a cluster, so that may be an unrelated helper. */
   readonly isGuessed?: boolean;
 }

@@ -8,7 +8,7 @@ import { namedTargets } from "./jobs.ts";
 import { isServer, realKinds } from "./kinds.ts";
 
 /** They act on processes or on TCP connections, which a protocol does not have. */
-export const SERVICE_FAULTS: readonly string[] = ["exec", "stall", "killChild", "hold", "reset"];
+export const SERVICE_FAULTS: readonly string[] = ["exec", "stall", "killChild", "action", "hold", "reset"];
 
 /** The instances that are real programs. */
 export const programsIn = (services: readonly ServiceConfig[]): string[] =>
@@ -31,6 +31,22 @@ function checkProgramTargets({ faults = [] }: ScenarioFile, services: readonly S
       );
     if (fault.kind === "exec" && String(fault.params["run"] ?? "x").trim() === "")
       reader.report(reader.spotOf(`faults.${at}.run`), "`run` is empty");
+  }
+}
+
+export function checkActions({ faults = [] }: ScenarioFile, actions: readonly string[], reader: Reader): void {
+  for (const [at, fault] of faults.entries()) {
+    const name: unknown = fault?.kind === "action" ? fault.params["run"] : undefined;
+    if (typeof name !== "string" || actions.includes(name)) continue;
+    const hint =
+      actions.length > 0
+        ? `actions: ${actions.join(", ")}`
+        : "export `actions` from a test module whose top level needs no service";
+    reader.report(
+      reader.spotOf(`faults.${at}.run`),
+      `the test has no action ${quote(name)}${didYouMean(name, actions)}`,
+      hint,
+    );
   }
 }
 

@@ -18,6 +18,7 @@ import { CALL, interfaceOf, loaderOf, TEST_INTERFACE, type Cluster, type TestInt
 import type { ServiceConfig } from "./config.ts";
 import { withRecoveryLimit } from "./recovers.ts";
 import { hasPrimary, isSentinel } from "./replication.ts";
+import { RAFT, readsRole } from "./state.ts";
 
 /** Each run of a hunt is parsed, so the adapted protocols are shared. */
 const adapted = new WeakMap<AnyProtocol, Map<TestInterface, AnyProtocol>>();
@@ -39,7 +40,8 @@ function asksForCluster(document: ScenarioDocument): boolean {
 }
 
 /** The protocol of services, serving the operations that this scenario's test exports. */
-export function withTestInterface(protocol: AnyProtocol, document: ScenarioDocument): AnyProtocol {
+export function withTestInterface(given: AnyProtocol, document: ScenarioDocument): AnyProtocol {
+  const protocol = textAt(document, "invariants") === RAFT ? withDrawnLog(given) : given;
   if (isMap(document.root) && isMap(document.resolve(document.root.get("test", true))))
     return withRecordedOperations(protocol, textAt(document, "model"));
   const test = textAt(document, "test");
@@ -52,6 +54,15 @@ export function withTestInterface(protocol: AnyProtocol, document: ScenarioDocum
   if (!known.has(found))
     known.set(found, { ...protocol, ...operationParts(protocol, found), [TEST_INTERFACE]: found } as AnyProtocol);
   return known.get(found) as AnyProtocol;
+}
+
+const drawing = new WeakMap<AnyProtocol, AnyProtocol>();
+
+/** The replay renders the reported indexes as it does the log of the Raft model. */
+function withDrawnLog(protocol: AnyProtocol): AnyProtocol {
+  if (loaderOf(protocol) === undefined) return protocol;
+  if (!drawing.has(protocol)) drawing.set(protocol, { ...protocol, drawn: { log: { field: "last", safe: "commit" } } });
+  return drawing.get(protocol) as AnyProtocol;
 }
 
 const recording = new WeakMap<AnyProtocol, Map<string, AnyProtocol>>();
@@ -101,7 +112,7 @@ export function withOperations(given: ScenarioFile, protocol: AnyProtocol | unde
     const message = `the test's \`model\` is ${quote(model)}, which is not a model${didYouMean(model, modelNames())}`;
     reader.report(reader.spotOf("test"), message, `models: ${modelNames().join(", ")}`);
   }
-  const servers = deployment.services.filter(hasPrimary);
+  const servers = [...reportingRoles(file), ...deployment.services.filter(hasPrimary)];
   const isImplied = operations === undefined && !hasLeader && key === undefined;
   if (isImplied && servers.length === 0) return file;
   const instances = isImplied ? (servers[0]?.instances ?? []) : instancesOf(file, reader);
@@ -122,6 +133,12 @@ function meantBy({ deployment, workload }: ScenarioFile): readonly ServiceConfig
   const name = workload?.service;
   const replicated = all.filter((one) => one.instances.length > 1 && !isSentinel(one));
   return name !== undefined ? all.filter((one) => one.name === name) : all.length === 1 ? all : replicated;
+}
+
+function reportingRoles(file: ScenarioFile): readonly ServiceConfig[] {
+  const { services = [], invariants } = file.deployment ?? {};
+  const logging = services.filter(({ state }) => state?.some(readsRole));
+  return logging.length === 0 && invariants === RAFT ? meantBy(file) : logging;
 }
 
 function instancesOf(file: ScenarioFile, reader: Reader): readonly string[] {

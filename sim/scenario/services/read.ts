@@ -14,6 +14,7 @@ import {
   interfaceOf,
   loaderOf,
   folderHint,
+  reportsState,
   RESERVED_NAMES,
   TEST_MACHINE,
   type CodeFacts,
@@ -23,12 +24,13 @@ import {
 import type { DeploymentOptions, ServiceConfig } from "./config.ts";
 import { containerOf, healthCheckOf, volumesOf, withHostname, type ContainerFile } from "./container.ts";
 import { checkDeploys, releasesOf } from "./deploys.ts";
-import { checkServiceFaults, programsIn, SERVICE_FAULTS } from "./faults.ts";
+import { checkActions, checkServiceFaults, programsIn, SERVICE_FAULTS } from "./faults.ts";
 import { isImagePath } from "./image-names.ts";
 import { afterOf, checkJobs, namedTargets, type After } from "./jobs.ts";
 import { serviceKinds } from "./kinds.ts";
 import { checkPromotions, hasPrimary, hostNamesOf, withReplicas } from "./replication.ts";
 import type { PostgresSpec } from "./servers.ts";
+import { checkState, stateEvents } from "./state.ts";
 import { parseStep, problemWithStep } from "./steps.ts";
 import { commandsOf, readTest, workloadFileOf, workloadOfTest } from "./test-commands.ts";
 import { parseTrigger, problemWithTrigger } from "./triggers.ts";
@@ -40,6 +42,7 @@ export interface ServiceFile extends ContainerFile {
   readonly envFile?: readonly string[];
   readonly files?: readonly string[];
   readonly hosts?: readonly string[];
+  readonly state?: readonly string[];
   readonly reliable?: boolean;
   readonly once?: boolean;
   readonly after?: After;
@@ -50,7 +53,7 @@ export interface ServiceFile extends ContainerFile {
 /** Calls per second, unless the workload sets `rate`, `think` or `script`. */
 const DEFAULT_RATE = 10;
 
-const unusedKeys = ["protocol", "nodes", "roles", "model", "options", "invariants", "explore", "schedule"];
+const unusedKeys = ["protocol", "nodes", "roles", "model", "options", "explore", "schedule"];
 const unusedWorkloadKeys = ["keys", "values", "txn", "crossShard", "final", "retry", "hedge", "target"];
 const keysOfOperations = ["model", "keys", "values", "txn", "final", "target"];
 
@@ -76,6 +79,7 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   );
   const [releases, commandReleases] = [releasesOf(file, services, "run"), releasesOf(file, services, "command")];
   const imageReleases = releasesOf(file, services, "image");
+  const { actions, usesActions } = interfaceOf(protocol) ?? {};
   const deployment = {
     folder: file.folder ?? ".",
     services,
@@ -83,6 +87,8 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
     releases,
     commandReleases,
     imageReleases,
+    ...(file.invariants?.[0] !== undefined && { invariants: file.invariants[0] }),
+    ...(actions !== undefined && !usesActions && { actions }),
     ...(file.imageDigests && { imageDigests: file.imageDigests }),
   };
   checkJobs(file, services, reader);
@@ -90,11 +96,14 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   checkPaths(file, deployment, loader, reader);
   checkDeploys(file, services, reader);
   checkServiceFaults(file, services, reader);
+  checkActions(file, actions ?? [], reader);
+  checkState(file, services, reader);
   checkPromotions(file, services, reader);
   checkUnmodelled(file, services, reader);
   const codeFacts = reader.diagnostics.length === 0 ? loader.load(deployment) : undefined;
   const events = services.flatMap(({ kind }) => serviceKinds[kind]?.events ?? []);
   if (interfaceOf(protocol)?.hasLeader === true || services.some(hasPrimary)) events.push(ELECTED);
+  if (reportsState(deployment)) events.push(...Object.values(stateEvents));
   if (codeFacts !== undefined) checkEvents(file, codeFacts, events, programsIn(services), reader);
   return {
     ...file,
@@ -170,6 +179,7 @@ function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConf
     ...(container ? { container } : file.volumes && { volumes: volumesOf(`services.${name}`, file, reader) }),
     ...(healthcheck !== undefined && { healthcheck }),
     ...(place && { place }),
+    ...(file.state !== undefined && { state: file.state }),
     isReliable: file.reliable === true,
   };
 }

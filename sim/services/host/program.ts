@@ -64,7 +64,10 @@ class SimulatedNodeProcess implements ServiceProcess {
     const hooks = {
       log: (level: LogLevel, text: string) => {
         ctx.log(level, text);
-        for (const line of text.split("\n")) run.steps?.onStep(this.#node, "logged", line);
+        for (const line of text.split("\n")) {
+          run.states?.onLine(line, ctx);
+          run.steps?.onStep(this.#node, "logged", line);
+        }
         if (text.includes("\n") || text.includes("\\n")) this.#errors.onText(text);
       },
       hasNode: (name: string) => run.hasMachine(name),

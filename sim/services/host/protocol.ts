@@ -20,6 +20,7 @@ import { resultOfJobs, type JobSetUp } from "./jobs.ts";
 import type { ServiceProcess } from "../../guests/contract/kind.ts";
 import { ROLE, type Role } from "./leader.ts";
 import type { Loader } from "./loader.ts";
+import type { Reporting } from "./reported-state.ts";
 import { RunningServices, type Member } from "./run.ts";
 import { FinishedJob, Waiting } from "./stand-ins.ts";
 import { TestDriver } from "./test-driver.ts";
@@ -43,7 +44,8 @@ export function servicesProtocol(loader: Loader, jobSetUp?: JobSetUp): AnyProtoc
     boot: (): GuestState => ({ shown: {}, syncs: 0 }),
     onStart: (state: GuestState, ctx: GuestCtx) => start(loader, state, ctx, jobSetUp),
     durable: ["syncs"],
-    inspect: ({ shown, role }: WithRole) => (role === undefined ? shown : { ...shown, role }),
+    inspect: ({ shown, role, reported }: WithRole) =>
+      (role ?? reported) === undefined ? shown : { ...shown, ...(role && { role }), ...reported },
     onMessage: forAnyMessage(onMessage),
     onRequest: {},
     onTimer: new Proxy({}, { get: (_, name) => timerHandler(loader, name) }),
@@ -97,6 +99,7 @@ function start(loader: Loader, state: GuestState, ctx: GuestCtx, jobSetUp?: JobS
   members.set(state, member);
   run.requests.onBoot(ctx.self);
   run.steps.onBoot(ctx.self);
+  run.states.onBoot(ctx.self, state as WithRole);
   member.process = processOf(loader, run, state, ctx);
   member.bootedNs = member.activeNs = run.orchestrator.now;
   member.isTerminating = member.hasExitedForGood = false;
@@ -129,10 +132,11 @@ function onAction(state: GuestState, ctx: GuestCtx, key: string): void {
   enter(state, ctx, (process) => process.onAction?.((ctx.machine.orchestrator as Orchestrator).actionOf(key)));
 }
 
-type WithRole = GuestState & { role?: Role | undefined };
+type WithRole = GuestState & Reporting & { role?: Role | undefined };
 
 function showRole(state: WithRole, ctx: GuestCtx): void {
   const run = runs.get(ctx.machine.orchestrator as Orchestrator) as RunningServices;
+  if (run.states.withRole.has(ctx.self)) return;
   const before = state.role;
   const leadership = tests.get(run)?.leadership;
   state.role = leadership?.roleOf(ctx.self);

@@ -11,6 +11,7 @@ import { isServer } from "../../scenario/services/kinds.ts";
 import { hasPrimary } from "../../scenario/services/replication.ts";
 import type { JobResult } from "../../guests/programs/job-cache.ts";
 import { AssertionLog } from "./assertion-log.ts";
+import { ReportedStates } from "./reported-state.ts";
 import { factsOf, type Marks } from "./code-facts.ts";
 import { declaredIn, runsCommands } from "./declared.ts";
 import type { JobSetUp } from "./jobs.ts";
@@ -90,6 +91,7 @@ export class RunningServices implements ServicesRun {
   readonly requests: RequestWatch;
   readonly steps: StepWatch;
   readonly assertions: AssertionLog;
+  readonly states: ReportedStates;
   readonly members = new Map<string, Member>();
   readonly #hosts = new Map<string, readonly string[]>();
   /** The test's machines, as they boot. */
@@ -108,6 +110,7 @@ export class RunningServices implements ServicesRun {
     this.steps = new StepWatch(orchestrator, options.deployment.services);
     this.requests = new RequestWatch(orchestrator, options.deployment.services, this.steps);
     this.assertions = new AssertionLog(orchestrator);
+    this.states = new ReportedStates(orchestrator, options.deployment);
     for (const service of options.deployment.services) {
       for (const name of service.instances) this.members.set(name, new Member(service, orchestrator.isAway(name)));
       for (const host of [service.name, ...service.hosts]) this.#hosts.set(host.toLowerCase(), service.instances);
@@ -125,6 +128,7 @@ export class RunningServices implements ServicesRun {
   /** Whether a service's own code can fail the run at any time. */
   get callsAlways(): boolean {
     const { services, releases } = this.options.deployment;
+    if (this.states.isInUse) return true;
     if (this.assertions.isInUse || (runsCommands(this.options.deployment) && declaredIn(this.workspace).usesChannel))
       return true;
     return services.some(

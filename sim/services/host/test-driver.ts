@@ -2,6 +2,7 @@
 import { UnsupportedError } from "../../guests/common/guest.ts";
 import { ms, NS_PER_MS, seconds } from "../../kernel/time.ts";
 import type { AnyMessage, Completion, Operation } from "../../protocol.ts";
+import { ACTION, type TestAction } from "../../runtime/process.ts";
 import type { CallOutcome, Orchestrator, Oversights, TestStage, UserError } from "../../runtime/process.ts";
 import { DEQUEUED, LEADER_TIMER, TEST_MACHINE } from "../../scenario/services/config.ts";
 import type { ServiceReport, TestError, TestOutcome } from "../../guests/async/service-bridge.ts";
@@ -19,9 +20,11 @@ const READY = "ready";
 /** The longest that the workload waits for a first leader. */
 const FIRST_LEADER_NS = seconds(30);
 const POLL_NS = ms(10);
+const ACTION_TIMEOUT_MS = 5_000;
 
 interface Call {
-  readonly stage: TestStage | "leader";
+  readonly stage: TestStage | "leader" | "action";
+  readonly action?: TestAction;
   readonly machine: string;
   readonly startedNs: number;
   /** `node` is set if the test exports `operations`. */
@@ -42,7 +45,7 @@ function completionOf({ error, result, refusal }: TestOutcome, isOperation: bool
 }
 
 export class TestDriver {
-  static readonly timers = [READY, CHECK, LEADER_TIMER, ...TestProcess.timers];
+  static readonly timers = [READY, CHECK, LEADER_TIMER, ACTION, ...TestProcess.timers];
   /** Undefined unless the test exports `leader`. */
   readonly leadership: LeaderWatch | undefined;
   readonly #run: RunningServices;
@@ -51,6 +54,8 @@ export class TestDriver {
   readonly #calls = new Map<number, Call>();
   /** By client: how many calls it has made, and the next `iteration`. */
   readonly #progress = new Map<string, { readonly calls: number; readonly next: number }>();
+  /** By action: how its last call failed, or undefined once a call has succeeded. */
+  readonly #actionFailures = new Map<string, string | undefined>();
   #process: TestProcess | undefined;
   #exports: Exports | undefined;
   #lastCall = 0;
@@ -77,7 +82,8 @@ export class TestDriver {
     if (ctx.self === TEST_MACHINE) ctx.setTimer(READY, ms(1));
   }
 
-  onTimer(ctx: ClientCtx, name: string): void {
+  onTimer(ctx: ClientCtx, name: string, key: string): void {
+    if (name === ACTION) return this.#enter(ctx, () => this.#act(this.#orchestrator.actionOf(key) as TestAction));
     if (name === READY) return this.#onReady(ctx);
     if (name === LEADER_TIMER) return this.#enter(ctx, () => this.#askLeader());
     this.#enter(ctx, (process) => (name === CHECK ? this.#tryCheck() : process.onTimer(name)));
@@ -154,6 +160,7 @@ export class TestDriver {
     const { stage } = call;
     this.#calls.delete(number);
     if (stage === "client") return this.#onClientSettled(number, call, outcome);
+    if (stage === "action") return this.#onActed(call.action as TestAction, outcome);
     if (stage === "leader") return this.#onLeader(call, outcome);
     const [node, assertions] = [TEST_MACHINE, this.#newAssertions()];
     if (error === undefined) this.#orchestrator.note({ type: "passed", stage, node, assertions });
@@ -203,6 +210,22 @@ export class TestDriver {
     // An error says only that the test could not ask.
     if (error === undefined) this.leadership?.onResult(leader, startedNs);
     if (!this.#hasStarted && leader !== undefined) this.#start();
+  }
+
+  #act(action: TestAction): void {
+    const { name, node, leader } = action;
+    const nodes = this.#run.members.get(node)?.service.instances;
+    if (!this.#actionFailures.has(name)) this.#actionFailures.set(name, "never returned");
+    this.#call({ stage: "action", action }, { name, node, leader, nodes, timeoutMs: ACTION_TIMEOUT_MS });
+  }
+
+  /** Actions run during faults, so an ordinary error is expected. */
+  #onActed({ name, node }: TestAction, { error }: TestOutcome): void {
+    if (error === undefined) return void this.#actionFailures.set(name, undefined);
+    if (error.kind !== "other") this.#fail("client", TEST_MACHINE, error, `the action ${name}`);
+    this.#process?.on(TEST_MACHINE, (ctx) => ctx.log("warn", `the action ${name} for ${node} threw ${error.message}`));
+    if (this.#actionFailures.get(name) !== undefined)
+      this.#actionFailures.set(name, `never succeeded; last, it threw ${error.message.split("\n")[0]}`);
   }
 
   /** The export has turned out to be an unrelated helper. */
@@ -279,6 +302,9 @@ export class TestDriver {
 
   #noteEvidence({ guest, sent }: TestProcess): void {
     noteFindings(guest, TEST_MACHINE, this.#orchestrator);
+    for (const [name, failure] of this.#actionFailures)
+      if (failure)
+        this.#orchestrator.note({ type: "failedExec", node: TEST_MACHINE, command: `actions.${name}`, failure });
     for (const call of this.#pending("client")) this.#noteCall(call, "pending");
     if (this.leadership !== undefined && this.#hasStarted && !this.#hasFoundLeader)
       this.#orchestrator.note({ type: "leaderless", node: TEST_MACHINE, error: this.#leaderError });

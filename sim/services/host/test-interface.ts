@@ -18,12 +18,13 @@ interface Exported extends TestInterface {
 /** Without and with a scenario that asks for a cluster. */
 const known = new WeakMap<Program, readonly (TestInterface | undefined)[]>();
 
-/** Undefined if it exports neither `operations` nor `leader`, or only unrelated things of those names. */
+/** Undefined if it exports none of `operations`, `leader` and `actions`, or only unrelated things of those names. */
 export function testInterfaceOf(program: Program, isAsked: boolean): TestInterface | undefined {
   if (!known.has(program)) {
     const text = program.sources.own.map((one) => one.text).join("\n");
-    const found = /\b(operations|leader)\b/.test(text) ? (byLoading(program) ?? byReading(text)) : undefined;
-    known.set(program, found === undefined ? [] : [meantOf(found, text, false), meantOf(found, text, true)]);
+    const found = /\b(operations|leader|actions)\b/.test(text) ? (byLoading(program) ?? byReading(text)) : undefined;
+    const meant = (asks: boolean) => found && withActions(meantOf(found, text, asks), found, text);
+    known.set(program, [meant(false), meant(true)]);
   }
   return known.get(program)?.[Number(isAsked)];
 }
@@ -41,6 +42,15 @@ function meantOf(found: Exported, text: string, isAsked: boolean): TestInterface
     : undefined;
 }
 
+const COMMENT = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*/g;
+const USE_OF_ACTIONS = /\bactions(\??\.[\w[]|\[)|([(=]|\bin|\.\.\.)\s*actions\b|,\s*actions\s*\)/;
+
+function withActions(meant: TestInterface | undefined, { actions = [] }: Exported, text: string) {
+  if (actions.length === 0) return meant;
+  const usesActions = USE_OF_ACTIONS.test(text.replace(COMMENT, ""));
+  return { operations: undefined, model: undefined, hasLeader: false, ...meant, actions, usesActions };
+}
+
 /** Undefined if the module's top level fails or waits, because it needs a service. */
 function byLoading(program: Program): Exported | undefined {
   let loaded: Loaded | undefined;
@@ -56,11 +66,11 @@ function byLoading(program: Program): Exported | undefined {
     // The run reports it.
     if (!(error instanceof UnsupportedError)) throw error;
   }
-  const { operations, model, exports } = (loaded ?? {}) as Partial<Loaded>;
+  const { operations, model, actions, exports } = (loaded ?? {}) as Partial<Loaded>;
   if (exports === undefined) return undefined;
   const has = (name: string): boolean => exports[name] === "function";
   const stages = { hasLeader: has("leader"), hasClient: has("client"), hasCheck: has("check") };
-  return { operations: operations?.length ? operations : undefined, model, ...stages };
+  return { operations: operations?.length ? operations : undefined, model, actions, ...stages };
 }
 
 /** Finds only the operations that the model defines. The run checks the result against the real exports. */

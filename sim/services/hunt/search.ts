@@ -10,6 +10,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
 import { time, type Fields } from "../../campaign/swarm/data.ts";
+import { aimedRun, aimsOf, type Aims } from "./aimed.ts";
 import { clusterFaults, type ClusterPlan } from "./cluster.ts";
 import { mixedFaults, ordinaryFaults, ordinaryRuns, type Ordinary } from "./ordinary.ts";
 import * as patterns from "./patterns.ts";
@@ -23,6 +24,7 @@ export interface SearchPlan extends SearchInput {
   readonly mayEndEarly: boolean;
   /** Absent in the journals of earlier versions, whose runs have only the patterns. */
   readonly ordinary?: readonly Ordinary[];
+  readonly aims?: Aims;
 }
 
 export interface SearchInput {
@@ -31,6 +33,8 @@ export interface SearchInput {
   /** The seed from which the turns count. Its run has no faults if `startsCalm` is set. */
   readonly calmSeed: number;
   readonly startsCalm: boolean;
+  /** `workload.rate`, as the scenario has it. */
+  readonly rate?: unknown;
 }
 
 /** `undefined` stands for the `random` item, or in a cluster for the patterns of `hunt PROTOCOL`. */
@@ -56,6 +60,8 @@ const probabilities = { secondPattern: 0.25, earlyEnd: 0.5, lastCrash: 0.25 };
 const MIN_WINDOW_MS = 200;
 /** After the ordinary faults, one run in this many mixes them. */
 const MIX_EVERY = { cluster: 3, other: 5 };
+/** One run in this many is aimed, if the cluster has actions or reports its state. */
+const AIM_EVERY = 3;
 
 /** Undefined unless the scenario has services. `workload` is that of the hunt's runs. */
 export function searchPlan(
@@ -86,7 +92,16 @@ export function searchPlan(
   ];
   if (targets.all.length === 0 || untilMs - fromMs < MIN_WINDOW_MS) return undefined;
   const mayEndEarly = deployment.test !== undefined && [progress, script, servers].every((one) => one === undefined);
-  return { targets, fromMs, untilMs, mayEndEarly, ordinary: ordinaryRuns(scenario, untilMs - fromMs), ...input };
+  const aims = isCluster ? aimsOf(scenario, input.rate) : undefined;
+  return {
+    targets,
+    fromMs,
+    untilMs,
+    mayEndEarly,
+    ordinary: ordinaryRuns(scenario, untilMs - fromMs),
+    ...(aims && { aims }),
+    ...input,
+  };
 }
 
 /** A trigger's `emitter` can be any instance, so patterns that end processes or connections there need all to be mortal. */
@@ -114,13 +129,18 @@ function faultsOf(stage: Stage, turn: number): Fields[] {
 }
 
 /** A run has one ordinary kind, a mix of them, or the pattern whose turn has this number. */
-function choiceFor({ ordinary, targets }: SearchPlan, run: number): Ordinary | "mix" | number {
+function turnOf({ ordinary, targets }: SearchPlan, run: number): Ordinary | "mix" | number {
   const later = run - 1 - SINGLE_FAULTS.length;
   if (ordinary === undefined || later < 0) return run;
   const rest = later - 2 * ordinary.length;
   if (rest < 0) return later % 2 === 1 ? (ordinary[later >> 1] as Ordinary) : run - later / 2;
   const every = targets.members.length > 0 ? MIX_EVERY.cluster : MIX_EVERY.other;
   return rest % every === every - 1 ? "mix" : run - ordinary.length - Math.floor(rest / every);
+}
+
+function choiceFor(plan: SearchPlan, run: number): ReturnType<typeof turnOf> | "aimed" {
+  if (plan.aims === undefined || run < 0) return turnOf(plan, run);
+  return run % AIM_EVERY === 0 ? "aimed" : turnOf(plan, run - Math.floor(run / AIM_EVERY));
 }
 
 /** The overrides that put a seed's faults in place of the `random` item; none if the run keeps that item. */
@@ -134,6 +154,10 @@ export function searchFaults(plan: SearchPlan | undefined, cluster: ClusterPlan 
   const stage = { ...targets, from: fromMs, until: untilMs, dice: new Dice(new Stream(stream)) };
   const listed = (faults: readonly Fields[]): Override[] =>
     faults.map((fault, at) => ({ path: `faults.${ownFaults.length + at}`, value: JSON.stringify(fault) }));
+  if (choice === "aimed") {
+    const { faults, workload } = aimedRun(stage, plan.aims as Aims);
+    return [...listed(faults), ...workload];
+  }
   if (choice === "mix") return listed(mixedFaults(stage, plan.ordinary ?? []));
   if (typeof choice === "object") return listed(ordinaryFaults(stage, choice));
   const faults = faultsOf(stage, choice);

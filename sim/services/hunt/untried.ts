@@ -11,7 +11,12 @@ const OF_PROGRAMS = ["diskError", "killChild", "diskFull", "diskSlow", "diskStal
 export function untriedFaults(deployment: Deployment, report: Pick<HuntReport, "faults" | "covered">): Untested[] {
   const instances = deployment.services.flatMap((one) => (one.isJob ? [] : one.instances));
   const hasPrograms = realInstances(deployment).some((one) => instances.includes(one));
-  const kinds = [...OF_ALL, ...(instances.length > 1 ? OF_SEVERAL : []), ...(hasPrograms ? OF_PROGRAMS : [])];
+  const kinds = [
+    ...(deployment.actions ? ["action"] : []),
+    ...OF_ALL,
+    ...(instances.length > 1 ? OF_SEVERAL : []),
+    ...(hasPrograms ? OF_PROGRAMS : []),
+  ];
   const runsWith = (kind: string): number =>
     (kind === "killChild" ? report.covered[`emit ${CHILD_KILLED}`] : report.faults[kind]?.runs) ?? 0;
   const items = kinds.filter((kind) => runsWith(kind) === 0);

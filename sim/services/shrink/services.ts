@@ -346,7 +346,7 @@ async function shrinkServices(bench: Bench, failed: string): Promise<Limit | und
   // A consistency level may or may not need the final reads to fail.
   const needsEnd = isLevel(failed)
     ? !(await search.accepts(short.fitted(search.data)))
-    : !["setup", "client", "always"].includes(failed);
+    : !["setup", "client", "always", "agree", "raft", "state"].includes(failed);
   const cuts = needsEnd ? new Cuts(bench, quietNs) : short;
   const call = harmlessCall(bench.observe(search.data)?.operations ?? []);
   const timed: Bench = { ...bench, observe: (data) => withoutDelay(bench.observe(data)) };

@@ -18,6 +18,7 @@ import { outsiders } from "../../world/endpoints.ts";
 import { DataRecorder } from "../cause/data/recorder.ts";
 import { clusterAccount, mayHaveAccount } from "../cause/reruns/cluster-account.ts";
 import { withCauses } from "../cause/causes.ts";
+import { polledLeader } from "../state/verdict.ts";
 import { namedAssertions } from "./assertions.ts";
 import { withControls } from "./controls.ts";
 import { MAX_LINE_LENGTH, placeIn, summaryOf } from "./error-summary.ts";
@@ -123,8 +124,12 @@ export class ServicesJudge implements Judge, TraceSink {
     const [{ delayNs }, recoveryCalls] = [this.#run.world.postponement, this.#overtime?.added.length];
     const cause = this.#run.scenario.deployment?.cluster?.hasLeader === true ? "the first leader" : "`setup`";
     const what = `the workload, the faults and the end of the run were postponed by ${formatDuration(delayNs)}`;
-    const notes = delayNs > 0 && { notes: [`${what}, to wait for startup and ${cause}`] };
-    return { ...notes, services: this.#result(verdicts, delayNs), ...(recoveryCalls && { recoveryCalls }) };
+    const notes = [...(delayNs > 0 ? [`${what}, to wait for startup and ${cause}`] : []), ...polledLeader(this.#facts)];
+    return {
+      ...(notes.length > 0 && { notes }),
+      services: this.#result(verdicts, delayNs),
+      ...(recoveryCalls && { recoveryCalls }),
+    };
   }
 
   #result(verdicts: Verdicts, delayNs: number): ServicesResult {

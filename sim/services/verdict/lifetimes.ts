@@ -30,6 +30,10 @@ export class Lifetimes {
     );
   }
 
+  get nowNs(): number {
+    return this.#nowNs;
+  }
+
   get downtimes(): Span[] {
     return this.#changes.flatMap((changes) => this.#spans(changes, 1));
   }
@@ -65,6 +69,10 @@ export class Lifetimes {
   upSinceNs(node: number): number {
     const changes = this.#changes[node] ?? [];
     return changes.length % 2 === 1 ? (changes.at(-1) as number) : Infinity;
+  }
+
+  hasEndedIn(node: number, fromNs: number, untilNs: number): boolean {
+    return (this.#changes[node] ?? []).some((ns, at) => at % 2 === 1 && fromNs <= ns && ns <= untilNs);
   }
 
   hasStarted(node: number): boolean {

@@ -5,6 +5,7 @@ import { countOf, formatCount } from "../../explain/units.ts";
 import { expects, type Aftermath } from "../../run/unchecked.ts";
 import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
 import { DEFECTS } from "../../scenario/services/config.ts";
+import { unsettledClusters } from "../state/verdict.ts";
 import { doubtfulSuccesses } from "./doubts.ts";
 import type { ServicesFacts } from "./facts.ts";
 import { uncheckedDefects } from "./program-errors.ts";
@@ -88,5 +89,5 @@ export function harmToServices(test: ServicesFacts, run: Aftermath): UncheckedHa
   const failed = failedCalls(test).filter(({ name }) => !isCovered && !expects(run, name));
   const defects = expects(run, DEFECTS) ? [] : uncheckedDefects(test.errors);
   const crashed = expects(run, "process.crashes") ? [] : crashes(test);
-  return [...defects, ...oversights(test), ...untestedIn(test), ...crashed, ...failed];
+  return [...defects, ...oversights(test), ...untestedIn(test), ...crashed, ...failed, ...unsettledClusters(test)];
 }

@@ -5,6 +5,7 @@ import { countOf, formatCount, formatInstant, listOf } from "../../explain/index
 import type { MetricValues } from "../../metrics/index.ts";
 import type { TestStage } from "../../runtime/process.ts";
 import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import { judgeState } from "../state/verdict.ts";
 import { judgeRecords } from "./assertions.ts";
 import { placeIn, summaryOf } from "./error-summary.ts";
 import type { Failed, NoteOf, ServicesFacts } from "./facts.ts";
@@ -75,7 +76,7 @@ function judgeStartup(run: ServicesFacts): ExpectationResult[] {
 }
 
 function judgeTest(run: ServicesFacts, invoked: number, succeeded: number): ExpectationResult[] {
-  const always = judgeAlways(run);
+  const always = [...judgeAlways(run), ...judgeState(run)];
   if (run.scenario.deployment?.test === undefined) {
     const detail = "The scenario has no `test` and no `expect`, so nothing was checked.";
     const isChecked = always.length > 0 || hasOwnExpectations(run);

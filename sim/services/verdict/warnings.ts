@@ -3,6 +3,7 @@ import { byCount, countOf, formatInstant, listOf } from "../../explain/index.ts"
 import type { UserError } from "../../runtime/process.ts";
 import type { ServicesWarning } from "../../scenario/services/result.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
+import { unmatchedPatterns } from "../state/verdict.ts";
 import { warningsOfRecords } from "./assertions.ts";
 import { summaryOf } from "./error-summary.ts";
 import { notesOf, type ServicesFacts } from "./facts.ts";
@@ -115,7 +116,10 @@ export function warningsOf(run: ServicesFacts): ServicesWarning[] {
       notesOf(notes, "failedExec").map(({ command, node, failure }) => `\`${command}\` on ${node} ${failure}`),
     ),
     ...uncounted(unsettled),
-    ...uncounted(firstOf(notesOf(notes, "childless"), ({ node }) => `\`killChild\` found no worker process on ${node}`)),
+    ...counted(unmatchedPatterns(run)),
+    ...uncounted(
+      firstOf(notesOf(notes, "childless"), ({ node }) => `\`killChild\` found no worker process on ${node}`),
+    ),
     ...counted(adviceOnPorts(notes.filter((note) => !isExpected(note)))),
     ...uncounted(adviceOnPorts(notes.filter(isExpected))),
     ...counted(defaultsThatMattered(notes), "durable defaults"),

@@ -1,5 +1,6 @@
 /** Every kind of fault that the world can bring, by the key that names it in a scenario. */
 import type { FaultKind } from "../../faults/kinds.ts";
+import { action } from "./action.ts";
 import { bitrot } from "./bitrot.ts";
 import { block } from "./block.ts";
 import { bridge } from "./bridge.ts";
@@ -86,6 +87,7 @@ export const faults: { readonly [kind: string]: FaultDefinition } = {
   hold,
   stall,
   killChild,
+  action,
   fireTimer,
   dropMessage,
   delayMessage,

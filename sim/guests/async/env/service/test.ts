@@ -15,6 +15,7 @@ type Callable = (argument: unknown) => unknown;
 type TestModule = { readonly [Name in TestFunction]?: Callable } & {
   readonly default?: TestModule;
   readonly operations?: { readonly [f: string]: Callable };
+  readonly actions?: { readonly [name: string]: Callable };
   readonly model?: unknown;
 };
 
@@ -50,6 +51,7 @@ export async function loadTest(load: () => unknown): Promise<void> {
       type: "loaded",
       exports: Object.fromEntries(types.filter(([, type]) => type !== "undefined")),
       operations: functionsIn(operations),
+      actions: functionsIn(functions.actions),
       ...(operations !== undefined && typeof model === "string" && { model }),
     });
   } catch (error) {
@@ -75,9 +77,22 @@ export function callTest(call: number, stage: TestFunction, machine: string, arg
 
 async function outcomeOf(stage: TestFunction, argument: any): Promise<TestOutcome> {
   if (stage === "operation") return outcomeOfOperation(argument);
+  if (stage === "action") return outcomeOfAction(argument);
   const result = await functions[stage]?.(argument);
   if (stage === "check") return outcomeOfCheck(result);
   return stage === "leader" ? { result: result as never } : { hasReturnedFalse: result === false };
+}
+
+async function outcomeOfAction({
+  name,
+  timeoutMs,
+  ...rest
+}: {
+  name: string;
+  timeoutMs: number;
+}): Promise<TestOutcome> {
+  await functions.actions?.[name]?.({ ...rest, signal: AbortSignal.timeout(timeoutMs) });
+  return {};
 }
 
 /** What `fail` returns. An operation returns or throws it. */

@@ -1,0 +1,76 @@
+/** A service's `state`, which reads it from log lines, and `invariants` in a scenario with services. */
+import { isSeq } from "yaml";
+import type { ReportedState } from "../../runtime/assertions.ts";
+import { ELECTED } from "../../trace/service-names.ts";
+import type { ScenarioFile } from "../file.ts";
+import { didYouMean } from "../reading/diagnostics.ts";
+import { isModule } from "../reading/leaves.ts";
+import type { Reader } from "../reading/reader.ts";
+import { quote } from "../values/quantities.ts";
+import type { ServiceConfig } from "./config.ts";
+
+export const RAFT = "raft";
+
+/** What an instance emits when its reported state changes. */
+export const stateEvents = {
+  candidate: "election.started",
+  leader: ELECTED,
+  steppedDown: "leader.stepped-down",
+  snapshot: "snapshot.installed",
+} as const;
+
+export interface StatePattern {
+  /** Each named group is a field. */
+  readonly match: RegExp;
+  readonly set?: ReportedState;
+  /** A field that counts the matching lines. */
+  readonly counts?: string;
+}
+
+/** Neither library logs its indexes as they advance. */
+const shipped = new Map<string, readonly StatePattern[]>([
+  [
+    "etcd",
+    [
+      { match: /\b[\da-f]{1,16} became (?<role>leader|follower|candidate|pre-candidate) at term (?<term>\d+)/ },
+      { match: /\[commit: \d+\] restored snapshot /, counts: "snapshots" },
+    ],
+  ],
+  [
+    "hashicorp-raft",
+    [
+      // A follower does not log its term.
+      { match: /entering follower state/, set: { role: "follower", term: null } },
+      { match: /entering candidate state.*\bterm"?[=:](?<term>\d+)/, set: { role: "candidate" } },
+      { match: /election won(?:.*\bterm"?[=:](?<term>\d+))?/, set: { role: "leader" } },
+      { match: /Installed remote snapshot/, counts: "snapshots" },
+    ],
+  ],
+]);
+
+export const patternsOf = (texts: readonly string[] = []): StatePattern[] =>
+  texts.flatMap((text) => shipped.get(text) ?? { match: new RegExp(text) });
+
+export const readsRole = (text = ""): boolean => shipped.has(text) || text.includes("(?<role>");
+
+function problemWithPattern(text: string): string | undefined {
+  try {
+    patternsOf([text]);
+  } catch (error) {
+    return (error as SyntaxError).message;
+  }
+  if (shipped.has(text) || /\(\?<\w+>/.test(text)) return undefined;
+  return `${quote(text)} is not a known server, and has no named group${didYouMean(text, [...shipped.keys()])}`;
+}
+
+export function checkState({ invariants }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
+  const hint = `use ${[...shipped.keys()].join(", ")}, or a regular expression such as 'now (?<role>\\w+)'`;
+  for (const { name, state = [] } of services)
+    for (const problem of state.flatMap((text) => (text === undefined ? [] : (problemWithPattern(text) ?? []))))
+      reader.report(reader.spotOf(`services.${name}.state`), problem, hint);
+  const first = invariants?.[0];
+  if (first === undefined) return;
+  const spot = reader.spotOf("invariants");
+  if (isSeq(spot.node) || (first !== RAFT && !isModule(first)))
+    reader.report(spot, "with `services`, `invariants` is either `raft` or the path of one module");
+}

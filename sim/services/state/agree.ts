@@ -1,0 +1,52 @@
+/** The record `agree`: all instances must give one value for each name and key. */
+import { countOf, formatInstant, listOf } from "../../explain/index.ts";
+import { shorten } from "../../explain/shorten.ts";
+import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import { plainText } from "../../scenario/services/describe.ts";
+import type { NoteOf } from "../verdict/facts.ts";
+
+type Claim = NoteOf<"agree">;
+
+const MAX_QUOTED_LENGTH = 200;
+const MAX_NAMES = 5;
+
+/** The order of an object's fields means nothing. */
+const canonical = (value: unknown): string =>
+  JSON.stringify(value, (_, one: unknown) =>
+    typeof one === "object" && one !== null && !Array.isArray(one)
+      ? Object.fromEntries(Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : one,
+  );
+
+const quoted = (value: unknown): string => shorten(canonical(value), MAX_QUOTED_LENGTH);
+const claimText = ({ node, value, atNs }: Claim): string =>
+  `${node} reported ${quoted(value)} at ${formatInstant(atNs)}`;
+
+function disagreement(first: Claim, second: Claim): ExpectationResult {
+  const { name, key, event, atNs } = second;
+  const subject = `“${plainText(name)}” has two values${key === null ? "" : ` for ${quoted(key)}`}`;
+  const detail = `${subject}: ${claimText(first)}, and ${claimText(second)}.`;
+  return { name: "agree", verdict: "fail", detail, symptom: name, event, atNs };
+}
+
+export function judgeAgreement(claims: readonly Claim[]): ExpectationResult[] {
+  if (claims.length === 0) return [];
+  const firsts = new Map<string, Claim>();
+  const compared = new Set<Claim>();
+  for (const claim of claims) {
+    const id = canonical([claim.name, claim.key]);
+    const first = firsts.get(id) ?? claim;
+    firsts.set(id, first);
+    if (canonical(first.value) !== canonical(claim.value)) return [disagreement(first, claim)];
+    if (first.node !== claim.node) compared.add(first);
+  }
+  const lone = new Set(claims.map(({ name }) => name));
+  for (const { name } of compared) lone.delete(name);
+  const names = listOf([...lone].slice(0, MAX_NAMES).map((name) => `“${plainText(name)}”`));
+  const detail = [
+    ...(compared.size > 0 ? [`Two or more instances agreed on ${countOf(compared.size, "key")}.`] : []),
+    ...(lone.size > 0 ? [`No two instances reported the same key of ${names}.`] : []),
+  ].join(" ");
+  const examined = { count: compared.size, noun: "key" };
+  return [{ name: "agree", verdict: compared.size > 0 ? "pass" : "unknown", detail, examined }];
+}

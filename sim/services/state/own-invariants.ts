@@ -1,0 +1,42 @@
+/** Evaluates a user's invariants after each report. They see only the instances that have reported. */
+import { countOf, formatInstant, listOf } from "../../explain/index.ts";
+import type { Invariant } from "../../protocol.ts";
+import { addedInvariants, type InvariantEvidence } from "../../runtime/invariants/evidence.ts";
+import { Invariants } from "../../runtime/invariants/invariants.ts";
+import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { NoteOf, ServicesFacts } from "../verdict/facts.ts";
+
+function gapIn({ name, evaluations, missingFields }: InvariantEvidence): string[] {
+  if (evaluations === 0) return [`“${name}” was never evaluated: with services, only \`onChange\` is called.`];
+  const fields = listOf(missingFields.map((field) => `\`${field}\``));
+  return missingFields.length === 0 ? [] : [`“${name}” reads ${fields}, which was never reported.`];
+}
+
+export function judgeOwnInvariants(list: readonly Invariant[], run: ServicesFacts): ExpectationResult {
+  const [name, reports] = ["state", run.notesOf("state")];
+  let current = reports[0] as NoteOf<"state">;
+  const nodes = run.scenario.world.nodes
+    .filter((id) => reports.some(({ node }) => node === id))
+    .map((id, index) => ({ index, id, isUp: false, incarnation: 0, reportedNs: 0, show: () => current.state }));
+  for (const invariant of list) addedInvariants.add(invariant);
+  const invariants = new Invariants(list, nodes, () => undefined);
+  for (current of reports) {
+    const { node: id, boot, event, atNs } = current;
+    // An instance that has restarted counts as down until it reports again, because its last state is out of date.
+    for (const one of nodes)
+      one.isUp &&= !run.lifetimes.hasEndedIn(run.scenario.world.nodes.indexOf(one.id), one.reportedNs, atNs);
+    const node = nodes.find((one) => one.id === id) as (typeof nodes)[number];
+    Object.assign(node, { isUp: true, incarnation: boot, reportedNs: atNs });
+    invariants.observe(node);
+    invariants.checkChange(node, event, atNs);
+    const [first] = invariants.violations;
+    if (first === undefined) continue;
+    const detail = `“${first.invariant}” was violated at ${formatInstant(atNs)}: ${first.message}.`;
+    return { name, verdict: "fail", detail, symptom: first.invariant, event, atNs };
+  }
+  const gaps = list.length === 0 ? ["The invariants are not loaded."] : invariants.evidence.flatMap(gapIn);
+  const examined = { count: reports.length, noun: "report" };
+  if (gaps.length > 0) return { name, verdict: "unknown", detail: gaps.join(" "), examined };
+  const detail = `${countOf(list.length, "invariant")} held in ${countOf(reports.length, "report")}.`;
+  return { name, verdict: "pass", detail, examined };
+}

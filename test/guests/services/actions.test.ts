@@ -1,0 +1,82 @@
+import { readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { expect, test } from "vitest";
+import { scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
+import { planHunt } from "../../../sim/cli/hunt/plan.ts";
+import { splitbrain } from "../../cli/cli.ts";
+import { folders } from "../async/support.ts";
+import { project } from "./support.ts";
+
+/** The bug: kv-1 stops serving for good if the target of a transfer does not answer. */
+const SERVER = `import { createServer } from "node:http";
+  let isStuck = false;
+  createServer(async ({ url }, response) => {
+    if (url !== "/") await fetch("http:/" + url, { signal: AbortSignal.timeout(100) }).catch(() => (isStuck = true));
+    response.end(String(isStuck));
+  }).listen(80);`;
+const TEST = `import assert from "node:assert";
+  export const client = async () => assert.equal(await (await fetch("http://kv-1/")).text(), "false");
+  export const leader = () => "kv-1";
+  export const actions = {
+    transfer: ({ node, signal }) => fetch("http://kv-1/" + node, { signal }),
+    print: ({ node, leader, nodes }) => console.log(node, leader, nodes.join()),
+    refused() { throw new Error("not now"); },
+  };`;
+const scenario = {
+  version: 1,
+  services: { kv: { run: "server.mjs", count: 3 } },
+  test: "test.mjs",
+  duration: "4s",
+  workload: { service: "kv", clients: 1, rate: "4/s" },
+};
+const create = folders();
+const cwd = create({
+  "server.mjs": SERVER,
+  "test.mjs": TEST,
+  "own.mjs": `${TEST}; export const setup = () => Object.keys(actions);`,
+  "typo.mjs": TEST.replace("new Error", "new Eror"),
+  "operations.mjs": TEST.replace(/export const client.*/, "export const operations = { read() {}, write() {} };"),
+  "s.yaml": JSON.stringify(scenario),
+});
+const { simulate, mistakes, parse } = project(cwd);
+const calling = (run: string) => ({ ...scenario, faults: [{ at: "1s", action: "kv-3", run }] });
+
+test("an action gets its target, the leader and all instances", () => {
+  expect(simulate(calling("print")).lines).toEqual(["kv-3 kv-1 kv-1,kv-2,kv-3"]);
+});
+
+test("an action that never succeeds is a warning, and a bug in it fails the run", () => {
+  const { verdict, warnings } = simulate(calling("refused"));
+  expect([verdict, warnings]).toEqual(["pass", [expect.stringMatching(/actions.refused.*never succeeded.*not now/)]]);
+  expect(simulate({ ...calling("refused"), test: "typo.mjs" }).verdict).toBe("fail");
+});
+
+test("an unknown action is an input error", () => {
+  expect(mistakes(calling("transfr"))).toEqual([expect.stringMatching(/no action .*transfer/)]);
+});
+
+test("hunts leave alone `actions` that the test uses itself", () => {
+  expect(parse(scenario).deployment?.actions).toEqual(["transfer", "print", "refused"]);
+  expect(parse({ ...scenario, test: "own.mjs" }).deployment?.actions).toBeUndefined();
+});
+
+test.each(["500ms", "20s"])("every third run of %s has actions, and some have a burst", async (duration) => {
+  const overrides = Object.entries({ test: "operations.mjs", duration }).map(([path, value]) => ({ path, value }));
+  const target = { seed: undefined, mutant: undefined, overrides, budget: undefined, mostEvents: 1e6 };
+  const { plan, registry } = await planHunt(join(cwd, "s.yaml"), target);
+  const worlds = Array.from(
+    { length: 12 },
+    (_, at) => scenarioOf(plan, { index: 0, seed: 4 + 3 * at }, registry).world,
+  );
+  for (const { faults } of worlds) expect(faults.map(({ kind }) => kind)).toContain("action");
+  expect(new Set(worlds.map(({ workload }) => JSON.stringify(workload))).size).toBeGreaterThan(1);
+});
+
+test("a hunt aims an action at an unreachable instance, and shrinking removes the others", async () => {
+  const { stdout } = await splitbrain(["hunt", "s.yaml", "--runs", "30", "--workers", "1", "--json"], { cwd });
+  const [failure] = JSON.parse(stdout).failures;
+  expect(failure.faults).toBe(2);
+  expect(readFileSync(resolve(cwd, failure.scenario), "utf8").match(/run: (transfer|print|refused)/g)).toEqual([
+    "run: transfer",
+  ]);
+});

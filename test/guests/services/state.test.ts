@@ -1,0 +1,103 @@
+import { expect, test } from "vitest";
+import { splitbrain } from "../../cli/cli.ts";
+import { folders } from "../async/support.ts";
+import { project } from "./support.ts";
+
+/** Each line of SCRIPT has the milliseconds after the boot, the instance's number, and what that prints. */
+const files = {
+  "node.mjs": `for (const line of process.env.SCRIPT.split(";")) {
+      const [ms, number, ...words] = line.split(" ");
+      if (process.env.HOSTNAME === "kv-" + number) setTimeout(() => console.log(words.join(" ")), Number(ms));
+    }
+    setInterval(() => {}, 1e6);`,
+  "leader.mjs": `export const check = () => true;
+    export const leader = () => (performance.now() % 3000 > 1200 && performance.now() < 1800 ? undefined : "kv-1");`,
+};
+const create = folders();
+const { simulate, mistakes } = project(create(files));
+const PATTERN = String.raw`^(?<role>\w{3,})? ?(t(?<term>\d+))?( c(?<commit>\d+))?( l(?<last>\d+))?$`;
+
+const cluster = (lines: string[], state: unknown = PATTERN) => ({
+  services: { kv: { run: "node.mjs", count: 3, state, env: { SCRIPT: lines.join(";") } } },
+  invariants: "raft",
+});
+
+test.each([
+  ["election safety", ["100 1 leader t2", "200 1 follower t3", "300 2 Leader t2"]],
+  ["monotonic term", ["100 1 follower t3", "300 1 follower t2"]],
+  ["monotonic commit", ["100 1 t1 c5", "300 1 t2 c4"]],
+  ["leader append-only", ["100 1 leader t2 l7", "300 1 leader t2 l6"]],
+  ["leader completeness", ["100 1 leader t2 c5 l5", "300 2 leader t3 c0 l4"]],
+  ["commit within log", ["100 1 t2 c5 l5", "300 1 t3 c5 l4"]],
+])("a violation of %s fails the run when it is reported", (symptom, lines) => {
+  const [result] = simulate(cluster(lines)).expectations;
+  expect(result).toMatchObject({ name: "raft", verdict: "fail", symptom });
+  expect(Math.round(result!.atNs! / 1e7)).toBe(30);
+});
+
+test.each([
+  ["a stale leader lacks a later commit", ["100 2 leader t3 c9 l9", "300 1 leader t2 c4 l5"]],
+  ["a deposed leader truncates its log", ["100 1 leader t2 l9", "200 1 follower t3 l5", "300 1 leader t4 l6"]],
+  ["the term is reported before the role", ["100 1 leader t2", "200 2 leader t3", "300 1 t3", "400 1 follower"]],
+  ["a crash forgets the term and the commit index", ["100 3 t1 c0 l0", "200 3 t2 c5 l5"]],
+])("it is legal that %s", (_, lines) => {
+  const faults = [{ at: "1s", for: "1s", crash: "kv-3" }];
+  expect(simulate({ ...cluster(lines), faults }).verdicts).toEqual({ raft: "pass" });
+});
+
+test("properties without reports are listed, and no report at all is unknown", () => {
+  expect(simulate(cluster(["100 1 leader t2"])).warnings?.join()).toMatch(/lacked.*leader completeness \(role/);
+  const silent = simulate(cluster(["100 1 leader t2"], "etcd"));
+  expect(silent.verdicts).toEqual({ raft: "unknown" });
+  expect(silent.warnings).toContain("no line of kv's output matched its `state`");
+});
+
+test("reported roles count elections, and `leader` selects the highest term", () => {
+  const lines = ["100 1 candidate t1", "200 1 leader t1", "300 1 leader t1", "400 2 candidate t2", "500 2 leader t2"];
+  const { metrics, faults } = simulate({ ...cluster(lines), faults: [{ at: "1s", for: "1s", pause: "leader" }] });
+  expect([metrics["elections.started"], metrics["leader.changes"], faults[0]?.nodes]).toEqual([2, 2, ["kv-2"]]);
+});
+
+test("a polled leader that is paused is not elected again", () => {
+  const services = { kv: { run: "node.mjs", count: 3, env: { SCRIPT: "" } } };
+  const result = simulate({ services, test: "leader.mjs", faults: [{ at: "500ms", for: "2s", pause: "leader" }] });
+  expect(result.metrics["leader.changes"]).toBe(1);
+  expect(result.notes?.join()).toContain("polled");
+});
+
+test.each([
+  ["elections", (n: number) => `[INFO]  raft: entering candidate state: node="Node at a [Candidate]" term=${n}`],
+  ["snapshots", () => "[INFO]  raft: Installed remote snapshot"],
+])("%s that go on after the last fault qualify a pass", (name, lineOf) => {
+  const lines = Array.from({ length: 11 }, (_, at) => `${500 * (at + 1)} 1 ${lineOf(at + 2)}`);
+  const scenario = cluster(["10 2 [INFO]  raft: election won: term=1 tally=2", ...lines], "hashicorp-raft");
+  const harmsOf = (more: object) => (simulate({ ...scenario, ...more }).unchecked ?? []).map((one) => one.name);
+  expect(harmsOf({})).toContain(name);
+  expect(harmsOf({ faults: [{ at: "1s", for: "4s", isolate: "kv-1" }] })).not.toContain(name);
+  expect(harmsOf({ duration: "20s" })).not.toContain(name);
+});
+
+test.each([
+  ["(node) => node.commit <= node.last", "pass"],
+  ["(node, { before, restarted }) => restarted || node.commit >= before.commit", "pass"],
+  ["(node, { before }) => node.commit >= before.commit", "fail"],
+  ["(_, { up }) => up.filter(({ role }) => role === 'leader').length < 2", "pass"],
+  ["(_, { all }) => all.filter(({ role }) => role === 'leader').length < 2", "fail"],
+  ["(node) => node.comit !== 7", "unknown"],
+])("the invariant %s gives %s", async (predicate, verdict) => {
+  const lines = ["100 1 follower t1 c0 l0", "200 1 follower t1 c2 l3", "900 1 leader t1", "1500 2 leader t2 c2 l3"];
+  const faults = [{ at: "1s", for: "1s", kill: "kv-1" }];
+  const cwd = create({
+    ...files,
+    "s.yaml": JSON.stringify({ version: 1, ...cluster(lines), faults, duration: "2500ms", invariants: "./own.ts" }),
+    "own.ts": `import { defineInvariant } from "splitbrain"; export default [defineInvariant("own", ${predicate})];`,
+  });
+  const { stdout } = await splitbrain(["run", "s.yaml", "--no-trace", "--json"], { cwd });
+  expect(JSON.parse(stdout).expectations).toMatchObject([{ name: "state", verdict }]);
+});
+
+test("wrong patterns and invariants are input errors", () => {
+  expect(mistakes(cluster([], "ectd"))).toEqual([expect.stringMatching(/not a known server.*etcd/)]);
+  expect(mistakes(cluster([], ["etcd", "(?<role>"]))).toEqual([expect.stringContaining("Invalid regular expression")]);
+  expect(mistakes({ ...cluster([]), invariants: "paxos" })).toEqual([expect.stringContaining("either `raft` or")]);
+});
