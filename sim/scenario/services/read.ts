@@ -77,26 +77,13 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   const services = Object.entries(file.services).flatMap(([name, one = {}]) =>
     withReplicas(serviceOf(name, one, reader), reader),
   );
-  const [releases, commandReleases] = [releasesOf(file, services, "run"), releasesOf(file, services, "command")];
-  const imageReleases = releasesOf(file, services, "image");
-  const { actions, usesActions } = interfaceOf(protocol) ?? {};
-  const deployment = {
-    folder: file.folder ?? ".",
-    services,
-    test: readTest(file, placeOf(reader, "test"), protocol, reader),
-    releases,
-    commandReleases,
-    imageReleases,
-    ...(file.invariants?.[0] !== undefined && { invariants: file.invariants[0] }),
-    ...(actions !== undefined && !usesActions && { actions }),
-    ...(file.imageDigests && { imageDigests: file.imageDigests }),
-  };
+  const deployment = deploymentOf(file, services, protocol, reader);
   checkJobs(file, services, reader);
   checkNames(services, reader);
   checkPaths(file, deployment, loader, reader);
   checkDeploys(file, services, reader);
   checkServiceFaults(file, services, reader);
-  checkActions(file, actions ?? [], reader);
+  checkActions(file, interfaceOf(protocol)?.actions ?? [], reader);
   checkState(file, services, reader);
   checkPromotions(file, services, reader);
   checkUnmodelled(file, services, reader);
@@ -112,6 +99,28 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
     nodes: services.flatMap(({ instances }) => instances),
     roleOf: services.flatMap(({ name, instances }) => instances.map(() => name)),
     workload: { rate: DEFAULT_RATE, ...file.workload, ...workloadFileOf(file, reader) },
+  };
+}
+
+function deploymentOf(
+  file: ScenarioFile,
+  services: readonly ServiceConfig[],
+  protocol: AnyProtocol | undefined,
+  reader: Reader,
+): Deployment {
+  const [releases, commandReleases] = [releasesOf(file, services, "run"), releasesOf(file, services, "command")];
+  const imageReleases = releasesOf(file, services, "image");
+  const { actions, usesActions } = interfaceOf(protocol) ?? {};
+  return {
+    folder: file.folder ?? ".",
+    services,
+    test: readTest(file, placeOf(reader, "test"), protocol, reader),
+    releases,
+    commandReleases,
+    imageReleases,
+    ...(file.invariants?.[0] !== undefined && { invariants: file.invariants[0] }),
+    ...(actions !== undefined && !usesActions && { actions }),
+    ...(file.imageDigests && { imageDigests: file.imageDigests }),
   };
 }
 
