@@ -7,6 +7,7 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import { isNightly } from "../cases.ts";
+import { textsOf } from "../readme/pages.ts";
 import { plainEnvironment, printed, root, startProgram } from "./cli.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "splitbrain-package-"));
@@ -162,7 +163,6 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
       `import { check, run } from "splitbrain";
 import { expect, test } from "vitest";
 import mine from "./mine.ts";
-import { textsOf } from "../readme/pages.ts";
 
 test("mine is linearizable under a partition", () => {
   const value = run({ protocol: mine, nodes: 3, duration: "3s", workload: { clients: 2, rate: "50/s", operations: { read: 1, write: 1 } }, faults: [{ at: "1s", for: "500ms", isolate: "n3" }], expect: { linearizable: true } });
