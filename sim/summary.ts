@@ -70,19 +70,18 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
     words: protocol?.words ?? {},
     meanings: protocol?.events ?? {},
     timeline: protocol?.timeline ?? {},
-    metrics:
-      protocol === undefined
-        ? {}
-        : {
-            declared: protocol.metrics,
-            refusals: protocol.refusals,
-            model: typeof protocol.model === "string" ? protocol.model : undefined,
-            hasPrograms: isProgram(protocol.client),
-            ownOperations: ownOperationsOf(protocol),
-          },
+    metrics: protocol === undefined ? {} : metricsConfigOf(protocol),
   };
   return { ...heading, ...stepsOf(trace, facts, result.virtualTimeNs) };
 }
+
+const metricsConfigOf = (protocol: AnyProtocol): RunFacts["metrics"] => ({
+  declared: protocol.metrics,
+  refusals: protocol.refusals,
+  model: typeof protocol.model === "string" ? protocol.model : undefined,
+  hasPrograms: isProgram(protocol.client),
+  ownOperations: ownOperationsOf(protocol),
+});
 
 function servicesSteps(trace: Searchable, result: RunResult, subject: Subject) {
   const { account, failures, stall } = result.services ?? {};
