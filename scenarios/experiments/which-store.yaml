@@ -28,12 +28,12 @@ faults:
 cost: { perNodeHour: 0.1, perMillionSyncs: 0.02, perGBAcrossRegions: 0.02 }
 experiment:
   repeat: 10
-  cells:
-    raft: { protocol: raft, nodes: { eu: 1, us: 1, asia: 1 }, workload.target: nearest }
-    chain: { protocol: chain, roles: { server: { eu: 1, us: 1, asia: 1 }, controller: { eu: 1, us: 1, asia: 1 } } }
-    "R2 W2": { protocol: quorum-store, options: { R: "2", W: "2" }, nodes: { eu: 1, us: 1, asia: 1 }, workload.target: nearest }
-    "R3 W1": { protocol: quorum-store, options: { R: "3", W: "1" }, nodes: { eu: 1, us: 1, asia: 1 }, workload.target: nearest }
-    "R1 W1": { protocol: quorum-store, options: { R: "1", W: "1" }, nodes: { eu: 1, us: 1, asia: 1 }, workload.target: nearest }
-    register: { protocol: lww-register, nodes: { eu: 1, us: 1, asia: 1 }, workload.target: nearest }
-    CRDT: { protocol: crdt-lww-register, nodes: { eu: 1, us: 1, asia: 1 }, workload.target: nearest }
+  cells:   # All clients retry after 600 ms, which is longer than a healthy response takes.
+    raft: { protocol: raft, nodes: { eu: 1, us: 1, asia: 1 }, workload.target: nearest, workload.retry.after: 600ms }
+    chain: { protocol: chain, options: { patience: 600ms }, roles: { server: { eu: 1, us: 1, asia: 1 }, controller: { eu: 1, us: 1, asia: 1 } } }
+    "R2 W2": { protocol: quorum-store, options: { R: "2", W: "2" }, nodes: { eu: 1, us: 1, asia: 1 }, workload.target: nearest, workload.retry.after: 600ms }
+    "R3 W1": { protocol: quorum-store, options: { R: "3", W: "1" }, nodes: { eu: 1, us: 1, asia: 1 }, workload.target: nearest, workload.retry.after: 600ms }
+    "R1 W1": { protocol: quorum-store, options: { R: "1", W: "1" }, nodes: { eu: 1, us: 1, asia: 1 }, workload.target: nearest, workload.retry.after: 600ms }
+    register: { protocol: lww-register, nodes: { eu: 1, us: 1, asia: 1 }, workload.target: nearest, workload.retry.after: 600ms }
+    CRDT: { protocol: crdt-lww-register, nodes: { eu: 1, us: 1, asia: 1 }, workload.target: nearest, workload.retry.after: 600ms }
   measure: [linearizable, sequential, causalConvergence, monotonicReads, eventual, availability, unavailable.reads, unavailable.writes, unavailable.worstClient, latency.read.p50, latency.read.p99, latency.write.p50, latency.write.p99, staleness.share, writes.lost, messages.perOperation, bytes.perOperation, syncs.perOperation, cost.perMillionOperations]
