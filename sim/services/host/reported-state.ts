@@ -26,7 +26,7 @@ function normalized([field, value]: readonly [string, Value]): [string, Value] {
 
 function emitChanges(before: ReportedState, update: ReportedState, state: ReportedState, ctx: GuestCtx): void {
   const { role, term } = update;
-  const termOf = (one: ReportedState) => (typeof one["term"] === "number" ? { term: one["term"] } : {});
+  const termOf = (one: ReportedState): ReportedState => (typeof one["term"] === "number" ? { term: one["term"] } : {});
   if (Number(update["snapshots"]) > Number(before["snapshots"] ?? 0)) ctx.emit(stateEvents.snapshot);
   const isNewTerm = typeof term === "number" && term !== (before["term"] ?? term);
   if (role === undefined || (role === before["role"] && !isNewTerm)) return;
