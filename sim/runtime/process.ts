@@ -164,6 +164,8 @@ export interface RequestRecord {
   readonly isAbandoned?: true;
   /** Set if its reply was sent. */
   readonly isAnswered?: true;
+  /** Of an HTTP response that reached the test. */
+  readonly status?: number;
   /** The longer of these two delays. For a lost message, it lasts until the end of the run. */
   readonly delayNs?: number;
 }
@@ -224,6 +226,8 @@ export type ProcessNote = { readonly node: string } & (
     }
   /** The test stopped waiting for this process to listen. */
   | { readonly type: "unready" }
+  /** It had no open port when the run ended. */
+  | { readonly type: "notListening" }
   /** The test module has loaded, and exports these functions. */
   | { readonly type: "loaded"; readonly stages: readonly TestStage[] }
   | { readonly type: "passed"; readonly stage: "setup" | "check"; readonly assertions: number }

@@ -1,7 +1,9 @@
 /** What the machines of a test last received, to compare with the exit codes of its commands. */
 import type { Doubt } from "../../runtime/assertions.ts";
 
-const NOTHING = { segmentNs: -1, resetNs: -1, servedNs: -1, errorNs: -1, status: 0 };
+const NOTHING = { segmentNs: -1, resetNs: -1, servedNs: -1, acceptedNs: -1, errorNs: -1, status: 0 };
+/** The request itself is wrong, or what it names is gone. A conflict or a rate limit is an ordinary result. */
+const REJECTIONS = new Set([400, 401, 403, 404, 405]);
 
 export class Answers {
   readonly #latest = new Map<string, typeof NOTHING>();
@@ -17,7 +19,15 @@ export class Answers {
   }
 
   onStatus(machine: string, status: number, nowNs: number): void {
-    Object.assign(this.#of(machine), status >= 500 ? { errorNs: nowNs, status } : { servedNs: nowNs });
+    const latest = Object.assign(this.#of(machine), { status });
+    latest[status >= 500 ? "errorNs" : "servedNs"] = nowNs;
+    if (status < 500 && !REJECTIONS.has(status)) latest.acceptedNs = nowNs;
+  }
+
+  /** One call of a workload may well get only a 404. A final check that does has read no data. */
+  rejectionSince(machine: string, ns: number): Doubt | undefined {
+    const { servedNs, acceptedNs, status } = this.#of(machine);
+    return servedNs > ns && acceptedNs <= ns ? { type: "status", status } : undefined;
   }
 
   since(machine: string, ns: number): { readonly doubt?: Doubt; readonly wasServed: boolean } {

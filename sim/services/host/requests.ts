@@ -112,10 +112,12 @@ export class RequestWatch {
 
   #noteStatuses(to: string, { answered }: Transmission<string>): void {
     for (const one of answered) {
-      const operation = this.#byOperation.get(one)?.operation;
+      const request = this.#byOperation.get(one);
       if (one.reply?.type !== "status") continue;
       this.answers.onStatus(to, one.reply.status, this.#orchestrator.now);
-      if (operation === undefined) continue;
+      if (request === undefined) continue;
+      request.status = one.reply.status;
+      const { operation } = request;
       this.#bestStatuses.set(operation, Math.min(one.reply.status, this.#bestStatuses.get(operation) ?? Infinity));
     }
   }

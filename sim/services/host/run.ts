@@ -115,6 +115,7 @@ export class RunningServices implements ServicesRun {
       for (const name of service.instances) this.members.set(name, new Member(service, orchestrator.isAway(name)));
       for (const host of [service.name, ...service.hosts]) this.#hosts.set(host.toLowerCase(), service.instances);
     }
+    orchestrator.onEnd(() => this.#noteClosedPorts());
     orchestrator.onEnd(() => this.members.forEach(({ process }) => process?.onRunEnd?.()));
     orchestrator.onEnd(() => this.#noteUnfinishedJobs());
     orchestrator.onEnd(() => this.#noteBlockedServices());
@@ -184,6 +185,11 @@ export class RunningServices implements ServicesRun {
       const services = [...new Set(blocked.map(({ name }) => name))];
       this.orchestrator.note({ type: "neverHealthy", node, services, failure: member.process?.health?.failure });
     }
+  }
+
+  #noteClosedPorts(): void {
+    for (const [node, { process }] of this.members)
+      if (process?.isListening !== true) this.orchestrator.note({ type: "notListening", node });
   }
 
   #noteUnfinishedJobs(): void {

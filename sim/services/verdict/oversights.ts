@@ -8,6 +8,7 @@ import { DEFECTS } from "../../scenario/services/config.ts";
 import { unsettledClusters } from "../state/verdict.ts";
 import { doubtfulSuccesses } from "./doubts.ts";
 import type { ServicesFacts } from "./facts.ts";
+import { failingEndpoints, hiddenOutages } from "./hidden-outages.ts";
 import { uncheckedDefects } from "./program-errors.ts";
 import type { Call, StuckInstance } from "./test-calls.ts";
 import { untestedIn } from "./untested.ts";
@@ -86,7 +87,8 @@ function crashes({ exits, calls, failedRestarts }: ServicesFacts): UncheckedHarm
 
 export function harmToServices(test: ServicesFacts, run: Aftermath): UncheckedHarm[] {
   const isCovered = expects(run, "availability", "operations.fail", "unavailable.total");
-  const failed = failedCalls(test).filter(({ name }) => !isCovered && !expects(run, name));
+  const hidden = [...hiddenOutages(test), ...(doubtfulSuccesses(test).length > 0 ? [] : failingEndpoints(test))];
+  const failed = [...hidden, ...failedCalls(test)].filter(({ name }) => !isCovered && !expects(run, name));
   const defects = expects(run, DEFECTS) ? [] : uncheckedDefects(test.errors);
   const crashed = expects(run, "process.crashes") ? [] : crashes(test);
   return [...defects, ...oversights(test), ...untestedIn(test), ...crashed, ...failed, ...unsettledClusters(test)];

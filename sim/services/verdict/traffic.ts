@@ -12,6 +12,10 @@ export interface Link {
   openedNs: number;
   /** When it last sent data or tried to connect. */
   lastNs: number;
+  /** When `to` last accepted a connection. */
+  acceptedNs?: number;
+  /** When it refused one, before it had accepted any. */
+  readonly refusalsNs: number[];
 }
 
 export interface Segment {
@@ -44,16 +48,31 @@ export class Traffic {
     if (kind !== "send") return this.waits.onCall(event);
     this.waits.onSend(event);
     if (name === "SYN-ACK") this.listeners.add(this.names[node] as string);
-    if (WITHOUT_DATA.has(name)) return;
+    if (WITHOUT_DATA.has(name)) return this.#onControl(event);
     const key = node * this.names.length + peer;
     let link = this.#links.get(key);
     if (link === undefined) {
-      link = { from: this.names[node] as string, to: this.names[peer] as string, openedNs: Infinity, lastNs: time };
+      const [from, to] = [this.names[node] as string, this.names[peer] as string];
+      link = { from, to, openedNs: Infinity, lastNs: time, refusalsNs: [] };
       this.#links.set(key, link);
     }
     link.lastNs = time;
     if (name === "SYN") link.openedNs = Math.min(link.openedNs, time);
     else if (time >= this.#lateFromNs) this.late.push({ from: link.from, to: link.to, atNs: time });
+  }
+
+  #onControl({ name, node, peer, time }: TraceEvent): void {
+    const link = this.#links.get(peer * this.names.length + node);
+    if (link === undefined || link.openedNs === Infinity) return;
+    if (name === "SYN-ACK") link.acceptedNs = time;
+    if (name === "RST" && link.acceptedNs === undefined) link.refusalsNs.push(time);
+  }
+
+  /** Whether it connected to others, and nothing tried to connect to it. */
+  isOnlyClient(name: string): boolean {
+    const { links } = this;
+    const hasConnected = links.some(({ from, acceptedNs }) => from === name && acceptedNs !== undefined);
+    return hasConnected && !links.some(({ to, openedNs }) => to === name && openedNs !== Infinity);
   }
 
   get links(): readonly Readonly<Link>[] {

@@ -30,7 +30,9 @@ function withoutHarmless(run: ServicesFacts): readonly TimedNote[] {
   if (!hasStartedWell(run)) return run.notes;
   return run.notes.filter((note) => {
     if (note.type === "refusedPort") return note.ports.includes(note.port);
-    return note.type !== "listenedLate" && !(note.type === "unready" && run.traffic.listeners.has(note.node));
+    // A worker that shares a module with a server looks like one.
+    if (note.type === "unready") return !run.traffic.listeners.has(note.node) && !run.traffic.isOnlyClient(note.node);
+    return note.type !== "listenedLate";
   });
 }
 

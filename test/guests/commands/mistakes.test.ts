@@ -23,6 +23,11 @@ programTest("calls that exit with 0 after only HTTP errors qualify a pass", () =
   expect(weaknessesOf({ client: bash(get(403) + report) })).toEqual([]);
 });
 
+programTest("a `check` whose requests were all rejected qualifies a pass", () => {
+  expect(weaknessesOf({ check: bash(get(404)) })).toEqual([expect.stringMatching(/only HTTP errors such as 404$/)]);
+  expect(weaknessesOf({ check: bash(get(409)) })).toEqual([]);
+});
+
 programTest("a lone `check` that contacts no service qualifies a pass", () => {
   expect(weaknessesOf({ check: "echo ok" })).toEqual(["no command of the test contacted a service"]);
   expect(weaknessesOf({ check: bash(get(200)) })).toEqual([]);

@@ -45,6 +45,10 @@ test.each([
   ["3 examples, 0 failures, 3 pending", "skipped"],
   ["  2 passing (9ms)\n  1 failing", "failed"],
   ["OK\nERROR payment FAILED, 3 failed attempts", undefined],
+  ["Traceback (most recent call last):\nAssertionError: wrong total\ndone", "failed"],
+  ["AssertionError: not yet\n1 passed in 0.1s", "passed"],
+  ["ok 1 adds\nnot ok 2 sums", "failed"],
+  ["not ok 2 sums # TODO", undefined],
   ["120 requests in 2.5s", undefined],
 ])("the summary of %j is %s", (output, type) => {
   const summary = summaryIn(output.split("\n"));

@@ -56,8 +56,10 @@ export class Launcher {
     const finish = (ending: Ending): void => {
       this.#running.delete(request);
       const { operations } = ending;
-      const { doubt, wasServed } = this.#site.run.requests.answers.since(node, startedNs);
-      const outcome = outcomeOf(command, ending, doubt);
+      const { answers } = this.#site.run.requests;
+      const { doubt, wasServed } = answers.since(node, startedNs);
+      const rejection = stage === "check" ? answers.rejectionSince(node, startedNs) : undefined;
+      const outcome = outcomeOf(command, ending, doubt ?? rejection);
       const facts = { stage, command: commandText(command), startedNs, iteration, operations, wasServed, ...outcome };
       if (ending.exit !== undefined) orchestrator.note({ type: "commandEnded", node, ...facts });
       onEnd(outcome, ending);

@@ -8,6 +8,9 @@ const MAX_LINE_LENGTH = 200;
 const COUNTS =
   /^=* ?(\d+ (x?failed|x?passed|skipped|deselected|errors?|warnings?)(, \d+ \w+)*|no tests ran) in [\d.]+s\b|^\s*Tests:? +\d+ |^test result: |^\d+ (examples?|runs|tests?), \d|^\s+\d+ (passing|failing)\b/;
 
+/** A script without a runner has no summary. These end a traceback of Python, Node.js or Java, or are TAP's. */
+const FAILED_ASSERTION = /^(Exception in thread ".*" java\.lang\.)?AssertionError\b|^not ok \d(?!.*# *(TODO|todo))/;
+
 type Finding = "passed" | "failed" | "skipped";
 
 function ofCounts(line: string): Finding {
@@ -33,6 +36,8 @@ function findingAt(lines: readonly string[], at: number): Finding | undefined {
 export function summaryIn(output: readonly string[]): Doubt | "passed" | undefined {
   const lines = output.map((line) => plainText(line.slice(0, MAX_LINE_LENGTH)).trimEnd()).filter(Boolean);
   const found = lines.map((line, at) => ({ line, type: findingAt(lines, at) })).filter(({ type }) => type);
+  const assertion = found.length === 0 ? lines.find((line) => FAILED_ASSERTION.test(line)) : undefined;
+  if (assertion !== undefined) return { type: "failed", line: assertion };
   const { type, line = "" } = found.findLast((one) => one.type !== "skipped") ?? found.at(-1) ?? {};
   return type === undefined || type === "passed" ? type : { type, line: line.replace(/^[= ]+|[= ]+$/g, "") };
 }

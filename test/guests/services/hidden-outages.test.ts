@@ -1,0 +1,76 @@
+/** Systems that are partly out of service while calls succeed, each beside its correct version. */
+import { expect, test } from "vitest";
+import { run } from "../../../sim/run/run.ts";
+import { folders } from "../async/support.ts";
+import { project } from "./support.ts";
+
+const programs = {
+  db: `serve(() => {});`,
+  breaker: `let isOpen = false;
+    serve(async (url) => {
+      if (url === "/read") return;
+      if (BUG && isOpen) throw new Error("the breaker is open");
+      await call("db").catch((error) => { isOpen = true; throw error; });
+    });`,
+  audit: `serve(() => call(BUG ? "db:81" : "db").catch(() => {}));`,
+  lock: `if (BUG && fs.existsSync("lock")) await sleep(1e6);
+    fs.writeFileSync("lock", "");
+    serve(() => {});`,
+  worker: `for (;;) await sleep(400).then(() => call("db")).catch(() => BUG && process.exit(0));`,
+  backoff: `let gate;
+    serve(async () => {
+      await gate;
+      try { await call("db"); } catch (error) { gate = sleep(4000); throw error; }
+    });`,
+  test: `export const client = async ({ iteration }) => assert(await call(iteration % 3 ? "api/read" : "api/write"));`,
+};
+const HEAD = `import assert from "node:assert"; import fs from "node:fs";
+  import { BUG, call, serve, sleep } from "./common.mjs";\n`;
+const { simulate, parse } = project(
+  folders()({
+    ...Object.fromEntries(Object.entries(programs).map(([name, text]) => [`${name}.mjs`, HEAD + text])),
+    "common.mjs": `import http from "node:http";
+      export const { BUG } = process.env;
+      export const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+      export const serve = (handle) => http.createServer(async ({ url }, response) => {
+        try { await handle(url); } catch { response.statusCode = 500; }
+        response.end();
+      }).listen(80);
+      export async function call(place) {
+        const response = await fetch("http://" + place, { signal: AbortSignal.timeout(500) });
+        await response.text();
+        if (!response.ok) throw new Error("status " + response.status);
+        return true;
+      }`,
+  }),
+);
+
+const db = { run: "db.mjs" };
+const base = { test: "test.mjs", duration: "12s", workload: { clients: 1, rate: "6/s" } };
+const kill = (node: string, at = "1s") => ({ faults: [{ at, for: "1s", kill: node }] });
+const recovers = { expect: { recovers: { within: "1s" } } };
+
+test.each([
+  ["breaker", kill("db"), /^`GET \/write` on api failed its last \d+ requests, from 1\.\d+s on, .* 500$/],
+  ["audit", {}, /^db refused every connection from api$/],
+  ["lock", kill("api", "8s"), /^api was still not listening 3s after its restart$/],
+])("only the broken version of %s qualifies its pass", (name, faults, text) => {
+  const resultWith = (env: object) =>
+    simulate({ ...base, ...faults, services: { db, api: { run: `${name}.mjs`, env } } });
+  expect(resultWith({ BUG: "1" }).unchecked?.[0]?.text).toMatch(text);
+  const { verdict, unchecked, warnings } = resultWith({});
+  expect({ verdict, unchecked, warnings }).toEqual({ verdict: "pass" });
+});
+
+test("a worker that shares a module with a server need not listen", () => {
+  const { verdict, warnings } = simulate({ ...base, services: { db, api: db, worker: { run: "worker.mjs" } } });
+  expect({ verdict, warnings }).toEqual({ verdict: "pass" });
+});
+
+test("a request that finished after its caller gave up is not shown as stuck", () => {
+  const scenario = parse({ ...base, ...kill("db"), ...recovers, services: { db, api: { run: "backoff.mjs" } } });
+  const { result } = run(scenario, { explains: true });
+  expect(result.verdict).toBe("fail");
+  expect(JSON.stringify(result)).toContain('"type":"wait"');
+  expect(JSON.stringify(result)).not.toContain('"type":"suspended"');
+});
