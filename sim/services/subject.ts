@@ -1,5 +1,6 @@
 /** Services as the subject of runs and campaigns. */
 import type { Outcome, CampaignPlan, Finding } from "../campaign/jobs/job.ts";
+import { asFindings } from "../campaign/jobs/warnings.ts";
 import type { Subject } from "../campaign/subject.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -8,7 +9,7 @@ import { searchFaults } from "./hunt/search.ts";
 import { statementsCovered } from "./hunt/statements.ts";
 import { targetsCovered } from "./hunt/targets.ts";
 import { servicesShrinking } from "./shrink/services.ts";
-import { findingsOf, warningKey } from "./verdict/findings.ts";
+import { findingsOf } from "./verdict/findings.ts";
 import { checksOnlyTest, ServicesJudge } from "./verdict/judge.ts";
 
 /** The expectations that are unknown if a process, a health check, a job or the test's `setup` never got going. */
@@ -21,8 +22,7 @@ function otherWarnings(result: RunResult, { world, random, warnings = [] }: Scen
   const isOwn = !hasPatterns && (random === undefined || result.faults.some(({ did }) => did));
   const all = isOwn ? (result.warnings ?? []) : result.expectations.flatMap(({ warning }) => warning ?? []);
   const known = [...warnings, ...(result.services?.warnings ?? []).map(({ text }) => text)];
-  const byKey = new Map(all.filter((text) => !known.includes(text)).map((text) => [warningKey(text), text]));
-  return [...byKey].map(([key, text]) => ({ key, text }));
+  return asFindings(all, known);
 }
 
 function outcomeOf(result: RunResult, scenario: Scenario, plan?: CampaignPlan): Partial<Outcome> {

@@ -105,12 +105,12 @@ function lastingFault(document: ScenarioDocument, protocol: AnyProtocol): string
   return first === undefined ? undefined : `the scenario's ${first} fault is still active at the end of the run`;
 }
 
-/** The kinds of the faults that nothing ends. */
+/** The kinds of the faults that nothing ends. A clock jump is over at once. */
 function withoutEnd(document: ScenarioDocument, { commands = {} }: AnyProtocol): string[] {
   const { faults } = document.yaml.toJS() as { readonly faults?: unknown };
   if (!Array.isArray(faults) || faults.some((fault) => has(fault, "heal"))) return [];
   return faults
-    .filter((fault) => !has(fault, "for") && !has(fault, "random"))
+    .filter((fault) => !has(fault, "for") && !has(fault, "random") && !has(fault?.skew, "by"))
     .flatMap((fault) => Object.keys(kinds).filter((kind) => has(fault, kind) && !has(commands, kind)));
 }
 

@@ -25,6 +25,7 @@ import { quickScenario, statedIn, swarmScenario } from "../swarm/plan.ts";
 import { usageOf } from "../swarm/untested.ts";
 import { collect } from "../sweep/collect.ts";
 import { metricOf } from "../sweep/names.ts";
+import { warningsOfProtocol } from "./warnings.ts";
 import { placeOf, Whereabouts } from "./whereabouts.ts";
 import { invariantsCovered } from "../../run/own-invariants.ts";
 
@@ -129,7 +130,9 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
   const unfinished = plan.swarm !== undefined && statedIn(plan).expect === undefined ? result.unfinished : undefined;
   const unchecked =
     options.findsHarm === true ? (result.unchecked ?? []).filter(({ name }) => !LEFT_OUT_OF_HUNTS.includes(name)) : [];
-  const { covered = [], ...own } = huntingOf(scenario.protocol).outcomeOf?.(result, scenario, plan) ?? {};
+  const { covered = [], ...own } =
+    huntingOf(scenario.protocol).outcomeOf?.(result, scenario, plan) ??
+    (options.findsHarm === true ? warningsOfProtocol(result, scenario) : {});
   return {
     kind: failures.length > 0 ? "fail" : isEndless ? "endless" : verdict,
     digest: result.digest,

@@ -18,9 +18,6 @@ const masked = (exit: ProcessExitResult): string =>
 export const failedRestartText = (exit: ProcessExitResult): string =>
   `${exit.node} could not start again after a fault: it ${exitText(exit)}`;
 
-/** Warnings that differ only in counts and times are one. */
-export const warningKey = (text: string): string => text.replace(/\d[\d.,]*( ?[a-zµ]+)?/g, "N");
-
 export function findingsOf(result: ServicesResult): Finding[] {
   const { exits, unsettled, caught = [], failedRestarts = [], programErrors = [] } = result;
   const errors = programErrors.filter(({ defects, kind, isExit }) => (defects > 0 || kind === "bug") && !isExit);

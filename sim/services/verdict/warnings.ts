@@ -1,4 +1,5 @@
 /** The warnings of a run of services. */
+import { warningKey } from "../../campaign/jobs/warnings.ts";
 import { byCount, countOf, formatInstant, listOf } from "../../explain/index.ts";
 import type { UserError } from "../../runtime/process.ts";
 import type { ServicesWarning } from "../../scenario/services/result.ts";
@@ -7,7 +8,7 @@ import { unmatchedPatterns } from "../state/verdict.ts";
 import { warningsOfRecords } from "./assertions.ts";
 import { summaryOf } from "./error-summary.ts";
 import { notesOf, type ServicesFacts } from "./facts.ts";
-import { exitText, failedRestartText, warningKey } from "./findings.ts";
+import { exitText, failedRestartText } from "./findings.ts";
 import { adviceOnPorts, defaultsThatMattered } from "./programs.ts";
 import { commonErrors } from "./test-calls.ts";
 import { warningsOfCommands } from "./test-commands.ts";
