@@ -28,14 +28,16 @@ export function failingEndpoints(run: ServicesFacts): UncheckedHarm[] {
   for (const [endpoint, requests] of byEndpoint(run)) {
     const isServed = ({ status = 0 }: RequestRecord): boolean => status < 500;
     const errors = requests.slice(requests.findLastIndex(isServed) + 1);
-    const late = errors.filter(({ sentNs }) => sentNs >= calls.lastFaultEndNs && calls.isCalmAt(sentNs));
+    const late = errors.filter(({ sentNs }) => sentNs >= calls.lastFaultEndNs);
+    // A request from just before the first fault may have met it.
     const early = requests.filter(({ sentNs }) => sentNs < calls.firstFaultNs - WAIT.hangNs);
     if (late.length < MIN_ERRORS || errors.length === requests.length || !early.every(isServed)) continue;
     const [first, last] = [errors[0], errors.at(-1)] as [RequestRecord, RequestRecord];
+    if (!calls.isCalmAt(last.sentNs)) continue;
     const isBetween = (ns: number): boolean => (late[0] as RequestRecord).sentNs <= ns && ns < last.sentNs;
     if (!calls.all.some(({ outcome, fromNs }) => outcome === "ok" && isBetween(fromNs))) continue;
-    const count = `its last ${countOf(errors.length, "request")}, from ${formatInstant(first.sentNs)} on`;
-    return [{ name: "endpoints", text: `${endpoint} failed ${count}, with errors such as ${last.status}` }];
+    const count = `all ${countOf(errors.length, "request")} since ${formatInstant(first.sentNs)}`;
+    return [{ name: "endpoints", text: `${endpoint} returned errors such as ${last.status} to ${count}` }];
   }
   return [];
 }

@@ -22,6 +22,7 @@ const programs = {
       await gate;
       try { await call("db"); } catch (error) { gate = sleep(4000); throw error; }
     });`,
+  failover: `export const client = async ({ iteration }) => assert(await call(iteration ? "api-2" : "api-1"));`,
   test: `export const client = async ({ iteration }) => assert(await call(iteration % 3 ? "api/read" : "api/write"));`,
 };
 const HEAD = `import assert from "node:assert"; import fs from "node:fs";
@@ -51,15 +52,22 @@ const kill = (node: string, at = "1s") => ({ faults: [{ at, for: "1s", kill: nod
 const recovers = { expect: { recovers: { within: "1s" } } };
 
 test.each([
-  ["breaker", kill("db"), /^`GET \/write` on api failed its last \d+ requests, from 1\.\d+s on, .* 500$/],
+  ["breaker", kill("db"), /^`GET \/write` on api returned errors such as 500 to all \d+ requests since 1\.\d+s$/],
   ["audit", {}, /^db refused every connection from api$/],
   ["lock", kill("api", "8s"), /^api was still not listening 3s after its restart$/],
 ])("only the broken version of %s qualifies its pass", (name, faults, text) => {
   const resultWith = (env: object) =>
     simulate({ ...base, ...faults, services: { db, api: { run: `${name}.mjs`, env } } });
   expect(resultWith({ BUG: "1" }).unchecked?.[0]?.text).toMatch(text);
-  const { verdict, unchecked, warnings } = resultWith({});
+  const { verdict, unchecked, warnings } = resultWith({ BUG: "" });
   expect({ verdict, unchecked, warnings }).toEqual({ verdict: "pass" });
+});
+
+test("a report notes an instance that nothing used after its restart", () => {
+  const scenario = { ...base, ...kill("api-1"), ...recovers, services: { api: { ...db, count: 2 } } };
+  expect(simulate({ ...scenario, test: "failover.mjs" }).notes).toEqual([
+    expect.stringMatching(/^nothing connected to api-1 after/),
+  ]);
 });
 
 test("a worker that shares a module with a server need not listen", () => {

@@ -129,9 +129,12 @@ export class DataRecorder implements TraceSink {
   /** The event in progress resumes code that has waited at `origin`. Callers follow their callees, and add nothing. */
   onResume(origin: Origin, waitedNs: number): void {
     const { event, resumed } = this.#input ?? {};
+    const work = event && this.#works.known(origin.task, event.node);
+    // A wait that took no time is no step, but it is over.
+    if (work !== undefined && work.suspended?.frames[0] === origin.frames[0]) work.suspended = undefined;
     if (event === undefined || resumed === undefined || waitedNs === 0 || resumed.has(origin.task)) return;
     resumed.set(origin.task, origin);
-    Object.assign(this.#works.known(origin.task, event.node) ?? {}, { suspended: undefined });
+    if (work !== undefined) work.suspended = undefined;
     const isRefusal = event.kind === "deliver" && event.name === "RST";
     if (origin.frames.length === 0 || !(event.kind === "timer" || isRefusal)) return;
     const from = { event: event.id, timeNs: event.time - waitedNs };
