@@ -125,7 +125,11 @@ export class ServicesJudge implements Judge, TraceSink {
     const [{ delayNs }, recoveryCalls] = [this.#run.world.postponement, this.#overtime?.added.length];
     const cause = this.#run.scenario.deployment?.cluster?.hasLeader === true ? "the first leader" : "`setup`";
     const what = `the workload, the faults and the end of the run were postponed by ${formatDuration(delayNs)}`;
-    const notes = [...(delayNs > 0 ? [`${what}, to wait for startup and ${cause}`] : []), ...polledLeader(this.#facts), ...untestedRestarts(this.#facts)];
+    const notes = [
+      ...(delayNs > 0 ? [`${what}, to wait for startup and ${cause}`] : []),
+      ...polledLeader(this.#facts),
+      ...untestedRestarts(this.#facts),
+    ];
     return {
       ...(notes.length > 0 && { notes }),
       services: this.#result(verdicts, delayNs),

@@ -48,7 +48,7 @@ test.each([
   ["Traceback (most recent call last):\nAssertionError: wrong total\ndone", "failed"],
   ["AssertionError: not yet\n1 passed in 0.1s", "passed"],
   ["ok 1 adds\nnot ok 2 sums", "failed"],
-  ["not ok 2 sums # TODO", undefined],
+  ["not ok 2 sums # todo", undefined],
   ["120 requests in 2.5s", undefined],
 ])("the summary of %j is %s", (output, type) => {
   const summary = summaryIn(output.split("\n"));

@@ -9,7 +9,7 @@ const COUNTS =
   /^=* ?(\d+ (x?failed|x?passed|skipped|deselected|errors?|warnings?)(, \d+ \w+)*|no tests ran) in [\d.]+s\b|^\s*Tests:? +\d+ |^test result: |^\d+ (examples?|runs|tests?), \d|^\s+\d+ (passing|failing)\b/;
 
 /** A script without a runner has no summary. These end a traceback of Python, Node.js or Java, or are TAP's. */
-const FAILED_ASSERTION = /^(Exception in thread ".*" java\.lang\.)?AssertionError\b|^not ok \d(?!.*# *(TODO|todo))/;
+const FAILED_ASSERTION = /^(Exception in thread ".*" java\.lang\.)?AssertionError\b|^not ok \d(?!.*# *todo)/i;
 
 type Finding = "passed" | "failed" | "skipped";
 
