@@ -38,7 +38,7 @@ export function watchLeaders(leaderships: Leaderships, world: World, instances?:
 const exchangesMessages = ({ network }: World, leader: number, node: number): boolean =>
   node === leader || network.wasUsed(leader, node);
 
-function declaredQuorums(world: World, part: string, leader: number): readonly Quorum[] {
+export function declaredQuorums(world: World, part: string, leader: number): readonly Quorum[] {
   const { protocol, topology } = world;
   const { parts = {} } = protocol;
   const nodes = Object.hasOwn(parts, part) ? topology.foundersOf(part) : topology.founders;

@@ -43,6 +43,7 @@ export class Messages {
     renderIfChanged(this.legend, [this.#families, timers], () => [
       timers.length > 0 && h("span", { class: "is-timer" }, `${timers.join(" or ")} timer`),
       ...this.#families.map((family, at) => h("span", { style: `--hue:var(--message-${at})` }, family)),
+      h("span", { class: "is-reply" }, "reply"),
     ]);
   }
 

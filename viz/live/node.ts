@@ -13,6 +13,9 @@ const LONGEST_NAME = 4;
 
 export const placedAt = ({ x, y }: Point): string => `translate:${x.toFixed(1)}px ${y.toFixed(1)}px`;
 
+/** The most lines that a node has below it: its full name, its role and its value. */
+export const captionLines = ({ name }: NodeView): number => (name.length > LONGEST_NAME ? 3 : 2);
+
 export function showClient(element: HTMLElement, client: ClientView | undefined): void {
   element.hidden = client === undefined;
   setAttribute(element, "class", `live-client is-${client?.latest?.state ?? "idle"}`);

@@ -64,6 +64,7 @@ export class LivePage {
         themeButton(closed),
       ),
       this.#problem,
+      h("p", { class: "live-starting", role: "status" }, "Starting the cluster…"),
       h("main", {}, h("div", { class: "live-clusters" }, this.#tabs, this.#sides, this.#heal), this.#story.element),
       this.#transport.element,
       this.#menu.element,

@@ -82,7 +82,7 @@ export class SidePanel {
   #chip(check: CheckView): HTMLElement {
     const click = (): void => this.#menu.show(checkText(check), chip, [h("p", {}, check.detail)]);
     const attributes = { type: "button", class: `live-check is-${check.verdict}`, "aria-haspopup": "dialog", click };
-    const chip = h("button", attributes, icon(ICONS[check.verdict]), checkText(check));
+    const chip = h("button", { ...attributes, title: check.detail }, icon(ICONS[check.verdict]), checkText(check));
     return chip;
   }
 }
@@ -120,10 +120,10 @@ function logRows({ nodes, termName }: SideView, columns: number): HTMLElement[] 
     );
   });
   const notes = [
-    first === undefined ? "Newest entries" : first === 1 ? "Logs" : `Logs from entry ${first}`,
+    first === undefined ? "Newest" : first === 1 ? "Logs" : `Logs from entry ${first}`,
     longest[0]!.term >= 0 && `bold: ${termName}`,
-    "dashed: not committed",
-    logs.some(({ cells }) => cells.some(({ state }) => state === "conflict")) && `red: ${CELL_STATES.conflict}`,
+    "dashed: uncommitted",
+    logs.some(({ cells }) => cells.some(({ state }) => state === "conflict")) && "red: conflict",
   ];
   return [h("p", {}, notes.filter(Boolean).join(" · ")), ...rows];
 }

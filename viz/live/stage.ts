@@ -1,10 +1,11 @@
 /** One cluster, whose nodes can be clicked, and dragged apart or together. */
 import { formatDuration } from "../../sim/explain/units.ts";
 import { h, s, setAttribute, setText } from "../dom.ts";
-import { between, distance, layOut, regrouped, type Layout, type Point } from "./layout.ts";
+import { placeLatencies } from "./latencies.ts";
+import { distance, layOut, regrouped, type Layout, type Point } from "./layout.ts";
 import type { Menu } from "./menu.ts";
 import { Messages } from "./messages.ts";
-import { CLIENT_OFFSET, NodeFigure, placedAt, showClient } from "./node.ts";
+import { captionLines, CLIENT_OFFSET, NodeFigure, placedAt, showClient } from "./node.ts";
 import type { Player } from "./player.ts";
 import { renderIfChanged } from "./render.ts";
 import type { SideView } from "./wire.ts";
@@ -89,19 +90,18 @@ export class Stage {
     setText(this.#prompt, this.#promptText());
   }
 
-  #drawGround({ islands }: Layout, points: readonly Point[]): SVGElement[] {
+  #drawGround({ islands, zoom }: Layout, points: readonly Point[]): SVGElement[] {
     const groups = this.#dropped() ?? this.#player.frame!.groups;
     const kind = islands.length > 1 ? "live-island is-split" : "live-island";
     const links = points.flatMap((a, from) =>
       points.flatMap((b, to) => (from < to && groups[from] === groups[to] ? [`M${a.x} ${a.y}L${b.x} ${b.y}`] : [])),
     );
     const latencies = this.#view.latencies.filter(([from, to]) => groups[from] === groups[to]);
+    const nodes = this.#view.nodes.map((node, slot) => ({ ...points[slot]!, lines: captionLines(node) }));
     return [
       ...islands.map(({ x, y, radius }) => s("circle", { class: kind, cx: x, cy: y, r: radius })),
       s("path", { d: links.join("") }),
-      ...latencies.map(([from, to, ns]) =>
-        s("text", { ...between(points[from]!, points[to]!, 0.5) }, formatDuration(ns)),
-      ),
+      ...placeLatencies(latencies, nodes, zoom).map(({ ns, ...at }) => s("text", at, formatDuration(ns))),
     ];
   }
 

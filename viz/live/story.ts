@@ -22,7 +22,7 @@ export class StoryPanel {
   readonly #tips = h(
     "ul",
     { class: "live-tips" },
-    tip("Click a node", " to write, read, or crash it."),
+    tip("Click a node", " to crash it, or to write or read through its client (c1, c2, …)."),
     tip("Drag a node", " out of the circle to partition it, and back to heal."),
     tip("Click a message", " to drop or delay it. That is easier while paused."),
     this.#offer,

@@ -110,6 +110,8 @@ export interface ClientView {
 }
 
 export interface CheckView {
+  /** The verdict is unknown only because no read has completed. */
+  readonly needsRead?: boolean;
   /** `invariants`, `writes.lost`, or a consistency level. */
   readonly name: string;
   readonly verdict: "pass" | "fail" | "unknown";

@@ -30,6 +30,7 @@ export function tallyText(side: SideView): string {
     .filter(({ name }) => stale === 0 || name !== "linearizable")
     .map(checkText);
   const notes = [pending > 0 && `${pending} waiting`, stale > 0 && countOf(stale, "stale read"), ...harm];
+  if (ended > 0 && side.checks.some(({ needsRead }) => needsRead)) notes.push("no read result to check");
   return [`${ok} of ${ended + pending} completed`, ...notes].filter(Boolean).join(", ");
 }
 
@@ -72,7 +73,9 @@ export function caveatsOf(sides: readonly SideView[], setups: readonly Setup[]):
   const keys = ENVIRONMENT.filter((key) => differ(key === "nodes" ? sizes : setups.map((setup) => setup[key])));
   const programs = sideNames(sides).filter((_, side) => sides[side]!.hasClientProgram);
   const checks = sides.map((side) => side.checks.flatMap(({ name }) => (name === "invariants" ? [] : name)));
+  const untuned = sideNames(sides).filter((_, side) => sides[side]!.latencies.length > 0 && !sides[side]!.settings);
   return [
+    untuned.length > 0 && `The default options of ${listOf(untuned)} may not suit these latencies.`,
     keys.length > 0 && `The clusters also differ in ${listOf(keys)}.`,
     programs.length > 0 &&
       programs.length < sides.length &&

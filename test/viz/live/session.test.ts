@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { run } from "../../../sim/run/run.ts";
+import { placeLatencies } from "../../../viz/live/latencies.ts";
 import { distance, layOut } from "../../../viz/live/layout.ts";
 import type { Action, Recording, Setup } from "../../../viz/live/wire.ts";
 import { caveatsOf, tradeOff } from "../../../viz/live/words.ts";
@@ -48,6 +49,36 @@ test("a write whose only replica is down is not lost, but it is once that disk i
   expect(verdictOf(erased, "writes.lost")).toBe("fail");
   const { result } = run(scenarioFrom(erased.export()[0]!.source, { name: "live", seed: undefined }));
   expect([result.verdict, result.metrics["writes.lost"]]).toEqual(["fail", 1]);
+});
+
+test.each([
+  [raft, [1, 0, 0, 0, 0], "n1 reaches only 1 of 5 nodes. Committing an update takes a majority of 3."],
+  // Five nodes tolerate one Byzantine node, so two quorums must share two nodes.
+  [
+    { protocol: "hotstuff" },
+    [0, 0, 0, 1, 1],
+    "c1 reaches only 3 of 5 nodes. Committing an update takes a quorum of 4.",
+  ],
+  [{ protocol: "quorum-store", options: { N: 5, W: "ALL" } }, [0, 0, 0, 0, 1], "n1 reaches only 4 of 5 nodes."],
+])("a write that %j cannot complete says how many nodes it reached", (setup, groups, why) => {
+  const { steps } = played([setup], { type: "partition", groups }, call("write", 0)).frame();
+  expect(steps.findLast((step) => step.outcomes)!.outcomes![0]!.why).toContain(why);
+});
+
+test("a comparison across regions names the sides that were not tuned for them", () => {
+  const regions = { nodes: { us: 2, eu: 1 }, network: { zones: { "us-eu": "90ms" } } };
+  const tuned = { ...regions, ...raft, options: { electionTimeout: "1s..2s" } };
+  const setups = [tuned, { ...regions, protocol: "viewstamped" }];
+  expect(caveatsOf(played(setups).frame().sides, setups)).toEqual([
+    "The default options of viewstamped may not suit these latencies.",
+  ]);
+});
+
+test("links that cross at their midpoints have their latencies apart", () => {
+  const nodes = layOut([0, 0, 0, 0], 600, 500).nodes.map((at) => ({ ...at, lines: 2 }));
+  const diagonals = [0, 1].map((from) => [from, from + 2, 1e8] as const);
+  const [a, b] = placeLatencies(diagonals, nodes, 1);
+  expect(Math.abs(a!.y - b!.y)).toBeGreaterThan(11);
 });
 
 test("the story says when an action had no effect", () => {

@@ -1,6 +1,7 @@
 /** Follows the operations that the user starts, and words what each client got. */
 import { formatDuration } from "../../../sim/explain/units.ts";
 import { formatValue, isSameValue } from "../../../sim/explain/value.ts";
+import { declaredQuorums } from "../../../sim/run/cluster-view.ts";
 import type { TraceEvent, TraceSink } from "../../../sim/trace/event.ts";
 import type { World } from "../../../sim/world/world.ts";
 import { isLeading } from "../../model/layout/roles.ts";
@@ -22,7 +23,7 @@ export interface Call {
 
 type Obstacle =
   | { readonly type: "unreachable" | "down" | "paused" | "dropped" }
-  | { readonly type: "minority"; readonly reached: number };
+  | { readonly type: "few"; readonly reached: number; readonly quorum: number | undefined };
 
 export class Calls implements TraceSink {
   readonly byOperation = new Map<number, Call>();
@@ -64,7 +65,23 @@ export class Calls implements TraceSink {
     const reached = nodes.filter(
       ({ index, isRunning }) => isRunning && (index === from || network.cutBy(from, index) < 0),
     );
-    return 2 * reached.length > nodes.length ? undefined : { type: "minority", reached: reached.length };
+    const quorum = quorumOf(this.#world(), (node ?? reached[0])?.index);
+    return reached.length >= (quorum ?? nodes.length) ? undefined : { type: "few", reached: reached.length, quorum };
+  }
+}
+
+const majorityOf = (size: number): number => Math.floor(size / 2) + 1;
+
+/** Undefined unless the protocol declares one quorum among all its nodes. */
+function quorumOf(world: World, node: number | undefined): number | undefined {
+  if (node === undefined || world.protocol.quorums === undefined) return undefined;
+  try {
+    const [quorum, other] = declaredQuorums(world, "", node);
+    if (other !== undefined || quorum?.voters.length !== world.nodes.length) return undefined;
+    return quorum.size ?? majorityOf(world.nodes.length);
+  } catch {
+    // `quorums` is written for a leader's state, and this node may be a follower.
+    return undefined;
   }
 }
 
@@ -110,9 +127,12 @@ function obstacleText(obstacle: Obstacle | undefined, node: string, size: number
       return `${node} is on the other side of the partition.`;
     case "dropped":
       return "The request or its reply was dropped.";
-    case "minority": {
-      const unable = f === "read" ? "confirm that a value is current" : "store the update on a majority";
-      return `${node} reaches only ${obstacle.reached} of ${size} nodes, so it cannot ${unable}.`;
+    case "few": {
+      const { reached, quorum } = obstacle;
+      const reach = `${node} reaches only ${reached} of ${size} nodes`;
+      if (quorum === undefined) return reached < majorityOf(size) ? `${reach}, which is not a majority.` : `${reach}.`;
+      const aim = f === "read" ? "Confirming that a value is current" : "Committing an update";
+      return `${reach}. ${aim} takes a ${quorum === majorityOf(size) ? "majority" : "quorum"} of ${quorum}.`;
     }
     default:
       return `${node} is ${obstacle?.type}.`;

@@ -14,6 +14,7 @@ import type { Prepared } from "./setup.ts";
 
 /** Keeps a hard history from freezing the session. Its verdict is then unknown. */
 const BUDGET = 50_000;
+const NO_READ = "No read has completed yet, so there is nothing to check.";
 /** These need final reads, which a session does not have. */
 const AT_END = ["eventual", "delivered"];
 /** The models in which a stale read is worth showing even if the protocol allows it. */
@@ -86,7 +87,7 @@ export class Consistency {
       const omitted = new Set(culprits.flatMap((one) => [one?.invokeEvent, one?.returnEvent]));
       const rest = history.filter(({ event }) => !omitted.has(event));
       if (!rest.some(({ type, f, error }) => (type === "ok" && f !== "write") || error === "mismatch"))
-        return { name: level, verdict: "unknown", detail: "No read has completed yet, so there is nothing to check." };
+        return { name: level, verdict: "unknown", needsRead: true, detail: NO_READ };
       const { verdict, detail, failure, evidence } = check(rest, {
         consistency: level,
         budget: BUDGET,
