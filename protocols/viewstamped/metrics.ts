@@ -4,7 +4,7 @@ import type { Options } from "./context.ts";
 export const events = {
   "election.started": "A node times out and starts a view change. term: the new view.",
   "election.won": "A primary starts its view. term: the view.",
-  "leader.stepped-down": "A primary moves to a later view. term: its own view.",
+  "leader.stepped-down": "A primary steps down. term: the view that it led.",
   "entry.committed": "The primary commits an operation. index: its op-number; term: the view.",
   "state.requested": "A node asks the primary for its log. view: the primary's; after: the entries that it can omit.",
   "recovery.started": "A node restarts without its log. tolerated: how many nodes may be recovering at once.",

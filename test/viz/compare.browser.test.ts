@@ -80,16 +80,16 @@ browserTest(
   },
 );
 
-slowBrowserTest("a step goes to its event, and what if stays at the failure", async (page) => {
+slowBrowserTest("a step goes to its event, and what if opens at the first fault", async (page) => {
   await page.goto(`${await serveViewer({})}?scenario=raft/stale-reads`);
   await replayDrawn(page);
-  const failure = await page.textContent(".clock");
   await page.click('.step:has-text("is isolated")');
   await expect.poll(() => page.textContent(".clock")).toBe("3.000000 s");
+  await page.keyboard.press("End");
   await openMenu(page, "text=What if…");
   await page.click('.menu-item:has-text("mutant")');
   await page.waitForSelector(".comparison");
-  await expect.poll(() => page.textContent(".compare-clock")).toBe(failure);
+  await expect.poll(() => page.textContent(".compare-clock")).toBe("3.000000 s");
 });
 
 slowBrowserTest("a run that is still shown leaves the address of a coming comparison alone", async (page) => {

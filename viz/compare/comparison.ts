@@ -18,6 +18,8 @@ import { StripsPanel } from "./strips.ts";
 import { comparisonSummary } from "./summary.ts";
 import { titlePanel, type RunChoice } from "./title.ts";
 
+type Period = { readonly fromNs: number; readonly untilNs: number };
+
 /** The address is written when things have settled: browsers limit how often it may change. */
 const ADDRESS_MS = 250;
 /** A page that was hidden goes on from where it was, not from where the clock is. */
@@ -114,8 +116,9 @@ export class Comparison {
     const [a, b] = this.#sides;
     document.title = `${a.run.story.header.scenario} and ${b.run.story.header.scenario} · Splitbrain`;
     this.#toParting();
-    this.#toFirstFault();
-    if (this.#isChange) this.#toFailure();
+    const fault = this.#firstFault();
+    if (fault !== undefined) this.#toFault(fault);
+    else if (this.#isChange) this.#toFailure();
     this.#followAddress();
     this.#observer.observe(this.element);
     this.#resize();
@@ -183,22 +186,25 @@ export class Comparison {
     return parentAmong(b, [a], ({ story }) => story.header) === a;
   }
 
-  /** A fault that both runs meet before they diverge shows no difference, so the divergence stays in view then. */
-  #toFirstFault(): void {
+  #firstFault(): Period | undefined {
     const faults = this.#sides.flatMap(({ run }) =>
       run.story.faults
         .filter(({ did }) => did)
         .map(({ begin, end }) => ({ fromNs: run.timeOf(begin), untilNs: run.timeOf(Math.min(end, run.count - 1)) })),
     );
-    const [first] = faults.filter(({ fromNs }) => fromNs > 0).sort((a, b) => a.fromNs - b.fromNs);
-    if (first === undefined || first.fromNs <= (this.#compared.parting?.timeNs ?? 0)) return;
+    return faults.filter(({ fromNs }) => fromNs > 0).sort((a, b) => a.fromNs - b.fromNs)[0];
+  }
+
+  /** A fault that both runs meet before they diverge shows no difference, so the divergence stays in view then. */
+  #toFault(first: Period): void {
+    if (first.fromNs <= (this.#compared.parting?.timeNs ?? 0)) return;
     const { session, run } = this.#lead;
     const margin = Math.max((first.untilNs - first.fromNs) / 4, AROUND * run.story.typicalFlightNs);
     session.goToTime(first.fromNs);
     session.setWindow(first.fromNs - margin, first.untilNs + margin);
   }
 
-  /** A change is made to see what becomes of a failure, so both runs open there if they have diverged by then. */
+  /** Without a fault, a run and its changed copy open at the failure, if they have diverged by then. */
   #toFailure(): void {
     const failing = this.#sides.find(({ run }) => run.story.summary !== undefined && run.story.summary.kind !== "none");
     const { steps = [], focus = -1 } = failing?.run.story.summary ?? {};

@@ -94,7 +94,8 @@ export class MessageDots {
     const [from, to] = edges(places, a, b, run.nodes.length);
     const style = this.#view.palette.styleOf(run.nameOf(session.event), a, b);
     const bend = alongWay(from, to, 0.5, 0.18);
-    const label = `${run.nameOf(session.event)}${kind === "drop" ? ` lost: ${run.reasonOf(session.event)}` : (afterName[kind] ?? "")}`;
+    const lost = (reason: string): string => ` lost: ${reason === "cut" ? "partitioned" : reason}`;
+    const label = `${run.nameOf(session.event)}${kind === "drop" ? lost(run.reasonOf(session.event)) : (afterName[kind] ?? "")}`;
     setAttribute(this.over, "class", `message-now is-${kind}`);
     setAttribute(this.over, "style", `--color: var(${style.color})`);
     const control = { x: 2 * bend.x - (from.x + to.x) / 2, y: 2 * bend.y - (from.y + to.y) / 2 };

@@ -66,7 +66,7 @@ function consistencyRows({ cells }: SweepPage): HTMLElement[] {
   const runs = countOf(Math.min(...cells.map((cell) => cell.runs)), "run");
   return [
     row("guaranteed", "guaranteed", "The strongest measured level that the protocol guarantees"),
-    row("notViolated", `not violated in ${runs}`, "Not guaranteed: other seeds or faults may violate these levels"),
+    row("notViolated", `not violated in ${runs}, but not guaranteed`, "Other seeds or faults may violate these levels"),
   ];
 }
 
