@@ -170,13 +170,14 @@ async function load(title: string, originOf: () => Origin | Promise<Origin>, wan
 
 const hasExperiment = (source: string): boolean => /(^|[{,]\s*)"?experiment"?:/m.test(source);
 
-/** A trace has only its own cell, so its experiment is known only if it is a bundled one. */
+/** Undefined if the run is no cell of an experiment, or if the page cannot repeat it. */
 function experimentOf(header: TraceHeader, origin: Origin, wanted: Wanted): (() => void) | undefined {
   if (origin.type === "run" && (wanted.type === "bundled" || wanted.type === "scenario"))
     return hasExperiment(origin.source) ? () => go({ type: "experiment", of: wanted }) : undefined;
-  const bundled = scenarios.find(({ source }) => source.includes(`\nname: ${header.scenario}\n`));
-  if (bundled === undefined || !hasExperiment(bundled.source)) return undefined;
-  return () => go({ type: "experiment", of: { type: "bundled", id: bundled.id, seed: undefined } });
+  const { experiment } = header;
+  if (experiment === undefined || againOf(header, wanted) === undefined) return undefined;
+  return async () =>
+    go({ type: "experiment", of: { type: "scenario", packed: await pack(experiment), seed: undefined } });
 }
 
 async function openExperiment(of: WantedScenario): Promise<void> {

@@ -1,11 +1,15 @@
 /** The header of a run's trace. */
 import { drawnWithParts } from "../protocol/drawn.ts";
+import { experimentText } from "../scenario/experiment/write.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { eventKinds, eventSchema, TRACE_VERSION, type TraceHeader } from "../trace/event.ts";
 import { VERSION } from "../version.ts";
 import { outsiders } from "../world/endpoints.ts";
 
 export function headerOf(scenario: Scenario): TraceHeader {
+  const { experiment, deployment } = scenario;
+  // It is for the browser, which cannot run services. A cell's own file may have an `experiment` with only `stop`.
+  const isCell = experiment && !deployment && (experiment.axes.length > 0 || experiment.repeat !== undefined);
   return {
     version: TRACE_VERSION,
     program: VERSION,
@@ -14,6 +18,8 @@ export function headerOf(scenario: Scenario): TraceHeader {
     scenario: scenario.name,
     source: scenario.source,
     ...(scenario.random !== undefined && { undrawn: scenario.random.undrawn }),
+    ...(isCell && { experiment: experimentText(experiment) }),
+    ...(scenario.world.twins !== undefined && { twins: scenario.world.twins.length }),
     nodes: scenario.world.nodes,
     ...(scenario.world.zones.some((zone) => zone !== "") && { zones: scenario.world.zones }),
     ...(scenario.world.roles !== undefined && { roles: scenario.world.roles }),

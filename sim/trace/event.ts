@@ -221,6 +221,10 @@ export interface TraceHeader {
   readonly source: string;
   /** The same file before its random schedules were drawn, where it has any: with another seed it draws others. */
   readonly undrawn?: string;
+  /** If the run is one cell of an experiment: the file with all cells, after overrides. */
+  readonly experiment?: string;
+  /** How many of `nodes`, the last ones, are twins of others. */
+  readonly twins?: number;
   /** Names of the endpoints by their number: nodes first. */
   readonly nodes: readonly string[];
   readonly clients: readonly string[];

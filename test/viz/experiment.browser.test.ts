@@ -79,3 +79,17 @@ browserTest(
     expect(rowsOf(await download(page, "Download all runs"))).toHaveLength(2 * seeds);
   },
 );
+
+browserTest("the trace of one cell leads to the whole experiment, with its --set and --seed", async (page) => {
+  const cwd = folderWith({ "mine.yaml": TEXT.replace("options.preVote: true", "nodes: 5") });
+  const settings = ["mine.yaml", "--seed", "7", "--set", "nodes=4", "--set", "experiment.repeat=2", "--json"];
+  const filesOf = async (...args: string[]) => JSON.parse((await splitbrain(args, { cwd })).stdout).files;
+  const { trace } = await filesOf("run", ...settings);
+  const { table } = await filesOf("sweep", ...settings, "--workers", "1");
+  await page.goto(await serveViewer({}));
+  await page.setInputFiles("input[type=file]", join(cwd, trace));
+  await page.getByRole("button", { name: "Run the whole experiment" }).click();
+  await page.getByText("Finished.", { exact: true }).waitFor();
+  expect(await download(page, "Download all runs")).toBe(readFileSync(join(cwd, table), "utf8"));
+  expect(await download(page, "Download scenario.yaml")).toContain("seed: 7");
+});

@@ -21,6 +21,7 @@ const GROWTH = 3;
 export interface ExperimentActions {
   readonly workshop: Workshop;
   home(): void;
+  saveText(scenario: ExperimentSource["scenario"]): void;
   openRun(run: Wanted): void;
 }
 
@@ -52,6 +53,9 @@ export class ExperimentPage {
     Object.assign(this.#seeds, { max: most, value: Math.min(most, planned.sweep.repeat) });
     this.#seeds.addEventListener("keydown", ({ key }) => void (key === "Enter" && this.#press()));
     const controls = [h("label", {}, "Seeds per cell ", this.#seeds), this.#button, this.#progress, this.#count];
+    // The report's commands name this file, which may exist only in the link.
+    const click = (): void => actions.saveText({ ...source.scenario, name: "scenario" });
+    const file = h("button", { type: "button", class: "link", click }, "Download scenario.yaml");
     this.element = h(
       "div",
       { class: "paper" },
@@ -60,7 +64,7 @@ export class ExperimentPage {
         "main",
         { class: "experiment" },
         h("h1", {}, planned.title),
-        h("div", { class: "experiment-controls" }, ...controls, this.#download),
+        h("div", { class: "experiment-controls" }, ...controls, file, this.#download),
         this.#status,
         this.#report.host,
       ),

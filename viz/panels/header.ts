@@ -83,11 +83,12 @@ export function headerPanel(
 
 function facts(view: View): HTMLElement[] {
   const { header, result } = view.run.story;
+  const { twins = 0 } = header;
   const count = (number: number, what: string) => `${formatCount(number)} ${what}${number === 1 ? "" : "s"}`;
   const parts = [
     result?.mutant === undefined ? header.protocol : `${header.protocol}, mutant ${result.mutant}`,
     header.host === "real" ? "real processes, not repeatable" : `seed ${header.seed}`,
-    count(header.nodes.length, "node"),
+    count(header.nodes.length - twins, "node") + (twins === 0 ? "" : ` and ${count(twins, "twin")}`),
     count(header.clients.filter((name) => name !== "operator" && name !== "test" && !name.startsWith("final-")).length, "client"),
     formatDuration(view.run.endNs),
     count(view.run.count, "event"),
