@@ -106,6 +106,8 @@ export interface Orchestrator {
   readonly isSearching: boolean;
   /** Set once a search has skipped attempts of `check`. Up to there it equals the full run. */
   hasSkippedChecks: boolean;
+  /** Set in a run that may end once the test has passed and this returns true. */
+  readonly hasFinalReads?: (() => boolean) | undefined;
   /** The test has passed. A run that is only searching ends here. */
   conclude(): void;
   /** Records a finding for the run's report. It is not part of the digest. */

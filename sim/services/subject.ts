@@ -10,7 +10,7 @@ import { statementsCovered } from "./hunt/statements.ts";
 import { targetsCovered } from "./hunt/targets.ts";
 import { servicesShrinking } from "./shrink/services.ts";
 import { findingsOf } from "./verdict/findings.ts";
-import { checksOnlyTest, ServicesJudge } from "./verdict/judge.ts";
+import { checksOnlyHistory, checksOnlyTest, ServicesJudge } from "./verdict/judge.ts";
 
 /** The expectations that are unknown if a process, a health check, a job or the test's `setup` never got going. */
 const STARTUP = ["startup", "health", "jobs", "setup"];
@@ -55,7 +55,7 @@ export const servicesSubject: Subject = {
     firstSteps: 16,
     keptMetrics: ["writes.lost", DEFECTS],
     faultsFor: ({ search, cluster }, seed) => searchFaults(search, cluster, seed),
-    isSameWhenLean: (scenario) => !checksOnlyTest(scenario),
+    isSameWhenLean: (scenario) => !checksOnlyTest(scenario) && !checksOnlyHistory(scenario),
     outcomeOf,
   },
   shrinking: servicesShrinking,

@@ -4,6 +4,7 @@ import { ms, NS_PER_MS, seconds } from "../../kernel/time.ts";
 import type { AnyMessage, Completion, Operation } from "../../protocol.ts";
 import { ACTION, type TestAction } from "../../runtime/process.ts";
 import type { CallOutcome, Orchestrator, Oversights, TestStage, UserError } from "../../runtime/process.ts";
+import { FINAL } from "../../runtime/program.ts";
 import { DEQUEUED, LEADER_TIMER, TEST_MACHINE } from "../../scenario/services/config.ts";
 import type { ServiceReport, TestError, TestOutcome } from "../../guests/async/service-bridge.ts";
 import { CHECK, CheckSchedule } from "./check-schedule.ts";
@@ -17,6 +18,7 @@ import { TestProcess, type ClientCtx } from "./test-process.ts";
 
 const STAGES = ["setup", "client", "check"] as const;
 const READY = "ready";
+const CONCLUDE = "conclude";
 /** The longest that the workload waits for a first leader. */
 const FIRST_LEADER_NS = seconds(30);
 const POLL_NS = ms(10);
@@ -45,7 +47,7 @@ function completionOf({ error, result, refusal }: TestOutcome, isOperation: bool
 }
 
 export class TestDriver {
-  static readonly timers = [READY, CHECK, LEADER_TIMER, ACTION, ...TestProcess.timers];
+  static readonly timers = [READY, CONCLUDE, CHECK, LEADER_TIMER, ACTION, ...TestProcess.timers];
   /** Undefined unless the test exports `leader`. */
   readonly leadership: LeaderWatch | undefined;
   readonly #run: RunningServices;
@@ -84,6 +86,7 @@ export class TestDriver {
 
   onTimer(ctx: ClientCtx, name: string, key: string): void {
     if (name === ACTION) return this.#enter(ctx, () => this.#act(this.#orchestrator.actionOf(key) as TestAction));
+    if (name === CONCLUDE) return this.#orchestrator.conclude();
     if (name === READY) return this.#onReady(ctx);
     if (name === LEADER_TIMER) return this.#enter(ctx, () => this.#askLeader());
     this.#enter(ctx, (process) => (name === CHECK ? this.#tryCheck() : process.onTimer(name)));
@@ -272,6 +275,14 @@ export class TestDriver {
     this.#process?.on(machine, (ctx) => ctx.complete(operation as Operation, completionOf(outcome, isOperation)));
     if (isOperation && operation.f === "dequeue") this.#noteDequeued(number, call, outcome);
     this.#schedule.onCallEnd();
+    if (machine.startsWith(FINAL)) this.#afterFinalRead();
+  }
+
+  /** A `check` runs again, and then concludes by itself. The timer lets the last read reach the history first. */
+  #afterFinalRead(): void {
+    if (this.#orchestrator.hasFinalReads === undefined || "check" in (this.#exports as Exports)) return;
+    if (this.#pending("client").length === 0 && !this.#run.callsAlways)
+      this.#orchestrator.setTimer(TEST_MACHINE, CONCLUDE, POLL_NS);
   }
 
   /** A dequeue that timed out or threw may have removed a message, unless it returned after all, or sent nothing. */

@@ -44,6 +44,11 @@ export class FinalReads {
     reads.set(name, { text: elements ? `[${elements.join()}]` : JSON.stringify(value ?? null), event: id, time });
   }
 
+  /** Whether every instance has returned every key. */
+  get isComplete(): boolean {
+    return this.#instances.every((instance) => this.#reads.get(instance)?.size === this.#keys.length);
+  }
+
   #readsOf(key: string): (Read & { readonly instance: string })[] {
     return [...this.#reads].flatMap(([instance, reads]) =>
       reads.has(key) ? [{ ...(reads.get(key) as Read), instance }] : [],

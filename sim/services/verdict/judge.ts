@@ -42,6 +42,14 @@ export function checksOnlyTest({ expect, sometimes = [], stop, monitoring, world
   return !hasOthers && expect.every(({ type }) => type === "invariants");
 }
 
+/** The same for the time after one final read of each key. A queue or a log takes an unknown number of reads. */
+export function checksOnlyHistory({ expect, sometimes = [], stop, monitoring, world }: Scenario): boolean {
+  const { final, servers } = world.workload;
+  if (servers === undefined || final === undefined || final.drains || final.f === "poll") return false;
+  const hasOthers = sometimes.length > 0 || (stop ?? monitoring) !== undefined;
+  return !hasOthers && expect.every(({ type }) => type === "invariants" || type === "consistency");
+}
+
 export class ServicesJudge implements Judge, TraceSink {
   readonly takesAnnotations = "lines";
   readonly shiftsTimes = true;
@@ -53,6 +61,7 @@ export class ServicesJudge implements Judge, TraceSink {
   readonly #faults: FaultLog;
   readonly #facts: ServicesFacts;
   readonly #isSearching: boolean;
+  readonly #endsAfterReads: boolean;
   readonly #finalReads: FinalReads | undefined;
   readonly #cluster: ClusterRecorder | undefined;
   readonly #overtime: RecoveryOvertime | undefined;
@@ -63,6 +72,7 @@ export class ServicesJudge implements Judge, TraceSink {
     const names = { nodes: scenario.world.nodes, clients: outsiders(scenario.world) };
     [this.#run, this.#faults, this.#facts] = [run, faults, new ServicesFacts(scenario, explains)];
     this.#isSearching = options.isSearching === true && checksOnlyTest(scenario);
+    this.#endsAfterReads = options.isSearching === true && options.lean === true && checksOnlyHistory(scenario);
     this.voters = scenario.deployment?.cluster?.instances;
     if (explains) this.tracer = new DataRecorder(names);
     if ((!options.lean || options.keepsAccount) && mayHaveAccount(scenario))
@@ -75,6 +85,7 @@ export class ServicesJudge implements Judge, TraceSink {
     const { world } = this.#run;
     this.#facts.notes = world.supervisor.notes;
     world.supervisor.isSearching = this.#isSearching;
+    if (this.#endsAfterReads) world.supervisor.hasFinalReads = () => this.#finalReads?.isComplete === true;
     this.#overtime?.attach(world);
   }
 

@@ -70,6 +70,7 @@ export class Supervisor implements Orchestrator {
   readonly programs: Orchestrator["programs"];
   isSearching = false;
   hasSkippedChecks = false;
+  hasFinalReads: Orchestrator["hasFinalReads"];
   /** Set once a run that is only searching has nothing left to find. */
   hasConcluded = false;
   /** Set once a debugging session has stopped the run. It then has no end and no triggers, and skips these events. */
@@ -235,7 +236,8 @@ export class Supervisor implements Orchestrator {
   conclude(): void {
     const mayStillStart = ({ config: { start } }: UnstartedFault): boolean =>
       start.type === "when" && start.between === undefined;
-    this.hasConcluded = this.isSearching && !this.#world.schedules.unstarted.some(mayStillStart);
+    const isDecided = this.isSearching || this.hasFinalReads?.() === true;
+    this.hasConcluded = isDecided && !this.#world.schedules.unstarted.some(mayStillStart);
     if (this.hasConcluded) this.#world.interrupt();
   }
 
