@@ -83,6 +83,10 @@ export class Conversation<End> {
     this.decoder = protocols.plain.decoder(context);
   }
 
+  get serverPort(): number {
+    return this.#context.port;
+  }
+
   decode(bytes: string, isRequest: boolean, at: Moment): Transmission<End> {
     if (isRequest) this.#clientSegments += 1;
     if (isRequest && this.#clientSegments <= SEGMENTS_BEFORE_TLS && isTls(bytes)) this.#decide("tls");

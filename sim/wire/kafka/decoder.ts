@@ -44,6 +44,8 @@ const ERRORS: { readonly [code: number]: string } = {
   27: "REBALANCE_IN_PROGRESS",
   45: "OUT_OF_ORDER_SEQUENCE_NUMBER",
   47: "INVALID_PRODUCER_EPOCH",
+  70: "FETCH_SESSION_ID_NOT_FOUND",
+  71: "INVALID_FETCH_SESSION_EPOCH",
 };
 
 interface Facts {
@@ -57,10 +59,14 @@ type Partition = Facts & { readonly topic: string; readonly index: number };
 /** Topics' names by their ids. A client learns them on one connection, and uses them on others. */
 export type TopicNames = Map<string, string>;
 
+function topicOf(key: number, fields: Fields, names: TopicNames): string {
+  const id = fields.version >= (VERSIONS[key]?.byId ?? 0) ? hexOf(fields.take(16)) : undefined;
+  return id === undefined ? fields.text() : (names.get(id) ?? id);
+}
+
 function partitionsOf(key: number, fields: Fields, names: TopicNames, read: () => Facts): Partition[] {
   const topics = fields.list(() => {
-    const id = fields.version >= (VERSIONS[key]?.byId ?? 0) ? hexOf(fields.take(16)) : undefined;
-    const topic = id === undefined ? fields.text() : (names.get(id) ?? id);
+    const topic = topicOf(key, fields, names);
     return fields.list(() => ({ topic, index: fields.signed(4), ...read() }));
   });
   return topics.flat();
@@ -110,12 +116,16 @@ function produceResponse(fields: Fields, names: TopicNames): Partition[] {
   });
 }
 
-function fetchRequest(fields: Fields, names: TopicNames): Operation {
+/** The partitions of a connection's fetch session (KIP-227). After its first request, each lists only the changes. */
+type Session = Map<string, Partition>;
+
+function fetchRequest(fields: Fields, names: TopicNames, session: Session): Operation {
   fields.skip(4, 0, 14); // The replica.
   fields.skip(8); // How long to wait, and for how much.
   fields.skip(4, 3);
   fields.skip(1, 4);
-  fields.skip(8, 7); // The session.
+  fields.skip(4, 7); // The session's id.
+  const isIncremental = fields.version >= 7 && fields.signed(4) > 0;
   const partitions = partitionsOf(FETCH, fields, names, () => {
     fields.skip(4, 9);
     const offset = fields.signed(8);
@@ -124,7 +134,11 @@ function fetchRequest(fields: Fields, names: TopicNames): Operation {
     fields.skip(4);
     return { offset };
   });
-  return operationOf("Fetch", partitions, "read");
+  if (!isIncremental) session.clear();
+  for (const one of partitions) session.set(`${one.topic} ${one.index}`, one);
+  const forgotten = isIncremental ? fields.list(() => [topicOf(FETCH, fields, names), fields.numbers()] as const) : [];
+  for (const [topic, indexes] of forgotten) for (const index of indexes) session.delete(`${topic} ${index}`);
+  return operationOf("Fetch", [...session.values()], "read");
 }
 
 function fetchResponse(fields: Fields, names: TopicNames): Partition[] {
@@ -177,13 +191,13 @@ function learnNames(fields: Fields, names: TopicNames): Partition[] {
   fields.list(() => {
     const [error, name, id] = [fields.signed(2), fields.text(), hexOf(fields.take(16)), fields.take(1)];
     if (error === 0) names.set(id, name);
-    fields.list(() => [fields.take(14), fields.skipNumbers(), fields.skipNumbers(), fields.skipNumbers()]);
+    fields.list(() => [fields.take(14), fields.numbers(), fields.numbers(), fields.numbers()]);
     fields.skip(4);
   });
   return [];
 }
 
-type Read<Result> = { readonly [key: number]: (fields: Fields, names: TopicNames) => Result };
+type Read<Result> = { readonly [key: number]: (fields: Fields, names: TopicNames, session: Session) => Result };
 const requests: Read<Operation> = { [PRODUCE]: produceRequest, [FETCH]: fetchRequest, [OFFSET_COMMIT]: commitRequest };
 const responses: Read<Partition[]> = {
   [PRODUCE]: produceResponse,
@@ -213,6 +227,7 @@ export class KafkaDecoder implements Decoder {
     number,
     { readonly key: number; readonly version: number; readonly operation: Operation }
   >();
+  readonly #session: Session = new Map();
   readonly #names: TopicNames;
 
   constructor(names: TopicNames) {
@@ -226,7 +241,7 @@ export class KafkaDecoder implements Decoder {
       cursor.take(cursor.signed(2)); // The client's name.
       const name = OTHER_REQUESTS[key];
       const operation =
-        requests[key]?.(bodyOf(cursor, key, version), this.#names) ??
+        requests[key]?.(bodyOf(cursor, key, version), this.#names, this.#session) ??
         message("kafka", name ?? `request ${key}`, name, { isSetup: name === undefined });
       this.#pending.set(id, { key, version, operation });
       return operation;
@@ -241,7 +256,11 @@ export class KafkaDecoder implements Decoder {
       if (request === undefined) return [];
       this.#pending.delete(id);
       const { key, version, operation } = request;
-      return answer(operation, replyOf(key, responses[key]?.(bodyOf(cursor, key, version), this.#names)), at);
+      return answer(
+        operation,
+        replyOf(key, responses[key]?.(bodyOf(cursor, key, version), this.#names, this.#session)),
+        at,
+      );
     });
   }
 }

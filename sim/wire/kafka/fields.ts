@@ -33,8 +33,8 @@ export class Fields extends Cursor {
     return this.take(this.#length(4));
   }
 
-  skipNumbers(): void {
-    this.take(4 * this.#length(4));
+  numbers(): number[] {
+    return this.repeat(this.#length(4), () => this.signed(4));
   }
 
   /** An array of structures. */

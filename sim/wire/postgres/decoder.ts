@@ -1,39 +1,30 @@
 /** Pairs the statements of a PostgreSQL connection with their results, and follows its transactions. */
-import { hexOf, isBinary, utf8 } from "../bytes.ts";
 import {
   columnsOf,
   describeParameters,
   describeStatement,
   fieldsOf,
-  int16,
   int32,
+  numbersAt,
   PROTOCOL_3,
+  readBind,
   readFrames,
   startupParameters,
   stringsOf,
+  typesOfParse,
+  valuesOf,
+  type Columns,
   type Frame,
 } from "./messages.ts";
 import type { Decoder, Moment, Operation, Reply } from "../operation.ts";
 import { splitStatements, sqlOperation } from "../sql/statements.ts";
 import { MAX_ROWS, Transaction } from "../sql/transaction.ts";
 
-/** Drivers that use the binary format send integers in big-endian order. */
-function valueOf(bytes: string): string {
-  const text = utf8(bytes);
-  if (!isBinary(text)) return text;
-  const hex = hexOf(bytes.slice(0, 16));
-  if ([1, 2, 4, 8].includes(bytes.length)) return String(BigInt.asIntN(8 * bytes.length, BigInt(`0x${hex}`)));
-  return bytes.length === 16 ? hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-") : `\\x${hex}`;
-}
-
-function valuesAt(body: string, at: number): (string | null)[] {
-  const values: (string | null)[] = [];
-  for (let next = at + 2; values.length < int16(body, at) && next < body.length;) {
-    const length = int32(body, next);
-    values.push(length < 0 ? null : valueOf(body.slice(next + 4, next + 4 + length)));
-    next += 4 + Math.max(0, length);
-  }
-  return values;
+interface Prepared {
+  readonly sql: string;
+  /** Those that Parse names, until the server describes them all. */
+  types: readonly number[];
+  columns?: Columns;
 }
 
 const SYNC = "sync";
@@ -55,9 +46,13 @@ export class PostgresDecoder implements Decoder {
   process = 0;
   #input = "";
   #output = "";
-  readonly #prepared = new Map<string, string>();
+  readonly #prepared = new Map<string, Prepared>();
+  /** The statements whose descriptions are due, and the one whose RowDescription comes next. */
+  readonly #undescribed: (Prepared | undefined | typeof SYNC)[] = [];
+  #described: Prepared | undefined;
+  readonly #bound = new WeakMap<Operation, { readonly prepared: Prepared; readonly formats: readonly number[] }>();
   /** By shape. A driver asks for the columns of a prepared statement only once. */
-  readonly #columns = new Map<string, readonly string[]>();
+  readonly #columns = new Map<string, Columns>();
   #lastParsed = "";
   readonly #pending: (Operation | typeof SYNC)[] = [];
   readonly #transaction = new Transaction();
@@ -83,6 +78,7 @@ export class PostgresDecoder implements Decoder {
       this.#lastType = frame.type;
       if (frame.type !== "Q" && frame.type !== "S") return statements;
       this.#pending.push(SYNC);
+      this.#undescribed.push(SYNC);
       this.batches.push(this.#batch.splice(0));
       return statements;
     });
@@ -93,15 +89,45 @@ export class PostgresDecoder implements Decoder {
       const parameters = startupParameters(body);
       this.database = parameters.get("database") || (parameters.get("user") ?? "");
     }
+    if (type === "D" && body.startsWith("S"))
+      this.#undescribed.push(this.#prepared.get(stringsOf(body.slice(1), 1)[0] ?? ""));
     if (type !== "P" && type !== "Q" && type !== "B") return [];
     const [first = "", second = ""] = stringsOf(body, 2);
     if (type === "Q")
       return splitStatements(first).map((sql) => ({ ...sqlOperation(sql), summary: describeStatement(sql) }));
-    if (type === "P") return (this.#prepared.set(first, (this.#lastParsed = second)), []);
-    const formats = body.indexOf("\0", body.indexOf("\0") + 1) + 1;
-    const sql = this.#prepared.get(second) ?? "";
-    const operation = sqlOperation(sql, valuesAt(body, formats + 2 + 2 * int16(body, formats)));
-    return [{ ...operation, summary: describeStatement(sql) + describeParameters(body) }];
+    if (type === "B") return [this.#bind(this.#prepared.get(second) ?? { sql: "", types: [] }, body)];
+    this.#lastParsed = second;
+    this.#prepared.set(first, { sql: second, types: typesOfParse(body) });
+    return [];
+  }
+
+  #bind(prepared: Prepared, body: string): Operation {
+    const { sql, types } = prepared;
+    const { values, resultFormats: formats } = readBind(body, types);
+    const operation = { ...sqlOperation(sql, values), summary: describeStatement(sql) + describeParameters(values) };
+    this.#bound.set(operation, { prepared, formats });
+    return operation;
+  }
+
+  #onDescription({ type, body }: Frame, statement: Operation | undefined): void {
+    const described = this.#described;
+    this.#described = undefined;
+    if (type === "Z") this.#undescribed.splice(0, this.#undescribed.indexOf(SYNC) + 1);
+    if (type === "t" && this.#undescribed[0] !== SYNC)
+      this.#described = this.#undescribed.shift() as Prepared | undefined;
+    if (this.#described !== undefined) this.#described.types = numbersAt(body, 0, 4);
+    if (type !== "T") return;
+    const columns = columnsOf(body);
+    const prepared = described ?? (statement && this.#bound.get(statement)?.prepared);
+    if (prepared !== undefined) prepared.columns = columns;
+    const { shape } = described ? sqlOperation(described.sql) : (statement ?? sqlOperation(this.#lastParsed));
+    this.#columns.set(shape.replace(/\$\d+/g, "?"), columns);
+  }
+
+  #rowOf(body: string, statement: Operation | undefined): (string | null)[] {
+    const bound = statement && this.#bound.get(statement);
+    const { types = [], formats = [] } = bound?.prepared.columns ?? this.#columns.get(statement?.shape ?? "") ?? {};
+    return valuesOf(body, { types, formats: bound?.formats ?? formats });
   }
 
   onReply(bytes: string, at: Moment): Operation[] {
@@ -131,9 +157,8 @@ export class PostgresDecoder implements Decoder {
   #onFrame({ type, body }: Frame, at: Moment): Operation | undefined {
     const statement = this.#pending[0] === SYNC ? undefined : this.#pending[0];
     if (type === "K") this.process = int32(body, 0);
-    if (type === "T")
-      this.#columns.set((statement ?? sqlOperation(this.#lastParsed)).shape.replace(/\$\d+/g, "?"), columnsOf(body));
-    if (type === "D" && this.#rows.length < MAX_ROWS) this.#rows.push(valuesAt(body, 0));
+    this.#onDescription({ type, body }, statement);
+    if (type === "D" && this.#rows.length < MAX_ROWS) this.#rows.push(this.#rowOf(body, statement));
     if (type === "E" || (type === "C" && body.startsWith("ROLLBACK"))) this.#transaction.hasFailed = true;
     if (type === "Z") this.#pending.splice(0, this.#pending.indexOf(SYNC) + 1);
     if (type === "Z" && body === "I") this.#transaction.end(at);
@@ -149,7 +174,7 @@ export class PostgresDecoder implements Decoder {
 
   #resultOf({ shape }: Operation, tag: string): Reply {
     const counted = / (\d+)\0$/.exec(tag)?.[1];
-    const [rows, columns] = [this.#rows, this.#columns.get(shape)];
+    const [rows, columns] = [this.#rows, this.#columns.get(shape)?.names];
     if (columns !== undefined || rows.length > 0)
       return { type: "rows", columns: columns ?? [], rows, count: Number(counted ?? rows.length) };
     return counted === undefined ? { type: "done" } : { type: "done", count: Number(counted) };

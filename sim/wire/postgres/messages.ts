@@ -1,6 +1,7 @@
 /** PostgreSQL's frontend/backend protocol, version 3: its framing, and its messages in words. */
 import { countOf } from "../../explain/units.ts";
 import { abridge, isBinary, utf8 } from "../bytes.ts";
+import { decodeValue } from "./binary.ts";
 
 export interface Frame {
   /** Empty for the first message of a connection, which has no type. */
@@ -41,27 +42,65 @@ export function readFrames(bytes: string): { frames: Frame[]; rest: string } {
 /** The zero-terminated strings at the start of a body. */
 export const stringsOf = (body: string, count?: number): string[] => body.split("\0", count).map(utf8);
 
-/** The values of a DataRow, or of a Bind from `at`. */
-export function valuesOf(body: string, at = 0): (string | null)[] {
+/** Type OIDs, and format codes: none for text, one for all values, or one for each. */
+export interface Layout {
+  readonly types: readonly number[];
+  readonly formats: readonly number[];
+}
+
+/** A count, and that many numbers of `size` bytes. */
+export function numbersAt(body: string, at: number, size: 2 | 4): number[] {
+  const length = Math.min(int16(body, at), body.length / size);
+  return Array.from({ length }, (_, index) => (size === 2 ? int16 : int32)(body, at + 2 + size * index));
+}
+
+/** Parse and Bind start with two strings. */
+const afterNames = (body: string): number => body.indexOf("\0", body.indexOf("\0") + 1) + 1;
+
+export const typesOfParse = (body: string): number[] => numbersAt(body, afterNames(body), 4);
+
+/** Without `mayGuess`, a binary value of an unknown type stays as it is. */
+export function readBind(body: string, types: readonly number[], mayGuess = true) {
+  const formats = numbersAt(body, afterNames(body), 2);
+  const { values, end } = readValues(body, afterNames(body) + 2 + 2 * formats.length, { types, formats }, mayGuess);
+  return { values, resultFormats: numbersAt(body, end, 2) };
+}
+
+/** The values of a DataRow. */
+export const valuesOf = (body: string, layout: Layout = { types: [], formats: [] }): (string | null)[] =>
+  readValues(body, 0, layout).values;
+
+function readValues(body: string, at: number, { types, formats }: Layout, mayGuess = true) {
   const values: (string | null)[] = [];
   const count = int16(body, at);
-  for (let next = at + 2; values.length < count && next < body.length;) {
+  let next = at + 2;
+  while (values.length < count && next < body.length) {
+    const type = types[values.length] ?? 0;
+    const encoding = { type, isBinary: (formats[values.length] ?? formats[0]) === 1 && (mayGuess || type !== 0) };
     const length = int32(body, next);
-    values.push(length < 0 ? null : utf8(body.slice(next + 4, next + 4 + length)));
+    values.push(length < 0 ? null : decodeValue(body.slice(next + 4, next + 4 + length), encoding));
     next += 4 + Math.max(0, length);
   }
-  return values;
+  return { values, end: next };
 }
 
 /** The fields of an ErrorResponse by their codes: `M` is the message, `C` the SQLSTATE. */
 export const fieldsOf = (body: string): { readonly [code: string]: string | undefined } =>
   Object.fromEntries(stringsOf(body).map((field) => [field.charAt(0), field.slice(1)]));
 
+export interface Columns extends Layout {
+  readonly names: readonly string[];
+}
+
 /** Each name in a RowDescription is followed by 18 bytes about its type. */
-export function columnsOf(body: string): string[] {
-  const names: string[] = [];
-  for (let at = 2, end; (end = body.indexOf("\0", at)) >= 0; at = end + 19) names.push(utf8(body.slice(at, end)));
-  return names;
+export function columnsOf(body: string): Columns {
+  const [names, types, formats]: [string[], number[], number[]] = [[], [], []];
+  for (let at = 2, end; (end = body.indexOf("\0", at)) >= 0; at = end + 19) {
+    names.push(utf8(body.slice(at, end)));
+    types.push(int32(body, end + 7));
+    formats.push(int16(body, end + 17));
+  }
+  return { names, types, formats };
 }
 
 export function startupParameters(body: string): Map<string, string> {
@@ -77,9 +116,7 @@ export function describeValues(values: readonly (string | null)[]): string {
 export const describeStatement = (sql: string): string => abridge(sql.replace(/^\s*--.*$/gm, ""), MAX_STATEMENT);
 
 /** The parameters of a Bind, such as ` [7, alice]`. */
-export function describeParameters(body: string): string {
-  const formats = body.indexOf("\0", body.indexOf("\0") + 1) + 1;
-  const values = valuesOf(body, formats + 2 + 2 * int16(body, formats));
+export function describeParameters(values: readonly (string | null)[]): string {
   return values.length === 0 ? "" : ` [${describeValues(values)}]`;
 }
 
@@ -94,23 +131,25 @@ export function describePostgresRequest(bytes: string): string | undefined {
   const parts: string[] = [];
   const { frames } = readFrames(bytes);
   let parsed: string | undefined;
+  let types: number[] = [];
   for (const { type, body } of frames) {
     if (type === "") parts.push(describeOpening(body));
     if (type === "Q") parts.push(describeStatement(utf8(body.slice(0, -1))));
     if (type === "X") parts.push("disconnect");
     if (type === "d") parts.push("COPY data");
     if (type === "P") parts.push(`prepare ${(parsed = describeStatement(stringsOf(body, 2)[1] ?? ""))}`);
+    if (type === "P") types = typesOfParse(body);
     if (type !== "B") continue;
     if (parsed !== undefined) parts.pop();
-    parts.push(`${parsed ?? "execute a prepared statement"}${describeParameters(body)}`);
-    parsed = undefined;
+    parts.push(`${parsed ?? "execute a prepared statement"}${describeParameters(readBind(body, types, false).values)}`);
+    [parsed, types] = [undefined, []];
   }
   return frames.length === 0 ? undefined : abridge(parts.join("; "), 2 * MAX_STATEMENT) || "sync";
 }
 
-function describeRow(body: string, columns: readonly string[]): string {
-  const label = (at: number): string => (/^[^?]/.test(columns[at] ?? "") ? `${columns[at]} = ` : "");
-  const cells = valuesOf(body).map((value, at) => label(at) + describeValues([value]));
+function describeRow(body: string, columns: Columns): string {
+  const label = (at: number): string => (/^[^?]/.test(columns.names[at] ?? "") ? `${columns.names[at]} = ` : "");
+  const cells = valuesOf(body, columns).map((value, at) => label(at) + describeValues([value]));
   return `(${abridge(cells.join(", "), 3 * MAX_VALUE)})`;
 }
 
@@ -126,7 +165,7 @@ export function describePostgresReply(bytes: string): string | undefined {
   const parts: string[] = [];
   const { frames } = readFrames(bytes);
   let rows: string[] = [];
-  let columns: string[] = [];
+  let columns = columnsOf("");
   for (const { type, body } of frames) {
     if (type === "T") columns = columnsOf(body);
     if (type === "D" && rows.length <= MAX_ROWS) rows.push(rows.length < MAX_ROWS ? describeRow(body, columns) : "…");

@@ -1,5 +1,6 @@
 /** Pairs the commands of a Redis connection with their replies, and finds the keys that they read and write. */
 import { abridge, isBinary, MAX_STATEMENT, utf8, withoutIds } from "../bytes.ts";
+import { Subscriptions } from "./subscriptions.ts";
 import { describeCommand, readValues, type RedisValue } from "./values.ts";
 import type { Access, Decoder, Moment, Operation, Reply } from "../operation.ts";
 
@@ -117,6 +118,7 @@ export class RedisDecoder implements Decoder {
   #input = "";
   #output = "";
   readonly #pending: Operation[] = [];
+  readonly #subscriptions = new Subscriptions();
   /** Between MULTI and EXEC. */
   #queued: Operation[] = [];
 
@@ -132,7 +134,9 @@ export class RedisDecoder implements Decoder {
     const { values, rest } = readValues(this.#output + bytes);
     this.#output = rest;
     return values.flatMap((value) => {
-      const command = value.type === ">" ? undefined : this.#pending.shift();
+      const [oldest] = this.#pending;
+      const isReply = this.#subscriptions.isReply(value, oldest && nameOf(oldest), oldest?.values.length);
+      const command = isReply ? this.#pending.shift() : undefined;
       if (command === undefined) return [];
       if (value.type === "+" && value.content === "QUEUED") return (this.#queued.push(command), []);
       const queued = /^(EXEC|DISCARD)$/.test(nameOf(command)) ? this.#queued.splice(0) : [];
