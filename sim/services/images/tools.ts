@@ -27,13 +27,19 @@ const buildahFlags = (mayPull: boolean): string[] => [
   mayPull ? "--pull=missing" : "--pull-never",
 ];
 
+/** Some of Buildx's drivers keep the result in their own cache without `--load`, which the legacy builder refuses. */
+function usesBuildx(): boolean {
+  const options = { encoding: "utf8", timeout: INSPECT_LIMIT_MS } as const;
+  return /\s--load\b/.test(builtin("child_process").spawnSync("docker", ["build", "--help"], options).stdout ?? "");
+}
+
 const tools: readonly Tool[] = [
   {
     name: "docker",
     store: {
       inspect: (name) => ["image", "inspect", "--format", "{{.Id}}", name],
       save: (id, file) => ["save", "--output", file, id],
-      build: () => ["build"],
+      build: () => ["build", ...(usesBuildx() ? ["--load"] : [])],
     },
   },
   {

@@ -30,6 +30,7 @@ export interface Plan {
   /** What happens to each layer after its digest was taken. */
   readonly encode?: (layer: Buffer) => Buffer;
   readonly architecture?: string;
+  readonly variant?: string;
 }
 
 export function configurationOf({ layers, config = {}, architecture = ARCHITECTURE }: Plan): string {
@@ -60,7 +61,7 @@ export function writeLayout(path: string, plans: readonly Plan[]): void {
   const manifests = plans.map((plan) => {
     const { layers, encode = (layer) => layer, architecture = ARCHITECTURE } = plan;
     const manifest = { config: blob(configurationOf(plan)), layers: layers.map(encode).map(blob) };
-    return { ...blob(JSON.stringify(manifest)), platform: { os: "linux", architecture } };
+    return { ...blob(JSON.stringify(manifest)), platform: { os: "linux", architecture, variant: plan.variant } };
   });
   writeFileSync(join(path, "index.json"), JSON.stringify({ manifests: [blob(JSON.stringify({ manifests }))] }));
 }

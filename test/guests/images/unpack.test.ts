@@ -108,12 +108,25 @@ test("an absolute link leads into the image, not into the machine", async () => 
   expectUntouched();
 });
 
+test("a link that climbs above the root stays in the image", async () => {
+  const { unpack, expectUntouched } = machine();
+  const plan = await planOf([link("up", "../../../outside")], [file("up/file")]);
+  const { root } = await unpack(await dockerArchive(plan));
+  expect(listing(root)).toEqual({ "/up": "-> ../../../outside", "/outside/file": "up/file" });
+  expectUntouched();
+});
+
+test("of a processor's variants, the lowest is used", async () => {
+  const { top } = machine();
+  const plans = ["v3", "v2", "v4"].map(async (variant) => ({ ...(await planOf([file(variant)])), variant }));
+  writeLayout(`${top}/layout`, await Promise.all(plans));
+  const digest = await unpackImage(`${top}/layout`, top);
+  expect(fs.readdirSync(`${top}/${digest.slice(7)}/root`)).toEqual(["v2"]);
+});
+
 test.each<[TarEntry[], string]>([
   [[file("../../../outside/file")], 'the path "../../../outside/file" leads outside'],
   [[file("a/../../.wh.outside")], "leads outside the image's root"],
-  [[link("a/up", "../../outside")], 'the link "a/up" to "../../outside" leads outside'],
-  [[link("a/top", ".."), link("a/top/up", "..")], 'the link "a/top/up" to ".." leads outside'],
-  [[link("a/top", ".."), link("up", "a/top/.."), file("up/x")], 'the path "up/x" leads outside'],
   [[hardLink("a", "../outside/file")], 'the hard link "a" to "../outside/file" leads outside'],
   [[hardLink("a", "/etc/passwd")], "leads to no file of the image"],
   [[link("a", "b"), link("b", "a"), file("a/x")], "has a loop of links"],

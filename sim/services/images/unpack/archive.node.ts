@@ -87,6 +87,16 @@ function blobOf(descriptor: unknown): string {
   return `blobs/${digest.replace(":", "/")}`;
 }
 
+/** Of variants such as amd64/v3, the lowest runs on the most processors. */
+function forThisMachine(descriptors: readonly unknown[]): unknown[] {
+  const usable = descriptors.flatMap((descriptor) => {
+    const { os = "linux", architecture = ARCHITECTURE, variant = "" } = fieldsOf(fieldsOf(descriptor)["platform"]);
+    return os === "linux" && architecture === ARCHITECTURE ? { descriptor, variant: String(variant) } : [];
+  });
+  const [lowest] = usable.map(({ variant }) => variant).toSorted();
+  return usable.filter(({ variant }) => variant === lowest).map(({ descriptor }) => descriptor);
+}
+
 /** The manifests for this machine, through nested indexes. Attestations have the platform `unknown`. */
 async function ociManifests(members: Members, name: string, seen = new Set<string>(), depth = 0): Promise<Manifest[]> {
   if (seen.has(name) || depth > MAX_NESTING) return [];
@@ -94,11 +104,8 @@ async function ociManifests(members: Members, name: string, seen = new Set<strin
   const { manifests, config, layers } = fieldsOf((await readJson(members, name)).value);
   if (manifests === undefined) return [{ configuration: blobOf(config), layers: listOf(layers).map(blobOf) }];
   const found: Manifest[] = [];
-  for (const descriptor of listOf(manifests)) {
-    const { os = "linux", architecture = ARCHITECTURE } = fieldsOf(fieldsOf(descriptor)["platform"]);
-    if (os === "linux" && architecture === ARCHITECTURE)
-      found.push(...(await ociManifests(members, blobOf(descriptor), seen, depth + 1)));
-  }
+  for (const descriptor of forThisMachine(listOf(manifests)))
+    found.push(...(await ociManifests(members, blobOf(descriptor), seen, depth + 1)));
   return found;
 }
 

@@ -32,8 +32,8 @@ const IMPLIED: Attributes = { uid: 0, gid: 0, mode: 0o755, mtimeSeconds: 0 };
 const partsOf = (path: string): string[] => path.split("/").filter((name) => name !== "" && name !== ".");
 
 /** The names from the root on. Undefined if `..` leads above it. */
-function normalized(path: string, from: readonly string[] = []): string[] | undefined {
-  const names = [...from];
+function normalized(path: string): string[] | undefined {
+  const names: string[] = [];
   for (const name of partsOf(path))
     if (name !== "..") names.push(name);
     else if (names.pop() === undefined) return undefined;
@@ -84,7 +84,7 @@ export class Tree {
       return void (this.root.attributes = attributes);
     }
     const folders = this.#walk(names, path, true) as Folder[];
-    if (content.type === "link") checkLink(path, content.target, folders.length - 1);
+    if (content.type === "link" && content.target === "") throw new Refusal(`the link ${shown(path)} has no target`);
     const { children } = folders.at(-1) as Folder;
     const old = children.get(checked(name, path));
     const kept = old?.type === "folder" && content.type === "folder" ? old : content;
@@ -115,8 +115,8 @@ export class Tree {
     for (let links = 0, name = rest.pop(); name !== undefined; name = rest.pop()) {
       const { children } = folders.at(-1) as Folder;
       if (name === "..") {
-        if (folders.length === 1) throw new Refusal(`the path ${shown(path)} leads outside the image's root`);
-        folders.pop();
+        // As on Linux, the root is its own parent.
+        if (folders.length > 1) folders.pop();
         continue;
       }
       if (creates && !children.has(name))
@@ -139,11 +139,4 @@ export class Tree {
 function checked(name: string, path: string): string {
   if (Buffer.byteLength(name) <= MAX_NAME_BYTES) return name;
   throw new Refusal(`the path ${shown(path)} has a name of over ${MAX_NAME_BYTES} bytes`);
-}
-
-/** An absolute target starts at the image's root. */
-function checkLink(path: string, target: string, depth: number): void {
-  if (target === "") throw new Refusal(`the link ${shown(path)} has no target`);
-  if (normalized(target, target.startsWith("/") ? [] : Array.from({ length: depth }, () => "")) === undefined)
-    throw new Refusal(`the link ${shown(path)} to ${shown(target)} leads outside the image's root`);
 }
