@@ -63,7 +63,9 @@ const hasImage = (one: Fields): boolean => "image" in one || "build" in one;
 /** Those that run on the machine's own programs. */
 function commandsOf({ services, test, compose }: Fields): unknown[] {
   const own = compose === undefined ? Object.values(fieldsOf(services)).map(fieldsOf) : [];
-  const ofTest = isMap(test) && !hasImage(test) ? [test["setup"], test["client"], test["check"]] : [];
+  const base = textOf(fieldsOf(test)["service"]);
+  const inheritsImage = base !== undefined && (compose !== undefined || hasImage(fieldsOf(fieldsOf(services)[base])));
+  const ofTest = isMap(test) && !hasImage(test) && !inheritsImage ? [test["setup"], test["client"], test["check"]] : [];
   return [...own.filter((one) => !hasImage(one)).map((one) => one["command"]), ...ofTest].filter(
     (one) => one !== undefined,
   );

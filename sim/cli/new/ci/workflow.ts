@@ -5,12 +5,20 @@ import { shellQuoted } from "../../program.ts";
 import { KEPT_FOLDER } from "../../regressions/keep.ts";
 import { installation } from "./installation.ts";
 import { needsOf, type Needs } from "./needs.ts";
+import { packageManagerIn } from "./package-manager.ts";
 import { step } from "./python.ts";
 
 export interface ProjectWorkflow {
   readonly text: string;
   /** What the user must still do. */
   readonly notes: readonly string[];
+}
+
+/** A folder without a lock file of its own uses the project's package manager. */
+function installationIn(root: string, folder: string): string {
+  const isOwn = isFile(join(root, folder, "package-lock.json"));
+  const manager = packageManagerIn(join(root, folder)) ?? (isOwn ? undefined : packageManagerIn(root));
+  return manager ? `cd ${shellQuoted(folder)} && ${manager.install}` : `npm install --prefix ${shellQuoted(folder)}`;
 }
 
 function setupSteps(root: string, { debianPackages, python, nodeFolders, hasImages }: Needs, install: string): string {
@@ -24,7 +32,7 @@ function setupSteps(root: string, { debianPackages, python, nodeFolders, hasImag
     ...(debianPackages.length > 0 ? [step(apt)] : []),
     ...(python?.steps ?? []),
     step(install),
-    ...nodeFolders.map((folder) => step(`npm install --prefix ${shellQuoted(folder)}`)),
+    ...nodeFolders.map((folder) => step(installationIn(root, folder))),
     ...(example === undefined ? [] : [step(`test -e .env || cp ${example} .env`)]),
     ...(hasImages ? ["- uses: actions/cache@v4", `  with: { path: ~/.cache/splitbrain, key: "${key}" }`] : []),
   ];
@@ -36,6 +44,7 @@ const textOf = (
   scenarios: readonly string[],
   setup: string,
   flags: string,
+  run = "npx --no",
 ): string => `# Runs the kept failures and a short hunt on each pull request, and a long hunt with new seeds each night.
 name: ${name}
 on:
@@ -54,7 +63,7 @@ jobs:
     steps:
 ${setup}
       - if: hashFiles('${KEPT_FOLDER}/**') != ''
-        run: npx --no splitbrain regressions${flags}
+        run: ${run} splitbrain regressions${flags}
 
   hunt:
     runs-on: ubuntu-latest
@@ -69,7 +78,7 @@ ${setup}
       FIRST_SEED: \${{ github.run_number }}000000
     steps:
 ${setup}
-      - run: npx --no splitbrain hunt "./$SCENARIO" --seed "$FIRST_SEED" --time "$TIME" --reporter github --out hunt${flags}
+      - run: ${run} splitbrain hunt "./$SCENARIO" --seed "$FIRST_SEED" --time "$TIME" --reporter github --out hunt${flags}
       # The pages show what your programs send and print. Remove the last path if that includes secrets.
       - if: always()
         uses: actions/upload-artifact@v4
@@ -89,7 +98,13 @@ export function projectWorkflow(root: string, name: string): ProjectWorkflow | u
   const { command, notes } = installation(root);
   const missing = unknown.length === 0 ? [] : [`Check that a step installs ${unknown.join(", ")}.`];
   return {
-    text: textOf(name, scenarios, setupSteps(root, needs, command), hasImages ? " --pull --build" : ""),
+    text: textOf(
+      name,
+      scenarios,
+      setupSteps(root, needs, command),
+      hasImages ? " --pull --build" : "",
+      packageManagerIn(root)?.run,
+    ),
     notes: [`It hunts ${scenarios.join(", ")}.`, ...notes, ...missing, ...(needs.python?.notes ?? [])],
   };
 }
