@@ -214,7 +214,9 @@ export type ProcessNote = { readonly node: string } & (
   /** At the end of the run: a real program has refused connections to `port`, and listens on `ports`. */
   | { readonly type: "refusedPort"; readonly port: number; readonly ports: readonly number[] }
   /** At the end of the run: it began to listen after the test had stopped waiting for that. */
-  | { readonly type: "listenedLate" }
+  | { readonly type: "listenedLate"; readonly ports: readonly number[]; readonly hasRefused: boolean }
+  /** A connection to this port has used TLS. */
+  | { readonly type: "encrypted"; readonly port: number }
   /** `failure` says how the last health check failed. */
   | { readonly type: "unhealthy"; readonly failure: string }
   /** `services` never started because of it. */

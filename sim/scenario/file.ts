@@ -114,6 +114,7 @@ export interface ScenarioFile {
   readonly test?: string | TestFile;
   readonly folder?: string;
   readonly bootSeed?: number;
+  readonly date?: string;
   readonly bootFiles?: "synced" | "unsynced";
   readonly imageDigests?: Deployment["imageDigests"];
   /** Not keys: the three above once they have been checked, and what the services' code shows. */

@@ -57,6 +57,7 @@ import type { Spot } from "./reading/spot.ts";
 import { embedTables, type Files } from "./values/tables.ts";
 import { modelOfHistory } from "./workload/transactions.ts";
 import { checkOptions } from "./protocol/validate.ts";
+import { pinDate } from "./services/date.ts";
 import { checkWorkload, clientsOf, workloadConfig } from "./workload/workload.ts";
 import { checkOwnInvariants, withScenarioInvariants } from "./protocol/own-invariants.ts";
 
@@ -196,6 +197,7 @@ export function protocolsOf(text: string, overrides: readonly Override[] = []): 
 function override(document: ScenarioDocument, context: ParseContext): Diagnostic[] {
   acceptProperties(document, () => context.protocols(protocolNameOf(document.root) ?? ""));
   const mistakes = applyOverrides(document, context.overrides ?? []);
+  pinDate(document, () => context.protocols(protocolNameOf(document.root) ?? ""));
   if (context.seed !== undefined) applyOption(document, "seed", "--seed", context.seed);
   if (context.mutant !== undefined) {
     const prefix = `${protocolNameOf(document.root)}/`;

@@ -13,3 +13,5 @@ export const DEQUEUED = "test.dequeued";
 
 /** A call of a test's `client` command. It is not part of the history, which has what the command itself records. */
 export const COMMAND_CALL = { f: "call", key: "command", value: null } as const;
+/** The workload's one operation: a call of the test's `client`. */
+export const CALL = "call";

@@ -8,7 +8,7 @@ export function failuresOf(result: RunResult): Failure[] {
   const broken = invariants ? result.violations.map(ofViolation) : [];
   const failed = result.expectations
     .filter(({ name, verdict }) => verdict === "fail" && !(name === "invariants" && broken.length > 0))
-    .map((one) => ({ ...ofExpectation(one), ...wordsOfTest(result, one.name) }));
+    .map((one) => ({ ...ofExpectation(one), ...(one.cannotStart && { cannotStart: true as const }), ...wordsOfTest(result, one.name) }));
   return [...broken, ...failed];
 }
 

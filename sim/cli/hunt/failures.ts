@@ -96,6 +96,10 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
   if (file.name !== file.usualName) settings.say?.(`note: ${file.usualName}.yaml is from another scenario file, so it is not overwritten`);
   const isAbandoned = (): boolean => hasRealPrograms(found) && settings.isInterrupted?.() === true;
   const writing = { failure, plan: planned.plan, protocols: planned.registry, found, file, settings, isAbandoned };
+  if (failure.cannotStart && given === undefined) {
+    settings.say?.("note: the test failed before it contacted a service, so there is nothing to shrink");
+    return writeResult(writing, { text: found.source }, undefined);
+  }
   const isWrittenAtOnce = found.deployment !== undefined && given === undefined;
   if (isWrittenAtOnce) writeAtOnce(writing);
   const onSmaller = isWrittenAtOnce ? (text: string): void => void file.write(text) : undefined;
@@ -121,7 +125,7 @@ async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun 
   const text = file.write(plan.swarm === undefined || shrunk.text !== found.source ? shrunk.text : writeData(readData(shrunk.text)), rerun?.versions);
   const { scenario } = await loadSource({ text, file: file.path, folder, slug: file.name }, { seed: undefined, mutant: undefined, overrides: [] });
   const known = { ...failure, scenario: file.path, faults: scenario.world.faults.length, shrinkingAttempts: shrunk.attempts };
-  const runs = faultFreeRuns({ ...scenario, source: shrunk.text }, found, shrunk.stopped);
+  const runs = failure.cannotStart ? [] : faultFreeRuns({ ...scenario, source: shrunk.text }, found, shrunk.stopped);
   const inWorkers = shrunk.trials && faultFreeIn(shrunk.trials, runs, failure);
   inWorkers?.catch(() => undefined);
   const traced = isAbandoned() ? undefined : await writeTrace(scenario, writing);

@@ -14,6 +14,7 @@ import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { applyOverrides, type Override } from "../../scenario/reading/overrides.ts";
 import type { NotAsked } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { pinDate } from "../../scenario/services/date.ts";
 import { embedTables } from "../../scenario/values/tables.ts";
 import { UsageError } from "../exit.ts";
 import { plannedModules, loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
@@ -66,7 +67,8 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
   const { scenario, registry } = loaded;
   // Of an experiment, its first cell is hunted in.
   const document = new ScenarioDocument(scenario.experiment?.text ?? source.text, source.file);
-  applyOverrides(document, target.overrides);
+  applyOverrides(document, [...target.overrides, ...(loaded.measured ?? [])]);
+  pinDate(document, () => scenario.protocol);
   embedTables(document, (file) => readBeside(source, file));
   assumeBootFilesSynced(document, scenario);
   applyOverrides(document, overridesForRounds(scenario, document.yaml.hasIn(["workload", "script"]), target.rounds));

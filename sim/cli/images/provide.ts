@@ -51,7 +51,7 @@ function problemsOf(attempt: () => void, { users }: Needed, file: string, canLea
 }
 
 function noteNewerSource({ source, users }: Needed, folder: string, digest: string, options: ImageOptions): void {
-  if (options.build || options.say === undefined || source.build === undefined) return;
+  if (options.build || options.say === undefined || source.build === undefined || source.build.external) return;
   const containers = users.map(({ container }) => container);
   const newer = newerSource(source, folder, digest, buildInputs(source.build, containers, folder));
   if (newer !== undefined)

@@ -50,6 +50,8 @@ export interface LoadedScenario {
   readonly folder: string;
   /** Set if it has images, and `images` was given. */
   readonly digests?: Digests | undefined;
+  /** The settings that a first run of its suite has added. */
+  readonly measured?: readonly Override[] | undefined;
 }
 
 export type OwnModules = Pick<LoadedScenario, "module" | "model" | "invariants">;
@@ -92,7 +94,11 @@ async function load(source: ScenarioSource, { seed, mutant, overrides, say, imag
   const scenario = withWarnings(parsed, invariants?.warnings ?? []);
   const renew = module && (() => parseScenario(source.text, { ...context, protocols: lookup(registryOf({ module: { ...module, protocol: module.renew() }, model, invariants })) }));
   const loaded = { module, model, invariants, registry, renew, slug: source.slug, folder: source.folder };
-  if (scenario.deployment !== undefined && images !== undefined) return { ...loaded, ...(await import("../images/provide.ts")).provideImages(scenario, images) };
+  if (scenario.deployment !== undefined && images !== undefined) {
+    const parse = (more: readonly Override[], own: number | undefined): Scenario =>
+      parseScenario(source.text, { ...context, protocols: lookup(registry), overrides: [...overrides, ...more], seed: own });
+    return { ...loaded, ...(await import("./deployment.ts")).prepareDeployment(scenario, parse, seed, images) };
+  }
   if (module === undefined || scenario.protocolName !== protocolName) return { ...loaded, scenario };
   const warning = await (await import("./outside-state.ts")).outsideState(scenario, module.files, module.renew, say);
   return { ...loaded, scenario: withWarnings(scenario, warning === undefined ? [] : [warning]) };

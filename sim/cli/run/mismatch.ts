@@ -1,4 +1,5 @@
 /** The warning about a run with real programs that did not repeat. */
+import { readFileSync } from "node:fs";
 import { formatCount } from "../../explain/units.ts";
 import { formatCall } from "../../guests/programs/traced-calls.ts";
 import type { Divergence, Step } from "../../services/cause/reruns/divergence.ts";
@@ -7,6 +8,12 @@ import type { Mismatch } from "../../services/cause/reruns/servers.ts";
 const MAX_LENGTH = 200;
 const CAUSES =
   "A program probably reads something of the real machine, such as a file that changes or a hardware random number.";
+
+const RDRAND =
+  " This processor cannot hide RDRAND from programs. For OpenSSL, BoringSSL and AWS-LC, add OPENSSL_ia32cap=~0x4000000000000000:~0x40000 to the service's `env`.";
+
+/** Hiding it takes a processor that traps `cpuid`, which most of AMD's do not. */
+const showsRdrand = (cpuinfo: string): boolean => /\brdrand\b/.test(cpuinfo) && !/\bcpuid_fault\b/.test(cpuinfo);
 
 /** A long line is shown from shortly before the place where it differs from `other`. */
 function excerpt(line: string, other: string): string {
@@ -38,5 +45,6 @@ function divergenceText(divergence: Divergence): string {
 
 export function mismatchText({ digest, again, divergence }: Mismatch): string {
   const what = again === digest ? "the same digest, but other output" : `the digest ${again}, not ${digest}`;
-  return `this run is not repeatable: a rerun had ${what}. ${divergenceText(divergence)} ${CAUSES}`;
+  const hint = process.platform === "linux" && showsRdrand(readFileSync("/proc/cpuinfo", "utf8")) ? RDRAND : "";
+  return `this run is not repeatable: a rerun had ${what}. ${divergenceText(divergence)} ${CAUSES}${hint}`;
 }

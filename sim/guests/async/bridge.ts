@@ -59,7 +59,7 @@ export interface Computations {
 }
 
 export interface Bridge extends Computations, ServiceBridge {
-  /** The node's clock, which may jump, in nanoseconds. */
+  /** The node's clock, which may jump, in milliseconds since 1970. */
   clock(): number;
   /** The steady part of that clock, on which timers run. */
   steadyClock(): number;

@@ -1,4 +1,5 @@
 /** One boot of an async node: a clean context, and the bridge between it and the runtime's `Ctx`. */
+import { DEFAULT_EPOCH_MS } from "../../scenario/services/date.ts";
 import type { AnyMessage, Reply, Request, Value } from "../../protocol.ts";
 import type { CodeOrigin, CodeTracer } from "../../runtime/process.ts";
 import type { ProcessEnding } from "../../runtime/program-error.ts";
@@ -171,7 +172,7 @@ export class Guest {
     const { machine } = ctx;
     return {
       ...this.#program.computations,
-      clock: () => ctx.now,
+      clock: () => (service?.epochMs ?? DEFAULT_EPOCH_MS) + Math.floor(ctx.now / 1e6),
       steadyClock: () => machine.steadyNow,
       random: () => machine.random(),
       hasNode: (name) => machine.hasNode(name),

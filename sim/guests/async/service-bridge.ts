@@ -1,6 +1,7 @@
 /** The part of a context's boundary that services, their test and `splitbrain/assert` use. */
 import type { Value } from "../../protocol.ts";
 import type { Oversights, TestStage, UserError } from "../../runtime/process.ts";
+import type { Published } from "../../scenario/services/ports.ts";
 
 export type { Oversights };
 
@@ -9,6 +10,10 @@ export interface ServiceBoot {
   readonly argv: readonly string[];
   readonly env: { readonly [name: string]: string };
   readonly isTest: boolean;
+  /** Only for the test. */
+  readonly published?: Published | undefined;
+  /** The scenario's `date`, in milliseconds since 1970. */
+  readonly epochMs?: number | undefined;
 }
 
 export interface TestError extends UserError {

@@ -2,6 +2,7 @@
 import type { AnyMessage, Value } from "../../protocol.ts";
 import type { Packet, ProgramAction } from "../../runtime/process.ts";
 import type { Command, Container, ServiceConfig } from "../../scenario/services/config.ts";
+import type { Published } from "../../scenario/services/ports.ts";
 import type { FileStep } from "../../scenario/services/steps.ts";
 import type { Crash, GuestCtx, GuestState } from "../common/guest.ts";
 import type { AssertionRecord, OperationRecord, StateRecord } from "./records.ts";
@@ -49,6 +50,9 @@ export interface TestCall {
 
 export interface ServicesRun {
   readonly workspace?: { readonly folder: string };
+  /** The scenario's `date`, in milliseconds since 1970. */
+  readonly epochMs?: number | undefined;
+  readonly published?: Published | undefined;
   /** Without it, programs get no channel for assertions. */
   readonly assertions?: AssertionSink;
   /** Takes the state that programs report, on that channel or in their output. `add` says why a record is wrong. */
@@ -97,6 +101,8 @@ export interface ServiceProcess {
   readonly crash: Crash | undefined;
   /** True once it accepts connections. The test's `setup` waits for this. */
   readonly isListening: boolean;
+  /** The TCP ports on which a real program listens. */
+  readonly ports?: readonly number[];
   /** False if it may never listen, in which case `setup` waits only until it is idle. */
   readonly mayListen: boolean;
   /** Set if it has a health check, which then decides when it is ready. */

@@ -83,6 +83,29 @@ export const commonFiles: { readonly [path: string]: string } = {
   "sys/devices/system/cpu/cpu0/tsc_freq_khz": lines("1000000"),
 };
 
+/** The folder with the /sys of an image, which adds a cgroup v2 without limits. */
+export const CONTAINER_SYS = "container/sys";
+
+const cgroup = {
+  "cgroup.controllers": "cpuset cpu memory pids",
+  "cpu.max": "max 100000",
+  "cpu.stat": "usage_usec 0\nuser_usec 0\nsystem_usec 0\nnr_periods 0\nnr_throttled 0\nthrottled_usec 0",
+  "cpu.weight": "100",
+  "cpuset.cpus.effective": "0",
+  "memory.current": String(1 << 30),
+  "memory.high": "max",
+  "memory.max": "max",
+  "memory.swap.max": "max",
+  "pids.max": "max",
+};
+
+export const containerFiles: { readonly [path: string]: string } = Object.fromEntries([
+  ...Object.entries(commonFiles).flatMap(([path, text]) =>
+    path.startsWith("sys/") ? [[path.replace("sys", CONTAINER_SYS), text]] : [],
+  ),
+  ...Object.entries(cgroup).map(([name, text]) => [`${CONTAINER_SYS}/fs/cgroup/${name}`, lines(text)]),
+]);
+
 export const instanceFiles = (name: string, address: string): { readonly [path: string]: string } => ({
   "etc/hostname": lines(name),
   "etc/hosts": lines("127.0.0.1 localhost", `${address} ${name}`),

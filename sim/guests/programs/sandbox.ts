@@ -5,7 +5,7 @@
 import { builtin } from "../common/machine.ts";
 import { buildFolder, requirePlatform } from "./build.ts";
 import { ProgramError } from "./errors.ts";
-import { commonFiles, instanceFiles, PRELOADED } from "./machine-files.ts";
+import { commonFiles, containerFiles, instanceFiles, PRELOADED } from "./machine-files.ts";
 import { LINKS_ROOT, writeLinks, type Links } from "./path-links.ts";
 import { operationsFor, removeAllBut, writeSkeleton } from "./private-layer.ts";
 import { isBelow, pathFolders } from "./search-path.ts";
@@ -160,7 +160,7 @@ export class Sandbox {
         `the scenario's folder, ${image.project}, contains the folder for temporary files`,
         "Move the scenario and its programs to a folder of their own.",
       );
-    this.#write(commonFiles);
+    this.#write({ ...commonFiles, ...containerFiles });
     // Servers do not have their threads switched.
     if (runsUsersCode(image)) copyFileSync(`${buildFolder()}/unlock.so`, this.#machine + PRELOADED);
     else this.#write({ "etc/ld.so.preload": "" });

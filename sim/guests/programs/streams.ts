@@ -93,6 +93,11 @@ export class Streams {
     return [...this.#refusedPorts].filter((port) => this.#acceptorFor(port, this.#world.address) === undefined);
   }
 
+  /** Whether it has refused another machine on a port on which it now listens. */
+  get hasRefused(): boolean {
+    return this.#refusedPorts.size > this.refusedPorts.length;
+  }
+
   get ports(): number[] {
     return [...this.#listeners.keys()];
   }
@@ -144,10 +149,8 @@ export class Streams {
   onReport({ kind, id, values: [first, second, third, fourth], bytes }: Report): void {
     const stream = this.#streams.get(id);
     if (kind === "listen") this.#onListening({ id, address: addressText(first), port: second, room: third });
-    else if (kind === "connect") {
-      const ends = { port: second, localPort: third, id: Math.floor(this.#world.random() * 2 ** 24) };
-      this.#attach(id, new Connection(this.#host, addressText(first), ends, "SYN"), undefined);
-    } else if (kind === "closed") this.#onClosed(id, first !== 0);
+    else if (kind === "connect") this.#connect(id, { address: addressText(first), port: second }, third);
+    else if (kind === "closed") this.#onClosed(id, first !== 0);
     else if (stream === undefined) return;
     else if (kind === "data") this.#onOutput(id, stream, bytes);
     else if (kind === "blocked") stream.connection.isWriterBlocked = true;
@@ -161,6 +164,13 @@ export class Streams {
         first === 0 ? undefined : { idleNs: seconds(first), intervalNs: seconds(second), probes: third },
       );
     }
+  }
+
+  #connect(id: number, target: { readonly address: string; readonly port: number }, localPort: number): void {
+    const mayForward = isLoopback(target.address) && !this.#listeners.has(target.port);
+    const { address, port } = (mayForward && this.#world.forward?.(target.port)) || target;
+    const ends = { port, localPort, id: Math.floor(this.#world.random() * 2 ** 24) };
+    this.#attach(id, new Connection(this.#host, address, ends, "SYN"), undefined);
   }
 
   /** A listener is reported again whenever its queue changes. */

@@ -15,6 +15,8 @@ export interface Surroundings extends ProgramSettings {
   random(): number;
   /** The addresses of a host name; none if it is unknown. */
   lookUp(host: string): readonly string[];
+  /** Set for a test, if services publish ports: where a connection to this port of localhost leads. */
+  readonly forward?: ((port: number) => { readonly address: string; readonly port: number } | undefined) | undefined;
   /** A packet to an address that no machine has is lost. */
   send(address: string, packet: AnyMessage): void;
   /** A line of the program's output. */

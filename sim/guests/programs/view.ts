@@ -1,7 +1,7 @@
 /** The mounts that make up a program's root folder. `native/common/tree.h` describes how they are used. */
 import { builtin } from "../common/machine.ts";
 import { ProgramError } from "./errors.ts";
-import { HOME, replacedPaths } from "./machine-files.ts";
+import { CONTAINER_SYS, HOME, replacedPaths } from "./machine-files.ts";
 import { isBelow, statusOf } from "./search-path.ts";
 
 export const APP = "/app";
@@ -264,7 +264,8 @@ function imageLayout(machine: string, root: Root, mounts: readonly Mount[], kept
     ...old,
     ...own.map((path) => layer(path, root.folder + path, ["keepsTimes", "volume"])),
     ...deviceLayers(),
-    ...["/proc", "/sys"].map((path) => ours(path, ["readOnly"])),
+    ours("/proc", ["readOnly"]),
+    layer("/sys", `${machine}/${CONTAINER_SYS}`, ["fixedModes", "readOnly"]),
     ...["hosts", "hostname", "resolv.conf", "ld.so.preload"].map((name) => ours(`/etc/${name}`, [])),
   ];
   const covers = layers.slice(1).toSorted((a, b) => b.path.length - a.path.length);

@@ -30,6 +30,10 @@ export class OperationGroup {
     this.#identity = identity;
   }
 
+  get hasSucceeded(): boolean {
+    return this.#successes > 0;
+  }
+
   fixBaseline(): void {
     if (this.#successes > 0) this.#baselineNs = Math.min(this.#baselineNs, this.#medianNs());
   }

@@ -1,6 +1,7 @@
 /** The one definition of an outage. The metrics, the report, the alerts' grades, `explain` and the replay all use it. */
 import type { TraceEvent } from "../../trace/event.ts";
 import type { LongPoll, OutageClock } from "../../trace/outage.ts";
+import { CALL } from "../../trace/service-names.ts";
 import { isReadOnly } from "../operations.ts";
 import { ErrorPeriods, hungPeriods, type Unanswered } from "./errors.ts";
 import { ABNORMAL, OperationGroup } from "./group.ts";
@@ -41,6 +42,8 @@ export class OutageTracker {
   #healthy = 0;
   /** True until the first success or fault. */
   #isStartingUp = true;
+  /** True until the first failure or fault. */
+  #isUndisturbed = true;
 
   constructor(options: OutageOptions = {}) {
     this.#options = options;
@@ -72,20 +75,24 @@ export class OutageTracker {
     const isStartUp = total !== undefined && this.#isStartingUp && lengthOf(total) < MIN_PARTIAL_NS;
     this.#isStartingUp = false;
     const kind = kindOf(event.name);
+    // A test waits for the services, so its first call shows how long a call takes, which for a suite may be minutes.
+    const isBaseline = this.#isUndisturbed && event.name === CALL && !this.#group(event.node).hasSucceeded;
     const ofClient = this.#group(event.node).succeed(event, tookNs);
     const ofKind = this.#group(kind).succeed(event, tookNs);
     const [shared, own] = [samplesKey(kind, -1), samplesKey(kind, event.node)];
     this.#samplesOf(shared).add(event.time, tookNs);
     this.#samplesOf(own).add(event.time, tookNs);
-    if (total !== undefined && !isStartUp) this.#note({ ...total, healthyBefore: this.#healthy }, [shared, own]);
-    if (ofClient !== undefined) this.#note(ofClient, [shared, own]);
-    if (ofKind !== undefined) this.#note(ofKind, [shared, own]);
+    if (total !== undefined && !isStartUp && !isBaseline)
+      this.#note({ ...total, healthyBefore: this.#healthy }, [shared, own]);
+    if (ofClient !== undefined && !isBaseline) this.#note(ofClient, [shared, own]);
+    if (ofKind !== undefined && !isBaseline) this.#note(ofKind, [shared, own]);
     if (tookNs > (this.#options.slowNs ?? Infinity)) this.#errors.fail(event, tookNs);
     else this.#errors.succeed();
   }
 
   fail(event: TraceEvent, invokedNs: number): void {
     const tookNs = this.#took(event, invokedNs);
+    this.#isUndisturbed = false;
     this.#all.fail(event, tookNs);
     this.#group(event.node).fail(event, tookNs);
     this.#group(kindOf(event.name)).fail(event, tookNs);
@@ -99,6 +106,7 @@ export class OutageTracker {
 
   /** A fault has started. */
   fault(): void {
+    this.#isUndisturbed = false;
     this.#isStartingUp = false;
     for (const group of [this.#all, ...this.#groups.values()]) group.fixBaseline();
   }
@@ -157,6 +165,7 @@ export class OutageTracker {
     copy.#samples = new Map(Array.from(this.#samples, ([key, samples]) => [key, samples.copy()]));
     copy.#dueNs = new Map(this.#dueNs);
     copy.#healthy = this.#healthy;
+    copy.#isUndisturbed = this.#isUndisturbed;
     copy.#isStartingUp = this.#isStartingUp;
     return copy;
   }

@@ -21,6 +21,7 @@ const build: FileShape = {
       dockerfile: { type: "text", summary: "A path that starts at `context`. Default: `Dockerfile`." },
       args: { type: "map", values: { type: "scalar" }, summary: "Values for the Dockerfile's `ARG`s." },
       target: { type: "scalar", summary: "The stage to build." },
+      external: { type: "boolean", summary: "Another tool builds `image`, so Splitbrain neither builds nor pulls it." },
     },
   },
 };
@@ -32,6 +33,20 @@ const mount: FileShape = {
     from: { type: "text", summary: "A file or folder of the project. It is never changed." },
     to: { type: "text", summary: "Its absolute path in the image." },
     readOnly: { type: "boolean", summary: "Makes writes fail. Otherwise they are private to the instance." },
+  },
+};
+
+const limit: FileShape = {
+  type: "either",
+  scalar: { type: "integer", min: -1 },
+  map: {
+    type: "fields",
+    optional: true,
+    required: ["soft", "hard"],
+    fields: {
+      soft: { type: "integer", min: -1, summary: "The limit in effect." },
+      hard: { type: "integer", min: -1, summary: "The most to which a process may raise it." },
+    },
   },
 };
 
@@ -66,6 +81,9 @@ export const containerFields: { readonly [key: string]: FileShape } = {
   workdir: { type: "text", summary: "Replaces the image's WORKDIR." },
   hostname: { type: "scalar", summary: "Replaces the instance's name as the name of its machine." },
   stopSignal: { type: "scalar", summary: "Replaces the image's STOPSIGNAL, such as `SIGINT`." },
+  init: { type: "boolean", summary: "Process 1 is an init that passes signals on, instead of the entry point." },
+  stdinOpen: { type: "boolean", summary: "Standard input stays open, instead of being empty." },
+  ulimits: { type: "map", values: limit, summary: "Resource limits, such as `nofile: 65536`. -1 is unlimited." },
   mounts: { type: "list", of: mount, summary: "Files and folders of the project that the image sees." },
   volumes: {
     type: "oneOrMany",

@@ -16,7 +16,6 @@ const service: FieldsShape = {
   oneOf: [Object.keys(serviceKinds)],
   inPlaceOfOneOf: Object.keys(imageFields),
   elsewhere: {
-    ports: "leave it out: services and the test reach every port by the service's name",
     deploy: "write `count` for `deploy.replicas`",
   },
   aliases: {
@@ -24,6 +23,7 @@ const service: FieldsShape = {
     environment: "env",
     env_file: "envFile",
     replicas: "count",
+    stdin_open: "stdinOpen",
     stop_signal: "stopSignal",
     working_dir: "workdir",
   },
@@ -46,6 +46,10 @@ const service: FieldsShape = {
     envFile: texts("Files of environment variables, in the format of `node --env-file`."),
     files: texts("With `run`, files and folders that are on each instance's disk, at the same path below /app."),
     hosts: texts("Further host names that resolve to the service, such as api.payments.example."),
+    ports: texts(
+      'TCP ports, such as 80. The test waits up to 30 s until a real program listens on one. `"5005:80"` also publishes it on the test\'s `localhost:5005`.',
+    ),
+    testOnly: { type: "boolean", summary: "The service does not start. Only `test.service` uses its settings." },
     once: {
       type: "boolean",
       summary:
@@ -78,6 +82,11 @@ export const servicesFields: { readonly [key: string]: FileShape } = {
   compose: composeShape,
   services: { type: "map", values: service, summary: "Programs and servers by name, used instead of `protocol`." },
   test,
+  date: {
+    type: "text",
+    summary:
+      "With `services`, the day on which the run starts, at midnight in UTC. `today` is the next midnight. Default: 2025-01-01.",
+  },
   imageDigests: {
     type: "map",
     values: { type: "text" },

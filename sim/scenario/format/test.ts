@@ -28,6 +28,14 @@ export const test: FileShape = {
       template: { type: "text", summary: "The folder of an Antithesis test template, in place of `client`." },
       env: { type: "map", values: { type: "scalar" }, summary: "Environment variables for all of the commands." },
       envFile: { type: "oneOrMany", of: { type: "scalar" }, summary: "Files of such variables. `env` overrides them." },
+      service: {
+        type: "text",
+        summary: "The service whose image, entry point, variables and mounts the commands get.",
+      },
+      entrypoint: {
+        ...(containerFields["entrypoint"] as FileShape),
+        summary: "The program that gets each command as its arguments. `[]` drops that of `service`.",
+      },
       ...imageFields,
       ...Object.fromEntries(Object.entries(containerFields).filter(([key]) => CONTAINER_KEYS.includes(key))),
       overlap: {

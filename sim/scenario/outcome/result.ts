@@ -126,6 +126,8 @@ export interface ExpectationResult {
    * expected violation did not occur.
    */
   readonly symptom?: string | undefined;
+  /** A test's command failed before any fault, and none contacted a service. */
+  readonly cannotStart?: true | undefined;
   /** The anomaly that `detail` describes, such as `G-single`. */
   readonly anomaly?: string | undefined;
   /** Where a test of services threw, as `file:line`. */

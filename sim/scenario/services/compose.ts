@@ -65,7 +65,9 @@ function projectOf(protocol: AnyProtocol | undefined, reader: Reader, overrides:
 
   const folderNode = document.resolve(valueAt(pairs, "folder"));
   const folder = isScalar(folderNode) ? String(folderNode.value) : ".";
-  const request = { ...("files" in value ? value : { files: value }), ...factsOf(overrides, document) };
+  const named = document.resolve(valueAt(pairsOf(document, valueAt(pairs, "test")), "service"));
+  const testService = isScalar(named) ? String(named.value) : undefined;
+  const request = { ...("files" in value ? value : { files: value }), ...factsOf(overrides, document), testService };
   for (const path of request.files) {
     const problem = loader.problemWith(folder, path, true);
     if (problem !== undefined) own.report(own.spotOf(`${COMPOSE}.files`, COMPOSE), problem, folderHint(folder));

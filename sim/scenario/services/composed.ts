@@ -12,6 +12,8 @@ export interface ComposeRequest {
   readonly counts?: { readonly [service: string]: number };
   /** The services that run as an installed server, or with `run`, in place of their image. */
   readonly replaced?: readonly string[];
+  /** `test.service`, which need not be one that runs. */
+  readonly testService?: string | undefined;
 }
 
 export interface Place {

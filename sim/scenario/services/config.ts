@@ -2,14 +2,14 @@
 import type { AnyProtocol } from "../../protocol.ts";
 import { TEST_MACHINE } from "../../trace/service-names.ts";
 import type { Composed, ComposeRequest } from "./composed.ts";
+import type { Limits } from "./limits.ts";
+import type { Port } from "./ports.ts";
 import type { TestCommands } from "./test-commands.ts";
 
-export { DEQUEUED, ELECTED, LEADER_TIMER, SERVICES, TEST_MACHINE } from "../../trace/service-names.ts";
+export { CALL, DEQUEUED, ELECTED, LEADER_TIMER, SERVICES, TEST_MACHINE } from "../../trace/service-names.ts";
 
 /** No service may have one of these names. */
 export const RESERVED_NAMES: readonly string[] = [TEST_MACHINE, "localhost", "operator", "emitter"];
-/** The workload's one operation: a call of the test's `client`. */
-export const CALL = "call";
 
 /** A string is run by `sh -c`, and a list is executed directly. */
 export type Command = string | readonly string[];
@@ -27,6 +27,8 @@ export interface Build {
   readonly dockerfile: string;
   readonly args: { readonly [name: string]: string };
   readonly target?: string | undefined;
+  /** Another tool builds it. */
+  readonly external?: boolean | undefined;
 }
 
 /** What runs in an image. Where a setting is undefined, the image's own applies. */
@@ -40,6 +42,9 @@ export interface Container {
   readonly workdir?: string | undefined;
   readonly hostname?: string | undefined;
   readonly stopSignal?: number | undefined;
+  readonly init?: boolean | undefined;
+  readonly stdinOpen?: boolean | undefined;
+  readonly ulimits?: Limits | undefined;
   readonly mounts: readonly Mount[];
   readonly volumes: readonly string[];
 }
@@ -66,6 +71,7 @@ export interface ServiceConfig {
   /** The names of its nodes: `db`, or `api-1` and `api-2`. */
   readonly instances: readonly string[];
   readonly hosts: readonly string[];
+  readonly ports?: readonly Port[];
   readonly env: { readonly [name: string]: string };
   readonly envFile: readonly string[];
   readonly files: readonly string[];
@@ -115,6 +121,8 @@ export interface Deployment {
   /** Where paths start, relative to the scenario's folder. */
   readonly folder: string;
   readonly services: readonly ServiceConfig[];
+  /** Such as `2026-06-01`. */
+  readonly date?: string | undefined;
   /** The path of a module, or commands. */
   readonly test: string | TestCommands | undefined;
   /** The entry files that `deploy` faults install. */
@@ -200,6 +208,8 @@ export interface CodeFacts {
 
 /** Access to a deployment's files, which only Node.js has. */
 export interface DeploymentLoader {
+  /** The real date in UTC, a day after the loader was made. */
+  readonly tomorrow: string;
   /** Why a path cannot be used; undefined if it can. */
   problemWith(folder: string, path: string, mayBeFolder: boolean): string | undefined;
   /**

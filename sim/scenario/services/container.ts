@@ -1,11 +1,13 @@
 /** Reads the keys of a service with `image` or `build`, and its `healthcheck`. */
 import { containerFields } from "../format/container.ts";
+import { didYouMean } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
 import { quote } from "../values/quantities.ts";
 import { splitWords } from "../values/words.ts";
 import type { Build, Command, Container, HealthCheck, Mount } from "./config.ts";
 import { imageNameProblem, isImagePath, signalNumber } from "./image-names.ts";
 import { serviceKinds } from "./kinds.ts";
+import { RESOURCES, type Limit, type Limits } from "./limits.ts";
 
 export interface ContainerFile {
   readonly image?: string;
@@ -16,6 +18,9 @@ export interface ContainerFile {
   readonly workdir?: string;
   readonly hostname?: string;
   readonly stopSignal?: string;
+  readonly init?: boolean;
+  readonly stdinOpen?: boolean;
+  readonly ulimits?: { readonly [resource: string]: number | Limit | undefined };
   readonly mounts?: readonly (Partial<Mount> | undefined)[];
   readonly volumes?: readonly string[];
   readonly healthcheck?: boolean | (Omit<HealthCheck, "test"> & { readonly test?: Command });
@@ -64,8 +69,20 @@ function buildOf(build: ContainerFile["build"]): Build | undefined {
     dockerfile = "Dockerfile",
     args = {},
     target,
+    external,
   } = typeof build === "string" ? { context: build } : build;
-  return { context, dockerfile, args, target };
+  return { context, dockerfile, args, target, external };
+}
+
+function limitsOf(written: NonNullable<ContainerFile["ulimits"]>, refuse: Refuse): Limits {
+  const entries = Object.entries(written).map(([name, value = 0]) => {
+    const { soft, hard } = typeof value === "number" ? { soft: value, hard: value } : value;
+    if (!RESOURCES.includes(name))
+      refuse(`ulimits.${name}`, `${quote(name)} is not a resource${didYouMean(name, RESOURCES)}`);
+    else if (hard >= 0 && (soft < 0 || soft > hard)) refuse(`ulimits.${name}`, "`soft` is above `hard`");
+    return [name, { soft, hard }];
+  });
+  return Object.fromEntries(entries);
 }
 
 function checkKeys(owner: string, file: ContainerFile, reader: Reader, refuse: Refuse): void {
@@ -88,11 +105,16 @@ function checkKeys(owner: string, file: ContainerFile, reader: Reader, refuse: R
 export const volumesOf = (owner: string, { volumes = [] }: ContainerFile, reader: Reader): string[] =>
   volumes.map((path, at) => mountPoint(path, `volumes.${at}`, refuser(owner, reader)));
 
-/** `owner` is the path of a service, or `test`. Undefined if it has no image. */
-export function containerOf(owner: string, file: ContainerFile, reader: Reader): Container | undefined {
+/** `owner` is the path of a service, or `test`. Undefined if it has no image, and inherits none. */
+export function containerOf(
+  owner: string,
+  file: ContainerFile,
+  reader: Reader,
+  inherits = false,
+): Container | undefined {
   const refuse = refuser(owner, reader);
   const keyAt = (key: string) => reader.keyAt(`${owner}.${key}`);
-  if (keyAt("image") === undefined && keyAt("build") === undefined) {
+  if (!inherits && keyAt("image") === undefined && keyAt("build") === undefined) {
     for (const key of Object.keys(containerFields)) {
       const spot = keyAt(key);
       if (spot === undefined || (key === "volumes" && keyAt("command") !== undefined)) continue;
@@ -112,6 +134,9 @@ export function containerOf(owner: string, file: ContainerFile, reader: Reader):
     hostname,
     workdir: workdir === undefined ? undefined : pathInImage(workdir, "workdir", refuse),
     stopSignal: stopSignal === undefined ? undefined : signalNumber(stopSignal),
+    init: file.init,
+    stdinOpen: file.stdinOpen,
+    ulimits: file.ulimits && limitsOf(file.ulimits, refuse),
     mounts: mounts.map(({ from = ".", to, readOnly = false } = {}, at) => ({
       from,
       to: mountPoint(to, `mounts.${at}.to`, refuse),

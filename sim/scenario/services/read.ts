@@ -23,11 +23,13 @@ import {
 } from "./config.ts";
 import type { DeploymentOptions, ServiceConfig } from "./config.ts";
 import { containerOf, healthCheckOf, volumesOf, withHostname, type ContainerFile } from "./container.ts";
+import { checkDate } from "./date.ts";
 import { checkDeploys, releasesOf } from "./deploys.ts";
 import { checkActions, checkServiceFaults, programsIn, SERVICE_FAULTS } from "./faults.ts";
 import { isImagePath } from "./image-names.ts";
 import { afterOf, checkJobs, namedTargets, type After } from "./jobs.ts";
 import { serviceKinds } from "./kinds.ts";
+import { portsOf } from "./ports.ts";
 import { checkPromotions, hasPrimary, hostNamesOf, withReplicas } from "./replication.ts";
 import type { PostgresSpec } from "./servers.ts";
 import { checkState, stateEvents } from "./state.ts";
@@ -43,6 +45,8 @@ export interface ServiceFile extends ContainerFile {
   readonly files?: readonly string[];
   readonly hosts?: readonly string[];
   readonly state?: readonly string[];
+  readonly ports?: readonly string[];
+  readonly testOnly?: boolean;
   readonly reliable?: boolean;
   readonly once?: boolean;
   readonly after?: After;
@@ -74,13 +78,15 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
     );
   if (loader === undefined || file.services === undefined) return { ...file, nodes: undefined as never };
 
-  const services = Object.entries(file.services).flatMap(([name, one = {}]) =>
+  const all = Object.entries(file.services).flatMap(([name, one = {}]) =>
     withReplicas(serviceOf(name, one, reader), reader),
   );
-  const deployment = deploymentOf(file, services, protocol, reader);
+  const deployment = deploymentOf(file, all, protocol, reader);
+  const { services } = deployment;
+  checkDate(file.date, reader);
   checkJobs(file, services, reader);
   checkNames(services, reader);
-  checkPaths(file, deployment, loader, reader);
+  checkPaths(file, { ...deployment, services: all }, loader, reader);
   checkDeploys(file, services, reader);
   checkServiceFaults(file, services, reader);
   checkActions(file, interfaceOf(protocol)?.actions ?? [], reader);
@@ -102,24 +108,28 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   };
 }
 
+/** `all` includes the services that are only for the test. */
 function deploymentOf(
   file: ScenarioFile,
-  services: readonly ServiceConfig[],
+  all: readonly ServiceConfig[],
   protocol: AnyProtocol | undefined,
   reader: Reader,
 ): Deployment {
+  const services = all.filter(({ name }) => file.services?.[name]?.testOnly !== true);
+  if (services.length === 0 && all.length > 0) refuseKey(reader, "services", "no service starts, besides the test");
   const [releases, commandReleases] = [releasesOf(file, services, "run"), releasesOf(file, services, "command")];
   const imageReleases = releasesOf(file, services, "image");
   const { actions, usesActions } = interfaceOf(protocol) ?? {};
   return {
     folder: file.folder ?? ".",
     services,
-    test: readTest(file, placeOf(reader, "test"), protocol, reader),
+    test: readTest(file, all, placeOf(reader, "test"), protocol, reader),
     releases,
     commandReleases,
     imageReleases,
     ...(file.invariants?.[0] !== undefined && { invariants: file.invariants[0] }),
     ...(actions !== undefined && !usesActions && { actions }),
+    ...(file.date && { date: file.date }),
     ...(file.imageDigests && { imageDigests: file.imageDigests }),
   };
 }
@@ -137,7 +147,7 @@ function refuseUnusedKeys(file: ScenarioFile, protocol: AnyProtocol | undefined,
 }
 
 function refuseWithoutServices(file: ScenarioFile, reader: Reader): void {
-  for (const key of ["test", "folder", "bootFiles", "bootSeed", "imageDigests"])
+  for (const key of ["test", "date", "folder", "bootFiles", "bootSeed", "imageDigests"])
     refuseKey(reader, key, `\`${key}\` requires \`services\``);
   for (const [at, item] of (file.faults ?? []).entries())
     if (item?.kind === "deploy" && item.isCommand !== true)
@@ -183,6 +193,7 @@ function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConf
     args,
     restart: restarts,
     isJob: file.once === true,
+    ...(file.ports && { ports: portsOf(`services.${name}`, file.ports, reader) }),
     ...afterOf(file.after),
     ...(restarts && restart === "on-failure" && { mayFinish: true }),
     ...(container ? { container } : file.volumes && { volumes: volumesOf(`services.${name}`, file, reader) }),

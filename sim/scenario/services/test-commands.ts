@@ -5,8 +5,9 @@ import type { WorkloadConfig } from "../../world/config.ts";
 import type { ScenarioFile, WorkloadFile } from "../file.ts";
 import type { Reader } from "../reading/reader.ts";
 import { loaderOf, TEST_MACHINE } from "./config.ts";
-import { containerOf, type ContainerFile } from "./container.ts";
+import type { ContainerFile } from "./container.ts";
 import { isImagePath } from "./image-names.ts";
+import { surroundingsOf } from "./test-service.ts";
 import type { Command, Container, Deployment, DeploymentLoader, ServiceConfig } from "./config.ts";
 
 export interface TestFile extends ContainerFile {
@@ -14,6 +15,7 @@ export interface TestFile extends ContainerFile {
   readonly client?: Command;
   readonly check?: Command;
   readonly template?: string;
+  readonly service?: string;
   readonly env?: { readonly [name: string]: string };
   readonly envFile?: readonly string[];
   readonly overlap?: boolean;
@@ -23,6 +25,8 @@ export interface TestCommands extends TestFile {
   readonly overlap: boolean;
   /** Set if the commands run in an image. */
   readonly container?: Container | undefined;
+  /** The variables of `service`, which the test's own override. */
+  readonly inherited?: Pick<ServiceConfig, "env" | "envFile">;
   /** The scenario says when calls start. */
   readonly isPaced: boolean;
   /** Those that the commands may record. */
@@ -66,7 +70,7 @@ function checkPaths(
   const report = (problem: string | undefined, ...keys: string[]): void =>
     void (problem && reader.report(reader.spotOf(...keys), problem));
   if (isImagePath(container?.image ?? ""))
-    report(loader.problemWith(folder, container?.image ?? "", true), "test.image");
+    report(loader.problemWith(folder, container?.image ?? "", true), "test.image", "test");
   for (const [at, { from }] of (container?.mounts ?? []).entries())
     report(loader.problemWith(folder, from, true), `test.mounts.${at}.from`, "test");
   if (template !== undefined && !isInImage(template, container))
@@ -77,6 +81,7 @@ function checkPaths(
 
 export function readTest(
   { test, workload, folder = "." }: ScenarioFile,
+  services: readonly ServiceConfig[],
   place: ServiceConfig["place"],
   protocol: AnyProtocol | undefined,
   reader: Reader,
@@ -86,12 +91,12 @@ export function readTest(
   checkTest(test, reader);
   if ((workload?.clients ?? 0) > MAX_RUNNING_COMMANDS)
     reader.report(reader.spotOf("workload.clients"), `a test of commands has at most ${MAX_RUNNING_COMMANDS} clients`);
-  const container = containerOf("test", test, reader);
-  checkPaths({ ...test, container }, folder, loaderOf(protocol) as DeploymentLoader, reader);
+  const surroundings = surroundingsOf(test, services, reader);
+  checkPaths({ ...test, ...surroundings }, folder, loaderOf(protocol) as DeploymentLoader, reader);
   const isOpenLoop = ["rate", "bursts", "arrivals"].some(has);
   const isPaced = isOpenLoop || has("think") || has("script");
   const operations = programOf(protocol)?.invokes ?? [];
-  return { ...test, overlap: test.overlap ?? isOpenLoop, isPaced, operations, container, place };
+  return { ...test, overlap: test.overlap ?? isOpenLoop, isPaced, operations, ...surroundings, place };
 }
 
 /** What a test changes in the defaults of `workload`. */

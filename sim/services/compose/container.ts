@@ -5,7 +5,7 @@ import { isRemote } from "./long-form.ts";
 import { envFilesOf, environmentOf, resolved, type Project, type Service } from "./project.ts";
 import { fileWith, storageOf } from "./storage.ts";
 import { findingsOfKeys, refusal, warning, type Finding } from "./support.ts";
-import { fieldsOf, isTrue, textOf, type Fields } from "./values.ts";
+import { fieldsOf, isMap, isTrue, mapValues, textOf, type Fields } from "./values.ts";
 
 export interface Translated {
   /** Those that are undefined or empty are to be left out. */
@@ -29,6 +29,9 @@ export function containerOf(service: Service, project: Project, relative: Relati
     workdir: textOf(fields["working_dir"]) || undefined,
     hostname: textOf(fields["hostname"]) || undefined,
     stopSignal: textOf(fields["stop_signal"]),
+    init: isTrue(fields["init"]) || fields["pid"] === "host" || undefined,
+    stdinOpen: isTrue(fields["stdin_open"]) || undefined,
+    ulimits: mapValues(fieldsOf(fields["ulimits"]), limitOf),
     env: environmentOf(service),
     mounts: mounts.map((mount) => ({ ...mount, from: relative(mount.from) })),
     volumes,
@@ -44,6 +47,12 @@ export function containerOf(service: Service, project: Project, relative: Relati
       ...missing.map(({ path }) => refusal(service, "env_file", `needs ${displayPath(path)}, which does not exist`)),
     ],
   };
+}
+
+/** An interpolated number is a string, and some projects write a huge one for no limit. */
+function limitOf(value: unknown): unknown {
+  if (isMap(value)) return mapValues(value, limitOf);
+  return Number(value) > Number.MAX_SAFE_INTEGER ? -1 : Number(value);
 }
 
 /** A scenario writes an empty command as an empty string. */
@@ -70,8 +79,12 @@ function imageOf(service: Service, project: Project, relative: Relative): Transl
   const unknown = ["additional_contexts", "secrets", "ssh"].find((key) => key in build);
   if (isRemote(context) || unknown !== undefined) {
     const reason = unknown === undefined ? "has a remote build context" : `has \`build.${unknown}\``;
+    // A name that the project gives it may be in a registry. Compose's own name is not.
     const text = `${reason}, so --build does not build ${image}; use \`docker compose build\``;
-    return { keys: { image }, findings: builder === service ? [warning(service, "build", text)] : [] };
+    return {
+      keys: { image, ...(name === undefined && { build: { external: true } }) },
+      findings: builder === service ? [warning(service, "build", text)] : [],
+    };
   }
   const inline = textOf(build["dockerfile_inline"]);
   const args = resolved(build["args"], builder);

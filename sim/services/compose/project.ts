@@ -32,6 +32,8 @@ export interface Project {
   readonly folder: string;
   readonly files: readonly string[];
   readonly hasDotEnv: boolean;
+  /** The active ones. */
+  readonly profiles: readonly string[];
   readonly services: ReadonlyMap<string, Service>;
   /** Those whose profiles are not active. */
   readonly inactive: ReadonlyMap<string, Service>;
@@ -90,7 +92,8 @@ export function readProject({ paths, profiles, variables: given = {} }: Selectio
   };
   const byName = (services: Service[]): Map<string, Service> => new Map(services.map((one) => [one.name, one]));
   const [services, inactive] = [byName(all.filter(isActive)), byName(all.filter((one) => !isActive(one)))];
-  return { name, folder, files, hasDotEnv: dotEnv.length > 0, services, inactive, definitions: model, unset, problems };
+  const hasDotEnv = dotEnv.length > 0;
+  return { name, folder, files, hasDotEnv, profiles: active, services, inactive, definitions: model, unset, problems };
 }
 
 function loadModel(files: readonly string[], folder: string, variables: Variables) {

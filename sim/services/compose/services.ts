@@ -4,6 +4,7 @@ import type { Composed, ComposedService, ComposeRequest } from "../../scenario/s
 import { builtin } from "../../guests/common/machine.ts";
 import { containerOf, type Relative, type Translated } from "./container.ts";
 import { hostPath, problemAt } from "./files.ts";
+import { portsOf } from "./ports.ts";
 import { readProject, type Project, type Service } from "./project.ts";
 import { countOf, dependenciesOf, hostsOf, isJob, validName } from "./relations.ts";
 import { findingsOfSharing } from "./sharing.ts";
@@ -22,6 +23,7 @@ const COMPOSE_KEYS: { readonly [key: string]: string } = {
   count: "deploy",
   env: "environment",
   mounts: "volumes",
+  stdinOpen: "stdin_open",
   stopSignal: "stop_signal",
   workdir: "working_dir",
 };
@@ -50,8 +52,16 @@ export function translate(request: ComposeRequest, folder: string): Translation 
     const own = hasImage(service) ? containerOf(service, project, relative) : { keys: {}, findings: [] };
     const order = orderOf(service, all, project, without);
     const common = { count, hosts: hosts.get(service.name), once: isJob(service, all) || undefined };
-    services.set(service, withoutEmpty({ ...own.keys, ...order.keys, ...common }));
+    services.set(service, withoutEmpty({ ...own.keys, ...order.keys, ...common, ports: portsOf(service.fields) }));
     findings.push(...own.findings, ...order.findings);
+  }
+  const ofTest = [...project.services.values(), ...project.inactive.values()].find(({ name }) =>
+    [name, validName(name)].includes(request.testService ?? ""),
+  );
+  if (ofTest !== undefined && !services.has(ofTest)) {
+    const own = containerOf(ofTest, project, relative);
+    services.set(ofTest, withoutEmpty({ ...own.keys, hosts: [ofTest.name], testOnly: true }));
+    findings.push(...own.findings, ...orderOf(ofTest, all, project, without).findings);
   }
   const users = running.filter(({ service }) => hasImage(service));
   const sharing = users.map(({ service, count }) => ({ service, count, isJob: isJob(service, all) }));

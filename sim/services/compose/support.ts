@@ -21,15 +21,16 @@ const words = (text: string): string[] => text.trim().split(/\s+/);
 
 const APPLIED = words(`
   build command configs container_name depends_on deploy entrypoint env_file environment healthcheck hostname image links
-  networks profiles restart scale secrets stop_signal user volumes volumes_from working_dir`);
+  networks profiles restart scale secrets stop_signal user volumes volumes_from working_dir
+  expose init ports stdin_open ulimits`);
 
 /** They are about the host, the terminal, or limits and privileges, none of which a simulation has. */
 const IGNORED = words(`
   annotations attach blkio_config cap_add cap_drop cgroup cgroup_parent cpu_count cpu_percent cpu_period cpu_quota
   cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset credential_spec develop device_cgroup_rules dns dns_opt dns_search
-  domainname expose init isolation label_file labels logging mac_address mem_limit mem_reservation mem_swappiness
-  memswap_limit oom_kill_disable oom_score_adj pids_limit platform ports privileged pull_policy pull_refresh_after
-  read_only runtime security_opt shm_size stdin_open stop_grace_period storage_opt tty ulimits userns_mode uts`);
+  domainname isolation label_file labels logging mac_address mem_limit mem_reservation mem_swappiness
+  memswap_limit oom_kill_disable oom_score_adj pids_limit platform privileged pull_policy pull_refresh_after
+  read_only runtime security_opt shm_size stop_grace_period storage_opt tty userns_mode uts`);
 
 /** The service runs without them, and may behave differently. */
 const WARNED: { readonly [key: string]: string } = {
@@ -85,6 +86,8 @@ function findingOf(service: Service, key: string, value: unknown): Finding[] {
   if (listOf(value).length === 0 || value === "" || isFalse(value)) return [];
   if (Object.hasOwn(REFUSED, key)) return [cannotSimulate(service, key, REFUSED[key] as string)];
   if (Object.hasOwn(WARNED, key)) return [warning(service, key, WARNED[key] as string)];
+  if (key === "pid" && value === "host")
+    return [warning(service, key, "sees only its own processes, despite `pid: host`")];
   if (Object.hasOwn(PRIVATE_MODES, key) && !PRIVATE_MODES[key]?.includes(String(value)))
     return [cannotSimulate(service, key, `has \`${key}: ${textOf(value)}\``)];
   const addresses =

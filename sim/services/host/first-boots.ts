@@ -27,9 +27,9 @@ const LIMIT_NS = seconds(600);
 const SETTLING_NS = seconds(1);
 
 /** Its clock is an hour behind, so that no time in its files is later than the start of a run. */
-function scenarioOf(service: ServiceConfig, folder: string, protocol: AnyProtocol): Scenario {
+function scenarioOf(service: ServiceConfig, { folder, date }: Deployment, protocol: AnyProtocol): Scenario {
   const file = { version: 1, name: "first boot", folder, duration: `${LIMIT_NS}ns`, clocks: { offset: "-1h" } };
-  const text = JSON.stringify({ ...file, services: { [service.name]: { command: "true" } } });
+  const text = JSON.stringify({ ...file, date, services: { [service.name]: { command: "true" } } });
   const scenario = parseScenario(text, { file: "first boot", protocols: () => protocol, protocolNames: [] });
   const deployment = { ...(scenario.deployment as Deployment), services: [service] };
   const options = { ...(scenario.world.options as unknown as DeploymentOptions), deployment };
@@ -61,11 +61,21 @@ export function resultOfFirstBoot(
   const { name, container, args } = service;
   const others = deployment.services.flatMap((one) => (one.name === name ? [] : hostNamesOf(one)));
   const mounts = (container?.mounts ?? []).map(({ from }) => builtin("fs").realpathSync(workspace.resolve(from)));
-  const key = JSON.stringify([VERSION, buildFolder(), fingerprint, name, container, args, mounts, others]);
+  const key = JSON.stringify([
+    VERSION,
+    buildFolder(),
+    fingerprint,
+    name,
+    container,
+    args,
+    mounts,
+    others,
+    deployment.date,
+  ]);
   const boot = (): JobResult => {
     const setUp: JobSetUp = { inputs: new Set(), hosts: new Set() };
     const alone = { ...service, after: [], conditions: {}, healthcheck: false } as const;
-    const run = new Run(scenarioOf(alone, deployment.folder, protocolFor(setUp)), { history: false, lean: true });
+    const run = new Run(scenarioOf(alone, deployment, protocolFor(setUp)), { history: false, lean: true });
     const services = setUp.run as RunningServices;
     try {
       const hasStopped = interruptibly(() => startAndStop(run, services, name));

@@ -117,6 +117,7 @@ export function resultOfJobs(
   const text = JSON.stringify({
     version: 1,
     name: "jobs",
+    date: deployment.date,
     folder: deployment.folder,
     duration: `${JOB_LIMIT_NS}ns`,
     services,

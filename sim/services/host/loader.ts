@@ -15,6 +15,7 @@ import { testInterfaceOf } from "./test-interface.ts";
 import { Workspace, type Cache } from "./workspace.ts";
 
 export class Loader implements DeploymentLoader {
+  readonly tomorrow = new Date(new Date().getTime() + 86_400_000).toISOString().slice(0, 10);
   /** The scenario's folder. */
   readonly base: string;
   readonly cache: Cache;

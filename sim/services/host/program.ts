@@ -22,7 +22,7 @@ export const program: ServiceKind<Workspace> = {
       const entry = machine.orchestrator?.deployedOn(self) ?? (service.spec as string);
       const code = workspace.program(entry, service.files);
       const argv = [mainPath(code), ...service.args];
-      const boot = { argv, env: { HOSTNAME: self, ...env }, isTest: false };
+      const boot = { argv, env: { HOSTNAME: self, ...env }, isTest: false, epochMs: instance.run.epochMs };
       return new SimulatedNodeProcess(code, instance, boot);
     };
     return { start, fingerprint };

@@ -193,6 +193,9 @@ export class RequestWatch {
       if (!isBefore && !isAfter) return request;
       return { ...request, ...(isBefore && { isBefore }), ...(isAfter && { isAfter }), delayNs: Math.max(...delays) };
     });
+    const encrypted = [...this.#conversations].filter(({ protocol }) => protocol === "tls");
+    for (const [node, port] of new Map(encrypted.map(({ server, serverPort }) => [server, serverPort])))
+      this.#orchestrator.note({ type: "encrypted", node, port });
     this.#orchestrator.note({ type: "requests", node: "", requests });
   }
 }

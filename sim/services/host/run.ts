@@ -8,6 +8,7 @@ import {
   type ServiceConfig,
 } from "../../scenario/services/config.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
+import { publishedBy, type Published } from "../../scenario/services/ports.ts";
 import { hasPrimary } from "../../scenario/services/replication.ts";
 import type { JobResult } from "../../guests/programs/job-cache.ts";
 import { AssertionLog } from "./assertion-log.ts";
@@ -56,6 +57,13 @@ export class Member {
     return delayNs;
   }
 
+  /** One of them is enough, because a project also declares ports that it seldom opens, such as a debugger's. */
+  get #lacksDeclaredPort(): boolean {
+    const { kind, ports } = this.service;
+    if (kind !== "command" || ports === undefined || this.hasExitedForGood) return false;
+    return !ports.some(({ target }) => this.process?.ports?.includes(target));
+  }
+
   /** It looks like a server, or is down, and does not listen. */
   get isAwaited(): boolean {
     if (this.isLate || this.process?.health !== undefined) return false;
@@ -67,6 +75,7 @@ export class Member {
     if (this.isLate) return true;
     if (this.service.isJob || this.startedNs === undefined) return this.job === "finished";
     if (process?.health !== undefined) return process.health.state !== "starting";
+    if (this.#lacksDeclaredPort) return nowNs - this.startedNs >= MAX_WAIT_NS.image;
     if (this.hasExitedForGood || process?.isListening === true) return true;
     const mayListen = process?.mayListen !== false;
     if (!mayListen && nowNs - this.activeNs >= QUIET_NS) return true;
@@ -88,6 +97,8 @@ export class RunningServices implements ServicesRun {
   readonly options: DeploymentOptions;
   readonly orchestrator: Orchestrator;
   readonly workspace: Workspace;
+  readonly epochMs: number | undefined;
+  readonly published: Published | undefined;
   readonly requests: RequestWatch;
   readonly steps: StepWatch;
   readonly assertions: AssertionLog;
@@ -107,6 +118,8 @@ export class RunningServices implements ServicesRun {
     this.options = options;
     this.orchestrator = orchestrator;
     this.workspace = workspace;
+    this.epochMs = options.deployment.date === undefined ? undefined : Date.parse(options.deployment.date);
+    this.published = publishedBy(options.deployment.services);
     this.steps = new StepWatch(orchestrator, options.deployment.services);
     this.requests = new RequestWatch(orchestrator, options.deployment.services, this.steps);
     this.assertions = new AssertionLog(orchestrator);

@@ -48,7 +48,8 @@ export class TestProcess {
       resolveService: (name: string) => run.resolve(name).join(" "),
       report: (json: string) => onReport(JSON.parse(json) as ServiceReport),
     };
-    const boot = { name: undefined, isProbe: false, service: TEST_BOOT };
+    const service = { ...TEST_BOOT, epochMs: run.epochMs, published: run.published };
+    const boot = { name: undefined, isProbe: false, service };
     this.guest = new Guest(workspace.testProgram(entry), this.#sharedCtx(), { shown: {}, syncs: 0 }, boot, hooks);
   }
 

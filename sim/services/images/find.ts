@@ -143,7 +143,13 @@ function serverHint(name: string): string {
   return key === undefined ? "" : ` For the installed server, write \`${key}: {}\` in place of \`image\`.`;
 }
 
-function missing(name: string, label: string, isBuilt: boolean): ProgramError {
+function missing(name: string, label: string, build: Build | undefined): ProgramError {
+  if (build?.external === true)
+    return new ProgramError(
+      `${label} is not on this machine, and --build cannot build it`,
+      "Run `docker compose build`.",
+    );
+  const isBuilt = build !== undefined;
   const [tool] = installedTools().filter(({ store }) => !isBuilt || store !== undefined);
   const flag = isBuilt ? "--build" : "--pull";
   const command = isBuilt || tool?.store === undefined ? "" : `, or run \`${tool.name} pull ${qualified(name)}\``;
@@ -166,8 +172,7 @@ export function requireImage(source: ImageSource, folder: string, options: Image
   requirePlatform("`image`");
   const [name, { build }] = [nameOf(source, folder), source];
   if (isImagePath(name) || (build === undefined ? options.pull : options.build) || aliasOf(name) !== undefined) return;
-  if (installedTools().every((tool) => localId(tool, name) === undefined))
-    throw missing(name, labelOf(source), build !== undefined);
+  if (installedTools().every((tool) => localId(tool, name) === undefined)) throw missing(name, labelOf(source), build);
 }
 
 /** `folder` is where paths start. Throws a ProgramError. */
@@ -175,9 +180,10 @@ export function findImage(source: ImageSource, folder: string, options: ImageOpt
   requirePlatform("`image`");
   const [name, label, { build }] = [nameOf(source, folder), labelOf(source), source];
   if (isImagePath(name)) return fromPath(resolvePath(folder, name), label, options);
-  if (build !== undefined && options.build) return built(name, label, build, folder, options);
+  if (build !== undefined && build.external !== true && options.build)
+    return built(name, label, build, folder, options);
   const digest = fromAnyStore(name, label, options);
   if (digest !== undefined) return digest;
   if (build === undefined && options.pull) return pulled(name, options);
-  throw missing(name, label, build !== undefined);
+  throw missing(name, label, build);
 }

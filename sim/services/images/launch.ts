@@ -43,6 +43,9 @@ export class Release {
       cwd: builtin("path").resolve("/", container.workdir ?? settings.workdir),
       stopSignal: container.stopSignal ?? settings.stopSignal ?? SIGTERM,
       mayPreempt: true,
+      init: container.init === true ? "forwards" : "isFirst",
+      isStdinOpen: container.stdinOpen,
+      limits: container.ulimits,
       ...(container.hostname !== undefined && { hostname: container.hostname }),
     };
   }
@@ -76,8 +79,11 @@ export class Release {
     return !SHELLS.includes(program ?? "") && statusOf(resolveIn(this.root.folder, INIT_FOLDER)) !== undefined;
   }
 
-  /** A test's command is run as `docker exec` would run it, without the entry point. */
   wordsOfTest(command: Command): readonly string[] {
+    return [...(this.#container.entrypoint ?? this.settings.entrypoint), ...this.#wordsOf(command)];
+  }
+
+  #wordsOf(command: Command): readonly string[] {
     if (typeof command !== "string") return command;
     return this.#has("/bin/sh") ? ["/bin/sh", "-c", command] : (splitWords(command) ?? [command]);
   }

@@ -68,7 +68,8 @@ class ImageService implements OpenService {
     const host = hostOf(instance, this.#firstDisk(instance));
     host.install(release.root, orchestrator?.deploysOn(ctx.self) ?? 0);
     // A job or a test often shares its image with a server, whose check and port it does not have.
-    if (call !== undefined || this.#service.isJob) return new ProgramProcess(instance, host, { launch });
+    if (call !== undefined) return new ProgramProcess(instance, host, { launch: { ...launch, init: "absent" } });
+    if (this.#service.isJob) return new ProgramProcess(instance, host, { launch });
     const health = healthPlan(healthcheck, release.settings.healthcheck);
     return new ProgramProcess(instance, host, { launch, health, exposesPort: release.settings.exposesPort });
   }

@@ -10,6 +10,7 @@ import { doubtfulSuccesses } from "./doubts.ts";
 import type { ServicesFacts } from "./facts.ts";
 import { failingEndpoints, hiddenOutages } from "./hidden-outages.ts";
 import { uncheckedDefects } from "./program-errors.ts";
+import { exitsDuringTest } from "./quiet-exits.ts";
 import type { Call, StuckInstance } from "./test-calls.ts";
 import { untestedIn } from "./untested.ts";
 
@@ -90,6 +91,6 @@ export function harmToServices(test: ServicesFacts, run: Aftermath): UncheckedHa
   const hidden = [...hiddenOutages(test), ...(doubtfulSuccesses(test).length > 0 ? [] : failingEndpoints(test))];
   const failed = [...hidden, ...failedCalls(test)].filter(({ name }) => !isCovered && !expects(run, name));
   const defects = expects(run, DEFECTS) ? [] : uncheckedDefects(test.errors);
-  const crashed = expects(run, "process.crashes") ? [] : crashes(test);
+  const crashed = expects(run, "process.crashes") ? [] : [...crashes(test), ...exitsDuringTest(test)];
   return [...defects, ...oversights(test), ...untestedIn(test), ...crashed, ...failed, ...unsettledClusters(test)];
 }

@@ -41,7 +41,7 @@ export function defaultsThatMattered(notes: readonly TimedNote[]): string[] {
 export function adviceOnPorts(notes: readonly TimedNote[]): string[] {
   return notes.flatMap((note) => {
     if (note.type === "listenedLate")
-      return `${note.node} was slow to listen, so the test started without it. Wait for it in the test's \`setup\``;
+      return `${note.node} was slow to listen, so the test started without it. To wait for it, give the service \`ports: ${note.ports[0]}\``;
     if (note.type === "unhealthy")
       return `${note.node} was unhealthy at ${formatInstant(note.atNs)}: its check ${note.failure}`;
     if (note.type === "missingCall")

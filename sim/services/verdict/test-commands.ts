@@ -24,6 +24,27 @@ export function isSuite({ scenario }: ServicesFacts): boolean {
 
 const isTemplate = ({ scenario }: ServicesFacts): boolean => commandsOf(scenario.deployment)?.template !== undefined;
 
+/** The service that began to listen only after the start of every call that failed without a fault. */
+function lateListener(run: ServicesFacts) {
+  const failed = endedIn(run.notes, "client").filter(({ error, atNs }) => error && atNs < run.calls.firstFaultNs);
+  if (failed.length === 0 || !isSuite(run)) return undefined;
+  return run
+    .notesOf("listenedLate")
+    .find((late) => late.hasRefused && failed.every((one) => one.startedNs < late.atNs));
+}
+
+export const hasContact = ({ traffic, serviceOf }: ServicesFacts): boolean =>
+  traffic.links.some(({ from }) => !serviceOf(from));
+
+function startedEarly(run: ServicesFacts): ExpectationResult | undefined {
+  const late = lateListener(run);
+  if (late === undefined) return undefined;
+  const detail =
+    `The suite started before ${late.node} listened, at ${formatInstant(late.atNs)}, so its failure shows nothing. ` +
+    `To wait for it, give the service \`ports: ${late.ports[0]}\` or a \`healthcheck\`.`;
+  return { name: "startup", verdict: "unknown", detail };
+}
+
 /**
  * Whether a failed command fails the run, which the driver cannot know when it reports one. It must not have met a
  * fault. Unless it is a template's, it must also have run alone, or else no run of it has passed.
@@ -31,7 +52,7 @@ const isTemplate = ({ scenario }: ServicesFacts): boolean => commandsOf(scenario
 export function failsRun({ stage, atNs }: Failed, run: ServicesFacts): boolean {
   const { scenario, notes, calls } = run;
   if (stage !== "client" || commandsOf(scenario.deployment) === undefined) return true;
-  if (atNs >= calls.firstFaultNs) return false;
+  if (atNs >= calls.firstFaultNs || lateListener(run) !== undefined) return false;
   if (isTemplate(run)) return true;
   const runs = isSuite(run) ? endedIn(notes, "client", "check") : endedIn(notes, "client");
   const hasOverlapped = runs.filter(({ startedNs }) => startedNs < atNs).length > 1;
@@ -88,9 +109,12 @@ export function judgeCommands(results: readonly ExpectationResult[], run: Servic
   if (results.length === 0 && run.scenario.expect.every(({ type }) => type === "invariants"))
     return [{ name: "test", verdict: "unknown", detail: "It has no `client` and no `check`, so nothing was checked." }];
   const hasFailedAtOnce = results.some(({ name, verdict }) => name === "client" && verdict === "fail");
-  const problem = isSuite(run) && !hasFailedAtOnce ? unrepeatable(run) : undefined;
+  const problem = isSuite(run) && !hasFailedAtOnce ? (startedEarly(run) ?? unrepeatable(run)) : undefined;
   if (problem !== undefined) return [problem, ...results.filter(({ name }) => name !== "client" && name !== "check")];
   return results.flatMap((result) => {
+    const isAtStart =
+      result.verdict === "fail" && (result.name === "setup" || (result.name === "client" && isSuite(run)));
+    if (isAtStart && !hasContact(run)) return { ...result, cannotStart: true };
     if (result.name === "client") return judgeClient(result, run);
     if (result.name !== "check") return result;
     return isSuite(run) && hasFailedAtOnce ? [] : judgeCheck(result, run);

@@ -2,7 +2,10 @@
 import { warningKey } from "../../campaign/jobs/warnings.ts";
 import { byCount, countOf, formatInstant, listOf } from "../../explain/index.ts";
 import type { UserError } from "../../runtime/process.ts";
+import { DEFAULT_DATE } from "../../scenario/services/date.ts";
 import type { ServicesWarning } from "../../scenario/services/result.ts";
+import { commandsOf } from "../../scenario/services/test-commands.ts";
+import { parseTrigger } from "../../scenario/services/triggers.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 import { unmatchedPatterns } from "../state/verdict.ts";
 import { warningsOfRecords } from "./assertions.ts";
@@ -10,8 +13,9 @@ import { summaryOf } from "./error-summary.ts";
 import { notesOf, type ServicesFacts } from "./facts.ts";
 import { exitText, failedRestartText } from "./findings.ts";
 import { adviceOnPorts, defaultsThatMattered } from "./programs.ts";
+import { exitsBeforeTest } from "./quiet-exits.ts";
 import { commonErrors } from "./test-calls.ts";
-import { warningsOfCommands } from "./test-commands.ts";
+import { hasContact, warningsOfCommands } from "./test-commands.ts";
 
 const MAX_WARNINGS = 3;
 
@@ -63,12 +67,28 @@ function wrongAnswers({ notes, calls }: ServicesFacts): string[] {
 /** How OpenSSL, Go, Java, rustls and the libraries for JSON Web Tokens reject a date in the future. */
 export const FUTURE_DATE = /not.?yet.?valid|not.?valid.?yet|used before issued|jwt not active/i;
 
-function futureDates({ hasLoggedFutureDate, calls, failures }: ServicesFacts): string[] {
+function futureDates({ hasLoggedFutureDate, calls, failures, scenario }: ServicesFacts): string[] {
   const hasThrown = [...failures, ...commonErrors(calls.all)].some(({ message }) => FUTURE_DATE.test(message));
   if (!hasLoggedFutureDate && !hasThrown) return [];
-  return [
-    "a certificate or token was not yet valid. Every run starts on 2025-01-01, so issue it before that date, or during the run",
-  ];
+  const date = scenario.deployment?.date ?? DEFAULT_DATE;
+  return [`a certificate or token was not yet valid. The run starts on ${date}; for a newer one, set \`date: today\``];
+}
+
+/** A suite that passes on a real machine may have fixtures that are newer than the default date. */
+function defaultDate(run: ServicesFacts): string[] {
+  const { deployment } = run.scenario;
+  if (commandsOf(deployment) === undefined || deployment?.date !== undefined || futureDates(run).length > 0) return [];
+  if (!hasContact(run) || !run.failures.some(({ atNs }) => atNs < run.calls.firstFaultNs)) return [];
+  return [`the simulated date is ${DEFAULT_DATE}. If the test passes outside Splitbrain, try \`date: today\``];
+}
+
+/** It matters to a fault that waits for a statement, as a hunt's do, and to the cause of a failure. */
+function hiddenStatements(run: ServicesFacts): string[] {
+  const ends = run.notesOf("encrypted").map(({ node, port }) => `${run.serviceOf(node)?.name ?? node}:${port}`);
+  const isAwaited = run.scenario.world.faults.some(({ start }) => start.type === "when" && parseTrigger(start.event));
+  if (ends.length === 0 || (!isAwaited && run.failures.length === 0)) return [];
+  const effect = "so reports cannot show their statements, and no fault can wait for one";
+  return [`connections to ${listOf([...new Set(ends)])} use TLS, ${effect}. Turn it off in the client to see them`];
 }
 
 const firstOf = <One>(all: readonly One[], textOf: (one: One) => string): string[] => all.slice(0, 1).map(textOf);
@@ -111,13 +131,15 @@ export function warningsOf(run: ServicesFacts): ServicesWarning[] {
     type === "unhealthy" && atNs >= calls.firstFaultNs && !calls.isCalmAt(atNs);
   return [
     ...uncounted(failedRestarts.map(failedRestartText)),
-    ...counted([...futureDates(run), ...warningsOfStartup(notes)]),
+    ...counted([...futureDates(run), ...warningsOfStartup(notes), ...defaultDate(run)]),
     ...uncounted(firstOf(crashes, (one) => `${crashed}; first, ${one.node} ${exitText(one)}`)),
+    ...counted(exitsBeforeTest(run)),
     ...warningsOfTest(run),
     ...counted(wrongAnswers(run), "wrong answers"),
     ...counted(
       notesOf(notes, "failedExec").map(({ command, node, failure }) => `\`${command}\` on ${node} ${failure}`),
     ),
+    ...counted(hiddenStatements(run), "encrypted"),
     ...uncounted(unsettled),
     ...counted(unmatchedPatterns(run)),
     ...uncounted(

@@ -41,6 +41,7 @@ async function writeShellImages(): Promise<void> {
     { name: "etc/group", content: "root:x:0:\nweb:x:102:\nstaff:x:50:web\n" },
     executable("opt/entry", ENTRY),
     link("bin/entry", "/opt/entry"),
+    link("opt/up", `${"../".repeat(30)}etc`),
     folder("data"),
     folder("srv", { uid: 101, gid: 102 }),
   ]);
@@ -210,3 +211,35 @@ imageTest(
     );
   },
 );
+
+imageTest("an image gets process 1, its limits, an open input and a cgroup, as a container does", (simulate) => {
+  const output = (script: string, keys = {}) =>
+    printed(simulate({ services: { one: shell(script, { restart: "no", entrypoint: [], ...keys }) } }));
+  const identity = `trap "echo term" TERM; kill -9 1; kill 1; echo $PPID $(cat /proc/1/comm) > /proc/1/fd/1`;
+  expect(output(`echo $$; ${identity}`)).toEqual(["1", "term", "0 sh"]);
+  expect(output(identity, { init: true })).toEqual(["term", "1 init"]);
+  const ulimits = { nofile: { soft: 100, hard: 65536 }, core: -1 };
+  expect(output("ulimit -n; ulimit -n 65536; ulimit -n; ulimit -c", { ulimits })).toEqual([
+    "100",
+    "65536",
+    "unlimited",
+  ]);
+  expect([output("cat; echo end"), output("cat; echo end", { stdinOpen: true })]).toEqual([["end"], []]);
+  expect(output("cat /sys/fs/cgroup/cpu.max /opt/up/../version")).toEqual(["max 100000", "1"]);
+  expect(output("echo x > /opt/up/new; cat /etc/new /opt/up/group")).toEqual([
+    "x",
+    "root:x:0:",
+    "web:x:102:",
+    "staff:x:50:web",
+  ]);
+});
+
+imageTest("`test.service` runs through the entry point, with the service's variables and mounts", (simulate) => {
+  writeFileSync(`${project}/note`, "mounted");
+  const api = shell("sleep 100", { env: { B: "api", C: "api" }, mounts: [{ from: "note", to: "/note" }] });
+  const test = { service: "api", env: { C: "test" }, check: "echo $(id -u) $PWD $A $B $C $(cat /note)" };
+  const output = (keys: object) => printed(simulate({ services: { api }, test: { ...test, ...keys }, duration: "9s" }));
+  expect(output({})).toEqual(["101 /srv image api test mounted"]);
+  expect(output({ entrypoint: [], workdir: "/" })).toEqual(["0 / image api test mounted"]);
+  expect(() => output({ service: "apy" })).toThrow("there is no service");
+});

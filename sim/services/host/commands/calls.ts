@@ -33,6 +33,8 @@ const PACE_NS = { least: ms(100), perSystemCall: ms(0.1) };
 export class CommandCalls {
   /** The JUnit tests that passed, and one for each command that passed without a report. */
   evidence = 0;
+  /** The first call of a suite has failed before it contacted a service, so repeating it would show nothing. */
+  cannotStart = false;
   readonly #run: RunningServices;
   readonly #test: TestCommands;
   readonly #plan: Plan;
@@ -120,7 +122,7 @@ export class CommandCalls {
     else this.#launcher.machine(call.machine).wake(start);
   }
 
-  #finish(call: Call, { error, tests, doubt }: Outcome, { exit, systemCalls, operations }: Ending): void {
+  #finish(call: Call, { error, tests, doubt }: Outcome, { exit, systemCalls, operations, hasSent }: Ending): void {
     const { ctx } = this.#launcher.machine(call.machine);
     const { now } = this.#run.orchestrator;
     this.#calls.delete(call);
@@ -133,12 +135,20 @@ export class CommandCalls {
     if (exit !== undefined || isLate)
       this.#note(call, error === undefined ? "ok" : "error", { error, ignoredStatus, doubt });
     if (exit !== undefined && error !== undefined) this.#suspect(call, error);
+    if (exit !== undefined && error !== undefined && !hasSent) this.#onSilentFailure(call);
     if (error === undefined) this.evidence += tests ?? 1;
     const costNs = Math.max(PACE_NS.least, systemCalls * PACE_NS.perSystemCall);
     if (!this.#test.isPaced) this.#run.orchestrator.holdClient(call.machine, call.startedNs + costNs);
     ctx.complete(call.invoked, error === undefined ? { type: "ok" } : { type: "fail", error: error.message });
     this.#startWaiting(call.machine);
     this.#onEnd();
+  }
+
+  #onSilentFailure({ isFirst }: Call): void {
+    const isAlone = isFirst && this.#launcher.clients === 1 && !this.#test.overlap;
+    if (!isAlone || !this.#plan.checksWithClient || this.#run.orchestrator.hasActiveFaults) return;
+    this.cannotStart = true;
+    this.#run.orchestrator.start(false);
   }
 
   /** The verdict counts such a failure only if no fault preceded it. */

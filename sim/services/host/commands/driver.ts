@@ -138,7 +138,7 @@ export class CommandDriver {
   }
 
   #tryCheck(): void {
-    const { check, checksWithClient, stopsDrivers } = this.#plan;
+    const { check, checksOnce, checksWithClient, stopsDrivers } = this.#plan;
     if (stopsDrivers && !this.#orchestrator.hasActiveFaults) this.#calls.stopAll();
     if (!this.#schedule.begin()) return;
     this.#isEnding = true;
@@ -146,10 +146,16 @@ export class CommandDriver {
     const isOnClient = checksWithClient && this.#run.hasMachine(FIRST_CLIENT) && this.#orchestrator.isUp(FIRST_CLIENT);
     const machine = isOnClient ? FIRST_CLIENT : TEST_MACHINE;
     const iteration = checksWithClient ? this.#calls.takeIteration(FIRST_CLIENT) : undefined;
+    const launch = { stage: "check", machine, iteration } as const;
+    const [once, retried] = [this.#schedule.attempts === 1 ? check.slice(0, checksOnce) : [], check.slice(checksOnce)];
+    const end = (outcome: Outcome, isFinal = this.#calls.cannotStart): void => {
+      this.#report("check", machine, outcome);
+      this.#schedule.onAttemptEnd(outcome.error, isFinal);
+    };
     this.#launcher.machine(machine).wake(() =>
-      this.#inTurn(check, { stage: "check", machine, iteration }, (outcome) => {
-        this.#report("check", machine, outcome);
-        this.#schedule.onAttemptEnd(outcome.error);
+      this.#inTurn(once, launch, (outcome) => {
+        if (outcome.error !== undefined || retried.length === 0) end(outcome, true);
+        else this.#inTurn(retried, launch, end, outcome.tests);
       }),
     );
   }

@@ -7,6 +7,8 @@ export interface FailedTest {
   readonly message: string;
   /** As `file:line`. */
   readonly place: string | undefined;
+  /** A later entry of the same test has passed, as after `gotestsum --rerun-fails`. */
+  readonly hasPassedLater?: true;
 }
 
 export interface JunitReport {
@@ -24,6 +26,9 @@ const PLACE =
 const LIBRARY = /node_modules\/|(site|dist)-packages\/|\/usr\/lib\/|\/gems\/|^Assert\w*\.java$/;
 
 const childrenOf = (element: XmlElement): XmlElement[] => element.children.filter((one) => one instanceof XmlElement);
+
+const problemOf = (test: XmlElement) => childrenOf(test).find(({ name }) => name === "failure" || name === "error");
+const identityOf = ({ attributes: { file, classname, name } }: XmlElement) => JSON.stringify([file, classname, name]);
 
 function casesIn(root: XmlElement): XmlElement[] {
   const found = [root];
@@ -64,9 +69,12 @@ export function readJunit(text: string): JunitReport | undefined {
   }
   if (root === null || !/^testsuites?$/.test(root.name)) return undefined;
   const ran = casesIn(root).filter((one) => !childrenOf(one).some(({ name }) => name === "skipped"));
-  const failures = ran.flatMap((one) => {
-    const problem = childrenOf(one).find(({ name }) => name === "failure" || name === "error");
-    return problem === undefined ? [] : [failedTest(one, problem)];
+  const lastEntries = new Map(ran.map((one) => [identityOf(one), one]));
+  const failures = ran.flatMap((one): FailedTest[] => {
+    const [problem, last] = [problemOf(one), lastEntries.get(identityOf(one)) as XmlElement];
+    if (problem === undefined) return [];
+    const hasPassedLater = last.parent === one.parent && problemOf(last) === undefined;
+    return [{ ...failedTest(one, problem), ...(hasPassedLater && { hasPassedLater }) }];
   });
   return { tests: ran.length, failures };
 }

@@ -97,9 +97,11 @@ export function outcomeOf(command: Command, ending: Ending, ofTraffic?: Doubt): 
   if (exit === undefined) return { error: { message: `${name} was killed`, stack: "" }, tests: undefined };
   const reports = reportsOf(ending);
   const tests = reports.length === 0 ? undefined : reports.reduce((sum, report) => sum + report.tests, 0);
-  const [first, ...others] = reports.flatMap(({ failures }) => failures);
+  const isSuccess = exit.ending.type === "exit" && exit.ending.code === 0;
+  const failed = reports.flatMap(({ failures }) => failures);
+  const [first, ...others] = failed.filter(({ hasPassedLater }) => !(isSuccess && hasPassedLater));
   if (first !== undefined) return { error: errorOfTests([first, ...others]), tests };
-  if (exit.ending.type === "exit" && exit.ending.code === 0) {
+  if (isSuccess) {
     // A test that its runner reports as passed may expect an error, and a recorded operation may have failed.
     const summary = tests || ending.operations > 0 ? "passed" : summaryIn(output);
     return { error: undefined, tests, doubt: summary === "passed" ? undefined : (summary ?? ofTraffic) };

@@ -44,7 +44,8 @@ function withProject(container: Container, root: string, workdir: string): Conta
 function inImage(test: TestCommands, given: Container, workspace: Workspace): Placement {
   const { template } = test;
   const image = imageFor(given, workspace);
-  const container = withProject(given, image.root, settingsOf(image).workdir);
+  const isOwn = test.service === undefined || (test.image ?? test.build) !== undefined;
+  const container = isOwn ? withProject(given, image.root, settingsOf(image).workdir) : given;
   if (template === undefined) return { service: serviceOfTest({ ...test, container }), templates: undefined };
   if (!isInImage(template, given)) {
     const real = workspace.resolve(template);
@@ -60,7 +61,14 @@ function inImage(test: TestCommands, given: Container, workspace: Workspace): Pl
   return { service: serviceOfTest({ ...test, container }), templates };
 }
 
-export function placementOf(test: TestCommands, workspace: Workspace): Placement {
+function withInheritedVariables(test: TestCommands, workspace: Workspace): TestCommands {
+  if (test.inherited === undefined) return test;
+  const layers = [test.inherited, test].flatMap(({ envFile = [], env }) => [workspace.readEnv(envFile), env]);
+  return { ...test, env: Object.assign({}, ...layers), envFile: [] };
+}
+
+export function placementOf(given: TestCommands, workspace: Workspace): Placement {
+  const test = withInheritedVariables(given, workspace);
   const { container } = test;
   try {
     return withMachine(() => (container ? inImage(test, container, workspace) : onMachine(test, workspace)));

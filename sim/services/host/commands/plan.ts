@@ -19,6 +19,8 @@ export interface Plan {
   /** One of these runs at a time, beside the drivers. */
   readonly background: readonly Command[];
   readonly check: readonly Command[];
+  /** How many of the first commands of `check` are a template's, which may be destructive and are never retried. */
+  readonly checksOnce: number;
   /** The drivers are killed before `check`. */
   readonly stopsDrivers: boolean;
   /** There is no `check`, and one more run of `client` takes its place. */
@@ -34,6 +36,7 @@ export function planOfCommands({ setup, client, check }: TestCommands): Plan {
     isSingleton: false,
     background: [],
     check: listOf(check ?? client),
+    checksOnce: 0,
     stopsDrivers: false,
     checksWithClient: check === undefined && client !== undefined,
   };
@@ -56,6 +59,7 @@ export function planOfTemplate(test: TestCommands, { all, folder }: Templates, r
     isSingleton: singleton !== undefined,
     background: drivers.length > 0 ? template.anytime.map(commandOf) : [],
     check: [...ending.map(commandOf), ...listOf(test.check)],
+    checksOnce: ending.length,
     stopsDrivers: ending === template.eventually,
     checksWithClient: false,
   };

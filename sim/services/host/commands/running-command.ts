@@ -19,6 +19,8 @@ export interface Ending {
   /** The real paths of the XML files that it wrote. */
   readonly xmlFiles: readonly string[];
   readonly systemCalls: number;
+  /** It has sent a packet to another machine. */
+  readonly hasSent: boolean;
   /** How many it recorded. */
   readonly operations: number;
 }
@@ -125,6 +127,7 @@ export class RunningCommand {
       output: this.#output,
       xmlFiles: [...this.#xmlFiles],
       systemCalls,
+      hasSent: this.#sockets.size > 0,
       operations: this.#operations.count,
     };
   }

@@ -2,7 +2,7 @@
 import { listenerOn } from "../../../tcp/addresses.ts";
 import { Connection, type KeepAlive, type Segment, type TcpHost } from "../../../tcp/connection.ts";
 import { Buffer } from "../library/buffer.ts";
-import { nodeAt } from "./addresses.ts";
+import { LOOPBACK, nodeAt, resolveHost } from "./addresses.ts";
 import { boot, host } from "../host.ts";
 import { cancelAlarm, MS, queueIo, setAlarm, steadyNs, whenIdle, type Alarm } from "../scheduling/loop.ts";
 import { accepts, ephemeralPort, refuseSegment, sendPacket, transports } from "./packets.ts";
@@ -43,6 +43,8 @@ transports.tcp = (segment: Segment, address) => {
 };
 
 export function openConnection(address: string, port: number): Connection {
+  const target = address === LOOPBACK && !listeners.has(port) ? boot.service?.published?.[port] : undefined;
+  if (target !== undefined) return openConnection(resolveHost(target.host) as string, target.port);
   const localPort = ephemeralPort((one) => listeners.has(one));
   return new Connection(tcpHost, address, { port, localPort, id: Math.floor(host.random() * 2 ** 24) }, "SYN");
 }

@@ -3,12 +3,9 @@ import { host, withRefused } from "../host.ts";
 import { MS, steadyNs } from "./loop.ts";
 import { noteClockRead } from "./tasks.ts";
 
-/** The date at which every run begins: 2025-01-01T00:00:00Z. */
-export const EPOCH_MS = 1_735_689_600_000;
-
 export function nowMs(): number {
   noteClockRead();
-  return EPOCH_MS + Math.floor(host.clock() / MS);
+  return host.clock();
 }
 
 let bootNs = 0;

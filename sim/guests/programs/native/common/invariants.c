@@ -15,7 +15,7 @@ static void check_tasks(void) {
 static void check_processes(void) {
   EACH_PROCESS(process) {
     if (process->state == PROCESS_FREE) continue;
-    ASSERT(process->id >= FIRST_PROCESS_ID && process->id <= shared->last_id);
+    ASSERT(process->id >= first_process_id() && process->id <= shared->last_id);
     ASSERT(process->real_id > 0);
     /* Without a parent, nothing would ever collect it. */
     ASSERT(process->state != PROCESS_ZOMBIE || find_process(process->parent) != NULL);

@@ -48,7 +48,7 @@ enum { SHARED_FD = MAX_DESCRIPTORS, CONTROL_FD, READY_FD, SHIM_FD, VDSO_FD, CARR
 #define MAPPINGS_TOP 0x6f0000000000
 #define STACK_BYTES (8 << 20)
 
-/* What a program sees. The first process has the parent 1, which does not exist. */
+/* What a program sees. Unless the first process is itself process 1, its parent is 1, which does not exist. */
 #define FIRST_PROCESS_ID 7
 #define USER_ID 1000
 
@@ -194,6 +194,20 @@ struct timer {
 #include "disk.h"
 #include "marks.h"
 
+/* Process 1 is only an entry in /proc, or an init that passes signals to the first process, or that process itself. */
+enum init { INIT_ABSENT, INIT_FORWARDS, INIT_IS_FIRST };
+
+/* What OP_SETTINGS has set for a boot. */
+struct settings {
+  enum init init;
+  bool is_stdin_open, has_published_ports;
+  int limit_count;
+  struct given_limit {
+    uint64_t resource;
+    struct limit limit;
+  } limits[RESOURCES];
+};
+
 struct shared {
   /* Virtual time in nanoseconds. */
   int64_t steady, wall;
@@ -225,6 +239,7 @@ struct shared {
   uintptr_t page_bytes;
   uint32_t address;
   char host_name[65];
+  struct settings settings;
   /* Real paths. Programs may write only below the second, which is `disk` in the first. */
   char private_folder[1000], writable_folder[1024];
 
@@ -270,6 +285,7 @@ extern struct shared *shared;
 #define EACH_PIDFD(one) EACH(pidfd, one, pidfds, pidfd_count)
 #define EACH_TIMER(one) EACH(timer, one, timers, timer_count)
 
+static inline int first_process_id(void) { return shared->settings.init == INIT_IS_FIRST ? 1 : FIRST_PROCESS_ID; }
 static inline struct task *current_task(void) { return &shared->tasks[shared->current]; }
 static inline struct process *process_of(const struct task *task) { return &shared->processes[task->process]; }
 static inline struct process *current_process(void) { return process_of(current_task()); }

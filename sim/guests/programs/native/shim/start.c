@@ -122,7 +122,7 @@ static _Noreturn void start_first_process(long *stack) {
   shared->has_filter = true;
   become_first_user();
   long error = execute_first(arguments[0], arguments + 1, arguments + stack[0] + 1);
-  if (current_process()->id != FIRST_PROCESS_ID) fail_probe(arguments[0], error);
+  if (current_process()->id != first_process_id()) fail_probe(arguments[0], error);
   refuse(REFUSED_EXECUTABLE, -error, arguments[0]);
 }
 

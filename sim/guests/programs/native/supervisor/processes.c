@@ -100,7 +100,7 @@ static void reset_machine(const struct message *operation, const char *host_name
   shared->boot_seed = next_random(&shared->random);
   /* A restarted program uses other ports. */
   shared->network.last_port = (uint32_t)random_below(1 << 16);
-  shared->last_id = FIRST_PROCESS_ID - 1;
+  shared->last_id = first_process_id() - 1;
   shared->cycles = shared->system_calls = shared->missing_calls = 0;
   shared->idle_polls = 0;
   shared->has_unusual_clone = shared->has_watched_files = false;
@@ -121,6 +121,7 @@ static void set_limits(struct limit limits[RESOURCES]) {
   limits[RLIMIT_NICE] = limits[RLIMIT_RTPRIO] = (struct limit){0, 0};
   limits[RLIMIT_STACK].soft = STACK_BYTES;
   limits[RLIMIT_CORE].soft = 0;
+  EACH(given_limit, given, settings.limits, settings.limit_count) limits[given->resource] = given->limit;
 }
 
 static void fork_shim(struct task *task, char *texts, const char *limit, uint32_t count, const int streams[3]) {
@@ -147,7 +148,9 @@ int start_process(char *texts, const char *limit, uint32_t argument_count, const
   struct process *process = new_process();
   struct task *task = process == NULL ? NULL : new_task(process, process->id);
   if (task != NULL) {
-    process->parent = 1;
+    /* In a container, a parent outside it has the id 0, and the runtime has used the ids after 1. */
+    process->parent = shared->settings.init == INIT_IS_FIRST ? 0 : 1;
+    shared->last_id = MAX(shared->last_id, FIRST_PROCESS_ID);
     process->group = process->session = process->id;
     set_limits(process->attributes.limits);
     fork_shim(task, texts, limit, argument_count, streams);
@@ -178,7 +181,7 @@ bool is_machine_up(void) { return shared->task_count > 0 || is_idle_machine; }
 
 /* `sh -c` does not pass on a signal, and would end at once. */
 void signal_program(int signal, bool skips_shell, int id) {
-  struct process *first = find_process(id == 0 ? FIRST_PROCESS_ID : id);
+  struct process *first = find_process(id == 0 ? first_process_id() : id);
   if (first == NULL) return;
   bool is_sent = false;
   EACH_PROCESS(child) {
@@ -235,7 +238,7 @@ static void report_killed(const struct process *process, int signal) {
 static void on_exit_of(struct process *process, int status) {
   if (WIFSIGNALED(status)) report_killed(process, WTERMSIG(status));
   if (shared->traces_calls) trace_exit(process, status);
-  if (process->id != FIRST_PROCESS_ID) {
+  if (process->id != first_process_id()) {
     end_probe(process->id, status);
     signal_pidfds(process->id);
     end_process(process, status);

@@ -26,7 +26,8 @@ static int open_pipe(int stream) {
 void open_streams(bool are_separate, int theirs[3]) {
   theirs[2] = open_pipe(STDERR_FILENO);
   theirs[1] = are_separate ? open_pipe(STDOUT_FILENO) : (int)check(fcntl(theirs[2], F_DUPFD_CLOEXEC, 3), "fcntl");
-  theirs[0] = are_separate ? open_pipe(STDIN_FILENO) : (int)check(open("/dev/null", O_RDONLY | O_CLOEXEC), "open");
+  bool has_input = are_separate || shared->settings.is_stdin_open;
+  theirs[0] = has_input ? open_pipe(STDIN_FILENO) : (int)check(open("/dev/null", O_RDONLY | O_CLOEXEC), "open");
 }
 
 static void write_backlog(void) {

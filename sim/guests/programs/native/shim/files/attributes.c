@@ -15,7 +15,9 @@ enum { IO_CLASS_NONE, IO_CLASS_REAL_TIME, IO_CLASS_BEST_EFFORT, IO_CLASS_IDLE };
 
 static struct task *named_task(int id) { return id == 0 ? current_task() : find_task(id); }
 
-int descriptor_limit(void) { return (int)current_process()->attributes.limits[RLIMIT_NOFILE].soft; }
+int descriptor_limit(void) {
+  return (int)MIN(current_process()->attributes.limits[RLIMIT_NOFILE].soft, MAX_DESCRIPTORS);
+}
 
 long sys_prlimit(int id, unsigned resource, const struct limit *wanted, struct limit *before) {
   struct process *process = named_process(id);
@@ -26,8 +28,8 @@ long sys_prlimit(int id, unsigned resource, const struct limit *wanted, struct l
     struct limit limit = *wanted;
     if (limit.soft > limit.hard) return -EINVAL;
     /* A container's hard limit is far higher, so start scripts raise theirs without looking at it. */
-    if (resource == RLIMIT_NOFILE)
-      limit = (struct limit){MIN(limit.soft, MAX_DESCRIPTORS), MIN(limit.hard, MAX_DESCRIPTORS)};
+    uint64_t most = MAX(stored->hard, MAX_DESCRIPTORS);
+    if (resource == RLIMIT_NOFILE) limit = (struct limit){MIN(limit.soft, most), MIN(limit.hard, most)};
     if (limit.hard > stored->hard) return -EPERM;
     *stored = limit;
   }

@@ -76,7 +76,7 @@ static bool is_descriptor_link(struct place *place) {
   const char *rest = parse_number(place->path + strlen("/proc/"), &id);
   if (starts_with(rest, "/task/")) rest = parse_number(rest + strlen("/task/"), &id);
   /* Process 1 has the standard streams of the first process. */
-  const struct task *task = subject_with(id == 1 ? FIRST_PROCESS_ID : id).task;
+  const struct task *task = subject_with(id == 1 ? first_process_id() : id).task;
   if (task == NULL || !starts_with(rest, "/fd/")) return false;
   parse_number(rest + strlen("/fd/"), &fd);
   append_number(copy_text(place->real, "/proc/"), MAX_PATH, (unsigned long)task->real_id);

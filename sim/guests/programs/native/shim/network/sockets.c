@@ -120,12 +120,16 @@ static long set_peer(struct socket *socket, const void *address, socklen_t lengt
   return 0;
 }
 
-/* Returns false if it is left to the simulator, which repeats a SYN that a full queue drops, and terminates TLS. */
+/*
+ * Returns false if it is left to the simulator, which repeats a SYN that a full queue drops, terminates TLS, and
+ * forwards published ports.
+ */
 static bool connect_directly(struct socket *socket) {
   if (!is_local(socket->peer.address)) return false;
   struct socket *listener = receiver_of(SOCKET_STREAM, socket->local, socket->peer);
   if (listener == NULL) {
     if (socket->peer.port == HTTPS_PORT && !is_loopback(socket->peer.address)) return false;
+    if (shared->settings.has_published_ports) return false;
     fail_connection(socket, ECONNREFUSED);
     return true;
   }

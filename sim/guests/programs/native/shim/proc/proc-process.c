@@ -156,7 +156,7 @@ void show_arguments(const long *stack) {
 }
 
 void emit_cmdline(const struct subject *subject) {
-  if (subject->id == 1) emit_bytes("init", sizeof "init");
+  if (subject->id == 1 && first_process_id() != 1) emit_bytes("init", sizeof "init");
   else emit_real(subject, "cmdline");
 }
 
@@ -181,7 +181,7 @@ void emit_limits(const struct subject *subject) {
       {"msgqueue size", "bytes"}, {"nice priority", ""},       {"realtime priority", ""},
       {"realtime timeout", "us"},
   };
-  const struct process *process = subject->id == 1 ? find_process(FIRST_PROCESS_ID) : subject->process;
+  const struct process *process = subject->id == 1 ? find_process(first_process_id()) : subject->process;
   emit("%-25s %-20s %-20s %-10s\n", "Limit", "Soft Limit", "Hard Limit", "Units");
   for (int at = 0; at < RESOURCES; at++) {
     emit("Max %-21s ", names[at][0]);

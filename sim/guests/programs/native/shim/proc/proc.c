@@ -91,7 +91,7 @@ static bool take_prefix(const char **path, const char *prefix) {
 }
 
 struct subject subject_with(int id) {
-  if (id == INIT.id) return (struct subject){&INIT, NULL, id};
+  if (id == INIT.id && id != first_process_id()) return (struct subject){&INIT, NULL, id};
   const struct task *task = find_task(id);
   if (task != NULL) return (struct subject){process_of(task), task, id};
   /* The main thread has ended. */
@@ -244,7 +244,7 @@ static void list_threads(const struct process *process, add_entry *add) {
 
 static void list_machine(const char *folder, add_entry *add) {
   if (folder[0] == '\0') {
-    add_number(add, INIT.id, DT_DIR);
+    if (first_process_id() != INIT.id) add_number(add, INIT.id, DT_DIR);
     EACH_PROCESS(process)
       if (process->state != PROCESS_FREE) add_number(add, process->id, DT_DIR);
   }

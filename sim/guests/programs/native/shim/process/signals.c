@@ -231,13 +231,19 @@ static bool may_signal(const struct process *target, int signal) {
 long sys_kill(int id, int signal) {
   if (signal != 0 && !is_signal(signal)) return -EINVAL;
   const struct process *self = current_process();
+  /* No process in a container can kill or stop its process 1. */
+  bool is_uncatchable = signal == SIGKILL || signal == SIGSTOP;
+  if (id == 1 && shared->settings.init != INIT_ABSENT) {
+    if (is_uncatchable) return 0;
+    id = first_process_id();
+  }
   const struct task *thread = id > 0 ? find_task(id) : NULL;
   if (thread != NULL) id = process_of(thread)->id;
   if (id == INT32_MIN) return -ESRCH;
   long result = -ESRCH;
   EACH_PROCESS(process) {
     bool is_named = id > 0     ? process->id == id
-                    : id == -1 ? process != self
+                    : id == -1 ? process != self && process->id != 1
                                : process->group == (id ? -id : self->group);
     if (process->state == PROCESS_FREE || !is_named) continue;
     bool is_allowed = may_signal(process, signal);

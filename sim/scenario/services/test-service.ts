@@ -1,0 +1,46 @@
+/** Where a test's commands run: in its own image, or with the settings of `test.service`. */
+import { didYouMean } from "../reading/diagnostics.ts";
+import type { Reader } from "../reading/reader.ts";
+import { quote } from "../values/quantities.ts";
+import type { Container, ServiceConfig } from "./config.ts";
+import { containerOf } from "./container.ts";
+import { isServer } from "./kinds.ts";
+import type { TestCommands, TestFile } from "./test-commands.ts";
+
+function serviceNamed(name: string, services: readonly ServiceConfig[], reader: Reader): ServiceConfig | undefined {
+  const [spot, names] = [reader.spotOf("test.service"), services.map((one) => one.name)];
+  // A Compose service whose name is reserved or invalid has been renamed.
+  const service =
+    services.find((one) => one.name === name) ??
+    services.find((one) => one.name === `${name}-service` || one.hosts.includes(name));
+  if (service === undefined)
+    return reader.report(
+      spot,
+      `there is no service ${quote(name)}${didYouMean(name, names)}`,
+      `services: ${names.join(", ")}`,
+    );
+  if (!isServer(service)) return service;
+  return reader.report(spot, `${name} is an installed server, which has no image or variables for the test`);
+}
+
+function merged(base: Container, own: Container): Container {
+  const { image, build } = (own.image ?? own.build) === undefined ? base : own;
+  const { entrypoint = base.entrypoint, user = base.user, workdir = base.workdir } = own;
+  const mounts = [...base.mounts, ...own.mounts];
+  return { image, build, entrypoint, user, workdir, mounts, volumes: base.volumes, ulimits: base.ulimits };
+}
+
+/** The test's own keys override the service's. Without a service, the image's entry point does not apply. */
+export function surroundingsOf(
+  test: TestFile,
+  services: readonly ServiceConfig[],
+  reader: Reader,
+): Pick<TestCommands, "container" | "inherited"> {
+  const service = test.service === undefined ? undefined : serviceNamed(test.service, services, reader);
+  const base = service?.container;
+  const own = containerOf("test", test, reader, service ? base !== undefined : test.service !== undefined);
+  return {
+    container: own && (base ? merged(base, own) : { ...own, entrypoint: own.entrypoint ?? [] }),
+    ...(service && { inherited: { env: service.env, envFile: service.envFile } }),
+  };
+}

@@ -1,0 +1,28 @@
+/** A Compose service's TCP `ports` and `expose`, as a scenario writes them. */
+import { isPort } from "../../scenario/services/ports.ts";
+import { isMap, listOf, textOf, type Fields } from "./values.ts";
+
+/** Media and FTP servers publish thousands. */
+const MAX_RANGE = 100;
+
+function rangeOf(text = ""): number[] {
+  const [first = 0, last = first] = text.split("-").map(Number);
+  if (!isPort(first) || !isPort(last)) return [];
+  return Array.from({ length: Math.min(last - first + 1, MAX_RANGE) }, (_, at) => first + at);
+}
+
+/** Of `[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]`. */
+function longForm(text: string): Fields {
+  const [ports = "", protocol] = text.split("/");
+  const [target, published] = ports.split(":").toReversed();
+  return { target, published, protocol };
+}
+
+export function portsOf({ ports, expose }: Fields): string[] {
+  return [...listOf(ports), ...listOf(expose)].flatMap((one) => {
+    const { target, published, protocol = "tcp" } = isMap(one) ? one : longForm(String(one));
+    const outer = rangeOf(textOf(published));
+    const inner = String(protocol).toLowerCase() === "tcp" ? rangeOf(textOf(target)) : [];
+    return inner.map((port, at) => (outer[at] === undefined ? String(port) : `${outer[at]}:${port}`));
+  });
+}

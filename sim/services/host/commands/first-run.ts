@@ -1,0 +1,63 @@
+/** A suite in `test.service` gets its pace and the scenario's duration from one call without faults. */
+import { interruptibly } from "../../../guests/programs/interrupts.ts";
+import { ms, seconds } from "../../../kernel/time.ts";
+import { withoutFaults } from "../../../run/rerun.ts";
+import { Run } from "../../../run/run.ts";
+import type { ProcessNote } from "../../../runtime/process.ts";
+import { inputError } from "../../../scenario/reading/diagnostics.ts";
+import { ScenarioDocument } from "../../../scenario/reading/document.ts";
+import type { Override } from "../../../scenario/reading/overrides.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
+import { commandsOf } from "../../../scenario/services/test-commands.ts";
+import { formatDuration } from "../../../scenario/values/quantities.ts";
+
+const LIMIT_NS = seconds(600);
+const STEPS = 20;
+/** Each is as long as this many calls, or longer. The end has room for a call in flight, the last run and its retries. */
+const WORKLOAD = { calls: 3, leastNs: seconds(5) };
+const END = { calls: 4, leastNs: seconds(5) };
+/** A fast suite would otherwise cost its start-up hundreds of times in a run. */
+const PACE_NS = { leastPeriod: ms(500), leastPause: ms(100) };
+
+const setting = (path: string, ns: number): Override => ({ path, value: formatDuration(Math.ceil(ns / 1e8) * 1e8) });
+
+const isDecisive = (note: ProcessNote): boolean =>
+  note.type === "failedJob" || (note.type === "commandEnded" && (note.stage === "client" || note.error !== undefined));
+
+/** 0 if the services never became ready, which the run itself then reports. */
+function timeOfFirstCall(scenario: Scenario): number {
+  const run = new Run(withoutFaults(scenario), { history: false, lean: true });
+  const { supervisor } = run.world;
+  try {
+    interruptibly(() => {
+      while (!supervisor.notes.some(isDecisive) && run.advance(STEPS));
+    });
+    const ended = supervisor.notes.find(isDecisive);
+    if (ended?.type === "commandEnded") return ended.atNs - ended.startedNs;
+    if (ended !== undefined || !supervisor.notes.some(({ type }) => type === "loaded")) return 0;
+    const message = `the test did not end within ${formatDuration(LIMIT_NS)} of virtual time, without faults`;
+    throw inputError(scenario.file, message, "set `duration`, and see what it waits for with `--log-level info`");
+  } finally {
+    supervisor.finish();
+  }
+}
+
+/** None if the scenario has a `duration`. `parse` reads it again with further settings. */
+export function measuredSettings(scenario: Scenario, parse: (more: readonly Override[]) => Scenario): Override[] {
+  const test = commandsOf(scenario.deployment);
+  if (test?.service === undefined || test.client === undefined || scenario.experiment !== undefined) return [];
+  const { yaml } = new ScenarioDocument(scenario.source, scenario.file);
+  const has = (key: string): boolean => yaml.hasIn(["workload", key]);
+  if (yaml.has("duration") || has("script")) return [];
+  const callNs = timeOfFirstCall(parse([setting("duration", LIMIT_NS)]));
+  const { faults, duration, workload } = scenario.world;
+  // Its faults were checked against the default duration.
+  const faultsNs = faults.length > 0 ? duration : 0;
+  const neededNs = workload.from + Math.max(WORKLOAD.leastNs, WORKLOAD.calls * callNs, faultsNs);
+  const untilNs = has("until") ? workload.until : neededNs;
+  return [
+    setting("duration", Math.max(untilNs, faultsNs) + Math.max(END.leastNs, END.calls * callNs)),
+    ...(has("until") ? [] : [setting("workload.until", untilNs)]),
+    ...(test.isPaced ? [] : [setting("workload.think", Math.max(PACE_NS.leastPause, PACE_NS.leastPeriod - callNs))]),
+  ];
+}

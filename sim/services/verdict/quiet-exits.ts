@@ -1,0 +1,24 @@
+/** Services that exited with 0 by themselves, and do not restart. Celery does so after a fatal error. */
+import { formatInstant } from "../../explain/index.ts";
+import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
+import type { ServicesFacts } from "./facts.ts";
+
+function quietExits(run: ServicesFacts): { text: string; isEarly: boolean }[] {
+  const startNs = run.notesOf("passed")[0]?.atNs;
+  if (startNs === undefined) return [];
+  const stops = run.faults.filter(({ fault }) => fault === "stop" || fault === "deploy");
+  return run.downAt(Infinity).flatMap(({ node, exit, life }) => {
+    const { restart, mayFinish } = run.serviceOf(node) ?? {};
+    if (exit === undefined || exit.isCrash || (restart === true && mayFinish !== true)) return [];
+    if (stops.some(({ nodes, untilNs }) => nodes.includes(node) && (untilNs ?? Infinity) > life.fromNs)) return [];
+    return { text: `${node} exited by itself at ${formatInstant(exit.atNs)}`, isEarly: exit.atNs < startNs };
+  });
+}
+
+export const exitsDuringTest = (run: ServicesFacts): UncheckedHarm[] =>
+  quietExits(run).flatMap(({ text, isEarly }) => (isEarly ? [] : { name: "exit", text: `${text}, and stayed down` }));
+
+export const exitsBeforeTest = (run: ServicesFacts): string[] =>
+  quietExits(run).flatMap(({ text, isEarly }) =>
+    isEarly ? `${text}, so the test ran without it. If it is a job, give it \`once: true\`` : [],
+  );
