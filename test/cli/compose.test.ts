@@ -3,8 +3,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
+import { installation } from "../../sim/cli/new/ci/installation.ts";
 import { importCompose } from "../../sim/cli/new/compose/index.ts";
 import { interpolated } from "../../sim/services/compose/interpolate.ts";
+import { portsOf } from "../../sim/services/compose/ports.ts";
 import { wordsOf } from "../../sim/services/compose/values.ts";
 import { folderWith, type Files } from "../guests/compose/support.ts";
 import { programTest } from "../guests/programs/support.ts";
@@ -138,8 +140,9 @@ volumes: { media: }`,
     compose: { files: ["./compose.yaml", "./compose.override.yaml"], without: ["proxy"], unshared: ["media"] },
   });
   expect(scenario.services).toBeUndefined();
-  for (const words of ["proxy mounts the Docker socket", "volume `media`", "pytest tests/e2e", "not call mailer:7000"])
+  for (const words of ["proxy mounts the Docker socket", "volume `media`", "not call mailer:7000"])
     expect(text).toMatch(new RegExp(`^# .*${words}`, "m"));
+  expect(text).toContain("client: pytest tests/e2e");
   expect(text).not.toContain("tests/unit");
   expect(test).toContain('= ["http://web:8000/"];');
   expect(test).toContain('= [["db", 5432]];');
@@ -167,4 +170,51 @@ programTest("the scenario runs as it is written, and does not pass if the servic
   expect(await run()).toMatchObject({ code: 0 });
   writeFileSync(join(cwd, "web/main.js"), server(500));
   expect(await run()).toMatchObject({ code: 1, stdout: expect.stringContaining("returned 500") });
+});
+
+const API = "services: { worker: { build: . }, api: { build: ., ports: ['5005:80'] } }";
+
+test.each<[Files, object]>([
+  [{ Dockerfile: "FROM python\nCOPY . /src\nWORKDIR /src", "tests/e2e/test_a.py": "" }, { client: "pytest tests/e2e" }],
+  [
+    { Dockerfile: 'FROM python\nWORKDIR /src\nENTRYPOINT ["flask"]', "tests/e2e/test_a.py": "" },
+    { entrypoint: [], mounts: [{ from: "./tests", to: "/src/tests" }], client: "pytest tests/e2e" },
+  ],
+  [
+    { Dockerfile: "FROM node\nWORKDIR /a\nCOPY . .", "package.json": '{ "scripts": { "test:e2e": "jest" } }' },
+    { client: "npm run test:e2e" },
+  ],
+  [
+    { Dockerfile: "FROM scratch", "api/api_integration_test.go": "" },
+    { entrypoint: [], mounts: [{ from: "./api", to: "/suite" }], workdir: "/suite", client: ["./suite.test"] },
+  ],
+])("the project's suite runs in the service that is built from it: %#", (files, keys) => {
+  const { scenario } = imported({ "compose.yaml": API, ...files }, "compose.yaml", true);
+  expect(scenario).toHaveProperty("test", { service: "api", ...keys });
+  expect(scenario).not.toHaveProperty("duration");
+});
+
+test("profiles are chosen for the services, and for what the test's own service depends on", () => {
+  const compose = `
+services:
+  api: { image: shop, pid: host, profiles: [local] }
+  mail: { image: mail, profiles: [ci] }
+  e2e: { image: shop, command: pytest -x, depends_on: [api, mail], profiles: [ci] }`;
+  expect(imported({ "compose.yaml": compose }, "compose.yaml", true).scenario).toMatchObject({
+    compose: { profiles: ["local", "ci"], without: ["e2e"] },
+    test: { service: "e2e", client: ["pytest", "-x"] },
+  });
+});
+
+test("ports are read in each of Compose's forms", () => {
+  const ports = [3000, "[::1]:81:80", "127.0.0.1::82", "90-91:70-71/tcp", "53:53/udp", { target: 1, published: "2" }];
+  expect(portsOf({ ports, expose: ["9"] })).toEqual(["3000", "81:80", "82", "90:70", "91:71", "2:1", "9"]);
+});
+
+test.each<[Files, string]>([
+  [{ "package.json": '{ "packageManager": "pnpm@10.0.0+sha1.a" }' }, "pnpm@10.0.0 && pnpm install && pnpm add"],
+  [{ "yarn.lock": "", ".yarnrc.yml": "" }, "corepack yarn install"],
+  [{ "bun.lock": "" }, "bun install"],
+])("CI uses the project's package manager: %#", (files, command) => {
+  expect(installation(folderWith(files)).command).toContain(command);
 });

@@ -1,29 +1,43 @@
 /** An import with `--images`: a scenario that refers to the Compose files. */
 import { sentenceOf, translate } from "../../../services/compose/services.ts";
-import type { Project } from "../../../services/compose/project.ts";
+import type { Project, Service } from "../../../services/compose/project.ts";
 import { listOf } from "../../../services/compose/values.ts";
 import { containerOf } from "./container.ts";
 import { notesOnVariables } from "./installed.ts";
 import { pathsFrom, type Plan } from "./mapped.ts";
+import { ownSuite } from "./own-suite.ts";
+import { profilesNeededBy } from "./profiles.ts";
+import { suitesIn } from "./suites.ts";
 
-export function imagesPlan(project: Project): Plan {
+/** `hasChosen`: the importer has chosen the project's profiles, so the scenario must name them. */
+export function imagesPlan(project: Project, hasChosen: boolean): Plan {
   const root = project.folder;
   const files = project.files.map(pathsFrom(root).written);
-  const impossible = translate({ files }, root).findings.filter(({ severity }) => severity === "unsimulated");
-  const without = [...new Set(impossible.map(({ service }) => service.name))];
-  const { services, findings } = translate({ files, without }, root);
+  const containers = (all: ReadonlyMap<string, Service>) => [...all.values()].map((one) => containerOf(one, project));
+  const suite = ownSuite(suitesIn(root), containers(project.services), containers(project.inactive), root);
+  const needed = suite === undefined ? [] : profilesNeededBy(suite.service, project);
+  const chosen = (hasChosen || needed.length > 0) && { profiles: [...new Set([...project.profiles, ...needed])] };
+  const whole = translate({ files, ...chosen }, root);
+  const impossible = whole.findings.filter(({ severity }) => severity === "unsimulated");
+  const runners = suite?.isRunner === true && whole.project.services.has(suite.service.name) ? [suite] : [];
+  const without = [...new Set([...impossible, ...runners].map(({ service }) => service.name))];
+  const own = impossible.some(({ service }) => service.name === suite?.service.name) ? undefined : suite;
+  const { services, findings } = translate({ files, ...chosen, without, testService: own?.service.name }, root);
   const unshared = findings.flatMap(({ volume, severity }) => (severity === "warning" ? [] : (volume ?? [])));
-  const settings = { ...(without.length > 0 && { without }), ...(unshared.length > 0 && { unshared }) };
+  const settings = { ...chosen, ...(without.length > 0 && { without }), ...(unshared.length > 0 && { unshared }) };
   const written = files.length === 1 ? files[0] : files;
-  const inactive = [...project.inactive.values()].map(({ name, fields }) => {
+  const unused = [...whole.project.inactive.values()].filter(({ name }) => name !== own?.service.name);
+  const inactive = unused.map(({ name, fields }) => {
     return `${name} does not run unless \`compose.profiles\` has ${listOf(fields["profiles"]).join(" or ")}.`;
   });
   return {
     root,
     keys: { compose: Object.keys(settings).length === 0 ? written : { files: written, ...settings } },
-    called: [...services.keys()].map((service) => containerOf(service, project)),
+    test: own?.test,
+    called: [...services].flatMap(([service, keys]) => ("testOnly" in keys ? [] : containerOf(service, project))),
     notes: [
       ...notesOnVariables(project),
+      ...(own?.notes ?? []),
       ...inactive,
       ...impossible.map((one) => `${sentenceOf(one)}, so it is left out.`),
       ...findings.map((one) =>

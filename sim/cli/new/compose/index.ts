@@ -1,5 +1,5 @@
 /** `splitbrain new services --from compose.yaml`: a scenario and a first test for an existing project. */
-import { basename, dirname, resolve } from "node:path";
+import { basename, dirname, relative, resolve, sep } from "node:path";
 import { Document, isMap, isScalar, visit } from "yaml";
 import { kindAt } from "../../../services/compose/files.ts";
 import { filesIn, readProject, USUAL_FILES } from "../../../services/compose/project.ts";
@@ -13,6 +13,7 @@ import { imagesPlan } from "./images.ts";
 import { installedPlan } from "./installed.ts";
 import { pathsFrom, type Mapped, type Plan } from "./mapped.ts";
 import { mayListenOn } from "./mentions.ts";
+import { firstProfiles } from "./profiles.ts";
 import { suitesIn } from "./suites.ts";
 
 export interface Imported {
@@ -37,17 +38,24 @@ function filesOf(path: string, hasImages: boolean): string[] {
 }
 
 export function importCompose(path: string, name: string, out: string, hasImages = false): Imported {
-  const project = readProject({ paths: filesOf(path, hasImages) });
-  const plan = hasImages ? imagesPlan(project) : installedPlan(project, path);
+  const paths = filesOf(path, hasImages);
+  const profiles = firstProfiles(readProject({ paths }));
+  const project = readProject({ paths, profiles });
+  const plan = hasImages ? imagesPlan(project, profiles !== undefined) : installedPlan(project, path);
   const { endpoints, unused } = endpointsOf(plan);
-  const notes = [
-    ...plan.notes,
-    ...unused.map(
-      (address) => `The test does not call ${address}, because that service's files do not mention the port.`,
-    ),
+  const first = pathsFrom(plan.root).written(resolve(out, `${name}.sim.ts`));
+  const ofFirstTest = [
     ...(endpoints.size === 0 ? [`No service has a port, so ${name}.sim.ts checks nothing until you add to it.`] : []),
-    ...suitesIn(plan.root).map(
-      (command) => `To run the project's own tests, write \`test: { client: ${JSON.stringify(command)} }\`.`,
+    ...suitesIn(plan.root)
+      .map((suite) => JSON.stringify(suite.command(relative(plan.root, suite.folder).replaceAll(sep, "/"))))
+      .map((command) => `To run the project's own tests, write \`test: { client: ${command} }\`.`),
+  ];
+  const notes = [
+    ...(profiles ?? []).map((profile) => `Every service has a profile, so the scenario uses \`${profile}\`.`),
+    ...plan.notes,
+    ...(plan.test ? [`To check only that each service responds, write \`test: ${first}\`.`] : ofFirstTest),
+    ...unused.map(
+      (address) => `${name}.sim.ts does not call ${address}, because that service's files do not mention the port.`,
     ),
   ];
   const folder = pathsFrom(resolve(out)).written(plan.root);
@@ -56,9 +64,9 @@ export function importCompose(path: string, name: string, out: string, hasImages
     name: `The services of ${basename(project.files[0] ?? path)}`,
     ...(folder !== "." && { folder }),
     ...plan.keys,
-    test: pathsFrom(plan.root).written(resolve(out, `${name}.sim.ts`)),
-    duration: "20s",
-    workload: { clients: 2, rate: "2/s" },
+    ...(plan.test
+      ? { date: "today", test: plan.test }
+      : { test: first, duration: "20s", workload: { clients: 2, rate: "2/s" } }),
   };
   const named = (pick: (one: Mapped) => readonly string[] | undefined): string[] =>
     [...plan.services].flatMap(([service, one]) => pick(one)?.map((note) => `${service}: ${note}`) ?? []);

@@ -17,6 +17,8 @@ export interface Plan {
   readonly root: string;
   /** Its `services` or `compose`. */
   readonly keys: Fields;
+  /** Set if the project's own suite can run in one of its services. */
+  readonly test?: Fields | undefined;
   /** Those that the first test may call. */
   readonly called: readonly Container[];
   readonly notes: readonly string[];

@@ -1,0 +1,117 @@
+/** The `test` that runs a project's own suite in one of its services. */
+import { join, posix, relative, sep } from "node:path";
+import { isFile, readSource } from "../../../services/compose/files.ts";
+import type { Service } from "../../../services/compose/project.ts";
+import { listOf, type Fields } from "../../../services/compose/values.ts";
+import { shellQuoted } from "../../program.ts";
+import { imageName, type Container } from "./container.ts";
+import { pathsFrom } from "./mapped.ts";
+import { namesIn, type Suite } from "./suites.ts";
+
+export interface OwnSuite {
+  readonly service: Service;
+  /** The service exists only to run tests. */
+  readonly isRunner: boolean;
+  readonly test: Fields;
+  readonly notes: readonly string[];
+}
+
+const RUNNER = /\b(pytest|rspec|phpunit|jest|vitest|mocha|go test|node --test|(npm|pnpm|yarn)( run)? (test|e2e))\b/;
+const LANGUAGE_IMAGE = /^(python|node|ruby|php|nginx|golang)$/;
+const GO_PROGRAM = "suite.test";
+
+/** Undefined unless `path` is in `folder`. */
+function below(folder: string, path: string): string | undefined {
+  const found = relative(folder, path).replaceAll(sep, "/");
+  return /^\.\.(\/|$)/.test(found) ? undefined : found;
+}
+
+/** Where the container has a folder of the project. */
+function targetOf(folder: string, { mounts }: Container): string | undefined {
+  const mount = mounts.findLast(({ source }) => below(source, folder) !== undefined);
+  return mount && posix.join(mount.target, below(mount.source, folder) as string);
+}
+
+const hasPorts = ({ service }: Container): boolean => listOf(service.fields["ports"]).length > 0;
+
+/** One that has the suite's files comes first, then one whose build context has them, and a server before a worker. */
+function containerFor({ folder, language }: Suite, all: readonly Container[]): Container | undefined {
+  const rankOf = (one: Container): number => {
+    if (language !== "go" && LANGUAGE_IMAGE.test(imageName(one)) && imageName(one) !== language) return 0;
+    const isInContext = one.context !== undefined && below(one.context, folder) !== undefined;
+    const rank = targetOf(folder, one) !== undefined ? 4 : isInContext ? 2 : 0;
+    return rank && rank + Number(hasPorts(one));
+  };
+  return all.filter((one) => rankOf(one) > 0).toSorted((a, b) => rankOf(b) - rankOf(a))[0];
+}
+
+/** An image seldom has Go's compiler, and a static program runs in any image. */
+function goSuite({ folder }: Suite, root: string): Pick<OwnSuite, "test" | "notes"> {
+  const from = pathsFrom(root).written(folder);
+  const sources = namesIn(folder).filter((name) => name.endsWith("_test.go"));
+  const tags = sources.flatMap(
+    (name) => /^\/\/go:build (\w+)\s*$/m.exec(readSource(join(folder, name)).text)?.[1] ?? [],
+  );
+  const flag = tags.length === 0 ? "" : ` -tags ${[...new Set(tags)].join(",")}`;
+  return {
+    test: { entrypoint: [], mounts: [{ from, to: "/suite" }], workdir: "/suite", client: [`./${GO_PROGRAM}`] },
+    notes: [
+      `Compile the suite first: \`(cd ${shellQuoted(from)} && CGO_ENABLED=0 go test -c${flag} -o ${GO_PROGRAM})\`.`,
+    ],
+  };
+}
+
+/** A Dockerfile or its .dockerignore often leaves the tests out. Their top folder also has what they import. */
+function testFolders({ folder }: Suite, container: Container): string[] {
+  const { context, image, mounts } = container;
+  const isBound = targetOf(folder, { ...container, mounts: mounts.slice(image.mounts.length) }) !== undefined;
+  const path = context === undefined || isBound ? undefined : below(context, folder);
+  if (context === undefined || path === undefined) return [];
+  if (targetOf(folder, container) !== undefined && !isFile(join(context, ".dockerignore"))) return [];
+  const isTests = (name: string): boolean => /^(tests?|__tests__|spec|e2e)$/.test(name);
+  // A mount of a package's own folder would hide its node_modules.
+  if (isFile(join(folder, "package.json")))
+    return namesIn(folder).flatMap((name) => (isTests(name) ? join(folder, name) : []));
+  const names = path.split("/");
+  return [join(context, ...names.slice(0, names.findIndex(isTests) + 1 || undefined))];
+}
+
+function scriptedSuite(suite: Suite, container: Container, root: string): Pick<OwnSuite, "test" | "notes"> {
+  const { workdir, context = root, entrypoint, command, service } = container;
+  const placeOf = (path: string) => targetOf(path, container) ?? posix.join(workdir, below(context, path) ?? "");
+  const mounts = testFolders(suite, container).map((path) => ({
+    from: pathsFrom(root).written(path),
+    to: placeOf(path),
+  }));
+  // An entry script runs its arguments. Any other entry point is the server itself.
+  const isWrapper = command.length > 0 && /entry|\.sh\b|tini|dumb-init/.test(entrypoint.join(" "));
+  const test = {
+    ...(entrypoint.length > 0 && !isWrapper && { entrypoint: [] }),
+    ...(mounts.length > 0 && { mounts }),
+    client: suite.command(below(workdir, placeOf(suite.folder)) ?? placeOf(suite.folder)),
+  };
+  return { test, notes: [`The suite runs in the image of ${service.name}, which must have the test runner.`] };
+}
+
+/** `inactive` has the services whose profiles are not active. */
+export function ownSuite(
+  suites: readonly Suite[],
+  active: readonly Container[],
+  inactive: readonly Container[],
+  root: string,
+): OwnSuite | undefined {
+  const wordsOf = ({ entrypoint, command }: Container): string[] => [...entrypoint, ...command];
+  const runner = [...active, ...inactive].find((one) => RUNNER.test(wordsOf(one).join(" ")) && !hasPorts(one));
+  if (runner !== undefined && active.some((one) => one !== runner)) {
+    const { service, command, entrypoint } = runner;
+    const words = command.length > 0 ? { client: command } : { entrypoint: [], client: entrypoint };
+    return { service, isRunner: true, test: { service: service.name, ...words }, notes: [] };
+  }
+  for (const suite of suites) {
+    const container = containerFor(suite, active);
+    if (container === undefined) continue;
+    const { test, notes } = suite.language === "go" ? goSuite(suite, root) : scriptedSuite(suite, container, root);
+    return { service: container.service, isRunner: false, test: { service: container.service.name, ...test }, notes };
+  }
+  return undefined;
+}
