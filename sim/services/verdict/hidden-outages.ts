@@ -25,6 +25,8 @@ function byEndpoint(run: ServicesFacts): Map<string, RequestRecord[]> {
 export function failingEndpoints(run: ServicesFacts): UncheckedHarm[] {
   const { calls } = run;
   if (run.hasOperations || calls.firstFaultNs === Infinity) return [];
+  // A circuit breaker may rightly stay open for a while.
+  const limitNs = calls.lastFaultEndNs + Math.min(run.scenario.deployment?.recoversWithinNs ?? 0, WAIT.hopelessNs);
   for (const [endpoint, requests] of byEndpoint(run)) {
     const isServed = ({ status = 0 }: RequestRecord): boolean => status < 500;
     const errors = requests.slice(requests.findLastIndex(isServed) + 1);
@@ -33,7 +35,7 @@ export function failingEndpoints(run: ServicesFacts): UncheckedHarm[] {
     const early = requests.filter(({ sentNs }) => sentNs < calls.firstFaultNs - WAIT.hangNs);
     if (late.length < MIN_ERRORS || errors.length === requests.length || !early.every(isServed)) continue;
     const [first, last] = [errors[0], errors.at(-1)] as [RequestRecord, RequestRecord];
-    if (!calls.isCalmAt(last.sentNs)) continue;
+    if (last.sentNs < limitNs || !calls.isCalmAt(last.sentNs)) continue;
     const isBetween = (ns: number): boolean => (late[0] as RequestRecord).sentNs <= ns && ns < last.sentNs;
     if (!calls.all.some(({ outcome, fromNs }) => outcome === "ok" && isBetween(fromNs))) continue;
     const count = `all ${countOf(errors.length, "request")} since ${formatInstant(first.sentNs)}`;

@@ -63,6 +63,14 @@ test.each([
   expect({ verdict, unchecked, warnings }).toEqual({ verdict: "pass" });
 });
 
+test("an endpoint may fail for a few seconds if `recovers` allows that", () => {
+  const services = { db, api: { run: "breaker.mjs", env: { BUG: "1" } } };
+  const namesWith = (within: string) =>
+    simulate({ ...base, ...kill("db"), services, expect: { recovers: { within } } }).unchecked?.map(({ name }) => name);
+  expect(namesWith("3s")).toContain("endpoints");
+  expect(namesWith("60s")).not.toContain("endpoints");
+});
+
 test("a report notes an instance that nothing used after its restart", () => {
   const scenario = { ...base, ...kill("api-1"), ...recovers, services: { api: { ...db, count: 2 } } };
   expect(simulate({ ...scenario, test: "failover.mjs" }).notes).toEqual([
