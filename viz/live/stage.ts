@@ -152,6 +152,8 @@ export class Stage {
       this.#drag = { slot, at };
       this.show();
     });
+    // Despite `touch-action`, Chromium turns a quick drag into a fling, and the next tap only stops that fling.
+    button.addEventListener("touchmove", (event) => wasDragged && event.preventDefault(), { passive: false });
     button.addEventListener("pointerup", release);
     button.addEventListener("pointercancel", release);
     // A click by keyboard has no detail.
