@@ -24,6 +24,7 @@ import "./live/page.css";
 import "./live/stage.css";
 import { countOf } from "../sim/explain/units.ts";
 import type { TraceHeader } from "../sim/trace/event.ts";
+import { SERVICES } from "../sim/trace/service-names.ts";
 import { addressBeside, besideIn, partsOf } from "./compare/address.ts";
 import { h } from "./dom.ts";
 import { save } from "./download.ts";
@@ -174,8 +175,8 @@ const hasExperiment = (source: string): boolean => /(^|[{,]\s*)"?experiment"?:/m
 function experimentOf(header: TraceHeader, origin: Origin, wanted: Wanted): (() => void) | undefined {
   if (origin.type === "run" && (wanted.type === "bundled" || wanted.type === "scenario"))
     return hasExperiment(origin.source) ? () => go({ type: "experiment", of: wanted }) : undefined;
-  const { experiment } = header;
-  if (experiment === undefined || againOf(header, wanted) === undefined) return undefined;
+  const { experiment, protocol } = header;
+  if (experiment === undefined || protocol === SERVICES || againOf(header, wanted) === undefined) return undefined;
   return async () =>
     go({ type: "experiment", of: { type: "scenario", packed: await pack(experiment), seed: undefined } });
 }

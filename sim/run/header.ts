@@ -7,9 +7,9 @@ import { VERSION } from "../version.ts";
 import { outsiders } from "../world/endpoints.ts";
 
 export function headerOf(scenario: Scenario): TraceHeader {
-  const { experiment, deployment } = scenario;
-  // It is for the browser, which cannot run services. A cell's own file may have an `experiment` with only `stop`.
-  const isCell = experiment && !deployment && (experiment.axes.length > 0 || experiment.repeat !== undefined);
+  const { experiment } = scenario;
+  // A cell's own file may have an `experiment` with only `stop`.
+  const isCell = experiment && (experiment.axes.length > 0 || experiment.repeat !== undefined);
   return {
     version: TRACE_VERSION,
     program: VERSION,
