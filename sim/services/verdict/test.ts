@@ -149,6 +149,9 @@ function gapInCalls(run: ServicesFacts, invoked: number, succeeded: number): str
   if (invoked === 0) return "It was never called.";
   if (succeeded === 0) return `0 of ${countOf(invoked, "call")} succeeded.${commonestError(all)}`;
   if (!failMostlyWithoutFault) return undefined;
+  // Faults may cover all but the last few calls, which `recovers` judges. Successes during a fault are evidence too.
+  const served = all.filter(({ outcome, isAdded }) => outcome === "ok" && !isAdded).length;
+  if (run.waitsForRecovery && run.calls.mayRecoverSlowly && served > failures.length) return undefined;
   const share = `${formatCount(failures.length)} of the ${countOf(faultFree.length, "call")}`;
   return `${share} that ran while no fault was active failed.${commonestError(failures)}${run.waitsForRecovery || !run.calls.mayRecoverSlowly ? "" : SLOW_RECOVERY}`;
 }

@@ -12,6 +12,7 @@ const programs = {
       if (BUG && isOpen) throw new Error("the breaker is open");
       await call("db").catch((error) => { isOpen = true; throw error; });
     });`,
+  seats: `let left = 8; serve(() => assert(left-- > 0));`,
   audit: `serve(() => call(BUG ? "db:81" : "db").catch(() => {}));`,
   lock: `if (BUG && fs.existsSync("lock")) await sleep(1e6);
     fs.writeFileSync("lock", "");
@@ -69,6 +70,13 @@ test("an endpoint may fail for a few seconds if `recovers` allows that", () => {
     simulate({ ...base, ...kill("db"), services, expect: { recovers: { within } } }).unchecked?.map(({ name }) => name);
   expect(namesWith("3s")).toContain("endpoints");
   expect(namesWith("60s")).not.toContain("endpoints");
+});
+
+test("calls that succeeded during a fault are evidence, if the service sells out after it", () => {
+  const script = [1, 2, 3, 4, 5, 6, 7, 8, 20, 21, 22, 23].map((step) => ({ at: `${step * 300}ms`, client: "c1" }));
+  const services = { db, api: { run: "seats.mjs" } };
+  const { verdicts } = simulate({ ...base, ...kill("db", "200ms"), ...recovers, services, workload: { script } });
+  expect(verdicts).toEqual({ client: "pass" });
 });
 
 test("a report notes an instance that nothing used after its restart", () => {
