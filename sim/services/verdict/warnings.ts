@@ -112,6 +112,9 @@ function warningsOfTest({ notes, calls, hasOperations, caught }: ServicesFacts):
   return [
     ...counted(about(uncaught, `the test did not catch ${countOf(uncaught.length, "error")}; first`), "uncaught"),
     ...counted(leaderless, "leaderless"),
+    ...notesOf(notes, "failedAction").flatMap(({ name, failure }) =>
+      counted([`\`actions.${name}\` ${summaryOf({ message: failure, stack: "" })}`], `action ${name}`),
+    ),
     ...uncounted(about(caught, `the test caught ${countOf(caught.length, "failed assertion")}; first`)),
     ...counted(about(early, `${countOf(earlyCount, "call")} failed before any fault; most often`), "early calls"),
     ...counted(hung === 0 ? [] : [`${countOf(hung, "call")} of \`client\` never returned`], "hung calls"),
