@@ -274,7 +274,9 @@ export class Run {
     this.#operations = undefined;
     const seen = this.#options.history === false ? undefined : this.#history;
     const sampleOf = this.#metrics.sampleOf.bind(this.#metrics);
-    return { result, levels, sampleOf, events: seen ?? [], get history() { return seen?.events ?? []; } };
+    const outcome = { result, levels, sampleOf, events: seen ?? [], get history() { return seen?.events ?? []; } };
+    // The outcomes of two identical runs must compare as equal, and two functions never do.
+    return Object.defineProperty(outcome, "sampleOf", { enumerable: false });
   }
 
   get #ending(): Ending {
