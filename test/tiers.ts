@@ -8,19 +8,22 @@ interface Group {
 }
 
 /** Files that take more than about five CPU seconds, and whose feature also has a test in `npm test`. */
-export const LONG = Object.entries({
-  alerts: "hunt",
-  campaign: "arbitraries fair first-protocols pool swarm",
-  check: "drawn-texts fast lattice verified views",
-  cli: "budgets five-regions hunt hunt-mutants hunt-resume hunt-swarm output-paths shrink-message stand-alone stored-journals watch",
-  explore: "agreement",
-  metrics: "recount",
-  protocols: "mutants questions causal-store/visibility epaxos/adversary workflow/questions",
-  readme: "commands",
-  scenario: "boundaries drawn-texts incident",
-  viz: "live/replay survey",
-  wording: "garbled",
-}).flatMap(([folder, names]) => names.split(" ").map((name) => `test/${folder}/${name}.test.ts`));
+export const LONG = `
+  alerts/hunt campaign/arbitraries campaign/deeds campaign/fair campaign/first-protocols campaign/pool campaign/shrink
+  campaign/swarm check/arbitrary-replies check/drawn-texts check/failing-end check/fast check/lattice check/minimise
+  check/pending check/reported-versions check/verified check/views cli/budgets cli/explain-blame cli/explain-path
+  cli/five-regions cli/hunt cli/hunt-mutants cli/hunt-resume cli/hunt-swarm cli/hunt-unfinished cli/lost cli/merge
+  cli/output-paths cli/shrink-message cli/stand-alone cli/stored-journals cli/watch explore/agreement
+  guests/services/evidence guests/services/portable metrics/published metrics/recount
+  protocols/causal-store/visibility protocols/epaxos/adversary protocols/kafka/questions protocols/mutants
+  protocols/primary-backup/questions protocols/primary-backup/replication protocols/questions
+  protocols/quorum-store/published protocols/scenarios protocols/workflow/questions readme/commands
+  scenario/arbitrary-replies scenario/boundaries scenario/drawn-texts scenario/incident scenario/random
+  viz/live/replay viz/survey wording/garbled
+`
+  .trim()
+  .split(/\s+/)
+  .map((name) => `test/${name}.test.ts`);
 
 const GROUPS: readonly Group[] = [
   { reason: "need Chromium", has: (_, source) => /[bB]rowserTest\b/.test(source) },

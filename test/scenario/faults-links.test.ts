@@ -62,7 +62,8 @@ describe("the faults of links", () => {
 
   it("who may strike clients says so itself, and the message names them", () => {
     const hints = scenarioHints("crash: c1");
-    const names = "partition, isolate, block, bridge, slow, flaky, duplicate, corrupt, burst, clog, reset and hold";
+    const names = "partition, isolate, block, bridge, slow, flaky, duplicate, corrupt, burst, clog, reset, hold, " +
+      "dropMessage and delayMessage";
     expect(hints).toEqual([`only ${names} can target clients`]);
   });
 });
