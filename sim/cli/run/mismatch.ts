@@ -9,8 +9,7 @@ const MAX_LENGTH = 200;
 const CAUSES =
   "A program probably reads something of the real machine, such as a file that changes or a hardware random number.";
 
-const RDRAND =
-  " This processor cannot hide RDRAND from programs. For OpenSSL, BoringSSL and AWS-LC, add OPENSSL_ia32cap=~0x4000000000000000:~0x40000 to the service's `env`.";
+const RDRAND = " This processor cannot hide RDRAND and RDSEED from a program that uses them directly.";
 
 /** Hiding it takes a processor that traps `cpuid`, which most of AMD's do not. */
 const showsRdrand = (cpuinfo: string): boolean => /\brdrand\b/.test(cpuinfo) && !/\bcpuid_fault\b/.test(cpuinfo);

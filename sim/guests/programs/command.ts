@@ -45,6 +45,8 @@ export function machineVariables({ service, ctx }: Instance): Variables {
   return {
     // Python buffers its output to a pipe, and a kill would lose it.
     PYTHONUNBUFFERED: "1",
+    // Hides RDRAND and RDSEED from OpenSSL, BoringSSL and AWS-LC, also on a processor that cannot trap `cpuid`.
+    OPENSSL_ia32cap: "~0x4000000000000000:~0x40000",
     HOSTNAME: ctx.self,
     SPLITBRAIN_INDEX: String(instances.indexOf(ctx.self) + 1),
     SPLITBRAIN_ADDRESS: addressFor(ctx.self, ctx.nodes),
