@@ -47,6 +47,9 @@ programTest("a slow suite is no outage, and a worker that has exited qualifies t
   const result = simulate({ client: bash("ask get a; sleep 10") }, { services, duration: "40s" });
   expect([result.verdict, result.metrics["unavailable.totalNs"]]).toEqual(["pass", 0]);
   expect(JSON.stringify(result)).toContain("worker exited by itself at 7.0");
+  const early = { ...services, worker: { command: "sleep 1.5", restart: "no" } };
+  const { warnings } = simulate({ client: bash("ask get a") }, { services: early, duration: "6s" });
+  expect(String(warnings)).toMatch(/worker exited by itself at 1.5.*ran without it/);
 });
 
 programTest("a template's last commands run once", () => {

@@ -42,7 +42,7 @@ function textOf(path: string): string {
 }
 
 /** A report may also be printed, as `node --test --test-reporter=junit` does. */
-function reportsOf({ xmlFiles, output }: Ending): JunitReport[] {
+function reportsOf({ xmlFiles, output }: Pick<Ending, "xmlFiles" | "output">): JunitReport[] {
   const first = output.findIndex((line) => /^(<\?xml.*\?>)?<testsuites?\b/.test(line));
   const last = output.findLastIndex((line) => /<\/testsuites?>$/.test(line));
   const printed = first < 0 ? "" : output.slice(first, last + 1).join("\n");
@@ -91,7 +91,7 @@ function placeAround(output: readonly string[], at: number): string | undefined 
 }
 
 /** A failed test in a report counts even after an exit with 0, which `pytest | tee log` always has. */
-export function outcomeOf(command: Command, ending: Ending, ofTraffic?: Doubt): Outcome {
+export function outcomeOf(command: Command, ending: Omit<Ending, "hasSent">, ofTraffic?: Doubt): Outcome {
   const { exit, output } = ending;
   const name = `\`${commandText(command)}\``;
   if (exit === undefined) return { error: { message: `${name} was killed`, stack: "" }, tests: undefined };
