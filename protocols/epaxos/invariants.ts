@@ -2,9 +2,10 @@
 import { equal, SortedMap } from "../../sim/protocol.ts";
 import type { Invariant, NodeId, View } from "../../sim/protocol.ts";
 import { describeCommand } from "../multi-paxos/index.ts";
+import { majorityOf } from "./context.ts";
 import { conflict, conflictsIn, describeDeps, difference, includes, withCommand } from "./dependencies.ts";
 import type { Id, KeyIndex } from "./dependencies.ts";
-import type { Decision, Shown } from "./state.ts";
+import type { Decision, Instance, Shown } from "./state.ts";
 
 function newlyCommitted(node: NodeId, view: View<Shown>): (readonly [Id, Decision])[] {
   const changes = view.shown(node)!.instances.changes(view.before(node)?.instances ?? SortedMap.of());
@@ -22,6 +23,8 @@ function findCommit(id: Id, view: View<Shown>, matches: (value: Decision) => boo
 const describe = ({ command, deps }: Decision): string =>
   describeCommand(command) + (command === null ? "" : ` with dependencies ${describeDeps(deps)}`);
 
+const differ = (a: Decision, b: Decision): boolean => !equal(a.command, b.command) || !equal(a.deps, b.deps);
+
 const agreement: Invariant<Shown, null> = {
   name: "agreement",
   summary: "All nodes commit the same command and the same dependencies for an instance.",
@@ -29,7 +32,7 @@ const agreement: Invariant<Shown, null> = {
   begin: () => null,
   onChange(_, node, view) {
     for (const [id, own] of newlyCommitted(node, view)) {
-      const found = findCommit(id, view, ({ command, deps }) => !equal(command, own.command) || !equal(deps, own.deps));
+      const found = findCommit(id, view, (value) => differ(value, own));
       if (found === undefined) continue;
       const [other, value] = found;
       const message = `${node} committed ${id} as ${describe(own)}, but ${other} had committed it as ${describe(value)}`;
@@ -64,4 +67,34 @@ const visibility: Invariant<Shown, { readonly checked: Set<Id>; byKey: KeyIndex 
   },
 };
 
-export const invariants = [agreement, visibility];
+/** A node that has committed with an `acceptedBallot` of 0 may only have learned the outcome. */
+const hasVoted = ({ phase, acceptedBallot }: Instance): boolean => phase === "accepted" || acceptedBallot > 0;
+
+/** P2 in Lamport's "Paxos Made Simple". It fails even if no node has learned that the first value was chosen. */
+const chosenValueKept: Invariant<Shown, null> = {
+  name: "later ballots keep a chosen value",
+  summary: "Once a majority has accepted a value in one ballot, no node accepts another in a higher ballot.",
+  fields: ["instances"],
+  begin: () => null,
+  onChange(_, node, view) {
+    const earlier = view.before(node)?.instances ?? SortedMap.of<Id, Instance>();
+    for (const { key: id, before, after } of view.shown(node)!.instances.changes(earlier)) {
+      if (after?.phase !== "accepted" || after.acceptedBallot <= (before?.acceptedBallot ?? 0)) continue;
+      const votersByBallot = new Map<number, NodeId[]>();
+      for (const voter of view.nodes) {
+        const vote = voter === node ? before : view.shown(voter)?.instances.get(id);
+        if (!vote || !hasVoted(vote) || vote.acceptedBallot >= after.acceptedBallot || !differ(vote, after)) continue;
+        const voters = [...(votersByBallot.get(vote.acceptedBallot) ?? []), voter];
+        votersByBallot.set(vote.acceptedBallot, voters);
+        if (voters.length < majorityOf(view.nodes.length)) continue;
+        const message =
+          `${node} accepted ${id} as ${describe(after)} in ballot ${after.acceptedBallot}, ` +
+          `but a majority (${voters.join(", ")}) had accepted it as ${describe(vote)} in ballot ${vote.acceptedBallot}`;
+        return { message, nodes: [...new Set([...voters, node])] };
+      }
+    }
+    return undefined;
+  },
+};
+
+export const invariants = [agreement, visibility, chosenValueKept];
