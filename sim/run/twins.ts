@@ -1,8 +1,16 @@
 /** Warns if a run with twins tested less than it seems to. */
+import type { Equivocations } from "../world/observe/equivocations.ts";
 import type { World } from "../world/world.ts";
+
+const SHARED_ADDRESS =
+  "twins share one IP address, so each resets the other's TCP connections unless a partition separates them";
 
 export function twinWarnings({ post: { equivocations }, protocol }: World): string[] {
   if (equivocations === undefined) return [];
+  return [...countWarnings(equivocations, protocol.name), ...(equivocations.usesTcp ? [SHARED_ADDRESS] : [])];
+}
+
+function countWarnings(equivocations: Equivocations, protocol: string): string[] {
   if (equivocations.thrown !== undefined)
     return [`\`twins.equivocations\` is incomplete, because \`twins.claims\` threw ${equivocations.thrown}`];
   if (equivocations.count === 0)
@@ -11,6 +19,6 @@ export function twinWarnings({ post: { equivocations }, protocol }: World): stri
     ];
   if (!equivocations.isEstimate) return [];
   return [
-    `\`twins.equivocations\` is an estimate: ${protocol.name} declares no \`twins.claims\`, so any two different messages of one type count`,
+    `\`twins.equivocations\` is an estimate: ${protocol} declares no \`twins.claims\`, so any two different messages of one type count`,
   ];
 }

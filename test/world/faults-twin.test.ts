@@ -76,6 +76,7 @@ test("an invariant that throws names the instances that it does not see", () => 
   expect(violations[0]?.message).toContain("it may rely on seeing n1 and n1-twin");
 });
 
+const reordered = (m: any) => ({ value: m.value === 1 ? { a: 1, b: 2 } : { b: 2, a: 1 } });
 const bySubject = (m: any) => ({ [m.value]: true });
 test.each([
   ["the same inputs", [], undefined, 0, /no twin equivocated/],
@@ -83,6 +84,9 @@ test.each([
   ["an isolated twin", [...ownClients, { at: "0s", isolate: "n1-twin" }], undefined, 0, /no twin equivocated/],
   ["claims about one subject", ownClients, (m: any) => ({ value: m.value }), 1, /^$/],
   ["claims about different subjects", ownClients, bySubject, 0, /no twin equivocated/],
+  ["claims that are text", ownClients, (m: any): any => `value ${m.value}`, 0, /must return values by subject/],
+  ["claims that contain a Set", ownClients, (m: any) => ({ value: new Set([m.value]) }), 0, /a Set is not plain data/],
+  ["equal claims with reordered keys", ownClients, reordered, 0, /no twin equivocated/],
   ["claims that throw", ownClients, (m: any) => m.no.field, 0, /`twins.claims` threw/],
 ])("equivocations are counted with %s", (_, faults, claims, count, warning) => {
   const { metrics, warnings = [] } = play(
@@ -91,6 +95,27 @@ test.each([
   );
   expect(metrics["twins.equivocations"]).toBe(count);
   expect(warnings.join()).toMatch(warning);
+});
+
+test.each([
+  ["equal", () => "GET /", 0],
+  ["different", (value: unknown) => `GET /${String(value)}`, 1],
+])("TCP segments with %s payloads are compared without their headers", (_, textOf, count) => {
+  const sockets: AnyProtocol = {
+    ...broadcast,
+    onMessage: { SYN() {}, TCP() {} },
+    onRequest: {
+      write(_state, request, ctx) {
+        const header = { port: 80, fromPort: 40_000 + Number(request.value) };
+        ctx.send("n2", { type: "SYN", ...header });
+        ctx.send("n2", { type: "TCP", ...header, text: textOf(request.value) });
+        ctx.reply(request, { type: "ok" });
+      },
+    },
+  };
+  const { metrics, warnings = [] } = play({ faults: [twin, ...ownClients] }, sockets);
+  expect(metrics["twins.equivocations"]).toBe(count);
+  expect(warnings.join()).toContain("resets the other's TCP connections");
 });
 
 test("a twin is in its node's zone, behind the nodes that join", () => {
