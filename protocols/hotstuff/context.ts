@@ -58,7 +58,11 @@ export const toleratedOf = (nodes: number): number => Math.floor((nodes - 1) / 3
 /** Any two quorums of this size share f+1 nodes, and so a correct one. */
 export const safeQuorumOf = (nodes: number): number => Math.ceil((nodes + toleratedOf(nodes) + 1) / 2);
 
-export function validate({ quorum }: Options, { nodes: { length: nodes } }: Cluster): OptionProblem[] {
+export function validate({ quorum }: Options, { nodes: { length: nodes }, joining }: Cluster): OptionProblem[] {
+  if (joining.length > 0) {
+    const message = `${joining[0]!.name} cannot join, because hotstuff has a fixed membership`;
+    return [{ option: "", severity: "error", message }];
+  }
   const option = "quorum";
   if (quorum > nodes)
     return [{ option, severity: "error", message: `\`quorum\` is ${quorum}, but the cluster size is ${nodes}` }];

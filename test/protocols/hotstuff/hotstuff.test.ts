@@ -61,6 +61,10 @@ test("a quorum above the cluster size is an input error, and an unsafe one a war
   expect(play({ options: { quorum: 2 } }).result.warnings?.join()).toContain("need not share a correct node");
 });
 
+test("a join is an input error", () => {
+  expect(() => play({ faults: [{ at: "0s", join: "n5" }] })).toThrow("hotstuff has a fixed membership");
+});
+
 describe("the cases of Diem's basic_twins_test.rs", () => {
   const withTwins = (twin: string[], partition?: string[][]) =>
     play({
