@@ -1,5 +1,6 @@
 /** Wording for outages, shared by the report, the post-mortem and the replay. */
 import { lengthOf, type Outage } from "../metrics/outages/outage.ts";
+import { formatInstant } from "./times.ts";
 import { formatDuration } from "./units.ts";
 
 type Tense = "present" | "past";
@@ -17,13 +18,22 @@ export function outageSymptom({ scope, clients = 1, share = 1 }: Outage, tense: 
   return `no ${noun} ${isPast ? "succeeded" : "succeeds"}`;
 }
 
+/** Whether its symptom lasted throughout. */
+const isUniform = (outage: Outage): boolean => outage.longestNs >= 0.95 * lengthOf(outage);
+
+/** `no write succeeded after 2.000s`, for an outage that never ended. */
+export function openOutageText(outage: Outage): string {
+  const [symptom, start] = [outageSymptom(outage, "past"), formatInstant(outage.fromNs)];
+  if (outage.scope === "some" || isUniform(outage)) return `${symptom} after ${start}`;
+  return `${symptom} for up to ${formatDuration(outage.longestNs)} at a time after ${start}`;
+}
+
 /** `no write succeeds for 2m`, or `outage of 53s: no operation succeeds for up to 1.6s at a time` */
 export function outageText(outage: Outage, tense: Tense = "present"): string {
   const { scope, longestNs, isOpen, clients = 1 } = outage;
   const [length, symptom] = [formatDuration(lengthOf(outage)), outageSymptom(outage, tense)];
   const ending = isOpen ? ", without recovery" : "";
-  const isUniform = longestNs >= 0.95 * lengthOf(outage);
-  if (isUniform) return `${symptom} for ${clients > 1 ? "up to " : ""}${length}${ending}`;
+  if (isUniform(outage)) return `${symptom} for ${clients > 1 ? "up to " : ""}${length}${ending}`;
   const longest = formatDuration(longestNs);
   return `outage of ${length}${ending}: ${symptom} for ${scope === "some" ? longest : `up to ${longest} at a time`}`;
 }

@@ -1,6 +1,6 @@
 /** The harm in a run that no expectation covers. It qualifies a pass, and does not change the verdict. */
 import type { Wipe } from "../check/lost.ts";
-import { outageSymptom } from "../explain/outages.ts";
+import { openOutageText } from "../explain/outages.ts";
 import { formatInstant } from "../explain/times.ts";
 import { byCount, countOf, formatCount, formatDuration, formatRatio } from "../explain/units.ts";
 import { completedText, endingText, openText } from "../explain/work.ts";
@@ -135,7 +135,7 @@ function downtime(run: Aftermath): UncheckedHarm[] {
   const open = observed.outages.findLast((one) => one.isOpen && lengthOf(one) >= MIN_PARTIAL_NS);
   // An outage looks open if the workload ends just after its fault. A check of progress has told the two apart.
   if (open !== undefined && (observed.end.isFaultActive || open.scope !== "some" || !expects(run, "progress")))
-    return [{ name: "progress", text: `${outageSymptom(open, "past")} after ${formatInstant(open.fromNs)}` }];
+    return [{ name: "progress", text: openOutageText(open) }];
   if (isEveryNodeDown) return [{ name: "progress", text: "every node was down at the end" }];
   const idle = servesClients ? withoutClients(observed) : undefined;
   if (idle !== undefined) return [{ name: "progress", text: idle }];

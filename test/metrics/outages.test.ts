@@ -1,6 +1,6 @@
 /** Outages on workloads whose failures are planted, so the right answer is known. */
 import { expect, test } from "vitest";
-import { outageText } from "../../sim/explain/outages.ts";
+import { openOutageText, outageText } from "../../sim/explain/outages.ts";
 import { Metrics } from "../../sim/metrics/index.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
 import { byTime, operation } from "./events.ts";
@@ -122,4 +122,12 @@ test("an outage that lasts to the end is open, and its fault has no recovery", (
   const metrics = measure(10, ({ second, name }) => (second >= 10 && name === "read" ? "fail" : 1));
   expect(texts(metrics)).toEqual(["no read succeeds for 49.8s, without recovery"]);
   expect(metrics.faultCost(0).recoveryNs).toBeNull();
+});
+
+test("an outage that never ended does not deny the successes within it", () => {
+  const outage = { scope: "all", fromNs: 2e9, untilNs: 9e9, event: 0, endEvent: 1, isOpen: true } as const;
+  expect([7e9, 4e9].map((longestNs) => openOutageText({ ...outage, longestNs }))).toEqual([
+    expect.stringMatching(/^no operation succeeded after 2/),
+    expect.stringMatching(/^no operation succeeded for up to 4s at a time after 2/),
+  ]);
 });
