@@ -17,7 +17,7 @@ export const swarm: Swarm<Options> = {
   guarantees: (run) => ({
     converged: { within: "3s" },
     ...(run.uses("transactions") && { strictSerializable: true }),
-    // Each retransmission on an ordered link then starts recoveries.
+    // Stalled links slow EPaxos down with any timeout. With these, each stall also starts recoveries.
     ...(run.options.recoveryTimeout[0] < run.stallNs && { progress: undefined }),
   }),
 };
