@@ -32,7 +32,7 @@ export class Clogs {
   #held: Flight[] = [];
   #filters: readonly MessageFilter[] = [];
   /** What filters hold, oldest first. Other messages overtake these. */
-  #filtered: readonly { readonly holder: string; readonly flight: Flight }[] = [];
+  #filtered: { readonly holder: string; readonly flight: Flight }[] = [];
 
   constructor(width: number) {
     this.#width = width;
@@ -84,7 +84,7 @@ export class Clogs {
     } else {
       this.#filters = this.#filters.map((one) => (one === filter ? { ...one, left: one.left - 1 } : one));
       const held = filter.copiedBy === undefined ? flight : post.duplicate(flight, filter.copiedBy);
-      this.#filtered = [...this.#filtered, { holder: filter.holder, flight: held }];
+      this.#filtered.push({ holder: filter.holder, flight: held });
     }
     return filter.copiedBy === undefined;
   }
@@ -110,7 +110,7 @@ export class Clogs {
     for (const [direction, holders] of this.#holders) copy.#holders.set(direction, holders);
     copy.#held = this.#held.slice();
     copy.#filters = this.#filters;
-    copy.#filtered = this.#filtered;
+    copy.#filtered = this.#filtered.slice();
     return copy;
   }
 
