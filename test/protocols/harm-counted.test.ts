@@ -182,7 +182,9 @@ test.each(Object.entries(cases))("%s: each metric equals an independent count", 
 test("every metric that a guide limits has a case", () => {
   const folder = new URL("../../scenarios/guides/", import.meta.url);
   const guides = readdirSync(folder).map((name) => readFileSync(new URL(name, folder), "utf8"));
-  const limited = guides.flatMap((text) => [...text.matchAll(/([\w.()/-]+)(?:@[\w.]+)?: "[<>=]=? ?\d/g)].map(([, name]) => name!));
+  const limited = guides.flatMap((text) =>
+    [...text.matchAll(/([\w.()/-]+)(?:@[\w.]+)?: "[<>=]=? ?\d/g)].map(([, name]) => name!),
+  );
   const known = Object.values(cases).flatMap(({ counts }) => Object.keys(counts));
   expect(limited).toContain("writes.lost");
   expect(limited.filter((name) => !known.includes(name))).toEqual([]);
