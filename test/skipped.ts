@@ -6,7 +6,7 @@ function reasonFor(test: TestCase): string {
   const result = test.result();
   if (result.state === "skipped" && result.note !== undefined) return result.note;
   if (test.tags.includes("slow")) return "marked slow; `npm run nightly` runs them";
-  return `for another platform, outside data or the nightly, in ${test.module.relativeModuleId}`;
+  return `not applicable here, or only for the nightly, in ${test.module.relativeModuleId}`;
 }
 
 export default class Skipped implements Reporter {

@@ -10,13 +10,15 @@ interface Group {
 /** Files that take more than about five CPU seconds, and whose feature also has a test in `npm test`. */
 export const LONG = `
   alerts/hunt campaign/arbitraries campaign/deeds campaign/fair campaign/first-protocols campaign/pool campaign/shrink
-  campaign/swarm check/arbitrary-replies check/drawn-texts check/failing-end check/fast check/lattice check/minimise
-  check/pending check/reported-versions check/verified check/views cli/budgets cli/explain-blame cli/explain-path
-  cli/five-regions cli/hunt cli/hunt-mutants cli/hunt-resume cli/hunt-swarm cli/hunt-unfinished cli/lost cli/merge
-  cli/output-paths cli/shrink-message cli/stand-alone cli/stored-journals cli/watch explore/agreement
-  guests/services/evidence guests/services/portable metrics/published metrics/recount
-  protocols/causal-store/visibility protocols/epaxos/adversary protocols/kafka/questions protocols/mutants
-  protocols/primary-backup/questions protocols/primary-backup/replication protocols/questions
+  campaign/swarm check/arbitrary-replies check/beginnings check/disagreement check/drawn-texts check/failing-end
+  check/fast check/lattice check/minimise check/mutants check/pending check/reported-versions check/sequential
+  check/verified check/verify-causal check/views cli/budgets cli/explain-blame cli/explain-path cli/five-regions
+  cli/hunt cli/hunt-mutants cli/hunt-resume cli/hunt-swarm cli/hunt-unfinished cli/lost cli/merge cli/output-paths
+  cli/own-output cli/shrink-message cli/stand-alone cli/stored-journals cli/watch determinism/node explore/agreement
+  explore/reductions guests/services/actions guests/services/evidence guests/services/operations
+  guests/services/portable guests/services/template metrics/published metrics/recount
+  protocols/causal-store/visibility protocols/drawn protocols/epaxos/adversary protocols/kafka/questions
+  protocols/mutants protocols/primary-backup/questions protocols/primary-backup/replication protocols/questions
   protocols/quorum-store/published protocols/scenarios protocols/workflow/questions readme/commands
   scenario/arbitrary-replies scenario/boundaries scenario/drawn-texts scenario/incident scenario/random
   viz/live/replay viz/survey wording/garbled

@@ -14,7 +14,7 @@ const [MS, S] = [1e6, 1e9];
 const PERIODS = { all: [0, Infinity], before: [4 * S, 11 * S], during: [12 * S, 18 * S], after: [22 * S, 29 * S] };
 const CLIENTS = { eu: ["c3", "c4"], asia: ["c7", "c8"] };
 
-const read = (...path) => readFileSync(join(process.argv[2], ...path), "utf8");
+const read = (...path) => readFileSync(join(process.argv[2] ?? ".", ...path), "utf8");
 const mean = (values) => values.reduce((sum, value) => sum + value, 0) / values.length;
 
 function operationsOf(cell, seed) {
