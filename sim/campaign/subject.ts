@@ -3,7 +3,7 @@ import { SUBJECT, type Running } from "../run/subject.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Override } from "../scenario/reading/overrides.ts";
 import type { Scenario } from "../scenario/scenario.ts";
-import type { CampaignPlan, Outcome } from "./jobs/job.ts";
+import type { CampaignPlan, Failure, Outcome } from "./jobs/job.ts";
 import type { Shrinking } from "./shrink/shrink.ts";
 
 export interface Hunting {
@@ -17,6 +17,9 @@ export interface Hunting {
   faultsFor?(plan: CampaignPlan, seed: number): Override[];
   /** Whether a lean run has the digest and the failures of a full one, so that it need not be repeated for them. */
   isSameWhenLean?(scenario: Scenario): boolean;
+  /** How much later the faults started than the scenario says. */
+  delayNsOf?(result: RunResult): number | undefined;
+  wordsOfFailure?(result: RunResult, name: string): Pick<Failure, "words">;
   /** Its own fields. `covered` is added to the common keys. */
   outcomeOf?(result: RunResult, scenario: Scenario, plan?: CampaignPlan): Partial<Outcome>;
 }

@@ -2,6 +2,7 @@
 import type { Outcome, CampaignPlan, Finding } from "../campaign/jobs/job.ts";
 import { asFindings } from "../campaign/jobs/warnings.ts";
 import type { Subject } from "../campaign/subject.ts";
+import { wordsOfMessage } from "../explain/free-text.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { DEFECTS } from "../scenario/services/config.ts";
@@ -56,6 +57,11 @@ export const servicesSubject: Subject = {
     keptMetrics: ["writes.lost", DEFECTS],
     faultsFor: ({ search, cluster }, seed) => searchFaults(search, cluster, seed),
     isSameWhenLean: (scenario) => !checksOnlyTest(scenario) && !checksOnlyHistory(scenario),
+    delayNsOf: ({ services }) => services?.delayNs,
+    wordsOfFailure({ services }, name) {
+      const thrown = services?.failures.find((one) => one.name === name);
+      return thrown === undefined ? {} : { words: wordsOfMessage(thrown.message) };
+    },
     outcomeOf,
   },
   shrinking: servicesShrinking,

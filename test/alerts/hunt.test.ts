@@ -36,7 +36,7 @@ faults:
   - { at: 8.5s, for: 900ms, isolate: all }
   - { at: 9s, for: 900ms, isolate: all }
   - { at: 20s, for: 3s, crash: all }`);
-  const [target] = failuresOf(run(scenario).result);
+  const [target] = failuresOf(run(scenario).result, scenario.protocol);
   expect(target!.message).toMatch(/At 8\.\d+s, an outage of .*no alert fired/);
   const attempt = attempter({ mostEvents: 1e6 } as CampaignPlan, { protocols });
   const { text } = await shrink(scenario.source, { attempt, protocols, target: target!, mostAttempts: 100 });

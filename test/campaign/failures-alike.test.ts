@@ -10,12 +10,18 @@ import { defineProtocol, scenarios, type Protocol, type Request } from "../../si
 import fc from "fast-check";
 
 const converged = (symptom: string, detail: string): Failure =>
-  failuresOf({ expectations: [{ name: "converged", verdict: "fail", symptom, detail }] } as unknown as RunResult)[0]!;
+  failuresOf(
+    { expectations: [{ name: "converged", verdict: "fail", symptom, detail }] } as unknown as RunResult,
+    {},
+  )[0]!;
 const violated = (invariant: string, message: string): Failure =>
-  failuresOf({
-    expectations: [{ name: "invariants", verdict: "fail" }],
-    violations: [{ invariant, message }],
-  } as unknown as RunResult)[0]!;
+  failuresOf(
+    {
+      expectations: [{ name: "invariants", verdict: "fail" }],
+      violations: [{ invariant, message }],
+    } as unknown as RunResult,
+    {},
+  )[0]!;
 
 describe("the same failure", () => {
   it("of an expectation has the same symptom, whatever its wording", () => {

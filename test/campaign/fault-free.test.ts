@@ -23,7 +23,7 @@ workload:
 faults: [{ at: 500ms, for: 4s, partition: [[n1], [n2, n3]] }]
 expect: { linearizable: true }`;
   const scenario = scenarioFrom(text, protocols);
-  const [failure] = failuresOf(run(scenario).result);
+  const [failure] = failuresOf(run(scenario).result, scenario.protocol);
   expect(failure?.name).toBe("linearizable");
   expect(await faultFreeIn(localTrials({ protocols }), reseededRuns(scenario), failure!)).toEqual(expected);
 });

@@ -118,8 +118,8 @@ test("no floor of the guests may import one that may import it, not even its typ
 });
 
 test("runs and campaigns never ask whether their subject is services", () => {
-  const asking = sourceFiles("sim/run", "sim/campaign").filter((file) => /deployment|\bSERVICES\b/.test(codeOf(file)));
-  expect(asking).toEqual([]);
+  const asks = (file: string): boolean => /deployment|\bSERVICES\b|\w\.services\b/.test(codeOf(file));
+  expect(sourceFiles("sim/run", "sim/campaign").filter(asks)).toEqual([]);
 });
 
 test("no two classes that run services share a name", () => {

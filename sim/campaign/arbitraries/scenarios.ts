@@ -107,9 +107,9 @@ function reasonsIn(scenario: DrawnScenario): string {
     const parsed = parseScenario(text, { file: "-", protocols: (name) => known[name], protocolNames: Object.keys(named) });
     const { result } = run(parsed);
     const broken = result.expectations.filter(({ verdict }) => verdict !== "pass");
-    const [failure] = failuresOf(result);
+    const [failure] = failuresOf(result, parsed.protocol);
     const candidates = reseededRuns(parsed).slice(0, Math.ceil(MAX_FAULT_FREE_EVENTS / result.events));
-    const faultFree = failure && candidates.find((one) => failsAlike(run(one.scenario).result, failure));
+    const faultFree = failure && candidates.find((one) => failsAlike(run(one.scenario).result, parsed, failure));
     const reasons = [
       ...broken.map(({ name, detail }) => `${name}: ${detail}`),
       ...(faultFree === undefined ? [] : [faultFreeText(faultFree.how)]),

@@ -69,8 +69,8 @@ export async function firstFailing(
 export const isAlike = (one: Failure, other: Failure): boolean =>
   isSameFailure(one, other) && !hasOtherMessage(one, other);
 
-export const failsAlike = (result: RunResult, failure: Failure): boolean =>
-  failuresOf(result).some((one) => isAlike(one, failure));
+export const failsAlike = (result: RunResult, { protocol }: Scenario, failure: Failure): boolean =>
+  failuresOf(result, protocol).some((one) => isAlike(one, failure));
 
 export const faultFreeText = ({ seed, simultaneous }: FaultFree): string =>
   simultaneous

@@ -123,15 +123,15 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
   const coverage = new Coverage(scenario.world.nodes.length, isProgram(scenario.protocol.client));
   const poolsEvidence = plan.measure === undefined;
   const { finished, isEndless } = runGuarded(plan, { ...scenario, protocol: watchedProtocol(scenario, means.protocols, coverage) }, means, { ...options, sinks: [coverage], poolsEvidence });
-  const { result } = finished;
+  const [{ result }, hunting] = [finished, huntingOf(scenario.protocol)];
   // Of a run that was cut off, what broke in it is known, and nothing that is asked of its end.
-  const failures = failuresOf(result).filter(({ name }) => !isEndless || result.violations.some(({ invariant }) => invariant === name));
+  const failures = failuresOf(result, scenario.protocol).filter(({ name }) => !isEndless || result.violations.some(({ invariant }) => invariant === name));
   const [verdict, outages] = [verdictInCampaign(result), gradedOutages(result)];
   const unfinished = plan.swarm !== undefined && statedIn(plan).expect === undefined ? result.unfinished : undefined;
   const unchecked =
     options.findsHarm === true ? (result.unchecked ?? []).filter(({ name }) => !LEFT_OUT_OF_HUNTS.includes(name)) : [];
   const { covered = [], ...own } =
-    huntingOf(scenario.protocol).outcomeOf?.(result, scenario, plan) ??
+    hunting.outcomeOf?.(result, scenario, plan) ??
     (options.findsHarm === true ? warningsOfProtocol(result, scenario) : {});
   return {
     kind: failures.length > 0 ? "fail" : isEndless ? "endless" : verdict,
@@ -141,7 +141,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
     virtualNs: result.virtualTimeNs,
     failures,
     faults: coverage.faults,
-    ...(hadOnlyFixedFaults(scenario, result.faults, result.services?.delayNs) && { onlyFixedFaults: true }),
+    ...(hadOnlyFixedFaults(scenario, result.faults, hunting.delayNsOf?.(result)) && { onlyFixedFaults: true }),
     covered: [...coverage.covered, ...invariantsCovered(result), ...covered, ...(plan.swarm === undefined ? [] : usageOf(scenario)), ...(result.sometimes ?? []).flatMap(({ name, reached }) => (reached ? [`reached ${name}`] : []))].sort(),
     ...(isEndless ? { metrics: {} } : collect(plan, finished)),
     operations: operationsOf(result),

@@ -123,7 +123,7 @@ export function attempter(
       const [run, isGoingOn] = [start(), state !== "over"];
       const { result } = run.finish();
       // Of a run that was cut off, only the violated invariants are known.
-      const failures = failuresOf(result).filter(
+      const failures = failuresOf(result, scenario.protocol).filter(
         ({ name }) => !isGoingOn || result.violations.some(({ invariant }) => invariant === name),
       );
       const kind = failures.length > 0 ? "fail" : isGoingOn ? "endless" : result.verdict;

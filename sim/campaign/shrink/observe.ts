@@ -169,7 +169,7 @@ export function observedRun(data: ScenarioData, protocols: Registry, options: Ru
 export function observationOf({ run, observer, evidence }: ObservedRun, result: RunResult, target: Failure): Observation | undefined {
   const { scenario } = run;
   const { nodes, options } = scenario.world;
-  const failure = failuresOf(result).find((one) => isSameFailure(one, target));
+  const failure = failuresOf(result, scenario.protocol).find((one) => isSameFailure(one, target));
   if (failure === undefined) return undefined;
   const violation = result.violations.find(({ invariant }) => invariant === failure.name);
   const expectation = result.expectations.find(({ name }) => name === failure.name);
@@ -182,7 +182,8 @@ export function observationOf({ run, observer, evidence }: ObservedRun, result: 
   const forGood = result.faults.filter(({ did, fault, nodes, untilNs }) => (did || nodes.length > 0) && (fault === "leave" || (untilNs === null && stays(fault))));
   const isPromised = options[target.name] === true || Object.hasOwn(promisesUnder(scenario.protocol, options), target.name);
   return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed, forGood, isPromised, events: result.events,
-    elections: observer.elections, alerts: result.alerts, services: result.services, recoveryCalls: result.recoveryCalls, evidence: evidence?.finish(run, result, failure.name) };
+    elections: observer.elections, alerts: result.alerts, ...subjectOf(scenario.protocol)?.shrinking.observed?.(result),
+    evidence: evidence?.finish(run, result, failure.name) };
 }
 
 /** Runs a candidate to record its samples, and checks nothing. */

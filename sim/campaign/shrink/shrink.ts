@@ -9,6 +9,7 @@
  */
 import { isMonitoringMetric } from "../../metrics/alerts/metrics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
 import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import { outsiders } from "../../world/endpoints.ts";
 import type { Failure, Outcome } from "../jobs/job.ts";
@@ -153,6 +154,7 @@ export interface Shrinking {
   readonly usesTrials?: boolean;
   readonly describe: typeof described;
   evidenceOf?(scenario: Scenario): ObservedRun["evidence"];
+  observed?(result: RunResult): Partial<Observation>;
   firstLook(data: ScenarioData, attempt: Attempt, options: ShrinkOptions): Promise<FirstLook>;
   /** The checks that leave the final reads, or `check`, their time. */
   keepsEnd(original: ScenarioData, options: ShrinkOptions): ((candidate: ScenarioData) => boolean)[];

@@ -70,7 +70,7 @@ function observeTrial({ mostEvents = DEFAULT_STEPS, budget }: Limits, job: Job, 
         () => "while shrinking",
       );
     const { result } = start().run.finish();
-    const failures = isGoingOn ? [] : failuresOf(result);
+    const failures = isGoingOn ? [] : failuresOf(result, start().run.scenario.protocol);
     const kind = failures.length > 0 ? "fail" : isGoingOn ? "endless" : result.verdict;
     const { digest, events, virtualTimeNs: virtualNs } = result;
     const observation = observationOf(start(), result, trial.target);

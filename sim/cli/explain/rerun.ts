@@ -77,8 +77,9 @@ export class Rerun {
     const { scenario, options } = askingFor(trouble, changed);
     const outcome = await this.#run(scenario, options);
     if (outcome === undefined || cameAgain(remainsIn(outcome, trouble, before)) !== true) return false;
-    const failure = trouble.kind === "expectation" && failuresOf(before).find(({ name }) => name === trouble.name);
-    return !failure || failsAlike(outcome.result, failure);
+    const failure =
+      trouble.kind === "expectation" && failuresOf(before, scenario.protocol).find(({ name }) => name === trouble.name);
+    return !failure || failsAlike(outcome.result, scenario, failure);
   }
 
   async #run(scenario: Scenario, options: RunOptions): Promise<RunOutcome | undefined> {

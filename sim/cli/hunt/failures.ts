@@ -134,7 +134,7 @@ async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun 
     return { ...known, trace: "", history: "", operations: shrunk.operations ?? 0, isReproduced: true, shrinkingStopped: "interrupted", unconfirmed: true };
   }
   const { result, trace, history } = traced;
-  const all = failuresOf(result);
+  const all = failuresOf(result, scenario.protocol);
   const again = all.find((one) => isSameFailure(one, failure)) ?? all.find((one) => one.name === failure.name);
   const options = undeclaredOptions(plan, scenario);
   const isBeyond = plan.swarm !== undefined && exceedsGuarantees(found.protocol, readData(found.source), failure.name);
@@ -184,5 +184,5 @@ async function needsRetries(scenario: Scenario, { metrics }: RunResult, { name }
   const world = { ...scenario.world, workload: { ...workload, retry: { ...workload.retry, enabled: false } } };
   const run = new Run({ ...scenario, world });
   await runThrough(run, mostSteps);
-  return failuresOf(run.finish().result).every((one) => one.name !== name);
+  return failuresOf(run.finish().result, scenario.protocol).every((one) => one.name !== name);
 }

@@ -366,6 +366,7 @@ export const servicesShrinking: Shrinking = {
     return { ...data, description: `A shrunk scenario in which ${name} fails: ${seen?.message ?? message}` };
   },
   evidenceOf: (one) => (one.deployment?.test && !one.world.workload.servers ? new EvidenceRecorder(one) : undefined),
+  observed: ({ services, recoveryCalls }) => ({ services, recoveryCalls }),
   /** The run that observes the failure also makes the first cut, which nearly always succeeds. */
   async firstLook(data, attempt, { target, protocols }) {
     const lookAt = async (original: ScenarioData) => {

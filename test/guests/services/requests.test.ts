@@ -168,7 +168,7 @@ test("shrinking keeps the one call that a fault met, whatever the number of work
     { when: "sending(distinct)", nth: 2, between: ["2s", "4s"], for: "100ms", kill: "emitter" },
   ];
   const scenario = { services, test: "test.mjs", workload: { clients: 2, rate: "10/s" }, faults };
-  const [protocols, target] = [{ services: protocol }, failuresOf(simulate(scenario))[0]!];
+  const [protocols, target] = [{ services: protocol }, failuresOf(simulate(scenario), protocol)[0]!];
   const shrunk = async (width: number) => {
     const trials = { ...localTrials({ protocols }), width };
     return shrink(parse(scenario).source, { attempt: undefined as never, trials, protocols, target, mostAttempts: 25 });
