@@ -45,7 +45,8 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
     expect(readdirSync(join(installed, ".dist")).sort()).toEqual(["THIRD-PARTY-NOTICES", "assert.js", "catalogue.json", "chunks", "cli.js", "history.html", "index.js", "mutation-worker.js", "node-environment.js", "real-node.js", "schema", "sweep.html", "types", "unpack-image.js", "vendor", "viewer", "worker.js"]);
     expect(existsSync(join(installed, ".ci"))).toBe(false);
     // Of the sources there are the protocols, to learn from, and what its pages lead to.
-    const others = ["sim", "viz", "test"].flatMap((name) => readdirSync(join(installed, name), { recursive: true, encoding: "utf8" })).filter((name) => name.includes(".") && !/^guests\/(programs\/native|servers\/examples)\//.test(name));
+    const others = ["sim", "viz", "test"].flatMap((name) => readdirSync(join(installed, name), { recursive: true, encoding: "utf8" }))
+      .filter((name) => name.includes(".") && !/^(guests\/programs\/native|services\/servers\/examples)\//.test(name));
     expect(new Set(others.map((name) => basename(name).replace(/.*\.png$/, "a picture").replace(/.*\.md$/, "a page")))).toEqual(new Set(["a page", "protocol.ts", "swarm.ts", "a picture"]));
   });
 
