@@ -7,21 +7,24 @@ interface Group {
   readonly has: (file: string, source: string) => boolean;
 }
 
-/** Files that take more than about five CPU seconds, and whose feature also has a test in `npm test`. */
+/** Files that take several CPU seconds. Each command and protocol keeps a test in `npm test`. */
 export const LONG = `
   alerts/hunt campaign/arbitraries campaign/deeds campaign/fair campaign/first-protocols campaign/pool campaign/shrink
-  campaign/swarm check/arbitrary-replies check/beginnings check/disagreement check/drawn-texts check/failing-end
-  check/fast check/lattice check/minimise check/mutants check/pending check/reported-versions check/sequential
-  check/verified check/verify-causal check/views cli/budgets cli/explain-blame cli/explain-path cli/five-regions
-  cli/hunt cli/hunt-mutants cli/hunt-resume cli/hunt-swarm cli/hunt-unfinished cli/lost cli/merge cli/output-paths
+  campaign/statistics campaign/swarm check/arbitrary-replies check/beginnings check/disagreement check/drawn-texts
+  check/explanations check/failing-end check/fast check/lattice check/minimise check/mutants check/pending
+  check/reported-versions check/sequential check/transactions/brute check/verified check/verify-causal
+  check/verify-session check/views cli/budgets cli/explain-blame cli/explain-path cli/five-regions cli/hunt
+  cli/hunt-mutants cli/hunt-resume cli/hunt-swarm cli/hunt-unfinished cli/lost cli/merge cli/output-paths
   cli/own-output cli/shrink-message cli/stand-alone cli/stored-journals cli/watch determinism/node explore/agreement
-  explore/reductions guests/services/actions guests/services/evidence guests/services/operations
-  guests/services/portable guests/services/template metrics/published metrics/recount
-  protocols/causal-store/visibility protocols/drawn protocols/epaxos/adversary protocols/kafka/questions
-  protocols/mutants protocols/primary-backup/questions protocols/primary-backup/replication protocols/questions
-  protocols/quorum-store/published protocols/scenarios protocols/workflow/questions readme/commands
-  scenario/arbitrary-replies scenario/boundaries scenario/drawn-texts scenario/incident scenario/random
-  viz/live/replay viz/survey wording/garbled
+  explore/reductions guests/async/conformance guests/services/actions guests/services/evidence
+  guests/services/hidden-outages guests/services/operations guests/services/portable guests/services/recovery
+  guests/services/requests guests/services/story guests/services/template metrics/meaning metrics/published
+  metrics/recount protocols/causal-store/visibility protocols/drawn protocols/epaxos/adversary
+  protocols/kafka/questions protocols/mutants protocols/primary-backup/questions protocols/primary-backup/replication
+  protocols/questions protocols/quorum-store/published protocols/scenarios protocols/workflow/questions
+  readme/commands scenario/arbitrary-replies scenario/boundaries scenario/drawn-texts scenario/incident
+  scenario/random scenario/random-scenario scenario/transactions viz/history viz/live/replay viz/summary viz/survey
+  wording/garbled
 `
   .trim()
   .split(/\s+/)
@@ -38,6 +41,10 @@ const GROUPS: readonly Group[] = [
   {
     reason: "need git or the npm registry",
     has: (file, source) => /^test\/(bench|nightly)\//.test(file) || /\(\s*"(git|npm)",/.test(source),
+  },
+  {
+    reason: "need Unix tools such as gzip and script",
+    has: (file) => /^test\/cli\/(check-formats|kinds|terminal)\./.test(file),
   },
   { reason: "run clusters on the wall clock", has: (file) => /^test\/real\/(run|parts)\./.test(file) },
   { reason: "run long hunts, sweeps or property tests", has: (file) => LONG.includes(file) },
