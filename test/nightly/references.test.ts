@@ -1,9 +1,14 @@
 /** The nightly's comparisons, applied to made-up sweep results. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { protocols } from "../../protocols/index.ts";
 import { publishedJson, type SweepJson } from "../../sim/campaign/sweep/json.ts";
 import { readPublished } from "../../sim/campaign/sweep/published.ts";
+import { declareMetrics } from "../../sim/metrics/declared.ts";
 import { deviations, references } from "./references.ts";
+
+// A sweep learns SWIM's own metrics when it reads its scenario, and these tests read none.
+declareMetrics(protocols["gossip-swim"]!.metrics);
 
 /** A sweep that measured `factor` times each figure of the reference table. */
 function sweepAt(table: string, factor: number): { readonly json: SweepJson; readonly nonZero: number } {
