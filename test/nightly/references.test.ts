@@ -7,8 +7,8 @@ import { readPublished } from "../../sim/campaign/sweep/published.ts";
 import { declareMetrics } from "../../sim/metrics/declared.ts";
 import { deviations, references } from "./references.ts";
 
-// A sweep learns SWIM's own metrics when it reads its scenario, and these tests read none.
-declareMetrics(protocols["gossip-swim"]!.metrics);
+// A sweep learns a protocol's own metrics when it reads its scenario, and these tests read none.
+for (const name of ["quorum-store", "gossip-swim"]) declareMetrics(protocols[name]!.metrics);
 
 /** A sweep that measured `factor` times each figure of the reference table. */
 function sweepAt(table: string, factor: number): { readonly json: SweepJson; readonly nonZero: number } {
