@@ -26,6 +26,7 @@ import { printPbs } from "./pbs.ts";
 import { printClusters } from "./clusters.ts";
 import { printSnapshots } from "./snapshots.ts";
 import { printPrograms } from "./programs.ts";
+import { printRealBugs } from "./real-bugs/index.ts";
 import { printServers } from "./servers.ts";
 import { printServiceBugs } from "./service-bugs.ts";
 import { printShrink } from "./shrink.ts";
@@ -179,6 +180,8 @@ else if (process.argv[2] === "commits") await printCommits(process.argv.slice(3)
 else if (process.argv[2] === "async") await printAsync(fileURLToPath(new URL("../..", import.meta.url)));
 else if (process.argv[2] === "programs") await printPrograms(fileURLToPath(new URL("../..", import.meta.url)));
 else if (process.argv[2] === "service-bugs") printServiceBugs(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
+else if (process.argv[2] === "real-bugs")
+  await printRealBugs(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "servers") printServers(fileURLToPath(new URL("../..", import.meta.url)));
 else if (process.argv[2] === "snapshots") await printSnapshots(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "clusters") printClusters(fileURLToPath(new URL("../..", import.meta.url)));
