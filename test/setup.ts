@@ -11,6 +11,3 @@ fc.configureGlobal({ seed: Number(process.env["SPLITBRAIN_TEST_SEED"] ?? 1) });
 const registered = Symbol.for("splitbrain.test.hooks");
 if (!(registered in globalThis)) register("./typescript-hooks.mjs", import.meta.url);
 Object.assign(globalThis, { [registered]: true });
-
-// An earlier file in this process may have loaded a real program, which makes limits on wall time 20 times as long.
-(await import("../sim/run/program-limits.ts")).programLimits.isInUse = false;

@@ -22,7 +22,7 @@ import { Finds } from "./workerFind.ts";
 import { historyOf } from "./workerHistory.ts";
 import { lockWaitsIn } from "./workerLockWaits.ts";
 import type { RunSummary } from "./model/narrative/story.ts";
-import { upgradedResult } from "../sim/run/stored-result.ts";
+import { upgradedResult } from "../sim/scenario/outcome/stored-result.ts";
 import { troublesUnderCuts } from "./workerMissed.ts";
 import { outcomeOfTrace } from "./workerOutcome.ts";
 import { overviewsOf } from "./workerOverviews.ts";

@@ -5,7 +5,7 @@ import type { Words } from "../sim/explain/event.ts";
 import { formatDiagnostics, InputError } from "../sim/scenario/reading/diagnostics.ts";
 import type { Override } from "../sim/scenario/reading/overrides.ts";
 import { parseScenario } from "../sim/scenario/parse.ts";
-import { Run } from "../sim/run/run.ts";
+import { review, Run } from "../sim/run/run.ts";
 import type { Scenario } from "../sim/scenario/scenario.ts";
 import type { Ask } from "./model/wire.ts";
 import { registryWith } from "./workerModules.ts";
@@ -47,7 +47,7 @@ export function traceOf({ scenario: name, source, seed, modules = [] }: Extract<
   const scenario = scenarioFrom(source, { name, seed });
   const run = new Run(scenario, { write: (bytes) => void chunks.push(bytes as Uint8Array<ArrayBuffer>) });
   while (run.advance(STEPS)) onProgress(run.events, run.virtualTimeNs / run.durationNs);
-  run.finish();
+  review(run);
   return new Blob(chunks);
 }
 

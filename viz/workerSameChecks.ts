@@ -1,7 +1,7 @@
 /** Applies each run's checks to the other run too, and finds the settings that differ. Only the worker imports this. */
 import { equal } from "../sim/data/equal.ts";
 import { run } from "../sim/run/run.ts";
-import { upgradedResult } from "../sim/run/stored-result.ts";
+import { upgradedResult } from "../sim/scenario/outcome/stored-result.ts";
 import { isLevel } from "../sim/scenario/format/index.ts";
 import type { RunResult } from "../sim/scenario/outcome/result.ts";
 import { flowText } from "../sim/scenario/reading/written.ts";

@@ -13,7 +13,7 @@ import { demandsHarm } from "../sim/scenario/outcome/harm.ts";
 import { withLuck } from "../sim/scenario/cluster/luck.ts";
 import { parseScenario } from "../sim/scenario/parse.ts";
 import { withAnswer } from "../sim/scenario/outcome/question.ts";
-import { Run, type RunOptions, type RunOutcome } from "../sim/run/run.ts";
+import { review, Run, type RunOptions, type RunOutcome } from "../sim/run/run.ts";
 import type { Scenario } from "../sim/scenario/scenario.ts";
 import { readTrace } from "../sim/trace/decode.ts";
 import type { Done, Failed, Read, ScenarioTask, Task, TaskAnswer, TaskAsk } from "./edit/tasks.ts";
@@ -172,5 +172,5 @@ function runToEnd(scenario: Scenario, options: RunOptions): RunOutcome {
   const run = new Run(scenario, options);
   while (run.advance(STEPS))
     if (run.events > MOST_EVENTS) run.giveUp(`it exceeded the limit of ${formatCount(MOST_EVENTS)} events`);
-  return run.finish();
+  return review(run);
 }

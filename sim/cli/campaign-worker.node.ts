@@ -2,15 +2,14 @@
 import { protocols } from "../../protocols/index.ts";
 import { makeWorker } from "../campaign/workers/worker.ts";
 import { InternalError } from "../runtime/forbidden.ts";
-import { endSupervisors } from "../guests/programs/supervisor.ts";
-import { programLimits } from "../run/program-limits.ts";
+import { endSupervisors, hasSupervisors } from "../guests/programs/supervisor.ts";
 import { located, registryOf } from "./load/load-scenario.ts";
 import { openModules } from "./load/open-modules.ts";
 
-const work = makeWorker({ protocols }, async (modules) => {
+const work = makeWorker({ protocols }, async (modules, cpuLimitMs) => {
   const opened = await openModules(modules);
   return {
-    protocols: registryOf(opened),
+    protocols: registryOf({ ...opened, cpuLimitMs }),
     locate: (error) => (error instanceof InternalError ? undefined : located(error, opened)?.diagnostics),
   };
 });
@@ -20,6 +19,6 @@ const end = (): Promise<void> => endSupervisors().then(() => process.exit());
 
 export default (async (task) => {
   const outcome = await work(task);
-  if (programLimits.isInUse && process.listenerCount("SIGTERM") === 0) process.on("SIGTERM", end);
+  if (hasSupervisors() && process.listenerCount("SIGTERM") === 0) process.on("SIGTERM", end);
   return outcome;
 }) satisfies typeof work;

@@ -13,7 +13,7 @@ Object.assign(globalThis, { [SWITCHBOARD]: switchboard });
 
 let job: MutationJob;
 
-const runTask = makeWorker({ protocols }, async (modules) => {
+const runTask = makeWorker({ protocols }, async (modules, cpuLimitMs) => {
   const { module, ...others } = await openModules(modules);
   return {
     // Read once per run. The module is evaluated again, because a mutation can be in its top level or pollute its caches.
@@ -21,6 +21,7 @@ const runTask = makeWorker({ protocols }, async (modules) => {
       switchboard.reset(job.mutations, job.active);
       return registryOf({
         ...others,
+        cpuLimitMs,
         module: module && { ...module, protocol: switchboard.withOriginalChecks(module.renew()) },
       });
     },

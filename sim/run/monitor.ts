@@ -13,18 +13,20 @@ import type { Outage } from "../metrics/outages/outage.ts";
 import { seriesKey } from "../metrics/series/labels.ts";
 import type { SeriesSource } from "../metrics/series/scraper.ts";
 import { ownOperationsOf } from "../runtime/program.ts";
-import type { FaultResult, RunResult } from "../scenario/outcome/result.ts";
+import type { FaultResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { TraceSink } from "../trace/event.ts";
 import { outsiders } from "../world/endpoints.ts";
 import { hasEffect } from "../faults/kinds.ts";
 import { stays } from "../world/faults/index.ts";
 import { withoutFaults } from "./rerun.ts";
+import type { rerun, Run } from "./run.ts";
 
 const MS = 1_000_000;
+/** Bounds the baseline, in case only a fault ended a livelock. */
+const MOST_RERUN_STEPS = 10_000_000;
 
-/** Runs another scenario for as long as the monitored run lasted. */
-export type Rerun = (scenario: Scenario, sink: TraceSink) => RunResult;
+export type Baseline = MonitoredRun["control"];
 
 export function seriesSourceOf({ world, protocol, monitoring }: Scenario): SeriesSource {
   return {
@@ -64,17 +66,11 @@ export class Monitor {
   }
 
   /** Call it once, when the run has ended. */
-  finish(
-    endNs: number,
-    faults: readonly FaultResult[],
-    outages: readonly Outage[],
-    rerun: Rerun | undefined,
-  ): Monitored {
+  finish(endNs: number, faults: readonly FaultResult[], outages: readonly Outage[], control: Baseline): Monitored {
     const slo = this.#slo(endNs);
     if (this.#config.rules === undefined)
       return { result: { ...(slo && { slo }) }, values: slo ? sloValues(slo) : {}, warnings: [] };
     const { from, until } = this.#scenario.world.workload;
-    const needsControl = this.#config.rules.length > 0 && faults.some(({ did }) => did);
     const { grades: alerts, errors } = assess({
       config: this.#config,
       source: seriesSourceOf(this.#scenario),
@@ -83,7 +79,7 @@ export class Monitor {
       faults: spansOf(faults, endNs),
       outages: this.#impact.outages(outages),
       recording: this.#recording,
-      control: needsControl && rerun !== undefined ? this.#control(rerun) : undefined,
+      control,
     });
     const failures = [...errors].map(
       ([{ name }, { timeMs, message }]) =>
@@ -103,12 +99,15 @@ export class Monitor {
   }
 
   /** The same run without faults shows what is normal, and which alerts fire anyway. */
-  #control(rerun: Rerun): MonitoredRun["control"] {
+  baseline(run: Run, repeat: typeof rerun): Baseline {
+    if (!this.#config.rules?.length || !run.hasBaseline) return undefined;
     const { stop: _, ...scenario } = this.#scenario;
     const recording = this.#newRecording();
     const unchecked = { expect: [], promised: [], sometimes: undefined, invariants: "off" } as const;
     const monitoring = { ...this.#config, rules: [], skipped: [] };
-    const result = rerun({ ...withoutFaults(scenario), ...unchecked, monitoring }, recording.sink);
+    const calm = { ...withoutFaults(scenario), ...unchecked, monitoring };
+    const steps = Math.max(MOST_RERUN_STEPS, 4 * run.events);
+    const { result } = repeat(calm, { sinks: [recording.sink] }, (other) => other.advance(steps, run.world.now));
     return { recording, outages: result.alerts?.outages ?? [] };
   }
 

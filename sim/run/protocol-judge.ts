@@ -9,6 +9,7 @@ import { watchRetries } from "./early-retries.ts";
 import type { Judgement, RunFacts, Running } from "./subject.ts";
 import { harmToProtocol } from "./unchecked.ts";
 import { judgeWork } from "./work.ts";
+import { commandOf } from "../runtime/process.ts";
 
 function missingHandlers(notes: readonly TimedNote[]): string[] {
   const unserved = notes.filter((note) => note.type === "unserved");
@@ -34,6 +35,7 @@ function judgeProtocol(scenario: Scenario, { own, facts, work, ending, end, tall
 }
 
 export const protocolRunning: Running = {
+  isNative: ({ protocol }) => commandOf(protocol) !== undefined,
   judge(run, { lean }) {
     const retries = lean === true ? undefined : watchRetries(run.scenario);
     return {

@@ -1,4 +1,4 @@
-/** What `Run.rerun` is given: a changed scenario, and a way to advance it. */
+/** What `rerun` is given: a changed scenario, and a way to advance it. */
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Run } from "./run.ts";
 

@@ -2,7 +2,7 @@ import { HistoryError, type HistoryEvent, type Operation } from "../check/histor
 import { check } from "../check/index.ts";
 import { snapshotOf, writesLost } from "../check/lost.ts";
 import { resultFigures } from "./figures.ts";
-import { hasRealPrograms } from "../scenario/services/real-programs.ts";
+import { CPU_LIMIT } from "../runtime/program-settings.ts";
 import { ignoredFaults } from "./ignored.ts";
 import { logsOf } from "./node-logs.ts";
 import { Progress } from "../check/progress.ts";
@@ -18,7 +18,7 @@ import type { TraceSink } from "../trace/event.ts";
 import { outsiders } from "../world/endpoints.ts";
 import { isProgram, ownOperationsOf } from "../runtime/program.ts";
 import { thrownInWords } from "../runtime/thrown.ts";
-import { World, type WorldOptions } from "../world/world.ts";
+import { World } from "../world/world.ts";
 import { skippedSteps } from "./answers.ts";
 import { lostChangeText } from "../explain/lost-changes.ts";
 import { lostChanges } from "./lost-changes.ts";
@@ -33,7 +33,7 @@ import { watchLeaders } from "./cluster-view.ts";
 import { convergenceOf, convergenceTime, type ConvergenceCheck } from "./convergence.ts";
 import { FaultLog, HistoryLog } from "./logs.ts";
 import { alertEvidence } from "./alert-evidence.ts";
-import { alertMoment, Monitor, type Rerun } from "./monitor.ts";
+import { alertMoment, Monitor, type Baseline, type Monitored } from "./monitor.ts";
 import { heldBy, shownBy, shownByName } from "./node-views.ts";
 import { OutputDigest } from "./output-digest.ts";
 import { expectsConvergence, metricsOf } from "./measured.ts";
@@ -56,58 +56,9 @@ import { WipeWatch } from "./wipes.ts";
 import { RunWork, workResult, type WorkDone } from "./work.ts";
 import { headerOf } from "./header.ts";
 import { withOwnInvariants } from "./own-invariants.ts";
+import type { RunOptions } from "./options.ts";
 
-/** Bounds the fault-free control of a monitored run, in case only a fault ended a livelock. */
-const MOST_RERUN_STEPS = 10_000_000;
-
-/** Runs the nodes outside the simulator. */
-export interface RunHost {
-  readonly createNode: NonNullable<WorldOptions["createNode"]>;
-  /** Read when the run ends. */
-  readonly warnings: readonly string[];
-}
-
-export interface RunOptions {
-  /** Takes the trace's bytes as they come. Without it no trace is written; the digest is the same. */
-  readonly write?: ((bytes: Uint8Array) => void) | undefined;
-  /** Further watchers of the events. */
-  readonly sinks?: readonly TraceSink[] | undefined;
-  /**
-   * False: what the clients saw is kept only where an expectation asks about it, and the outcome's history is empty. It
-   * is all of a run that grows with it, but for the protocol's own state and the updates that staleness needs.
-   */
-  readonly history?: boolean | undefined;
-  /** Configurations that each consistency check may explore. */
-  readonly budget?: number | undefined;
-  /** Levels of consistency to judge, whether or not the scenario expects them. */
-  readonly levels?: readonly string[] | undefined;
-  /** Metrics for which the result's `caveats` say what they leave out. */
-  readonly measure?: readonly string[] | undefined;
-  /** True: the caller judges what the scenario's own invariants examined, over many runs. */
-  readonly poolsEvidence?: boolean | undefined;
-  /** True: `convergence.time` is measured whatever it costs, as it is when the scenario expects convergence. */
-  readonly measuresConvergence?: boolean | undefined;
-  /** Unless the verdict reads metrics: counts only operations, writes no trace, and has a checksum for a digest, except with `services`. */
-  readonly lean?: boolean | undefined;
-  /** True: a cluster's failure gets its `account` even in a lean run. */
-  readonly keepsAccount?: boolean | undefined;
-  /** With `services`, unless more than the test is checked: ends when `check` has passed, and retries it less often. */
-  readonly isSearching?: boolean | undefined;
-  /** True: the harm that no expectation covers is found even in a run that is lean, or returns no history. */
-  readonly findsHarm?: boolean | undefined;
-  /** False: messages and state are not frozen, so a handler that modifies them in place is not detected. */
-  readonly strict?: boolean | undefined;
-  readonly host?: RunHost | undefined;
-  /** Told every sample that a scenario's `timing` can pin. */
-  readonly onSample?: WorldOptions["onSample"];
-  readonly tracer?: WorldOptions["tracer"];
-  readonly programs?: WorldOptions["programs"];
-  /** True: a failure of services gets a `story`. Tracing their code makes the run slower. */
-  readonly explains?: boolean | undefined;
-  /** For the reruns that decide `recovers`: calls follow the workload in any case, and then the run ends. */
-  readonly addsCalls?: boolean | undefined;
-  readonly isRerun?: boolean | undefined;
-}
+export type { RunHost, RunOptions } from "./options.ts";
 
 export interface RunOutcome {
   /** What `run --json` prints, but for the wall time and the files. */
@@ -120,6 +71,8 @@ export interface RunOutcome {
   /** The measurements behind a latency or a staleness, such as `latency.read.p99@eu`. */
   sampleOf(metric: string): Sample | undefined;
 }
+
+type Seen = Pick<Aftermath, "facts" | "work" | "faults"> & { monitored: Monitored | undefined; notAskedAtEnd: readonly NotAsked[] };
 
 /** A run under way: a scenario's world, with those who watch it. */
 export class Run {
@@ -138,8 +91,8 @@ export class Run {
   readonly #convergence: ConvergenceCheck;
   readonly #stop: StopWatch | undefined;
   readonly #sometimes: SometimesWatch | undefined;
-  readonly #monitor: Monitor | undefined;
-  readonly #subject: Judge;
+  readonly monitor: Monitor | undefined;
+  readonly subject: Judge;
   readonly #levels: LevelVerdicts;
   readonly #work: RunWork;
   readonly #wipes: WipeWatch | undefined;
@@ -174,24 +127,24 @@ export class Run {
     // What a protocol says at its boot is heard before there is a world to interrupt.
     this.#stop = stop && new StopWatch(stop, () => (this.world as World | undefined)?.interrupt());
     this.#sometimes = scenario.sometimes && new SometimesWatch();
-    this.#monitor = scenario.monitoring && new Monitor(scenario, scenario.monitoring);
-    this.#subject = runningOf(protocol).judge(this, options, this.#faults);
+    this.monitor = scenario.monitoring && new Monitor(scenario, scenario.monitoring);
+    this.subject = runningOf(protocol).judge(this, options, this.#faults);
     this.#work = new RunWork(scenario);
     const held = (): unknown[] | undefined => heldBy(this.world)?.map(snapshotOf);
     const losesDisks = config.faults.some(({ params }) => Object(params).lose === "disk");
     this.#wipes = isHistoryKept && losesDisks ? new WipeWatch(config.nodes.length, held) : undefined;
     const optional = (sink: TraceSink | undefined): TraceSink[] => (sink === undefined ? [] : [sink]);
-    const sinks = [...optional(this.#stop), this.#encoder, this.#metrics, ...optional(this.#history), this.#faults, this.#lastWrite, this.#progress, ...this.#work.sinks, ...optional(this.#sometimes), ...this.#subject.sinks, ...(this.#monitor?.sinks ?? []), ...(options.sinks ?? [])];
-    this.#output = !isLean && options.host === undefined && hasRealPrograms(scenario) ? new OutputDigest() : undefined;
+    const sinks = [...optional(this.#stop), this.#encoder, this.#metrics, ...optional(this.#history), this.#faults, this.#lastWrite, this.#progress, ...this.#work.sinks, ...optional(this.#sometimes), ...this.subject.sinks, ...(this.monitor?.sinks ?? []), ...(options.sinks ?? [])];
+    this.#output = !isLean && options.host === undefined && runningOf(protocol).isNative(scenario) ? new OutputDigest() : undefined;
     sinks.push(...optional(this.#wipes), ...optional(this.#output));
     const { convergence, told } = convergenceOf(protocol, config.nodes.length, this.#drainedNs);
     this.#convergence = convergence;
     const isCompared = !isLean || options.findsHarm === true || asked.some(({ type }) => type === "converged");
     const watched = { ...told, replicatedFromNs: isCompared ? comparedFromNs(config, options.measuresConvergence === true || expectsConvergence(scenario)) : Infinity };
     const onMeasure = (world: World): number => (skipsRoutine ? Infinity : this.#replication.sample(world.now, shownByName(world)));
-    this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, tracer: options.tracer ?? this.#subject.tracer, programs: options.programs, onMeasure, strict: options.strict !== false, createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
-    this.#subject.start?.();
-    if (!skipsRoutine) watchLeaders(this.#metrics.elections, this.world, this.#subject.voters);
+    this.world = withoutMachine(() => new World(config, protocol, { sinks, ...watched, onSample: options.onSample, tracer: options.tracer ?? this.subject.tracer, programs: { cpuLimitMs: Reflect.get(protocol, CPU_LIMIT), ...options.programs }, onMeasure, strict: options.strict !== false, createNode: options.host?.createNode, invariants: scenario.invariants === "on" }));
+    this.subject.start?.();
+    if (!skipsRoutine) watchLeaders(this.#metrics.elections, this.world, this.subject.voters);
     checkShown(scenario, () => shownBy(this.world));
   }
 
@@ -259,16 +212,25 @@ export class Run {
     this.interrupt();
   }
 
-  /** Ends the run, judges what it left, and closes the trace. */
+  /** Ends the run, judges what it left, and closes the trace. It starts no other run: for a verdict, use `review`. */
   finish(): RunOutcome {
+    const { judgement, resultOf } = this.judge(this.end());
+    return this.close(resultOf(judgement));
+  }
+
+  /** Returns the invariants that its end cannot decide. */
+  end(): readonly NotAsked[] {
     const interrupted = !this.#isOver;
     const settledNs = Math.max(lastOperationNs(this.scenario.world.workload), this.#faults.lastEndNs);
     const notAsked = this.scenario.invariants === "on" ? notAskedAtEnd(this.scenario.protocol, { ...this.#ending, settledNs }) : [];
     if (notAsked.length === 0 && this.scenario.invariants === "on") withoutMachine(() => this.world.watch.onEnd(this.world.events - 1, this.world.now));
     withoutMachine(() => this.world.finish(interrupted ? "interrupted" : this.#isStopped ? "stop" : "duration"));
     for (const node of this.world.nodes) node.seal();
-    const judged = withNotes(withOwnInvariants(this.#judge(interrupted, notAsked), this.world.watch.evidence), this.scenario);
-    const result = this.#subject.explain?.(judged) ?? judged;
+    return notAsked;
+  }
+
+  close(result: RunResult): RunOutcome {
+    const interrupted = !this.#isOver;
     this.#encoder.finish(result, !interrupted);
     const levels = Object.fromEntries((this.#options.levels ?? []).map((level) => [level, interrupted ? "unknown" : this.#levels.of(level).verdict]));
     this.#operations = undefined;
@@ -294,21 +256,27 @@ export class Run {
     return { endNs, workloadEndNs: Math.min(endNs, lastOperationNs(workload) + this.world.supervisor.delayNs), isFaultActive, servesClients };
   }
 
-  #judge(interrupted: boolean, notAskedAtEnd: readonly NotAsked[]): RunResult {
-    const { scenario, world } = this;
-    const endNs = world.now;
+  /** What this run alone shows. A control may change the judgement before it becomes a result. */
+  judge(notAskedAtEnd: readonly NotAsked[], baseline?: Baseline) {
+    const endNs = this.world.now;
     const settledNs = Math.max(this.#lastWrite.endedNs(endNs), this.#faults.lastChangeNs);
     this.#setFinalMetrics(settledNs);
     const faults = this.#faults.results((fault) => this.#metrics.faultCost(fault));
-    const monitored = this.#monitor?.finish(endNs, faults, this.#metrics.outages(), this.#rerun);
+    const monitored = this.monitor?.finish(endNs, faults, this.#metrics.outages(), baseline);
     const { values: counted, bounds } = this.#metrics.figures();
     const measured = { ...counted, ...this.#replication.values(), ...monitored?.values };
     const work = this.#work.finish(this.#runEnd, measured);
     const facts = this.#facts(settledNs, work, monitored?.result.alerts, bounds);
-    const judged = this.#judgeExpectations(facts, work);
-    const { expectations, notAsked } = (!this.#options.isRerun && this.#subject.control?.(judged)) || judged;
+    const seen = { facts, work, faults, monitored, notAskedAtEnd };
+    const resultOf = (judgement: Judgement): RunResult =>
+      withNotes(withOwnInvariants(this.#result(judgement, seen), this.world.watch.evidence), this.scenario);
+    return { judgement: this.#judgeExpectations(facts, work), resultOf };
+  }
+
+  #result({ expectations, notAsked }: Judgement, { facts, work, faults, monitored, notAskedAtEnd }: Seen): RunResult {
+    const [{ scenario, world }, endNs, interrupted] = [this, this.world.now, !this.#isOver];
     const lost = verdictOf(expectations) === "fail" ? lostChanges(world, scenario) : [];
-    const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...this.#subject.warnings(), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...lost.map(lostChangeText), ...(interrupted ? [] : [...twinWarnings(world), ...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
+    const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...this.subject.warnings(), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...lost.map(lostChangeText), ...(interrupted ? [] : [...twinWarnings(world), ...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
       revision: RESULT_REVISION,
@@ -332,7 +300,7 @@ export class Run {
       ...(lost.length > 0 && { lostChanges: lost }),
       ...(this.#sometimes !== undefined && { sometimes: this.#sometimes.results(scenario.sometimes ?? [], facts) }),
       violations: this.#violations(),
-      ...this.#subject.report?.(this.#verdicts(expectations)),
+      ...this.subject.report?.(this.#verdicts(expectations)),
       faults,
       outages: this.#metrics.outages(),
       ...(scenario.random !== undefined && { schedule: scenario.random.schedule }),
@@ -356,7 +324,7 @@ export class Run {
       ownInvariants: this.#options.poolsEvidence === true ? [] : world.watch.evidence,
       violations: world.watch.violations,
       check: (level) => this.#levels.of(level),
-      convergence: (withinNs) => this.#subject.convergence?.() ?? this.#judgeConvergence(settledNs, withinNs),
+      convergence: (withinNs) => this.subject.convergence?.() ?? this.#judgeConvergence(settledNs, withinNs),
       progress: (withinNs) => this.#progress.verdict(withinNs, endNs, (endpoint) => world.nameOf(endpoint), formatInstant),
       metrics: values,
       lowerBounds,
@@ -372,7 +340,7 @@ export class Run {
     if (verdictOf(judged.expectations) !== "pass" || isBlind) return {};
     const [observed, isEveryNodeDown] = [this.#metrics.observed(this.#runEnd), world.nodes.every(({ isUp }) => !isUp)];
     const [wipes, ending] = [this.#wipes?.wipes ?? [], this.#ending];
-    const unchecked = uncheckedHarm({ ...judged, scenario, observed, ending, isEveryNodeDown, wipes }, this.#subject);
+    const unchecked = uncheckedHarm({ ...judged, scenario, observed, ending, isEveryNodeDown, wipes }, this.subject);
     return unchecked.length === 0 ? {} : { unchecked };
   }
 
@@ -384,24 +352,14 @@ export class Run {
     this.#metrics.set("recovery.time", recovery?.ns ?? null, recovery?.unfinished);
     this.#metrics.set("twins.equivocations", this.world.post.equivocations?.count ?? null);
     this.#metrics.set("writes.lost", this.#writesLost());
-    const own = this.#subject.finish?.(this.#isOver && !this.#isStopped);
+    const own = this.subject.finish?.(this.#isOver && !this.#isStopped);
     for (const name of ["process.crashes", "process.defects"]) this.#metrics.set(name, own?.[name] ?? null);
   }
 
-  /** Undefined if another run would not be comparable, or this one was not allowed to finish. */
-  get #rerun(): Rerun | undefined {
-    if (this.#options.host !== undefined || this.#isInterrupted || this.scenario.world.schedule !== undefined || this.#subject.shiftsTimes) return undefined;
-    const advance = (other: Run) => other.advance(Math.max(MOST_RERUN_STEPS, 4 * this.events), this.world.now);
-    return (scenario, sink) => this.rerun(scenario, { sinks: [sink] }, advance).result;
-  }
-
-  /** Runs a changed scenario, for a control or a cause. `seen` is what `advance` returns. A rerun starts no other run. */
-  rerun<Seen>(scenario: Scenario, options: RunOptions, advance: (run: Run) => Seen): { result: RunResult; seen: Seen } {
-    const programs = { snapshots: this.#options.programs?.snapshots };
-    return repeatIfDiverged(() => {
-      const other = new Run(scenario, { history: false, programs, ...options, isRerun: true });
-      return { seen: advance(other), result: other.finish().result };
-    });
+  /** Whether it had faults, and its times can be compared with those of a run that has none. */
+  get hasBaseline(): boolean {
+    const isRepeatable = this.#options.host === undefined && !this.#isInterrupted && this.scenario.world.schedule === undefined;
+    return isRepeatable && !this.subject.shiftsTimes && this.#faults.results().some(({ did }) => did);
   }
 
   #timeSeries(): Pick<RunResult, "courses" | "series"> {
@@ -429,7 +387,7 @@ export class Run {
     const own = judge(expect, facts);
     const stoppedBy = this.#isStopped ? stop?.event : undefined;
     const seen = { tallies: this.#metrics.tallies, operations: () => this.#history?.operations() ?? [] };
-    return this.#subject.judge({ ...seen, own, facts, work, stoppedBy, ending: this.#ending, end: this.#runEnd });
+    return this.subject.judge({ ...seen, own, facts, work, stoppedBy, ending: this.#ending, end: this.#runEnd });
   }
 
   /** Its event has come, and it ended before its duration. */
@@ -481,9 +439,25 @@ export class Run {
 
 const nameOf = (model: Scenario["model"]): string => (typeof model === "object" ? model.name : (model ?? ""));
 
+/** Runs a changed scenario, for a control or a cause. `seen` is what `advance` returns. It gets no review of its own. */
+export function rerun<Seen>(scenario: Scenario, options: RunOptions, advance: (run: Run) => Seen) {
+  return repeatIfDiverged(() => {
+    const other = new Run(scenario, { history: false, ...options });
+    return { seen: advance(other), result: other.finish().result };
+  });
+}
+
+/** Like `Run.finish`, with the steps that need other runs: the baseline of alerts, then controls, then causes. */
+export function review(run: Run): RunOutcome {
+  const notAsked = run.end();
+  const { judgement, resultOf } = run.judge(notAsked, run.monitor?.baseline(run, rerun));
+  const result = resultOf(run.subject.control?.(judgement) ?? judgement);
+  return run.close(run.subject.explain?.(result) ?? result);
+}
+
 /** One run from its beginning to its end. */
 export function run(scenario: Scenario, options: RunOptions = {}): RunOutcome {
   const whole = new Run(scenario, options);
   while (whole.advance(Infinity));
-  return whole.finish();
+  return review(whole);
 }

@@ -5,6 +5,7 @@ import type { Metrics, MetricValues } from "../metrics/index.ts";
 import type { RunEnd } from "../metrics/kinds/gaps.ts";
 import type { Facts } from "../scenario/outcome/expectations.ts";
 import type { ExpectationResult, NotAsked, RunResult, UncheckedHarm } from "../scenario/outcome/result.ts";
+import type { Scenario } from "../scenario/scenario.ts";
 import type { TraceSink } from "../trace/event.ts";
 import type { Ending } from "./calm.ts";
 import type { FaultLog } from "./logs.ts";
@@ -35,7 +36,7 @@ export interface Verdicts {
   readonly endNs: number;
 }
 
-/** Watches one run. Only `control` and `explain` start other runs, through `Run.rerun`. */
+/** Watches one run. Only `control` and `explain` start other runs, and only `review` calls them. */
 export interface Judge {
   readonly sinks: readonly TraceSink[];
   readonly tracer?: RunOptions["tracer"];
@@ -59,6 +60,8 @@ export interface Judge {
 export interface Running {
   /** A lean run keeps its digest, by which the repeat of a failure shows that real programs are deterministic. */
   readonly keepsDigest?: boolean;
+  /** Whether its nodes are processes of this machine. */
+  isNative(scenario: Scenario): boolean;
   /** `run` has no world yet. */
   judge(run: Run, options: RunOptions, faults: FaultLog): Judge;
 }
@@ -67,3 +70,7 @@ export interface Running {
 export const SUBJECT = Symbol.for("splitbrain.subject");
 
 export const runningOf = (protocol: object): Running => Reflect.get(protocol, SUBJECT)?.running ?? protocolRunning;
+
+/** Processes have a limit on their CPU time. One on wall time would trip on a busy machine, so it is a last resort. */
+export const wallLimitMs = (limitMs: number, scenario?: Scenario): number =>
+  scenario && runningOf(scenario.protocol).isNative(scenario) ? Math.min(2 ** 31 - 1, 20 * limitMs) : limitMs;

@@ -41,7 +41,12 @@ export interface SnapshotUse {
   readonly isFresh?: boolean;
 }
 
+/** The key under which a loaded protocol has the `cpuLimitMs` of all its runs. */
+export const CPU_LIMIT = Symbol.for("splitbrain.cpuLimit");
+
 export interface ProgramSettings {
+  /** The CPU time that a program may use without waiting: `--run-timeout`. */
+  readonly cpuLimitMs?: number | undefined;
   /** By default a run boots from nothing. */
   readonly snapshots?: SnapshotUse | undefined;
   /** Traces the system calls of each instance for which it returns a listener. */

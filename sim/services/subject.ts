@@ -12,6 +12,16 @@ import { targetsCovered } from "./hunt/targets.ts";
 import { servicesShrinking } from "./shrink/services.ts";
 import { findingsOf } from "./verdict/findings.ts";
 import { checksOnlyHistory, checksOnlyTest, ServicesJudge } from "./verdict/judge.ts";
+import { hasRealPrograms } from "../scenario/services/real-programs.ts";
+
+declare module "../campaign/jobs/job.ts" {
+  interface CampaignPlan {
+    /** Set if the services have a cluster, whose faults are generated from each run's seed. */
+    readonly cluster?: Parameters<typeof searchFaults>[1];
+    /** Set if the hunt chooses the faults. */
+    readonly search?: Parameters<typeof searchFaults>[0];
+  }
+}
 
 /** The expectations that are unknown if a process, a health check, a job or the test's `setup` never got going. */
 const STARTUP = ["startup", "health", "jobs", "setup"];
@@ -49,7 +59,7 @@ function outcomeOf(result: RunResult, scenario: Scenario, plan?: CampaignPlan): 
 }
 
 export const servicesSubject: Subject = {
-  running: { keepsDigest: true, judge: (...given) => new ServicesJudge(...given) },
+  running: { keepsDigest: true, isNative: hasRealPrograms, judge: (...given) => new ServicesJudge(...given) },
   hunting: {
     // Real programs take far longer for each event, and one step of a boot can take a second.
     faultFreeSeeds: 3,

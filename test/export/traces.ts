@@ -1,6 +1,6 @@
 /** Small runs as traces in memory, and the text of their exports. */
 import { protocols } from "../../protocols/index.ts";
-import { Run } from "../../sim/run/run.ts";
+import { review, Run } from "../../sim/run/run.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
@@ -16,7 +16,7 @@ export function record(yaml: string) {
   const chunks: Uint8Array[] = [];
   const run = new Run(scenario, { write: (bytes) => void chunks.push(bytes.slice()) });
   while (run.advance(10_000));
-  const { events: history } = run.finish();
+  const { events: history } = review(run);
   const trace = readTrace(Buffer.concat(chunks));
   const events: TraceEvent[] = [];
   trace.forEach({ event: (event) => void events.push({ ...event }) });

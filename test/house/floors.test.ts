@@ -53,7 +53,7 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   {
     floor: "sim/campaign",
     is: /^sim\/campaign\//,
-    may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/run", "sim/version.ts", "sim/guests/common", "types:sim/services"],
+    may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/run", "sim/version.ts", "sim/guests/common"],
   },
   {
     floor: "sim/explore",
@@ -118,8 +118,15 @@ test("no floor of the guests may import one that may import it, not even its typ
 });
 
 test("runs and campaigns never ask whether their subject is services", () => {
-  const asks = (file: string): boolean => /deployment|\bSERVICES\b|\w\.services\b/.test(codeOf(file));
-  expect(sourceFiles("sim/run", "sim/campaign").filter(asks)).toEqual([]);
+  const own = sourceFiles("sim/run", "sim/campaign");
+  const asks = /deployment|\bSERVICES\b|\w\.services\b|[{,] services[ ,]|\bservices\??:|[a-z]Services\b/;
+  expect(own.filter((file) => asks.test(codeOf(file)))).toEqual([]);
+  expect(own.flatMap(importsOf).filter(({ to }) => to.includes("/services/"))).toEqual([]);
+});
+
+test("a run starts no other run", () => {
+  const [run] = /^export class Run .*?^}/ms.exec(codeOf("sim/run/run.ts"))!;
+  expect(run).not.toMatch(/new Run\b|\b(rerun|review)\b|\.(control|explain|baseline)\b/);
 });
 
 test("no two classes that run services share a name", () => {

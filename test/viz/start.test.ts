@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { bundledScenarios } from "../../sim/scenario/bundled.ts";
-import { Run } from "../../sim/run/run.ts";
+import { review, Run } from "../../sim/run/run.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { Indexer } from "../../viz/model/indexing/indexer.ts";
 import { COLUMNS, glimpseOf, type Glimpse } from "../../viz/start/glimpse.ts";
@@ -20,7 +20,7 @@ function glimpseOfRun(text: string): Glimpse | undefined {
   const chunks: Uint8Array[] = [];
   const run = new Run(parse(text), { write: (bytes) => void chunks.push(bytes) });
   while (run.advance(STEPS)) if (run.events > MOST_EVENTS) return undefined;
-  run.finish();
+  review(run);
   const trace = readTrace(Buffer.concat(chunks));
   const index = new Indexer(trace);
   trace.blocks.forEach((_, block) => index.read(block));

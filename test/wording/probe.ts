@@ -2,8 +2,8 @@
 import { readTrace } from "../../sim/trace/decode.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
 import { readData } from "../../sim/campaign/shrink/data.ts";
-import { Run as Simulation } from "../../sim/run/run.ts";
-import { upgradedResult } from "../../sim/run/stored-result.ts";
+import { review, Run as Simulation } from "../../sim/run/run.ts";
+import { upgradedResult } from "../../sim/scenario/outcome/stored-result.ts";
 import { Desk } from "../../viz/model/indexing/desk.ts";
 import { Indexer } from "../../viz/model/indexing/indexer.ts";
 import { evidenceAt, keysNamed } from "../../viz/model/narrative/evidence.ts";
@@ -26,7 +26,7 @@ export function traceOf(source: string, seed?: number): Uint8Array {
   const chunks: Uint8Array[] = [];
   const run = new Simulation(scenarioFrom(source, { name: "test", seed }), { write: (bytes) => chunks.push(bytes) });
   while (run.advance(100_000));
-  run.finish();
+  review(run);
   return Buffer.concat(chunks);
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { upgradedResult } from "../../sim/run/stored-result.ts";
+import { upgradedResult } from "../../sim/scenario/outcome/stored-result.ts";
 
 const upgraded = (name: string, detail: string, more = {}): unknown =>
   upgradedResult({ expectations: [{ name, detail }], metrics: {}, ...more }).expectations[0];

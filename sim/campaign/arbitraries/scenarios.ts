@@ -9,7 +9,7 @@
  */
 import fc from "fast-check";
 import type { AnyProtocol, Invariant } from "../../protocol.ts";
-import { run } from "../../run/run.ts";
+import { rerun, run } from "../../run/run.ts";
 import { invariantNames, textOfObject, type ScenarioObject } from "../../scenario/object.ts";
 import { parseScenario } from "../../scenario/parse.ts";
 import { failuresOf } from "../hunt/failures.ts";
@@ -17,6 +17,7 @@ import { failsAlike, faultFreeText, MAX_FAULT_FREE_EVENTS, reseededRuns } from "
 import { writeData } from "../shrink/data.ts";
 import { Recipes, type Recipe } from "./recipes.ts";
 import { attachInvariants, invariantsProblem } from "../../scenario/protocol/own-invariants.ts";
+import { advanceToEnd } from "../../run/rerun.ts";
 
 /** What scenarios are drawn from; what is left out is drawn freely. */
 export interface ScenariosOptions {
@@ -109,7 +110,7 @@ function reasonsIn(scenario: DrawnScenario): string {
     const broken = result.expectations.filter(({ verdict }) => verdict !== "pass");
     const [failure] = failuresOf(result, parsed.protocol);
     const candidates = reseededRuns(parsed).slice(0, Math.ceil(MAX_FAULT_FREE_EVENTS / result.events));
-    const faultFree = failure && candidates.find((one) => failsAlike(run(one.scenario).result, parsed, failure));
+    const faultFree = failure && candidates.find((one) => failsAlike(rerun(one.scenario, {}, (other) => advanceToEnd(other, Infinity)).result, parsed, failure));
     const reasons = [
       ...broken.map(({ name, detail }) => `${name}: ${detail}`),
       ...(faultFree === undefined ? [] : [faultFreeText(faultFree.how)]),

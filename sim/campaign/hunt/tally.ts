@@ -60,9 +60,9 @@ export interface HuntReport {
   /** By the key of each finding: its text in the first run that had it. */
   readonly findings?: { readonly [key: string]: { readonly text: string; readonly seed: number } } | undefined;
   readonly assertions?: readonly AssertionTotal[] | undefined;
-  /** With services: the runs, counted from 1, that did something which no earlier one had, and how many such things. */
+  /** The runs, counted from 1, that did something which no earlier one had, and how many such things. */
   readonly discoveries?: readonly Discovery[] | undefined;
-  /** With services: in how many runs each expectation failed. */
+  /** In how many runs each expectation failed. */
   readonly violated?: { readonly [expectation: string]: number } | undefined;
   /** In how many runs each thing was come by. */
   readonly covered: { readonly [what: string]: number };
@@ -81,7 +81,7 @@ export interface Discovery {
   readonly count: number;
 }
 
-/** The keys of `covered` that are about what the services did, and not about the faults that a hunt chose. */
+/** The keys of `covered` that are about what the system did, and not about the faults that a hunt chose. */
 const BEHAVIOUR = /^(statement|before|after|reached|sometimes|emit|finding) /;
 
 export interface Acted {
@@ -132,10 +132,9 @@ export class Tally {
     this.#firstUnfinished ??= outcome.unfinished;
     if (outcome.unfinished !== undefined) this.#unfinishedRuns += 1;
     this.#hasFinishedWork ||= outcome.kind === "pass" && outcome.unfinished === undefined;
-    const isOfServices = outcome.operations?.assertions !== undefined;
-    const count = isOfServices ? outcome.covered.filter((one) => !this.#covered.has(one) && BEHAVIOUR.test(one)).length : 0;
+    const count = outcome.covered.filter((one) => !this.#covered.has(one) && BEHAVIOUR.test(one)).length;
     if (count > 0) this.#discoveries.push({ run: this.#runs, count });
-    for (const name of new Set(isOfServices ? outcome.failures.map((one) => one.name) : []))
+    for (const name of new Set(outcome.failures.map((one) => one.name)))
       this.#violated.set(name, (this.#violated.get(name) ?? 0) + 1);
     for (const what of outcome.covered) this.#covered.set(what, (this.#covered.get(what) ?? 0) + 1);
     if (outcome.operations !== undefined) this.#operations = sumOf(this.#operations, outcome.operations);

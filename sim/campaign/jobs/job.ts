@@ -6,13 +6,11 @@ import type { VerdictKind } from "../../check/verdict.ts";
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { SwarmSettings } from "../swarm/plan.ts";
-import type { ClusterPlan } from "../../services/hunt/cluster.ts";
-import type { SearchPlan } from "../../services/hunt/search.ts";
 import type { RunSample } from "../statistics/pooled.ts";
 import type { Trial } from "../shrink/trial.ts";
 import type { Variation } from "../hunt/variation.ts";
 
-/** What all runs of a campaign share. */
+/** What all runs of a campaign share. A subject adds the fields that its `faultsFor` reads. */
 export interface CampaignPlan {
   /** The scenario's text as every run of it is parsed: with its random schedule, if the campaign adds one. */
   readonly text: string;
@@ -22,10 +20,6 @@ export interface CampaignPlan {
   readonly overrides: readonly Override[];
   /** Settings that only some of the runs have, by their seeds. */
   readonly varied?: readonly Variation[] | undefined;
-  /** Set if the services have a cluster, whose faults are generated from each run's seed. */
-  readonly cluster?: ClusterPlan | undefined;
-  /** Set if the hunt chooses the faults of services. */
-  readonly search?: SearchPlan | undefined;
   /** Set if runs with neighbouring seeds have the same `bootSeed`. */
   readonly sharesBoots?: true | undefined;
   /** Set if each run's scenario is generated from its seed. */

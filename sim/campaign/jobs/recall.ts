@@ -12,7 +12,7 @@ const kept = new Map<string, Scenario>();
 
 /** The scenario of a job for a run that leaves no trace: what `source` says of the seed is another run's. */
 export function recall<Registry extends object>(plan: CampaignPlan, job: Job, registry: Registry, read: (plan: CampaignPlan, job: Job, registry: Registry) => Scenario): Scenario {
-  if (plan.varied !== undefined || plan.sharesBoots === true || (plan.swarm ?? plan.cluster) !== undefined) return read(plan, job, registry);
+  if (plan.varied !== undefined || plan.sharesBoots === true || plan.swarm !== undefined) return read(plan, job, registry);
   const key = `${numberOf(registry)} ${JSON.stringify([plan.text, plan.file, plan.mutant, plan.overrides, job.overrides])}`;
   const known = kept.get(key);
   if (known !== undefined) return { ...known, world: { ...known.world, seed: job.seed } };

@@ -6,7 +6,7 @@ import { InputError, type Diagnostic } from "../../scenario/reading/diagnostics.
 import { parseScenario } from "../../scenario/parse.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { isLevel } from "../../scenario/format/index.ts";
-import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
+import { review, Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isProgram } from "../../runtime/program.ts";
 import { Coverage } from "../guidance/coverage.ts";
@@ -28,6 +28,7 @@ import { metricOf } from "../sweep/names.ts";
 import { warningsOfProtocol } from "./warnings.ts";
 import { placeOf, Whereabouts } from "./whereabouts.ts";
 import { invariantsCovered } from "../../run/own-invariants.ts";
+import { wallLimitMs } from "../../run/subject.ts";
 
 /** The protocols that a plan's scenario may name. */
 export type Registry = Readonly<Record<string, AnyProtocol>>;
@@ -36,7 +37,7 @@ export type Registry = Readonly<Record<string, AnyProtocol>>;
  * Does a part of a run, and sees to it that it comes back: a protocol's handler may loop for ever. It is told how far the
  * run is, for what it may have to say.
  */
-export type Guard = <Result>(part: () => Result, whereabouts: () => string) => Result;
+export type Guard = <Result>(part: () => Result, whereabouts: () => string, scenario?: Scenario) => Result;
 
 /** What a run needs besides its plan. */
 export interface Means {
@@ -62,11 +63,12 @@ const FULL: RunOptions = {};
 const LEFT_OUT_OF_HUNTS = ["availability", "unavailable.total", "faults"];
 
 const unguarded: Guard = (part) => part();
+const faultsOf = (plan: CampaignPlan, { seed }: Job, protocols: Registry) =>
+  huntingOf(plan.module && protocols[plan.module.name]).faultsFor?.(plan, seed) ?? [];
 
 /** A job's scenario. Throws an InputError where the plan is wrong. */
-export function scenarioOf(plan: CampaignPlan, job: Job, protocols: Registry): Scenario {
+export function scenarioOf(plan: CampaignPlan, job: Job, protocols: Registry, faults = faultsOf(plan, job, protocols)): Scenario {
   if (plan.swarm !== undefined) return swarmScenario(plan, job, protocols);
-  const faults = huntingOf(plan.module && protocols[plan.module.name]).faultsFor?.(plan, job.seed) ?? [];
   return parseScenario(plan.text, {
     file: plan.file,
     protocols: (name) => (Object.hasOwn(protocols, name) ? protocols[name] : undefined),
@@ -79,7 +81,7 @@ export function scenarioOf(plan: CampaignPlan, job: Job, protocols: Registry): S
 
 /** What all runs of a plan have in common, under its first seed. Throws an InputError where the plan is wrong. */
 export function commonScenario(plan: CampaignPlan, seed: number, protocols: Registry): Scenario {
-  return scenarioOf({ ...plan, varied: undefined, cluster: undefined, search: undefined }, { index: 0, seed }, protocols);
+  return scenarioOf({ ...plan, varied: undefined }, { index: 0, seed }, protocols, []);
 }
 
 /** One run. Whatever goes wrong in it is an outcome too. */
@@ -105,7 +107,8 @@ function search(plan: CampaignPlan, job: Job, means: Means): Omit<Outcome, "inde
   const quick = quickScenario(plan, job, means.protocols);
   const early = quick && outcomeOf(plan, quick, means, options);
   if (early?.kind === "pass") return early;
-  const scenario = recall(plan, job, means.protocols, scenarioOf);
+  const [{ protocols }, faults] = [means, faultsOf(plan, job, means.protocols)];
+  const scenario = faults.length > 0 ? scenarioOf(plan, job, protocols, faults) : recall(plan, job, protocols, scenarioOf);
   const isFinal = !isLean || huntingOf(scenario.protocol).isSameWhenLean?.(scenario) === true;
   const attempt = (how: RunOptions) => (programs?: RunOptions["programs"]) =>
     outcomeOf(plan, scenario, means, { ...how, findsHarm, programs });
@@ -174,9 +177,9 @@ function watchedProtocol({ protocol, protocolName, mutant }: Scenario, registry:
 }
 
 /** Runs to the end, or through as many steps of the queue as there may be, and judges what there is then. */
-function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Scenario, { guard = unguarded, patienceMs = Infinity, onProgress }: Means, { sinks = [], ...options }: RunOptions): { readonly finished: RunOutcome; readonly isEndless: boolean } {
+function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Scenario, { guard = unguarded, patienceMs, onProgress }: Means, { sinks = [], ...options }: RunOptions): { readonly finished: RunOutcome; readonly isEndless: boolean } {
   const whereabouts = Whereabouts.of(scenario);
-  const [pace, patience] = [new Pace(huntingOf(scenario.protocol).firstSteps), new Patience(patienceMs)];
+  const [pace, patience] = [new Pace(huntingOf(scenario.protocol).firstSteps), new Patience(patienceMs === undefined ? Infinity : wallLimitMs(patienceMs, scenario))];
   let run: Run | undefined;
   let left = mostEvents;
   let isGoingOn = true;
@@ -193,9 +196,9 @@ function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Sce
     return run;
   };
   for (;;) {
-    const current = guard(slice, () => String(whereabouts));
+    const current = guard(slice, () => String(whereabouts), scenario);
     onProgress?.({ virtualNs: current.virtualTimeNs, hasStarted: current.world.supervisor.hasStarted });
     // Whoever judges it is no handler, and has a budget of its own.
-    if (!isGoingOn || left <= 0) return { finished: current.finish(), isEndless: isGoingOn };
+    if (!isGoingOn || left <= 0) return { finished: review(current), isEndless: isGoingOn };
   }
 }

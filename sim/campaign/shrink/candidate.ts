@@ -2,7 +2,7 @@
  * Reads and runs a candidate scenario. Parsing a thousand scripted operations or pins takes longer than running them, so
  * only the rest of a candidate is parsed, and only once for all its seeds.
  */
-import { Run } from "../../run/run.ts";
+import { review, Run } from "../../run/run.ts";
 import { pinOf } from "../../scenario/cluster/timing.ts";
 import type { ScriptedFile } from "../../scenario/file.ts";
 import { parseScenario } from "../../scenario/parse.ts";
@@ -108,7 +108,6 @@ export function attempter(
   { mostEvents, budget, module }: CampaignPlan,
   { protocols, guard = (part) => part() }: Means,
 ): (candidate: string | ScenarioData, cutoff?: Cutoff) => Outcome {
-  const guarded = <Result>(part: () => Result): Result => guard(part, () => "while shrinking");
   return (candidate, cutoff) => {
     try {
       const scenario = scenarioFrom(candidate, protocols);
@@ -119,9 +118,9 @@ export function attempter(
       let state: ReturnType<typeof advance> = "more";
       // Each call of the guard starts a thread, so the boot shares one with the first slice.
       for (let left = mostEvents; state === "more" && left > 0; left -= SLICE)
-        state = guarded(() => advance(start(), Math.min(left, SLICE), cutoff));
+        state = guard(() => advance(start(), Math.min(left, SLICE), cutoff), () => "while shrinking", scenario);
       const [run, isGoingOn] = [start(), state !== "over"];
-      const { result } = run.finish();
+      const { result } = review(run);
       // Of a run that was cut off, only the violated invariants are known.
       const failures = failuresOf(result, scenario.protocol).filter(
         ({ name }) => !isGoingOn || result.violations.some(({ invariant }) => invariant === name),

@@ -1,9 +1,8 @@
 /** Looks closely at one run: when it failed, what its clients asked, and whom its faults struck. */
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
-import type { ServicesResult } from "../../scenario/services/result.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
-import { Run, type RunOptions } from "../../run/run.ts";
+import { review, Run, type RunOptions } from "../../run/run.ts";
 import { advanceToEnd } from "../../run/rerun.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { ELECTED } from "../../trace/service-names.ts";
@@ -16,7 +15,6 @@ import type { Registry } from "../jobs/run-job.ts";
 import { subjectOf } from "../subject.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { faultsOf, readData, type ScenarioData } from "./data.ts";
-import type { Evidence, EvidenceRecorder } from "../../services/shrink/evidence.ts";
 import { Recording } from "./record.ts";
 import { isSameFailure } from "./search.ts";
 import { failuresOf } from "../hunt/failures.ts";
@@ -38,10 +36,8 @@ export interface Observation {
   readonly events?: number;
   readonly elections?: readonly { readonly atNs: number; readonly node: string }[];
   readonly alerts?: AlertGrades | undefined;
-  readonly services?: ServicesResult | undefined;
   /** So many of the last operations only waited for a recovery. */
   readonly recoveryCalls?: number | undefined;
-  readonly evidence?: Evidence | undefined;
 }
 
 export interface ObservedOperation {
@@ -143,7 +139,7 @@ const MOST_STEPS = 5_000_000;
 export function observe(text: string | ScenarioData, target: Failure, protocols: Registry, onRun?: (events: number) => void): Observation | undefined {
   const observed = observedRun(readData(text), protocols);
   advanceToEnd(observed.run, MOST_STEPS);
-  const { result } = observed.run.finish();
+  const { result } = review(observed.run);
   onRun?.(result.events);
   return observationOf(observed, result, target);
 }
@@ -151,7 +147,8 @@ export function observe(text: string | ScenarioData, target: Failure, protocols:
 export interface ObservedRun {
   readonly run: Run;
   readonly observer: Observer;
-  readonly evidence: EvidenceRecorder | undefined;
+  /** Adds the subject's own fields. */
+  readonly own: { sinks: readonly TraceSink[]; finish(run: Run, result: RunResult, failed: string): object } | undefined;
 }
 
 export function observedRun(data: ScenarioData, protocols: Registry, options: RunOptions = {}): ObservedRun {
@@ -161,12 +158,12 @@ export function observedRun(data: ScenarioData, protocols: Registry, options: Ru
   const scenario = { ...read, world: { ...read.world, faults: read.world.faults.map((fault, position) => (isNamedByHeal(fault) ? fault : { ...fault, name: String(position) })) } };
   const { nodes, workload } = scenario.world;
   const observer = new Observer([...nodes, ...outsiders(scenario.world)], nodes.length + workload.clients, faultsOf(data).length);
-  const evidence = subjectOf(scenario.protocol)?.shrinking.evidenceOf?.(scenario);
-  const sinks = [observer, ...(evidence?.sinks ?? [])];
-  return { run: new Run(scenario, { ...options, sinks, history: false, lean: true, keepsAccount: true }), observer, evidence };
+  const own = subjectOf(scenario.protocol)?.shrinking.observer?.(scenario);
+  const sinks = [observer, ...(own?.sinks ?? [])];
+  return { run: new Run(scenario, { ...options, sinks, history: false, lean: true, keepsAccount: true }), observer, own };
 }
 
-export function observationOf({ run, observer, evidence }: ObservedRun, result: RunResult, target: Failure): Observation | undefined {
+export function observationOf({ run, observer, own }: ObservedRun, result: RunResult, target: Failure): Observation | undefined {
   const { scenario } = run;
   const { nodes, options } = scenario.world;
   const failure = failuresOf(result, scenario.protocol).find((one) => isSameFailure(one, target));
@@ -182,8 +179,7 @@ export function observationOf({ run, observer, evidence }: ObservedRun, result: 
   const forGood = result.faults.filter(({ did, fault, nodes, untilNs }) => (did || nodes.length > 0) && (fault === "leave" || (untilNs === null && stays(fault))));
   const isPromised = options[target.name] === true || Object.hasOwn(promisesUnder(scenario.protocol, options), target.name);
   return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed, forGood, isPromised, events: result.events,
-    elections: observer.elections, alerts: result.alerts, ...subjectOf(scenario.protocol)?.shrinking.observed?.(result),
-    evidence: evidence?.finish(run, result, failure.name) };
+    elections: observer.elections, alerts: result.alerts, recoveryCalls: result.recoveryCalls, ...own?.finish(run, result, failure.name) };
 }
 
 /** Runs a candidate to record its samples, and checks nothing. */

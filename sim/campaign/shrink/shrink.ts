@@ -9,8 +9,7 @@
  */
 import { isMonitoringMetric } from "../../metrics/alerts/metrics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
-import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
+import { runningOf } from "../../run/subject.ts";
 import { outsiders } from "../../world/endpoints.ts";
 import type { Failure, Outcome } from "../jobs/job.ts";
 import type { Registry } from "../jobs/run-job.ts";
@@ -117,7 +116,7 @@ export async function shrink(text: string, options: ShrinkOptions): Promise<Shru
   const search: Search = new Search(original, {
     attempt,
     width: trials?.width,
-    isSlow: trials !== undefined && hasRealPrograms(scenario),
+    isSlow: trials !== undefined && runningOf(scenario.protocol).isNative(scenario),
     onOutcome(candidate, outcome) {
       workersCpuMs += outcome.cpuMs ?? 0;
       if (trials !== undefined) observed.set(candidate, observationIn(outcome));
@@ -153,8 +152,7 @@ export interface Shrinking {
   /** Its runs are slow, so each attempt also observes. */
   readonly usesTrials?: boolean;
   readonly describe: typeof described;
-  evidenceOf?(scenario: Scenario): ObservedRun["evidence"];
-  observed?(result: RunResult): Partial<Observation>;
+  observer?(scenario: Scenario): ObservedRun["own"];
   firstLook(data: ScenarioData, attempt: Attempt, options: ShrinkOptions): Promise<FirstLook>;
   /** The checks that leave the final reads, or `check`, their time. */
   keepsEnd(original: ScenarioData, options: ShrinkOptions): ((candidate: ScenarioData) => boolean)[];

@@ -1,17 +1,21 @@
 /** An attempt to shrink a failure of services. Their runs are slow, so each also observes, and workers can do them. */
 import { repeatIfDiverged } from "../../run/snapshots.ts";
-import { failuresOf } from "../../campaign/hunt/failures.ts";
-import type { CampaignPlan, Failure, Job, Outcome } from "../../campaign/jobs/job.ts";
-import { withoutResult, type Means } from "../../campaign/jobs/run-job.ts";
-import { readData, type ScenarioData } from "../../campaign/shrink/data.ts";
-import { observationOf, observedRun, type Observation, type ObservedRun } from "../../campaign/shrink/observe.ts";
-import type { Attempt } from "../../campaign/shrink/search.ts";
+import { failuresOf } from "../hunt/failures.ts";
+import type { CampaignPlan, Failure, Job, Outcome } from "../jobs/job.ts";
+import { withoutResult, type Means } from "../jobs/run-job.ts";
+import { readData, type ScenarioData } from "./data.ts";
+import { observationOf, observedRun, type Observation } from "./observe.ts";
+import type { Attempt } from "./search.ts";
+import { rerun, review, type Run } from "../../run/run.ts";
+import { scenarioFrom } from "./candidate.ts";
 
 export interface Trial {
   readonly data: ScenarioData;
   readonly target: Failure;
   /** The run may end as soon as its verdict is known. */
   readonly isSearching: boolean;
+  /** A run without the faults, which is neither observed nor reviewed. */
+  readonly isControl?: boolean;
 }
 
 export interface Trials {
@@ -41,7 +45,7 @@ export const localTrials = (means: Means, limits: Limits = {}): Trials => ({
 });
 
 /** The first failure in `client` or `always` is final. One in `check` is not, because it is retried. */
-function advance({ run }: ObservedRun, { target, isSearching }: Trial): boolean {
+function advance(run: Run, { target, isSearching }: Trial): boolean {
   const { notes } = run.world.supervisor;
   for (let steps = 0; steps < SLICE; steps += STRIDE) {
     const seen = notes.length;
@@ -60,20 +64,19 @@ function observeTrial({ mostEvents = DEFAULT_STEPS, budget }: Limits, job: Job, 
   // An attempt that may decide what the user gets boots from nothing.
   const programs = trial.isSearching ? { snapshots: { keepsBranches: true } } : {};
   try {
-    let started: ObservedRun | undefined;
-    const start = (): ObservedRun =>
-      (started ??= observedRun(trial.data, protocols, { budget, programs, isSearching: trial.isSearching }));
+    const [scenario, options] = [scenarioFrom(trial.data, protocols), { budget, programs, isSearching: trial.isSearching }];
+    const guarded = <Result>(part: () => Result): Result => guard(part, () => "while shrinking", scenario);
     let isGoingOn = true;
-    for (let left = mostEvents; isGoingOn && left > 0; left -= SLICE)
-      isGoingOn = guard(
-        () => advance(start(), trial),
-        () => "while shrinking",
-      );
-    const { result } = start().run.finish();
-    const failures = isGoingOn ? [] : failuresOf(result, start().run.scenario.protocol);
+    const toEnd = (run: Run): Run => {
+      for (let left = mostEvents; left > 0 && (isGoingOn = guarded(() => advance(run, trial)));) left -= SLICE;
+      return run;
+    };
+    const observed = trial.isControl ? undefined : guarded(() => observedRun(trial.data, protocols, options));
+    const { result } = observed ? review(toEnd(observed.run)) : rerun(scenario, { ...options, lean: true }, toEnd);
+    const failures = isGoingOn ? [] : failuresOf(result, scenario.protocol);
     const kind = failures.length > 0 ? "fail" : isGoingOn ? "endless" : result.verdict;
     const { digest, events, virtualTimeNs: virtualNs } = result;
-    const observation = observationOf(start(), result, trial.target);
+    const observation = observed && observationOf(observed, result, trial.target);
     return { ...withoutResult(job, { kind }), digest, events, virtualNs, failures, observation };
   } catch (error) {
     return withoutResult(job, { kind: "error", message: String(error) });

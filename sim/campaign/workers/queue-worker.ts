@@ -7,8 +7,6 @@ import type { Job } from "../jobs/job.ts";
 import { poolExecutor } from "./pool.ts";
 import { campaignsIn, MOST_WORKERS_LOST, openQueue, outcomesName, planKey, removeCampaign, removeForgotten, TIMES, workersIn, type CampaignCard, type Delivery, type QueuedPlan, type WorkerCard } from "./queue-data.ts";
 import { checkRedis } from "./check-redis.ts";
-import { REFUSE_SERVERS } from "../../scenario/services/servers.ts";
-import { startsServers } from "../../scenario/services/real-programs.ts";
 import { Connection } from "./redis.ts";
 import { addressOf, refusalOf } from "./refusal.ts";
 import { PREFIX, type Register } from "./register.ts";
@@ -22,8 +20,8 @@ export interface QueueWorkerOptions {
   readonly workers: number;
   /** For so long a redis that was lost may be away, in milliseconds. */
   readonly patienceMs: number;
-  /** Whether it runs scenarios with real servers, whose statements and commands can start programs. */
-  readonly allowsServers?: boolean;
+  /** Why it does not run a campaign, and the variables by which its processes refuse a single run for that reason. */
+  readonly refusal?: { why(plan: QueuedPlan["plan"]): string | false; env: Record<string, string> } | undefined;
   /** Takes what is to be told, a sentence each time. */
   readonly say: (text: string) => void;
 }
@@ -139,12 +137,13 @@ class QueueWorker {
     const text = await this.#connection.redis.get(planKey(id));
     if (text === null) return;
     const { plan, memoryMiB, stallMs } = JSON.parse(text) as QueuedPlan;
-    const { workers, worker, say, allowsServers = false } = this.#options;
-    if (!allowsServers && startsServers(plan)) {
+    const { workers, worker, say, refusal } = this.#options;
+    const why = refusal?.why(plan);
+    if (why) {
       this.#refused.add(id);
-      return say(`${card.name}: skipped, because it starts PostgreSQL or Redis and this worker was started without --allow-servers`);
+      return say(`${card.name}: skipped, because ${why}`);
     }
-    const pool = poolExecutor(plan, { worker, workers, memoryMiB, stallMs, env: allowsServers ? {} : { [REFUSE_SERVERS]: "1" } });
+    const pool = poolExecutor(plan, { worker, workers, memoryMiB, stallMs, env: refusal?.env ?? {} });
     const queue = new Worker<Job>(id, async ({ data }) => this.#do(data, joined), {
       connection: this.#connection.redis,
       prefix: PREFIX,

@@ -1,6 +1,6 @@
 /** A limit of wall time for code that does not come back of itself. */
 import { withTimeLimit } from "../../guests/common/machine.ts";
-import { wallLimitMs } from "../../run/program-limits.ts";
+import { wallLimitMs } from "../../run/subject.ts";
 import type { Guard } from "../jobs/run-job.ts";
 
 /**
@@ -8,5 +8,5 @@ import type { Guard } from "../jobs/run-job.ts";
  * nothing of this one. What it ends has not cleaned up behind itself, not even in its `finally`: the process must end too.
  */
 export function watchdog(limitMs: number, onStop: (whereabouts: string) => never): Guard {
-  return (part, whereabouts) => withTimeLimit(wallLimitMs(limitMs), part, () => onStop(whereabouts()));
+  return (part, whereabouts, of) => withTimeLimit(wallLimitMs(limitMs, of), part, () => onStop(whereabouts()));
 }

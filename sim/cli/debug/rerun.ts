@@ -3,7 +3,7 @@ import { formatInstant } from "../../explain/index.ts";
 import { runningServicesOf } from "../../services/host/protocol.ts";
 import { ms } from "../../protocol.ts";
 import { withoutMachine } from "../../run/guard.ts";
-import { Run, type RunOptions } from "../../run/run.ts";
+import { review, Run, type RunOptions } from "../../run/run.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
@@ -127,7 +127,7 @@ export class Rerun {
   /** Of a run that has reached its end. */
   finish(): RunResult {
     this.#isFinished = true;
-    return this.run.finish().result;
+    return review(this.run).result;
   }
 
   /** Releases its instances. */

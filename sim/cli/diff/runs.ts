@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Whereabouts } from "../../campaign/jobs/whereabouts.ts";
 import type { Words } from "../../explain/index.ts";
-import { Run } from "../../run/run.ts";
+import { review, Run } from "../../run/run.ts";
 import type { TraceHeader } from "../../trace/event.ts";
 import { openTraceFile, TraceFile, type OpenTraceFile } from "../../trace/file.node.ts";
 import { protocols } from "../../../protocols/index.ts";
@@ -13,7 +13,7 @@ import type { ScenarioSide, Side, Sides } from "./sides.ts";
 import { located, loadScenario, loadSource, type LoadedScenario } from "../load/load-scenario.ts";
 import { DEFAULT_FOLDER, prepareFolder } from "../output/output.ts";
 import { Progress } from "../output/progress.ts";
-import { advance, fileName, notesOption } from "../run/scenario.ts";
+import { advance, fileName, loadSettings } from "../run/scenario.ts";
 import { budgetOf } from "../run/budget.ts";
 import { readScenario, type ScenarioSource } from "../load/scenario-source.ts";
 import { folderOfTrace, requireWithinBudget } from "../load/subject.ts";
@@ -117,7 +117,7 @@ let standardInput: ScenarioSource | undefined;
 /** `other`: the header of the trace on the other side, where that is one. */
 async function find(side: Side, args: Args, other: TraceHeader | undefined, across?: Side): Promise<Given> {
   if (side.type === "trace") return { name: side.path, path: side.path };
-  const options = { seed: side.seed ?? other?.seed, mutant: side.mutant, overrides: side.overrides, ...notesOption(args) };
+  const options = { seed: side.seed ?? other?.seed, mutant: side.mutant, overrides: side.overrides, ...loadSettings(args) };
   if (side.type === "scenario") {
     // Standard input can be read once; both sides may be made of it.
     if (side.name === "-") standardInput ??= readScenario("-");
@@ -151,7 +151,7 @@ async function runTo(path: string, { scenario, ...loaded }: LoadedScenario, args
     const whereabouts = Whereabouts.of(scenario);
     const run = new Run(scenario, { write: file.write, sinks: [whereabouts] });
     await advance(run, new Progress(run, args.flag("quiet") || args.flag("json") ? undefined : terminal), whereabouts, budgetOf(args));
-    const { result } = run.finish();
+    const { result } = review(run);
     requireWithinBudget(result);
     const isInterrupted = result.interrupted === true;
     if (isInterrupted) file.abort();

@@ -99,13 +99,13 @@ function consumers({ protocol, world: { workload } }: Scenario): Resource[] {
 
 /** Undefined if the scenario is not valid with them. */
 async function withSettings(
-  { scenario, folder, slug }: LoadedScenario,
+  { scenario, folder, slug, cpuLimitMs }: LoadedScenario,
   overrides: readonly Override[],
 ): Promise<Scenario | undefined> {
   try {
     const source = { text: scenario.source, file: scenario.file, folder, slug };
-    return (await loadSource(source, { seed: scenario.world.seed, mutant: scenario.mutant, overrides, say: () => {} }))
-      .scenario;
+    const options = { seed: scenario.world.seed, mutant: scenario.mutant, overrides, cpuLimitMs, say: () => {} };
+    return (await loadSource(source, options)).scenario;
   } catch (error) {
     if (error instanceof InputError) return undefined;
     throw error;

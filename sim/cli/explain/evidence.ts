@@ -1,7 +1,7 @@
 /** The run that is explained: of a trace what it holds; a scenario is run first, into a trace. */
 import { join } from "node:path";
 import { EXPLAINING } from "../../run/snapshots.ts";
-import { upgradedResult } from "../../run/stored-result.ts";
+import { upgradedResult } from "../../scenario/outcome/stored-result.ts";
 import { readThrough, type Reading } from "../../explain/reading.ts";
 import { Statements } from "../../explain/services/statements.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";

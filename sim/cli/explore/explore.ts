@@ -7,7 +7,7 @@ import { Exploration } from "../../explore/exploration.ts";
 import { ExploreError } from "../../explore/refusal.ts";
 import { confirmed, type ExploreResult } from "../../explore/result.ts";
 import type { Mutant } from "../../protocol.ts";
-import { Run } from "../../run/run.ts";
+import { review, Run } from "../../run/run.ts";
 import { MAX_BOUND } from "../../scenario/format/explore.ts";
 import type { Args } from "../command.ts";
 import { exitCodeOf, exitCodes, UsageError } from "../exit.ts";
@@ -100,7 +100,7 @@ async function withFiles(
   try {
     const run = new Run(scenario, { write: files.write });
     while (run.advance(Infinity));
-    const outcome = run.finish();
+    const outcome = review(run);
     files.finish(outcome.events);
     const checked = confirmed(result, { ...counterexample, scenario: text }, outcome.result);
     if (checked.counterexample === undefined) {

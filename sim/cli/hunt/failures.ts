@@ -12,7 +12,7 @@ import { undeclaredOptions } from "../../campaign/swarm/untested.ts";
 import type { FoundFailure } from "../../campaign/hunt/tally.ts";
 import { isAsyncNode } from "../../guests/common/guest.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
-import { Run } from "../../run/run.ts";
+import { review, Run } from "../../run/run.ts";
 import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import type { Rerun } from "../../services/cause/reruns/servers.ts";
 import { detailLines } from "../../scenario/outcome/thrown.ts";
@@ -83,6 +83,7 @@ interface Writing {
   readonly plan: PlannedHunt["plan"];
   readonly found: Scenario;
   readonly protocols: PlannedHunt["registry"];
+  readonly cpuLimitMs: number | undefined;
   readonly file: FailureFile;
   readonly settings: FailureSettings;
   /** A run of real programs takes too long to wait for after Ctrl-C. */
@@ -95,7 +96,7 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
   const file = new FailureFile(found, failure.job.seed, planned, settings.folder, given);
   if (file.name !== file.usualName) settings.say?.(`note: ${file.usualName}.yaml is from another scenario file, so it is not overwritten`);
   const isAbandoned = (): boolean => hasRealPrograms(found) && settings.isInterrupted?.() === true;
-  const writing = { failure, plan: planned.plan, protocols: planned.registry, found, file, settings, isAbandoned };
+  const writing = { failure, plan: planned.plan, protocols: planned.registry, found, file, settings, isAbandoned, cpuLimitMs: planned.loaded.cpuLimitMs };
   if (failure.cannotStart && given === undefined) {
     settings.say?.("note: the test failed before it contacted a service, so there is nothing to shrink");
     return writeResult(writing, { text: found.source }, undefined);
@@ -123,7 +124,7 @@ async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun 
   const { failure, plan, protocols, found, file, settings: { folder, mostEvents }, isAbandoned } = writing;
   // A generated scenario is a single line of JSON.
   const text = file.write(plan.swarm === undefined || shrunk.text !== found.source ? shrunk.text : writeData(readData(shrunk.text)), rerun?.versions);
-  const { scenario } = await loadSource({ text, file: file.path, folder, slug: file.name }, { seed: undefined, mutant: undefined, overrides: [] });
+  const { scenario } = await loadSource({ text, file: file.path, folder, slug: file.name }, { seed: undefined, mutant: undefined, overrides: [], cpuLimitMs: writing.cpuLimitMs });
   const known = { ...failure, scenario: file.path, faults: scenario.world.faults.length, shrinkingAttempts: shrunk.attempts };
   const runs = failure.cannotStart ? [] : faultFreeRuns({ ...scenario, source: shrunk.text }, found, shrunk.stopped);
   const inWorkers = shrunk.trials && faultFreeIn(shrunk.trials, runs, failure);
@@ -166,7 +167,7 @@ async function writeTrace(scenario: Scenario, { file, settings, isAbandoned }: W
   try {
     const run = new Run(scenario, { write: files.write, explains: true });
     if (!(await runThrough(run, settings.mostEvents, isAbandoned))) return void files.abort();
-    const { result, events } = run.finish();
+    const { result, events } = review(run);
     files.finish(events);
     return { result, trace: files.trace, history: files.history };
   } catch (error) {
@@ -184,5 +185,5 @@ async function needsRetries(scenario: Scenario, { metrics }: RunResult, { name }
   const world = { ...scenario.world, workload: { ...workload, retry: { ...workload.retry, enabled: false } } };
   const run = new Run({ ...scenario, world });
   await runThrough(run, mostSteps);
-  return failuresOf(run.finish().result, scenario.protocol).every((one) => one.name !== name);
+  return failuresOf(review(run).result, scenario.protocol).every((one) => one.name !== name);
 }

@@ -1,5 +1,4 @@
 /** What `splitbrain hunt` is asked for on the command line, checked. */
-import { limitPrograms } from "../../run/program-limits.ts";
 import { availableParallelism } from "node:os";
 import { parseDuration, parseSize, QuantityError } from "../../scenario/values/quantities.ts";
 import type { Shard } from "../../campaign/journal/shard.ts";
@@ -64,7 +63,7 @@ export function huntSettings(args: Args): HuntSettings {
     budget: args.whole("budget", 1, Number.MAX_SAFE_INTEGER),
     mostEvents: args.whole("run-events", 1, Number.MAX_SAFE_INTEGER) ?? 20_000_000,
     memoryMiB: memory(args) ?? WORKER_MEMORY_MIB,
-    stallMs: limitPrograms(duration(args, "run-timeout") ?? 30_000),
+    stallMs: duration(args, "run-timeout") ?? 30_000,
     reporter: reporterOf(args),
     quiet: args.flag("quiet"),
     verbose: args.flag("verbose"),

@@ -61,7 +61,7 @@ export function faultFreeIn(
   return firstFailing(runs, async (scenario) => {
     const at = runs.findIndex((one) => one.scenario === scenario);
     for (const one of runs.slice(started.length, at + trials.width)) {
-      const outcome = trials.run({ data: dataOf(one), target, isSearching: true });
+      const outcome = trials.run({ data: dataOf(one), target, isSearching: true, isControl: true });
       outcome.catch(() => undefined);
       started.push(outcome);
     }

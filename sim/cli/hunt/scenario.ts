@@ -18,9 +18,8 @@ import { huntExitCode, huntResult, type HuntResult } from "./result.ts";
 import { shrinker } from "./shrink.ts";
 import { deferInterrupts, onInterrupt } from "../interrupt.ts";
 import { prepareFolder } from "../output/output.ts";
-import { parseOverride } from "../run/scenario.ts";
+import { loadOptionsOf } from "../run/scenario.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { imageOptionsOf } from "../load/image-options.ts";
 
 /** Throws before anything is written where the input is wrong. */
 export async function huntScenario(name: string, args: Args, settings: HuntSettings, terminal: Terminal): Promise<number> {
@@ -59,9 +58,7 @@ function shrinkDeadline(startMs: number, { isTimeGiven, timeMs }: HuntSettings, 
 
 /** What the command line asks for beside the scenario's name. */
 export function targetOf(args: Args, { budget, mostEvents, quiet, runs }: HuntSettings): HuntTarget {
-  return { seed: args.whole("seed", 0, Number.MAX_SAFE_INTEGER), mutant: args.text("mutant"), overrides: args.texts("set").map((text) => parseOverride(text)), budget, mostEvents, runs,
-    rounds: args.whole("rounds", 1, 1_000),
-    images: imageOptionsOf(args),
+  return { ...loadOptionsOf(args), budget, mostEvents, runs, rounds: args.whole("rounds", 1, 1_000),
     vary: args.flag("vary"), defaultOptions: args.flag("default-options"), ...(quiet && { say: () => undefined }) };
 }
 

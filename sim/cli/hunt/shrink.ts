@@ -100,7 +100,7 @@ function impatient(limitMs: number): Guard {
     patienceMs = Math.max(SHORTEST_PATIENCE_MS, patienceMs >> 1);
     throw new Error(`a handler did not return: ${whereabouts}`);
   };
-  return (part, whereabouts) => watchdog(patienceMs, giveUp)(part, whereabouts);
+  return (...given) => watchdog(patienceMs, giveUp)(...given);
 }
 
 function progressText({ attempts, faults, operations }: ShrinkProgress): string {

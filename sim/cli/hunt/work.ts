@@ -1,7 +1,7 @@
 /** A worker of campaigns on many machines, from the command line's words to its exit code. */
 import { availableParallelism } from "node:os";
 import { ExecutorError } from "../../campaign/jobs/executor.ts";
-import { queueWorker } from "../../campaign/workers/queue-worker.ts";
+import { queueWorker, type QueueWorkerOptions } from "../../campaign/workers/queue-worker.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { onInterrupt } from "../interrupt.ts";
@@ -9,6 +9,13 @@ import { packagePath } from "../package.ts";
 import { PATIENCE_MS } from "./patience.ts";
 import { programState } from "../program-state.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { startsServers } from "../../scenario/services/real-programs.ts";
+import { REFUSE_SERVERS } from "../../scenario/services/servers.ts";
+
+const NO_SERVERS: QueueWorkerOptions["refusal"] = {
+  why: (plan) => startsServers(plan) && "it starts PostgreSQL or Redis and this worker was started without --allow-servers",
+  env: { [REFUSE_SERVERS]: "1" },
+};
 
 /** Works until it is asked to end, which is no failure. Throws a UsageError where there is no redis, or none any more. */
 export async function workAt(url: string, args: Args, terminal: Terminal): Promise<number> {
@@ -16,7 +23,7 @@ export async function workAt(url: string, args: Args, terminal: Terminal): Promi
   const isQuiet = args.flag("quiet");
   const say = (text: string): void => (isQuiet ? undefined : terminal.say(text));
   try {
-    const worker = await queueWorker({ url, version: programState(), worker: packagePath(".dist/worker.js"), workers, patienceMs: PATIENCE_MS, allowsServers: args.flag("allow-servers"), say });
+    const worker = await queueWorker({ url, version: programState(), worker: packagePath(".dist/worker.js"), workers, patienceMs: PATIENCE_MS, refusal: args.flag("allow-servers") ? undefined : NO_SERVERS, say });
     let isAsked = false;
     const release = onInterrupt(() => {
       if (isAsked) process.exit(exitCodes.interrupted);

@@ -24,8 +24,11 @@ import { attachInvariants } from "../../scenario/protocol/own-invariants.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import type { InvariantsModule } from "./invariants-module.node.ts";
 import { noteInput } from "./inputs.ts";
+import { CPU_LIMIT, type ProgramSettings } from "../../runtime/program-settings.ts";
 
-export interface LoadOptions {
+type Limit = Pick<ProgramSettings, "cpuLimitMs">;
+
+export interface LoadOptions extends Limit {
   readonly seed: number | undefined;
   readonly mutant: string | undefined;
   readonly overrides: readonly Override[];
@@ -35,7 +38,7 @@ export interface LoadOptions {
   readonly images?: ImageOptions | undefined;
 }
 
-export interface LoadedScenario {
+export interface LoadedScenario extends Limit {
   readonly scenario: Scenario;
   /** Where the protocol is a module of the user's own. */
   readonly module: ProtocolModule | undefined;
@@ -81,7 +84,7 @@ export async function loadSource(source: ScenarioSource, options: LoadOptions): 
   }
 }
 
-async function load(source: ScenarioSource, { seed, mutant, overrides, say, images }: LoadOptions): Promise<LoadedScenario> {
+async function load(source: ScenarioSource, { seed, mutant, overrides, say, images, cpuLimitMs }: LoadOptions): Promise<LoadedScenario> {
   const context: ParseContext = { file: source.file, protocols: lookup(protocols), protocolNames: Object.keys(protocols), bundled: Object.values(protocols), overrides, seed, mutant, files: (name) => readBeside(source, name) };
   const named = protocolsOf(source.text, overrides);
   const [protocolName, modelName] = [named.find(isModuleName), moduleIn("model", source, overrides)];
@@ -89,11 +92,11 @@ async function load(source: ScenarioSource, { seed, mutant, overrides, say, imag
   const module = named.includes(SERVICES) ? await loadServices(source) : ofProtocol && (await loadModule(ofProtocol, source, context));
   const model = modelName === undefined ? undefined : await loadModel(referenceTo(modelName, source, overrides));
   const invariants = await loadInvariants(source, overrides);
-  const registry = registryOf({ module, model, invariants });
+  const registry = registryOf({ module, model, invariants, cpuLimitMs });
   const parsed = parseScenario(source.text, { ...context, protocols: lookup(registry) });
   const scenario = withWarnings(parsed, invariants?.warnings ?? []);
-  const renew = module && (() => parseScenario(source.text, { ...context, protocols: lookup(registryOf({ module: { ...module, protocol: module.renew() }, model, invariants })) }));
-  const loaded = { module, model, invariants, registry, renew, slug: source.slug, folder: source.folder };
+  const renew = module && (() => parseScenario(source.text, { ...context, protocols: lookup(registryOf({ module: { ...module, protocol: module.renew() }, model, invariants, cpuLimitMs })) }));
+  const loaded = { module, model, invariants, registry, renew, cpuLimitMs, slug: source.slug, folder: source.folder };
   if (scenario.deployment !== undefined && images !== undefined) {
     const parse = (more: readonly Override[], own: number | undefined): Scenario =>
       parseScenario(source.text, { ...context, protocols: lookup(registry), overrides: [...overrides, ...more], seed: own });
@@ -121,8 +124,9 @@ async function loadServices({ folder }: ScenarioSource): Promise<ProtocolModule>
 const lookup = (known: Registry) => (name: string): AnyProtocol | undefined => (Object.hasOwn(known, name) ? known[name] : undefined);
 
 /** The protocols that a scenario may name: those that are built in, and its own module's; all with its own model, if it has one. */
-export function registryOf({ module, model, invariants }: OwnModules): Registry {
-  const known = module === undefined ? protocols : { ...protocols, [module.bundled.name]: module.protocol };
+export function registryOf({ module, model, invariants, cpuLimitMs }: OwnModules & Limit): Registry {
+  const own = module && { [module.bundled.name]: { ...module.protocol, [CPU_LIMIT]: cpuLimitMs } };
+  const known = own === undefined ? protocols : { ...protocols, ...own };
   return attachInvariants(withModel(known, model?.model), invariants?.list);
 }
 

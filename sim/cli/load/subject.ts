@@ -13,7 +13,7 @@ import { AbortedError, UsageError } from "../exit.ts";
 import { located, loadScenario, loadSource, type LoadedScenario } from "./load-scenario.ts";
 import { isModuleName } from "../../input/module-name.ts";
 import { budgetOf } from "../run/budget.ts";
-import { loadOptionsOf, notesOption, simulate } from "../run/scenario.ts";
+import { loadOptionsOf, loadSettings, simulate } from "../run/scenario.ts";
 import { abortedText } from "../run/verdict.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { refuseStoredCommands } from "./stored-commands.ts";
@@ -49,7 +49,7 @@ async function scenarioIn(path: string, args: Args, mayHaveCommands: boolean): P
       folder: folderOfTrace(header, path),
       slug,
     },
-    { seed, mutant: undefined, overrides: [], ...notesOption(args) },
+    { seed, mutant: undefined, overrides: [], ...loadSettings(args) },
   );
   refuseStoredCommands(loaded.scenario, path, mayHaveCommands);
   return { ...loaded, scenario: { ...loaded.scenario, name } };

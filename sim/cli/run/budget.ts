@@ -1,5 +1,4 @@
 /** What one run may take, by the same options as a hunt's runs, and with more room. */
-import { limitPrograms } from "../../run/program-limits.ts";
 import { setFlagsFromString, getHeapStatistics } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { countOf, formatCount } from "../../explain/index.ts";
@@ -28,7 +27,7 @@ export function budgetOf(args: Args): Budget {
   return {
     mostEvents: args.whole("run-events", 1, Number.MAX_SAFE_INTEGER) ?? USUAL_EVENTS,
     memoryMiB: memory(args) ?? usualMemoryMiB(),
-    stallMs: limitPrograms(duration(args, "run-timeout") ?? 30_000),
+    stallMs: duration(args, "run-timeout") ?? 30_000,
   };
 }
 

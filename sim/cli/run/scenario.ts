@@ -13,7 +13,7 @@ import type { Override } from "../../scenario/reading/overrides.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { withCure } from "../../scenario/outcome/incident.ts";
 import { withAnswer } from "../../scenario/outcome/question.ts";
-import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
+import { review, Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import { rerunWithServers } from "../../services/cause/reruns/servers.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -35,6 +35,7 @@ import type { Terminal } from "../output/terminal.ts";
 import { startCpuClock } from "../cpu-time.ts";
 import { mismatchText } from "./mismatch.ts";
 import { imageOptionsOf } from "../load/image-options.ts";
+import { duration } from "../hunt/options.ts";
 
 /** About a screenful. The replay has the rest. */
 const MOST_MOMENTS = 24;
@@ -95,7 +96,7 @@ export async function simulate(scenario: Scenario, { sinks = [], ...options }: R
   const whereabouts = Whereabouts.of(scenario);
   const run = new Run(scenario, { ...options, sinks: [...sinks, whereabouts] });
   await advance(run, new Progress(run, progressOn), whereabouts, budget);
-  return run.finish();
+  return review(run);
 }
 
 async function runToFiles(loaded: LoadedScenario, folder: string, budget: Budget, args: Args, terminal: Terminal): Promise<ScenarioRun> {
@@ -180,7 +181,7 @@ export async function advance(run: Run, progress: Progress, whereabouts: Whereab
     const slice = Math.min(pace.steps, budget.mostEvents - steps);
     steps += slice;
     whereabouts.isTimed = pace.isSlow;
-    const isGoingOn = guard(() => run.advance(slice), () => String(whereabouts));
+    const isGoingOn = guard(() => run.advance(slice), () => String(whereabouts), run.scenario);
     pace.took(performance.now() - begun);
     return isGoingOn;
   };
@@ -203,8 +204,9 @@ export async function advance(run: Run, progress: Progress, whereabouts: Whereab
   }
 }
 
-/** With --quiet, loading a scenario prints no notes. */
-export const notesOption = (args: Args): Pick<LoadOptions, "say"> => (args.flag("quiet") ? { say: () => undefined } : {});
+/** The options that also apply to a trace's scenario. With --quiet, loading prints no notes. */
+export const loadSettings = (args: Args): Pick<LoadOptions, "say" | "cpuLimitMs"> =>
+  ({ cpuLimitMs: duration(args, "run-timeout"), ...(args.flag("quiet") && { say: () => undefined }) });
 
 /** How the command line changes the scenario that it names. */
 export function loadOptionsOf(args: Args): LoadOptions {
@@ -213,7 +215,7 @@ export function loadOptionsOf(args: Args): LoadOptions {
     mutant: args.text("mutant"),
     overrides: args.texts("set").map((text) => parseOverride(text)),
     images: imageOptionsOf(args),
-    ...notesOption(args),
+    ...loadSettings(args),
   };
 }
 

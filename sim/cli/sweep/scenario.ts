@@ -13,23 +13,19 @@ import { huntSettings, type HuntSettings } from "../hunt/options.ts";
 import { exitCodeOf, exitCodes, UsageError } from "../exit.ts";
 import { prepareFolder, writeWhole } from "../output/output.ts";
 import { programName } from "../program.ts";
-import { parseOverride } from "../run/scenario.ts";
+import { loadOptionsOf } from "../run/scenario.ts";
 import { runSweep, type SweepCampaign } from "./campaign.ts";
 import { pageOf, withReplay } from "./page.ts";
 import { planSweep, type NamedSweep } from "./plan.ts";
 import { formatSweep, type SweepSubject } from "./report.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { imageOptionsOf } from "../load/image-options.ts";
 
 /** Throws before anything is written where the input is wrong. */
 export async function sweepScenario(name: string, args: Args, terminal: Terminal): Promise<SweepJson> {
   const settings = huntSettings(args);
   const planned = await planSweep(name, {
-    images: imageOptionsOf(args),
+    ...loadOptionsOf(args),
     runs: args.whole("runs", 1, 10_000_000),
-    seed: args.whole("seed", 0, Number.MAX_SAFE_INTEGER),
-    mutant: args.text("mutant"),
-    overrides: args.texts("set").map((text) => parseOverride(text)),
     budget: settings.budget,
     mostEvents: settings.mostEvents,
   });

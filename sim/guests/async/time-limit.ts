@@ -1,7 +1,7 @@
 /** The library's watchdog. The command line has its own. */
 import { restoreMachine } from "../../run/guard.ts";
-import { wallLimitMs } from "../../run/program-limits.ts";
-import { Run, run, type RunOptions, type RunOutcome } from "../../run/run.ts";
+import { wallLimitMs } from "../../run/subject.ts";
+import { review, Run, run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isAsyncNode } from "../common/guest.ts";
 import { withTimeLimit } from "../common/machine.ts";
@@ -20,6 +20,6 @@ export function runWithTimeLimit(scenario: Scenario, options?: RunOptions): RunO
       `a node did not return to the event loop within ${LIMIT_MS / 1000}s, at ${at}. Look for an endless loop.`,
     );
   };
-  while (withTimeLimit(wallLimitMs(LIMIT_MS), () => whole.advance(STEPS), onTimeout));
-  return whole.finish();
+  while (withTimeLimit(wallLimitMs(LIMIT_MS, scenario), () => whole.advance(STEPS), onTimeout));
+  return review(whole);
 }

@@ -1,6 +1,5 @@
 /** The service kind `command`: any Linux program. */
 import { withMachine } from "../../run/guard.ts";
-import { programLimits } from "../../run/program-limits.ts";
 import type { Command, ServiceConfig } from "../../scenario/services/config.ts";
 import { builtin } from "../common/machine.ts";
 import type { Instance, ServiceKind } from "../contract/kind.ts";
@@ -116,7 +115,6 @@ export function programStarter(
   env: Variables,
 ): (instance: Instance, onStdout?: Behaviour["onStdout"]) => ProgramProcess {
   let program: Program | undefined;
-  programLimits.isInUse = true;
   return (instance, onStdout) => {
     try {
       requirePermission();

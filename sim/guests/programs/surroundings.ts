@@ -7,7 +7,6 @@ import type { Moment, Operation, Report } from "./messages.ts";
 export interface Surroundings extends ProgramSettings {
   readonly name: string;
   readonly address: string;
-  /** The CPU time that the program may use without waiting. */
   readonly cpuLimitMs: number;
   steadyNs(): number;
   moment(): Moment;

@@ -25,6 +25,7 @@ import { RunningServices, type Member } from "./run.ts";
 import { FinishedJob, Waiting } from "./stand-ins.ts";
 import { TestDriver } from "./test-driver.ts";
 import type { ClientCtx } from "./test-process.ts";
+import { CPU_LIMIT } from "../../runtime/program-settings.ts";
 
 /** The runtime discards the effects of a handler that throws. A process's last output counts, so a timer ends it. */
 const EXIT = "(exit)";
@@ -72,7 +73,8 @@ function runOf(loader: Loader, ctx: GuestCtx, jobSetUp?: JobSetUp): RunningServi
 
 function useCaches(loader: Loader, run: RunningServices): void {
   const { deployment } = run.options;
-  const protocolFor = (setUp: JobSetUp): AnyProtocol => servicesProtocol(loader, setUp);
+  const limit = { [CPU_LIMIT]: run.orchestrator.programs?.cpuLimitMs };
+  const protocolFor = (setUp: JobSetUp): AnyProtocol => ({ ...servicesProtocol(loader, setUp), ...limit });
   run.firstBootOf = (service, fingerprint) => resultOfFirstBoot(run, service, fingerprint, protocolFor);
   if (deployment.services.some(({ isJob }) => isJob))
     run.jobResult = withMachine(() => resultOfJobs(deployment, loader, protocolFor));

@@ -1,6 +1,5 @@
 /** A service with `image` or `build`. */
 import { withMachine } from "../../run/guard.ts";
-import { programLimits } from "../../run/program-limits.ts";
 import { TEST_MACHINE, type Container, type ServiceConfig } from "../../scenario/services/config.ts";
 import { machineVariables } from "../../guests/programs/command.ts";
 import { ProgramError } from "../../guests/programs/errors.ts";
@@ -40,7 +39,6 @@ class ImageService implements OpenService {
     this.#container = service.container as Container;
     this.#workspace = workspace;
     this.#env = { ...workspace.readEnv(service.envFile), ...service.env };
-    programLimits.isInUse = true;
   }
 
   start(instance: Instance): ProgramProcess {

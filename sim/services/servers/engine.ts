@@ -17,7 +17,7 @@ export interface Engine {
   /** Set if the server is replicated. */
   readonly Process?: (new (instance: Instance, host: Host, behaviour: ServerBehaviour) => ProgramProcess) | undefined;
   /** Leaves the state that every run starts from in /data, and checks that the server follows virtual time. */
-  prepare(sandbox: Sandbox): void;
+  prepare(sandbox: Sandbox, cpuLimitMs: number | undefined): void;
   /** Called for each run. The result is called before each boot. */
   observers(sandbox: Sandbox): (observed: Observed) => Observer;
 }

@@ -1,7 +1,6 @@
 /** The servers as kinds of service. Nothing starts before the first boot, so a trace opens without a server. */
 import { wholeText } from "../../input/decode.ts";
 import { withMachine } from "../../run/guard.ts";
-import { programLimits } from "../../run/program-limits.ts";
 import { inputError } from "../../scenario/reading/diagnostics.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
 import { isSentinel, startsFromOneCopy } from "../../scenario/services/replication.ts";
@@ -30,12 +29,12 @@ const images = new Map<string, Image>();
 const observers = new WeakMap<Host, (observed: Observed) => Observer>();
 
 /** `afterJobs` is a folder with the server's data as the scenario's jobs left it. */
-function imageOf(key: string, engine: Engine, afterJobs: string | undefined): Image {
+function imageOf(key: string, engine: Engine, afterJobs: string | undefined, cpuLimitMs?: number): Image {
   let source = afterJobs;
   const prepare = (sandbox: Sandbox): void => {
     const { cpSync, existsSync } = builtin("fs");
     if (source !== undefined && existsSync(source)) return cpSync(source, sandbox.data, { recursive: true });
-    engine.prepare(sandbox);
+    engine.prepare(sandbox, cpuLimitMs);
     // Further instances copy the result, for as long as this sandbox exists.
     source = `${sandbox.folder}/template/data`;
   };
@@ -50,7 +49,8 @@ function dataAfterJobs({ service, run, ctx }: Instance): string | undefined {
 }
 
 function startServer(key: string, engine: Engine, instance: Instance): ProgramProcess {
-  const host = hostOf(instance, imageOf(key, engine, dataAfterJobs(instance)));
+  const limitMs = instance.ctx.machine.orchestrator?.programs?.cpuLimitMs;
+  const host = hostOf(instance, imageOf(`${key} ${limitMs}`, engine, dataAfterJobs(instance), limitMs));
   const observe = observers.get(host) ?? engine.observers(host.sandbox);
   observers.set(host, observe);
   instance.ctx.emit(SERVER_STARTED, { version: engine.program.version });
@@ -69,7 +69,6 @@ function openServer(service: ServiceConfig, configuration: unknown, create: () =
       throw locate(service, error);
     }
   };
-  programLimits.isInUse = true;
   return {
     start: (instance) => withEngine((engine) => startServer(key, engine, instance)),
     fingerprint: () => withEngine(({ program, launch }) => JSON.stringify([key, program.build, launch])),

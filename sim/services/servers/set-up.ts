@@ -22,14 +22,14 @@ export class SetUp {
   #isClosed = false;
 
   /** `title` names the program in errors. */
-  constructor(sandbox: Sandbox, launch: Launch, title: string) {
+  constructor(sandbox: Sandbox, launch: Launch, title: string, limitMs?: number) {
     let requests = 0;
     const nothing = (): void => undefined;
     this.#title = title;
     this.#boot = new Boot(sandbox, launch, {
       name: "set-up",
       address: SET_UP_ADDRESS,
-      cpuLimitMs: CPU_LIMIT_FACTOR * cpuLimitMs(),
+      cpuLimitMs: CPU_LIMIT_FACTOR * cpuLimitMs(limitMs),
       steadyNs: () => this.nowNs,
       moment: () => ({ steadyNs: this.nowNs, clockNs: this.nowNs, seed: (requests += 1) }),
       random: () => 0,

@@ -95,4 +95,10 @@ function callsNamedIn(message: string, { works }: Recording): readonly Work[] {
   return works.filter((work) => work.kind === "call" && isNamed(work));
 }
 
+declare module "../../campaign/shrink/observe.ts" {
+  interface Observation extends Pick<RunResult, "services"> {
+    readonly evidence?: Evidence | undefined;
+  }
+}
+
 const NOBODY = { suspects: { calls: [], faults: [] }, touching: { calls: [], faults: [] } };

@@ -365,8 +365,11 @@ export const servicesShrinking: Shrinking = {
   describe(data, { name, message }, seen) {
     return { ...data, description: `A shrunk scenario in which ${name} fails: ${seen?.message ?? message}` };
   },
-  evidenceOf: (one) => (one.deployment?.test && !one.world.workload.servers ? new EvidenceRecorder(one) : undefined),
-  observed: ({ services, recoveryCalls }) => ({ services, recoveryCalls }),
+  observer(one) {
+    const recorder = one.deployment?.test && !one.world.workload.servers ? new EvidenceRecorder(one) : undefined;
+    const sinks = recorder?.sinks ?? [];
+    return { sinks, finish: (...ended) => ({ services: ended[1].services, evidence: recorder?.finish(...ended) }) };
+  },
   /** The run that observes the failure also makes the first cut, which nearly always succeeds. */
   async firstLook(data, attempt, { target, protocols }) {
     const lookAt = async (original: ScenarioData) => {

@@ -1,6 +1,6 @@
 /** A test can also stop succeeding by itself, for example once its tickets are sold out. Only another run shows that. */
 import { advanceToEnd, withoutFaults } from "../../run/rerun.ts";
-import type { Run, RunOptions } from "../../run/run.ts";
+import { rerun, type Run, type RunOptions } from "../../run/run.ts";
 import type { Judgement } from "../../run/subject.ts";
 import { verdictOf } from "../../scenario/outcome/expectations.ts";
 import type { ExpectationResult } from "../../scenario/outcome/result.ts";
@@ -12,7 +12,8 @@ import { isSuite, REPEAT } from "./test-commands.ts";
 
 /** The result of one expectation in another run. */
 function resultIn(original: Run, scenario: Scenario, options: RunOptions, wanted: string) {
-  const { result } = original.rerun(scenario, { ...options, isSearching: true }, (run) => advanceToEnd(run, Infinity));
+  const programs = { snapshots: original.world.supervisor.programs?.snapshots };
+  const { result } = rerun(scenario, { ...options, programs, isSearching: true }, (run) => advanceToEnd(run, Infinity));
   return result.expectations.find(({ name }) => name === wanted);
 }
 

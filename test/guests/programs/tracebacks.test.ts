@@ -4,7 +4,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { TracebackReader } from "../../../sim/guests/programs/tracebacks/reader.ts";
-import { upgradedResult } from "../../../sim/run/stored-result.ts";
+import { upgradedResult } from "../../../sim/scenario/outcome/stored-result.ts";
 import { projects, simulator } from "../servers/support.ts";
 import { compileC, programTest, PYTHON } from "./support.ts";
 

@@ -1,5 +1,5 @@
 /** Reruns a failed scenario of services with one change, to test an explanation of its failure. */
-import type { Run } from "../../../run/run.ts";
+import { rerun, type Run } from "../../../run/run.ts";
 import type { Change, Rerun } from "../data/experiments.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import type { DeploymentOptions } from "../../../scenario/services/config.ts";
@@ -50,9 +50,9 @@ function changed({ scenario, world: { schedules, postponement } }: Run, change: 
 export function rerunOf(failure: Pick<TestFailure, "name" | "message">, original: Run): Rerun {
   const { positions } = original.world.schedules;
   let extraNs = 0;
-  const rerun: Rerun = (change) => {
+  const attempt: Rerun = (change) => {
     const options = { isSearching: true, programs: EXPLAINING };
-    const { result, seen } = original.rerun(changed(original, change, extraNs), options, (other) =>
+    const { result, seen } = rerun(changed(original, change, extraNs), options, (other) =>
       advanceToEnd(other, EXTRA_STEPS + 4 * original.events) ? undefined : other.world.schedules.positions,
     );
     if (seen === undefined) return "unknown";
@@ -65,7 +65,7 @@ export function rerunOf(failure: Pick<TestFailure, "name" | "message">, original
     if (isDecided || extraNs > 0) return hasFaults && isDecided ? "passed" : "unknown";
     // A shrunk run ends just after its failure, and a test that passes may need longer. The control gets as long.
     extraNs = original.scenario.world.duration;
-    return rerun(change);
+    return attempt(change);
   };
-  return rerun;
+  return attempt;
 }

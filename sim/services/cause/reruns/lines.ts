@@ -1,5 +1,5 @@
 /** Finds the user's lines behind the steps of real programs, in a rerun that takes a stack at each step's mark. */
-import type { Run } from "../../../run/run.ts";
+import { rerun, type Run } from "../../../run/run.ts";
 import type { CodeTracer } from "../../../runtime/process.ts";
 import { withoutEmptyLanes, withTrueLanes } from "../data/roots.ts";
 import type { DataStep, DataStory } from "../../../explain/data/story.ts";
@@ -34,7 +34,7 @@ function capture(original: Run, wishes: MarkTracer, isDone: (seen: Capture) => b
     onMark: (mark) => void seen.marks.set(keyOf(mark), mark),
     onStack: (mark, stack) => void seen.stacks.set(keyOf(mark), stack),
   };
-  original.rerun(original.scenario, { tracer, programs: EXPLAINING }, (run) => {
+  rerun(original.scenario, { tracer, programs: EXPLAINING }, (run) => {
     while (!isDone(seen) && run.events <= 2 * original.events && run.advance(SLICE));
   });
   return seen;

@@ -1,6 +1,6 @@
 /** Finds where the threads of a service that hangs are waiting, in a rerun that takes all their stacks twice. */
 import { ESSENTIAL, type DataStep, type DataStory } from "../../../explain/data/story.ts";
-import type { Run } from "../../../run/run.ts";
+import { rerun, type Run } from "../../../run/run.ts";
 import type { ThreadFrames } from "../../../runtime/marks.ts";
 import type { CodeTracer } from "../../../runtime/process.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
@@ -29,7 +29,7 @@ function movedThreads(original: Run, { node, idleNs }: Hang, atNs: number): Thre
     return takeStacks().filter((one) => placeOf(one) !== "");
   };
   const keyOf = (one: ThreadFrames): string => `${one.process} ${one.thread} ${placeOf(one)}`;
-  return original.rerun(original.scenario, { tracer, programs: EXPLAINING }, (run) => {
+  return rerun(original.scenario, { tracer, programs: EXPLAINING }, (run) => {
     const idle = new Set(idleNs === undefined ? [] : before(run, idleNs).map(keyOf));
     return before(run, atNs).filter((one) => !idle.has(keyOf(one)));
   }).seen;

@@ -77,9 +77,9 @@ export function mariadbEngine(database: string, files: readonly InitFile[], sett
   return {
     program,
     launch,
-    prepare(sandbox) {
+    prepare(sandbox, cpuLimitMs) {
       createSystemTables(program, sandbox);
-      const server = new SetUp(sandbox, launch, program.version);
+      const server = new SetUp(sandbox, launch, program.version, cpuLimitMs);
       const session = new Session(server);
       session.run(`CREATE DATABASE IF NOT EXISTS ${name}`);
       for (const { file, text } of files) session.run(`USE ${name}; ${withoutDelimiters(text)}`, file);

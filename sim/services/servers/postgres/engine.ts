@@ -90,11 +90,11 @@ export function postgresEngine(initial: Initial, settings: Settings, isReplicate
     program,
     launch,
     Process: isReplicated ? PostgresMember : undefined,
-    prepare(sandbox) {
+    prepare(sandbox, cpuLimitMs) {
       createCluster(program, sandbox);
       // No standby exists yet that could confirm a commit.
       const alone = isReplicated ? { ...launch, argv: [...argv, "-c", "synchronous_commit=local"] } : launch;
-      const server = new SetUp(sandbox, alone, program.version);
+      const server = new SetUp(sandbox, alone, program.version, cpuLimitMs);
       initialize(server, initial, program);
       server.stop();
     },

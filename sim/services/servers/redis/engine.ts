@@ -92,8 +92,8 @@ export function redisEngine(spec: RedisSpec): Engine {
     program,
     launch: isReplicated ? { ...launch, argv: [program.path, ...member], isStaggered: cluster !== undefined } : launch,
     Process: isReplicated ? RedisMember : undefined,
-    prepare(sandbox) {
-      const server = new SetUp(sandbox, launch, program.version);
+    prepare(sandbox, cpuLimitMs) {
+      const server = new SetUp(sandbox, launch, program.version, cpuLimitMs);
       checkClock(server, program, settings["requirepass"]);
       server.stop();
       builtin("fs").rmSync(`${sandbox.data}/dump.rdb`, { force: true });

@@ -1,9 +1,9 @@
 /** A trace's result with the fields that this version gives it. */
-import { endingIn, factsInDetail } from "../explain/free-text.ts";
-import { metricInfo } from "../metrics/index.ts";
-import { RESULT_REVISION, type ExpectationResult, type RunResult } from "../scenario/outcome/result.ts";
-import type { ProcessExitResult } from "../scenario/services/result.ts";
-import { parseDuration, parseNumber, parseRatio, parseSize } from "../scenario/values/quantities.ts";
+import { endingIn, factsInDetail } from "../../explain/free-text.ts";
+import { metricInfo } from "../../metrics/index.ts";
+import { RESULT_REVISION, type ExpectationResult, type RunResult } from "./result.ts";
+import type { ProcessExitResult } from "../services/result.ts";
+import { parseDuration, parseNumber, parseRatio, parseSize } from "../values/quantities.ts";
 
 const PARSERS = new Map<string, (text: string) => number>([
   ["duration", parseDuration],

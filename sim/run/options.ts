@@ -1,0 +1,50 @@
+import type { TraceSink } from "../trace/event.ts";
+import type { WorldOptions } from "../world/world.ts";
+
+/** Runs the nodes outside the simulator. */
+export interface RunHost {
+  readonly createNode: NonNullable<WorldOptions["createNode"]>;
+  /** Read when the run ends. */
+  readonly warnings: readonly string[];
+}
+
+export interface RunOptions {
+  /** Takes the trace's bytes as they come. Without it no trace is written; the digest is the same. */
+  readonly write?: ((bytes: Uint8Array) => void) | undefined;
+  /** Further watchers of the events. */
+  readonly sinks?: readonly TraceSink[] | undefined;
+  /**
+   * False: what the clients saw is kept only where an expectation asks about it, and the outcome's history is empty. It
+   * is all of a run that grows with it, but for the protocol's own state and the updates that staleness needs.
+   */
+  readonly history?: boolean | undefined;
+  /** Configurations that each consistency check may explore. */
+  readonly budget?: number | undefined;
+  /** Levels of consistency to judge, whether or not the scenario expects them. */
+  readonly levels?: readonly string[] | undefined;
+  /** Metrics for which the result's `caveats` say what they leave out. */
+  readonly measure?: readonly string[] | undefined;
+  /** True: the caller judges what the scenario's own invariants examined, over many runs. */
+  readonly poolsEvidence?: boolean | undefined;
+  /** True: `convergence.time` is measured whatever it costs, as it is when the scenario expects convergence. */
+  readonly measuresConvergence?: boolean | undefined;
+  /** Unless the verdict reads metrics: counts only operations, writes no trace, and has a checksum for a digest, except with `services`. */
+  readonly lean?: boolean | undefined;
+  /** True: a cluster's failure gets its `account` even in a lean run. */
+  readonly keepsAccount?: boolean | undefined;
+  /** With `services`, unless more than the test is checked: ends when `check` has passed, and retries it less often. */
+  readonly isSearching?: boolean | undefined;
+  /** True: the harm that no expectation covers is found even in a run that is lean, or returns no history. */
+  readonly findsHarm?: boolean | undefined;
+  /** False: messages and state are not frozen, so a handler that modifies them in place is not detected. */
+  readonly strict?: boolean | undefined;
+  readonly host?: RunHost | undefined;
+  /** Told every sample that a scenario's `timing` can pin. */
+  readonly onSample?: WorldOptions["onSample"];
+  readonly tracer?: WorldOptions["tracer"];
+  readonly programs?: WorldOptions["programs"];
+  /** True: a failure of services gets a `story`. Tracing their code makes the run slower. */
+  readonly explains?: boolean | undefined;
+  /** For the reruns that decide `recovers`: calls follow the workload in any case, and then the run ends. */
+  readonly addsCalls?: boolean | undefined;
+}
