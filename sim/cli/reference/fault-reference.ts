@@ -54,7 +54,10 @@ function listFaults(): ListedFault[] {
     name,
     summary: fault.summary,
     forms: formsOf(name, fault),
-    parameters: [...parametersOf(name, fault.params as FileShape, true), ...Object.entries(fault.beside ?? {}).map(([key, shape]) => parameter(key, shape as FileShape, false))],
+    parameters: [
+      ...parametersOf(name, fault.params as FileShape, true),
+      ...parametersOf(name, besideOf(fault), false),
+    ],
     clients: fault.strikesClients === true,
     instant: fault.instant === true,
     source: fault.source ?? "",
@@ -66,9 +69,12 @@ function commonParameters(): Parameter[] {
   return Object.entries(common).map(([name, shape]) => parameter(name, shape, false));
 }
 
-function formsOf(name: string, { params, beside = {} }: FaultKind): string[] {
-  const besides = Object.entries(beside).map(([key, shape]) => `, ${key}?: ${takes(shape as FileShape)}`).join("");
-  return alternatives(params as FileShape).map((form) => `${name}: ${form}${besides}`);
+const besideOf = ({ beside = {}, required = [] }: FaultKind): FieldsShape =>
+  ({ type: "fields", fields: beside, required }) as FieldsShape;
+
+function formsOf(name: string, fault: FaultKind): string[] {
+  const besides = keysOf(besideOf(fault));
+  return alternatives(fault.params as FileShape).map((form) => [`${name}: ${form}`, ...besides].join(", "));
 }
 
 /** The forms of a value: of keys that exclude each other, one each. */
