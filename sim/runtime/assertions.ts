@@ -19,9 +19,33 @@ export interface AssertionCount {
 /** What an instance reports of itself. In an update, null removes a field. */
 export type ReportedState = { readonly [field: string]: Value };
 
+export type StateChange = "candidate" | "leader" | "steppedDown" | "snapshot";
+
+/** An entry that an instance has stored in its log. */
+export interface ReportedEntry {
+  readonly index: number;
+  readonly term: number;
+  readonly value?: Value;
+}
+
+export const isLogIndex = (value: unknown): value is number =>
+  typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= 100_000_000;
+
 export type AssertionNote =
   /** `boot` counts the instance's boots, and `state` is all that this boot has reported, including `update`. */
-  | { readonly type: "state"; readonly boot: number; readonly update: ReportedState; readonly state: ReportedState }
+  | {
+      readonly type: "state";
+      readonly boot: number;
+      readonly update: ReportedState;
+      readonly state: ReportedState;
+      readonly changes: readonly StateChange[];
+    }
+  /** `replaced` counts the entries that it removed, and `conflict` is another instance's entry at its index. */
+  | (ReportedEntry & {
+      readonly type: "entry";
+      readonly replaced: number;
+      readonly conflict?: { readonly node: string; readonly term: number } | undefined;
+    })
   | { readonly type: "agree"; readonly name: string; readonly key: Value; readonly value: Value }
   /** At the end of a process or of the run. Counts with the same kind and name add up. */
   | { readonly type: "assertions"; readonly counts: readonly AssertionCount[] }

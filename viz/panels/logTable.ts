@@ -2,6 +2,7 @@
 import { termName } from "../../sim/explain/names.ts";
 import { formatCount } from "../../sim/explain/units.ts";
 import { listOf } from "../../sim/explain/value.ts";
+import { SERVICES } from "../../sim/trace/service-names.ts";
 import { h, isNarrow, setAttribute, setText } from "../dom.ts";
 import { drawnIn } from "../drawing/drawing.ts";
 import { conflictsAt, newestLeader, type Leader } from "../model/layout/conflicts.ts";
@@ -85,7 +86,9 @@ export class LogTable implements StateTable {
     this.#hideUnused(of);
     this.#leader = newestLeader(this.#view.run, this.#field, shown.event);
     const { log } = drawnIn(this.#view.run.story.header) ?? {};
-    const commitField = (log?.field === this.#field ? log.safe : undefined) ?? this.#field.replace(/[^/]*$/, "commitIndex"); // A part's log has that part's commit index.
+    const isReported = this.#view.run.story.header.protocol === SERVICES;
+    const declared = isReported ? "commit" : log?.field === this.#field ? log.safe : undefined;
+    const commitField = declared ?? this.#field.replace(/[^/]*$/, "commitIndex"); // A part's log has that part's commit index.
     const commits = shown.nodes.map((fields) => fields.find((field) => field.name === commitField)?.value);
     const rows = Math.min(longest - top, this.#view.rows.count + (this.#follows === "reader" ? 2 : 0));
     for (let at = 0; at < rows; at += 1) this.#drawRow(this.#row(at), top + at, of, commits, at);

@@ -8,6 +8,7 @@ import { journalHeader } from "../../campaign/journal/journal.ts";
 import type { MergedShards } from "../../campaign/journal/merge.ts";
 import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
+import { modulePathIn } from "../../scenario/services/state.ts";
 import type { PlannedHunt } from "./plan.ts";
 import { registryOf } from "../load/load-scenario.ts";
 import { writeWhole } from "../output/output.ts";
@@ -59,7 +60,7 @@ function withFile(key: "model" | "invariants", planned: PlannedHunt, folder: str
   const path = existsSync(there) ? there : resolve(folder, `${slug}.${key}.mjs`);
   if (path !== there) writeWhole(path, asModule(module), `the module of the ${key}`);
   const document = new ScenarioDocument(plan.text, plan.file);
-  document.yaml.set(key, path);
+  document.yaml.setIn(modulePathIn(document, key), path);
   return { ...planned, plan: { ...plan, text: document.yaml.toString({ lineWidth: 0 }) } };
 }
 

@@ -21,6 +21,7 @@ import { isModuleName } from "../../input/module-name.ts";
 import { readBeside, readScenario, type ScenarioSource } from "./scenario-source.ts";
 import { isForbidden } from "../../runtime/forbidden.ts";
 import { attachInvariants } from "../../scenario/protocol/own-invariants.ts";
+import { modulePathIn } from "../../scenario/services/state.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import type { InvariantsModule } from "./invariants-module.node.ts";
 import { noteInput } from "./inputs.ts";
@@ -135,7 +136,7 @@ function moduleIn(key: string, source: ScenarioSource, overrides: readonly Overr
   if (!source.text.includes(key) && !overrides.some(({ path }) => path === key)) return undefined;
   const document = new ScenarioDocument(source.text, source.file);
   applyOverrides(document, overrides);
-  const name: unknown = isMap(document.root) ? document.yaml.get(key) : undefined;
+  const name: unknown = isMap(document.root) ? document.yaml.getIn(modulePathIn(document, key)) : undefined;
   return typeof name === "string" && isModuleName(name) ? name : undefined;
 }
 

@@ -17,6 +17,7 @@ import { review, Run, type RunOptions, type RunOutcome } from "../../run/run.ts"
 import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import { rerunWithServers } from "../../services/cause/reruns/servers.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { modulePathIn } from "../../scenario/services/state.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { onInterrupt } from "../interrupt.ts";
@@ -151,11 +152,15 @@ function textsOf({ scenario, folder: from }: LoadedScenario, folder: string, has
 /** A scenario's text as a file in a folder: modules of the user's own, named from another, are named from there. */
 export function explicitText({ source, file }: Pick<Scenario, "source" | "file">, from: string, folder: string): string {
   const document = new ScenarioDocument(source, file);
-  const modules = ["protocol", "model", "invariants"].map((key) => [key, document.yaml.get(key)] as const).filter((entry): entry is [string, string] => typeof entry[1] === "string" && isModuleName(entry[1]));
+  const modules = ["protocol", "model", "invariants"]
+    .map((key) => [key, document.yaml.getIn(modulePathIn(document, key))] as const)
+    .filter((entry): entry is [string, string] => typeof entry[1] === "string" && isModuleName(entry[1]));
   if (hasServices(document.yaml)) modules.push(["folder", String(document.yaml.get("folder") ?? ".")]);
   if (modules.length === 0) return source;
-  for (const [key, name] of modules)
-    document.yaml.set(key, relativeModule((key === "invariants" ? invariantsPath : resolve)(from, name), folder));
+  for (const [key, name] of modules) {
+    const path = (key === "invariants" ? invariantsPath : resolve)(from, name);
+    document.yaml.setIn(modulePathIn(document, key), relativeModule(path, folder));
+  }
   return document.yaml.toString({ lineWidth: 0 });
 }
 

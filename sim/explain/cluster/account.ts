@@ -28,9 +28,31 @@ export interface CallStep extends Moment {
   readonly isSuspect: boolean;
 }
 
+/** As much as an instance has reported. */
+export type Position = { readonly [field in "term" | "commit" | "last"]?: number };
+
+export type StateStep = Moment & { readonly node: string } & (
+    | { readonly type: "deposition"; readonly position: Position }
+    | { readonly type: "truncation"; readonly index: number; readonly count: number }
+    | { readonly type: "snapshot"; readonly count: number }
+    | {
+        readonly type: "divergence";
+        readonly index: number;
+        readonly term: number;
+        readonly other: { readonly node: string; readonly term: number };
+      }
+  );
+
+/** What the instances reported of themselves before the failure. */
+export interface ReportedCourse {
+  readonly leaders: readonly (Election & { readonly position: Position })[];
+  readonly steps: readonly StateStep[];
+}
+
 export type ClusterStep =
   | CallStep
-  | (Moment & { readonly type: "leader"; readonly node: string; readonly isFirst: boolean })
+  | StateStep
+  | (Election & { readonly type: "leader"; readonly isFirst: boolean; readonly position?: Position })
   | (Moment & { readonly type: "resignation"; readonly node: string })
   | (Moment & { readonly type: "fault"; readonly name: string; readonly data: FaultData; readonly untilNs?: number })
   | (Moment & { readonly type: "faultEnd"; readonly name: string; readonly data: FaultData });
@@ -57,7 +79,7 @@ const FEW_CALLS = 5;
 /** A fault may have caused what happens this long after its end. */
 const AFTERMATH_NS = 3_000_000_000;
 const MAX_VALUE = 200;
-const WEIGHT = { suspect: 100, fault: 80, leader: 75, call: 60, faultEnd: 50, distant: 10 };
+const WEIGHT = { suspect: 100, fault: 80, leader: 75, log: 64, call: 60, state: 55, faultEnd: 50, distant: 10 };
 
 type Weighed = readonly [step: ClusterStep, weight: number];
 
@@ -89,11 +111,13 @@ function callStep(call: RecordedCall, facts: CallFacts, recorder: ClusterRecorde
 }
 
 /** Those that were active while the shown operations ran weigh most, and of those the ones that affected their instances. */
-function faultSteps(faults: readonly RecordedFault[], calls: readonly CallStep[], atNs: number): Weighed[] {
-  const [firstNs, lastNs] = [
-    Math.min(atNs, ...calls.map((one) => one.timeNs)),
-    Math.max(0, ...calls.map((one) => one.timeNs)),
-  ];
+function faultSteps(
+  faults: readonly RecordedFault[],
+  calls: readonly CallStep[],
+  firstNs: number,
+  atNs: number,
+): Weighed[] {
+  const lastNs = Math.max(0, ...calls.map((one) => one.timeNs));
   return faults.flatMap(({ name, data, from, until }): Weighed[] => {
     const untilNs = until?.timeNs ?? Infinity;
     const isActive = (call: CallStep): boolean => from.timeNs <= call.timeNs && call.timeNs <= untilNs;
@@ -115,11 +139,19 @@ function leaderSteps(elections: readonly Election[], firstNs: number): Weighed[]
   ]);
 }
 
+/** Logs and snapshots are only context for a failure that a client saw. */
+function stateSteps(steps: readonly StateStep[], firstNs: number, { isOfState }: ClusterFailure): Weighed[] {
+  return steps
+    .filter(({ timeNs }) => timeNs + AFTERMATH_NS >= firstNs)
+    .map((step) => [step, isOfState && step.type !== "deposition" ? WEIGHT.log : WEIGHT.state]);
+}
+
 export function accountOf(
   recorder: ClusterRecorder,
   failure: ClusterFailure,
   nodes: readonly string[],
   facts: CallFacts,
+  reported: ReportedCourse = { leaders: [], steps: [] },
 ): ClusterAccount {
   const all = [...recorder.calls.values()];
   const suspects = suspectsOf(
@@ -128,25 +160,37 @@ export function accountOf(
   );
   const atNs = Math.max(failure.atNs, ...[...suspects.keys()].map(({ start }) => start.timeNs));
   const earlier = all.filter(({ start, isFinal }) => start.timeNs <= atNs && !isFinal);
+  const needsLandmarks = suspects.size < 2 && !failure.isOfState;
   const context =
-    earlier.length <= FEW_CALLS ? earlier : suspects.size < 2 ? landmarksOf(earlier, recorder).slice(-3) : [];
-  const elections = recorder.elections.filter(({ timeNs }) => timeNs <= atNs);
+    earlier.length <= FEW_CALLS ? earlier : needsLandmarks ? landmarksOf(earlier, recorder).slice(-3) : [];
+  const elections = recorder.elections
+    .filter(({ timeNs }) => timeNs <= atNs)
+    .map((one) => ({
+      ...reported.leaders.find(({ node, timeNs }) => node === one.node && timeNs === one.timeNs),
+      ...one,
+    }));
   const calls = [...new Set([...suspects.keys(), ...context])].map((call): CallStep => {
     const mention = suspects.get(call);
     return { ...callStep(call, facts, recorder), ...(mention && { mention }), isSuspect: suspects.has(call) };
   });
   const faults = [...recorder.faults.values()].filter(({ from }) => from.timeNs <= atNs);
+  // No operation shows when a wrong state began, so its account starts at the last fault that lasted.
+  const lasting = faults.findLast(({ from, until = from }) => until.timeNs > from.timeNs) ?? faults.at(-1);
+  const startNs = failure.isOfState ? (lasting?.from.timeNs ?? atNs) : atNs;
+  const firstNs = Math.min(startNs, ...calls.map(({ timeNs }) => timeNs));
   const weighed: Weighed[] = [
     ...calls.map((step): Weighed => [
       step,
       step.isSuspect ? WEIGHT.suspect : WEIGHT.call + (suspects.size === 0 ? 12 : 0),
     ]),
-    ...faultSteps(faults, calls, atNs),
+    ...faultSteps(faults, calls, firstNs, atNs),
+    ...stateSteps(reported.steps, firstNs, failure),
     // A successor's step says more, but it may be known only after the failure.
     ...recorder.resignations
       .filter(({ timeNs }) => timeNs <= atNs && timeNs > (elections.at(-1)?.timeNs ?? 0))
+      .filter(({ node }) => node === elections.at(-1)?.node || reported.leaders.length === 0)
       .map((one): Weighed => [{ type: "resignation", ...one }, WEIGHT.call]),
-    ...leaderSteps(elections, Math.min(atNs, ...calls.map(({ timeNs }) => timeNs))),
+    ...leaderSteps(elections, firstNs),
   ];
   const steps = weighed
     .filter(([, weight]) => weight > WEIGHT.distant)

@@ -6,6 +6,8 @@ export interface ClusterFailure {
   /** The expectation that failed. */
   readonly name: string;
   readonly atNs: number;
+  /** It is in the state that instances reported, and no client may have seen it. */
+  readonly isOfState?: boolean;
   /** For a checker's verdict: the invocations of its counterexample, the event that it points to, and its key. */
   readonly invocations?: readonly number[] | undefined;
   readonly event?: number | undefined;

@@ -7,7 +7,7 @@ import type { Step, Steps } from "../steps/index.ts";
 import { formatInstant } from "../times.ts";
 import { countOf, formatDuration } from "../units.ts";
 import { formatValue, isSameValue, listOf } from "../value.ts";
-import type { CallStep, ClusterAccount, ClusterStep } from "./account.ts";
+import type { CallStep, ClusterAccount, ClusterStep, Position, StateStep } from "./account.ts";
 
 const MAX_REASON = 80;
 
@@ -27,8 +27,29 @@ export function outcomeText({ f, key, input, output, outcome, reason = "" }: Cal
   return isEcho ? "ok" : `returns ${formatValue(output)}`;
 }
 
+/** ` (term 3, commit index 17, last index 19)` */
+function positionText({ term, commit, last }: Position = {}): string {
+  const known = Object.entries({ term, "commit index": commit, "last index": last }).filter(([, n]) => n !== undefined);
+  return known.length === 0 ? "" : ` (${known.map((pair) => pair.join(" ")).join(", ")})`;
+}
+
+function stateText(step: StateStep): string {
+  const { node } = step;
+  if (step.type === "deposition") return `${node}, a stale leader, steps down${positionText(step.position)}`;
+  if (step.type === "snapshot")
+    return `${node} installs a snapshot${step.count > 1 ? `, and later ${step.count - 1} more` : ""}`;
+  if (step.type === "truncation") {
+    const { index, count } = step;
+    return `${node} discards its ${count === 1 ? `entry ${index}` : `entries ${index} to ${index + count - 1}`}`;
+  }
+  const { index, term, other } = step;
+  const theirs = other.term === term ? "a different one of that term" : `one of term ${other.term}`;
+  return `logs diverge at index ${index}: ${node} stores an entry of term ${term}, and ${other.node} has ${theirs}`;
+}
+
 export function stepText(step: ClusterStep, { nodes }: ClusterAccount): string {
-  if (step.type === "leader") return `${step.node} ${step.isFirst ? "is" : "becomes"} the leader`;
+  if (step.type === "leader")
+    return `${step.node} ${step.isFirst ? "is" : "becomes"} the leader${positionText(step.position)}`;
   if (step.type === "resignation") return `${step.node} is no longer the leader`;
   if (step.type === "faultEnd") return describeFaultEnd(step.name, step.data);
   if (step.type === "fault") {
@@ -36,6 +57,7 @@ export function stepText(step: ClusterStep, { nodes }: ClusterAccount): string {
     const length = `${hasEffect(name, "shutdown") ? "; down" : ","} for ${formatDuration(untilNs - timeNs)}`;
     return describeFault(name, data, nodes) + (untilNs > timeNs ? length : "");
   }
+  if (step.type !== "call") return stateText(step);
   const to = step.instances.length === 0 ? "" : ` → ${listOf(step.instances)}${step.role ? ` (${step.role})` : ""}`;
   return `${step.client}${to}: ${requestText(step)} ⇒ ${outcomeText(step)}`;
 }
@@ -50,7 +72,7 @@ export function accountLines(account: ClusterAccount): string[] {
   ];
 }
 
-const KINDS = { call: "event", leader: "event", resignation: "event", fault: "fault", faultEnd: "recovery" } as const;
+const KINDS: { readonly [type in ClusterStep["type"]]?: Step["kind"] } = { fault: "fault", faultEnd: "recovery" };
 
 /** They end with `failure`, unless an operation's own step shows that. */
 export function stepsOfAccount(account: ClusterAccount, failure: Step): Steps {
@@ -59,7 +81,7 @@ export function stepsOfAccount(account: ClusterAccount, failure: Step): Steps {
     return {
       event,
       timeNs,
-      kind: type === "call" && event === failure.event ? "harm" : KINDS[type],
+      kind: type === "call" && event === failure.event ? "harm" : (KINDS[type] ?? "event"),
       text: stepText(step, account),
     };
   });

@@ -1,6 +1,6 @@
 /** Reads one line of the channel for assertions: a record of ours, or one of an Antithesis SDK. */
 import type { Value } from "../../protocol.ts";
-import type { AssertionKind, ReportedState } from "../../runtime/assertions.ts";
+import { isLogIndex, type AssertionKind, type ReportedEntry, type ReportedState } from "../../runtime/assertions.ts";
 
 export interface AssertionRecord {
   readonly type: "assertion";
@@ -23,6 +23,7 @@ export type OperationRecord = { readonly type: "operation"; readonly process: st
 
 export type StateRecord =
   | { readonly type: "state"; readonly update: ReportedState }
+  | ({ readonly type: "entry" } & ReportedEntry)
   | { readonly type: "agree"; readonly name: string; readonly key: Value; readonly value: Value };
 
 export type ChannelRecord =
@@ -103,9 +104,19 @@ function operation(fields: Fields): ChannelRecord {
 const STRING_OR_NUMBER = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
 const isInexact = (token: string): boolean => /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token));
 
+const exactFields = (line: string): Fields =>
+  parseJson(line.replace(STRING_OR_NUMBER, (token) => (isInexact(token) ? `"${token}"` : token))) as Fields;
+
+function logEntry(line: string): ChannelRecord {
+  const { entry } = exactFields(line);
+  const { index, term, value } = isFields(entry) ? entry : ({} as Fields);
+  if (!isLogIndex(index)) return unreadable("`entry` needs an `index` from 0 to 100,000,000");
+  if (!Number.isInteger(term) || Number(term) < 0) return unreadable("`entry` needs a whole number as its `term`");
+  return { type: "entry", index, term: term as number, ...(value !== undefined && { value: value as Value }) };
+}
+
 function agreement(line: string): ChannelRecord {
-  const exact = line.replace(STRING_OR_NUMBER, (token) => (isInexact(token) ? `"${token}"` : token));
-  const { agree: name, key = null, value } = parseJson(exact) as Fields;
+  const { agree: name, key = null, value } = exactFields(line);
   if (!isName(name)) return needsName("agree");
   if (value === undefined) return unreadable("`agree` needs a `value`");
   return { type: "agree", name, key: key as Value, value: value as Value };
@@ -128,10 +139,15 @@ export function readRecord(line: string, isOfSdk: boolean): ChannelRecord {
   if (key === "always" || key === "sometimes") return ownAssertion(key, fields);
   if (key !== undefined) return isName(fields[key]) ? { type: "faultPoint", name: fields[key] } : needsName(key);
   if ("type" in fields) return operation(fields);
-  if ("agree" in fields) return "state" in fields ? unreadable("it has both `agree` and `state`") : agreement(line);
+  const [report, second] = ["agree", "entry", "state"].filter((one) => one in fields);
+  if (second !== undefined) return unreadable(`it has both \`${report}\` and \`${second}\``);
+  if (report === "agree") return agreement(line);
+  if (report === "entry") return logEntry(line);
   if (isFields(fields["state"])) return { type: "state", update: fields["state"] as ReportedState };
   if ("state" in fields) return unreadable("`state` must be an object");
-  return unreadable("it has none of the keys `always`, `sometimes`, `faultPoint`, `agree`, `state` and `type`");
+  return unreadable(
+    "it has none of the keys `always`, `sometimes`, `faultPoint`, `agree`, `entry`, `state` and `type`",
+  );
 }
 
 /** Python's `json.dumps` writes these numbers, which JSON lacks. */

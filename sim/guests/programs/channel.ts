@@ -84,7 +84,8 @@ export class Channel {
     const refuse = (reason: string | undefined): void => void (reason && this.#log.refuse(ctx.self, line, reason));
     if (record.type === "unreadable") refuse(record.reason);
     else if (record.type === "assertion") this.#log.add(record, ctx);
-    else if (record.type === "state" || record.type === "agree") refuse(run.states?.add(record, ctx));
+    else if (record.type === "state" || record.type === "agree" || record.type === "entry")
+      refuse(run.states?.add(record, ctx));
     else if (record.type === "faultPoint") this.faultPoints.push(record.name);
     else if (record.type === "operation")
       refuse(call === undefined ? "only a command of the test can record operations" : call.onOperation(record));

@@ -55,7 +55,8 @@ const invariants: FileShape = {
   summary:
     "The path of a module whose default export is a list of your own invariants, which are added to the protocol's." +
     " A counterexample from fast-check lists their names instead." +
-    " With `services`, they check the state that programs report, and `raft` selects Raft's safety properties.",
+    " With `services`, they check the state that programs report, and `raft` selects Raft's properties." +
+    " `[raft, ./invariants.ts]` selects both.",
 };
 
 /** A hunt reads a scenario for each run, and a shape lists every metric of its protocol several times. */

@@ -128,8 +128,8 @@ export interface Deployment {
   /** The entry files that `deploy` faults install. */
   readonly releases: readonly string[];
   readonly cluster?: Cluster | undefined;
-  /** `raft` or a module's path. They check the state that instances report. */
-  readonly invariants?: string;
+  /** `raft`, a module's path, or both. They check the state that instances report. */
+  readonly invariants?: string | readonly string[];
   /** The test's `actions` that a hunt may call. */
   readonly actions?: readonly string[];
   /** The limit of `expect.recovers`. */

@@ -18,7 +18,7 @@ import { CALL, interfaceOf, loaderOf, TEST_INTERFACE, type Cluster, type TestInt
 import type { ServiceConfig } from "./config.ts";
 import { withRecoveryLimit } from "./recovers.ts";
 import { hasPrimary, isSentinel } from "./replication.ts";
-import { RAFT, readsRole } from "./state.ts";
+import { checksRaft, RAFT, readsRole } from "./state.ts";
 
 /** Each run of a hunt is parsed, so the adapted protocols are shared. */
 const adapted = new WeakMap<AnyProtocol, Map<TestInterface, AnyProtocol>>();
@@ -41,7 +41,7 @@ function asksForCluster(document: ScenarioDocument): boolean {
 
 /** The protocol of services, serving the operations that this scenario's test exports. */
 export function withTestInterface(given: AnyProtocol, document: ScenarioDocument): AnyProtocol {
-  const protocol = textAt(document, "invariants") === RAFT ? withDrawnLog(given) : given;
+  const protocol = checksRaft(document) ? withDrawnLog(given) : given;
   if (isMap(document.root) && isMap(document.resolve(document.root.get("test", true))))
     return withRecordedOperations(protocol, textAt(document, "model"));
   const test = textAt(document, "test");
@@ -138,7 +138,7 @@ function meantBy({ deployment, workload }: ScenarioFile): readonly ServiceConfig
 function reportingRoles(file: ScenarioFile): readonly ServiceConfig[] {
   const { services = [], invariants } = file.deployment ?? {};
   const logging = services.filter(({ state }) => state?.some(readsRole));
-  return logging.length === 0 && invariants === RAFT ? meantBy(file) : logging;
+  return logging.length === 0 && invariants?.includes(RAFT) ? meantBy(file) : logging;
 }
 
 function instancesOf(file: ScenarioFile, reader: Reader): readonly string[] {

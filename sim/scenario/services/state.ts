@@ -1,15 +1,29 @@
 /** A service's `state`, which reads it from log lines, and `invariants` in a scenario with services. */
-import { isSeq } from "yaml";
+import { isMap, isSeq } from "yaml";
 import type { ReportedState } from "../../runtime/assertions.ts";
 import { ELECTED } from "../../trace/service-names.ts";
 import type { ScenarioFile } from "../file.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
+import type { ScenarioDocument } from "../reading/document.ts";
 import { isModule } from "../reading/leaves.ts";
 import type { Reader } from "../reading/reader.ts";
 import { quote } from "../values/quantities.ts";
 import type { ServiceConfig } from "./config.ts";
 
 export const RAFT = "raft";
+export const SETTLES = "settles";
+
+/** Where in the document a top-level key names its module: in a list, for `invariants: [raft, ./own.ts]`. */
+export function modulePathIn({ yaml }: ScenarioDocument, key: string): (string | number)[] {
+  const node = yaml.get(key);
+  const at = key === "invariants" && isSeq(node) ? (node.toJSON() as unknown[]).indexOf(RAFT) : -1;
+  return at === 0 || at === 1 ? [key, 1 - at] : [key];
+}
+
+export function checksRaft({ root }: ScenarioDocument): boolean {
+  const node: unknown = isMap(root) ? root.get("invariants") : undefined;
+  return isSeq(node) ? (node.toJSON() as unknown[]).includes(RAFT) : node === RAFT;
+}
 
 /** What an instance emits when its reported state changes. */
 export const stateEvents = {
@@ -68,9 +82,12 @@ export function checkState({ invariants }: ScenarioFile, services: readonly Serv
   for (const { name, state = [] } of services)
     for (const problem of state.flatMap((text) => (text === undefined ? [] : (problemWithPattern(text) ?? []))))
       reader.report(reader.spotOf(`services.${name}.state`), problem, hint);
-  const first = invariants?.[0];
-  if (first === undefined) return;
+  const names = (invariants ?? []).filter((name) => name !== undefined);
   const spot = reader.spotOf("invariants");
-  if (isSeq(spot.node) || (first !== RAFT && !isModule(first)))
-    reader.report(spot, "with `services`, `invariants` is either `raft` or the path of one module");
+  const [module, ...others] = names.toSpliced(names.indexOf(RAFT), Number(names.includes(RAFT)));
+  if (module === undefined) return;
+  if (others.length > 0 || !isModule(module) || (isSeq(spot.node) && !names.includes(RAFT))) {
+    const message = "with `services`, `invariants` is either `raft` or the path of one module";
+    reader.report(spot, message, "for both, write [raft, ./invariants.ts]");
+  }
 }

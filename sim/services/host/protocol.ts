@@ -45,8 +45,10 @@ export function servicesProtocol(loader: Loader, jobSetUp?: JobSetUp): AnyProtoc
     boot: (): GuestState => ({ shown: {}, syncs: 0 }),
     onStart: (state: GuestState, ctx: GuestCtx) => start(loader, state, ctx, jobSetUp),
     durable: ["syncs"],
-    inspect: ({ shown, role, reported }: WithRole) =>
-      (role ?? reported) === undefined ? shown : { ...shown, ...(role && { role }), ...reported },
+    inspect: ({ shown, role, reported, log }: WithRole) =>
+      (role ?? reported ?? log) === undefined
+        ? shown
+        : { ...shown, ...(role && { role }), ...reported, ...(log && { log }) },
     onMessage: forAnyMessage(onMessage),
     onRequest: {},
     onTimer: new Proxy({}, { get: (_, name) => timerHandler(loader, name) }),

@@ -1,20 +1,24 @@
 /** Collects the state that instances report, shows it, and emits the events of elections. `../state` checks it. */
+import { equal } from "../../data/equal.ts";
+import type { Log } from "../../data/log.ts";
 import type { GuestCtx } from "../../guests/common/guest.ts";
 import type { StateRecord } from "../../guests/contract/records.ts";
 import type { Value } from "../../protocol.ts";
-import type { ReportedState } from "../../runtime/assertions.ts";
+import type { ReportedEntry, ReportedState, StateChange } from "../../runtime/assertions.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
 import { reportsState, type Deployment } from "../../scenario/services/config.ts";
 import { patternsOf, stateEvents, type StatePattern } from "../../scenario/services/state.ts";
+import { ReportedLog, type ShownEntry } from "./reported-log.ts";
 
 /** The part of a node's state that lasts for one boot. */
 export interface Reporting {
   reported?: ReportedState;
+  log?: Log<ShownEntry>;
 }
 
 const MAX_FIELDS = 100;
 const MAX_LINE_LENGTH = 2_000;
-const COUNTERS = ["term", "commit", "last", "snapshots"];
+const COUNTERS = ["term", "commit", "first", "last", "snapshots"];
 
 const numberOr = (text: string): Value => (/^-?\d{1,15}$/.test(text) ? Number(text) : text);
 
@@ -24,15 +28,16 @@ function normalized([field, value]: readonly [string, Value]): [string, Value] {
   return [field, field === "role" ? value.toLowerCase() : COUNTERS.includes(field) ? numberOr(value) : value];
 }
 
-function emitChanges(before: ReportedState, update: ReportedState, state: ReportedState, ctx: GuestCtx): void {
-  const { role, term } = update;
-  const termOf = (one: ReportedState): ReportedState => (typeof one["term"] === "number" ? { term: one["term"] } : {});
-  if (Number(update["snapshots"]) > Number(before["snapshots"] ?? 0)) ctx.emit(stateEvents.snapshot);
+function changesIn(before: ReportedState, { role, term, snapshots }: ReportedState): StateChange[] {
+  const changes: StateChange[] = Number(snapshots) > Number(before["snapshots"] ?? 0) ? ["snapshot"] : [];
   const isNewTerm = typeof term === "number" && term !== (before["term"] ?? term);
-  if (role === undefined || (role === before["role"] && !isNewTerm)) return;
-  if (before["role"] === "leader") ctx.emit(stateEvents.steppedDown, termOf(before));
-  if (role === "leader" || role === "candidate") ctx.emit(stateEvents[role], termOf(state));
+  if (role === undefined || (role === before["role"] && !isNewTerm)) return changes;
+  if (before["role"] === "leader") changes.push("steppedDown");
+  if (role === "leader" || role === "candidate") changes.push(role);
+  return changes;
 }
+
+const termOf = ({ term }: ReportedState): ReportedState => (typeof term === "number" ? { term } : {});
 
 export class ReportedStates {
   /** Whether a report may fail the run at any time. */
@@ -42,9 +47,12 @@ export class ReportedStates {
   readonly #orchestrator: Orchestrator;
   readonly #patterns = new Map<string, readonly StatePattern[]>();
   readonly #boots = new Map<string, { readonly boot: number; readonly node: Reporting }>();
+  readonly #logs = new Map<string, ReportedLog>();
+  readonly #services: Deployment["services"];
 
   constructor(orchestrator: Orchestrator, deployment: Deployment) {
     this.#orchestrator = orchestrator;
+    this.#services = deployment.services;
     this.isInUse = reportsState(deployment);
     for (const { instances, state } of deployment.services)
       for (const name of instances) this.#patterns.set(name, patternsOf(state));
@@ -52,13 +60,33 @@ export class ReportedStates {
 
   onBoot(name: string, node: Reporting): void {
     this.#boots.set(name, { boot: (this.#boots.get(name)?.boot ?? 0) + 1, node });
+    this.#showLog(name, node);
+  }
+
+  #showLog(name: string, node: Reporting): void {
+    const log = this.#logs.get(name);
+    if (log !== undefined) node.log = log.shown;
+  }
+
+  #store(entry: ReportedEntry, name: string, node: Reporting): void {
+    const log = this.#logs.get(name) ?? new ReportedLog();
+    this.#logs.set(name, log);
+    const replaced = log.store(entry);
+    this.#showLog(name, node);
+    const peers = this.#services.find(({ instances }) => instances.includes(name))?.instances ?? [];
+    const [conflict] = peers.flatMap((peer) => {
+      const other = this.#logs.get(peer)?.entryAt(entry.index);
+      return other === undefined || equal(other, log.entryAt(entry.index)) ? [] : { node: peer, term: other.term };
+    });
+    this.#orchestrator.note({ ...entry, type: "entry", node: name, replaced, conflict });
   }
 
   add(record: StateRecord, ctx: GuestCtx): string | undefined {
     this.isInUse = true;
     if (record.type === "agree") return void this.#orchestrator.note({ ...record, node: ctx.self });
     const { boot = 0, node } = this.#boots.get(ctx.self) ?? {};
-    if (node === undefined) return "only a service can report `state`";
+    if (node === undefined) return `only a service can report \`${record.type}\``;
+    if (record.type === "entry") return void this.#store(record, ctx.self, node);
     const before = node.reported ?? {};
     const update = Object.fromEntries(Object.entries(record.update).map(normalized));
     const fields = Object.entries({ ...before, ...update }).filter(([, value]) => value !== null);
@@ -66,8 +94,13 @@ export class ReportedStates {
     const state = Object.fromEntries(fields);
     node.reported = state;
     if ("role" in state) this.withRole.add(ctx.self);
-    this.#orchestrator.note({ type: "state", node: ctx.self, boot, update, state });
-    emitChanges(before, update, state, ctx);
+    this.#logs.get(ctx.self)?.onState(before, state);
+    this.#showLog(ctx.self, node);
+    const changes = changesIn(before, update);
+    this.#orchestrator.note({ type: "state", node: ctx.self, boot, update, state, changes });
+    for (const change of changes)
+      if (change === "snapshot") ctx.emit(stateEvents.snapshot);
+      else ctx.emit(stateEvents[change], termOf(change === "steppedDown" ? before : state));
     return undefined;
   }
 

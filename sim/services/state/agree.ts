@@ -11,14 +11,14 @@ const MAX_QUOTED_LENGTH = 200;
 const MAX_NAMES = 5;
 
 /** The order of an object's fields means nothing. */
-const canonical = (value: unknown): string =>
+export const canonical = (value: unknown): string =>
   JSON.stringify(value, (_, one: unknown) =>
     typeof one === "object" && one !== null && !Array.isArray(one)
       ? Object.fromEntries(Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1)))
       : one,
   );
 
-const quoted = (value: unknown): string => shorten(canonical(value), MAX_QUOTED_LENGTH);
+export const quoted = (value: unknown): string => shorten(canonical(value), MAX_QUOTED_LENGTH);
 const claimText = ({ node, value, atNs }: Claim): string =>
   `${node} reported ${quoted(value)} at ${formatInstant(atNs)}`;
 

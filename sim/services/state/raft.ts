@@ -1,5 +1,5 @@
 /**
- * `invariants: raft`: the safety properties that roles, terms and indexes can show (Ongaro and Ousterhout, Figure 3).
+ * `invariants: raft`: the safety properties that reported state and entries show (Ongaro and Ousterhout, Figure 3).
  * A property reads only the reports that list all its fields. Otherwise a leader that reports a new term, and then its
  * new role, would seem to have led that term.
  */
@@ -7,29 +7,31 @@ import { countOf, formatInstant, listOf } from "../../explain/index.ts";
 import type { ExpectationResult } from "../../scenario/outcome/result.ts";
 import { RAFT } from "../../scenario/services/state.ts";
 import type { NoteOf } from "../verdict/facts.ts";
+import { canonical, quoted } from "./agree.ts";
+import type { Report } from "./reports.ts";
 
-type Report = NoteOf<"state">;
+type Entry = NoteOf<"entry">;
 type Counter = "term" | "commit" | "last";
 
 interface Finding {
   /** How many reports or pairs of them it examined. */
   readonly count: number;
-  readonly violation?: { readonly report: Report; readonly text: string };
+  readonly violation?: { readonly report: Report | Entry; readonly text: string };
 }
 
 interface Property {
   readonly name: string;
   /** What a program must report for it. */
   readonly needs: string;
-  check(reports: readonly Report[]): Finding;
+  check(reports: readonly Report[], entries: readonly Entry[]): Finding;
 }
 
 const read = ({ update }: Report, field: Counter): number => update[field] as number;
-const at = ({ atNs }: Report): string => `at ${formatInstant(atNs)}`;
+const at = ({ atNs }: Report | Entry): string => `at ${formatInstant(atNs)}`;
 const listing = (reports: readonly Report[], ...fields: Counter[]): Report[] =>
   reports.filter(({ update }) => fields.every((field) => typeof update[field] === "number"));
 const ofLeaders = (reports: readonly Report[]): Report[] => reports.filter(({ update }) => update["role"] === "leader");
-const violated = (report: Report, text: string): Finding => ({ count: 1, violation: { report, text } });
+const violated = (report: Report | Entry, text: string): Finding => ({ count: 1, violation: { report, text } });
 
 function electionSafety(reports: readonly Report[]): Finding {
   const leaders = new Map<number, Report>();
@@ -85,6 +87,22 @@ function committedEntriesStay(reports: readonly Report[]): Finding {
   return violated(short, `${log}, before its commit index ${read(short, "commit")}`);
 }
 
+/** One leader writes all entries of a term, so this holds across crashes and truncations. */
+function logMatching(entries: readonly Entry[]): Finding {
+  const firsts = new Map<string, Entry>();
+  let count = 0;
+  for (const entry of entries.filter(({ value }) => value !== undefined)) {
+    const key = `${entry.index} ${entry.term}`;
+    const first = firsts.get(key) ?? entry;
+    firsts.set(key, first);
+    if (first.node !== entry.node) count += 1;
+    if (canonical(first.value) === canonical(entry.value)) continue;
+    const stored = [first, entry].map((one) => `${one.node} stored ${quoted(one.value)} ${at(one)}`);
+    return violated(entry, `as entry ${entry.index} of term ${entry.term}, ${stored.join(", and ")}`);
+  }
+  return { count };
+}
+
 const properties: readonly Property[] = [
   { name: "election safety", needs: "a leader's role, term", check: electionSafety },
   { name: "monotonic term", needs: "term", check: (all) => neverFalls(listing(all, "term"), "term") },
@@ -96,11 +114,17 @@ const properties: readonly Property[] = [
   },
   { name: "leader completeness", needs: "role, term, commit, last", check: leaderCompleteness },
   { name: "commit within log", needs: "commit, last", check: committedEntriesStay },
+  { name: "log matching", needs: "entries with values", check: (_, entries) => logMatching(entries) },
 ];
 
-/** `clusters` has the reports of each service. */
-export function judgeRaft(clusters: readonly (readonly Report[])[]): ExpectationResult {
-  const results = properties.map((one) => ({ ...one, findings: clusters.map((reports) => one.check(reports)) }));
+/** Each service is one group. */
+export function judgeRaft(
+  groups: readonly { reports: readonly Report[]; entries: readonly Entry[] }[],
+): ExpectationResult {
+  const results = properties.map((one) => ({
+    ...one,
+    findings: groups.map(({ reports, entries }) => one.check(reports, entries)),
+  }));
   const [first] = results
     .flatMap(({ name, findings }) => findings.flatMap(({ violation }) => (violation ? { name, ...violation } : [])))
     .sort((a, b) => a.report.atNs - b.report.atNs);
@@ -112,7 +136,8 @@ export function judgeRaft(clusters: readonly (readonly Report[])[]): Expectation
   const held = results.filter(({ findings }) => findings.some(({ count }) => count > 0));
   const missing = results.filter((one) => !held.includes(one)).map(({ name, needs }) => `${name} (${needs})`);
   const gap = `\`invariants: raft\` lacked the reports to check ${listOf(missing)}`;
-  const examined = { count: clusters.flat().length, noun: "report" };
+  const count = groups.reduce((sum, { reports, entries }) => sum + reports.length + entries.length, 0);
+  const examined = { count, noun: "report" };
   if (held.length === 0) return { name: RAFT, verdict: "unknown", detail: `${gap}.`, examined };
   const detail = `In ${countOf(examined.count, "report")}, ${listOf(held.map(({ name }) => name))} held.`;
   return { name: RAFT, verdict: "pass", detail, examined, ...(missing.length > 0 && { warning: gap }) };

@@ -5,7 +5,7 @@ import { countOf, formatCount } from "../../explain/units.ts";
 import { expects, type Aftermath } from "../../run/unchecked.ts";
 import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
 import { DEFECTS } from "../../scenario/services/config.ts";
-import { unsettledClusters } from "../state/verdict.ts";
+import { unsettledClusters } from "../state/settling.ts";
 import { doubtfulSuccesses } from "./doubts.ts";
 import type { ServicesFacts } from "./facts.ts";
 import { failingEndpoints, hiddenOutages } from "./hidden-outages.ts";

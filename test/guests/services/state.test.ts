@@ -1,3 +1,5 @@
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { splitbrain } from "../../cli/cli.ts";
 import { folders } from "../async/support.ts";
@@ -65,16 +67,62 @@ test("a polled leader that is paused is not elected again", () => {
   expect(result.notes?.join()).toContain("polled");
 });
 
+/** A line every 250 ms, until 5.75 s. */
+const repeated = (lineOf: (n: number) => string): string[] =>
+  Array.from({ length: 23 }, (_, at) => `${250 * (at + 1)} ${lineOf(at + 2)}`);
+const started = (lines: string[]) =>
+  cluster(["10 1 follower t1", "10 2 leader t1 c1", "10 3 follower t1", ...lines], [PATTERN, "hashicorp-raft"]);
+const installs = repeated(() => "1 [INFO]  raft: Installed remote snapshot");
+const campaigns = repeated((n) => `1 [INFO]  raft: entering candidate state: node="Node at a [Candidate]" term=${n}`);
+const wins = repeated((n) => `2 [INFO]  raft: election won: term=${n} tally=2`);
+
+function settling(scenario: object): string[] {
+  const { expectations, unchecked = [] } = simulate(scenario);
+  const failed = expectations.filter(({ verdict }) => verdict === "fail");
+  return [...failed.map(({ name, symptom }) => `${name}: ${symptom}`), ...unchecked.map(({ name }) => name)];
+}
+
 test.each([
-  ["elections", (n: number) => `[INFO]  raft: entering candidate state: node="Node at a [Candidate]" term=${n}`],
-  ["snapshots", () => "[INFO]  raft: Installed remote snapshot"],
-])("%s that go on after the last fault qualify a pass", (name, lineOf) => {
-  const lines = Array.from({ length: 11 }, (_, at) => `${500 * (at + 1)} 1 ${lineOf(at + 2)}`);
-  const scenario = cluster(["10 2 [INFO]  raft: election won: term=1 tally=2", ...lines], "hashicorp-raft");
-  const harmsOf = (more: object) => (simulate({ ...scenario, ...more }).unchecked ?? []).map((one) => one.name);
-  expect(harmsOf({})).toContain(name);
-  expect(harmsOf({ faults: [{ at: "1s", for: "4s", isolate: "kv-1" }] })).not.toContain(name);
-  expect(harmsOf({ duration: "20s" })).not.toContain(name);
+  ["new leaders", "elections", wins],
+  ["failed elections", "elections", ["20 2 follower t1", ...campaigns]],
+  ["snapshots", "snapshots", installs],
+])("%s that go on after the last fault fail a Raft, and qualify any other pass", (_, name, lines) => {
+  const scenario = started(lines);
+  expect(settling(scenario)).toEqual([`settles: ${name}`]);
+  expect(settling({ ...scenario, invariants: undefined, expect: { "process.crashes": "== 0" } })).toEqual([name]);
+  expect(settling({ ...scenario, faults: [{ at: "1s", for: "4s", isolate: "kv-1" }] })).toEqual([]);
+  expect(settling({ ...scenario, duration: "20s" })).toEqual([]);
+});
+
+test("a removed member may campaign for ever beside a stable leader", () => {
+  expect(settling(started(campaigns))).toEqual([]);
+});
+
+test("a follower that needs many snapshots while entries are committed only gets a warning", () => {
+  expect(settling(started([...installs, ...repeated((n) => `2 leader t1 c${n}`)]))).toEqual(["snapshots"]);
+});
+
+test("a scenario's own limit on elections replaces the check", () => {
+  expect(settling({ ...started(wins), expect: { "leader.changes": "< 30" } })).toEqual([]);
+});
+
+test("`raft` and a module are both checked, also by the file that a hunt saves", async () => {
+  const scenario = { ...cluster(["100 1 leader t2", "200 2 leader t3"]), invariants: ["raft", "./own.ts"] };
+  const cwd = create({
+    ...files,
+    "s.yaml": JSON.stringify({ version: 1, ...scenario, duration: "3s" }),
+    "own.ts": `import { defineInvariant } from "splitbrain";
+      export default [defineInvariant("own", (node) => node.term < 3)];`,
+  });
+  await splitbrain(["hunt", "s.yaml", "--runs", "1", "--workers", "1", "--out", "out"], { cwd });
+  const saved = readdirSync(join(cwd, "out")).find((name) => name.endsWith(".yaml"));
+  for (const file of ["s.yaml", `out/${saved}`]) {
+    const { stdout } = await splitbrain(["run", file, "--no-trace", "--json"], { cwd });
+    expect(JSON.parse(stdout).expectations).toMatchObject([
+      { name: "raft", verdict: "pass" },
+      { name: "state", verdict: "fail" },
+    ]);
+  }
 });
 
 test.each([
@@ -99,5 +147,6 @@ test.each([
 test("wrong patterns and invariants are input errors", () => {
   expect(mistakes(cluster([], "ectd"))).toEqual([expect.stringMatching(/not a known server.*etcd/)]);
   expect(mistakes(cluster([], ["etcd", "(?<role>"]))).toEqual([expect.stringContaining("Invalid regular expression")]);
-  expect(mistakes({ ...cluster([]), invariants: "paxos" })).toEqual([expect.stringContaining("either `raft` or")]);
+  for (const invariants of ["paxos", ["raft", "raft"], ["raft", "./a.ts", "./b.ts"]])
+    expect(mistakes({ ...cluster([]), invariants })).toEqual([expect.stringContaining("either `raft` or")]);
 });

@@ -18,6 +18,7 @@ export function termOf(entry: unknown): number {
 export function entryText(entry: unknown): string {
   if (!isRecord(entry)) return formatValue(entry, 40);
   const { term: _, ...rest } = entry;
+  if (termOf(entry) >= 0 && Object.keys(rest).length === 0) return `term ${termOf(entry)}`;
   if (isRecord(rest["configuration"])) return configurationText(rest["configuration"]);
   // An oplog entry is a time and a write, or a time alone.
   if (isRecord(rest["write"])) return commandText(rest["write"]);

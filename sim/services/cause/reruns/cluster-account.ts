@@ -4,13 +4,18 @@ import type { ClusterRecorder } from "../../../explain/cluster/recorder.ts";
 import type { Verdicts } from "../../../run/subject.ts";
 import { isLevel } from "../../../scenario/format/index.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
+import { reportsState } from "../../../scenario/services/config.ts";
+import { RAFT, SETTLES } from "../../../scenario/services/state.ts";
+import { reportedCourse } from "../../state/story.ts";
 import type { ServicesFacts } from "../../verdict/facts.ts";
 
 const ABOUT_DATA = ["client", "check", "always", "converged", "writes.lost"];
+const ABOUT_STATE = ["agree", RAFT, SETTLES, "state"];
 
 export const mayHaveAccount = ({ deployment }: Scenario): boolean =>
-  deployment?.test !== undefined &&
-  (deployment.cluster !== undefined || deployment.services.some(({ kind }) => kind === "command"));
+  reportsState(deployment) ||
+  (deployment?.test !== undefined &&
+    (deployment.cluster !== undefined || deployment.services.some(({ kind }) => kind === "command")));
 
 /** Whether the test talks only to real programs, and its traffic would explain nothing. A cluster's own requests do not. */
 function isOpaque({ calls, protocols }: ClusterRecorder, { deployment }: Scenario): boolean {
@@ -27,12 +32,15 @@ function isOpaque({ calls, protocols }: ClusterRecorder, { deployment }: Scenari
 
 export function clusterAccount(
   recorder: ClusterRecorder,
-  { scenario, notes }: ServicesFacts,
+  run: ServicesFacts,
   { expectations, counterexample, endNs }: Verdicts,
 ): ClusterAccount | undefined {
+  const { scenario, notes } = run;
   const failed = expectations.filter(({ verdict, symptom }) => verdict === "fail" && symptom !== "absent");
-  const first = failed.find(({ name }) => isLevel(name) || ABOUT_DATA.includes(name));
-  if (first === undefined || !isOpaque(recorder, scenario)) return undefined;
+  const first = failed.find(({ name }) => isLevel(name) || [...ABOUT_DATA, ...ABOUT_STATE].includes(name));
+  if (first === undefined) return undefined;
+  const isOfState = ABOUT_STATE.includes(first.name);
+  if (!isOfState && !isOpaque(recorder, scenario)) return undefined;
   const { name, atNs = endNs, event, key } = first;
   const calls = notes.filter((note) => note.type === "call");
   const thrown = notes.findLast((note) => note.type === "failed" && note.stage === name && note.atNs === atNs);
@@ -40,7 +48,7 @@ export function clusterAccount(
   const failure =
     thrown?.type === "failed"
       ? { name, atNs, message: thrown.message, operation }
-      : { name, atNs, event, key, invocations: isLevel(name) ? counterexample(name) : [] };
+      : { name, atNs, event, key, isOfState, invocations: isLevel(name) ? counterexample(name) : [] };
   const facts = new Map(calls.map((call) => [call.operation ?? -1, call]));
-  return accountOf(recorder, failure, scenario.world.nodes, facts);
+  return accountOf(recorder, failure, scenario.world.nodes, facts, reportedCourse(run, atNs));
 }

@@ -1,0 +1,97 @@
+/** A cluster that keeps electing, or an instance that keeps installing snapshots, long after the last fault. */
+import { countOf, formatInstant } from "../../explain/index.ts";
+import { seconds } from "../../kernel/time.ts";
+import type { ExpectationResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
+import type { ServiceConfig } from "../../scenario/services/config.ts";
+import { SETTLES } from "../../scenario/services/state.ts";
+import type { ServicesFacts } from "../verdict/facts.ts";
+import { electionsIn, installsIn, reportsOf, rises, type Report } from "./reports.ts";
+
+const GRACE_NS = seconds(2);
+const REPEATS = 5;
+/** Five split votes in a row are rare, but a hunt has many runs. */
+const FAILED_ELECTIONS = 10;
+/** The last repeat must come after this share of the fault-free period. */
+const LATE_SHARE = 0.75;
+/** A test that changes leaders on purpose sets its own limit on one of these. */
+const ELECTION_METRICS = ["leader.changes", "elections.started"];
+
+interface Loop {
+  readonly name: "elections" | "snapshots";
+  readonly claim: string;
+  readonly noun: string;
+  readonly repeats: readonly Report[];
+  /** False if a correct cluster could do the same. */
+  readonly isCertain: boolean;
+}
+
+/** TCP and most clients double their delays, so a connection can stay silent for as long again as a fault lasted. */
+const reconnectedNs = ({ faults }: ServicesFacts): number =>
+  Math.max(0, ...faults.map(({ did, fromNs, untilNs }) => (did ? 2 * (untilNs ?? fromNs) - fromNs : 0)));
+
+const upSinceNs = ({ lifetimes, scenario }: ServicesFacts, node: string): number =>
+  lifetimes.upSinceNs(scenario.world.nodes.indexOf(node));
+
+/** A removed member may campaign for ever. That counts only if it deposes leaders, or if there is no leader. */
+function electionLoops(run: ServicesFacts, { name, instances }: ServiceConfig, fromNs: number): Loop[] {
+  if (run.scenario.expect.some((one) => one.type === "metric" && ELECTION_METRICS.includes(one.metric))) return [];
+  const reports = reportsOf(run, instances);
+  const loop = (noun: string, repeats: readonly Report[], isEnough: boolean): Loop => {
+    const isCertain = isEnough && (repeats.at(-1)?.atNs ?? 0) > reconnectedNs(run);
+    return { name: "elections", claim: `${name} kept electing`, noun, repeats, isCertain };
+  };
+  const won = electionsIn(reports).filter(({ atNs }) => atNs >= fromNs);
+  const roles = instances.map(
+    (node) => reports.findLast((one) => one.node === node && one.atNs >= upSinceNs(run, node))?.state["role"],
+  );
+  const failed = rises(reports, "term").filter(({ atNs }) => atNs > (won.at(-1)?.atNs ?? fromNs));
+  // An instance without a role is down, which may leave no quorum, or does not report whether it leads.
+  const isLeaderless = roles.every((role) => role !== undefined && role !== "leader");
+  return [
+    loop("new leader", won, true),
+    ...(isLeaderless ? [loop("failed election", failed, failed.length >= FAILED_ELECTIONS)] : []),
+  ];
+}
+
+/** Under load, a slow follower may need one snapshot after another. It does not while nothing is committed. */
+function snapshotLoops(run: ServicesFacts, { instances }: ServiceConfig, fromNs: number): Loop[] {
+  const reports = reportsOf(run, instances);
+  const commits = rises(reports, "commit").map(({ atNs }) => ({ fromNs: atNs, untilNs: atNs }));
+  const load = commits.length > 0 ? commits : run.calls.all;
+  const isIdle = (first: Report, last: Report): boolean =>
+    !load.some((one) => one.fromNs <= last.atNs && first.atNs <= one.untilNs);
+  const installs = installsIn(reports).filter(({ atNs }) => atNs >= fromNs);
+  return instances.map((node) => {
+    const repeats = installs.filter((one) => one.node === node);
+    const isCertain = repeats.slice(REPEATS - 1).some((last, at) => isIdle(repeats[at] as Report, last));
+    return { name: "snapshots", claim: `${node} kept installing snapshots`, noun: "time", repeats, isCertain };
+  });
+}
+
+function loopsIn(run: ServicesFacts): Loop[] {
+  const [first] = run.notesOf("state");
+  if (first === undefined) return [];
+  return run.services.flatMap((service) => {
+    const bootsNs = service.instances.map((node) => upSinceNs(run, node)).filter(Number.isFinite);
+    const fromNs = Math.max(run.calls.lastFaultEndNs, first.atNs, ...bootsNs) + GRACE_NS;
+    const lateNs = fromNs + LATE_SHARE * (run.lifetimes.nowNs - fromNs);
+    return [...electionLoops(run, service, fromNs), ...snapshotLoops(run, service, fromNs)].filter(
+      ({ repeats }) => repeats.length >= REPEATS && (repeats.at(-1) as Report).atNs >= lateNs,
+    );
+  });
+}
+
+function textOf({ claim, noun, repeats }: Loop): string {
+  const [from, to] = [0, -1].map((at) => formatInstant((repeats.at(at) as Report).atNs));
+  return `${claim} while no fault was active: ${countOf(repeats.length, noun)} from ${from} to ${to}`;
+}
+
+export function judgeSettling(run: ServicesFacts): ExpectationResult[] {
+  const loop = run.isComplete ? loopsIn(run).find(({ isCertain }) => isCertain) : undefined;
+  if (loop === undefined) return [];
+  const { event, atNs } = loop.repeats[REPEATS - 1] as Report;
+  return [{ name: SETTLES, verdict: "fail", detail: `${textOf(loop)}.`, symptom: loop.name, event, atNs }];
+}
+
+export const unsettledClusters = (run: ServicesFacts): UncheckedHarm[] =>
+  loopsIn(run).map((loop) => ({ name: loop.name, text: textOf(loop) }));
