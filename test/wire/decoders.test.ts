@@ -54,7 +54,16 @@ const expected: Record<Client, string[]> = {
   ],
   "librdkafka 2.0": kafka,
   "librdkafka 2.14": kafka,
+  "Kafka 3.9": ["Fetch orders[0]@0 => ERROR UNKNOWN_TOPIC_ID", "Fetch orders[0]@7 => orders[0]@7 order-1-7"],
 };
+
+test("a connection that starts with Kafka's Metadata request is not PostgreSQL's", () => {
+  expect(follow(piecesOf("Kafka 3.9")).protocols).toEqual(["kafka"]);
+});
+
+test("a real follower's second fetch lists no partition, and still reads that of its session", () => {
+  expect(linesOf(piecesOf("Kafka 3.9")).slice(-2)).toEqual(Array(2).fill("Fetch orders[0]@19 => nothing"));
+});
 
 test.each(clients)("the session of %s is recognized on any port, and decoded", (client) => {
   expect(linesOf(piecesOf(client))).toEqual(expect.arrayContaining(expected[client]));

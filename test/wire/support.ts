@@ -1,7 +1,7 @@
 /**
  * `sessions.json` has what real clients and servers sent: pika with RabbitMQ, pymongo with MongoDB, grpcio, nats.js with
- * nats-server, and librdkafka with its mock cluster. Each item is a connection's number, `>` from the client or `<` from
- * the server, and the bytes in base64.
+ * nats-server, librdkafka with its mock cluster, and parts of a run of the Kafka example. Each item is a connection's
+ * number, `>` from the client or `<` from the server, and the bytes in base64.
  */
 import { Conversations } from "../../sim/wire/conversations.ts";
 import type { Operation } from "../../sim/wire/operation.ts";

@@ -46,6 +46,9 @@ const ERRORS: { readonly [code: number]: string } = {
   47: "INVALID_PRODUCER_EPOCH",
   70: "FETCH_SESSION_ID_NOT_FOUND",
   71: "INVALID_FETCH_SESSION_EPOCH",
+  74: "FENCED_LEADER_EPOCH",
+  75: "UNKNOWN_LEADER_EPOCH",
+  100: "UNKNOWN_TOPIC_ID",
 };
 
 interface Facts {
@@ -59,8 +62,23 @@ type Partition = Facts & { readonly topic: string; readonly index: number };
 /** Topics' names by their ids. A client learns them on one connection, and uses them on others. */
 export type TopicNames = Map<string, string>;
 
+/** KRaft's log. A record that creates a topic starts with the frame's version, its type and its own version. */
+const METADATA_LOG = { id: "1".padStart(32, "0"), name: "__cluster_metadata", topicRecord: "\x01\x02\0" };
+
+/** Brokers learn the ids from KRaft's log, and send no Metadata request. */
+function learnCreatedTopics({ topic, records = [] }: Partition, names: TopicNames): void {
+  if (topic !== METADATA_LOG.name) return;
+  for (const { bytes = "" } of records) {
+    const fields = new Fields(bytes, 0, true);
+    if (fields.take(3) !== METADATA_LOG.topicRecord) continue;
+    const name = fields.text();
+    names.set(hexOf(fields.take(16)), name);
+  }
+}
+
 function topicOf(key: number, fields: Fields, names: TopicNames): string {
   const id = fields.version >= (VERSIONS[key]?.byId ?? 0) ? hexOf(fields.take(16)) : undefined;
+  if (id === METADATA_LOG.id) return METADATA_LOG.name;
   return id === undefined ? fields.text() : (names.get(id) ?? id);
 }
 
@@ -155,6 +173,7 @@ function fetchResponse(fields: Fields, names: TopicNames): Partition[] {
     const records = recordsIn(fields.bytes());
     return { error: own, records, offset: records[0]?.offset ?? 0 };
   });
+  for (const one of partitions) learnCreatedTopics(one, names);
   if (error !== 0) return [{ topic: "", index: 0, error }];
   return partitions.filter((one) => one.error !== 0 || one.records?.length !== 0);
 }

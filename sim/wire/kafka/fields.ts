@@ -51,6 +51,8 @@ export interface KafkaRecord {
   readonly offset: number;
   /** `key=value`, or the value. */
   readonly text: string;
+  /** The value as it was sent. */
+  readonly bytes?: string;
 }
 
 const MAX_RECORDS = 200;
@@ -77,8 +79,9 @@ export function recordsIn(bytes: string): KafkaRecord[] {
     return batch.repeat(Math.min(count, MAX_RECORDS), () => {
       const record = new Cursor(batch.take(zigzag(batch)));
       const [, , delta] = [record.take(1), zigzag(record), zigzag(record)];
-      const [key, value] = [printable(record.take(zigzag(record))), printable(record.take(zigzag(record)))];
-      return { offset: base + delta, text: key === "" ? value : `${key}=${value}` };
+      const [key, bytes] = [printable(record.take(zigzag(record))), record.take(zigzag(record))];
+      const value = printable(bytes);
+      return { offset: base + delta, text: key === "" ? value : `${key}=${value}`, bytes };
     });
   };
   return batches.repeat(MAX_RECORDS, readBatch).flat();
