@@ -8,7 +8,7 @@ protocol: kafka
 roles: { controller: 1, broker: 3 }
 options: { partitions: 1, replicationFactor: 1, sessionTimeout: 10s }
 duration: 55s
-workload: { clients: { producer: 1, consumer: 1 }, rate: 1/s, keys: { count: 1 }, until: 5s }
+workload: { clients: { producer: 1, consumer: 1 }, rate: 4/s, keys: { count: 1 }, until: 5s }
 faults:
   - { at: 1s..3s, crash: broker-3 }
   - { at: 4s..7s, crash: consumer-1 }
