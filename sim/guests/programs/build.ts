@@ -60,11 +60,12 @@ export function requirePlatform(what: string): void {
   if (!(process.arch in processors)) throw new ProgramError(`a scenario with ${what} runs only on x86-64 and arm64`);
 }
 
-export function compile(folder: string, extra: ExtraFlags = {}): void {
+/** For another `arch` than this machine's, CC must name a cross-compiler. */
+export function compile(folder: string, extra: ExtraFlags = {}, arch = process.arch): void {
   const compiler = process.env["CC"] || findIn(["cc", "gcc", "clang"]);
   const missing = "real programs need a C compiler, which builds their loader on first use";
   if (compiler === undefined) throw new ProgramError(missing, INSTALL_COMPILER);
-  const own = processors[process.arch];
+  const own = processors[arch];
   const foreign = Object.values(processors).flatMap((one) => (one === own ? [] : one.file));
   const common = [...COMMON, ...(own?.flags ?? [])];
   for (const [name, { folders, flags }] of Object.entries(targets)) {
