@@ -1,0 +1,1 @@
+../../../../sim/services/servers/examples/etcd/gateway.js

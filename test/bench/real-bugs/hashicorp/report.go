@@ -1,0 +1,1 @@
+../../../../sim/services/servers/examples/hashicorp-raft/report.go
