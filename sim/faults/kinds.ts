@@ -380,6 +380,15 @@ const records = {
     inMaelstrom: false,
     yieldsToCommand: true,
   },
+  load: {
+    noun: "burst of operations",
+    phrase: ({ nodes, parameter }) => `the clients send a burst of operations to ${nodes}: ${parameter("operations")}`,
+    effect: "repair",
+    random: "never",
+    onRealHost: false,
+    inMaelstrom: false,
+    yieldsToCommand: true,
+  },
   fireTimer: {
     noun: "early timer",
     isMomentary: true,

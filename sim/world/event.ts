@@ -16,7 +16,7 @@ export type WorldEvent =
   /** A node hears of what found no space on its disk. */
   | { readonly type: "diskError"; readonly node: number }
   | { readonly type: "served"; readonly node: number; readonly serial: number }
-  | { readonly type: "arrival"; readonly client: number }
+  | { readonly type: "arrival"; readonly client: number; readonly extraFor?: number }
   | RequestTimer
   | { readonly type: "timeout"; readonly client: number; readonly operation: number }
   | { readonly type: "fault"; readonly index: number; readonly occurrence: number; readonly cause: number; readonly emitter?: number }

@@ -447,7 +447,7 @@ export class World {
   #dispatchToClient(event: Extract<WorldEvent, { client: number }>): void {
     switch (event.type) {
       case "arrival":
-        return this.supervisor.holds(event) ? undefined : this.clientAt(event.client).onArrival();
+        return this.supervisor.holds(event) ? undefined : this.clientAt(event.client).onArrival(event.extraFor);
       case "impatience":
       case "hedge":
       case "retry":

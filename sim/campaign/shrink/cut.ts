@@ -114,7 +114,10 @@ export const asScript: Pass = async ({ search, observe }) => {
 export function scripted(data: ScenarioData, seen: Observation, delayNs = 0): ScenarioData {
   const script = seen.operations.map(({ atNs, client, f, key, steps, to }) => ({ at: timeText(atNs + delayNs), client, [f]: steps ?? key, ...(to !== "" && { to }) }));
   const workload = without(data.workload ?? {}, "rate", "think", "bursts", "arrivals", "keys", "operations", "txn");
-  return { ...data, workload: { ...workload, script } };
+  // The script has the operations that these added. A protocol's `load` is a command of its own.
+  const faults = faultsOf(data).filter((fault) => !("services" in data && "load" in fault));
+  const rest = faults.length < faultsOf(data).length ? withFaults(data, faults) : data;
+  return { ...rest, workload: { ...workload, script } };
 }
 
 /**

@@ -102,8 +102,7 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
 function searchInput(document: ScenarioDocument, { runs }: HuntTarget): SearchInput {
   const { faults, seed } = document.yaml.toJS() as { readonly faults?: unknown[] | null; readonly seed?: unknown };
   const calmSeed = typeof seed === "number" ? seed : 1;
-  const rate = document.yaml.getIn(["workload", "rate"]);
-  return { ownFaults: faults ?? [], calmSeed, startsCalm: runs !== 1, ...(typeof rate === "string" && { rate }) };
+  return { ownFaults: faults ?? [], calmSeed, startsCalm: runs !== 1 };
 }
 
 /** What the scenario's mutant needs to change anything, and the scenario has not. */

@@ -8,7 +8,7 @@ import { namedTargets } from "./jobs.ts";
 import { isServer, realKinds } from "./kinds.ts";
 
 /** They act on processes or on TCP connections, which a protocol does not have. */
-export const SERVICE_FAULTS: readonly string[] = ["exec", "stall", "killChild", "action", "hold", "reset"];
+export const SERVICE_FAULTS: readonly string[] = ["exec", "stall", "killChild", "action", "load", "hold", "reset"];
 
 /** The instances that are real programs. */
 export const programsIn = (services: readonly ServiceConfig[]): string[] =>
@@ -48,6 +48,17 @@ export function checkActions({ faults = [] }: ScenarioFile, actions: readonly st
       hint,
     );
   }
+}
+
+/** In a closed loop, each added operation would start a loop of its own. */
+export function checkLoads({ faults = [], workload }: ScenarioFile, hasOperations: boolean, reader: Reader): void {
+  const isOpenLoop = (workload?.script ?? workload?.think) === undefined && workload?.clients !== 0;
+  if (hasOperations && isOpenLoop) return;
+  const message = hasOperations
+    ? "`load` needs a workload with clients and a `rate`, and no `script` or `think`"
+    : "`load` needs a test that exports `operations`";
+  for (const [at, fault] of faults.entries())
+    if (fault?.kind === "load") reader.report(reader.spotOf(`faults.${at}.load`), message);
 }
 
 /** An error and its hint, if this instance cannot start late. */

@@ -25,7 +25,7 @@ import type { DeploymentOptions, ServiceConfig } from "./config.ts";
 import { containerOf, healthCheckOf, volumesOf, withHostname, type ContainerFile } from "./container.ts";
 import { checkDate } from "./date.ts";
 import { checkDeploys, releasesOf } from "./deploys.ts";
-import { checkActions, checkServiceFaults, programsIn, SERVICE_FAULTS } from "./faults.ts";
+import { checkActions, checkLoads, checkServiceFaults, programsIn, SERVICE_FAULTS } from "./faults.ts";
 import { isImagePath } from "./image-names.ts";
 import { afterOf, checkJobs, namedTargets, type After } from "./jobs.ts";
 import { serviceKinds } from "./kinds.ts";
@@ -89,6 +89,7 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   checkPaths(file, { ...deployment, services: all }, loader, reader);
   checkDeploys(file, services, reader);
   checkServiceFaults(file, services, reader);
+  checkLoads(file, interfaceOf(protocol)?.operations !== undefined, reader);
   checkActions(file, interfaceOf(protocol)?.actions ?? [], reader);
   checkState(file, services, reader);
   checkPromotions(file, services, reader);

@@ -4,6 +4,7 @@ import type { Selector } from "../../world/config.ts";
 import type { FaultDefinition } from "../../world/faults/fault.ts";
 import { faults } from "../../world/faults/index.ts";
 import { EMITTER } from "../../world/faults/select.ts";
+import { VICTIM } from "../../world/faults/victim.ts";
 import { clientIndex, knownClients } from "../workload/client-kinds.ts";
 import { didYouMean, oneOf } from "../reading/diagnostics.ts";
 import { parseCall } from "./distributions.ts";
@@ -178,6 +179,7 @@ function checkName(reader: Reader, spot: Spot, name: string, cast: Cast): void {
   const { nodes, clients, clientNames, zones } = cast;
   if (nodes === undefined || nodes.includes(name)) return;
   const [part] = spot.where.split(".");
+  if (name === VICTIM && part === "faults" && reader.at("services") !== undefined) return;
   if (name === EMITTER && part === "faults") return checkEmitter(reader, spot);
   const index = clientIndex(name, clientNames);
   const isClient = index < Infinity || clientNames?.some((client) => letters(client) === letters(name)) === true;

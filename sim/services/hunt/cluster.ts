@@ -5,7 +5,6 @@ import { NS_PER_MS } from "../../kernel/time.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import { drawable } from "../../scenario/random/kinds.ts";
 import type { Scene } from "../../scenario/random/victims.ts";
-import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { ELECTED } from "../../scenario/services/config.ts";
 import { clusterKinds, namesOf, stopsClock } from "../../scenario/services/random.ts";
@@ -68,7 +67,7 @@ export function clusterPlan(
 }
 
 /** The faults of a seed's run, in place of the `random` item. */
-export function clusterFaults(plan: ClusterPlan | undefined, seed: number): Override[] {
+export function clusterFaults(plan: ClusterPlan | undefined, seed: number): Fields[] {
   if (plan === undefined) return [];
   const dice = new Dice(new Stream(`${seed}/campaign/cluster`));
   const fitting = TIMESCALES_MS.filter((one) => MIN_TIMESCALES * one <= plan.untilMs - plan.fromMs);
@@ -83,10 +82,7 @@ export function clusterFaults(plan: ClusterPlan | undefined, seed: number): Over
   const before = items.length;
   if (dice.chance(probabilities.oneFailover)) items.push(...generate(oneFailover));
   for (let attempt = 0; attempt < MAX_ATTEMPTS && items.length === before; attempt += 1) items.push(...generate());
-  return scaleTimes(items, scale).map((item, at) => ({
-    path: `faults.${plan.position + at}`,
-    value: JSON.stringify(item),
-  }));
+  return scaleTimes(items, scale);
 }
 
 /** The leader is away for most of the window, so it is replaced even if the run's timescale is much too short. */

@@ -1,43 +1,40 @@
-/** The faults that every service meets in production: first one kind in each run, and later random subsets of them. */
+/** The faults that every service meets in production: first one after another, and later random subsets of them. */
 import { time, type Fields } from "../../campaign/swarm/data.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { DEFECTS, type ServiceConfig } from "../../scenario/services/config.ts";
 import { starts, timed, type Stage } from "./stage.ts";
 
-/** One kind of fault, and the instances of each service that gets it. `block` silences a client. */
+/** One kind of fault, for one of a service's instances. */
 export interface Ordinary {
-  readonly kind: "stop" | "kill" | "killChild" | "pause" | "diskError" | "block";
-  readonly services: readonly (readonly string[])[];
+  readonly kind: "stop" | "kill" | "killChild" | "pause" | "diskError" | "deploy" | "silentClient" | "isolate";
+  readonly instances: readonly string[];
 }
 
-/** A run gives each service at least this long, for a fault that outlasts several calls and for the recovery. */
-const SLOT_MS = 3_000;
+/** A run gives each fault at least this long, to outlast several calls and for the recovery. */
+const SLOT_MS = 2_000;
 const SHARE_OF_SLOT = { before: 0.1, fault: 0.6 };
 const probabilities = { kind: 0.5, byRole: 0.6 };
 const MAX_MIXED_FAULTS = 12;
 
 /** One entry for each early run. */
-export function ordinaryRuns({ deployment, expect, world }: Scenario, windowMs: number): Ordinary[] {
+export function ordinaryRuns({ deployment, expect }: Scenario, windowMs: number): Ordinary[][] {
   const all = deployment?.services.filter(({ isJob }) => !isJob) ?? [];
   const mortal = all.filter(({ isReliable }) => !isReliable);
   // A program may exit or abort when a sync fails or a worker dies, and that must not fail the run.
   const restarted = mortal.filter(({ kind, restart, mayFinish }) => kind === "command" && restart && !mayFinish);
   const mayAbort = !expect.some((one) => one.type === "metric" && one.metric === DEFECTS);
   const perRun = Math.max(1, Math.floor(windowMs / SLOT_MS));
-  const runsOf = (kind: Ordinary["kind"], services: readonly ServiceConfig[]): Ordinary[] =>
-    Array.from({ length: Math.ceil(services.length / perRun) }, (_, run) => ({
-      kind,
-      services: services.slice(run * perRun, (run + 1) * perRun).map(({ instances }) => instances),
-    }));
-  const hasClients = deployment?.test !== undefined && world.workload.clients > 0;
-  return [
-    ...runsOf("stop", mortal),
-    ...runsOf("pause", all),
-    ...runsOf("kill", mortal),
-    ...runsOf("diskError", mayAbort ? restarted : []),
-    ...runsOf("killChild", restarted),
-    ...(hasClients ? [{ kind: "block", services: [["c1"]] } as const] : []),
+  const each = (kind: Ordinary["kind"], services: readonly ServiceConfig[]): Ordinary[] =>
+    services.map(({ instances }) => ({ kind, instances }));
+  // A later restart in the same run would repair what an earlier fault has broken for good.
+  const groups = [
+    [...each("stop", mortal), ...each("pause", all)],
+    [...each("diskError", mayAbort ? restarted : []), ...each("killChild", restarted)],
+    each("kill", mortal),
   ];
+  return groups.flatMap((group) =>
+    Array.from({ length: Math.ceil(group.length / perRun) }, (_, run) => group.slice(run * perRun, (run + 1) * perRun)),
+  );
 }
 
 function targetAmong({ dice, members, hasLeader }: Stage, instances: readonly string[]): string {
@@ -54,24 +51,23 @@ function faultOf(stage: Stage, kind: string, target: string, at: number, length:
   return timed(stage, at, length, { diskError: target, pages: "dirty", rate: stage.dice.pick(["20%", "50%", "100%"]) });
 }
 
-/** One instance of each service in turn. */
-export function ordinaryFaults(stage: Stage, { kind, services }: Ordinary): Fields[] {
-  const slot = (stage.until - stage.from) / services.length;
-  return services.flatMap((instances, turn) => {
+export function ordinaryFaults(stage: Stage, run: readonly Ordinary[]): Fields[] {
+  const slot = (stage.until - stage.from) / run.length;
+  return run.flatMap(({ kind, instances }, turn) => {
     const at = stage.from + (turn + SHARE_OF_SLOT.before) * slot;
     return faultOf(stage, kind, targetAmong(stage, instances), at, SHARE_OF_SLOT.fault * slot);
   });
 }
 
-/** Leaving kinds out keeps one from masking another (Groce et al., “Swarm testing”, ISSTA 2012). */
-export function mixedFaults(stage: Stage, runs: readonly Ordinary[]): Fields[] {
+/** A random subset of the kinds, in any order. */
+export function mixedFaults(stage: Stage, ordinary: readonly Ordinary[]): Fields[] {
   const { dice, all } = stage;
-  const choices = [...runs, ...(all.length > 1 ? [{ kind: "isolate", services: [all] }] : [])];
+  const choices = [...ordinary, ...(all.length > 1 ? [{ kind: "isolate", instances: all }] : [])];
   const kinds = [...new Set(choices.map(({ kind }) => kind))].filter(() => dice.chance(probabilities.kind));
   const chosen = choices.filter(({ kind }) => kinds.length === 0 || kinds.includes(kind));
   const gap = dice.pick([500, 1_000, 2_000]);
   return starts(stage, gap, MAX_MIXED_FAULTS).flatMap((at) => {
-    const { kind, services } = dice.pick(chosen);
-    return faultOf(stage, kind, targetAmong(stage, dice.pick(services)), at, gap * dice.between(0.2, 1.5));
+    const { kind, instances } = dice.pick(chosen);
+    return faultOf(stage, kind, targetAmong(stage, instances), at, gap * dice.between(0.2, 1.5));
   });
 }

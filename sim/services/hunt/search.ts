@@ -7,13 +7,15 @@ import { NS_PER_MS } from "../../kernel/time.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import type { ServiceConfig } from "../../scenario/services/config.ts";
+import { ELECTED, reportsState, type ServiceConfig } from "../../scenario/services/config.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
+import { stateEvents } from "../../scenario/services/state.ts";
+import { kindOf } from "../../campaign/shrink/kinds.ts";
 import { time, type Fields } from "../../campaign/swarm/data.ts";
-import { aimedRun, aimsOf, type Aims } from "./aimed.ts";
 import { clusterFaults, type ClusterPlan } from "./cluster.ts";
 import { mixedFaults, ordinaryFaults, ordinaryRuns, type Ordinary } from "./ordinary.ts";
 import * as patterns from "./patterns.ts";
+import { laggingLeader, outageRounds, scatteredActions } from "./rounds.ts";
 import type { Pattern, Stage, Targets } from "./stage.ts";
 
 export interface SearchPlan extends SearchInput {
@@ -23,8 +25,9 @@ export interface SearchPlan extends SearchInput {
   /** Whether the workload may end with the faults, so that no later call overwrites their damage. */
   readonly mayEndEarly: boolean;
   /** Absent in the journals of earlier versions, whose runs have only the patterns. */
-  readonly ordinary?: readonly Ordinary[];
-  readonly aims?: Aims;
+  readonly ordinary?: readonly (readonly Ordinary[])[];
+  /** Set if a cluster has actions or reports its state. */
+  readonly isAimed?: boolean;
 }
 
 export interface SearchInput {
@@ -33,8 +36,6 @@ export interface SearchInput {
   /** The seed from which the turns count. Its run has no faults if `startsCalm` is set. */
   readonly calmSeed: number;
   readonly startsCalm: boolean;
-  /** `workload.rate`, as the scenario has it. */
-  readonly rate?: unknown;
 }
 
 /** `undefined` stands for the `random` item, or in a cluster for the patterns of `hunt PROTOCOL`. */
@@ -54,14 +55,23 @@ const CLUSTER_TURNS: readonly Turn[] = [
   [interruptedRecoveries, undefined, chains, lostFiles, undefined, chains, undefined, stalledThreads],
   [undefined, brokenConnections],
 ].flat();
+/** For a cluster that has actions or reports its state. `undefined` is the next run that any other cluster gets. */
+const AIMED_TURNS: readonly Turn[] = [
+  [outageRounds, outageRounds, undefined, outageRounds],
+  [laggingLeader, outageRounds, undefined, outageRounds],
+].flat();
 
-const probabilities = { secondPattern: 0.25, earlyEnd: 0.5, lastCrash: 0.25 };
+const probabilities = { secondPattern: 0.25, earlyEnd: 0.5, lastCrash: 0.25, keptKind: 0.8 };
 /** A shorter window gets only the `random` item. */
 const MIN_WINDOW_MS = 200;
-/** After the ordinary faults, one run in this many mixes them. */
-const MIX_EVERY = { cluster: 3, other: 5 };
-/** One run in this many is aimed, if the cluster has actions or reports its state. */
-const AIM_EVERY = 3;
+/** The first runs have no fault, and then `SINGLE_FAULTS`. */
+const FIRST_RUNS = 1 + SINGLE_FAULTS.length;
+/** The turns that the ordinary faults take, counted from 0. Those after the list follow at this distance. */
+const ORDINARY_TURNS = { first: [8, 10, 13, 15], distance: 2 };
+/** From this turn on, each run leaves out some kinds of fault. */
+const LATER_TURN = 24;
+/** One in this many of a cluster's later runs has rounds. */
+const ROUNDS_EVERY = 3;
 
 /** Undefined unless the scenario has services. `workload` is that of the hunt's runs. */
 export function searchPlan(
@@ -84,7 +94,7 @@ export function searchPlan(
     members: isCluster ? members : [],
     hasLeader: isCluster && (hasLeader || hasPrimary),
   };
-  const { from, until, script, servers } = workload;
+  const { from, until, script, servers, think, clients } = workload;
   const progress = expect.flatMap((one) => (one.type === "progress" ? [one.within] : []))[0];
   const [fromMs, untilMs] = [
     Math.ceil(from / NS_PER_MS),
@@ -92,16 +102,16 @@ export function searchPlan(
   ];
   if (targets.all.length === 0 || untilMs - fromMs < MIN_WINDOW_MS) return undefined;
   const mayEndEarly = deployment.test !== undefined && [progress, script, servers].every((one) => one === undefined);
-  const aims = isCluster ? aimsOf(scenario, input.rate) : undefined;
-  return {
-    targets,
-    fromMs,
-    untilMs,
-    mayEndEarly,
-    ordinary: ordinaryRuns(scenario, untilMs - fromMs),
-    ...(aims && { aims }),
-    ...input,
+  const ordinary = ordinaryRuns(scenario, untilMs - fromMs);
+  const [hasState, actions] = [reportsState(deployment), deployment.actions ?? []];
+  const aims = isCluster && {
+    actions,
+    events: hasState ? Object.values(stateEvents) : targets.hasLeader ? [ELECTED] : [],
+    takesLoad: servers !== undefined && clients > 0 && (script ?? think) === undefined,
+    failsSyncs: ordinary.flat().some(({ kind, instances }) => kind === "diskError" && instances[0] === members[0]),
   };
+  const isAimed = isCluster && (hasState || actions.length > 0);
+  return { targets: { ...targets, ...aims }, fromMs, untilMs, mayEndEarly, ordinary, isAimed, ...input };
 }
 
 /** A trigger's `emitter` can be any instance, so patterns that end processes or connections there need all to be mortal. */
@@ -128,40 +138,64 @@ function faultsOf(stage: Stage, turn: number): Fields[] {
   return [pattern, second, hasLastCrash ? lastCrash : undefined].flatMap((one) => one?.(stage) ?? []);
 }
 
-/** A run has one ordinary kind, a mix of them, or the pattern whose turn has this number. */
-function turnOf({ ordinary, targets }: SearchPlan, run: number): Ordinary | "mix" | number {
-  const later = run - 1 - SINGLE_FAULTS.length;
-  if (ordinary === undefined || later < 0) return run;
-  const rest = later - 2 * ordinary.length;
-  if (rest < 0) return later % 2 === 1 ? (ordinary[later >> 1] as Ordinary) : run - later / 2;
-  const every = targets.members.length > 0 ? MIX_EVERY.cluster : MIX_EVERY.other;
-  return rest % every === every - 1 ? "mix" : run - ordinary.length - Math.floor(rest / every);
+function stageOf({ targets, fromMs, untilMs }: SearchPlan, stream: string): Stage {
+  return { ...targets, from: fromMs, until: untilMs, dice: new Dice(new Stream(stream)) };
 }
 
-function choiceFor(plan: SearchPlan, run: number): ReturnType<typeof turnOf> | "aimed" {
-  if (plan.aims === undefined || run < 0) return turnOf(plan, run);
-  return run % AIM_EVERY === 0 ? "aimed" : turnOf(plan, run - Math.floor(run / AIM_EVERY));
+interface Schedule {
+  /** If there are none, the run keeps the `random` item. */
+  readonly faults: readonly Fields[];
+  readonly endsEarly?: boolean;
+}
+
+function patternRun(plan: SearchPlan, cluster: ClusterPlan | undefined, turn: number): Schedule {
+  const stage = stageOf(plan, `${plan.calmSeed + turn}/campaign/search`);
+  const faults = faultsOf(stage, turn);
+  if (faults.length === 0) return { faults: clusterFaults(cluster, plan.calmSeed + turn) };
+  return { faults, endsEarly: plan.mayEndEarly && faults.length > 1 && stage.dice.chance(probabilities.earlyEnd) };
+}
+
+/** If that leaves less than half of a pattern, the run mixes some ordinary kinds instead. */
+function withSomeKinds(schedule: Schedule, stage: Stage, ordinary: readonly Ordinary[]): Schedule {
+  const kinds = [...new Set(schedule.faults.map(kindOf))].filter(() => stage.dice.chance(probabilities.keptKind));
+  const faults = schedule.faults.filter((fault) => kinds.includes(kindOf(fault)) || "heal" in fault);
+  return 2 * faults.length < schedule.faults.length ? { faults: mixedFaults(stage, ordinary) } : { ...schedule, faults };
+}
+
+function usualRun(plan: SearchPlan, cluster: ClusterPlan | undefined, turn: number): Schedule {
+  const { ordinary, calmSeed, targets, isAimed } = plan;
+  if (ordinary === undefined) return patternRun(plan, cluster, turn);
+  const stage = stageOf(plan, `${calmSeed + turn}/campaign/ordinary`);
+  const { first, distance } = ORDINARY_TURNS;
+  const turnOf = (nth: number): number =>
+    isAimed ? FIRST_RUNS + nth : (first[nth] ?? Math.max(...first) + distance * (1 + nth - first.length));
+  const due = ordinary.find((_, nth) => turnOf(nth) === turn);
+  if (due !== undefined) return { faults: ordinaryFaults(stage, due) };
+  if (turn < LATER_TURN) return patternRun(plan, cluster, turn);
+  if (targets.members.length > 0 && !isAimed && turn % ROUNDS_EVERY === 0)
+    return { faults: (stage.dice.pick(AIMED_TURNS) ?? outageRounds)(stage) };
+  return withSomeKinds(patternRun(plan, cluster, turn), stage, ordinary.flat());
+}
+
+function scheduleOf(plan: SearchPlan, cluster: ClusterPlan | undefined, seed: number): Schedule {
+  const run = seed - plan.calmSeed;
+  if (run === 0) return { faults: clusterFaults(cluster, seed) };
+  if (!plan.isAimed || run < FIRST_RUNS) return usualRun(plan, cluster, run);
+  const stage = stageOf(plan, `${seed}/campaign/rounds`);
+  const pattern = AIMED_TURNS[(run - FIRST_RUNS) % AIMED_TURNS.length];
+  if (pattern !== undefined) return { faults: pattern(stage) };
+  const usualShare = AIMED_TURNS.filter((one) => one === undefined).length / AIMED_TURNS.length;
+  const { faults } = usualRun(plan, cluster, FIRST_RUNS + Math.floor((run - FIRST_RUNS) * usualShare));
+  return { faults: faults.length === 0 ? [] : [...faults, ...scatteredActions(stage)] };
 }
 
 /** The overrides that put a seed's faults in place of the `random` item; none if the run keeps that item. */
 export function searchFaults(plan: SearchPlan | undefined, cluster: ClusterPlan | undefined, seed: number): Override[] {
-  if (plan === undefined) return clusterFaults(cluster, seed);
-  const { targets, fromMs, untilMs, ownFaults, calmSeed, mayEndEarly } = plan;
-  if (seed === calmSeed)
-    return plan.startsCalm ? [{ path: "faults", value: JSON.stringify(ownFaults) }] : clusterFaults(cluster, seed);
-  const choice = choiceFor(plan, seed - calmSeed);
-  const stream = typeof choice === "number" ? `${calmSeed + choice}/campaign/search` : `${seed}/campaign/ordinary`;
-  const stage = { ...targets, from: fromMs, until: untilMs, dice: new Dice(new Stream(stream)) };
-  const listed = (faults: readonly Fields[]): Override[] =>
-    faults.map((fault, at) => ({ path: `faults.${ownFaults.length + at}`, value: JSON.stringify(fault) }));
-  if (choice === "aimed") {
-    const { faults, workload } = aimedRun(stage, plan.aims as Aims);
-    return [...listed(faults), ...workload];
-  }
-  if (choice === "mix") return listed(mixedFaults(stage, plan.ordinary ?? []));
-  if (typeof choice === "object") return listed(ordinaryFaults(stage, choice));
-  const faults = faultsOf(stage, choice);
-  if (faults.length === 0) return clusterFaults(cluster, calmSeed + choice);
-  const endsEarly = mayEndEarly && faults.length > 1 && stage.dice.chance(probabilities.earlyEnd);
-  return [...listed(faults), ...(endsEarly ? [{ path: "workload.until", value: time(untilMs) }] : [])];
+  const listed = (faults: readonly Fields[], position = 0): Override[] =>
+    faults.map((fault, at) => ({ path: `faults.${position + at}`, value: JSON.stringify(fault) }));
+  if (plan === undefined) return listed(clusterFaults(cluster, seed), cluster?.position);
+  const { untilMs, ownFaults, calmSeed, startsCalm } = plan;
+  if (seed === calmSeed && startsCalm) return [{ path: "faults", value: JSON.stringify(ownFaults) }];
+  const { faults, endsEarly } = scheduleOf(plan, cluster, seed);
+  return [...listed(faults, ownFaults.length), ...(endsEarly ? [{ path: "workload.until", value: time(untilMs) }] : [])];
 }

@@ -14,6 +14,12 @@ export interface Targets {
   /** The cluster's, if the scenario has one. */
   readonly members: readonly string[];
   readonly hasLeader: boolean;
+  /** The test's `actions`, and the events that the cluster emits when its state changes. */
+  readonly actions?: readonly string[];
+  readonly events?: readonly string[];
+  /** Whether the cluster may get `load` and `diskError`. */
+  readonly takesLoad?: boolean;
+  readonly failsSyncs?: boolean;
 }
 
 export interface Stage extends Targets {
@@ -65,5 +71,9 @@ export function starts({ from, until, dice }: Stage, gap: number, most: number):
     (_, at) => from + Math.floor(((at + dice.between(0, 0.5)) * (until - from)) / count),
   );
 }
+
+/** Mostly one or two of them: leaving some out keeps one from masking another (Groce et al., “Swarm testing”, 2012). */
+export const subsetOf = <Item>(items: readonly Item[], dice: Dice): Item[] =>
+  dice.some(items, dice.pick([0, 1, 1, 1, 2, 2, 2, 3, 4]));
 
 export const oneOrList = (names: readonly string[]): unknown => (names.length === 1 ? names[0] : names);

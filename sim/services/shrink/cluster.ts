@@ -63,6 +63,7 @@ class Guesses {
       .flatMap((fault, at) =>
         (seen.faults[at] ?? []).map((one) => ({ ...asItStruck(fault, one, seen.nodes), at: timeText(one.fromNs) })),
       )
+      .filter((fault) => !("load" in fault))
       .sort((a, b) => startOf(a) - startOf(b));
   }
 

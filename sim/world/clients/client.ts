@@ -157,7 +157,8 @@ export class Client {
   // What is due
 
   /** The next operation is due. Nobody begins it whose process is down. */
-  onArrival(): void {
+  onArrival(extraFor?: number): void {
+    if (extraFor !== undefined) return this.#invoke(undefined, extraFor); // From a `load` fault.
     if (this.#look !== undefined) return this.#invoke(this.#look.take(), this.#look.node);
     if (this.#program?.isUp === false) this.#miss();
     else this.#invoke();

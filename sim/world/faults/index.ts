@@ -25,6 +25,7 @@ import { join } from "./join.ts";
 import { kill } from "./kill.ts";
 import { killChild } from "./killChild.ts";
 import { leave } from "./leave.ts";
+import { load } from "./load.ts";
 import { lostWrite } from "./lostWrite.ts";
 import { delayMessage, dropMessage } from "./messages.ts";
 import { misdirected } from "./misdirected.ts";
@@ -88,6 +89,7 @@ export const faults: { readonly [kind: string]: FaultDefinition } = {
   stall,
   killChild,
   action,
+  load,
   fireTimer,
   dropMessage,
   delayMessage,

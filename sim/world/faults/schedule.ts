@@ -6,6 +6,7 @@ import { faults } from "./index.ts";
 import type { ActiveFault, FaultDefinition, FaultParams, Struck, FaultWorld } from "./fault.ts";
 import { EMITTER } from "./select.ts";
 import { UnpersistedChanges, waitsForUnpersisted } from "./unpersisted.ts";
+import { singledOut } from "./victim.ts";
 import { HALTED } from "../node/node.ts";
 import type { World } from "../world.ts";
 
@@ -54,6 +55,8 @@ export class Schedules {
   #started = new Set<number>();
   /** While a fault with `when` selects its targets: the endpoint that emitted the event. */
   emitter: number | undefined;
+  /** The node under a fault, or else the one that last was. */
+  victim: number | undefined;
   /** The events that faults wait for. */
   readonly #awaited: ReadonlySet<string>;
   /** Undefined unless a fault waits for such a change. */
@@ -225,10 +228,19 @@ export class Schedules {
     if (struck.did) this.targets.set(index, [...new Set([...(this.targets.get(index) ?? []), ...struck.nodes])]);
     this.#apply(began, () => definition.begin(this.#world, fault, struck));
     if ((definition.instant === true && definition.endsAtOnce !== true) || (definition.isAnswered === true && !struck.did)) return;
+    this.#updateVictim(fault, struck);
     const isWaiting = definition.liesInWait?.(fault.params) === true;
     const end = lasts >= 0 && !isWaiting ? this.#world.schedule(lasts, { type: "faultEnd", fault: fault.id }) : 0;
     this.#underway.set(fault.id, { fault, struck, config, lasts, open: struck.nodes.length, began, end });
     if (lasts < 0 && definition.endsAtOnce === true) this.onEnd(fault.id);
+  }
+
+  /** A victim stays until its faults have ended, so a second fault elsewhere does not replace it. */
+  #updateVictim({ kind }: ActiveFault, struck: Struck): void {
+    const count = this.#world.nodes.length;
+    const isOnVictim = (one: Underway): boolean => singledOut(one.fault.kind, one.struck, count) === this.victim;
+    if (this.victim !== undefined && [...this.#underway.values()].some(isOnVictim)) return;
+    this.victim = singledOut(kind, struck, count) ?? this.victim;
   }
 
   #apply(event: number, change: () => void): void {
@@ -289,6 +301,7 @@ export class Schedules {
   copy(world: ScheduleWorld): Schedules {
     const copy = new Schedules(world);
     copy.#nextId = this.#nextId;
+    copy.victim = this.victim;
     copy.#started = new Set(this.#started);
     copy.#seen = this.#seen.slice();
     copy.#seenKeys = new Set(this.#seenKeys);

@@ -3,6 +3,7 @@ import { instancesOf } from "../../protocol/instances.ts";
 import type { Selector } from "../config.ts";
 import { isWithin } from "../network/link.ts";
 import type { Node } from "../node/node.ts";
+import { VICTIM } from "./victim.ts";
 import type { World } from "../world.ts";
 
 export type SelectorWorld = Pick<World, "config" | "endpoint" | "isClient" | "nameOf" | "node" | "nodes" | "present" | "schedules" | "topology">;
@@ -57,6 +58,7 @@ function instanceFor({ topology }: SelectorWorld, part: string | undefined, stre
 function named({ config, schedules, topology }: SelectorWorld, name: string): number[] {
   const known = topology.find(name);
   if (known !== undefined) return [known];
+  if (name === VICTIM) return schedules.victim === undefined ? [] : [schedules.victim];
   if (name === EMITTER) return schedules.emitter === undefined ? [] : [schedules.emitter];
   return [topology.endpoint(config.workload.members?.[Number(name.slice(1)) - 1]?.name ?? name)];
 }

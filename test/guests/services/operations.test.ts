@@ -182,9 +182,7 @@ test("the replay lists clients' requests and those of `check`, but neither polls
 test("a hunt's faults are valid, stay in the cluster and in the window, and outlast an election", () => {
   const scenario = { ...base, services: { kv, other: { run: "store.mjs" } }, duration: "30s" };
   const plan = clusterPlan(parse(scenario)) as ClusterPlan;
-  const schedules = Array.from({ length: 60 }, (_, seed) =>
-    clusterFaults(plan, seed).map(({ value }) => JSON.parse(value)),
-  );
+  const schedules = Array.from({ length: 60 }, (_, seed) => clusterFaults(plan, seed) as Record<string, any>[]);
   // The workload ends at 20 s, and its last fifth has no faults.
   for (const faults of schedules)
     for (const { start, lasts } of parse({ ...scenario, faults }).world.faults)
