@@ -302,7 +302,9 @@ const records = {
   },
   deploy: {
     noun: "deploy",
-    phrase: ({ nodes, parameter }) => `a rolling deploy of ${parameter("to", "the same program")} starts on ${nodes}`,
+    phrase: ({ nodes, parameter }) =>
+      `a rolling deploy of ${parameter("to", "the same program")} starts on ${nodes}` +
+      (parameter("address", "same") === "new" ? ", with a new IP address for each instance" : ""),
     effect: "shutdown",
     random: "never",
     onRealHost: false,
@@ -384,6 +386,16 @@ const records = {
     noun: "burst of operations",
     phrase: ({ nodes, parameter }) => `the clients send a burst of operations to ${nodes}: ${parameter("operations")}`,
     effect: "repair",
+    random: "never",
+    onRealHost: false,
+    inMaelstrom: false,
+    yieldsToCommand: true,
+  },
+  silentClient: {
+    noun: "silent client",
+    isMomentary: true,
+    phrase: ({ nodes }) => `a client connects to ${nodes}, and never sends or closes`,
+    effect: "delay",
     random: "never",
     onRealHost: false,
     inMaelstrom: false,

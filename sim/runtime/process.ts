@@ -53,6 +53,7 @@ export type ProgramAction =
   | TestAction
   | { readonly type: "exec"; readonly command: string }
   | { readonly type: "killChild" }
+  | { readonly type: "silentClient"; readonly node: string }
   | { readonly type: "stall"; readonly fault: number; readonly call: number; readonly countsAll: boolean }
   | { readonly type: "resume"; readonly fault: number };
 
@@ -77,6 +78,9 @@ export interface Orchestrator {
   deployedOn(node: string): string | undefined;
   /** How many deploys have reached a node. */
   deploysOn(node: string): number;
+  /** How often a deploy has given it a new address. */
+  movesOf(node: string): number;
+  readonly notes: readonly (ProcessNote & { readonly atNs: number })[];
   /** A service may need this long to become ready, so the run lasts that much longer while the test waits to start. */
   awaitStart(waitNs: number): void;
   setTimer(endpoint: string, name: string, afterNs: number): void;
@@ -110,6 +114,8 @@ export interface Orchestrator {
   readonly hasFinalReads?: (() => boolean) | undefined;
   /** The test has passed. A run that is only searching ends here. */
   conclude(): void;
+  /** The same, as soon as the condition holds. */
+  concludeWhen(isDue: () => boolean): void;
   /** Records a finding for the run's report. It is not part of the digest. */
   note(note: ProcessNote): void;
   onEnd(listener: () => void): void;

@@ -65,6 +65,8 @@ export interface Bridge extends Computations, ServiceBridge {
   steadyClock(): number;
   random(): number;
   hasNode(name: string): boolean;
+  /** How often a deploy has given that node a new address. */
+  movesOf(name: string): number;
   /** Replaces the node's one timer. Without a kind, cancels it. */
   setTimer(kind: TimerKind | undefined, afterNs: number): void;
   send(to: string, message: object): void;

@@ -176,6 +176,7 @@ export class Guest {
       steadyClock: () => machine.steadyNow,
       random: () => machine.random(),
       hasNode: (name) => machine.hasNode(name),
+      movesOf: (name) => machine.orchestrator?.movesOf(name) ?? 0,
       setTimer: (kind, afterNs) => this.#setTimer(kind, afterNs),
       send: (to, message) => this.#send(to, copyOut(message, true) as unknown as AnyMessage),
       resolveService: () => "",

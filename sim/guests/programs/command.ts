@@ -48,7 +48,7 @@ export function machineVariables({ service, ctx }: Instance): Variables {
     OPENSSL_ia32cap: "~0x4000000000000000:~0x40000",
     HOSTNAME: ctx.self,
     SPLITBRAIN_INDEX: String(instances.indexOf(ctx.self) + 1),
-    SPLITBRAIN_ADDRESS: addressFor(ctx.self, ctx.nodes),
+    SPLITBRAIN_ADDRESS: addressFor(ctx.self, ctx.nodes, ctx.machine.orchestrator?.movesOf(ctx.self)),
     SPLITBRAIN_PEERS: instances.join(","),
   };
 }

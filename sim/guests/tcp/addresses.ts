@@ -2,9 +2,15 @@
 
 export const LOOPBACK = "127.0.0.1";
 
-/** `n7` is 10.0.0.7. Other founders are numbered in 10.1.0.0/16, and other names are hashed into 10.128.0.0/9. */
-export function addressFor(name: string, nodes: readonly string[]): string {
+const MOVES = 126;
+
+/**
+ * `n7` is 10.0.0.7. Other founders are numbered in 10.1.0.0/16, and other names are hashed into 10.128.0.0/9.
+ * A founder that moves goes to 10.2.0.0/16, then to 10.3.0.0/16, and so on.
+ */
+export function addressFor(name: string, nodes: readonly string[], moves = 0): string {
   const position = nodes.indexOf(name) + 1;
+  if (moves > 0) return `10.${2 + ((moves - 1) % MOVES)}.${position >> 8}.${position & 255}`;
   const hash = [...name].reduce((sum, letter) => (sum * 131 + letter.charCodeAt(0)) % 0x7fffff, 0);
   const number = /^n[1-9]\d{0,3}$/.test(name)
     ? Number(name.slice(1))
@@ -13,6 +19,9 @@ export function addressFor(name: string, nodes: readonly string[]): string {
       : 0x800000 + hash;
   return `10.${number >> 16}.${(number >> 8) & 255}.${number & 255}`;
 }
+
+export const movedAway = (name: string, address: string): string =>
+  `packets for ${address} are lost: ${name} has moved to another address`;
 
 export const isLoopback = (address: string): boolean =>
   address === LOOPBACK || /^(127\.[\d.]+|0\.0\.0\.0|::1?)$/.test(address);

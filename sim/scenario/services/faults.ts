@@ -7,8 +7,9 @@ import type { ServiceConfig } from "./config.ts";
 import { namedTargets } from "./jobs.ts";
 import { isServer, realKinds } from "./kinds.ts";
 
+const PROGRAM_FAULTS = ["exec", "stall", "killChild", "silentClient"];
 /** They act on processes or on TCP connections, which a protocol does not have. */
-export const SERVICE_FAULTS: readonly string[] = ["exec", "stall", "killChild", "action", "load", "hold", "reset"];
+export const SERVICE_FAULTS: readonly string[] = [...PROGRAM_FAULTS, "action", "load", "hold", "reset"];
 
 /** The instances that are real programs. */
 export const programsIn = (services: readonly ServiceConfig[]): string[] =>
@@ -16,7 +17,7 @@ export const programsIn = (services: readonly ServiceConfig[]): string[] =>
 
 function checkProgramTargets({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
   for (const [at, fault] of faults.entries()) {
-    if (fault === undefined || !["exec", "stall", "killChild"].includes(fault.kind)) continue;
+    if (fault === undefined || !PROGRAM_FAULTS.includes(fault.kind)) continue;
     const named = namedTargets(fault.params);
     const simulated = services.filter(({ kind }) => !realKinds.includes(kind));
     const wrong =
@@ -29,6 +30,8 @@ function checkProgramTargets({ faults = [] }: ScenarioFile, services: readonly S
         `\`${fault.kind}\` needs a real program, and ${wrong.name} runs on the simulated Node.js`,
         "start it with `command` in place of `run`",
       );
+    if (fault.kind === "silentClient" && reader.at("test") === undefined)
+      reader.report(reader.spotOf(`faults.${at}.silentClient`), "`silentClient` needs a `test`, whose machine it uses");
     if (fault.kind === "exec" && String(fault.params["run"] ?? "x").trim() === "")
       reader.report(reader.spotOf(`faults.${at}.run`), "`run` is empty");
   }

@@ -2,6 +2,7 @@
 import { ms, seconds } from "../../kernel/time.ts";
 import type { UserError } from "../../runtime/process.ts";
 import { TEST_MACHINE } from "../../scenario/services/config.ts";
+import { isAtRest } from "./at-rest.ts";
 import type { RunningServices } from "./run.ts";
 
 /** The timer of the test's machine at which `begin` is to be called. */
@@ -56,7 +57,14 @@ export class CheckSchedule {
     this.#isRunning = false;
     if (isFinal) this.#mayRetry = false;
     else if (error !== undefined || this.#isStale) this.#after(this.#retryDelayNs(error));
-    else if (this.#callsInFlight().length === 0 && !this.#run.callsAlways) this.#run.orchestrator.conclude();
+    else if (this.#callsInFlight().length === 0) this.conclude();
+  }
+
+  /** Called when the checks have passed. Ends a run that is only searching, unless something else can still fail it. */
+  conclude(): void {
+    const { orchestrator, callsAlways, endsAtRest } = this.#run;
+    if (!callsAlways) orchestrator.conclude();
+    else if (endsAtRest) orchestrator.concludeWhen(() => isAtRest(orchestrator));
   }
 
   onCallEnd(): void {

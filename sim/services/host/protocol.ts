@@ -202,7 +202,12 @@ function clientProgram(loader: Loader): ClientProgram {
   };
   const onTimer = (name: string) => [
     name,
-    (_: object, ctx: ClientCtx, key: string) => testOf(ctx).onTimer(ctx, name, key),
+    (_: object, ctx: ClientCtx, key: string) => {
+      const run = runOf(loader, ctx);
+      const action = name === ACTION ? run.orchestrator.actionOf(key) : undefined;
+      if (action?.type !== "silentClient") return testOf(ctx).onTimer(ctx, name, key);
+      run.silentClients.connect(ctx, action.node, run.members.get(action.node)?.process?.ports);
+    },
   ];
   return {
     boot(ctx: ClientCtx) {
@@ -212,9 +217,9 @@ function clientProgram(loader: Loader): ClientProgram {
     onOperation: {
       [CALL]: (_: object, operation: Operation, ctx: ClientCtx) => testOf(ctx).onOperation(ctx, operation),
     },
-    onMessage: forAnyMessage((_: object, message: AnyMessage, from: string, ctx: ClientCtx) =>
-      testOf(ctx).onMessage(ctx, message, from),
-    ),
+    onMessage: forAnyMessage((_: object, message: AnyMessage, from: string, ctx: ClientCtx) => {
+      if (!runOf(loader, ctx).silentClients.receive(ctx, message, from)) testOf(ctx).onMessage(ctx, message, from);
+    }),
     onTimer: Object.fromEntries([...TestDriver.timers, ...CommandDriver.timers].map(onTimer)),
     generator: () => (operation: Operation) => ({ f: operation.f, key: "", value: null }),
   } as unknown as ClientProgram;

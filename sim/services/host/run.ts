@@ -10,6 +10,7 @@ import {
 import { isServer } from "../../scenario/services/kinds.ts";
 import { publishedBy, type Published } from "../../scenario/services/ports.ts";
 import { hasPrimary } from "../../scenario/services/replication.ts";
+import { RAFT } from "../../scenario/services/state.ts";
 import type { JobResult } from "../../guests/programs/job-cache.ts";
 import { AssertionLog } from "./assertion-log.ts";
 import { ReportedStates } from "./reported-state.ts";
@@ -18,6 +19,7 @@ import { declaredIn, runsCommands } from "./declared.ts";
 import type { JobSetUp } from "./jobs.ts";
 import type { ServiceProcess, ServicesRun } from "../../guests/contract/kind.ts";
 import { RequestWatch } from "./requests.ts";
+import { SilentClients } from "./silent-clients.ts";
 import { StepWatch } from "./steps.ts";
 import type { Workspace } from "./workspace.ts";
 
@@ -103,6 +105,7 @@ export class RunningServices implements ServicesRun {
   readonly steps: StepWatch;
   readonly assertions: AssertionLog;
   readonly states: ReportedStates;
+  readonly silentClients = new SilentClients();
   readonly members = new Map<string, Member>();
   readonly #hosts = new Map<string, readonly string[]>();
   /** The test's machines, as they boot. */
@@ -139,12 +142,21 @@ export class RunningServices implements ServicesRun {
     return this.options.deployment.commandReleases ?? [];
   }
 
+  /** Whether only Raft's properties can still fail the run once its checks have passed. */
+  get endsAtRest(): boolean {
+    return String(this.options.deployment.invariants) === RAFT && !this.assertions.isInUse && !this.#hasAlways;
+  }
+
   /** Whether a service's own code can fail the run at any time. */
   get callsAlways(): boolean {
-    const { services, releases } = this.options.deployment;
     if (this.states.isInUse) return true;
     if (this.assertions.isInUse || (runsCommands(this.options.deployment) && declaredIn(this.workspace).usesChannel))
       return true;
+    return this.#hasAlways;
+  }
+
+  get #hasAlways(): boolean {
+    const { services, releases } = this.options.deployment;
     return services.some(
       ({ kind, spec, files }) =>
         kind === "run" && (releases.length > 0 || factsOf(this.workspace.program(spec as string, files)).callsAlways),

@@ -86,7 +86,7 @@ export class TestDriver {
 
   onTimer(ctx: ClientCtx, name: string, key: string): void {
     if (name === ACTION) return this.#enter(ctx, () => this.#act(this.#orchestrator.actionOf(key) as TestAction));
-    if (name === CONCLUDE) return this.#orchestrator.conclude();
+    if (name === CONCLUDE) return this.#schedule.conclude();
     if (name === READY) return this.#onReady(ctx);
     if (name === LEADER_TIMER) return this.#enter(ctx, () => this.#askLeader());
     this.#enter(ctx, (process) => (name === CHECK ? this.#tryCheck() : process.onTimer(name)));
@@ -281,7 +281,7 @@ export class TestDriver {
   /** A `check` runs again, and then concludes by itself. The timer lets the last read reach the history first. */
   #afterFinalRead(): void {
     if (this.#orchestrator.hasFinalReads === undefined || "check" in (this.#exports as Exports)) return;
-    if (this.#pending("client").length === 0 && !this.#run.callsAlways)
+    if (this.#pending("client").length === 0 && (!this.#run.callsAlways || this.#run.endsAtRest))
       this.#orchestrator.setTimer(TEST_MACHINE, CONCLUDE, POLL_NS);
   }
 

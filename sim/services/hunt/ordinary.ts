@@ -2,6 +2,7 @@
 import { time, type Fields } from "../../campaign/swarm/data.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { DEFECTS, type ServiceConfig } from "../../scenario/services/config.ts";
+import { isServer } from "../../scenario/services/kinds.ts";
 import { starts, timed, type Stage } from "./stage.ts";
 
 /** One kind of fault, for one of a service's instances. */
@@ -23,6 +24,11 @@ export function ordinaryRuns({ deployment, expect }: Scenario, windowMs: number)
   // A program may exit or abort when a sync fails or a worker dies, and that must not fail the run.
   const restarted = mortal.filter(({ kind, restart, mayFinish }) => kind === "command" && restart && !mayFinish);
   const mayAbort = !expect.some((one) => one.type === "metric" && one.metric === DEFECTS);
+  const own = mortal.filter((one) => !isServer(one));
+  const programs = own.filter(({ kind }) => kind === "command");
+  // The members of a cluster often know each other by their addresses.
+  const members = deployment?.cluster?.instances ?? [];
+  const movable = own.filter(({ instances }) => instances.length === 1 || instances[0] !== members[0]);
   const perRun = Math.max(1, Math.floor(windowMs / SLOT_MS));
   const each = (kind: Ordinary["kind"], services: readonly ServiceConfig[]): Ordinary[] =>
     services.map(({ instances }) => ({ kind, instances }));
@@ -30,7 +36,7 @@ export function ordinaryRuns({ deployment, expect }: Scenario, windowMs: number)
   const groups = [
     [...each("stop", mortal), ...each("pause", all)],
     [...each("diskError", mayAbort ? restarted : []), ...each("killChild", restarted)],
-    each("kill", mortal),
+    [...each("kill", mortal), ...each("deploy", movable), ...each("silentClient", deployment?.test ? programs : [])],
   ];
   return groups.flatMap((group) =>
     Array.from({ length: Math.ceil(group.length / perRun) }, (_, run) => group.slice(run * perRun, (run + 1) * perRun)),
@@ -44,8 +50,8 @@ function targetAmong({ dice, members, hasLeader }: Stage, instances: readonly st
 }
 
 function faultOf(stage: Stage, kind: string, target: string, at: number, length: number): Fields[] {
-  if (kind === "killChild") return [{ at: time(Math.floor(at)), killChild: target }];
-  if (kind === "block") return timed(stage, at, length, { block: { from: target, to: "all" } });
+  if (kind === "killChild" || kind === "silentClient") return [{ at: time(Math.floor(at)), [kind]: target }];
+  if (kind === "deploy") return [{ at: time(Math.floor(at)), deploy: target, address: "new", keep: "files" }];
   if (kind !== "diskError") return timed(stage, at, length, { [kind]: target });
   // With `pages: clean`, even a program that exits at once can later read data that its disk does not have.
   return timed(stage, at, length, { diskError: target, pages: "dirty", rate: stage.dice.pick(["20%", "50%", "100%"]) });

@@ -6,7 +6,7 @@ import { realInstances, type Deployment } from "../../scenario/services/config.t
 
 const OF_ALL = ["stop", "kill", "crash", "pause", "deploy", "reset", "hold", "block", "slow", "flaky", "skew"];
 const OF_SEVERAL = ["isolate", "partition"];
-const OF_PROGRAMS = ["diskError", "killChild", "diskFull", "diskSlow", "diskStall", "bitrot", "stall"];
+const OF_PROGRAMS = ["diskError", "killChild", "silentClient", "diskFull", "diskSlow", "diskStall", "bitrot", "stall"];
 
 export function untriedFaults(deployment: Deployment, report: Pick<HuntReport, "faults" | "covered">): Untested[] {
   const instances = deployment.services.flatMap((one) => (one.isJob ? [] : one.instances));

@@ -20,6 +20,16 @@ export const deploy: FaultDefinition = {
       summary: "The time from the start of one new instance until the next old one is stopped.",
     },
     grace,
+    address: {
+      type: "choice",
+      of: ["same", "new"],
+      summary: "With `new`, each instance returns 500 ms after its exit with another IP address. Nothing answers at the old one.",
+    },
+    keep: {
+      type: "choice",
+      of: ["volumes", "files"],
+      summary: "With `files`, a container that restarts from the same image keeps all its files, not only its volumes.",
+    },
   },
   instant: true,
   choose(world, fault) {
@@ -28,7 +38,8 @@ export const deploy: FaultDefinition = {
   },
   begin(world, { id, params }, { nodes }) {
     const rollout = { nodes, entry: params["to"], graceNs: params["grace"], intervalNs: params["interval"] };
-    world.supervisor.deploy(rollout, id, world.cause);
+    const keepsFiles = params["keep"] === "files" && params["to"] === undefined;
+    world.supervisor.deploy({ ...rollout, moves: params["address"] === "new", keepsFiles }, id, world.cause);
   },
   end() {},
 };

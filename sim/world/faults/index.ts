@@ -35,6 +35,7 @@ import { promote } from "./promote.ts";
 import { reset } from "./reset.ts";
 import { restart } from "./restart.ts";
 import { ring } from "./ring.ts";
+import { silentClient } from "./silentClient.ts";
 import { skew } from "./skew.ts";
 import { slow } from "./slow.ts";
 import { stall } from "./stall.ts";
@@ -90,6 +91,7 @@ export const faults: { readonly [kind: string]: FaultDefinition } = {
   killChild,
   action,
   load,
+  silentClient,
   fireTimer,
   dropMessage,
   delayMessage,

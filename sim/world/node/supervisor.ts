@@ -39,6 +39,9 @@ export interface Rollout {
   readonly entry: string | undefined;
   readonly graceNs: number;
   readonly intervalNs: number;
+  /** Whether each node gets a new address, and whether a container keeps the files outside its volumes. */
+  readonly moves?: boolean;
+  readonly keepsFiles?: boolean;
 }
 
 /** Prolongs a run after its workload and its faults. `check`, the final reads and the end wait for it. */
@@ -53,6 +56,8 @@ export type SupervisorEvent = { readonly type: "supervise"; readonly fault: numb
   | { readonly step: "restart"; readonly node: number }
   | { readonly step: "kill"; readonly node: number; readonly incarnation: number }
   | { readonly step: "overtime" }
+  | { readonly step: "conclude"; readonly isDue: () => boolean }
+  | { readonly step: "move"; readonly node: number }
   | { readonly step: "deploy"; readonly rollout: Rollout }
 );
 
@@ -60,6 +65,8 @@ export type TimedNote = ProcessNote & { readonly atNs: number; readonly event: n
 
 /** How often a deploy checks whether the old process has ended. */
 const POLL_NS = ms(50);
+/** A node stays down this long before it moves, so its last packets still come from its old address. */
+const MOVE_NS = ms(500);
 
 export class Supervisor implements Orchestrator {
   readonly notes: TimedNote[] = [];
@@ -78,6 +85,7 @@ export class Supervisor implements Orchestrator {
   readonly #world: SupervisorWorld;
   readonly #entries = new Map<number, string>();
   readonly #deploys = new Map<number, number>();
+  readonly #moves = new Map<string, number>();
   readonly #endListeners: (() => void)[] = [];
   /** The nodes that have been sent SIGTERM. */
   readonly #signalled = new Set<number>();
@@ -167,6 +175,10 @@ export class Supervisor implements Orchestrator {
     return this.#deploys.get(this.#world.endpoint(node)) ?? 0;
   }
 
+  movesOf(node: string): number {
+    return this.#moves.get(node) ?? 0;
+  }
+
   awaitStart(waitNs: number): void {
     this.#world.postponement.allowUntil(this.now + waitNs);
   }
@@ -241,6 +253,12 @@ export class Supervisor implements Orchestrator {
     if (this.hasConcluded) this.#world.interrupt();
   }
 
+  concludeWhen(isDue: () => boolean): void {
+    if (!this.isSearching && this.hasFinalReads === undefined) return;
+    if (isDue()) this.conclude();
+    else this.#world.schedule(4 * POLL_NS, { type: "supervise", step: "conclude", isDue, fault: -1, cause: -1 });
+  }
+
   note(note: ProcessNote): void {
     this.notes.push({ ...note, atNs: this.now, event: Math.max(0, this.cause) });
   }
@@ -270,12 +288,14 @@ export class Supervisor implements Orchestrator {
 
   onEvent(event: SupervisorEvent): void {
     const { fault, cause } = event;
+    if (event.step === "conclude") return this.concludeWhen(event.isDue);
     if (event.step === "overtime") {
       const afterNs = this.#world.postponement.holds(event) ? undefined : this.#overtime?.onTick(this.#hasWorkload);
       return afterNs === undefined ? undefined : void this.#world.schedule(afterNs, event);
     }
     this.#world.inEvent(cause, () => {
       if (event.step === "deploy") return this.#continue(event.rollout, fault, cause);
+      if (event.step === "move") return this.#move(event.node, fault);
       const target = this.#world.simulated(event.node);
       if (event.step === "restart") target.restartAfterExit();
       else if (target.isUp && target.incarnation === event.incarnation) target.killAfterGrace(fault, cause);
@@ -283,19 +303,29 @@ export class Supervisor implements Orchestrator {
   }
 
   #continue(rollout: Rollout, fault: number, cause: number): void {
-    const { nodes, previous, entry, graceNs, intervalNs } = rollout;
+    const { nodes, previous, entry, graceNs, intervalNs, moves, keepsFiles } = rollout;
     const later = (after: number, rest: Rollout): void =>
       void this.#world.schedule(after, { type: "supervise", step: "deploy", rollout: rest, fault, cause });
     if (previous !== undefined) {
       if (this.#world.simulated(previous).isStopping) return later(POLL_NS, rollout);
-      return later(nodes.length === 0 ? 0 : intervalNs, { ...rollout, previous: undefined });
+      if (moves) this.#world.schedule(MOVE_NS, { type: "supervise", step: "move", node: previous, fault, cause });
+      return later((moves ? MOVE_NS : 0) + (nodes.length === 0 ? 0 : intervalNs), { ...rollout, previous: undefined });
     }
     const [next, ...rest] = nodes;
     if (next === undefined) return void (this.#rollouts -= 1);
     if (entry !== undefined) this.#entries.set(next, entry);
-    this.#deploys.set(next, (this.#deploys.get(next) ?? 0) + 1);
+    if (moves) this.#world.simulated(next).holdAfterExit(fault);
+    if (!keepsFiles) this.#deploys.set(next, (this.#deploys.get(next) ?? 0) + 1);
     this.stop(next, graceNs, fault, cause);
     later(POLL_NS, { ...rollout, nodes: rest, previous: next });
+  }
+
+  #move(node: number, fault: number): void {
+    const name = this.#world.config.nodes[node] as string;
+    const target = this.#world.simulated(node);
+    // A `restart` may have started it already, at its old address.
+    if (!target.isUp) this.#moves.set(name, this.movesOf(name) + 1);
+    target.releaseDown(fault);
   }
 
   #named(endpoint: string): SimulatedNode {

@@ -16,7 +16,7 @@ export const loading = { isPackage: false };
 /** Thrown to unwind the user's code once the process has ended. */
 const ENDED = new Error("the process has ended");
 /** What still works afterwards, in a `catch` or `finally` of the user's. */
-const harmless = new Set(["clock", "steadyClock", "sourcePosition", "decode", "encode", "byteLength"]);
+const harmless = new Set(["clock", "steadyClock", "movesOf", "sourcePosition", "decode", "encode", "byteLength"]);
 
 let connected: { readonly [name: string]: (...parameters: unknown[]) => unknown };
 

@@ -1,5 +1,5 @@
 /** Host names and IPv4 addresses. Only the scenario's nodes and the loopback interface exist. */
-import { addressFor, isLoopback, LOOPBACK } from "../../../tcp/addresses.ts";
+import { addressFor, isLoopback, LOOPBACK, movedAway } from "../../../tcp/addresses.ts";
 import { systemError } from "../errors.ts";
 import { boot, host } from "../host.ts";
 import { perBoot } from "../reset.ts";
@@ -10,9 +10,9 @@ const names = perBoot(new Map<string, string>());
 const addresses = perBoot(new Map<string, string>());
 
 export function addressOf(name: string): string {
-  const known = addresses.get(name);
-  if (known !== undefined) return known;
-  const address = addressFor(name, boot.nodes);
+  const [known, moves] = [addresses.get(name), host.movesOf(name)];
+  if (known !== undefined && moves === 0) return known;
+  const address = addressFor(name, boot.nodes, moves);
   names.set(address, name);
   addresses.set(name, address);
   return address;
@@ -34,6 +34,14 @@ const warned = perBoot(new Set<string>());
 export function warnOutside(name: string): void {
   if (!warned.has(name)) host.log("warn", `${name} is not a node of this scenario, so it cannot be reached`);
   warned.add(name);
+}
+
+/** Whether a deploy has moved the node away from this address. */
+export function hasLeft(node: string, address: string): boolean {
+  if (host.movesOf(node) === 0 || addressOf(node) === address) return false;
+  if (!warned.has(address)) host.log("warn", movedAway(node, address));
+  warned.add(address);
+  return true;
 }
 
 /** The addresses of a service's instances; none if no service has this name. */

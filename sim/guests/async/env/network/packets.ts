@@ -1,5 +1,5 @@
 /** Carries UDP datagrams and TCP segments as the simulator's messages. Loopback traffic never leaves the context. */
-import { addressOf, isLoopback, LOOPBACK, nodeAt, resolveHost } from "./addresses.ts";
+import { addressOf, hasLeft, isLoopback, LOOPBACK, nodeAt, resolveHost } from "./addresses.ts";
 import { codedError, socketError } from "../errors.ts";
 import { boot, host } from "../host.ts";
 import { onReset } from "../reset.ts";
@@ -21,7 +21,7 @@ export const localAddressFor = (address: string): string => (isLoopback(address)
 export function sendPacket<Sent extends Packet>(address: string, packet: Sent): void {
   const node = nodeAt(address);
   if (node === boot.id) queueIo(() => dispatch(packet, localAddressFor(address)));
-  else if (node !== undefined) host.send(node, packet);
+  else if (node !== undefined && !hasLeft(node, address)) host.send(node, packet);
 }
 
 export const receivePacket = (packet: Packet, from: string): void => dispatch(packet, addressOf(from));
