@@ -118,7 +118,11 @@ export function attempter(
       let state: ReturnType<typeof advance> = "more";
       // Each call of the guard starts a thread, so the boot shares one with the first slice.
       for (let left = mostEvents; state === "more" && left > 0; left -= SLICE)
-        state = guard(() => advance(start(), Math.min(left, SLICE), cutoff), () => "while shrinking", scenario);
+        state = guard(
+          () => advance(start(), Math.min(left, SLICE), cutoff),
+          () => "while shrinking",
+          scenario,
+        );
       const [run, isGoingOn] = [start(), state !== "over"];
       const { result } = review(run);
       // Of a run that was cut off, only the violated invariants are known.

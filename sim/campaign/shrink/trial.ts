@@ -64,7 +64,10 @@ function observeTrial({ mostEvents = DEFAULT_STEPS, budget }: Limits, job: Job, 
   // An attempt that may decide what the user gets boots from nothing.
   const programs = trial.isSearching ? { snapshots: { keepsBranches: true } } : {};
   try {
-    const [scenario, options] = [scenarioFrom(trial.data, protocols), { budget, programs, isSearching: trial.isSearching }];
+    const [scenario, options] = [
+      scenarioFrom(trial.data, protocols),
+      { budget, programs, isSearching: trial.isSearching },
+    ];
     const guarded = <Result>(part: () => Result): Result => guard(part, () => "while shrinking", scenario);
     let isGoingOn = true;
     const toEnd = (run: Run): Run => {

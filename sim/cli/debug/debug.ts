@@ -34,7 +34,7 @@ async function openSession(options: DebugOptions, terminal: Terminal): Promise<S
 
 export async function debug(args: Args, terminal: Terminal): Promise<number> {
   const options = debugOptionsOf(args);
-  budgetOf(args);
+  budgetOf(args); // Refuses a wrong limit before anything is loaded.
   const loaded = await subjectOf(args);
   const names = instancesOf(loaded.scenario, args.text("on"), options.tool === "stacks");
   const session = await openSession(options, terminal);

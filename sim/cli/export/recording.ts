@@ -12,6 +12,7 @@ import type { LoadedScenario } from "../load/load-scenario.ts";
 import { checkTrace, isTraceFile } from "../load/trace-file.ts";
 import { discard } from "../output/output.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { refuseChanges } from "../load/subject.ts";
 
 export interface Recording {
   readonly trace: Trace;
@@ -29,12 +30,7 @@ type Use<Result> = (recording: Recording) => Promise<Result | "interrupted">;
 export async function withRecording<Result>(args: Args, terminal: Terminal, use: Use<Result>, loaded?: LoadedScenario) {
   const what = args.text("what") as string;
   if (!isTraceFile(what)) return withNewRecording(args, terminal, use, loaded);
-  const given = ["seed", "mutant", "set"].find((option) => args.isGiven(option));
-  if (given !== undefined)
-    throw new UsageError(
-      `--${given} cannot be used with a trace`,
-      "A trace records a finished run. Pass a scenario to run it with other options.",
-    );
+  refuseChanges(args);
   const cutShort = checkTrace(what);
   if (cutShort !== undefined) terminal.say(`${terminal.sayPaint.yellow("warning")}: ${cutShort}`);
   return withFile(what, { name: basename(what).replace(/\.trace(\.part)?$/, "") }, use);

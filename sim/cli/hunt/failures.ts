@@ -41,6 +41,7 @@ export interface WrittenFailure extends FoundFailure {
   /** Set if the violated expectation is the scenario's own, and asks for more than the protocol guarantees. */
   readonly beyondGuarantees?: true | undefined;
   readonly details?: readonly string[] | undefined;
+  /** An instance for `splitbrain debug --on`, and whether `--stacks` has a hang to show. */
   readonly debugOn?: string | undefined;
   readonly hangs?: true | undefined;
   /** Set if the shrunk run fails with another message. */

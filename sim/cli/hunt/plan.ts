@@ -11,7 +11,7 @@ import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
 import type { Mutant } from "../../protocol.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
-import { applyOverrides, type Override } from "../../scenario/reading/overrides.ts";
+import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import type { NotAsked } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { pinDate } from "../../scenario/services/date.ts";
@@ -40,10 +40,7 @@ export interface PlannedHunt {
   readonly slug: string;
 }
 
-export interface HuntTarget extends Pick<LoadOptions, "images"> {
-  readonly seed: number | undefined;
-  readonly mutant: string | undefined;
-  readonly overrides: readonly Override[];
+export interface HuntTarget extends LoadOptions {
   readonly budget: number | undefined;
   readonly mostEvents: number;
   /** Varies whatever the scenario does not state. A hunt of a protocol always does. */
@@ -53,8 +50,6 @@ export interface HuntTarget extends Pick<LoadOptions, "images"> {
   /** A hunt of one run has none to spend without faults. */
   readonly runs?: number | undefined;
   readonly defaultOptions?: boolean | undefined;
-  /** Takes notes for standard error. */
-  readonly say?: ((text: string) => void) | undefined;
 }
 
 /** Throws an InputError with every mistake in the scenario, or a UsageError where there is none, or no room for random faults in it. */

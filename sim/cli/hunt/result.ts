@@ -24,7 +24,6 @@ import type { HuntCampaign } from "./campaign.ts";
 import type { WrittenFailure } from "./failures.ts";
 import type { MissingPart } from "./missing.ts";
 import type { PlannedHunt } from "./plan.ts";
-import type { ShrinkStop } from "./shrink.ts";
 import { huntedInvariantGaps } from "../../run/own-invariants.ts";
 
 export interface HuntResult {
@@ -114,47 +113,13 @@ export interface HuntResult {
   readonly files: { readonly journal: string; readonly page?: string };
 }
 
-export interface HuntFailure {
+type Unreported = Exclude<keyof HuntCampaign["report"]["failures"][number], "name" | "message" | "also" | "runs">;
+
+export interface HuntFailure extends Omit<WrittenFailure, Unreported | "isReproduced"> {
   readonly seed: number;
-  readonly name: string;
-  readonly message: string;
-  /** Set if `message`, which is the shrunk run's, differs from the found run's: that message, and its scenario's file. */
-  readonly original?: WrittenFailure["original"];
   /** Later runs that failed at the same assertion with other messages. */
   readonly variants?: readonly { readonly seed: number; readonly message: string }[] | undefined;
-  /** What else broke in that run. */
-  readonly also: readonly string[];
-  /** How many runs failed like this. */
-  readonly runs: number;
-  readonly scenario: string;
-  readonly faults: number;
-  readonly operations: number;
-  readonly trace: string;
-  readonly history: string;
-  /** Options that the hunt varied on its own, and that the shrunk scenario still has. */
-  readonly options?: readonly string[] | undefined;
-  /** Set if the violated expectation is the scenario's own, and asks for more than the protocol guarantees. */
-  readonly beyondGuarantees?: true | undefined;
-  /** With `services`: the stack, the faults and the last log lines of the shrunk run. */
-  readonly details?: readonly string[] | undefined;
-  /** With real programs: an instance for `splitbrain debug --on`. */
-  readonly debugOn?: string | undefined;
-  /** Set if `splitbrain debug --stacks` has a hang to show. */
-  readonly hangs?: true | undefined;
-  /** The crashes of the shrunk run that lost changes which were not persisted. */
-  readonly lostChanges?: WrittenFailure["lostChanges"];
-  /** Set if it also occurs without any fault. */
-  readonly faultFree?: WrittenFailure["faultFree"];
-  /** False where the run did not fail in this way when it was done again by itself. */
   readonly reproduced: boolean;
-  /** With `services`: how many smaller scenarios were tried. */
-  readonly shrinkingAttempts?: number | undefined;
-  /** Set if shrinking stopped early, and why. `splitbrain shrink` continues from `scenario`. */
-  readonly shrinkingStopped?: ShrinkStop | undefined;
-  /** Set if Ctrl-C came before the file was run. Then `trace` and `history` are empty, and `operations` may be 0. */
-  readonly unconfirmed?: true | undefined;
-  /** Set if a journal recorded it and this build cannot repeat it. Then the paths are empty and the counts are 0. */
-  readonly recordedOnly?: true | undefined;
 }
 
 const NO_OUTAGE =

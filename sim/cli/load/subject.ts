@@ -26,13 +26,17 @@ export async function subjectOf(args: Args, mayHaveCommands = args.flag("allow-c
   return loadScenario(what, loadOptionsOf(args));
 }
 
-async function scenarioIn(path: string, args: Args, mayHaveCommands: boolean): Promise<LoadedScenario> {
+export function refuseChanges(args: Args): void {
   const given = ["seed", "mutant", "set"].find((option) => args.isGiven(option));
   if (given !== undefined)
     throw new UsageError(
       `--${given} cannot be used with a trace`,
       "A trace records a finished run. Pass a scenario to run it with other options.",
     );
+}
+
+async function scenarioIn(path: string, args: Args, mayHaveCommands: boolean): Promise<LoadedScenario> {
+  refuseChanges(args);
   checkTrace(path);
   const header = headerOf(path);
   const { source, seed, scenario: name, host } = header;

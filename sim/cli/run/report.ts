@@ -16,14 +16,9 @@ import { shellQuoted } from "../program.ts";
 import { alignRows, fitRows, paragraph, type Paint } from "../output/terminal.ts";
 import { debugCommands, debugOfferOf } from "../debug/offer.ts";
 import { cpuText } from "../cpu-time.ts";
+import type { ScenarioRun } from "./scenario.ts";
 
-export interface ReportInput {
-  readonly scenario: Scenario;
-  readonly result: RunResult;
-  /** The second run of a question, with its changed settings. */
-  readonly changed?: RunResult | undefined;
-  readonly moments: readonly Moment[];
-  readonly leftOut: Readonly<Record<MomentKind, number>>;
+export interface ReportInput extends ScenarioRun {
   /** The scenario and the options that repeat this run. */
   readonly rerunWords?: readonly string[] | undefined;
   /** Further sections, shown after the figures. */

@@ -16,11 +16,8 @@ import { packagePath } from "../package.ts";
 import { displayPath, readScenario, slugOf } from "../load/scenario-source.ts";
 import { readText } from "../load/text-file.ts";
 
-export interface SweepTarget extends Pick<LoadOptions, "images"> {
+export interface SweepTarget extends LoadOptions {
   readonly runs: number | undefined;
-  readonly seed: number | undefined;
-  readonly mutant: string | undefined;
-  readonly overrides: readonly Override[];
   readonly budget: number | undefined;
   readonly mostEvents: number;
 }

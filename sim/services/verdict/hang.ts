@@ -3,8 +3,8 @@ import type { Verdicts } from "../../run/subject.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 import type { ServicesFacts } from "./facts.ts";
-import { WAIT } from "./waits.ts";
-import { isTooYoung, type Call } from "./test-calls.ts";
+import { isTimeout } from "./waits.ts";
+import type { Call } from "./test-calls.ts";
 import type { Traffic } from "./traffic.ts";
 
 export interface HangFacts extends Pick<ServicesFacts, "notes" | "calls">, Pick<Verdicts, "expectations" | "endNs"> {
@@ -14,9 +14,7 @@ export interface HangFacts extends Pick<ServicesFacts, "notes" | "calls">, Pick<
   readonly failedRestarts: readonly unknown[];
 }
 
-const neverReturned = (call: Call): boolean => call.outcome === "pending" && !isTooYoung(call);
-const timedOut = ({ outcome, fromNs, untilNs }: Call): boolean =>
-  outcome === "error" && untilNs - fromNs >= WAIT.longNs;
+const timedOut = ({ outcome, fromNs, untilNs }: Call): boolean => outcome === "error" && isTimeout(fromNs, untilNs);
 
 /** The last moment at which one of them was still waiting. */
 const lastWaitNs = (calls: readonly Call[]): number | undefined =>
@@ -50,6 +48,7 @@ export function hangOf(facts: HangFacts): number | undefined {
   if (facts.failedRestarts.length > 0 || expectations.some(({ name }) => name === "startup")) return undefined;
   const timeout = failures.find(({ node, atNs }) => traffic.waits.isWaiting(node, atNs));
   if (timeout !== undefined) return timeout.atNs;
+  const neverReturned = (call: Call): boolean => call.outcome === "pending" && !calls.isTooYoung(call);
   const open = expectations.filter(({ verdict }) => verdict !== "pass");
   if (open.length === 0) return lastWaitNs(calls.faultFree.filter(neverReturned));
   if (hasNeverListened(facts)) return endNs;

@@ -4,7 +4,7 @@ import type { RequestRecord } from "../../runtime/process.ts";
 import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
 import type { ServicesFacts } from "./facts.ts";
 import type { Link } from "./traffic.ts";
-import { WAIT } from "./waits.ts";
+import { hangsAfterNs, WAIT } from "./waits.ts";
 
 /** Fewer errors can all belong to one slow recovery. */
 const MIN_ERRORS = 3;
@@ -73,7 +73,7 @@ function stuckRestarts(run: ServicesFacts): UncheckedHarm[] {
   for (const { node, bootNs } of unusedSinceRestart(run)) {
     if (!run.serviceOf(node)?.instances.every((one) => closed.some((note) => note.node === one))) continue;
     const endNs = closed[0]?.atNs ?? 0;
-    if (endNs - Math.max(bootNs, run.calls.lastFaultEndNs) <= Math.max(WAIT.hangNs, WAIT.factor * startupNs)) continue;
+    if (endNs - Math.max(bootNs, run.calls.lastFaultEndNs) <= hangsAfterNs(startupNs)) continue;
     const text = `${node} was still not listening ${formatDuration(endNs - bootNs)} after its restart`;
     return [{ name: "listening", text }];
   }

@@ -1,16 +1,13 @@
 /** What a report says about jobs, the ports of real programs, and the settings of servers. */
 import { formatInstant, listOf } from "../../explain/index.ts";
-import type { UserError } from "../../runtime/process.ts";
 import type { ExpectationResult } from "../../scenario/outcome/result.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
+import { summaryOf } from "./error-summary.ts";
 
 const FULL_LENGTH = 2_000;
 
 /** Empty if every job that started has finished, and no service waited in vain for a health check. Otherwise nothing else has been tested. */
-export function judgeJobs(
-  notes: readonly TimedNote[],
-  summaryOf: (error: UserError, maxLength: number) => string,
-): ExpectationResult[] {
+export function judgeJobs(notes: readonly TimedNote[]): ExpectationResult[] {
   const name = "jobs";
   const failed = notes.find((note) => note.type === "failedJob");
   if (failed !== undefined) {

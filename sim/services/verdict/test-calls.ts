@@ -4,7 +4,7 @@ import type { Doubt } from "../../runtime/assertions.ts";
 import type { CallOutcome, UserError } from "../../runtime/process.ts";
 import type { FaultResult } from "../../scenario/outcome/result.ts";
 import { stays } from "../../world/faults/index.ts";
-import { WAIT } from "./waits.ts";
+import { hangsAfterNs, WAIT } from "./waits.ts";
 
 export interface Span {
   readonly fromNs: number;
@@ -49,9 +49,6 @@ const STUCK_NS = 2 * WAIT.hopelessNs;
 
 const overlap = (a: Span, b: Span): boolean => a.fromNs <= b.untilNs && b.fromNs <= a.untilNs;
 const hasFailed = ({ outcome }: Call): boolean => outcome === "error" || outcome === "pending";
-/** A call that started just before the end of the run is pending through no fault of the system. */
-export const isTooYoung = ({ outcome, fromNs, untilNs }: Call): boolean =>
-  outcome === "pending" && untilNs - fromNs < WAIT.hangNs;
 
 /** The calls to each instance, in the order of their starts. Those of `client` name no instance, and are one group. */
 function byTarget(calls: readonly Call[]): Call[][] {
@@ -80,6 +77,8 @@ export class TestCalls {
   readonly firstFaultNs: number;
   /** 0 without faults, and Infinity if one never ended. */
   readonly lastFaultEndNs: number;
+  /** A call hangs after this time, which the calls before the first fault decide. Undefined if none succeeded. */
+  readonly hangNs: number | undefined;
   readonly #faults: readonly Span[];
   readonly #byTarget: readonly (readonly Call[])[];
   readonly #undisturbed: ReadonlySet<Call>;
@@ -102,6 +101,9 @@ export class TestCalls {
       .map(({ fault, fromNs, untilNs }) => ({ fromNs, untilNs: untilNs ?? (stays(fault) ? Infinity : fromNs) }));
     this.firstFaultNs = this.#faults[0]?.fromNs ?? Infinity;
     this.lastFaultEndNs = Math.max(0, ...this.#faults.map(({ untilNs }) => untilNs));
+    for (const { outcome, fromNs, untilNs } of all)
+      if (outcome === "ok" && untilNs < this.firstFaultNs)
+        this.hangNs = Math.max(this.hangNs ?? 0, hangsAfterNs(untilNs - fromNs));
     this.#byTarget = byTarget(all);
     const known = new Map<number, number>();
     this.#recoveredNs = (untilNs) => {
@@ -114,6 +116,11 @@ export class TestCalls {
     this.#undisturbed = new Set(all.filter((call) => !disturbances.some((one) => overlap(call, one))));
     const retries = new Set(this.#byTarget.flatMap(retriesIn));
     this.faultFree = [...this.#undisturbed].filter((call) => !retries.has(call) && !call.isAdded);
+  }
+
+  /** A call that started just before the end of the run is pending through no fault of the system. */
+  isTooYoung({ outcome, fromNs, untilNs }: Call): boolean {
+    return outcome === "pending" && untilNs - fromNs < (this.hangNs ?? WAIT.hangNs);
   }
 
   get stuck(): StuckInstance[] {
@@ -154,13 +161,13 @@ export class TestCalls {
 
   /** The failures that no fault explains. */
   get unexplained(): { readonly count: number; readonly isBeforeFaults: boolean } {
-    const failures = this.faultFreeFailures.filter((call) => !isTooYoung(call));
+    const failures = this.faultFreeFailures.filter((call) => !this.isTooYoung(call));
     const isBeforeFaults = failures.some(({ untilNs }) => untilNs < this.firstFaultNs);
     return { count: isBeforeFaults || failures.length >= MIN_FAILURES ? failures.length : 0, isBeforeFaults };
   }
 
   get stall(): Stall | undefined {
-    const calls = this.all.filter((call) => !isTooYoung(call)).sort((a, b) => a.fromNs - b.fromNs);
+    const calls = this.all.filter((call) => !this.isTooYoung(call)).sort((a, b) => a.fromNs - b.fromNs);
     const failed = calls
       .slice(calls.findLastIndex((call) => !hasFailed(call)) + 1)
       .filter(({ isAdded, outcome }) => !isAdded || outcome === "pending");

@@ -36,7 +36,7 @@ export function commonestError(calls: readonly Call[]): string {
 
 /** Services have no invariants, so a pass of those is left out. */
 export function judgeServices(run: ServicesFacts, own: readonly ExpectationResult[], metrics: MetricValues) {
-  const jobs = judgeJobs(run.notes, summaryOf);
+  const jobs = judgeJobs(run.notes);
   if (jobs.length > 0) return jobs;
   const unread = own.some(({ verdict }) => verdict === "fail") && judgeMissingResults(run);
   if (unread) return [unread];

@@ -3,6 +3,7 @@ import { byCount, countOf, listOf } from "../../explain/index.ts";
 import type { ExpectationResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
 import { notesOf, type ServicesFacts } from "./facts.ts";
 import type { Segment } from "./traffic.ts";
+import { hasContact } from "./test-commands.ts";
 
 /** Fewer calls of a kind say nothing about its handler. */
 const MIN_CALLS = 3;
@@ -15,10 +16,9 @@ function idleVictims({ faults, traffic, serviceOf }: ServicesFacts): UncheckedHa
 }
 
 /** With calls of `client`, `check` may only compare what they have noted. */
-function silentCommands({ notes, traffic, serviceOf }: ServicesFacts): UncheckedHarm[] {
-  const hasChecked = notes.some((note) => note.type === "commandEnded" && note.stage === "check");
-  const hasContact = traffic.links.some(({ from }) => serviceOf(from) === undefined);
-  if (!hasChecked || hasContact || notesOf(notes, "call").length > 0) return [];
+function silentCommands(run: ServicesFacts): UncheckedHarm[] {
+  const hasChecked = run.notesOf("commandEnded").some(({ stage }) => stage === "check");
+  if (!hasChecked || hasContact(run) || run.calls.all.length > 0) return [];
   return [{ name: "check", text: "no command of the test contacted a service" }];
 }
 

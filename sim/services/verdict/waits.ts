@@ -1,21 +1,31 @@
 /** How long the test waited, for its calls and for replies, and when a wait is a hang. */
 import { ms, seconds } from "../../kernel/time.ts";
 import type { TraceEvent } from "../../trace/event.ts";
+import type { Span } from "./test-calls.ts";
 
 export const WAIT = {
   /** Just below the shortest timeout that tests commonly use. */
   longNs: ms(400),
-  /** A call hangs after this time, or after `factor` times as long as any that succeeded. */
+  /** No shorter wait is a hang. */
   hangNs: seconds(2),
-  factor: 3,
   /** A call that a verdict depends on gets this long. */
   hopelessNs: seconds(10),
   /** Fewer failed calls in a row do not show that a service has stopped. */
   calls: 5,
 };
+
+/** The definition of a hang. `usualNs` is the longest that the same wait took when it ended well. */
+export const hangsAfterNs = (usualNs: number): number => Math.max(WAIT.hangNs, 3 * usualNs);
+
+/** For a wait that a failure ended: whether that can have been a timeout. */
+export const isTimeout = (fromNs: number, untilNs: number): boolean => untilNs - fromNs >= WAIT.longNs;
+
 /** A kernel sends these, even for a program that is stuck. */
 const HANDSHAKE = new Set(["SYN", "SYN-ACK", "ACK"]);
 const CLOSING = new Set(["FIN", "RST"]);
+
+/** A machine of the test had sent data to an instance, and got nothing back. */
+type Silence = Span & { readonly machine: string };
 
 export interface Attempt {
   readonly fromNs: number;
@@ -53,7 +63,7 @@ export class Waits {
     this.#pending.delete(operation);
     // A compare-and-set that finds another value has been served.
     Object.assign(attempt, { untilNs: time, isOk: kind === "ok" || reason === "mismatch" });
-    if (attempt.isOk) this.hangNs = Math.max(this.hangNs, WAIT.factor * (time - attempt.fromNs));
+    if (attempt.isOk) this.hangNs = Math.max(this.hangNs, hangsAfterNs(time - attempt.fromNs));
   }
 
   /** The calls since the last one that succeeded. */
@@ -70,20 +80,13 @@ export class Waits {
       this.#open.set(key, { machine: this.#names[node] as string, fromNs: time, untilNs: Infinity });
     if (isFromTest || open === undefined) return;
     this.#open.delete(key);
-    if (time - open.fromNs >= WAIT.longNs) this.#long.push({ ...open, untilNs: time });
+    if (isTimeout(open.fromNs, time)) this.#long.push({ ...open, untilNs: time });
   }
 
   /** Whether that machine had been waiting for long at that time. */
   isWaiting(machine: string, atNs: number): boolean {
     return [...this.#long, ...this.#open.values()].some(
-      (one) => one.machine === machine && one.fromNs + WAIT.longNs <= atNs && atNs < one.untilNs,
+      (one) => one.machine === machine && isTimeout(one.fromNs, atNs) && atNs < one.untilNs,
     );
   }
-}
-
-/** A machine of the test had sent data to an instance, and got nothing back. */
-interface Silence {
-  readonly machine: string;
-  readonly fromNs: number;
-  readonly untilNs: number;
 }

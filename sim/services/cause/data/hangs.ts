@@ -2,7 +2,7 @@
 import { faultRecord } from "../../../faults/kinds.ts";
 import { endpointName } from "../../../explain/names.ts";
 import { overlaps, writesOf, type Exchange, type Work, type Fault } from "../../../explain/data/exchange.ts";
-import { WAIT } from "../../verdict/waits.ts";
+import { isTimeout } from "../../verdict/waits.ts";
 import { treeOf, type Focus } from "./focus.ts";
 import { faultsOn, hasGoneWrong, type Suspects } from "./suspects.ts";
 
@@ -36,7 +36,7 @@ function waitingRequests({ recording: { works }, failure: { atNs }, failed }: Fo
   const oldestOn = (work: Work | undefined): Work | undefined => open.find(({ node }) => node === work?.node);
   const outer = oldestOn(open.findLast((work) => failed === undefined || treeOf(failed).includes(work)));
   const oldest = oldestOn(outer && treeOf(outer).findLast(isOpen));
-  if (oldest === undefined || atNs - oldest.start.timeNs < WAIT.longNs) return undefined;
+  if (oldest === undefined || !isTimeout(oldest.start.timeNs, atNs)) return undefined;
   const { node, interruption } = oldest;
   const first = works.find(
     (work) => work.kind === "request" && work.node === node && work.interruption?.event === interruption?.event,
@@ -51,8 +51,8 @@ function silentRestart({ recording, failure: { atNs }, failed, reads }: Focus): 
   if (last?.interruption === undefined || reads.some(({ received }) => received !== undefined)) return undefined;
   const name = endpointName(last.node, names);
   const { until } = faults.findLast(({ losesData, nodes }) => losesData !== undefined && nodes.includes(name)) ?? {};
-  const fromNs = Math.max((until?.timeNs ?? Infinity) + WAIT.longNs, failed?.start.timeNs ?? 0);
-  if (until === undefined || !resets?.get(last.node)?.some((ns) => fromNs <= ns && ns <= atNs)) return undefined;
+  const refusalsNs = resets?.get(last.node)?.filter((ns) => (failed?.start.timeNs ?? 0) <= ns && ns <= atNs);
+  if (until === undefined || !refusalsNs?.some((ns) => isTimeout(until.timeNs, ns))) return undefined;
   return { node: last.node, requests: [], restartNs: until.timeNs };
 }
 

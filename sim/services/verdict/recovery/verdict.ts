@@ -95,13 +95,11 @@ const judged = (result: ExpectationResult): Judgement => ({ expectations: [resul
 
 /** `later` are the calls since the last fault, and `first` is the first of them to succeed. */
 function judgeSuccess({ run, overtime }: RecoveryFacts, later: readonly Attempt[], first: Attempt): ExpectationResult {
-  const { lastFaultEndNs: endNs, firstFaultNs, all } = run.calls;
+  const { lastFaultEndNs: endNs, hangNs = Infinity } = run.calls;
   const [limitNs, okNs] = [endNs + overtime.withinNs, first.untilNs as number];
   const late = later.filter(({ fromNs, isOk }) => !isOk && limitNs <= fromNs && fromNs < first.fromNs);
   // A client that retries by itself turns an outage into one long call.
-  const usual = all.filter(({ outcome, untilNs }) => outcome === "ok" && untilNs < firstFaultNs);
-  const patienceNs = usual.reduce((ns, one) => Math.max(ns, WAIT.factor * (one.untilNs - one.fromNs)), WAIT.hangNs);
-  const hasWaited = usual.length > 0 && okNs - Math.max(limitNs, first.fromNs) > patienceNs;
+  const hasWaited = okNs - Math.max(limitNs, first.fromNs) > hangNs;
   const [took, limit] = [formatDuration(okNs - endNs), formatDuration(overtime.withinNs)];
   const failed = late.length === 0 ? "" : `, and ${countOf(late.length, "call")} failed after it`;
   const excess = `succeeded until ${took} after the last fault. The limit is ${limit}${failed}`;
