@@ -29,7 +29,8 @@ export const options: OptionShapes<Options> = {
     ...duration,
     default: ms(200),
     summary:
-      "How long a replica with pending commands waits for the next certificate. Each term without a commit adds as much again.",
+      "How long a replica with pending commands waits for the next certificate. It is multiplied by the number " +
+      "of terms since the last commit, if that is more than one.",
   },
   heartbeat: {
     ...duration,

@@ -175,7 +175,7 @@ export const options: OptionShapes<Options> = {
     type: "choice",
     of: ["none", "patched"],
     default: "none",
-    summary: "With patched, version 2 keeps the old steps for a history that has passed them without a marker.",
+    summary: "With patched, a workflow that got past a changed step on version 1 keeps the old steps on version 2.",
   },
   schedule: {
     type: "fields",
@@ -246,7 +246,8 @@ export const options: OptionShapes<Options> = {
     default: seconds(60),
     retention: true,
     summary:
-      "For `workflows.stuck`: how long a workflow may go without progress, unless it sleeps or runs a first attempt.",
+      "A workflow counts in `workflows.stuck` after this long without progress, unless it is sleeping or running " +
+      "an activity's first attempt.",
   },
 };
 

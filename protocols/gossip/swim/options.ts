@@ -58,7 +58,7 @@ export const options: OptionShapes<Options> = {
     max: 100,
     default: 3,
     summary:
-      "The retransmit multiplier. A node sends each update this many times the natural logarithm of the cluster size plus one.",
+      "The retransmit multiplier. In a cluster of n nodes, a node sends each update `retransmit` × ln(n + 1) times.",
   },
   forgetAfter: {
     type: "duration",

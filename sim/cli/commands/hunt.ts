@@ -20,7 +20,7 @@ export const huntCommand: Command = {
     "default-options": { type: "boolean", describe: "With a protocol or --vary, hold the protocol's options at their defaults" },
     rounds: {
       ...text,
-      describe: "With services, repeat the workload this many times in each run, so that one boot meets more faults",
+      describe: "With services, repeat the workload this many times in each run, to test more faults per boot",
       defaultDescription: "1",
     },
     workers: { ...text, describe: "Number of worker processes", defaultDescription: "one per core" },

@@ -33,7 +33,7 @@ export const ZONE_PATTERN = "^[A-Za-z][A-Za-z0-9_]*(-[A-Za-z0-9_]+)*$";
 
 export const network: FieldsShape = {
   type: "fields",
-  summary: "The network between nodes. Client messages share only its latency.",
+  summary: "The network between nodes. Of these settings, clients inherit only `latency`; see `workload.network`.",
   fields: {
     ...withDefaults,
     latency: { ...settings.latency, default: { type: "lognormal", median: ms(1), p99: ms(5) } },

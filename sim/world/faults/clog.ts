@@ -26,7 +26,7 @@ export const clog: FaultDefinition = {
         count: { type: "integer", min: 1, summary: "Holds only the first N such messages in each direction of a link." },
         copy: {
           type: "boolean",
-          summary: "The messages arrive as usual, and a second copy of each is held. Ordered links never do that.",
+          summary: "The messages arrive as usual, and a second copy of each is held. Not on links with `fifo`.",
         },
       },
       oneOf: [["link", "from"], ["link", "to"]],

@@ -13,7 +13,7 @@ export const stall: FaultDefinition = {
       min: 1,
       max: 1_000_000,
       default: 1,
-      summary: "The call before which a thread stops, counted over all threads from the next input on a socket.",
+      summary: "With 3, the thread that makes the third call after the program next receives data stops before it.",
     },
     of: {
       type: "choice",
