@@ -1,6 +1,6 @@
 /** A real cluster's failure as a sequence diagram of its clients and instances, without the traffic between those. */
 import type { ClusterAccount, ClusterStep } from "../sim/explain/cluster/account.ts";
-import { outcomeText, requestText, stepText } from "../sim/explain/cluster/words.ts";
+import { outcomeText, requestText, stepLabel } from "../sim/explain/cluster/words.ts";
 import type { Step } from "../sim/explain/steps/index.ts";
 import type { Lifeline, SequenceRow } from "./model/narrative/story.ts";
 
@@ -38,7 +38,7 @@ export function clusterSequenceOf(
     const nodes = "node" in step ? [step.node] : (step.data.nodes ?? []);
     const at = nodes.length === 1 ? names.indexOf(nodes[0] as string) : -1;
     const type = step.type === "fault" ? "fault" : "note";
-    return { type, event, timeNs, from: at, to: at, label: stepText(step, account), change: "" };
+    return { type, event, timeNs, from: at, to: at, label: stepLabel(step, account), change: "" };
   };
   const sequence = numbered(account.steps.map(rowOf), steps);
   return { sequence, lifelines: names.map((name) => ({ name, detail: "" })) };

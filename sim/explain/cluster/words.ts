@@ -62,6 +62,13 @@ export function stepText(step: ClusterStep, { nodes }: ClusterAccount): string {
   return `${step.client}${to}: ${requestText(step)} ⇒ ${outcomeText(step)}`;
 }
 
+/** For a note on the instance's lifeline, which has room for a few words. */
+export function stepLabel(step: ClusterStep, account: ClusterAccount): string {
+  if (step.type === "leader" && step.position?.term !== undefined) return `leader of term ${step.position.term}`;
+  if (step.type === "divergence") return `logs diverge at ${step.index}`;
+  return step.type === "deposition" ? "steps down" : stepText(step, account);
+}
+
 export function accountLines(account: ClusterAccount): string[] {
   const { steps, otherFaults } = account;
   const times = steps.map(({ timeNs }) => formatInstant(timeNs));

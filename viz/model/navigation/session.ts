@@ -2,7 +2,9 @@
  * What the reader looks at: the moment, the selection, the window of the timeline, whether time runs. Panels read it and
  * tell it what was asked; it says when something changed.
  */
+import { SERVICES } from "../../../sim/trace/service-names.ts";
 import { CLIENTS_TAB } from "../../drawing/partitions.ts";
+import { REQUESTS_TAB } from "../../overviews/data.ts";
 import { Axis, type AxisKind } from "../layout/axis.ts";
 import type { Address } from "./address.ts";
 import type { Beat } from "../narrative/beats.ts";
@@ -60,7 +62,11 @@ export class Session {
     this.#speed = speedFor(run.story.typicalFlightNs);
     this.tale = taleOf(run.story, (event) => run.timeOf(event));
     this.isStory = this.tale.isWorthTelling;
-    this.tab = run.overviewTabs.find((tab) => tab !== CLIENTS_TAB) ?? run.story.fields.find((field) => field.shape === "log")?.name ?? run.story.fields.find((field) => field.shape === "record")?.name;
+    const log = run.story.fields.find((field) => field.shape === "log")?.name;
+    // Services have a log only if they report their entries, which then say more than their requests.
+    const skipped = log !== undefined && run.story.header.protocol === SERVICES ? REQUESTS_TAB : undefined;
+    const overview = run.overviewTabs.find((tab) => tab !== CLIENTS_TAB && tab !== skipped);
+    this.tab = overview ?? log ?? run.story.fields.find((field) => field.shape === "record")?.name;
     this.showOpening();
     clock.join(this, (timeNs) => this.#goAlong(timeNs));
   }
