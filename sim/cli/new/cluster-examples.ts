@@ -17,6 +17,8 @@ interface ClusterExample {
   readonly jars?: string;
   /** A server that Debian does not have, and its package on conda-forge. */
   readonly conda?: { readonly program: string; readonly package: string };
+  /** Commands that download or build the server, in the example's folder. */
+  readonly build?: { readonly text: string; readonly commands: readonly string[] };
   readonly steps: readonly ExampleStep[];
 }
 
@@ -28,6 +30,34 @@ export const clusterExamples: { readonly [name: string]: ClusterExample } = {
     steps: [
       { text: "etcd stays linearizable while its leader is isolated", file: "scenario.yaml", passes: true },
       { text: "Serializable reads are stale", file: "scenario.yaml", set: ["test=serializable.js"], passes: false },
+      {
+        text: "Check roles and terms from etcd's log, and show them in the replay",
+        file: "scenario.yaml",
+        set: ["services.etcd.state=etcd", "invariants=raft"],
+        passes: true,
+      },
+    ],
+  },
+  "hashicorp-raft": {
+    build: { text: "Build the server with Go", commands: ["CGO_ENABLED=0 go build -o kv ."] },
+    steps: [
+      { text: "Raft's properties hold through a partition and a transfer", file: "scenario.yaml", passes: true },
+      { text: "Local reads are stale", file: "scenario.yaml", set: ["services.kv.env.READS=local"], passes: false },
+      {
+        text: "In 1.8.0, a deposed leader installs one snapshot again and again",
+        file: "snapshot-loop.yaml",
+        passes: false,
+      },
+    ],
+  },
+  kafka: {
+    build: {
+      text: "Get the broker with Maven, and the client with npm. The broker needs Java 17",
+      commands: ["mvn --quiet dependency:copy-dependencies -DoutputDirectory=libs", "npm install"],
+    },
+    steps: [
+      { text: "With `acks=1`, an isolated leader loses acknowledged records", file: "scenario.yaml", passes: false },
+      { text: "With `acks=all`, it loses none", file: "scenario.yaml", set: ["test=acks-all.js"], passes: true },
     ],
   },
   mongodb: {
@@ -105,7 +135,9 @@ function fromConda({ conda }: ClusterExample): string[] {
   ];
 }
 
-function installation(folder: string, { server, jars }: ClusterExample): string[] {
+function installation(folder: string, { server, jars, build }: ClusterExample): string[] {
+  if (build !== undefined)
+    return [paragraph(build.text, ...build.commands.map((command) => `(cd ${shellQuoted(folder)} && ${command})`))];
   if (jars !== undefined) return [paragraph("On Debian or Ubuntu, install the server", `sudo apt-get install ${jars}`)];
   if (server === undefined) return [paragraph("Install its packages", `npm install --prefix ${shellQuoted(folder)}`)];
   const name = basename(server.path);
