@@ -72,6 +72,7 @@ export interface Orchestrator {
   serving: Pick<Origin, "operation" | "attempt">;
   readonly tracer?: CodeTracer | undefined;
   readonly programs?: ProgramSettings | undefined;
+  readonly restartSeed?: number | undefined;
   isUp(endpoint: string): boolean;
   isPaused(node: string): boolean;
   /** The entry file that a deploy has installed on a node. */

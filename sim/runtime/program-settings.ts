@@ -1,4 +1,4 @@
-/** How a run executes its real programs. No setting changes what happens in it. */
+/** How a run executes its real programs. Only `onSavedBoot` changes what happens in it. */
 
 interface Place {
   /** On the instance's steady clock. */
@@ -49,6 +49,8 @@ export interface ProgramSettings {
   readonly cpuLimitMs?: number | undefined;
   /** By default a run boots from nothing. */
   readonly snapshots?: SnapshotUse | undefined;
+  /** If set, the restarts that `restartSeed` covers use saved boots, whose clocks are behind. It is called for each. */
+  readonly onSavedBoot?: (() => void) | undefined;
   /** Traces the system calls of each instance for which it returns a listener. */
   readonly traceCalls?: (instance: string) => CallListener | undefined;
   /** False for a debugger, which would show the wrong threads. See `shim/threads/carriers.c`. */

@@ -114,6 +114,8 @@ export interface ScenarioFile {
   readonly test?: string | TestFile;
   readonly folder?: string;
   readonly bootSeed?: number;
+  readonly restartSeed?: number;
+  readonly savedBoots?: boolean;
   readonly date?: string;
   readonly bootFiles?: "synced" | "unsynced";
   readonly imageDigests?: Deployment["imageDigests"];

@@ -287,6 +287,7 @@ function scenario(file: ScenarioFile, protocol: AnyProtocol, reader: Reader, con
     clocks: file.clocks as WorldConfig["clocks"],
     disk: file.disk as WorldConfig["disk"],
     ...(file.bootSeed !== undefined && { bootSeed: file.bootSeed }),
+    ...(file.restartSeed !== undefined && { restartSeed: file.restartSeed }),
     ...(file.bootFiles === "synced" && { syncsBootFiles: true }),
     cpu: (file.cpu as WorldConfig["cpu"] | undefined) ?? { perMessage: { type: "constant", value: 0 }, cores: 1 },
     workload: { ...workloadConfig(file, protocol, reader, network), ...(final !== undefined && { final }) },

@@ -35,6 +35,7 @@ export interface WorldConfig {
   readonly disk: DiskConfig;
   /** Replaces `seed` until the setup has ended. */
   readonly bootSeed?: number;
+  readonly restartSeed?: number;
   /** Whether the files of real programs are synced when the workload starts. */
   readonly syncsBootFiles?: boolean;
   readonly cpu: CpuConfig;

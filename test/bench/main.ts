@@ -27,6 +27,7 @@ import { printClusters } from "./clusters.ts";
 import { printSnapshots } from "./snapshots.ts";
 import { printPrograms } from "./programs.ts";
 import { printRealBugs } from "./real-bugs/index.ts";
+import { printSavedBoots } from "./saved-boots.ts";
 import { printServers } from "./servers.ts";
 import { printServiceBugs } from "./service-bugs.ts";
 import { printShrink } from "./shrink.ts";
@@ -184,6 +185,8 @@ else if (process.argv[2] === "real-bugs")
   await printRealBugs(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "servers") printServers(fileURLToPath(new URL("../..", import.meta.url)));
 else if (process.argv[2] === "snapshots") await printSnapshots(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
+else if (process.argv[2] === "saved-boots")
+  await printSavedBoots(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "clusters") printClusters(fileURLToPath(new URL("../..", import.meta.url)));
 else if (process.argv[2] === "hunts") await printHunts(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "live") await printLive(fileURLToPath(new URL("../..", import.meta.url)), row);

@@ -1,6 +1,7 @@
 /** What a campaign adds up to, outcome by outcome in the order of their jobs. */
 import { sumOutages, type GradedOutages } from "../jobs/graded-outages.ts";
 import type { Failure, Job, Operations, Outcome, OutcomeKind } from "../jobs/job.ts";
+import { WarningFilter } from "../jobs/saved-boots.ts";
 import { hasOtherMessage } from "../shrink/message.ts";
 import { AssertionTally, type AssertionTotal } from "./assertions.ts";
 import { cannotStart } from "./startup.ts";
@@ -69,6 +70,8 @@ export interface HuntReport {
   readonly withoutVerdict: readonly MissingVerdict[];
   /** The runs whose services did not start, if any. */
   readonly unstarted?: number | undefined;
+  /** The runs that restarted a service from a saved boot, if any. */
+  readonly savedBootRuns?: number | undefined;
   /** Of all runs together. */
   readonly operations?: Operations | undefined;
   readonly outages?: GradedOutages | undefined;
@@ -112,12 +115,16 @@ export class Tally {
   #unfinishedRuns = 0;
   #hasFinishedWork = false;
   #unstarted = 0;
+  #savedBootRuns = 0;
+  readonly #warnings = new WarningFilter();
 
   get cannotStart(): boolean {
     return cannotStart({ runs: this.#runs, unstarted: this.#unstarted });
   }
 
-  add(outcome: Outcome, job: Job): void {
+  add(given: Outcome, job: Job): void {
+    const outcome = this.#warnings.apply(given);
+    if (outcome.savedBoots !== undefined) this.#savedBootRuns += 1;
     if (outcome.hasNotStarted === true) this.#unstarted += 1;
     this.#runs += 1;
     this.#events += outcome.events;
@@ -166,6 +173,7 @@ export class Tally {
       ...(this.#violated.size > 0 && { violated: Object.fromEntries(this.#violated) }),
       covered: Object.fromEntries([...this.#covered].sort(byName)),
       withoutVerdict: [...this.#missing.values()],
+      ...(this.#savedBootRuns > 0 && { savedBootRuns: this.#savedBootRuns }),
       ...(this.#unstarted > 0 && { unstarted: this.#unstarted }),
       ...(this.#operations !== undefined && { operations: this.#operations }),
       ...(this.#outages !== undefined && { outages: this.#outages }),

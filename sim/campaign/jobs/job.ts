@@ -22,6 +22,8 @@ export interface CampaignPlan {
   readonly varied?: readonly Variation[] | undefined;
   /** Set if runs with neighbouring seeds have the same `bootSeed`. */
   readonly sharesBoots?: true | undefined;
+  /** Set if most runs have a `restartSeed`, and restart from saved boots. */
+  readonly savesBoots?: true | undefined;
   /** Set if each run's scenario is generated from its seed. */
   readonly swarm?: SwarmSettings | undefined;
   /** A run that takes more events has not ended: that is its outcome. */
@@ -108,6 +110,10 @@ export interface Outcome {
   readonly unchecked?: readonly { readonly name: string; readonly text: string }[] | undefined;
   /** With `services`: what fails no run, such as a crash. `covered` has each key too. */
   readonly findings?: readonly Finding[] | undefined;
+  /** How many of its restarts used a saved boot. */
+  readonly savedBoots?: number | undefined;
+  /** The warnings of such a run that it has not had with real restarts. A worker skips that check for known ones. */
+  readonly unconfirmed?: readonly string[] | undefined;
   /** With `services`: the named assertions in their code. */
   readonly assertions?: readonly AssertionCount[] | undefined;
   /** What the run came by: moments, and whatever else is counted as covered. */

@@ -19,6 +19,7 @@ import type { CampaignPlan, Job, Operations, Outcome } from "./job.ts";
 import { Pace } from "./pace.ts";
 import { Patience, SlowRunError } from "./patience.ts";
 import { recall } from "./recall.ts";
+import { restartsOf, withSavedBoots } from "./saved-boots.ts";
 import { watchRules } from "../audit/rules.ts";
 import { variedBy } from "../hunt/variation.ts";
 import { quickScenario, statedIn, swarmScenario } from "../swarm/plan.ts";
@@ -69,11 +70,12 @@ const faultsOf = (plan: CampaignPlan, { seed }: Job, protocols: Registry) =>
 /** A job's scenario. Throws an InputError where the plan is wrong. */
 export function scenarioOf(plan: CampaignPlan, job: Job, protocols: Registry, faults = faultsOf(plan, job, protocols)): Scenario {
   if (plan.swarm !== undefined) return swarmScenario(plan, job, protocols);
+  const boots = [...bootOf(plan, job.seed), ...restartsOf(plan, job.seed)];
   return parseScenario(plan.text, {
     file: plan.file,
     protocols: (name) => (Object.hasOwn(protocols, name) ? protocols[name] : undefined),
     protocolNames: Object.keys(protocols),
-    overrides: [...plan.overrides, ...bootOf(plan, job.seed), ...variedBy(plan, job.seed), ...faults, ...(job.overrides ?? [])],
+    overrides: [...plan.overrides, ...boots, ...variedBy(plan, job.seed), ...faults, ...(job.overrides ?? [])],
     seed: job.seed,
     mutant: plan.mutant,
   });
@@ -112,7 +114,8 @@ function search(plan: CampaignPlan, job: Job, means: Means): Omit<Outcome, "inde
   const isFinal = !isLean || huntingOf(scenario.protocol).isSameWhenLean?.(scenario) === true;
   const attempt = (how: RunOptions) => (programs?: RunOptions["programs"]) =>
     outcomeOf(plan, scenario, means, { ...how, findsHarm, programs });
-  if (scenario.world.bootSeed !== undefined) return branchOrRepeat(attempt(options), attempt(FULL), isFinal, plan);
+  const first = isLean && plan.savesBoots === true ? withSavedBoots(attempt(options), plan, job) : attempt(options);
+  if (scenario.world.bootSeed !== undefined) return branchOrRepeat(first, attempt(FULL), isFinal, plan);
   const outcome = attempt(options)();
   return outcome.kind === "fail" && !isFinal ? attempt(FULL)() : outcome;
 }

@@ -18,7 +18,8 @@ export interface WorkloadData extends Fields {
 
 /** The keys in the order in which a person writes them; others follow. */
 const order = ["version", "name", "description", "protocol", "folder",
-  "compose", "services", "test", "date", "bootFiles", "model", "invariants", "options", "nodes", "roles", "seed", "bootSeed", "duration", "network", "clocks", "disk", "cpu", "workload", "faults", "timing", "schedule", "expect", "stop"];
+  "compose", "services", "test", "date", "bootFiles", "model", "invariants", "options", "nodes", "roles", "seed", "bootSeed",
+  "restartSeed", "savedBoots", "duration", "network", "clocks", "disk", "cpu", "workload", "faults", "timing", "schedule", "expect", "stop"];
 
 
 /** Throws an InputError where the text is no YAML. */

@@ -27,13 +27,14 @@ export function briefReport(result: HuntResult, conclusion: string, summary: str
 
 const lineCount = (text: string): number => text.split("\n").length;
 
-function workload({ protocol, operations, faults, wallTimeMs, cpuTimeMs }: HuntResult): string {
+function workload({ protocol, operations, faults, wallTimeMs, cpuTimeMs, savedBootRuns }: HuntResult): string {
   const injected = Object.entries(faults).reduce((sum, [kind, { times }]) => sum + (kind === "heal" ? 0 : times), 0);
   const { invoked = 0, answered = 0 } = operations ?? {};
   const share = `${formatRatio(answered / Math.max(1, invoked))} ${protocol === SERVICES ? "succeeded" : "got a response"}`;
   const invocations = invoked === 0 ? "no operations" : `${countOf(invoked, "operation")} (${share})`;
   const simulated = `Simulated ${invocations} and ${countOf(injected, "fault")} in ${(wallTimeMs / 1000).toFixed(1)} s${cpuText(cpuTimeMs)}.`;
-  return [simulated, ...testEvidence(operations)].join(" ");
+  const saved = savedBootRuns ? [`${countOf(savedBootRuns, "run")} restarted services from saved boots.`] : [];
+  return [simulated, ...testEvidence(operations), ...saved].join(" ");
 }
 
 /** What the test of `services` examined; nothing for a protocol. */

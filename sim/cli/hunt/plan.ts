@@ -4,7 +4,7 @@ import { asOverrides, unmetBy, type Unmet } from "../../campaign/audit/audit.ts"
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import { clusterPlan } from "../../services/hunt/cluster.ts";
 import { putUnderRandomFaults } from "../../campaign/hunt/storm.ts";
-import { expectRecovery, assumeBootFilesSynced, sharesBoots } from "../../services/hunt/plan.ts";
+import { expectRecovery, assumeBootFilesSynced, savesBoots, sharesBoots } from "../../services/hunt/plan.ts";
 import { searchPlan, type SearchInput } from "../../services/hunt/search.ts";
 import { variationsOf } from "../../campaign/hunt/variation.ts";
 import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
@@ -80,6 +80,7 @@ export async function planHunt(name: string, target: HuntTarget): Promise<Planne
     budget: target.budget,
     ...plannedModules(loaded),
     ...(sharesBoots(scenario) && { sharesBoots: true }),
+    ...(savesBoots(document, scenario) && { savesBoots: true }),
   };
   const firstSeed = scenario.world.seed;
   const { plan: asking, notAsked } = askingForPromises(given, scenario, registry);

@@ -179,6 +179,7 @@ function runs(result: HuntResult, style: ReportStyle): string {
     const { caught, missed, unknown } = result.outages;
     rows.push(["  outages", `${formatCount(caught + missed)} graded: ${formatCount(caught)} caught, ${formatCount(missed)} missed${unknown === 0 ? "" : `; ${formatCount(unknown)} could not be graded`}`]);
   }
+  if (result.savedBootRuns) rows.push(["  restarts", `from saved boots in ${countOf(result.savedBootRuns, "run")}`]);
   rows.push(["  simulated", `${countOf(result.events, "event")} in ${formatDuration(virtualTimeNs)} of virtual time`]);
   const rate = formatCount(Math.round(result.events / Math.max(seconds, 0.001)));
   const hasShrunk = result.failures.some(({ shrinkingAttempts = 0 }) => shrinkingAttempts > 0);

@@ -73,6 +73,8 @@ export interface HuntResult {
   readonly services?: readonly string[] | undefined;
   readonly targets?: readonly TargetCoverage[] | undefined;
   readonly discoveries?: HuntCampaign["report"]["discoveries"];
+  /** The runs that restarted a service from a saved boot, if any. */
+  readonly savedBootRuns?: number | undefined;
   /** With `services`: each named assertion in their code, with how often it held. */
   readonly assertions?: readonly AssertionTotal[] | undefined;
   /** Kinds of faults in the protocol's phases, `crash @ election.won`, and in how many runs each was met. */
@@ -211,6 +213,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     ...(protocol === SERVICES && { statements: statementCoverage(report.covered) }),
     ...(protocol === SERVICES && { targets: targetCoverage(report.covered), discoveries: report.discoveries, violated: report.violated }),
     ...(report.assertions !== undefined && { assertions: report.assertions }),
+    ...(report.savedBootRuns !== undefined && { savedBootRuns: report.savedBootRuns }),
     ...(report.acted !== undefined && { acted: report.acted }),
     ...(isGenerated && generatedChecks(report)),
     leftOut: [],

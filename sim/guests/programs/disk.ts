@@ -3,7 +3,7 @@ import type { FlippedBit, GuestFiles, PartialLoss } from "../../runtime/host.ts"
 import type { Report } from "./messages.ts";
 import type { Sandbox } from "./sandbox.ts";
 
-type LostFile = ReturnType<GuestFiles["crash"]>[number];
+export type LostFile = ReturnType<GuestFiles["crash"]>[number];
 
 /** In the order of `enum loss`. */
 const fileLosses: readonly LostFile["lost"][] = ["writes", "creation", "removal", "replacement"];
@@ -26,14 +26,18 @@ function lostFiles(reports: readonly Report[]): LostFile[] {
 
 export class ProgramFiles implements GuestFiles {
   readonly #sandbox: Sandbox;
+  readonly #onCrash;
 
-  constructor(sandbox: Sandbox) {
+  constructor(sandbox: Sandbox, onCrash?: (files: readonly LostFile[]) => void) {
+    this.#onCrash = onCrash;
     this.#sandbox = sandbox;
   }
 
   crash(lose: PartialLoss, steadyNs: number, seed: number): readonly LostFile[] {
     const operations = [{ kind: "kill" }, { kind: "lose", id: crashes.indexOf(lose) }] as const;
-    return lostFiles(this.#sandbox.supervisor.request(operations, { steadyNs, clockNs: 0, seed }).reports);
+    const files = lostFiles(this.#sandbox.supervisor.request(operations, { steadyNs, clockNs: 0, seed }).reports);
+    this.#onCrash?.(files);
+    return files;
   }
 
   flipBit(seed: number): FlippedBit | undefined {

@@ -30,7 +30,7 @@ export function operationsFor({ layers, entries }: Layout): Operation[] {
 }
 
 /** A volume may hold a program's links, which the kernel would follow into the machine. So none is passed through. */
-function makeFolder(disk: string, path: string): void {
+export function makeFolder(disk: string, path: string): void {
   const { chmodSync, lstatSync, mkdirSync, rmSync } = builtin("fs");
   let real = disk;
   for (const name of path.split("/")) {

@@ -6,8 +6,10 @@ import { builtin } from "../common/machine.ts";
 import { buildFolder, requirePlatform } from "./build.ts";
 import { ProgramError } from "./errors.ts";
 import { commonFiles, containerFiles, instanceFiles, PRELOADED } from "./machine-files.ts";
+import type { Operation } from "./messages.ts";
 import { LINKS_ROOT, writeLinks, type Links } from "./path-links.ts";
-import { operationsFor, removeAllBut, writeSkeleton } from "./private-layer.ts";
+import { makeFolder, operationsFor, removeAllBut, writeSkeleton } from "./private-layer.ts";
+import { onlyBytecodeIn } from "./restarts/stored-files.ts";
 import { isBelow, pathFolders } from "./search-path.ts";
 import { RequestTree, type Branching } from "./snapshots/tree.ts";
 import { Supervisor } from "./supervisor.ts";
@@ -102,13 +104,42 @@ export class Sandbox {
   /** Ends the program, and restores the disk of the image. */
   reset(): void {
     this.supervisor.leave();
-    this.supervisor.request([
+    this.supervisor.request(this.#resetOperations());
+    this.#layout = this.#firstLayout;
+  }
+
+  #resetOperations(): Operation[] {
+    return [
       { kind: "kill" },
       { kind: "lose", values: [0, true] },
       ...(this.#layout === this.#firstLayout ? [] : operationsFor(this.#firstLayout)),
       { kind: "mirror", data: ["template", "disk"] },
-    ]);
-    this.#layout = this.#firstLayout;
+    ];
+  }
+
+  /** Between two boots: the paths of Python's bytecode, if that is all that differs from the first image. */
+  onlyBytecode(ignored: readonly string[]): readonly string[] | undefined {
+    if (this.#layout !== this.#firstLayout) return undefined;
+    const { supervisor, disk, layout } = this;
+    const paths = supervisor.step(`list bytecode ${ignored.join()}`, () => onlyBytecodeIn(disk, layout, ignored));
+    return paths && supervisor.request([{ kind: "hidesFiles", data: paths }]).reports[0]?.id === 0 ? paths : undefined;
+  }
+
+  /** It starts from the image's disk and these files, so that nothing else of this run gets into its snapshot. */
+  beginSavedBoot(key: string, paths: readonly string[], behindNs: number): void {
+    const { chmodSync, readFileSync, writeFileSync } = builtin("fs");
+    this.supervisor.leave();
+    const files = paths.map((path) => ({ path, bytes: readFileSync(this.disk + path) }));
+    const hash = builtin("crypto").createHash("sha256").update(key);
+    for (const { path, bytes } of files) hash.update(`${path}\0${bytes.length}\0`).update(bytes);
+    this.supervisor.beginSavedBoot(hash.digest("hex"), behindNs, (request) => {
+      request(this.#resetOperations());
+      for (const { path, bytes } of files) {
+        makeFolder(this.disk, builtin("path").dirname(path));
+        writeFileSync(this.disk + path, bytes);
+        chmodSync(this.disk + path, 0o644);
+      }
+    });
   }
 
   /** As when a container is replaced, only volumes and mounts keep their changes. The old container's writes are kept. */

@@ -2,14 +2,19 @@
 import type { AnyMessage } from "../../protocol.ts";
 import type { ProgramSettings } from "../../runtime/program-settings.ts";
 import type { FileStep } from "../../scenario/services/steps.ts";
-import type { Moment, Operation, Report } from "./messages.ts";
+import type { Operation, Report } from "./messages.ts";
+import type { Clocks, Restarts } from "./restarts/restarts.ts";
 
 export interface Surroundings extends ProgramSettings {
   readonly name: string;
   readonly address: string;
   readonly cpuLimitMs: number;
   steadyNs(): number;
-  moment(): Moment;
+  clocks(): Clocks;
+  /** For the order of its threads, until the next request. */
+  readonly seed: () => number;
+  /** Set if the scenario has `restartSeed`. */
+  readonly restarts?: Restarts | undefined;
   /** A number in [0, 1). */
   random(): number;
   /** The addresses of a host name; none if it is unknown. */

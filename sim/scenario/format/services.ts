@@ -98,6 +98,17 @@ export const servicesFields: { readonly [key: string]: FileShape } = {
     summary:
       "The seed until the test's `setup` has ended, in place of `seed`. A hunt of real programs sets it, so that its runs share a boot.",
   },
+  restartSeed: {
+    type: "integer",
+    min: 0,
+    summary:
+      "The seed of a restarted program until its first input, if it boots slowly and has stored nothing. " +
+      "A hunt of real programs sets it, so that its runs can share saved boots.",
+  },
+  savedBoots: {
+    type: "boolean",
+    summary: "`false` makes every restart in a hunt a real one, with randomness of its own. Default: `true`.",
+  },
   bootFiles: {
     type: "choice",
     of: ["synced", "unsynced"],

@@ -148,7 +148,7 @@ function refuseUnusedKeys(file: ScenarioFile, protocol: AnyProtocol | undefined,
 }
 
 function refuseWithoutServices(file: ScenarioFile, reader: Reader): void {
-  for (const key of ["test", "date", "folder", "bootFiles", "bootSeed", "imageDigests"])
+  for (const key of ["test", "date", "folder", "bootFiles", "bootSeed", "restartSeed", "savedBoots", "imageDigests"])
     refuseKey(reader, key, `\`${key}\` requires \`services\``);
   for (const [at, item] of (file.faults ?? []).entries())
     if (item?.kind === "deploy" && item.isCommand !== true)

@@ -29,3 +29,6 @@ export const sharesBoots = ({ deployment, world }: Scenario): boolean =>
   world.waitsForSetup === true &&
   world.bootSeed === undefined &&
   deployment?.services.some(({ kind, container }) => kind === "command" || container !== undefined) === true;
+
+export const savesBoots = ({ yaml }: ScenarioDocument, scenario: Scenario): boolean =>
+  sharesBoots(scenario) && scenario.world.restartSeed === undefined && yaml.toJS().savedBoots !== false;

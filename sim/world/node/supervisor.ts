@@ -11,7 +11,7 @@ import type { SimulatedNode } from "./simulated-node.ts";
 interface SupervisorWorld {
   readonly now: number;
   readonly events: number;
-  readonly config: Pick<WorldConfig, "nodes" | "workload" | "syncsBootFiles" | "seed" | "bootSeed">;
+  readonly config: Pick<WorldConfig, "nodes" | "workload" | "syncsBootFiles" | "seed" | "bootSeed" | "restartSeed">;
   readonly streams: { renew(seed: number): void };
   readonly postponement: Postponement;
   readonly schedules: {
@@ -99,6 +99,10 @@ export class Supervisor implements Orchestrator {
     this.programs = programs;
     this.tracer = tracer;
     this.#world = world;
+  }
+
+  get restartSeed(): number | undefined {
+    return this.#world.config.restartSeed;
   }
 
   get now(): number {

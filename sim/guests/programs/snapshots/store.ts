@@ -5,7 +5,7 @@ import { ProgramError } from "../errors.ts";
 import type { Supervisor } from "../supervisor.ts";
 
 /** Of one instance. `MAX_SNAPSHOTS` in `../native/snapshot/snapshot.c`. */
-const MAX_SNAPSHOTS = 16;
+const MAX_SNAPSHOTS = 64;
 const MAX_DEFAULT_BYTES = 4e9;
 
 /** SPLITBRAIN_SNAPSHOTS is in megabytes. By default, a worker for each core uses a third of the memory in all. */
@@ -36,6 +36,13 @@ export const storedBytes = (): number => [...all].reduce((sum, one) => sum + one
 
 function noteDeclined(reason: string): undefined {
   snapshotCounts.declined.set(reason, (snapshotCounts.declined.get(reason) ?? 0) + 1);
+}
+
+/** For a step that is repeated to catch up with a run. */
+export function requireSame(result: unknown, recorded: unknown): void {
+  if (builtin("util").isDeepStrictEqual(result, recorded)) return;
+  snapshotCounts.hasDiverged = true;
+  throw new ProgramError("it answered the same input differently than in an earlier run");
 }
 
 export class Snapshot {

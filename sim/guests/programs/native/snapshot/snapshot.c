@@ -3,7 +3,7 @@
 #include <setjmp.h>
 
 /* `MAX_SNAPSHOTS` in `../../snapshots/store.ts`. */
-#define MAX_SNAPSHOTS 16
+#define MAX_SNAPSHOTS 64
 
 static struct snapshot snapshots[MAX_SNAPSHOTS];
 struct snapshot *now;

@@ -81,9 +81,15 @@ void report_owners(char *texts, const char *end) {
   }
 }
 
-bool hides_lower_files(void) {
+static bool is_listed(uint64_t hash, char *paths, const char *end) {
+  while (paths < end)
+    if (hash_of(take_text(&paths)) == hash) return true;
+  return false;
+}
+
+bool hides_lower_files(char *exceptions, const char *end) {
   for (const struct name *name = TREE->names + 1; name <= TREE->names + TREE->name_count; name++)
-    if (name->is_hidden) return true;
+    if (name->is_hidden && !is_listed(name->hash, exceptions, end)) return true;
   return false;
 }
 

@@ -1,0 +1,81 @@
+/** A hunt searches with saved boots in place of restarts, and reports only what also happens with real ones. */
+import { Stream } from "../../kernel/stream.ts";
+import type { Override } from "../../scenario/reading/overrides.ts";
+import type { Attempt, Result } from "./branches.ts";
+import type { CampaignPlan, Job } from "./job.ts";
+
+/** Each worker pays once for each saved boot, and a run may need dozens. */
+const SEEDS_PER_RESTART_SEED = 256;
+/** One run in this many has real restarts, with randomness of their own. */
+const REAL_EVERY = 8;
+
+/** That run's place in its group is random, because patterns of faults also take turns. */
+export function restartsOf(plan: CampaignPlan, seed: number): Override[] {
+  if (plan.savesBoots !== true) return [];
+  const real = new Stream(`${Math.floor(seed / REAL_EVERY)}/campaign/restarts`).below(REAL_EVERY);
+  const value = String(seed - (seed % SEEDS_PER_RESTART_SEED));
+  return seed % REAL_EVERY === real ? [] : [{ path: "restartSeed", value }];
+}
+
+const warningsOf = ({ findings = [], unchecked = [] }: Result): string[] => [
+  ...findings.map(({ key }) => `finding ${key}`),
+  ...unchecked.map(({ name }) => `unchecked ${name}`),
+];
+
+/** For each hunt, the first job of this process whose warning occurred with real restarts. */
+const confirmed = new WeakMap<CampaignPlan, Map<string, Job>>();
+
+/**
+ * Only a pass comes from saved boots. Its warnings are checked with real restarts, unless an earlier job has confirmed
+ * them. No worker can skip the first job that confirms a warning, and `WarningFilter` counts from there, so the report
+ * does not depend on the workers. For the same reason, nothing else is taken from that check.
+ */
+export function withSavedBoots(attempt: Attempt, plan: CampaignPlan, job: Job): Attempt {
+  const known = confirmed.get(plan) ?? new Map<string, Job>();
+  confirmed.set(plan, known);
+  const isKnown = (key: string, first = known.get(key) ?? job): boolean =>
+    first.index < job.index && first.seed < job.seed;
+  return (programs) => {
+    let savedBoots = 0;
+    let result: Result | undefined;
+    try {
+      result = attempt({ ...programs, onSavedBoot: () => (savedBoots += 1) });
+      if (savedBoots === 0) return result;
+    } catch (error) {
+      if (savedBoots === 0) throw error;
+    }
+    if (result?.kind !== "pass") return attempt(programs);
+    const warnings = warningsOf(result);
+    const real = warnings.every((key) => isKnown(key)) ? [] : warningsIfAny(() => attempt(programs));
+    for (const key of warnings) if (real.includes(key) && !isKnown(key)) known.set(key, job);
+    const unconfirmed = warnings.filter((key) => !real.includes(key));
+    return { ...result, savedBoots, ...(unconfirmed.length > 0 && { unconfirmed }) };
+  };
+}
+
+/** An error here must not end the job, because another worker would have skipped this run. */
+function warningsIfAny(run: () => Result): string[] {
+  try {
+    return warningsOf(run());
+  } catch {
+    return [];
+  }
+}
+
+/** Takes outcomes in the order of their jobs, and removes each warning until it has occurred with real restarts. */
+export class WarningFilter {
+  readonly #confirmed = new Set<string>();
+
+  apply<One extends Result>(outcome: One): One {
+    const { unconfirmed = [], covered, findings, unchecked } = outcome;
+    const counts = (key: string): boolean => this.#confirmed.has(key) || !unconfirmed.includes(key);
+    for (const key of warningsOf(outcome).filter(counts)) this.#confirmed.add(key);
+    if (unconfirmed.length === 0) return outcome;
+    return {
+      ...outcome,
+      covered: covered.filter(counts),
+      findings: findings?.filter(({ key }) => counts(`finding ${key}`)),
+      unchecked: unchecked?.filter(({ name }) => counts(`unchecked ${name}`)),
+    };
+  }
+}

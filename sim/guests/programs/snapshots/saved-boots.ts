@@ -1,0 +1,111 @@
+/**
+ * Until its first input, a saved boot gets the same requests in every run, so it is answered from a recording. Its
+ * output keeps its times, and a fault can interrupt it anywhere. Only then do the real processes have to catch up.
+ */
+import { snapshotCounts } from "../../../run/snapshots.ts";
+import { ms } from "../../../protocol.ts";
+import type { Moment, Operation, Reply } from "../messages.ts";
+import type { Supervisor } from "../supervisor.ts";
+import { requireSame, Snapshot } from "./store.ts";
+
+interface Step {
+  readonly request: Parameters<Supervisor["request"]>;
+  readonly reply: Reply;
+  snapshot?: Snapshot | undefined;
+  isDeclined?: boolean;
+}
+
+/** Fewer system calls are repeated sooner than they are saved. */
+const MIN_CALLS = 500;
+/** An input is likely to arrive during a wait of this length. The seed delays a thread for less. */
+const IDLE_NS = ms(5);
+const MAX_RECORDINGS = 64;
+
+/** Of one instance, over all runs. */
+export class Recordings {
+  /** The most recently used is last. */
+  readonly #all = new Map<string, Step[]>();
+
+  get snapshots(): Snapshot[] {
+    return [...this.#all.values()].flat().flatMap(({ snapshot }) => snapshot ?? []);
+  }
+
+  of(key: string): Step[] {
+    const steps = this.#all.get(key) ?? [];
+    this.#all.delete(key);
+    this.#all.set(key, steps);
+    for (const [oldKey, old] of [...this.#all].slice(0, -MAX_RECORDINGS)) {
+      for (const { snapshot } of old) snapshot?.drop();
+      this.#all.delete(oldKey);
+    }
+    return steps;
+  }
+}
+
+/** One use of a recording, which it extends if it gets further. */
+export class SavedBoot {
+  readonly #supervisor: Supervisor;
+  readonly #steps: Step[];
+  readonly #reset: () => void;
+  /** How many steps the run has taken, and how many the real processes; -1 before their reset. */
+  #taken = 0;
+  #live = -1;
+  /** The system calls up to the live processes' latest snapshot. */
+  #savedCalls = 0;
+
+  constructor(supervisor: Supervisor, steps: Step[], reset: () => void) {
+    [this.#supervisor, this.#steps, this.#reset] = [supervisor, steps, reset];
+  }
+
+  request(operations: readonly Operation[], moment: Moment, limitMs: number): Reply {
+    const known = this.#steps[this.#taken];
+    if (known !== undefined) {
+      snapshotCounts.recalled += 1;
+      this.#taken += 1;
+      return known.reply;
+    }
+    this.#catchUp();
+    const reply = this.#supervisor.request(operations, moment, limitMs);
+    // A refusal may depend on the real machine's speed.
+    if (reply.reports.some(({ kind }) => kind === "refused")) return reply;
+    const step: Step = { request: [operations, moment, limitMs], reply };
+    this.#taken = this.#live = this.#steps.push(step);
+    this.#saveIfIdle(step);
+    return reply;
+  }
+
+  /** Makes the real instance what the run has seen. */
+  leave(): void {
+    this.#catchUp();
+    this.#save(this.#steps[this.#taken - 1]);
+  }
+
+  #catchUp(): void {
+    while (this.#live < 0) this.#restore();
+    for (const step of this.#steps.slice(this.#live, this.#taken)) {
+      requireSame(this.#supervisor.request(...step.request), step.reply);
+      this.#saveIfIdle(step);
+    }
+    this.#live = this.#taken;
+  }
+
+  #restore(): void {
+    const at = this.#steps.slice(0, this.#taken).findLastIndex(({ snapshot }) => snapshot?.exists === true);
+    const step = this.#steps[at];
+    step?.snapshot?.touch();
+    if (step === undefined) this.#reset();
+    else step.isDeclined = step.snapshot?.resume() !== true;
+    if (step?.isDeclined !== true) [this.#live, this.#savedCalls] = [at + 1, step?.reply.systemCalls ?? 0];
+  }
+
+  #saveIfIdle(step: Step): void {
+    if (step.reply.deadlineNs - (step.request[1] as Moment).steadyNs >= IDLE_NS) this.#save(step);
+  }
+
+  #save(step: Step | undefined): void {
+    if (step === undefined || step.isDeclined === true || step.reply.systemCalls - this.#savedCalls < MIN_CALLS) return;
+    step.snapshot = Snapshot.save(this.#supervisor);
+    step.isDeclined = step.snapshot === undefined;
+    this.#savedCalls = step.reply.systemCalls;
+  }
+}
