@@ -12,7 +12,8 @@ import { isSuite, REPEAT } from "./test-commands.ts";
 
 /** The result of one expectation in another run. */
 function resultIn(original: Run, scenario: Scenario, options: RunOptions, wanted: string) {
-  const programs = { snapshots: original.world.supervisor.programs?.snapshots };
+  const { snapshots, onSavedBoot } = original.world.supervisor.programs ?? {};
+  const programs = { snapshots, onSavedBoot };
   const { result } = rerun(scenario, { ...options, programs, isSearching: true }, (run) => advanceToEnd(run, Infinity));
   return result.expectations.find(({ name }) => name === wanted);
 }
