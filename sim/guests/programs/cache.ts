@@ -39,8 +39,10 @@ function listingOf(folder: string): unknown[] {
   }
 }
 
+export const hashOfListing = (folder: string): string => shortHash(JSON.stringify(listingOf(folder)));
+
 /** An empty file that marks an entry with these contents as complete. Programs see the entry, so it lies outside. */
-const sealOf = (path: string, contents = path): string => `${path}.${shortHash(JSON.stringify(listingOf(contents)))}`;
+const sealOf = (path: string, contents = path): string => `${path}.${hashOfListing(contents)}`;
 
 /** The entries that this process has checked. */
 const checked = new Set<string>();

@@ -1,6 +1,6 @@
 /** Unpacked images by their digests, and the names under which they were found. */
 import { builtin } from "../../guests/common/machine.ts";
-import { cacheFolder, shortHash } from "../../guests/programs/cache.ts";
+import { cacheFolder, hashOfListing, shortHash } from "../../guests/programs/cache.ts";
 import { ProgramError } from "../../guests/programs/errors.ts";
 import { statusOf } from "../../guests/programs/search-path.ts";
 import type { Description, Unpacked } from "./description.ts";
@@ -38,7 +38,21 @@ function readJson<T>(path: string): T | undefined {
 
 const folderOf = (digest: string): string => `${imageCache()}/${DIGEST.exec(digest)?.[1] ?? "none"}`;
 
-export const isCached = (digest: string): boolean => cachedImage(digest) !== undefined;
+/** False if a cleaner or a crash has removed or truncated any file of the image in this folder. */
+export function isUnpacked(folder: string): boolean {
+  const description = readJson<Description>(`${folder}/image.json`);
+  if (!description || statusOf(`${folder}/root`) === undefined) return false;
+  return description.listing === undefined || description.listing === hashOfListing(`${folder}/root`);
+}
+
+/** The folders whose files this process has checked. */
+const checked = new Set<string>();
+
+export function isCached(digest: string): boolean {
+  const folder = folderOf(digest);
+  if (!checked.has(folder) && isUnpacked(folder)) checked.add(folder);
+  return checked.has(folder) && cachedImage(digest) !== undefined;
+}
 
 export function cachedImage(digest: string): CachedImage | undefined {
   const description = readJson<Description>(`${folderOf(digest)}/image.json`);

@@ -18,6 +18,8 @@ export interface Description {
   readonly configuration: { readonly [key: string]: unknown };
   readonly entries: readonly Entry[];
   readonly bytes: number;
+  /** A hash of the names and sizes of its files. Earlier versions did not record it. */
+  readonly listing?: string;
 }
 
 /** Unless `isRefused`, the problem is the machine's, such as a full disk. */

@@ -54,6 +54,17 @@ async function filesOf(...layers: TarEntry[][]) {
   return listing((await machine().unpack(await dockerArchive(await planOf(...layers)))).root);
 }
 
+test.each<[string, (root: string) => void]>([
+  ["a missing file", (root) => fs.rmSync(`${root}/bin/a`)],
+  ["an emptied file", (root) => fs.truncateSync(`${root}/b`)],
+  ["no files", (root) => fs.rmSync(root, { recursive: true })],
+  ["a truncated description", (root) => fs.truncateSync(`${root}/../image.json`, 20)],
+])("a cached image with %s is unpacked again", async (_, damage) => {
+  const [{ unpack }, archive] = [machine(), await dockerArchive(await planOf([file("bin/a"), file("b")]))];
+  damage((await unpack(archive)).root);
+  expect(listing((await unpack(archive)).root)).toEqual({ "/bin/a": "bin/a", "/b": "b" });
+});
+
 test("a whiteout hides a file of an earlier layer, and never one of its own", async () => {
   const lower = [file("a"), file("b"), file("c/d"), file("e")];
   const upper = [file(".wh.a"), file(".wh.c"), file("e", "new"), file(".wh.e"), file("gone/.wh.x")];

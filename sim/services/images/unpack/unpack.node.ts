@@ -7,6 +7,8 @@ import { openArchive, type Archive } from "./archive.node.ts";
 import { Refusal, shown } from "./refusal.ts";
 import { decompressed, readTar, type Bytes } from "./streams.node.ts";
 import { Tree, type Attributes, type TreeNode } from "./tree.ts";
+import { isUnpacked } from "../cache.ts";
+import { hashOfListing } from "../../../guests/programs/cache.ts";
 
 const MAX_ENTRIES = 2_000_000;
 const MAX_ID = 2 ** 32 - 2;
@@ -120,7 +122,7 @@ async function fill(archive: Archive, draft: string, onLayer: (number: number, c
   }
   fs.mkdirSync(`${draft}/image`);
   const files = writeTree(staging.tree, `${draft}/image/root`);
-  const description: Description = { digest, configuration, ...files };
+  const description: Description = { digest, configuration, ...files, listing: hashOfListing(`${draft}/image/root`) };
   fs.writeFileSync(`${draft}/image/image.json`, JSON.stringify(description));
 }
 
@@ -134,9 +136,7 @@ export async function unpackImage(
   try {
     const archive = await refusing("", openArchive(path, draft));
     const folder = `${cache}/${archive.digest.slice("sha256:".length)}`;
-    // A cleaner may have removed the files, and left the folders.
-    const isDamaged = fs.existsSync(folder) && !fs.statSync(`${folder}/image.json`, { throwIfNoEntry: false })?.size;
-    if (isDamaged) fs.rmSync(folder, { recursive: true, force: true });
+    if (fs.existsSync(folder) && !isUnpacked(folder)) fs.rmSync(folder, { recursive: true, force: true });
     if (fs.existsSync(folder)) return archive.digest;
     await fill(archive, draft, onLayer);
     // Another process may have been first.
