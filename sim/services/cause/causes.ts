@@ -3,13 +3,14 @@ import type { Run } from "../../run/run.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 import type { ServicesFacts } from "../verdict/facts.ts";
 import { storyOfStall, storyOf } from "./data/cause.ts";
-import type { DataRecorder } from "./data/recorder.ts";
+import type { DataRecorder, Recording } from "./data/recorder.ts";
 import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import type { TestFailure } from "../../scenario/services/result.ts";
 import { rerunOf } from "./reruns/experiments.ts";
 import { withLines } from "./reruns/lines.ts";
 import { byRelevance } from "./reruns/log-lines.ts";
+import { resolveWipes } from "./data/wipes.ts";
 
 /** The expectation that a stall has failed, or left undecided. */
 export function stalledIn(expectations: readonly ExpectationResult[], pendingCalls = 0): ExpectationResult | undefined {
@@ -27,17 +28,22 @@ function explainsStall(failure: TestFailure | undefined, expectations: readonly 
 export function withCauses(result: RunResult, original: Run, data: DataRecorder, facts: ServicesFacts): RunResult {
   const { services, expectations, virtualTimeNs } = result;
   if (services === undefined || services.account !== undefined) return result;
+  const recorded = (): Recording => {
+    const recording = data.finish();
+    resolveWipes(recording.works);
+    return recording;
+  };
   const failures = services.failures.map((failure, at): TestFailure => {
     const message = plainText(facts.failures[at]?.quoted ?? failure.message);
     const rerun = facts.isComplete ? rerunOf(failure, original) : undefined;
-    const story = storyOf(data.finish(), { ...failure, message }, rerun);
+    const story = storyOf(recorded(), { ...failure, message }, rerun);
     if (story === undefined) return failure;
     const relatedLogs = facts.logs.during(story, failure.atNs);
     return { ...failure, story: withLines(story, original, failure.stack), relatedLogs };
   });
   const needsStall = facts.isComplete && !explainsStall(failures[0], expectations);
   const open = needsStall ? stalledIn(expectations, services.pendingCalls) : undefined;
-  const story = open && storyOfStall(data.finish(), virtualTimeNs, open.verdict === "fail" ? open.atNs : undefined);
+  const story = open && storyOfStall(recorded(), virtualTimeNs, open.verdict === "fail" ? open.atNs : undefined);
   const stall = open && story && { name: open.name, story: withLines(story, original) };
   const errors = services.programErrors && { programErrors: byRelevance(facts.errors, (stall ?? failures[0])?.story) };
   return { ...result, services: { ...services, ...errors, failures, ...(stall && { stall }) } };

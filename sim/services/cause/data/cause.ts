@@ -17,7 +17,16 @@ const MAX_REPEATS = 2;
 /** Undefined if no request, value or experiment links any step to the failure. Without `rerun`, no pattern is named. */
 export function storyOf(recording: Recording, failure: FailedAssertion, rerun?: Rerun): DataStory | undefined {
   const focus = new Focus(recording, failure);
-  return storyFrom(focus, testMatches(matchesIn(focus), focus, rerun), rerun);
+  const story = storyFrom(focus, testMatches(matchesIn(focus), focus, rerun), rerun);
+  return story && rerun && story.experiment === undefined ? withoutBystanders(story, recording, rerun) : story;
+}
+
+/** Faults are no part of the cause if the test fails in the same words without them. A crash by itself still is. */
+function withoutBystanders(story: DataStory, { faults }: Recording, rerun: Rerun): DataStory {
+  const isInjected = ({ type, event }: DataStep): boolean =>
+    type === "fault" && faults.some(({ fault, from }) => fault >= 0 && from.event === event);
+  if (!story.steps.some(isInjected) || rerun({ delayNs: 0, isFaultFree: true }) !== "same") return story;
+  return { ...story, steps: story.steps.filter((step) => !isInjected(step)) };
 }
 
 export function storyFrom(focus: Focus, finding: Finding | undefined, rerun?: Rerun): DataStory | undefined {

@@ -20,6 +20,7 @@ export interface Hold {
 export interface Change {
   readonly delayNs: number;
   readonly hold?: Hold;
+  readonly isFaultFree?: boolean;
   readonly postponed?: readonly number[];
   /** Crashes that keep all that was written. */
   readonly lossless?: readonly number[];

@@ -6,7 +6,7 @@ import type { DeploymentOptions } from "../../../scenario/services/config.ts";
 import type { TestFailure } from "../../../scenario/services/result.ts";
 import type { FaultConfig } from "../../../world/config.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
-import { advanceToEnd } from "../../../run/rerun.ts";
+import { advanceToEnd, withoutFaults } from "../../../run/rerun.ts";
 
 /** A rerun that takes this many steps more than four times the original's events is given up. */
 const EXTRA_STEPS = 100_000;
@@ -30,6 +30,7 @@ function advanced(fault: FaultConfig, node: string, atNs: number): FaultConfig {
 
 /** `check` and the end wait as long as the change delays anything, and the end `extraNs` longer. */
 function changed({ scenario, world: { schedules, postponement } }: Run, change: Change, extraNs: number): Scenario {
+  if (change.isFaultFree) return withoutFaults(scenario);
   const { positions } = schedules;
   const { world } = scenario;
   const { delayNs, hold } = change;
@@ -62,7 +63,7 @@ export function rerunOf(failure: Pick<TestFailure, "name" | "message">, original
     const needed = [...(change.postponed ?? []), ...(change.lossless ?? [])].map((fault) => positions[fault]);
     const hasFaults = needed.length === 0 || needed.some((position) => seen.includes(position as number));
     const isDecided = result.expectations.every(({ name, verdict }) => name !== failure.name || verdict === "pass");
-    if (isDecided || extraNs > 0) return hasFaults && isDecided ? "passed" : "unknown";
+    if (isDecided || extraNs > 0 || change.isFaultFree) return hasFaults && isDecided ? "passed" : "unknown";
     // A shrunk run ends just after its failure, and a test that passes may need longer. The control gets as long.
     extraNs = original.scenario.world.duration;
     return attempt(change);
