@@ -6,7 +6,6 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import type { Trace } from "../../trace/decode.ts";
 import { openTraceFile, TraceFile } from "../../trace/file.node.ts";
 import type { Args } from "../command.ts";
-import { UsageError } from "../exit.ts";
 import { onInterrupt } from "../interrupt.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
 import { checkTrace, isTraceFile } from "../load/trace-file.ts";

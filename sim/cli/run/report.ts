@@ -1,5 +1,5 @@
 /** A run's report for the terminal: the result first, then what was run, what happened when, and the figures. */
-import { byCount, countOf, describeLeftOut, formatCount, formatDuration, formatInstant, formatTimeColumn, listOf, type Moment, type MomentKind } from "../../explain/index.ts";
+import { byCount, countOf, describeLeftOut, formatCount, formatDuration, formatInstant, formatTimeColumn, listOf, type MomentKind } from "../../explain/index.ts";
 import { uncheckedText } from "../../explain/unchecked.ts";
 import { balanceText } from "../../explain/work.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
