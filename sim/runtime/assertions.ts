@@ -64,6 +64,8 @@ export type AssertionNote =
       readonly doubt?: Doubt | undefined;
       /** It got HTTP responses, and neither a server error nor a reset. */
       readonly wasServed?: boolean;
+      /** It printed the summary of a test runner. */
+      readonly hasSummary: boolean;
       readonly error?: { readonly message: string; readonly stack: string } | undefined;
     };
 

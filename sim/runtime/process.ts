@@ -173,8 +173,10 @@ export interface RequestRecord {
   readonly isAbandoned?: true;
   /** Set if its reply was sent. */
   readonly isAnswered?: true;
-  /** Of an HTTP response that reached the test. */
+  /** Set if its reply arrived, with that reply's HTTP status or the message of its error. */
+  readonly isReplyRead?: true;
   readonly status?: number;
+  readonly error?: string;
   /** The longer of these two delays. For a lost message, it lasts until the end of the run. */
   readonly delayNs?: number;
 }
@@ -239,8 +241,10 @@ export type ProcessNote = { readonly node: string } & (
     }
   /** The test stopped waiting for this process to listen. */
   | { readonly type: "unready" }
-  /** It had no open port when the run ended. */
-  | { readonly type: "notListening" }
+  /** It had no open port when the run ended. `haveAllListened`: its service's instances, when the test began. */
+  | { readonly type: "notListening"; readonly haveAllListened: boolean }
+  /** A name without a domain, which no service has, was looked up again and again. */
+  | { readonly type: "unknownHost"; readonly host: string }
   /** The test module has loaded, and exports these functions. */
   | { readonly type: "loaded"; readonly stages: readonly TestStage[] }
   | { readonly type: "passed"; readonly stage: "setup" | "check"; readonly assertions: number }

@@ -194,6 +194,8 @@ export interface DeploymentOptions {
   readonly checkFromNs: number;
   readonly durationNs: number;
   readonly timeoutNs: number;
+  /** In a control, its service's host names resolve to this instance alone. */
+  readonly onlyInstance?: string;
 }
 
 /** What the services' own source files show, without their packages. */

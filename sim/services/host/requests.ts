@@ -96,7 +96,7 @@ export class RequestWatch {
     if (!this.#services.has(to)) this.answers.onSegment(to, type, now);
     for (const transmission of this.#conversations.onDeliver({ type, from, to, segment: message })) {
       for (const request of this.#requestsOf(transmission)) request.completedNs ??= now;
-      if (!this.#services.has(to)) this.#noteStatuses(to, transmission);
+      this.#noteReplies(to, transmission);
       const watched = this.#inFlight.get(transmission);
       if (watched === undefined) continue;
       watched.request.arrivedNs = now;
@@ -110,13 +110,16 @@ export class RequestWatch {
     return status >= 400 ? status : undefined;
   }
 
-  #noteStatuses(to: string, { answered }: Transmission<string>): void {
+  #noteReplies(to: string, { answered }: Transmission<string>): void {
     for (const one of answered) {
       const request = this.#byOperation.get(one);
+      if (request !== undefined) request.isReplyRead = true;
+      if (request !== undefined && one.reply?.type === "error") request.error ??= one.reply.message;
       if (one.reply?.type !== "status") continue;
+      if (request !== undefined) request.status = one.reply.status;
+      if (this.#services.has(to)) continue;
       this.answers.onStatus(to, one.reply.status, this.#orchestrator.now);
       if (request === undefined) continue;
-      request.status = one.reply.status;
       const { operation } = request;
       this.#bestStatuses.set(operation, Math.min(one.reply.status, this.#bestStatuses.get(operation) ?? Infinity));
     }

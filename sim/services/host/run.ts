@@ -95,6 +95,9 @@ export class Member {
   }
 }
 
+/** One attempt to connect can look a name up several times. */
+const MANY_LOOKUPS = 6;
+
 export class RunningServices implements ServicesRun {
   readonly options: DeploymentOptions;
   readonly orchestrator: Orchestrator;
@@ -110,6 +113,8 @@ export class RunningServices implements ServicesRun {
   readonly #hosts = new Map<string, readonly string[]>();
   /** The test's machines, as they boot. */
   readonly #clients = new Set<string>();
+  readonly #firstListeners = new Set<string>();
+  readonly #failedLookups = new Map<string, number>();
 
   /** Set if the jobs that need only servers have already run. */
   jobResult: JobResult | undefined;
@@ -129,7 +134,8 @@ export class RunningServices implements ServicesRun {
     this.states = new ReportedStates(orchestrator, options.deployment);
     for (const service of options.deployment.services) {
       for (const name of service.instances) this.members.set(name, new Member(service, orchestrator.isAway(name)));
-      for (const host of [service.name, ...service.hosts]) this.#hosts.set(host.toLowerCase(), service.instances);
+      const only = service.instances.filter((one) => one === options.onlyInstance);
+      for (const host of [service.name, ...service.hosts]) this.pointHost(host, only[0] ? only : service.instances);
     }
     orchestrator.onEnd(() => this.#noteClosedPorts());
     orchestrator.onEnd(() => this.members.forEach(({ process }) => process?.onRunEnd?.()));
@@ -213,8 +219,18 @@ export class RunningServices implements ServicesRun {
   }
 
   #noteClosedPorts(): void {
-    for (const [node, { process }] of this.members)
-      if (process?.isListening !== true) this.orchestrator.note({ type: "notListening", node });
+    for (const [node, { process, service }] of this.members) {
+      const haveAllListened = service.instances.every((one) => this.#firstListeners.has(one));
+      if (process?.isListening !== true) this.orchestrator.note({ type: "notListening", node, haveAllListened });
+    }
+  }
+
+  /** A name with a domain is outside the system, such as that of a service for telemetry. */
+  #onFailedLookup(host: string): void {
+    if (!/^[a-z][\w-]*$/.test(host) || host === "localhost" || this.hasMachine(host) || this.isStarting) return;
+    const count = (this.#failedLookups.get(host) ?? 0) + 1;
+    this.#failedLookups.set(host, count);
+    if (count === MANY_LOOKUPS) this.orchestrator.note({ type: "unknownHost", node: "", host });
   }
 
   #noteUnfinishedJobs(): void {
@@ -235,6 +251,7 @@ export class RunningServices implements ServicesRun {
   resolve(host: string): readonly string[] {
     this.jobSetUp?.hosts.add(host.toLowerCase());
     const instances = this.#hosts.get(host.toLowerCase().replace(/\.$/, "")) ?? [];
+    if (instances.length === 0 && !this.#hosts.has(host.toLowerCase())) this.#onFailedLookup(host.toLowerCase());
     const running = instances.filter((name) => this.orchestrator.isUp(name));
     return running.length > 0 ? running : instances;
   }
@@ -255,6 +272,7 @@ export class RunningServices implements ServicesRun {
 
   /** Called when the test stops waiting for the services, or when the run ends before that. */
   noteUnready(): void {
+    for (const [node, { process }] of this.members) if (process?.isListening) this.#firstListeners.add(node);
     for (const [node, { isAwaited }] of this.members) if (isAwaited) this.orchestrator.note({ type: "unready", node });
   }
 

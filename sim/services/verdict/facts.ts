@@ -1,5 +1,5 @@
 /** What a run of services has shown. Every part of its verdict reads this record, and none starts another run. */
-import type { UserError } from "../../runtime/process.ts";
+import type { RequestRecord, UserError } from "../../runtime/process.ts";
 import { FINAL } from "../../runtime/program.ts";
 import type { FaultResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -9,9 +9,10 @@ import type { TimedNote } from "../../world/node/supervisor.ts";
 import { LogLines } from "../cause/reruns/log-lines.ts";
 import { Lifetimes } from "./lifetimes.ts";
 import { programErrorsOf } from "./program-errors.ts";
-import { TestCalls, type Call, type Span } from "./test-calls.ts";
+import { RECOVERY_NS, TestCalls, type Call, type Span } from "./test-calls.ts";
 import { failsRun } from "./test-commands.ts";
 import { Traffic } from "./traffic.ts";
+import { WAIT } from "./waits.ts";
 
 export type NoteOf<Type extends TimedNote["type"]> = Extract<TimedNote, { readonly type: Type }>;
 export type Failed = NoteOf<"failed">;
@@ -29,11 +30,14 @@ export class ServicesFacts {
   readonly traffic: Traffic;
   notes: readonly TimedNote[] = [];
   faults: readonly FaultResult[] = [];
+  requests: readonly RequestRecord[] = [];
   calls = new TestCalls([], [], []);
   errors: readonly ProgramErrorResult[] = [];
   isComplete = false;
   /** Whether a program has logged that a certificate or a token is not valid yet. */
   hasLoggedFutureDate = false;
+  /** The logged lines that match `MISCONFIGURED`. */
+  readonly complaints: { readonly node: string; readonly atNs: number; readonly text: string }[] = [];
 
   constructor(scenario: Scenario, explains: boolean) {
     this.scenario = scenario;
@@ -56,6 +60,7 @@ export class ServicesFacts {
         : { ...call, untilNs: atNs, outcome, error, ignoredStatus, hasReturnedFalse, doubt };
     });
     this.calls = new TestCalls(calls, faults, this.lifetimes.downtimes, this.waitsForRecovery);
+    this.requests = this.notesOf("requests")[0]?.requests ?? [];
     this.faults = faults;
     this.isComplete = isComplete;
     this.errors = programErrorsOf(this);
@@ -79,6 +84,17 @@ export class ServicesFacts {
 
   get waitsForRecovery(): boolean {
     return this.scenario.deployment?.recoversWithinNs !== undefined;
+  }
+
+  /** Its instances elect a leader, so they may rightly differ in what they serve and whom they talk to. */
+  get isCluster(): boolean {
+    return this.hasOperations || this.scenario.deployment?.cluster?.hasLeader === true;
+  }
+
+  /** When the parts that no call depends on should also have recovered. */
+  get settledNs(): number {
+    const allowedNs = Math.min(this.scenario.deployment?.recoversWithinNs ?? 0, WAIT.hopelessNs / 2);
+    return this.calls.firstFaultNs === Infinity ? 0 : this.calls.lastFaultEndNs + Math.max(RECOVERY_NS, allowedNs);
   }
 
   get failures(): Failed[] {

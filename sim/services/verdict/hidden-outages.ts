@@ -1,51 +1,38 @@
 /** Parts of a system that are out of service while the test's calls succeed. Each of these qualifies a pass. */
 import { countOf, formatDuration, formatInstant, listOf } from "../../explain/index.ts";
-import type { RequestRecord } from "../../runtime/process.ts";
 import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
 import type { ServicesFacts } from "./facts.ts";
 import type { Link } from "./traffic.ts";
 import { hangsAfterNs, WAIT } from "./waits.ts";
+import { mayFollow } from "./failing-requests.ts";
+import { summaryOf } from "./error-summary.ts";
+import { MIN_FAILURES } from "./test-calls.ts";
 
-/** Fewer errors can all belong to one slow recovery. */
-const MIN_ERRORS = 3;
+/** Failures that leave no request on the network, such as a connection to `localhost` in place of a service. */
+export const MISCONFIGURED =
+  /connection refused|ECONNREFUSED|authentication failed|no such (table|column)|(database|role) "\S+" does not exist|read-only file system|too many (open files|clients)/i;
 
-/** By service, not by instance: a former leader may rightly refuse what it once served. */
-function byEndpoint(run: ServicesFacts): Map<string, RequestRecord[]> {
-  const groups = new Map<string, RequestRecord[]>();
-  for (const request of run.notesOf("requests")[0]?.requests ?? []) {
-    if (request.status === undefined) continue;
-    const key = `\`${request.statements[0]}\` on ${run.serviceOf(request.to)?.name}`;
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)?.push(request);
-  }
-  return groups;
-}
-
-/** One successful call is a recovery, so reads or a health check can hide that writes still fail. */
-export function failingEndpoints(run: ServicesFacts): UncheckedHarm[] {
-  const { calls } = run;
-  if (run.hasOperations || calls.firstFaultNs === Infinity) return [];
-  // A circuit breaker may rightly stay open for a while.
-  const limitNs = calls.lastFaultEndNs + Math.min(run.scenario.deployment?.recoversWithinNs ?? 0, WAIT.hopelessNs);
-  for (const [endpoint, requests] of byEndpoint(run)) {
-    const isServed = ({ status = 0 }: RequestRecord): boolean => status < 500;
-    const errors = requests.slice(requests.findLastIndex(isServed) + 1);
-    const late = errors.filter(({ sentNs }) => sentNs >= calls.lastFaultEndNs);
-    // A request from just before the first fault may have met it.
-    const early = requests.filter(({ sentNs }) => sentNs < calls.firstFaultNs - WAIT.hangNs);
-    if (late.length < MIN_ERRORS || errors.length === requests.length || !early.every(isServed)) continue;
-    const [first, last] = [errors[0], errors.at(-1)] as [RequestRecord, RequestRecord];
-    if (last.sentNs < limitNs || !calls.isCalmAt(last.sentNs)) continue;
-    const isBetween = (ns: number): boolean => (late[0] as RequestRecord).sentNs <= ns && ns < last.sentNs;
-    if (!calls.all.some(({ outcome, fromNs }) => outcome === "ok" && isBetween(fromNs))) continue;
-    const count = `all ${countOf(errors.length, "request")} since ${formatInstant(first.sentNs)}`;
-    return [{ name: "endpoints", text: `${endpoint} returned errors such as ${last.status} to ${count}` }];
-  }
-  return [];
+/** Only if they go on to the end of the workload. */
+export function loggedOutages(run: ServicesFacts): UncheckedHarm[] {
+  const { complaints, calls, serviceOf, settledNs } = run;
+  const lastNs = Math.max(settledNs, (calls.all.at(-1)?.fromNs ?? run.lifetimes.nowNs) - WAIT.hangNs);
+  const own = complaints.filter(({ node, atNs }) => serviceOf(node) && atNs >= settledNs && calls.isCalmAt(atNs));
+  const last = own.at(-1);
+  const times = new Set(
+    own.filter(({ node }) => node === last?.node).map(({ atNs }) => Math.floor(atNs / WAIT.longNs)),
+  );
+  // A standby, or an instance that may not restart, explains refusals.
+  const isOtherDown = run
+    .notesOf("notListening")
+    .some(({ node }) => run.traffic.links.some((one) => one.to === node && one.openedNs !== Infinity));
+  if (last === undefined || last.atNs < lastNs || times.size < WAIT.calls || isOtherDown) return [];
+  const line = summaryOf({ message: last.text.trim(), stack: "" });
+  return [{ name: "connections", text: `${last.node} kept logging \`${line}\` while no fault was active` }];
 }
 
 /** A wrong port, behind a fallback or an ignored error. Peers of one service may probe ports that are rarely open. */
-function unreachedServices({ traffic: { links }, serviceOf, calls }: ServicesFacts): UncheckedHarm[] {
+function unreachedServices(run: ServicesFacts): UncheckedHarm[] {
+  const [{ serviceOf, calls }, { links }] = [run, run.traffic];
   for (const { from, to, refusalsNs } of links) {
     const [client, server] = [serviceOf(from), serviceOf(to)];
     if (client === undefined || server === undefined || client === server) continue;
@@ -53,6 +40,36 @@ function unreachedServices({ traffic: { links }, serviceOf, calls }: ServicesFac
     const isSame = (one: Link): boolean => serviceOf(one.from) === client && serviceOf(one.to) === server;
     if (!links.some((one) => isSame(one) && one.acceptedNs !== undefined))
       return [{ name: "connections", text: `${server.name} refused every connection from ${client.name}` }];
+    const [firstNs = 0, lastNs = 0] = [refusalsNs[0], refusalsNs.at(-1)];
+    const isBack = (one: Link): boolean => serviceOf(one.from) === server && serviceOf(one.to) === client;
+    const hasReplied = links.some(
+      (one) => (isBack(one) && one.lastNs > firstNs) || (isSame(one) && (one.acceptedNs ?? 0) > firstNs),
+    );
+    // A closed port has its own report.
+    const isClosed = run.notesOf("notListening").some(({ node }) => node === to);
+    if (hasReplied || isClosed || run.isCluster || lastNs < run.settledNs) continue;
+    const text = `${server.name} has refused every connection from ${client.name} since ${formatInstant(firstNs)}`;
+    return [{ name: "connections", text }];
+  }
+  return [];
+}
+
+/** A service that hangs, behind its client's timeout. A notification or a long poll may have no reply in any case. */
+function silentServices(run: ServicesFacts): UncheckedHarm[] {
+  const { requests, serviceOf, traffic, calls, lifetimes } = run;
+  const open = requests.filter(
+    (one) => !one.isAnswered && serviceOf(one.from) && one.sentNs < lifetimes.nowNs - WAIT.hangNs,
+  );
+  for (const node of new Set(open.map(({ to }) => to))) {
+    const lastNs = Math.max(0, ...traffic.links.flatMap((one) => (one.from === node ? one.lastNs : [])));
+    const served = new Set(requests.flatMap((one) => (one.to === node && one.isAnswered ? one.statements : [])));
+    const own = open.filter(
+      ({ to, sentNs, statements }) => to === node && sentNs > lastNs && served.has(statements[0] ?? ""),
+    );
+    const late = own.filter(({ sentNs }) => sentNs >= run.settledNs && calls.isCalmAt(sentNs));
+    if (late.length < MIN_FAILURES || serviceOf(node)?.instances.length !== 1) continue;
+    const text = `${node} has responded to none of its ${countOf(own.length, "request")} since ${formatInstant(own[0]?.sentNs ?? 0)}`;
+    return [{ name: "connections", text }];
   }
   return [];
 }
@@ -66,15 +83,24 @@ function unusedSinceRestart({ scenario, traffic: { links }, lifetimes }: Service
   });
 }
 
-/** A standby may listen only once it leads, so one listening instance is enough. */
-function stuckRestarts(run: ServicesFacts): UncheckedHarm[] {
-  const closed = run.notesOf("notListening");
+/** A standby may listen only once it leads, so then one listening instance is enough. */
+function closedInstances(run: ServicesFacts): UncheckedHarm[] {
+  const [{ traffic, lifetimes }, closed] = [run, run.notesOf("notListening")];
   const startupNs = run.notesOf("passed").find(({ stage }) => stage === "setup")?.atNs ?? 0;
-  for (const { node, bootNs } of unusedSinceRestart(run)) {
-    if (!run.serviceOf(node)?.instances.every((one) => closed.some((note) => note.node === one))) continue;
-    const endNs = closed[0]?.atNs ?? 0;
-    if (endNs - Math.max(bootNs, run.calls.lastFaultEndNs) <= hangsAfterNs(startupNs)) continue;
-    const text = `${node} was still not listening ${formatDuration(endNs - bootNs)} after its restart`;
+  for (const { node, atNs, haveAllListened } of closed) {
+    const [instances, bootNs] = [
+      run.serviceOf(node)?.instances ?? [],
+      lifetimes.upSinceNs(traffic.names.indexOf(node)),
+    ];
+    if (atNs - Math.max(bootNs, run.calls.lastFaultEndNs) <= hangsAfterNs(startupNs)) continue;
+    const isStuck = instances.every((one) => closed.some((note) => note.node === one))
+      ? unusedSinceRestart(run).some((one) => one.node === node)
+      : !run.isCluster && !mayFollow(node, run);
+    if (!isStuck && (run.isCluster || !haveAllListened)) continue;
+    const text =
+      bootNs > startupNs
+        ? `${node} was still not listening ${formatDuration(atNs - bootNs)} after its restart`
+        : `${node} was running but not listening when the run ended`;
     return [{ name: "listening", text }];
   }
   return [];
@@ -82,7 +108,8 @@ function stuckRestarts(run: ServicesFacts): UncheckedHarm[] {
 
 export const hiddenOutages = (run: ServicesFacts): UncheckedHarm[] => [
   ...unreachedServices(run),
-  ...stuckRestarts(run),
+  ...silentServices(run),
+  ...closedInstances(run),
 ];
 
 /** Clients keep their connections to the other instances. A sound instance looks the same, so this is only a note. */

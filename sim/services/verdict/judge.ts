@@ -8,7 +8,7 @@ import type { Run, RunOptions } from "../../run/run.ts";
 import type { Judge, Judgement, RunFacts, Verdicts } from "../../run/subject.ts";
 import type { Aftermath } from "../../run/unchecked.ts";
 import { verdictOf } from "../../scenario/outcome/expectations.ts";
-import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult, RunResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { realInstances } from "../../scenario/services/config.ts";
 import { plainText } from "../../scenario/services/describe.ts";
@@ -25,7 +25,7 @@ import { MAX_LINE_LENGTH, placeIn, summaryOf } from "./error-summary.ts";
 import { ServicesFacts } from "./facts.ts";
 import { FinalReads } from "./final-reads.ts";
 import { hangOf } from "./hang.ts";
-import { untestedRestarts } from "./hidden-outages.ts";
+import { MISCONFIGURED, untestedRestarts } from "./hidden-outages.ts";
 import { withLossCount } from "./lost-data.ts";
 import { harmToServices } from "./oversights.ts";
 import { defectsIn } from "./program-errors.ts";
@@ -35,6 +35,7 @@ import { statementsOf } from "./statements.ts";
 import { commonErrors } from "./test-calls.ts";
 import { judgeServices } from "./test.ts";
 import { warningsOf, FUTURE_DATE } from "./warnings.ts";
+import { abandonedServices, brokenSpares } from "./idle-parts.ts";
 
 /** Whether nothing that happens after the test's `check` has passed can change the verdict or the coverage. */
 export function checksOnlyTest({ expect, sometimes = [], stop, monitoring, world }: Scenario): boolean {
@@ -59,38 +60,42 @@ export class ServicesJudge implements Judge, TraceSink {
   readonly tracer: DataRecorder | undefined;
   readonly #run: Run;
   readonly #faults: FaultLog;
-  readonly #facts: ServicesFacts;
+  readonly facts: ServicesFacts;
   readonly #isSearching: boolean;
   readonly #endsAfterReads: boolean;
   readonly #finalReads: FinalReads | undefined;
   readonly #cluster: ClusterRecorder | undefined;
   readonly #overtime: RecoveryOvertime | undefined;
+  readonly #options: RunOptions;
+  /** The harm that controls have found. */
+  readonly #idle: UncheckedHarm[] = [];
   #nowNs = 0;
 
   constructor(run: Run, { explains = false, ...options }: RunOptions, faults: FaultLog) {
     const { scenario } = run;
     const names = { nodes: scenario.world.nodes, clients: outsiders(scenario.world) };
-    [this.#run, this.#faults, this.#facts] = [run, faults, new ServicesFacts(scenario, explains)];
+    [this.#run, this.#faults, this.facts] = [run, faults, new ServicesFacts(scenario, explains)];
     this.#isSearching = options.isSearching === true && checksOnlyTest(scenario);
     this.#endsAfterReads = options.isSearching === true && options.lean === true && checksOnlyHistory(scenario);
+    this.#options = options;
     this.voters = scenario.deployment?.cluster?.instances;
     if (explains) this.tracer = new DataRecorder(names);
     if ((!options.lean || options.keepsAccount) && mayHaveAccount(scenario))
       this.#cluster = new ClusterRecorder(names, scenario.world.workload.clients);
-    if (this.#facts.hasOperations) this.#finalReads = new FinalReads(scenario);
-    if (this.#facts.waitsForRecovery) this.#overtime = new RecoveryOvertime(this.#facts, faults, options.addsCalls);
+    if (this.facts.hasOperations) this.#finalReads = new FinalReads(scenario);
+    if (this.facts.waitsForRecovery) this.#overtime = new RecoveryOvertime(this.facts, faults, options.addsCalls);
   }
 
   start(): void {
     const { world } = this.#run;
-    this.#facts.notes = world.supervisor.notes;
+    this.facts.notes = world.supervisor.notes;
     world.supervisor.isSearching = this.#isSearching;
     if (this.#endsAfterReads) world.supervisor.hasFinalReads = () => this.#finalReads?.isComplete === true;
     this.#overtime?.attach(world);
   }
 
   event(event: TraceEvent): void {
-    const { logs, notes, lifetimes, traffic } = this.#facts;
+    const { logs, notes, lifetimes, traffic } = this.facts;
     if (event.time > this.#nowNs) logs.keepBefore(notes);
     this.#nowNs = event.time;
     lifetimes.event(event);
@@ -102,13 +107,15 @@ export class ServicesJudge implements Judge, TraceSink {
 
   annotation(annotation: Annotation): void {
     if (annotation.type !== "log" || annotation.level === SOMETIMES) return;
-    const node = this.#facts.traffic.names[annotation.node] as string;
-    this.#facts.hasLoggedFutureDate ||= FUTURE_DATE.test(annotation.text);
-    this.#facts.logs.add({ node, atNs: this.#nowNs, text: plainText(annotation.text.slice(0, MAX_LINE_LENGTH)) });
+    const node = this.facts.traffic.names[annotation.node] as string;
+    this.facts.hasLoggedFutureDate ||= FUTURE_DATE.test(annotation.text);
+    const line = { node, atNs: this.#nowNs, text: plainText(annotation.text.slice(0, MAX_LINE_LENGTH)) };
+    this.facts.logs.add(line);
+    if (!this.facts.isCluster && MISCONFIGURED.test(line.text)) this.facts.complaints.push(line);
   }
 
   finish(isComplete: boolean): MetricValues {
-    const [facts, faults] = [this.#facts, this.#faults.results()];
+    const [facts, faults] = [this.facts, this.#faults.results()];
     facts.finish(faults, isComplete, this.#overtime?.added[0]?.fromNs);
     facts.logs.keepBefore(facts.notes);
     const crashes = facts.exits.filter(({ isCrash }) => isCrash);
@@ -118,19 +125,28 @@ export class ServicesJudge implements Judge, TraceSink {
   judge({ own, facts: { metrics }, tallies, operations }: RunFacts): Judgement {
     const { model, expect } = this.#run.scenario;
     const data = { model, operations, writesLost: metrics["writes.lost"], settledNs: this.#faults.lastEndNs };
-    const all = judgeServices(this.#facts, withLossCount(own, data), metrics);
+    const all = judgeServices(this.facts, withLossCount(own, data), metrics);
     const judged = expect.map((one, index) => [one, own[index] as ExpectationResult] as const);
     const unanswered = this.#finalReads && verdictOf(all) === "pass" && judgeAnswers(metrics, tallies, judged, true);
-    const recovery = this.#overtime && judgeRecovery(this.#facts, this.#overtime);
+    const recovery = this.#overtime && judgeRecovery(this.facts, this.#overtime);
     const expectations = [...all, ...(unanswered ? [unanswered] : []), ...(recovery?.expectations ?? [])];
     return { expectations, notAsked: recovery?.notAsked ?? [] };
   }
 
+  control(given: Judgement): Judgement {
+    const [run, { facts }, { lean, findsHarm }] = [this.#run, this, this.#options];
+    const judgement = withControls(given, run, facts);
+    if (verdictOf(judgement.expectations) !== "pass" || !facts.isComplete || facts.isCluster) return judgement;
+    if (!lean || findsHarm) this.#idle.push(...abandonedServices(run, facts));
+    // Most runs leave some instance unused, and a hunt reaches it with other seeds.
+    if (!lean && run.scenario.experiment === undefined) this.#idle.push(...brokenSpares(run, facts));
+    return judgement;
+  }
+
   readonly convergence = () => this.#finalReads?.verdict();
-  readonly control = (judgement: Judgement) => withControls(judgement, this.#run, this.#facts);
-  readonly warnings = () => warningsOf(this.#facts).map(({ text }) => text);
-  readonly harm = (aftermath: Aftermath) => harmToServices(this.#facts, aftermath);
-  readonly explain = (all: RunResult) => (this.tracer ? withCauses(all, this.#run, this.tracer, this.#facts) : all);
+  readonly warnings = () => warningsOf(this.facts).map(({ text }) => text);
+  readonly harm = (aftermath: Aftermath) => harmToServices(this.facts, aftermath, this.#idle);
+  readonly explain = (all: RunResult) => (this.tracer ? withCauses(all, this.#run, this.tracer, this.facts) : all);
 
   report(verdicts: Verdicts): Partial<RunResult> {
     const [{ delayNs }, recoveryCalls] = [this.#run.world.postponement, this.#overtime?.added.length];
@@ -138,8 +154,8 @@ export class ServicesJudge implements Judge, TraceSink {
     const what = `the workload, the faults and the end of the run were postponed by ${formatDuration(delayNs)}`;
     const notes = [
       ...(delayNs > 0 ? [`${what}, to wait for startup and ${cause}`] : []),
-      ...polledLeader(this.#facts),
-      ...untestedRestarts(this.#facts),
+      ...polledLeader(this.facts),
+      ...untestedRestarts(this.facts),
     ];
     return {
       ...(notes.length > 0 && { notes }),
@@ -149,7 +165,7 @@ export class ServicesJudge implements Judge, TraceSink {
   }
 
   #result(verdicts: Verdicts, delayNs: number): ServicesResult {
-    const facts = this.#facts;
+    const facts = this.facts;
     const { scenario, notes, calls, traffic, failedRestarts, errors } = facts;
     const account = this.#cluster && clusterAccount(this.#cluster, facts, verdicts);
     const [last, programs] = [facts.checks.at(-1), realInstances(scenario.deployment)];
@@ -179,7 +195,7 @@ export class ServicesJudge implements Judge, TraceSink {
       caught: [...new Set(facts.caught.map(({ stack }) => placeIn(stack) ?? "an unknown place"))],
       faultFreeCalls: calls.faultFree.length - calls.faultFreeFailures.length,
       faultsDuringCalls: calls.faultsDuringCalls,
-      statements: statementsOf(facts.notesOf("requests")[0]?.requests ?? [], scenario, delayNs),
+      statements: statementsOf(facts.requests, scenario, delayNs),
     };
   }
 }

@@ -8,11 +8,12 @@ import { DEFECTS } from "../../scenario/services/config.ts";
 import { unsettledClusters } from "../state/settling.ts";
 import { doubtfulSuccesses } from "./doubts.ts";
 import type { ServicesFacts } from "./facts.ts";
-import { failingEndpoints, hiddenOutages } from "./hidden-outages.ts";
+import { hiddenOutages, loggedOutages } from "./hidden-outages.ts";
 import { uncheckedDefects } from "./program-errors.ts";
 import { exitsDuringTest } from "./quiet-exits.ts";
 import type { Call, StuckInstance } from "./test-calls.ts";
 import { untestedIn } from "./untested.ts";
+import { failingEndpoints, failingInstances } from "./failing-requests.ts";
 
 const MOST = 0.5;
 
@@ -86,9 +87,12 @@ function crashes({ exits, calls, failedRestarts }: ServicesFacts): UncheckedHarm
   return named("process.crashes", calm.length > 0 && `${names(calm)} crashed ${times} while no fault was active`);
 }
 
-export function harmToServices(test: ServicesFacts, run: Aftermath): UncheckedHarm[] {
+export function harmToServices(test: ServicesFacts, run: Aftermath, idle: readonly UncheckedHarm[]): UncheckedHarm[] {
   const isCovered = expects(run, "availability", "operations.fail", "unavailable.total");
-  const hidden = [...hiddenOutages(test), ...(doubtfulSuccesses(test).length > 0 ? [] : failingEndpoints(test))];
+  const endpoints = doubtfulSuccesses(test).length > 0 ? [] : failingEndpoints(test);
+  const seen = [...hiddenOutages(test), ...endpoints, ...failingInstances(test)];
+  // These are often only further signs of the same outage.
+  const hidden = seen.length > 0 ? seen : [...idle, ...loggedOutages(test)].slice(0, 1);
   const failed = [...hidden, ...failedCalls(test)].filter(({ name }) => !isCovered && !expects(run, name));
   const defects = expects(run, DEFECTS) ? [] : uncheckedDefects(test.errors);
   const crashed = expects(run, "process.crashes") ? [] : [...crashes(test), ...exitsDuringTest(test)];

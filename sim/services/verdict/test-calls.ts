@@ -40,9 +40,9 @@ export interface Stall {
 }
 
 /** A fault also explains the failures in this time after it. */
-const RECOVERY_NS = seconds(2);
+export const RECOVERY_NS = seconds(2);
 /** Fewer failures between two faults can all belong to one slow recovery. */
-const MIN_FAILURES = 3;
+export const MIN_FAILURES = 3;
 
 /** One instance of a cluster can take many seconds to rejoin, while the others serve. */
 const STUCK_NS = 2 * WAIT.hopelessNs;

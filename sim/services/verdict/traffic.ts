@@ -14,8 +14,8 @@ export interface Link {
   lastNs: number;
   /** When `to` last accepted a connection. */
   acceptedNs?: number;
-  /** When it refused one, before it had accepted any. */
-  readonly refusalsNs: number[];
+  /** When it refused one, since it last accepted one. */
+  refusalsNs: number[];
 }
 
 export interface Segment {
@@ -64,8 +64,8 @@ export class Traffic {
   #onControl({ name, node, peer, time }: TraceEvent): void {
     const link = this.#links.get(peer * this.names.length + node);
     if (link === undefined || link.openedNs === Infinity) return;
-    if (name === "SYN-ACK") link.acceptedNs = time;
-    if (name === "RST" && link.acceptedNs === undefined) link.refusalsNs.push(time);
+    if (name === "SYN-ACK") [link.acceptedNs, link.refusalsNs] = [time, []];
+    if (name === "RST") link.refusalsNs.push(time);
   }
 
   /** Whether it connected to others, and nothing tried to connect to it. */

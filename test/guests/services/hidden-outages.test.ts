@@ -4,6 +4,7 @@ import { run } from "../../../sim/run/run.ts";
 import { folders } from "../async/support.ts";
 import { project } from "./support.ts";
 
+const RESTARTED = `const isBroken = BUG && fs.existsSync("lock"); fs.writeFileSync("lock", "");`;
 const programs = {
   db: `serve(() => {});`,
   breaker: `let isOpen = false;
@@ -23,6 +24,24 @@ const programs = {
       await gate;
       try { await call("db"); } catch (error) { gate = sleep(4000); throw error; }
     });`,
+  strict: `serve((url) => assert(url === "/"));`,
+  path: `serve(() => call(BUG ? "db/typo" : "db").catch(() => {}));`,
+  host: `serve(() => call(BUG ? "database" : "db").catch(() => {}));`,
+  local: `serve(() => call(BUG ? "localhost:81" : "db").catch((error) => console.log(error.cause.code)));`,
+  fallback: `let isUp = true; serve(async () => { if (isUp || !BUG) isUp = await call("db").catch(() => false); });`,
+  lenient: `serve(() => void call("db").catch(() => {}));`,
+  finite: `let left = 5; serve(() => left-- > 0 && call("db"));`,
+  proxy: `serve((url) => call("db" + url));`,
+  balancer: `serve(() => call("db-2").catch(() => {}).then(() => call("db-1")));`,
+  dirty: `${RESTARTED} serve(() => assert(!isBroken));`,
+  hung: `${RESTARTED} serve(() => isBroken && sleep(1e6));`,
+  moved: `${RESTARTED} serve(() => {}, isBroken ? 81 : 80);`,
+  negative: `export const client = async () => assert.equal((await fetch("http://api/typo")).status, 500);`,
+  sticky: `import dns from "node:dns/promises";
+    export async function client() {
+      const all = await dns.lookup("api", { all: true });
+      assert(await call(all.map((one) => one.address).sort()[0]));
+    }`,
   failover: `export const client = async ({ iteration }) => assert(await call(iteration ? "api-2" : "api-1"));`,
   test: `export const client = async ({ iteration }) => assert(await call(iteration % 3 ? "api/read" : "api/write"));`,
 };
@@ -34,10 +53,10 @@ const { simulate, parse } = project(
     "common.mjs": `import http from "node:http";
       export const { BUG } = process.env;
       export const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
-      export const serve = (handle) => http.createServer(async ({ url }, response) => {
+      export const serve = (handle, port = 80) => http.createServer(async ({ url }, response) => {
         try { await handle(url); } catch { response.statusCode = 500; }
         response.end();
-      }).listen(80);
+      }).listen(port);
       export async function call(place) {
         const response = await fetch("http://" + place, { signal: AbortSignal.timeout(500) });
         await response.text();
@@ -62,6 +81,47 @@ test.each([
   expect(resultWith({ BUG: "1" }).unchecked?.[0]?.text).toMatch(text);
   const { verdict, unchecked, warnings } = resultWith({ BUG: "" });
   expect({ verdict, unchecked, warnings }).toEqual({ verdict: "pass" });
+});
+
+/** What qualifies the pass of services that are given as `program` or `program*count`. */
+function remarksOn(given: { [name: string]: string }, more: object, BUG = ""): string[] {
+  const entries = Object.entries(given).map(([name, text]) => {
+    const [program, count] = text.split("*");
+    return [name, { run: `${program}.mjs`, env: { BUG }, ...(count && { count: Number(count) }) }];
+  });
+  const {
+    verdict,
+    unchecked = [],
+    warnings = [],
+  } = simulate({ ...base, ...more, services: Object.fromEntries(entries) });
+  expect(verdict).toBe("pass");
+  return [...unchecked.map(({ text }) => text), ...warnings];
+}
+
+test.each([
+  ["path", "strict", {}, /^`GET \/typo` on db returned errors such as 500 to all \d+ requests from api/],
+  ["host", "db", {}, /^lookups of the host `database` kept failing/],
+  ["local", "db", {}, /^api kept logging `ECONNREFUSED`/],
+  ["fallback", "db", kill("db"), /^api has sent nothing to db since 1\.\d+s/],
+  ["lenient", "dirty", kill("db"), /^`GET \/` on db returned errors such as 500 .* from api since 2/],
+  ["lenient", "hung", kill("db"), /^db has responded to none of its \d+ requests/],
+  ["lenient", "moved", kill("db"), /^db has refused every connection from api since 1/],
+  ["balancer", "dirty*2", kill("db-2"), /^db-2 returned 500 to its last requests/],
+  ["balancer", "lock*2", kill("db-2"), /^db-2 was still not listening 10s after its restart/],
+])("the api %s hides an outage of the db %s only from the test", (api, db, faults, text) => {
+  expect(remarksOn({ db, api }, faults, "1")[0]).toMatch(text);
+  expect(remarksOn({ db, api }, faults)).toEqual([]);
+});
+
+test("a rerun tests the instance that no client reached", () => {
+  const more = { faults: [...kill("api-2").faults, { at: "1s", for: "10ms", pause: "api-1" }], test: "sticky.mjs" };
+  expect(remarksOn({ api: "dirty*2" }, more, "1")).toEqual([expect.stringMatching(/^nothing connected to api-2/)]);
+  expect(remarksOn({ api: "dirty*2" }, more)).toEqual([]);
+});
+
+test("neither work that has run out nor an error that the test asked for is an outage", () => {
+  expect(remarksOn({ db: "db", api: "finite" }, kill("db"))).toEqual([]);
+  expect(remarksOn({ db: "strict", api: "proxy" }, { test: "negative.mjs" })).toEqual([]);
 });
 
 test("an endpoint may fail for a few seconds if `recovers` allows that", () => {

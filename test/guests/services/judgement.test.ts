@@ -14,8 +14,10 @@ import { project } from "./support.ts";
 
 const folder = folders()({
   "api.cjs": `const fs = require("fs");
+    let saves = 0;
     require("http").createServer(({ url }, response) => {
       if (url === "/save") fs.writeFileSync("note", "saved");
+      response.setHeader("saves", (saves += Number(url === "/save")));
       if (url === "/broken") response.statusCode = 500;
       response.end(fs.existsSync("note") ? fs.readFileSync("note") : "missing");
     }).listen(80);`,
@@ -25,6 +27,10 @@ const folder = folders()({
     export const check = () => JSON.parse("{");`,
   "broken.mjs": `export { client } from "./note.mjs";
     export const check = async () => (await fetch("http://api/broken")).ok;`,
+  "wrong.mjs": `export { client } from "./note.mjs";
+    export const check = async () => (await (await fetch("http://api/")).text()) === "other";`,
+  "count.mjs": `export { client } from "./note.mjs";
+    export const check = async () => (await fetch("http://api/")).headers.get("saves") === "1";`,
   "token.mjs": `export const check = () => { throw new Error("certificate is not yet valid"); };`,
 });
 const { simulate, parse } = project(folder);
@@ -49,6 +55,9 @@ test.each([
   ["AssertionError: not yet\n1 passed in 0.1s", "passed"],
   ["ok 1 adds\nnot ok 2 sums", "failed"],
   ["not ok 2 sums # todo", undefined],
+  ["check.sh: 3: jq: not found\ndone", "failed"],
+  ["FAIL: 2 orders are missing", "failed"],
+  ["order 3: not found", undefined],
   ["120 requests in 2.5s", undefined],
 ])("the summary of %j is %s", (output, type) => {
   const summary = summaryIn(output.split("\n"));
@@ -111,4 +120,14 @@ test("requests that only preceded a failure are not its cause", () => {
   expect([report({ test: "typo.mjs" }), down, broken].filter((text) => text.includes("GET /save"))).toEqual([]);
   expect(down).toContain("Down at the failure:\n  api, since 2s");
   expect(broken).toContain("GET /broken");
+});
+
+test("a fault is in the cause only if the failure needs it", () => {
+  const hasFault = (test: string) => {
+    const { result } = run(parse({ ...base, test, faults: [{ at: "2s", for: "1s", kill: "api" }] }), {
+      explains: true,
+    });
+    return result.services!.failures[0]!.story!.steps.some(({ type }) => type === "fault");
+  };
+  expect([hasFault("wrong.mjs"), hasFault("count.mjs")]).toEqual([false, true]);
 });

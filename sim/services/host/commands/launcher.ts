@@ -6,6 +6,7 @@ import { TestMachine } from "./machine.ts";
 import { commandText, outcomeOf, type Outcome } from "./outcome.ts";
 import type { CommandRequest, Ending, TestSite } from "./running-command.ts";
 import { TEST_DIR } from "./shared-folder.ts";
+import { summaryIn } from "./summary.ts";
 
 export interface CommandStart {
   readonly stage: Extract<AssertionNote, { readonly type: "commandEnded" }>["stage"];
@@ -61,7 +62,8 @@ export class Launcher {
       const rejection = stage === "check" ? answers.rejectionSince(node, startedNs) : undefined;
       const outcome = outcomeOf(command, ending, doubt ?? rejection);
       const facts = { stage, command: commandText(command), startedNs, iteration, operations, wasServed, ...outcome };
-      if (ending.exit !== undefined) orchestrator.note({ type: "commandEnded", node, ...facts });
+      const hasSummary = summaryIn(ending.output) === "passed";
+      if (ending.exit !== undefined) orchestrator.note({ type: "commandEnded", node, hasSummary, ...facts });
       onEnd(outcome, ending);
     };
     const request = { command, env: { SPLITBRAIN_TEST_DIR: TEST_DIR, ...ofClient }, operation, onEnd: finish };

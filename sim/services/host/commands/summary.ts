@@ -11,6 +11,10 @@ const COUNTS =
 /** A script without a runner has no summary. These end a traceback of Python, Node.js or Java, or are TAP's. */
 const FAILED_ASSERTION = /^(Exception in thread ".*" java\.lang\.)?AssertionError\b|^not ok \d(?!.*# *todo)/i;
 
+/** A step of a script that could not run, or a script's own verdict. No retry makes the former go away. */
+const FAILED_STEP =
+  /^\S+: (line )?\d+: \S+: (command )?not found$|^(ModuleNotFound|Import|Syntax|Name|Reference)Error: |^\S+: can't open file |^Error: Cannot find module |^FAIL(ED)?: /;
+
 type Finding = "passed" | "failed" | "skipped";
 
 function ofCounts(line: string): Finding {
@@ -36,7 +40,8 @@ function findingAt(lines: readonly string[], at: number): Finding | undefined {
 export function summaryIn(output: readonly string[]): Doubt | "passed" | undefined {
   const lines = output.map((line) => plainText(line.slice(0, MAX_LINE_LENGTH)).trimEnd()).filter(Boolean);
   const found = lines.map((line, at) => ({ line, type: findingAt(lines, at) })).filter(({ type }) => type);
-  const assertion = found.length === 0 ? lines.find((line) => FAILED_ASSERTION.test(line)) : undefined;
+  const assertion =
+    found.length === 0 ? lines.find((line) => FAILED_ASSERTION.test(line) || FAILED_STEP.test(line)) : undefined;
   if (assertion !== undefined) return { type: "failed", line: assertion };
   const { type, line = "" } = found.findLast((one) => one.type !== "skipped") ?? found.at(-1) ?? {};
   return type === undefined || type === "passed" ? type : { type, line: line.replace(/^[= ]+|[= ]+$/g, "") };

@@ -1,0 +1,129 @@
+/** Requests that keep failing while the test's calls succeed, behind a retry, a fallback or an ignored error. */
+import { countOf, formatInstant } from "../../explain/index.ts";
+import type { RequestRecord } from "../../runtime/process.ts";
+import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
+import { summaryOf } from "./error-summary.ts";
+import type { ServicesFacts } from "./facts.ts";
+import { MIN_FAILURES } from "./test-calls.ts";
+import { WAIT } from "./waits.ts";
+
+/** The errors of Redis, gRPC and SQL that no data explains, unlike a duplicate key or a failed serialization. */
+const UNUSABLE = [
+  /^(NOAUTH|NOPERM|NOGROUP|NOSCRIPT|WRONGPASS|WRONGTYPE|READONLY|MISCONF|OOM|ERR wrong number)\b/,
+  /^(UNIMPLEMENTED|UNAUTHENTICATED|PERMISSION_DENIED)\b/,
+  /does(n't| not) exist|unknown column|syntax|(permission|command) denied|read-only|transaction is aborted/i,
+];
+
+const isQuery = ({ statements }: RequestRecord): boolean => /^(GET|HEAD|OPTIONS|DELETE) /.test(statements[0] ?? "");
+const isServerError = ({ status = 0, error }: RequestRecord): boolean =>
+  status >= 500 || (error !== undefined && UNUSABLE.some((one) => one.test(error)));
+/** A conflict, a rate limit, or a lookup that finds nothing, is an ordinary result. */
+const isRejected = (one: RequestRecord): boolean =>
+  [400, 401, 403, 405, 415, 422].includes(one.status ?? 0) || (one.status === 404 && !isQuery(one));
+const errorOf = ({ status, error = "" }: RequestRecord) => status ?? `\`${summaryOf({ message: error, stack: "" })}\``;
+
+/** By service, not by instance: a former leader may rightly refuse what it once served. */
+function byEndpoint({ requests, serviceOf }: ServicesFacts): RequestRecord[][] {
+  const groups = new Map<string, RequestRecord[]>();
+  for (const request of requests.filter(({ isReplyRead }) => isReplyRead)) {
+    const key = `${serviceOf(request.from)?.name} ${serviceOf(request.to)?.name} ${request.statements[0]}`;
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key)?.push(request);
+  }
+  return [...groups.values()];
+}
+
+/** A test may provoke an error, which a proxy passes on. A load balancer finds the leader by the others' 503. */
+function mayBeIntended(request: RequestRecord, run: ServicesFacts): boolean {
+  const { status, operation, sentNs, from, to } = request;
+  const isPassedOn = (one: RequestRecord): boolean =>
+    (one.status ?? 0) >= 400 &&
+    run.serviceOf(one.from) === undefined &&
+    ((operation >= 0 && one.operation === operation) ||
+      (one.status === status && Math.abs(one.sentNs - sentNs) < WAIT.hangNs));
+  const isProbe = status === 503 && isQuery(request) && mayFollow(to, run);
+  return isProbe || run.serviceOf(from) === run.serviceOf(to) || run.requests.some(isPassedOn);
+}
+
+/** A test with assertions or a runner may expect the error. A script's exit code often just ignores it. */
+function hasNeverWorked(requests: readonly RequestRecord[], run: ServicesFacts): boolean {
+  const isOfTest = run.serviceOf(requests[0]?.from ?? "") === undefined;
+  if (!requests.every((one) => (isOfTest ? one.status === 500 : isServerError(one) || isRejected(one)))) return false;
+  const commands = run.notesOf("commandEnded");
+  if (isOfTest && (commands.length === 0 || commands.some((one) => one.tests || one.hasSummary))) return false;
+  return requests.filter(({ sentNs }) => run.calls.isCalmAt(sentNs)).length >= MIN_FAILURES;
+}
+
+/** Empty unless an endpoint that worked has failed ever since a fault. */
+function errorsSinceFault(requests: readonly RequestRecord[], { calls, scenario }: ServicesFacts): RequestRecord[] {
+  // A circuit breaker may rightly stay open for a while.
+  const limitNs = calls.lastFaultEndNs + Math.min(scenario.deployment?.recoversWithinNs ?? 0, WAIT.hopelessNs);
+  // A service that has lost its session is refused from then on.
+  const hasFailed = (one: RequestRecord): boolean => isServerError(one) || one.status === 401;
+  const errors = requests.slice(requests.findLastIndex((one) => !hasFailed(one)) + 1);
+  const late = errors.filter(({ sentNs }) => sentNs >= calls.lastFaultEndNs);
+  // A request from just before the first fault may have met it.
+  const early = requests.filter(({ sentNs }) => sentNs < calls.firstFaultNs - WAIT.hangNs);
+  if (late.length < MIN_FAILURES || errors.length === requests.length || early.some(hasFailed)) return [];
+  const [firstNs = 0, lastNs = 0] = [late[0]?.sentNs, late.at(-1)?.sentNs];
+  const isHidden = calls.all.some(({ outcome, fromNs }) => outcome === "ok" && firstNs <= fromNs && fromNs < lastNs);
+  return isHidden && lastNs >= limitNs && calls.isCalmAt(lastNs) ? errors : [];
+}
+
+/** One successful call is a recovery, so reads or a health check can hide that writes still fail. */
+export function failingEndpoints(run: ServicesFacts): UncheckedHarm[] {
+  for (const requests of run.hasOperations ? [] : byEndpoint(run)) {
+    const errors = hasNeverWorked(requests, run) ? requests : errorsSinceFault(requests, run);
+    const [first, last] = [errors[0], errors.at(-1)];
+    if (first === undefined || last === undefined) continue;
+    const client = run.serviceOf(last.from)?.name;
+    if (client && errors.slice(-MIN_FAILURES).every((one) => mayBeIntended(one, run))) continue;
+    const endpoint = `\`${last.statements[0]}\` on ${run.serviceOf(last.to)?.name}`;
+    const count = `all ${countOf(errors.length, "request")}${client ? ` from ${client}` : ""}`;
+    const text = `${endpoint} returned errors such as ${errorOf(last)} to ${count} since ${formatInstant(first.sentNs)}`;
+    return [{ name: "endpoints", text }];
+  }
+  return [];
+}
+
+/** Whether it may be a follower, which rightly refuses requests. It must talk to another machine to know that. */
+export function mayFollow(node: string, { traffic, requests, serviceOf, calls }: ServicesFacts): boolean {
+  const early = requests.filter((one) => one.status && one.sentNs < calls.firstFaultNs);
+  const own = early.filter(({ to }) => serviceOf(to) === serviceOf(node));
+  const areEqual = new Set(own.map(({ to }) => to)).size > 1 && !own.some(isServerError);
+  const asks = traffic.links.some(
+    ({ from, to, openedNs }) => from === node && (openedNs !== Infinity || serviceOf(to) === serviceOf(node)),
+  );
+  return asks && !areEqual;
+}
+
+/** An instance that fails the HTTP requests which the other instances of its service still serve. */
+export function failingInstances(run: ServicesFacts): UncheckedHarm[] {
+  const { requests, calls, lifetimes } = run;
+  const isServed = ({ status = 500 }: RequestRecord): boolean => status < 500;
+  for (const { instances } of run.services.filter((one) => one.instances.length > 1 && !run.isCluster)) {
+    const due = requests.filter((one) => one.status || (!one.isAnswered && one.sentNs < lifetimes.nowNs - WAIT.hangNs));
+    for (const node of instances) {
+      const others = due.filter((one) => one.to !== node && instances.includes(one.to) && isServed(one));
+      const servedNs = new Map(others.map(({ statements, sentNs }) => [statements[0], sentNs]));
+      const own = due.filter(({ to }) => to === node);
+      // Its health check may still pass.
+      const ownNs = new Map(own.filter(isServed).map(({ statements, sentNs }) => [statements[0], sentNs]));
+      const failed = own.filter(({ statements: [one], sentNs }) => {
+        const isAlone = (ownNs.get(one) ?? 0) < sentNs && sentNs < (servedNs.get(one) ?? 0);
+        return isAlone && sentNs >= calls.lastFaultEndNs && calls.isCalmAt(sentNs);
+      });
+      const last = failed.at(-1);
+      if (!last || failed.length < MIN_FAILURES || last.sentNs < run.settledNs) continue;
+      // An endpoint that fails now and then can do so three times in a row.
+      const isFlaky = due.some(
+        (one) => one.to !== node && instances.includes(one.to) && !isServed(one) && calls.isCalmAt(one.sentNs),
+      );
+      if (isFlaky || (last.status === 503 && mayFollow(node, run))) continue;
+      const what = last.status === undefined ? "did not respond" : `returned ${last.status}`;
+      const text = `${node} ${what} to its last requests for \`${last.statements[0]}\`, unlike the other instances`;
+      return [{ name: "instances", text }];
+    }
+  }
+  return [];
+}

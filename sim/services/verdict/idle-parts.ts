@@ -1,0 +1,125 @@
+/** A part that does nothing may be broken, or only have nothing to do. A rerun tells which. */
+import { formatInstant } from "../../explain/index.ts";
+import { ms } from "../../kernel/time.ts";
+import { advanceToEnd, withoutFaults } from "../../run/rerun.ts";
+import { rerun, type Run } from "../../run/run.ts";
+import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { isServer } from "../../scenario/services/kinds.ts";
+import type { ServicesFacts } from "./facts.ts";
+import { mayFollow } from "./failing-requests.ts";
+import type { ServicesJudge } from "./judge.ts";
+import { MIN_FAILURES } from "./test-calls.ts";
+import type { Link } from "./traffic.ts";
+import { WAIT } from "./waits.ts";
+
+/** Segments within this time are one use of a link. */
+const TICK_NS = ms(200);
+/** Each costs a run. */
+const MAX_INSTANCES = 3;
+
+function watchRerun<Seen>(original: Run, scenario: Scenario, watch: (run: Run, facts: ServicesFacts) => Seen): Seen {
+  const options = {
+    lean: true,
+    isSearching: true,
+    programs: { snapshots: original.world.supervisor.programs?.snapshots },
+  };
+  const unchecked = { ...scenario, expect: [], sometimes: undefined, monitoring: undefined, stop: undefined };
+  return rerun(unchecked, options, (run) => watch(run, (run.subject as ServicesJudge).facts)).seen;
+}
+
+/** A worker, or all instances of another service, and a service that they connect to. */
+type Dependency = { readonly name: string; readonly clients: readonly string[]; readonly server: string };
+
+function lastUseNs({ clients, server }: Dependency, { traffic, serviceOf }: ServicesFacts): number {
+  const isOwn = ({ from, to }: Link): boolean => clients.includes(from) && serviceOf(to)?.name === server;
+  return Math.max(0, ...traffic.links.filter(isOwn).map(({ lastNs }) => lastNs));
+}
+
+/** Those that were in use until a fault, and never once it was over. */
+function silentDependencies(facts: ServicesFacts): Dependency[] {
+  const { traffic, serviceOf, calls, services, settledNs } = facts;
+  const opened = traffic.links.filter(({ openedNs }) => openedNs !== Infinity);
+  return services.flatMap((service) => {
+    const { name, instances } = service;
+    if (service.isJob || isServer(service) || facts.downAt(Infinity).some(({ node }) => instances.includes(node)))
+      return [];
+    const serversBefore = (ns: number): Set<string> =>
+      new Set(
+        opened.flatMap(
+          (one) => (serviceOf(one.from) === service && one.openedNs < ns && serviceOf(one.to)?.name) || [],
+        ),
+      );
+    const servers = serversBefore(calls.firstFaultNs);
+    // It has failed over to another service.
+    if (serversBefore(Infinity).size > servers.size) return [];
+    // Peers talk to whichever of them leads.
+    for (const { from, to } of opened) if (serviceOf(to) === service) servers.delete(serviceOf(from)?.name ?? "");
+    // A worker that has reconnected may wait for a job or a lock, which another one gets.
+    const workers = instances.filter((one) => traffic.isOnlyClient(one));
+    const groups = [
+      { name, clients: instances, limitNs: settledNs },
+      ...workers.map((one) => ({ name: one, clients: [one], limitNs: calls.lastFaultEndNs })),
+    ];
+    const all = [...servers].flatMap((server) => groups.map((group) => ({ ...group, server })));
+    return all.filter((one) => {
+      const lastNs = lastUseNs(one, facts);
+      const isAffected =
+        one.name === name ||
+        facts.faults.some(({ nodes }) => nodes.some((node) => serviceOf(node)?.name === one.server));
+      return isAffected && calls.firstFaultNs - WAIT.hangNs <= lastNs && lastNs < one.limitNs;
+    });
+  });
+}
+
+/** A worker that never reconnects, or a fallback that is never left. Without the faults, the traffic goes on. */
+export function abandonedServices(original: Run, facts: ServicesFacts): UncheckedHarm[] {
+  const { calls, settledNs } = facts;
+  const later = calls.faultFree.filter(({ outcome, fromNs }) => outcome === "ok" && fromNs >= settledNs);
+  const silent = later.length < MIN_FAILURES ? [] : silentDependencies(facts);
+  if (silent.length === 0) return [];
+  const found = watchRerun(original, withoutFaults(original.scenario), (run, calm) => {
+    const uses = new Map<Dependency, number>();
+    for (let ns = settledNs; ns < facts.lifetimes.nowNs && run.advance(Infinity, ns); ns += TICK_NS)
+      for (const one of silent.filter((each) => lastUseNs(each, calm) > ns - TICK_NS))
+        if (uses.set(one, (uses.get(one) ?? 0) + 1).get(one) === Math.min(WAIT.calls, later.length)) return one;
+    return undefined;
+  });
+  if (found === undefined) return [];
+  const since = `${found.name} has sent nothing to ${found.server} since ${formatInstant(lastUseNs(found, facts))}`;
+  return [{ name: "connections", text: `${since}, although it keeps doing so without the faults` }];
+}
+
+/** Those that listen, and have accepted no connection since their last boot, unlike others of their service. */
+function unusedInstances(facts: ServicesFacts): string[] {
+  const { traffic, lifetimes, services } = facts;
+  const closed = facts.notesOf("notListening").map(({ node }) => node);
+  const isUsed = (node: string): boolean =>
+    traffic.links.some(
+      ({ to, acceptedNs = -1 }) => to === node && acceptedNs >= lifetimes.upSinceNs(traffic.names.indexOf(node)),
+    );
+  return services
+    .flatMap((one) => (!isServer(one) && one.instances.some(isUsed) ? one.instances : []))
+    .filter((node) => !isUsed(node) && !closed.includes(node));
+}
+
+/** Clients keep their connections, so they may never reach an instance. In a rerun, its service's name is only its own. */
+export function brokenSpares(original: Run, facts: ServicesFacts): UncheckedHarm[] {
+  const { scenario } = original;
+  const isBroken = (onlyInstance: string): boolean => {
+    const world = { ...scenario.world, options: { ...scenario.world.options, onlyInstance } };
+    const other = watchRerun(original, { ...scenario, world }, (run, seen) => (advanceToEnd(run, Infinity), seen));
+    const last = other.requests.findLast(({ to }) => to === onlyInstance);
+    const status = last?.status ?? (last?.isAnswered ? 503 : 0);
+    if (last === undefined || (status >= 300 && status !== 500 && mayFollow(onlyInstance, other))) return false;
+    const calls = other.calls.all.filter((one) => one.fromNs >= facts.settledNs && !other.calls.isTooYoung(one));
+    return (
+      other.failure("setup") !== undefined ||
+      (calls.length >= MIN_FAILURES && calls.every(({ outcome }) => outcome !== "ok"))
+    );
+  };
+  const isServing = facts.calls.stall === undefined && facts.calls.all.length > 0 && facts.settledNs !== Infinity;
+  const node = isServing ? unusedInstances(facts).slice(0, MAX_INSTANCES).find(isBroken) : undefined;
+  const text = `nothing connected to ${node} after its last start, and the calls fail in a rerun that sends them there`;
+  return node === undefined ? [] : [{ name: "instances", text }];
+}
