@@ -38,6 +38,8 @@ export interface RunOptions {
   readonly findsHarm?: boolean | undefined;
   /** False: messages and state are not frozen, so a handler that modifies them in place is not detected. */
   readonly strict?: boolean | undefined;
+  /** True: a hunt chose its faults and its workload, so the warnings about those are left out. */
+  readonly isGenerated?: boolean | undefined;
   readonly host?: RunHost | undefined;
   /** Told every sample that a scenario's `timing` can pin. */
   readonly onSample?: WorldOptions["onSample"];

@@ -36,8 +36,8 @@ function judgeProtocol(scenario: Scenario, { own, facts, work, ending, end, tall
 
 export const protocolRunning: Running = {
   isNative: ({ protocol }) => commandOf(protocol) !== undefined,
-  judge(run, { lean }) {
-    const retries = lean === true ? undefined : watchRetries(run.scenario);
+  judge(run, { lean, isGenerated }) {
+    const retries = lean || isGenerated ? undefined : watchRetries(run.scenario);
     return {
       sinks: retries === undefined ? [] : [retries],
       judge: (facts) => judgeProtocol(run.scenario, facts),

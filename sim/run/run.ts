@@ -276,7 +276,8 @@ export class Run {
   #result({ expectations, notAsked }: Judgement, { facts, work, faults, monitored, notAskedAtEnd }: Seen): RunResult {
     const [{ scenario, world }, endNs, interrupted] = [this, this.world.now, !this.#isOver];
     const lost = verdictOf(expectations) === "fail" ? lostChanges(world, scenario) : [];
-    const warnings = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...this.subject.warnings(), ...this.#metrics.warnings(), ...(monitored?.warnings ?? []), ...missedFaults(faults, scenario), ...lost.map(lostChangeText), ...(interrupted ? [] : [...twinWarnings(world), ...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
+    const ofSystem = [...expectations.flatMap(({ warning }) => warning ?? []), ...(scenario.warnings ?? []), ...(this.#options.host?.warnings ?? []), ...this.subject.warnings(), ...this.#metrics.warnings(), ...(monitored?.warnings ?? [])];
+    const warnings = this.#options.isGenerated ? ofSystem : [...ofSystem, ...missedFaults(faults, scenario), ...lost.map(lostChangeText), ...(interrupted ? [] : [...twinWarnings(world), ...ignoredFaults(world, scenario), ...unfiredFaults(world.schedules.unstarted, scenario, endNs)]), ...skippedSteps(world.stepper?.skipped ?? []), ...neverDrawn(scenario, () => shownBy(world))];
     return {
       version: 1,
       revision: RESULT_REVISION,

@@ -127,8 +127,8 @@ export function withoutResult({ index, seed }: Job, known: Pick<Outcome, "kind" 
 
 function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options: RunOptions): Omit<Outcome, "index" | "seed"> {
   const coverage = new Coverage(scenario.world.nodes.length, isProgram(scenario.protocol.client));
-  const poolsEvidence = plan.measure === undefined;
-  const { finished, isEndless } = runGuarded(plan, { ...scenario, protocol: watchedProtocol(scenario, means.protocols, coverage) }, means, { ...options, sinks: [coverage], poolsEvidence });
+  const [poolsEvidence, isGenerated] = [plan.measure === undefined, plan.swarm !== undefined];
+  const { finished, isEndless } = runGuarded(plan, { ...scenario, protocol: watchedProtocol(scenario, means.protocols, coverage) }, means, { ...options, sinks: [coverage], poolsEvidence, isGenerated });
   const [{ result }, hunting] = [finished, huntingOf(scenario.protocol)];
   // Of a run that was cut off, what broke in it is known, and nothing that is asked of its end.
   const failures = failuresOf(result, scenario.protocol).filter(({ name }) => !isEndless || result.violations.some(({ invariant }) => invariant === name));
@@ -138,7 +138,7 @@ function outcomeOf(plan: CampaignPlan, scenario: Scenario, means: Means, options
     options.findsHarm === true ? (result.unchecked ?? []).filter(({ name }) => !LEFT_OUT_OF_HUNTS.includes(name)) : [];
   const { covered = [], ...own } =
     hunting.outcomeOf?.(result, scenario, plan) ??
-    (options.findsHarm === true ? warningsOfProtocol(result, scenario) : {});
+    (options.findsHarm === true || isGenerated ? warningsOfProtocol(result, scenario) : {});
   return {
     kind: failures.length > 0 ? "fail" : isEndless ? "endless" : verdict,
     digest: result.digest,
