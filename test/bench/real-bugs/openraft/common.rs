@@ -1,0 +1,1 @@
+../rust/common.rs
