@@ -43,7 +43,8 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   {
     floor: "sim/guests/programs",
     is: /^sim\/guests\/programs\//,
-    may: ["sim/guests/tcp", "sim/guests/maelstrom", "sim/guests/common", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario"],
+    may: ["sim/kernel", "sim/guests/tcp", "sim/guests/maelstrom", "sim/guests/common", "sim/guests/contract",
+      "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario"],
   },
   { floor: "sim/services/images", is: /^sim\/services\/images\//, may: ["sim/guests/programs", "sim/guests/common", "sim/guests/contract", "sim/run", "sim/scenario"] },
   { floor: "sim/services/servers", is: /^sim\/services\/servers\//, may: ["sim/guests/programs", "sim/guests/tcp", "sim/guests/common", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario", "sim/input"] },
