@@ -1,20 +1,23 @@
 /** The reference for a saved boot is the same run with real restarts. */
-import { cpSync, mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { expect } from "vitest";
 import { Tally } from "../../../sim/campaign/hunt/tally.ts";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
 import { planHunt } from "../../../sim/cli/hunt/plan.ts";
 import { snapshotCounts } from "../../../sim/run/snapshots.ts";
+import { splitbrain } from "../../cli/cli.ts";
 import { projects, simulator } from "../servers/support.ts";
-import { programTest, PYTHON } from "./support.ts";
+import { programTest, PYTHON, stubEnv } from "./support.ts";
 
 const project = projects();
 const pythonTest = (name: string, body: () => Promise<void> | void): void => programTest(name, body, ["python3"]);
 
+/** It counts its requests, and rejects an id that it has seen. */
 const STORE = `import http from "node:http";
-  let version = 0;
-  http.createServer((_, response) => response.end(String((version += 1)))).listen(80);`;
+  const seen = [];
+  const answer = (id) => (id !== "/" && seen.includes(id) ? "wrong" : String(seen.push(id)));
+  http.createServer(({ url }, response) => response.end(answer(url))).listen(80);`;
 
 function copy(): string {
   const folder = project({ "store.js": STORE });
@@ -153,12 +156,12 @@ pythonTest("a crash after a saved boot loses a recent write, and keeps one that 
 });
 
 /** Two of a hunt's runs, with two kills in place of its faults. */
-async function hunted(env: object, more = {}) {
+async function hunted(env: object, more = {}, faults = kills("1s", "2s")) {
   const file = join(copy(), "scenario.yaml");
   writeFileSync(file, JSON.stringify({ version: 1, name: "test", ...scenarioWith(env), ...more }));
   const target = { seed: undefined, mutant: undefined, overrides: [], budget: undefined, mostEvents: 1e6 };
   const { plan, registry } = await planHunt(file, target);
-  const overrides = [{ path: "faults", value: JSON.stringify(kills("1s", "2s")) }];
+  const overrides = [{ path: "faults", value: JSON.stringify(faults) }];
   const tally = new Tally();
   for (const [index, seed] of [2, 3].entries()) {
     const job = { index, seed, overrides, lean: true };
@@ -186,3 +189,54 @@ pythonTest("`savedBoots: false` keeps every restart of a hunt real", async () =>
   const { outcomes, savedBootRuns } = await hunted({}, { savedBoots: false });
   expect([outcomes.pass, savedBootRuns]).toEqual([2, undefined]);
 });
+
+const CLOCK_IDS = scenarioWith(
+  { BOOT: "state = ask_store(int(time.time()))" },
+  { store: { run: "./store.js", reliable: true } },
+);
+
+pythonTest("ids from the second of a boot fail a hunt only if two real restarts share a second", async () => {
+  const failures = async (...times: string[]) => (await hunted({}, CLOCK_IDS, kills(...times))).outcomes.fail;
+  expect([await failures("1s", "2s"), await failures("1s", "1400ms")]).toEqual([0, 2]);
+});
+
+function hunter(scenario: object) {
+  const cwd = copy();
+  writeFileSync(join(cwd, "s.yaml"), JSON.stringify({ version: 1, ...scenario }));
+  const hunt = async (flags: string) =>
+    JSON.parse((await splitbrain(["hunt", "s.yaml", "--json", ...flags.split(" ")], { cwd })).stdout);
+  return { cwd, hunt };
+}
+
+programTest(
+  "a hunt's report is the same after a resume, with more workers, and without snapshots",
+  async () => {
+    const SERVE = `if 1.2 < time.time() % 3600 < 2 and os.urandom(1)[0] < 64: os.abort()`;
+    const { hunt } = hunter(scenarioWith({ BOOT: "state = time.time()", SERVE }));
+    const report = async (flags: string) => {
+      const { runs, events, operations, warnings, savedBootRuns } = await hunt(flags);
+      return { runs, events, operations, warnings, savedBootRuns };
+    };
+    await hunt("--runs 4 --workers 1");
+    const resumed = await report("--runs 8 --workers 1 --resume");
+    expect(resumed.savedBootRuns).toBeGreaterThan(4);
+    expect(String(resumed.warnings)).toContain("SIGABRT");
+    stubEnv({ SPLITBRAIN_SNAPSHOTS: "0" });
+    expect(await report("--runs 8 --workers 2")).toEqual(resumed);
+  },
+  ["python3"],
+  ["slow"],
+);
+
+programTest(
+  "a failure that was found with saved boots replays from its file",
+  async () => {
+    const { cwd, hunt } = hunter({ ...CLOCK_IDS, faults: kills("1s", "1400ms") });
+    const [{ scenario, isReproduced }] = (await hunt("--seed 2 --runs 2 --workers 1")).failures;
+    expect(isReproduced).toBe(true);
+    expect(readFileSync(resolve(cwd, scenario), "utf8")).toContain("restartSeed");
+    expect((await splitbrain(["run", scenario, "--no-trace"], { cwd })).code).toBe(1);
+  },
+  ["python3"],
+  ["slow"],
+);

@@ -9,10 +9,10 @@ time.sleep(0.02)
 state = greeting.TEXT
 
 
-def ask_store():
+def ask_store(unique=""):
     store = _socket.socket()
     store.connect((b"store", 80))
-    store.send(b"GET / HTTP/1.0\r\n\r\n")
+    store.send(f"GET /{unique} HTTP/1.0\r\n\r\n".encode())
     return store.recv(999).split()[-1].decode()
 
 
