@@ -1,5 +1,6 @@
 /** The warning about a run with real programs that did not repeat. */
 import { readFileSync } from "node:fs";
+import { release } from "node:os";
 import { formatCount } from "../../explain/units.ts";
 import { formatCall } from "../../guests/programs/traced-calls.ts";
 import type { Divergence, Step } from "../../services/cause/reruns/divergence.ts";
@@ -13,6 +14,14 @@ const RDRAND = " This processor cannot hide RDRAND and RDSEED from a program tha
 
 /** Hiding it takes a processor that traps `cpuid`, which most of AMD's do not. */
 const showsRdrand = (cpuinfo: string): boolean => /\brdrand\b/.test(cpuinfo) && !/\bcpuid_fault\b/.test(cpuinfo);
+
+const COUNTER = " On arm64 before Linux 6.12, a program that reads the counter register (CNTVCT_EL0) sees real time.";
+
+/** What this machine cannot hide from a program, as a further sentence of the warning. */
+export function hardwareHint(arch: string, kernel: string, cpuinfo: string): string {
+  if (arch === "arm64") return kernel.localeCompare("6.12", "en", { numeric: true }) < 0 ? COUNTER : "";
+  return showsRdrand(cpuinfo) ? RDRAND : "";
+}
 
 /** A long line is shown from shortly before the place where it differs from `other`. */
 function excerpt(line: string, other: string): string {
@@ -44,6 +53,7 @@ function divergenceText(divergence: Divergence): string {
 
 export function mismatchText({ digest, again, divergence }: Mismatch): string {
   const what = again === digest ? "the same digest, but other output" : `the digest ${again}, not ${digest}`;
-  const hint = process.platform === "linux" && showsRdrand(readFileSync("/proc/cpuinfo", "utf8")) ? RDRAND : "";
+  const hint =
+    process.platform === "linux" ? hardwareHint(process.arch, release(), readFileSync("/proc/cpuinfo", "utf8")) : "";
   return `this run is not repeatable: a rerun had ${what}. ${divergenceText(divergence)} ${CAUSES}${hint}`;
 }

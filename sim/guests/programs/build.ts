@@ -12,10 +12,13 @@ const FREESTANDING = ["-ffreestanding", "-nostdlib", "-fno-stack-protector", "-W
 /** `SHIM_ADDRESS` in `native/common/shared.h`. */
 const SHIM_ADDRESS = "0x5a0000000000";
 
-/** By `process.arch`. GCC's atomics for arm64 would call a library that the shim does not have. */
+/**
+ * By `process.arch`. GCC's atomics for arm64 would call a library that the shim does not have. The shim turns pointer
+ * authentication off, and could then not return to an address that it had signed.
+ */
 const processors: { readonly [arch: string]: { readonly file: string; readonly flags: string[] } } = {
   x64: { file: "shim/arch/x86-64.c", flags: [] },
-  arm64: { file: "shim/arch/arm64.c", flags: ["-mno-outline-atomics"] },
+  arm64: { file: "shim/arch/arm64.c", flags: ["-mno-outline-atomics", "-mbranch-protection=none"] },
 };
 
 export type Target = "shim" | "vdso.so" | "unlock.so" | "supervisor";

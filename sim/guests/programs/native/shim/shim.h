@@ -160,6 +160,8 @@ int thread_of_clock(int clock);
 struct process *process_of_clock(int clock);
 /* -EINVAL if there is no such clock. */
 int64_t clock_value(int clock);
+/* A counter of 1 GHz that never reads the same twice. */
+uint64_t read_cycle_counter(void);
 void use_cpu(int64_t duration);
 void write_usage(void *usage, int64_t cpu_time);
 long sys_clock_gettime(int clock, struct timespec *time);

@@ -115,8 +115,13 @@ void jump_to(uintptr_t entry, void *stack) {
   __builtin_unreachable();
 }
 
-/* Before Linux 6.12 this fails, and a program that reads the counter register sees real time. */
-void trap_instructions(void) { RAW(prctl, PR_SET_TSC, PR_TSC_SIGSEGV); }
+void trap_instructions(void) {
+  /* Before Linux 6.12 this fails, and a program that reads the counter register sees real time. */
+  RAW(prctl, PR_SET_TSC, PR_TSC_SIGSEGV);
+  /* Pointer authentication would leave random bits in every stack frame. Turning it off needs Linux 5.13. */
+  enum { SET_ENABLED_KEYS = 60, ALL_ADDRESS_KEYS = 0xf };
+  RAW(prctl, SET_ENABLED_KEYS, ALL_ADDRESS_KEYS, 0);
+}
 
 /* Hides the hardware's random numbers, and the identification registers in which a program could also find them. */
 uint64_t visible_features(uint64_t type, uint64_t features) {
@@ -131,9 +136,7 @@ bool emulate_instruction(const siginfo_t *info, ucontext_t *context) {
   if (info->si_code != SI_KERNEL) return false;
   uint32_t code = *(const uint32_t *)registers->pc, target = code & 31, operation = code - target;
   if (operation != READ_FREQUENCY && operation != READ_COUNTER && operation != READ_ORDERED_COUNTER) return false;
-  /* A counter of 1 GHz that never reads the same twice. */
-  if (operation != READ_FREQUENCY) shared->cycles = MAX(shared->cycles + 1, (uint64_t)read_clock(CLOCK_MONOTONIC));
-  if (target != 31) registers->regs[target] = operation == READ_FREQUENCY ? SECOND : shared->cycles;
+  if (target != 31) registers->regs[target] = operation == READ_FREQUENCY ? SECOND : read_cycle_counter();
   registers->pc += INSTRUCTION_BYTES;
   return true;
 }

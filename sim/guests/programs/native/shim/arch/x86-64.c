@@ -127,23 +127,6 @@ static struct cpuid simulated_cpuid(uint32_t leaf, uint32_t subleaf) {
   return answer;
 }
 
-/*
- * An entropy source, such as AWS-LC's, times a loop, and aborts after 30 equal results in a row. A process gets noise
- * once it has read the counter in such a loop. Until then the counter is an exact clock.
- */
-static uint64_t cycle_jitter(void) {
-  enum { EXACT_READINGS = 24, MAX_JITTER = 256 };
-  static int64_t instant;
-  static int readings;
-  if (readings < EXACT_READINGS) {
-    readings = instant == shared->steady ? readings + 1 : 1;
-    instant = shared->steady;
-    return 0;
-  }
-  uint64_t state = shared->boot_seed ^ shared->cycles;
-  return next_random(&state) % MAX_JITTER;
-}
-
 bool emulate_instruction(const siginfo_t *info, ucontext_t *context) {
   greg_t *r = context->uc_mcontext.gregs;
   const unsigned char *code = (const unsigned char *)r[REG_RIP];
@@ -160,10 +143,9 @@ bool emulate_instruction(const siginfo_t *info, ucontext_t *context) {
   }
   bool is_rdtscp = code[1] == 0x01 && code[2] == 0xf9;
   if (code[1] != 0x31 && !is_rdtscp) return false;
-  /* A counter of 1 GHz that never reads the same twice. */
-  shared->cycles = MAX(shared->cycles + 1 + cycle_jitter(), (uint64_t)read_clock(CLOCK_MONOTONIC));
-  r[REG_RAX] = (uint32_t)shared->cycles;
-  r[REG_RDX] = (greg_t)(shared->cycles >> 32);
+  uint64_t cycles = read_cycle_counter();
+  r[REG_RAX] = (uint32_t)cycles;
+  r[REG_RDX] = (greg_t)(cycles >> 32);
   if (is_rdtscp) r[REG_RCX] = 0;
   r[REG_RIP] += is_rdtscp ? 3 : 2;
   return true;

@@ -88,3 +88,25 @@ long sys_getrusage(int who, void *usage) {
   write_usage(usage, who == RUSAGE_CHILDREN ? current_process()->children_cpu_time : own);
   return 0;
 }
+
+/*
+ * An entropy source, such as AWS-LC's, times a loop, and aborts after 30 equal results in a row. A process gets noise
+ * once it has read the counter in such a loop. Until then the counter is an exact clock.
+ */
+static uint64_t cycle_jitter(void) {
+  enum { EXACT_READINGS = 24, MAX_JITTER = 256 };
+  static int64_t instant;
+  static int readings;
+  if (readings < EXACT_READINGS) {
+    readings = instant == shared->steady ? readings + 1 : 1;
+    instant = shared->steady;
+    return 0;
+  }
+  uint64_t state = shared->boot_seed ^ shared->cycles;
+  return next_random(&state) % MAX_JITTER;
+}
+
+uint64_t read_cycle_counter(void) {
+  shared->cycles = MAX(shared->cycles + 1 + cycle_jitter(), (uint64_t)read_clock(CLOCK_MONOTONIC));
+  return shared->cycles;
+}
