@@ -15,7 +15,7 @@ export class SilentClients {
     for (const port of ports) {
       const fromPort = FIRST_PORT + this.#ports.size;
       this.#ports.add(fromPort);
-      ctx.send(node, { type: "SYN", port, fromPort, id: fromPort, seq: 0, ack: 0 });
+      ctx.send(node, { type: "SYN", port, fromPort, id: fromPort, seq: 0, ack: 0 } as Segment);
     }
   }
 
@@ -23,7 +23,7 @@ export class SilentClients {
   receive(ctx: ClientCtx, message: AnyMessage, from: string): boolean {
     const { type, port, fromPort, id } = message as Segment;
     if (id !== port || !this.#ports.has(port)) return false;
-    if (type === "SYN-ACK") ctx.send(from, { type: "ACK", port: fromPort, fromPort: port, id, ack: 1 });
+    if (type === "SYN-ACK") ctx.send(from, { type: "ACK", port: fromPort, fromPort: port, id, ack: 1 } as Segment);
     return true;
   }
 }

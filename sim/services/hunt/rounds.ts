@@ -14,25 +14,27 @@ const probabilities = {
   lastActions: 0.7,
   /** That a run has bursts, and faults at changes of state. */
   bursts: 0.6,
-  reactions: 0.5,
-  /** That the leader fails during a follower's outage, and that another fault follows an outage at once. */
-  overlap: 0.6,
+  reactions: 0.4,
+  /** That another fault follows an outage at once, and that a victim's disk stalls as it returns. */
   sequel: 0.4,
-  /** That a round has an action or a burst at each of the moments that suit it. */
+  stalledReturn: 0.7,
+  /** That an action or a burst comes during an outage, and at each of the other moments that suit it. */
   duringOutage: 0.85,
-  atMoment: 0.35,
+  atMoment: 0.3,
 };
 /** The election timeout is not known, so runs divide the window into rounds of different lengths. */
-const ROUND_COUNTS = [1, 2, 2, 3, 3, 4, 6];
+const ROUND_COUNTS = { few: [1, 1, 2], usual: [1, 2, 2, 3, 3, 4, 6], many: [4, 6, 8] };
 const SHORTEST_ROUND_MS = 600;
-const LAST_ACTIONS_SHARE = 0.1;
+const LAST_ACTIONS_SHARE = 0.15;
 const LAG_STEPS = 6;
 
 /** The faults that take an instance out, by their weights. */
 const OUTAGES = { isolate: 5, pause: 2, mute: 1, deaf: 1, oneLink: 1, clog: 1, diskStall: 1 };
-const OUTAGES_WITH_RESTART = { kill: 3, crash: 4, stop: 1, diskError: 5 };
+const OUTAGES_WITH_RESTART = { kill: 3, crash: 4, stop: 1, diskError: 1 };
+/** Those that keep an instance from hearing anything, and leave its memory intact. */
+const ABSENCES = { isolate: 3, deaf: 1, pause: 2, clog: 1 };
 /** Those for an instance whose state has just changed. */
-const REACTIONS = { isolate: 2, pause: 1, hold: 1, diskStall: 2, stall: 4 };
+const REACTIONS = { isolate: 2, pause: 1, hold: 1, diskStall: 2, stall: 2 };
 const REACTIONS_WITH_RESTART = { kill: 3, crash: 6 };
 
 type Way = keyof (typeof OUTAGES & typeof OUTAGES_WITH_RESTART & typeof REACTIONS);
@@ -65,40 +67,43 @@ const perhaps = (dice: Dice, probability: number, faults: Fields[]): Fields[] =>
 
 const leaderOf = ({ hasLeader, members, dice }: Stage): string => (hasLeader ? "leader" : dice.pick(members));
 
-function roundsOf(stage: Stage, counts: readonly number[]): Round[] {
+function roundsOf(stage: Stage, counts: readonly number[], leastShare = 0.4): Round[] {
   const { dice } = stage;
   const window = stage.until - stage.from;
-  const count = dice.pick(counts.filter((one) => one === 1 || window / one >= SHORTEST_ROUND_MS));
+  const count = Math.max(1, Math.min(dice.pick(counts), Math.floor(window / SHORTEST_ROUND_MS)));
   const length = Math.floor(window / count);
   return Array.from({ length: count }, (_, nth) => {
     const from = stage.from + nth * length;
     const start = from + Math.ceil(length * dice.between(0.03, 0.12));
-    return { ...stage, from, until: from + length, start, end: start + Math.floor(length * dice.between(0.4, 0.75)) };
+    const end = start + Math.floor(length * dice.between(leastShare, 0.78));
+    return { ...stage, from, until: from + length, start, end };
   });
 }
 
-/** Just before the outage, which then interrupts it; during the outage; after it; and at a change of state. */
-function actionsIn(round: Round, run: string): Fields[] {
-  const { dice, members, events = [], from, start, end, until } = round;
-  const series = (first: number, last: number, most: number, targets: readonly string[]): Fields[] =>
-    starts({ ...round, from: first, until: last }, 150, most).map((at) => ({
-      at: time(at),
-      action: dice.pick(targets),
-      run,
-    }));
-  const leader = leaderOf(round);
-  const aim = dice.pick([[VICTIM], [VICTIM], [VICTIM, VICTIM, leader], [VICTIM, leader], [leader], members]);
-  const atEvent = dice.some(events, 1).flatMap((when) => {
-    const trigger = { when, from: start, after: dice.pick([0, 0, 5, 50]) };
-    return triggered(round, trigger, 0, { action: dice.pick(["emitter", VICTIM]), run });
-  });
-  const before = { at: time(Math.max(from, start - dice.pick([1, 3, 10, 30]))), action: dice.pick(members), run };
-  return [
-    ...perhaps(dice, probabilities.atMoment, [before]),
-    ...perhaps(dice, probabilities.duringOutage, series(start + 1, end, dice.pick([2, 6, 12]), aim)),
-    ...perhaps(dice, probabilities.atMoment, series(end, until, 2, [VICTIM, ...members])),
-    ...perhaps(dice, probabilities.atMoment, atEvent),
+/**
+ * Calls an action during each outage; just before, so that it is interrupted; afterwards; or at a change of state.
+ * A run keeps to its targets and moments, because an action for another instance often makes the cluster refuse the next.
+ */
+function actionsIn(rounds: readonly Round[], run: string): Fields[] {
+  const { dice, members, events = [] } = rounds[0] as Round;
+  const leader = leaderOf(rounds[0] as Round);
+  const aim = dice.pick([[VICTIM], [VICTIM], [VICTIM], [VICTIM], [VICTIM, leader], [leader], members]);
+  const series = (stage: Stage, most: number, targets: readonly string[]): Fields[] =>
+    starts(stage, 200, most).map((at) => ({ at: time(at), action: dice.pick(targets), run }));
+  const during = (round: Round): Fields[] =>
+    series({ ...round, from: round.start + 1, until: round.end }, dice.pick([3, 16, 16]), aim);
+  const after = (round: Round): Fields[] => series({ ...round, from: round.end }, 2, [VICTIM, ...aim]);
+  const before = ({ from, start }: Round): Fields[] => [
+    { at: time(Math.max(from, start - dice.pick([1, 3, 10, 30]))), action: dice.pick(members), run },
   ];
+  const atEvent = (round: Round): Fields[] =>
+    dice.some(events, 1).flatMap((when) => {
+      const trigger = { when, from: round.start, after: dice.pick([0, 0, 5, 50]) };
+      return triggered(round, trigger, 0, { action: dice.pick(["emitter", VICTIM]), run });
+    });
+  const isDuring = dice.chance(probabilities.duringOutage);
+  const others = [before, after, atEvent].filter(() => dice.chance(probabilities.atMoment));
+  return [...new Set([isDuring ? during : after, ...others])].flatMap((moment) => rounds.flatMap(moment));
 }
 
 /** A leader cannot commit what it accepts as its outage starts, and may not know at the end that it was deposed. */
@@ -115,15 +120,6 @@ function burstsIn(round: Round, isLeader: boolean): Fields[] {
     ...perhaps(dice, probabilities.atMoment, timed(round, end - 10, dice.pick([20, 200]), burst(VICTIM, [6, 12]))),
     ...perhaps(dice, probabilities.atMoment, atEvent),
   ];
-}
-
-/** One follower misses several terms. */
-function leaderChanges(round: Round, ways: readonly Way[]): Fields[] {
-  const { dice, start, end } = round;
-  const later = { ...round, from: Math.floor(start + (end - start) * dice.between(0.2, 0.5)), until: end };
-  const times = starts(later, SHORTEST_ROUND_MS, dice.whole(1, 3));
-  const length = ((end - later.from) / times.length) * dice.between(0.2, 0.6);
-  return times.flatMap((at) => timed(later, at, length, faultOf(dice.pick(ways), leaderOf(round), dice)));
 }
 
 /** While the victim catches up, the leader fails, or a restart shows what the disks really have. */
@@ -148,39 +144,103 @@ function reactionsIn(round: Round, ways: readonly Way[], until: number): Fields[
   });
 }
 
-/** Damage may show only once an instance leads, or takes a snapshot. */
-function lastActions(stage: Stage, names: readonly string[]): Fields[] {
-  const { dice, members, from, until } = stage;
-  const calls = dice.shuffle(names).flatMap((run) => dice.shuffle(members).map((action) => ({ action, run })));
-  return calls.map((call, nth) => ({ at: time(Math.floor(from + ((until - from) * nth) / calls.length)), ...call }));
+/** Some runs end with each action for each instance, because damage may show only once one leads or takes a snapshot. */
+function withActions(stage: Stage, divide: (stage: Stage) => Round[], faultsIn: (round: Round) => Fields[]): Fields[] {
+  const { dice, members, actions = [], from, until } = stage;
+  const names = subsetOf(actions, dice);
+  const last = dice.chance(probabilities.lastActions) ? dice.shuffle(names) : [];
+  const calls = last.flatMap((run) => dice.shuffle(members).map((action) => ({ action, run })));
+  const length = calls.length > 0 ? Math.floor(LAST_ACTIONS_SHARE * (until - from)) : 0;
+  const rounds = divide({ ...stage, until: until - length });
+  return [
+    ...rounds.flatMap(faultsIn),
+    ...names.flatMap((name) => actionsIn(rounds, name)),
+    ...calls.map((call, nth) => ({ at: time(Math.floor(until - length * (1 - nth / calls.length))), ...call })),
+  ];
+}
+
+const targetOf = ({ dice, hasLeader, members }: Stage, roles: readonly string[]): string =>
+  dice.pick(hasLeader ? roles : members);
+
+const outageOf = (round: Round, way: Way, target: string): Fields[] =>
+  timed(round, round.start, round.end - round.start, faultOf(way, target, round.dice));
+
+/** With latency, messages are in flight whenever a fault starts. */
+function latencyOf(stage: Stage): Fields[] {
+  const { dice, members: nodes, from, until } = stage;
+  return perhaps(dice, probabilities.latency, timed(stage, from, until, { slow: { nodes, by: dice.time(3, 20) } }));
 }
 
 export const outageRounds: Pattern = (stage) => {
-  const { dice, members, hasLeader, actions = [], from, until } = stage;
+  const { dice } = stage;
   const mayRestart = dice.chance(probabilities.restarts);
   const ways = someWays(stage, { ...OUTAGES, ...(mayRestart && OUTAGES_WITH_RESTART) });
   const reactions = someWays(stage, { ...REACTIONS, ...(mayRestart && REACTIONS_WITH_RESTART) });
-  const names = subsetOf(actions, dice);
   const [hasBursts, hasReactions] = [dice.chance(probabilities.bursts), dice.chance(probabilities.reactions)];
-  const hasLastActions = names.length > 0 && dice.chance(probabilities.lastActions);
-  const last = until - (hasLastActions ? Math.floor(LAST_ACTIONS_SHARE * (until - from)) : 0);
-  const faults = roundsOf({ ...stage, until: last }, ROUND_COUNTS).flatMap((round) => {
-    const [way, target] = [dice.pick(ways), dice.pick(hasLeader ? ["leader", "follower"] : members)];
+  const faultsIn = (round: Round): Fields[] => {
+    const [way, target] = [dice.pick(ways), targetOf(stage, ["leader", "leader", "follower"])];
     return [
-      ...timed(round, round.start, round.end - round.start, faultOf(way, target, dice)),
-      ...(target === "follower" ? perhaps(dice, probabilities.overlap, leaderChanges(round, ways)) : []),
-      ...names.flatMap((name) => actionsIn(round, name)),
+      ...outageOf(round, way, target),
       ...(hasBursts && stage.takesLoad ? burstsIn(round, target !== "follower") : []),
-      ...(hasReactions ? reactionsIn(round, reactions, last) : []),
+      ...(hasReactions ? reactionsIn(round, reactions, stage.until) : []),
       ...sequelOf(round, way, mayRestart),
     ];
+  };
+  return [...latencyOf(stage), ...withActions(stage, (all) => roundsOf(all, ROUND_COUNTS.usual), faultsIn)];
+};
+
+/**
+ * The others go through several terms without the victim. On its return it gets the messages of all those terms, often
+ * while its disk stalls, so that it is still storing one when the next arrives.
+ */
+export const missedTerms: Pattern = (stage) => {
+  const { dice, members, programs } = stage;
+  const ways = someWays(stage, ABSENCES);
+  const faultsIn = (round: Round): Fields[] => {
+    const { start, end } = round;
+    const later = { ...round, from: Math.floor(start + (end - start) * dice.between(0.15, 0.3)), until: end };
+    const times = starts(later, 1.5 * SHORTEST_ROUND_MS, dice.whole(2, 3));
+    const length = ((end - later.from) / times.length) * dice.between(0.2, 0.5);
+    const stall = timed(stage, end - 1, (end - start) * dice.between(0.2, 0.6), { diskStall: VICTIM });
+    return [
+      ...outageOf(round, dice.pick(ways), targetOf(stage, ["leader", "follower", "follower"])),
+      ...times.flatMap((at) => timed(later, at, length, { [dice.pick(["clog", "clog", "pause"])]: leaderOf(stage) })),
+      ...(programs.includes(members[0] as string) ? perhaps(dice, probabilities.stalledReturn, stall) : []),
+    ];
+  };
+  return withActions(stage, (all) => roundsOf(all, ROUND_COUNTS.few, 0.6), faultsIn);
+};
+
+/** Some syncs fail among overlapping writes. A restart follows before a snapshot can replace what they left. */
+export const failedSyncs: Pattern = (stage) => {
+  const { dice, failsSyncs, takesLoad } = stage;
+  if (!failsSyncs) return interruptedChanges(stage);
+  return roundsOf(stage, ROUND_COUNTS.many).flatMap((round) => {
+    const { start } = round;
+    const length = takesLoad ? dice.pick([30, 60, 120]) : round.end - start;
+    const target = targetOf(stage, ["leader", "follower", "follower", "follower"]);
+    return [
+      ...timed(round, start, length, faultOf("diskError", target, dice)),
+      ...(takesLoad ? timed(round, start, length, { load: leaderOf(stage), operations: 16 }) : []),
+      ...timed(round, start + length + dice.pick([10, 50]), 20, { [dice.pick(["kill", "crash"])]: VICTIM }),
+    ];
   });
-  const latency = timed(stage, from, until, { slow: { nodes: members, by: dice.pick(["5ms", "20ms"]) } });
-  return [
-    ...perhaps(dice, probabilities.latency, latency),
-    ...faults,
-    ...(hasLastActions ? lastActions({ ...stage, from: last }, names) : []),
-  ];
+};
+
+/** One instance, or all, restart during an action or just after it, and again in the election that follows. */
+export const interruptedChanges: Pattern = (stage) => {
+  const { dice, members, actions = [] } = stage;
+  const names = dice.some(actions, dice.whole(2, 4));
+  const rounds = roundsOf(stage, ROUND_COUNTS.many).flatMap((round) => {
+    const [action, at] = [dice.pick(members), round.start + dice.whole(1, dice.pick([10, 50, 300]))];
+    const target = dice.pick([action, action, leaderOf(stage), members]);
+    return [
+      ...dice.some(names, 1).map((run) => ({ at: time(round.start), action, run })),
+      ...timed(round, at, 20, { [dice.pick(["kill", "crash", "crash"])]: target }),
+      ...perhaps(dice, probabilities.reactions, reactionsIn(round, ["crash"], round.until)),
+    ];
+  });
+  return [...latencyOf(stage), ...rounds];
 };
 
 /**
@@ -188,7 +248,7 @@ export const outageRounds: Pattern = (stage) => {
  * their replies arrive. Then the followers stop hearing it and elect another, while it still gets their old replies.
  */
 export const laggingLeader: Pattern = (stage) =>
-  roundsOf(stage, [1, 1, 2]).flatMap((round) => {
+  roundsOf(stage, ROUND_COUNTS.few).flatMap((round) => {
     const { dice, start, until, members } = round;
     const lag = (until - start) * dice.between(0.12, 0.28);
     const step = Math.ceil(lag / LAG_STEPS);
@@ -205,7 +265,5 @@ export const laggingLeader: Pattern = (stage) =>
   });
 
 /** For the faults of another pattern. */
-export const scatteredActions: Pattern = (stage) => {
-  const names = subsetOf(stage.actions ?? [], stage.dice);
-  return roundsOf(stage, [1, 2]).flatMap((round) => names.flatMap((name) => actionsIn(round, name)));
-};
+export const scatteredActions: Pattern = (stage) =>
+  subsetOf(stage.actions ?? [], stage.dice).flatMap((name) => actionsIn(roundsOf(stage, ROUND_COUNTS.few), name));

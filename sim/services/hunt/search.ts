@@ -15,7 +15,7 @@ import { time, type Fields } from "../../campaign/swarm/data.ts";
 import { clusterFaults, type ClusterPlan } from "./cluster.ts";
 import { mixedFaults, ordinaryFaults, ordinaryRuns, type Ordinary } from "./ordinary.ts";
 import * as patterns from "./patterns.ts";
-import { laggingLeader, outageRounds, scatteredActions } from "./rounds.ts";
+import { failedSyncs, interruptedChanges, laggingLeader, missedTerms, outageRounds, scatteredActions } from "./rounds.ts";
 import type { Pattern, Stage, Targets } from "./stage.ts";
 
 export interface SearchPlan extends SearchInput {
@@ -57,8 +57,10 @@ const CLUSTER_TURNS: readonly Turn[] = [
 ].flat();
 /** For a cluster that has actions or reports its state. `undefined` is the next run that any other cluster gets. */
 const AIMED_TURNS: readonly Turn[] = [
-  [outageRounds, outageRounds, undefined, outageRounds],
-  [laggingLeader, outageRounds, undefined, outageRounds],
+  [outageRounds, missedTerms, undefined, outageRounds],
+  [laggingLeader, interruptedChanges, undefined, missedTerms],
+  [outageRounds, failedSyncs, undefined, outageRounds],
+  [laggingLeader, missedTerms, undefined, outageRounds],
 ].flat();
 
 const probabilities = { secondPattern: 0.25, earlyEnd: 0.5, lastCrash: 0.25, keptKind: 0.8 };

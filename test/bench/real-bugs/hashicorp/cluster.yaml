@@ -1,7 +1,7 @@
 # A leader waits up to 10 s before it retries a follower, so `check` gets longer than that.
 version: 1
 services:
-  kv: { count: 3, command: exec bin/kv-$VERSION, env: { VERSION: v1.8.0, FASTPATH: "off" } }
+  kv: { count: 3, command: exec bin/kv-$VERSION, env: { VERSION: v1.8.0, FASTPATH: "off", LIMIT_INSTALLS: "1" } }
 test: ./test.js
 invariants: raft
 duration: 26s
