@@ -75,13 +75,12 @@ test("no pattern ends a reliable service or a job", async () => {
 const kindsOn = (faults: readonly { kind: string; text: string }[], name: string): string[] =>
   faults.filter(({ text }) => text.includes(`:"${name}"`)).map(({ kind }) => kind);
 
-test("every second early run gives each service one ordinary fault that lasts for seconds", async () => {
+test("early runs give each service each ordinary fault, for over a second", async () => {
   const faultsOf = await huntOf({ services: { a: program, b: program } });
-  const faults = [5, 7, 9, 11, 13, 15].flatMap(faultsOf);
+  const faults = [11, 16, 18, 20].flatMap(faultsOf);
   for (const name of ["a", "b"])
-    expect(kindsOn(faults, name)).toEqual(["stop", "pause", "kill", "diskError", "killChild"]);
-  expect(kindsOn(faults, "c1")).toEqual(["block"]);
-  for (const { kind, lasts } of faults) if (kind !== "killChild") expect(lasts?.[0]).toBeGreaterThan(2e9);
+    expect(kindsOn(faults, name)).toEqual(["stop", "pause", "diskError", "killChild", "kill", "deploy", "silentClient"]);
+  for (const { lasts } of faults) expect(lasts?.[0] ?? Infinity).toBeGreaterThan(1e9);
 });
 
 test.each([

@@ -1,6 +1,6 @@
 /** The connections of `silentClient`. They start on the test's machine, and the test never sees them. */
-import type { Segment } from "../../guests/tcp/connection.ts";
 import type { AnyMessage } from "../../protocol.ts";
+import { isSegment } from "../../wire/segments.ts";
 import type { ClientCtx } from "./test-process.ts";
 
 /** Below the ephemeral range, which the test's own connections use. */
@@ -15,15 +15,16 @@ export class SilentClients {
     for (const port of ports) {
       const fromPort = FIRST_PORT + this.#ports.size;
       this.#ports.add(fromPort);
-      ctx.send(node, { type: "SYN", port, fromPort, id: fromPort, seq: 0, ack: 0 } as Segment);
+      ctx.send(node, { type: "SYN", port, fromPort, id: fromPort, seq: 0, ack: 0 } as AnyMessage);
     }
   }
 
   /** Whether the message belongs to one of them. Only the handshake gets a response. */
   receive(ctx: ClientCtx, message: AnyMessage, from: string): boolean {
-    const { type, port, fromPort, id } = message as Segment;
+    if (!isSegment(message)) return false;
+    const { type, port, fromPort, id } = message;
     if (id !== port || !this.#ports.has(port)) return false;
-    if (type === "SYN-ACK") ctx.send(from, { type: "ACK", port: fromPort, fromPort: port, id, ack: 1 } as Segment);
+    if (type === "SYN-ACK") ctx.send(from, { type: "ACK", port: fromPort, fromPort: port, id, ack: 1 } as AnyMessage);
     return true;
   }
 }

@@ -32,12 +32,15 @@ export function ordinaryRuns({ deployment, expect }: Scenario, windowMs: number)
   const perRun = Math.max(1, Math.floor(windowMs / SLOT_MS));
   const each = (kind: Ordinary["kind"], services: readonly ServiceConfig[]): Ordinary[] =>
     services.map(({ instances }) => ({ kind, instances }));
-  // A later restart in the same run would repair what an earlier fault has broken for good.
   const groups = [
     [...each("stop", mortal), ...each("pause", all)],
     [...each("diskError", mayAbort ? restarted : []), ...each("killChild", restarted)],
     [...each("kill", mortal), ...each("deploy", movable), ...each("silentClient", deployment?.test ? programs : [])],
   ];
+  // Callers come first: a later restart would repair one that its database's outage has broken for good.
+  const order = all.toSorted((a, b) => Number(isServer(a)) - Number(isServer(b)) || b.after.length - a.after.length);
+  const rankOf = (one: Ordinary): number => order.findIndex(({ instances }) => instances === one.instances);
+  for (const group of groups) group.sort((a, b) => rankOf(a) - rankOf(b));
   return groups.flatMap((group) =>
     Array.from({ length: Math.ceil(group.length / perRun) }, (_, run) => group.slice(run * perRun, (run + 1) * perRun)),
   );

@@ -69,7 +69,7 @@ const MIN_WINDOW_MS = 200;
 /** The first runs have no fault, and then `SINGLE_FAULTS`. */
 const FIRST_RUNS = 1 + SINGLE_FAULTS.length;
 /** The turns that the ordinary faults take, counted from 0. Those after the list follow at this distance. */
-const ORDINARY_TURNS = { first: [8, 10, 13, 15], distance: 2 };
+const ORDINARY_TURNS = { first: [10, 15], distance: 2 };
 /** From this turn on, each run leaves out some kinds of fault. */
 const LATER_TURN = 24;
 /** One in this many of a cluster's later runs has rounds. */

@@ -36,6 +36,8 @@ const cwd = create({
   "own.mjs": `${TEST}; export const setup = () => Object.keys(actions);`,
   "typo.mjs": TEST.replace("new Error", "new Eror"),
   "operations.mjs": TEST.replace(/export const client.*/, "export const operations = { read() {}, write() {} };"),
+  "printing.mjs": `const print = ({ node }) => (console.log(node), null);
+    export const operations = { read: print, write: print };`,
   "s.yaml": JSON.stringify(scenario),
 });
 const { simulate, mistakes, parse } = project(cwd);
@@ -60,16 +62,32 @@ test("hunts leave alone `actions` that the test uses itself", () => {
   expect(parse({ ...scenario, test: "own.mjs" }).deployment?.actions).toBeUndefined();
 });
 
-test.each(["500ms", "20s"])("every third run of %s has actions, and some have a burst", async (duration) => {
+test.each(["500ms", "20s"])("most runs of %s have actions, and some aim a burst at the victim", async (duration) => {
   const overrides = Object.entries({ test: "operations.mjs", duration }).map(([path, value]) => ({ path, value }));
   const target = { seed: undefined, mutant: undefined, overrides, budget: undefined, mostEvents: 1e6 };
   const { plan, registry } = await planHunt(join(cwd, "s.yaml"), target);
-  const worlds = Array.from(
-    { length: 12 },
-    (_, at) => scenarioOf(plan, { index: 0, seed: 4 + 3 * at }, registry).world,
-  );
-  for (const { faults } of worlds) expect(faults.map(({ kind }) => kind)).toContain("action");
-  expect(new Set(worlds.map(({ workload }) => JSON.stringify(workload))).size).toBeGreaterThan(1);
+  const runs = Array.from({ length: 48 }, (_, at) => scenarioOf(plan, { index: 0, seed: 4 + at }, registry).world.faults);
+  const runsWith = (part: string) => runs.filter((faults) => faults.some(({ text }) => text.includes(part))).length;
+  expect(runsWith('"action":')).toBeGreaterThan(24);
+  expect(runsWith('"load":"victim"')).toBeGreaterThan(0);
+});
+
+test("the victim stays the same during its fault and after it, until another fault starts", () => {
+  const faults = [
+    { at: "500ms", for: "1s", block: { from: "rest", to: "kv-2" } },
+    { at: "700ms", for: "100ms", pause: "kv-3" },
+    { at: "2s", for: "100ms", pause: "kv-3" },
+    ...["400ms", "750ms", "1800ms", "2500ms"].map((at) => ({ at, action: "victim", run: "print" })),
+  ];
+  expect(simulate({ ...scenario, faults }).lines.map((line) => line.split(" ")[0])).toEqual(["kv-2", "kv-2", "kv-3"]);
+});
+
+test("a burst adds its operations for one instance, and needs an open loop of operations", () => {
+  const burst = { ...scenario, test: "printing.mjs", faults: [{ at: "1s", for: "50ms", load: "kv-2", operations: 7 }] };
+  const [usual, added] = [simulate({ ...burst, faults: [] }).lines, simulate(burst).lines];
+  expect(added.toSorted()).toEqual([...usual, ...Array(7).fill("kv-2")].toSorted());
+  expect(mistakes({ ...burst, test: "test.mjs" })).toEqual([expect.stringContaining("exports `operations`")]);
+  expect(mistakes({ ...burst, workload: { think: "10ms" } })).toEqual([expect.stringContaining("a `rate`")]);
 });
 
 test("a hunt aims an action at an unreachable instance, and shrinking removes the others", async () => {
