@@ -28,9 +28,6 @@ export interface ReportedEntry {
   readonly value?: Value;
 }
 
-export const isLogIndex = (value: unknown): value is number =>
-  typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= 100_000_000;
-
 export type AssertionNote =
   /** `boot` counts the instance's boots, and `state` is all that this boot has reported, including `update`. */
   | {

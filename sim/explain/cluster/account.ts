@@ -34,7 +34,7 @@ export type Position = { readonly [field in "term" | "commit" | "last"]?: number
 export type StateStep = Moment & { readonly node: string } & (
     | { readonly type: "deposition"; readonly position: Position }
     | { readonly type: "truncation"; readonly index: number; readonly count: number }
-    | { readonly type: "snapshot"; readonly count: number }
+    | { readonly type: "snapshot"; readonly count: number; readonly untilNs: number }
     | {
         readonly type: "divergence";
         readonly index: number;
@@ -139,10 +139,28 @@ function leaderSteps(elections: readonly Election[], firstNs: number): Weighed[]
   ]);
 }
 
+function leadershipSteps(
+  recorder: ClusterRecorder,
+  { leaders }: ReportedCourse,
+  firstNs: number,
+  atNs: number,
+): Weighed[] {
+  const elections = recorder.elections
+    .filter(({ timeNs }) => timeNs <= atNs)
+    .map((one) => ({ ...leaders.find(({ node, timeNs }) => node === one.node && timeNs === one.timeNs), ...one }));
+  const newest = elections.at(-1);
+  // A successor's step says more, but it may be known only after the failure. A stale leader's report has its own step.
+  const resignations = recorder.resignations
+    .filter(({ timeNs }) => timeNs <= atNs && timeNs > (newest?.timeNs ?? 0))
+    .filter(({ node }) => node === newest?.node || leaders.length === 0)
+    .map((one): Weighed => [{ type: "resignation", ...one }, WEIGHT.call]);
+  return [...resignations, ...leaderSteps(elections, firstNs)];
+}
+
 /** Logs and snapshots are only context for a failure that a client saw. */
 function stateSteps(steps: readonly StateStep[], firstNs: number, { isOfState }: ClusterFailure): Weighed[] {
   return steps
-    .filter(({ timeNs }) => timeNs + AFTERMATH_NS >= firstNs)
+    .filter((step) => (step.type === "snapshot" ? step.untilNs : step.timeNs) + AFTERMATH_NS >= firstNs)
     .map((step) => [step, isOfState && step.type !== "deposition" ? WEIGHT.log : WEIGHT.state]);
 }
 
@@ -163,12 +181,6 @@ export function accountOf(
   const needsLandmarks = suspects.size < 2 && !failure.isOfState;
   const context =
     earlier.length <= FEW_CALLS ? earlier : needsLandmarks ? landmarksOf(earlier, recorder).slice(-3) : [];
-  const elections = recorder.elections
-    .filter(({ timeNs }) => timeNs <= atNs)
-    .map((one) => ({
-      ...reported.leaders.find(({ node, timeNs }) => node === one.node && timeNs === one.timeNs),
-      ...one,
-    }));
   const calls = [...new Set([...suspects.keys(), ...context])].map((call): CallStep => {
     const mention = suspects.get(call);
     return { ...callStep(call, facts, recorder), ...(mention && { mention }), isSuspect: suspects.has(call) };
@@ -185,12 +197,7 @@ export function accountOf(
     ]),
     ...faultSteps(faults, calls, firstNs, atNs),
     ...stateSteps(reported.steps, firstNs, failure),
-    // A successor's step says more, but it may be known only after the failure.
-    ...recorder.resignations
-      .filter(({ timeNs }) => timeNs <= atNs && timeNs > (elections.at(-1)?.timeNs ?? 0))
-      .filter(({ node }) => node === elections.at(-1)?.node || reported.leaders.length === 0)
-      .map((one): Weighed => [{ type: "resignation", ...one }, WEIGHT.call]),
-    ...leaderSteps(elections, firstNs),
+    ...leadershipSteps(recorder, reported, firstNs, atNs),
   ];
   const steps = weighed
     .filter(([, weight]) => weight > WEIGHT.distant)

@@ -1,6 +1,6 @@
 /** Reads one line of the channel for assertions: a record of ours, or one of an Antithesis SDK. */
 import type { Value } from "../../protocol.ts";
-import { isLogIndex, type AssertionKind, type ReportedEntry, type ReportedState } from "../../runtime/assertions.ts";
+import type { AssertionKind, ReportedEntry, ReportedState } from "../../runtime/assertions.ts";
 
 export interface AssertionRecord {
   readonly type: "assertion";
@@ -106,6 +106,9 @@ const isInexact = (token: string): boolean => /^-?\d+$/.test(token) && !Number.i
 
 const exactFields = (line: string): Fields =>
   parseJson(line.replace(STRING_OR_NUMBER, (token) => (isInexact(token) ? `"${token}"` : token))) as Fields;
+
+export const isLogIndex = (value: unknown): value is number =>
+  typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= 100_000_000;
 
 function logEntry(line: string): ChannelRecord {
   const { entry } = exactFields(line);

@@ -2,10 +2,9 @@
  * An instance's log, rebuilt from the entries that it reports. It is only shown. No check reads it, because a crash or a
  * snapshot can remove entries without a report.
  */
-import { equal } from "../../data/equal.ts";
-import { Log } from "../../data/log.ts";
-import type { Value } from "../../protocol.ts";
-import { isLogIndex, type ReportedEntry, type ReportedState } from "../../runtime/assertions.ts";
+import { isLogIndex } from "../../guests/contract/records.ts";
+import { equal, Log, type Value } from "../../protocol.ts";
+import type { ReportedEntry, ReportedState } from "../../runtime/assertions.ts";
 
 /** The shape of the Raft model's entries. */
 export type ShownEntry = { readonly term: number; readonly command?: Value };

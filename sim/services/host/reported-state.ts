@@ -1,9 +1,7 @@
 /** Collects the state that instances report, shows it, and emits the events of elections. `../state` checks it. */
-import { equal } from "../../data/equal.ts";
-import type { Log } from "../../data/log.ts";
 import type { GuestCtx } from "../../guests/common/guest.ts";
 import type { StateRecord } from "../../guests/contract/records.ts";
-import type { Value } from "../../protocol.ts";
+import { equal, type Log, type Value } from "../../protocol.ts";
 import type { ReportedEntry, ReportedState, StateChange } from "../../runtime/assertions.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
 import { reportsState, type Deployment } from "../../scenario/services/config.ts";

@@ -37,7 +37,7 @@ function depositions(reports: readonly Report[]): StateStep[] {
 function snapshots(installs: readonly Report[]): StateStep[] {
   return [...new Set(installs.map(({ node }) => node))].map((node) => {
     const own = installs.filter((one) => one.node === node);
-    return { type: "snapshot", ...placeOf(own[0] as Report), count: own.length };
+    return { type: "snapshot", ...placeOf(own[0] as Report), count: own.length, untilNs: (own.at(-1) as Report).atNs };
   });
 }
 

@@ -94,6 +94,24 @@ test.each([
   expect(settling({ ...scenario, duration: "20s" })).toEqual([]);
 });
 
+test("a hunt finds a loop that only a restart starts, and shrinks it to that fault", async () => {
+  const services = { kv: { run: "kv.mjs", count: 3, state: "hashicorp-raft" } };
+  const cwd = create({
+    "kv.mjs": `import { existsSync, writeFileSync } from "node:fs";
+      const hasRestarted = existsSync("started");
+      writeFileSync("started", "");
+      console.log(process.env.HOSTNAME === "kv-1" ? "election won: term=1" : "entering follower state");
+      setInterval(() => hasRestarted && console.log("Installed remote snapshot"), 200);`,
+    "s.yaml": JSON.stringify({ version: 1, services, invariants: "raft", duration: "20s" }),
+  });
+  const { stdout } = await splitbrain(["hunt", "s.yaml", "--runs", "20", "--workers", "1", "--out", "out"], { cwd });
+  expect(stdout.replace(/\s+/g, " ")).toMatch(/kept installing snapshots.* installs a snapshot, and later/);
+  const saved = readdirSync(join(cwd, "out")).find((name) => name.endsWith(".yaml"));
+  const { expectations, faults } = JSON.parse((await splitbrain(["run", `out/${saved}`, "--json"], { cwd })).stdout);
+  expect(expectations).toContainEqual(expect.objectContaining({ name: "settles", verdict: "fail" }));
+  expect(faults).toHaveLength(1);
+});
+
 test("a removed member may campaign for ever beside a stable leader", () => {
   expect(settling(started(campaigns))).toEqual([]);
 });
