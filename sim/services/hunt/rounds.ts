@@ -26,7 +26,7 @@ const probabilities = {
 const ROUND_COUNTS = { few: [1, 1, 2], usual: [1, 2, 2, 3, 3, 4, 6], many: [4, 6, 8] };
 const SHORTEST_ROUND_MS = 600;
 const LAST_ACTIONS_SHARE = 0.15;
-const LAG_STEPS = 6;
+const LAG_STEPS = 16;
 
 /** The faults that take an instance out, by their weights. */
 const OUTAGES = { isolate: 5, pause: 2, mute: 1, deaf: 1, oneLink: 1, clog: 1, diskStall: 1 };
@@ -248,14 +248,14 @@ export const interruptedChanges: Pattern = (stage) => {
  * their replies arrive. Then the followers stop hearing it and elect another, while it still gets their old replies.
  */
 export const laggingLeader: Pattern = (stage) =>
-  roundsOf(stage, ROUND_COUNTS.few).flatMap((round) => {
+  roundsOf(stage, [1, 1, 1, 2]).flatMap((round) => {
     const { dice, start, until, members } = round;
-    const lag = (until - start) * dice.between(0.12, 0.28);
+    const lag = (until - start) * dice.between(0.18, 0.28);
     const step = Math.ceil(lag / LAG_STEPS);
-    const deposed = start + lag * dice.between(1, 2.5);
+    const deposed = start + lag * dice.between(1.3, 2.7);
     const steps = Array.from({ length: LAG_STEPS }, (_, nth) => {
       const slow = { nodes: nth === 0 ? leaderOf(round) : VICTIM, by: time(step) };
-      return timed(round, start + (nth * step) / 2, deposed + lag - start, { slow });
+      return timed(round, start + nth * step, deposed + lag - start - nth * step, { slow });
     });
     return [
       ...steps.flat(),
