@@ -57,6 +57,7 @@ export type AssertionNote =
       readonly iteration?: number | undefined;
       /** How many it recorded. */
       readonly operations: number;
+      readonly systemCalls?: number;
       readonly tests?: number | undefined;
       readonly doubt?: Doubt | undefined;
       /** It got HTTP responses, and neither a server error nor a reset. */

@@ -26,6 +26,13 @@ const SERVER_PORTS: readonly (readonly [image: RegExp, port: string])[] = [
   [/^zookeeper$/, "2181"],
 ];
 
+/** A database or broker. With a command of its own it may be a client, such as psql. */
+export function isStockServer(container: Container): boolean {
+  const [program] = [...container.entrypoint, ...container.command];
+  const serves = program === undefined || /^-|(^|\/)(postgres|\w+-server|(mysql|mariadb|mongo|memcache)d)$/.test(program);
+  return serves && SERVER_PORTS.some(([image]) => image.test(imageName(container)));
+}
+
 /** The URL of its health check, or else its first port. `all` has the project's containers. */
 export function endpointOf(container: Container, all: readonly Container[]): Endpoint | undefined {
   const { fields } = container.service;

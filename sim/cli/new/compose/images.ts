@@ -7,7 +7,12 @@ import { notesOnVariables } from "./installed.ts";
 import { pathsFrom, type Plan } from "./mapped.ts";
 import { ownSuite } from "./own-suite.ts";
 import { profilesNeededBy } from "./profiles.ts";
+import { waitsForServers } from "./start-order.ts";
 import { suitesIn } from "./suites.ts";
+
+const WHY_WAITS =
+  "`after` makes services wait for the databases and brokers, because a program loads in no simulated time. " +
+  "Remove it to test the Compose file's own order.";
 
 /** `hasChosen`: the importer has chosen the project's profiles, so the scenario must name them. */
 export function imagesPlan(project: Project, hasChosen: boolean): Plan {
@@ -15,29 +20,34 @@ export function imagesPlan(project: Project, hasChosen: boolean): Plan {
   const files = project.files.map(pathsFrom(root).written);
   const containers = (all: ReadonlyMap<string, Service>) => [...all.values()].map((one) => containerOf(one, project));
   const suite = ownSuite(suitesIn(root), containers(project.services), containers(project.inactive), root);
-  const needed = suite === undefined ? [] : profilesNeededBy(suite.service, project);
+  const needed = suite?.service === undefined ? [] : profilesNeededBy(suite.service, project);
   const chosen = (hasChosen || needed.length > 0) && { profiles: [...new Set([...project.profiles, ...needed])] };
   const whole = translate({ files, ...chosen }, root);
   const impossible = whole.findings.filter(({ severity }) => severity === "unsimulated");
-  const runners = suite?.isRunner === true && whole.project.services.has(suite.service.name) ? [suite] : [];
-  const without = [...new Set([...impossible, ...runners].map(({ service }) => service.name))];
-  const own = impossible.some(({ service }) => service.name === suite?.service.name) ? undefined : suite;
-  const { services, findings } = translate({ files, ...chosen, without, testService: own?.service.name }, root);
+  const runners = [...whole.project.services.keys()].filter((name) => suite?.isRunner && name === suite.service?.name);
+  const without = [...new Set([...impossible.map(({ service }) => service.name), ...runners])];
+  const own = impossible.some(({ service }) => service.name === suite?.service?.name) ? undefined : suite;
+  const { services, findings } = translate({ files, ...chosen, without, testService: own?.service?.name }, root);
   const unshared = findings.flatMap(({ volume, severity }) => (severity === "warning" ? [] : (volume ?? [])));
   const settings = { ...chosen, ...(without.length > 0 && { without }), ...(unshared.length > 0 && { unshared }) };
   const written = files.length === 1 ? files[0] : files;
-  const unused = [...whole.project.inactive.values()].filter(({ name }) => name !== own?.service.name);
+  const unused = [...whole.project.inactive.values()].filter(({ name }) => name !== own?.service?.name);
   const inactive = unused.map(({ name, fields }) => {
     return `${name} does not run unless \`compose.profiles\` has ${listOf(fields["profiles"]).join(" or ")}.`;
   });
+  const started = [...services].filter(([, keys]) => !("testOnly" in keys));
+  const running = new Map(started.map(([service, keys]) => [containerOf(service, project), keys]));
+  const waits = waitsForServers(running);
+  const hasWaits = Object.keys(waits).length > 0;
   return {
     root,
-    keys: { compose: Object.keys(settings).length === 0 ? written : { files: written, ...settings } },
+    keys: { compose: Object.keys(settings).length === 0 ? written : { files: written, ...settings }, ...(hasWaits && { services: waits }) },
     test: own?.test,
-    called: [...services].flatMap(([service, keys]) => ("testOnly" in keys ? [] : containerOf(service, project))),
+    called: [...running.keys()],
     notes: [
       ...notesOnVariables(project),
       ...(own?.notes ?? []),
+      ...(hasWaits ? [WHY_WAITS] : []),
       ...inactive,
       ...impossible.map((one) => `${sentenceOf(one)}, so it is left out.`),
       ...findings.map((one) =>

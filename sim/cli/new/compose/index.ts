@@ -13,6 +13,7 @@ import { imagesPlan } from "./images.ts";
 import { installedPlan } from "./installed.ts";
 import { pathsFrom, type Mapped, type Plan } from "./mapped.ts";
 import { mayListenOn } from "./mentions.ts";
+import { preparationOf } from "./own-suite.ts";
 import { firstProfiles } from "./profiles.ts";
 import { suitesIn } from "./suites.ts";
 
@@ -46,9 +47,10 @@ export function importCompose(path: string, name: string, out: string, hasImages
   const first = pathsFrom(plan.root).written(resolve(out, `${name}.sim.ts`));
   const ofFirstTest = [
     ...(endpoints.size === 0 ? [`No service has a port, so ${name}.sim.ts checks nothing until you add to it.`] : []),
-    ...suitesIn(plan.root)
-      .map((suite) => JSON.stringify(suite.command(relative(plan.root, suite.folder).replaceAll(sep, "/"))))
-      .map((command) => `To run the project's own tests, write \`test: { client: ${command} }\`.`),
+    ...suitesIn(plan.root).flatMap((suite) => {
+      const command = JSON.stringify(suite.command(relative(plan.root, suite.folder).replaceAll(sep, "/")));
+      return [`To run the project's own tests, write \`test: { client: ${command} }\`.`, ...preparationOf(suite, plan.root)];
+    }),
   ];
   const notes = [
     ...(profiles ?? []).map((profile) => `Every service has a profile, so the scenario uses \`${profile}\`.`),

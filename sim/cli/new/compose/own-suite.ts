@@ -1,15 +1,16 @@
-/** The `test` that runs a project's own suite in one of its services. */
+/** The `test` that runs a project's own suite, if possible in one of its services. */
 import { join, posix, relative, sep } from "node:path";
-import { isFile, readSource } from "../../../services/compose/files.ts";
+import { isFile } from "../../../services/compose/files.ts";
 import type { Service } from "../../../services/compose/project.ts";
 import { listOf, type Fields } from "../../../services/compose/values.ts";
-import { shellQuoted } from "../../program.ts";
 import { imageName, type Container } from "./container.ts";
+import { compileCommand, GO_PROGRAM, moduleOf } from "./go-suite.ts";
 import { pathsFrom } from "./mapped.ts";
-import { namesIn, type Suite } from "./suites.ts";
+import { namesIn, TEST_FOLDER, type Suite } from "./suites.ts";
 
 export interface OwnSuite {
-  readonly service: Service;
+  /** Without one, the suite runs with this machine's programs. */
+  readonly service?: Service;
   /** The service exists only to run tests. */
   readonly isRunner: boolean;
   readonly test: Fields;
@@ -18,7 +19,9 @@ export interface OwnSuite {
 
 const RUNNER = /\b(pytest|rspec|phpunit|jest|vitest|mocha|go test|node --test|(npm|pnpm|yarn)( run)? (test|e2e))\b/;
 const LANGUAGE_IMAGE = /^(python|node|ruby|php|nginx|golang)$/;
-const GO_PROGRAM = "suite.test";
+const ON_MACHINE =
+  "No service is built from the suite's files, so it runs with this machine's programs. Install its packages first.";
+const NOT_END_TO_END = "The project has no end-to-end suite by name. Check that `client` runs tests that use the services.";
 
 /** Undefined unless `path` is in `folder`. */
 function below(folder: string, path: string): string | undefined {
@@ -45,20 +48,15 @@ function containerFor({ folder, language }: Suite, all: readonly Container[]): C
   return all.filter((one) => rankOf(one) > 0).toSorted((a, b) => rankOf(b) - rankOf(a))[0];
 }
 
-/** An image seldom has Go's compiler, and a static program runs in any image. */
-function goSuite({ folder }: Suite, root: string): Pick<OwnSuite, "test" | "notes"> {
-  const from = pathsFrom(root).written(folder);
-  const sources = namesIn(folder).filter((name) => name.endsWith("_test.go"));
-  const tags = sources.flatMap(
-    (name) => /^\/\/go:build (\w+)\s*$/m.exec(readSource(join(folder, name)).text)?.[1] ?? [],
-  );
-  const flag = tags.length === 0 ? "" : ` -tags ${[...new Set(tags)].join(",")}`;
-  return {
-    test: { entrypoint: [], mounts: [{ from, to: "/suite" }], workdir: "/suite", client: [`./${GO_PROGRAM}`] },
-    notes: [
-      `Compile the suite first: \`(cd ${shellQuoted(from)} && CGO_ENABLED=0 go test -c${flag} -o ${GO_PROGRAM})\`.`,
-    ],
-  };
+export const preparationOf = ({ language, folder, tags }: Suite, root: string): string[] =>
+  language === "go" ? [`Compile the suite first: \`${compileCommand(pathsFrom(root).written(folder), tags)}\`.`] : [];
+
+/** It gets its whole module, because tests read files such as ../../migrations. */
+function goSuite(suite: Suite, root: string): Pick<OwnSuite, "test" | "notes"> {
+  const module = moduleOf(suite.folder, root) ?? suite.folder;
+  const mounts = [{ from: pathsFrom(root).written(module), to: "/suite" }];
+  const workdir = posix.join("/suite", below(module, suite.folder) ?? "");
+  return { test: { entrypoint: [], mounts, workdir, client: [`./${GO_PROGRAM}`] }, notes: preparationOf(suite, root) };
 }
 
 /** A Dockerfile or its .dockerignore often leaves the tests out. Their top folder also has what they import. */
@@ -68,7 +66,7 @@ function testFolders({ folder }: Suite, container: Container): string[] {
   const path = context === undefined || isBound ? undefined : below(context, folder);
   if (context === undefined || path === undefined) return [];
   if (targetOf(folder, container) !== undefined && !isFile(join(context, ".dockerignore"))) return [];
-  const isTests = (name: string): boolean => /^(tests?|__tests__|spec|e2e)$/.test(name);
+  const isTests = (name: string): boolean => TEST_FOLDER.test(name);
   // A mount of a package's own folder would hide its node_modules.
   if (isFile(join(folder, "package.json")))
     return namesIn(folder).flatMap((name) => (isTests(name) ? join(folder, name) : []));
@@ -104,14 +102,22 @@ export function ownSuite(
   const runner = [...active, ...inactive].find((one) => RUNNER.test(wordsOf(one).join(" ")) && !hasPorts(one));
   if (runner !== undefined && active.some((one) => one !== runner)) {
     const { service, command, entrypoint } = runner;
+    const ofGo = /\bgo test\b/.test(wordsOf(runner).join(" ")) && suites.find(({ language }) => language === "go");
     const words = command.length > 0 ? { client: command } : { entrypoint: [], client: entrypoint };
-    return { service, isRunner: true, test: { service: service.name, ...words }, notes: [] };
+    const { test, notes } = ofGo ? goSuite(ofGo, root) : { test: words, notes: [] };
+    return { service, isRunner: true, test: { service: service.name, ...test }, notes };
   }
-  for (const suite of suites) {
-    const container = containerFor(suite, active);
-    if (container === undefined) continue;
-    const { test, notes } = suite.language === "go" ? goSuite(suite, root) : scriptedSuite(suite, container, root);
-    return { service: container.service, isRunner: false, test: { service: container.service.name, ...test }, notes };
+  const suite = suites.find((one) => containerFor(one, active) !== undefined) ?? suites[0];
+  if (suite === undefined) return undefined;
+  const container = containerFor(suite, active);
+  const doubts = suite.isEndToEnd ? [] : [NOT_END_TO_END];
+  if (container === undefined) {
+    // Such a suite can have reached the services only through their published ports.
+    if (!active.some(hasPorts)) return undefined;
+    const notes = suite.language === "go" ? preparationOf(suite, root) : [ON_MACHINE];
+    return { isRunner: false, test: { client: suite.command(below(root, suite.folder) ?? "") }, notes: [...notes, ...doubts] };
   }
-  return undefined;
+  const { service } = container;
+  const { test, notes } = suite.language === "go" ? goSuite(suite, root) : scriptedSuite(suite, container, root);
+  return { service, isRunner: false, test: { service: service.name, ...test }, notes: [...notes, ...doubts] };
 }

@@ -30,6 +30,8 @@ export const TIMEOUT = "timeout";
  */
 const PACE_NS = { least: ms(100), perSystemCall: ms(0.1) };
 
+export const realTimeOf = (systemCalls: number): number => systemCalls * PACE_NS.perSystemCall;
+
 export class CommandCalls {
   /** The JUnit tests that passed, and one for each command that passed without a report. */
   evidence = 0;
@@ -137,7 +139,7 @@ export class CommandCalls {
     if (exit !== undefined && error !== undefined) this.#suspect(call, error);
     if (exit !== undefined && error !== undefined && !hasSent) this.#onSilentFailure(call);
     if (error === undefined) this.evidence += tests ?? 1;
-    const costNs = Math.max(PACE_NS.least, systemCalls * PACE_NS.perSystemCall);
+    const costNs = Math.max(PACE_NS.least, realTimeOf(systemCalls));
     if (!this.#test.isPaced) this.#run.orchestrator.holdClient(call.machine, call.startedNs + costNs);
     ctx.complete(call.invoked, error === undefined ? { type: "ok" } : { type: "fail", error: error.message });
     this.#startWaiting(call.machine);

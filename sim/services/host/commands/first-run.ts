@@ -1,4 +1,4 @@
-/** A suite in `test.service` gets its pace and the scenario's duration from one call without faults. */
+/** A project's suite gets its pace and the scenario's duration from one call without faults. */
 import { interruptibly } from "../../../guests/programs/interrupts.ts";
 import { ms, seconds } from "../../../kernel/time.ts";
 import { withoutFaults } from "../../../run/rerun.ts";
@@ -10,6 +10,7 @@ import type { Override } from "../../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { commandsOf } from "../../../scenario/services/test-commands.ts";
 import { formatDuration } from "../../../scenario/values/quantities.ts";
+import { realTimeOf } from "./calls.ts";
 
 const LIMIT_NS = seconds(600);
 const STEPS = 20;
@@ -25,7 +26,7 @@ const isDecisive = (note: ProcessNote): boolean =>
   note.type === "failedJob" || (note.type === "commandEnded" && (note.stage === "client" || note.error !== undefined));
 
 /** 0 if the services never became ready, which the run itself then reports. */
-function timeOfFirstCall(scenario: Scenario): number {
+function timeOfFirstCall(scenario: Scenario): { callNs: number; realNs: number } {
   const run = new Run(withoutFaults(scenario), { history: false, lean: true });
   const { supervisor } = run.world;
   try {
@@ -33,8 +34,8 @@ function timeOfFirstCall(scenario: Scenario): number {
       while (!supervisor.notes.some(isDecisive) && run.advance(STEPS));
     });
     const ended = supervisor.notes.find(isDecisive);
-    if (ended?.type === "commandEnded") return ended.atNs - ended.startedNs;
-    if (ended !== undefined || !supervisor.notes.some(({ type }) => type === "loaded")) return 0;
+    if (ended?.type === "commandEnded") return { callNs: ended.atNs - ended.startedNs, realNs: realTimeOf(ended.systemCalls ?? 0) };
+    if (ended !== undefined || !supervisor.notes.some(({ type }) => type === "loaded")) return { callNs: 0, realNs: 0 };
     const message = `the test did not end within ${formatDuration(LIMIT_NS)} of virtual time, without faults`;
     throw inputError(scenario.file, message, "set `duration`, and see what it waits for with `--log-level info`");
   } finally {
@@ -45,19 +46,23 @@ function timeOfFirstCall(scenario: Scenario): number {
 /** None if the scenario has a `duration`. `parse` reads it again with further settings. */
 export function measuredSettings(scenario: Scenario, parse: (more: readonly Override[]) => Scenario): Override[] {
   const test = commandsOf(scenario.deployment);
-  if (test?.service === undefined || test.client === undefined || scenario.experiment !== undefined) return [];
+  if (test?.client === undefined || scenario.experiment !== undefined) return [];
   const { yaml } = new ScenarioDocument(scenario.source, scenario.file);
   const has = (key: string): boolean => yaml.hasIn(["workload", key]);
   if (yaml.has("duration") || has("script")) return [];
-  const callNs = timeOfFirstCall(parse([setting("duration", LIMIT_NS)]));
+  // Any of these keys may have been written for the default duration.
+  const isBare = test.check === undefined && !["workload", "faults", "expect"].some((key) => yaml.has(key));
+  if (test.service === undefined && !(yaml.has("compose") && isBare)) return [];
+  const { callNs, realNs } = timeOfFirstCall(parse([setting("duration", LIMIT_NS)]));
   const { faults, duration, workload } = scenario.world;
   // Its faults were checked against the default duration.
   const faultsNs = faults.length > 0 ? duration : 0;
   const neededNs = workload.from + Math.max(WORKLOAD.leastNs, WORKLOAD.calls * callNs, faultsNs);
   const untilNs = has("until") ? workload.until : neededNs;
+  const periodNs = Math.max(PACE_NS.leastPeriod, Math.min(realNs, (untilNs - workload.from) / WORKLOAD.calls));
   return [
     setting("duration", Math.max(untilNs, faultsNs) + Math.max(END.leastNs, END.calls * callNs)),
     ...(has("until") ? [] : [setting("workload.until", untilNs)]),
-    ...(test.isPaced ? [] : [setting("workload.think", Math.max(PACE_NS.leastPause, PACE_NS.leastPeriod - callNs))]),
+    ...(test.isPaced ? [] : [setting("workload.think", Math.max(PACE_NS.leastPause, periodNs - callNs))]),
   ];
 }
