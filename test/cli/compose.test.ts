@@ -139,7 +139,8 @@ volumes: { media: }`,
   expect(scenario).toMatchObject({
     compose: { files: ["./compose.yaml", "./compose.override.yaml"], without: ["proxy"], unshared: ["media"] },
   });
-  expect(scenario.services).toBeUndefined();
+  const waits = { after: { db: "healthy" } };
+  expect(scenario.services).toEqual({ web: waits, worker: waits, mailer: waits });
   for (const words of ["proxy mounts the Docker socket", "volume `media`", "not call mailer:7000"])
     expect(text).toMatch(new RegExp(`^# .*${words}`, "m"));
   expect(text).toContain("client: pytest tests/e2e");

@@ -101,7 +101,11 @@ async function load(source: ScenarioSource, { seed, mutant, overrides, say, imag
   if (scenario.deployment !== undefined && images !== undefined) {
     const parse = (more: readonly Override[], own: number | undefined): Scenario =>
       parseScenario(source.text, { ...context, protocols: lookup(registry), overrides: [...overrides, ...more], seed: own });
-    return { ...loaded, ...(await import("./deployment.ts")).prepareDeployment(scenario, parse, seed, images) };
+    try {
+      return { ...loaded, ...(await import("./deployment.ts")).prepareDeployment(scenario, parse, seed, images) };
+    } catch (error) {
+      throw located(error, loaded) ?? error;
+    }
   }
   if (module === undefined || scenario.protocolName !== protocolName) return { ...loaded, scenario };
   const warning = await (await import("./outside-state.ts")).outsideState(scenario, module.files, module.renew, say);

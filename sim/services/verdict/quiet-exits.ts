@@ -3,7 +3,7 @@ import { formatInstant } from "../../explain/index.ts";
 import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
 import type { ServicesFacts } from "./facts.ts";
 
-function quietExits(run: ServicesFacts): { text: string; isEarly: boolean }[] {
+function quietExits(run: ServicesFacts): { text: string; isEarly: boolean; advice: string }[] {
   const startNs = run.notesOf("passed")[0]?.atNs;
   if (startNs === undefined) return [];
   const stops = run.faults.filter(({ fault }) => fault === "stop" || fault === "deploy");
@@ -11,7 +11,12 @@ function quietExits(run: ServicesFacts): { text: string; isEarly: boolean }[] {
     const { restart, mayFinish } = run.serviceOf(node) ?? {};
     if (exit === undefined || exit.isCrash || (restart === true && mayFinish !== true)) return [];
     if (stops.some(({ nodes, untilNs }) => nodes.includes(node) && (untilNs ?? Infinity) > life.fromNs)) return [];
-    return { text: `${node} exited by itself at ${formatInstant(exit.atNs)}`, isEarly: exit.atNs < startNs };
+    const needed = run.serviceOf(run.traffic.refuserBefore(exit) ?? "")?.name;
+    const advice =
+      needed === undefined
+        ? "If it is a job, give it `once: true`"
+        : `${needed} had just refused its connection; to wait, give it \`after: { ${needed}: healthy }\``;
+    return { text: `${node} exited by itself at ${formatInstant(exit.atNs)}`, isEarly: exit.atNs < startNs, advice };
   });
 }
 
@@ -19,6 +24,6 @@ export const exitsDuringTest = (run: ServicesFacts): UncheckedHarm[] =>
   quietExits(run).flatMap(({ text, isEarly }) => (isEarly ? [] : { name: "exit", text: `${text}, and stayed down` }));
 
 export const exitsBeforeTest = (run: ServicesFacts): string[] =>
-  quietExits(run).flatMap(({ text, isEarly }) =>
-    isEarly ? `${text}, so the test ran without it. If it is a job, give it \`once: true\`` : [],
+  quietExits(run).flatMap(({ text, isEarly, advice }) =>
+    isEarly ? `${text}, so the test ran without it. ${advice}` : [],
   );

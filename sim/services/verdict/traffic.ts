@@ -1,4 +1,5 @@
 /** Which machines of a run of services talked to which, and when. */
+import { seconds } from "../../kernel/time.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { DeploymentOptions } from "../../scenario/services/config.ts";
 import type { TraceEvent } from "../../trace/event.ts";
@@ -66,6 +67,12 @@ export class Traffic {
     if (link === undefined || link.openedNs === Infinity) return;
     if (name === "SYN-ACK") [link.acceptedNs, link.refusalsNs] = [time, []];
     if (name === "RST") link.refusalsNs.push(time);
+  }
+
+  /** The machine that refused or reset a connection of a process in the last second before its exit. */
+  refuserBefore({ node, atNs }: { readonly node: string; readonly atNs: number }): string | undefined {
+    const isRecent = (ns: number): boolean => ns <= atNs && atNs - ns < seconds(1);
+    return this.links.find(({ from, refusalsNs }) => from === node && refusalsNs.some(isRecent))?.to;
   }
 
   /** Whether it connected to others, and nothing tried to connect to it. */

@@ -108,3 +108,33 @@ programTest(
   },
   ["g++"],
 );
+
+programTest("a suite that is missing, or that never exits, is an input error with its reason", async () => {
+  const errorOf = async (client: unknown): Promise<string> => {
+    const scenario = { version: 1, services: store, test: { service: "store", client } };
+    const cwd = storeProject({ "s.yaml": JSON.stringify(scenario) });
+    const { code, stderr } = await splitbrain(["run", "s.yaml"], { cwd });
+    expect(code, stderr).toBe(2);
+    return stderr.replace(/\s+/g, " ");
+  };
+  expect(await errorOf(["./suite.test"])).toContain("suite.test");
+  expect(await errorOf("echo Jest did not exit; sleep 9999")).toMatch(/did not end within.*“Jest did not exit”/);
+});
+
+programTest("a service that exits because another was not listening is reported with that other", () => {
+  const api = { command: bash("(: </dev/tcp/store/7000) && exec node store.mjs; exit 0"), restart: "no" };
+  const test = { client: bash(": </dev/tcp/api/7000") };
+  const late = { store: { command: "sleep 1; exec node store.mjs", ports: 7000 }, api };
+  expect(String(simulate(test, { services: late }).warnings)).toContain("`after: { store: healthy }`");
+  const { results } = simulate(test, {
+    services: { ...store, api: { ...api, after: "store" } },
+    faults: [
+      { at: "1s", for: "1s", kill: "store" },
+      { at: "1s", for: "500ms", kill: "api" },
+    ],
+    expect: { recovers: { within: "2s" } },
+    workload: { until: "3s" },
+    duration: "6s",
+  });
+  expect(results["recovers"]).toContain("store had just refused or reset its connection, and api has `restart: no`");
+});

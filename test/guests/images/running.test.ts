@@ -218,6 +218,8 @@ imageTest("an image gets process 1, its limits, an open input and a cgroup, as a
   const identity = `trap "echo term" TERM; kill -9 1; kill 1; echo $PPID $(cat /proc/1/comm) > /proc/1/fd/1`;
   expect(output(`echo $$; ${identity}`)).toEqual(["1", "term", "0 sh"]);
   expect(output(identity, { init: true })).toEqual(["term", "1 init"]);
+  const unhandled = "(sleep 0.1; kill 1; kill -9 0); echo alive";
+  expect([{}, { init: true }].map((keys) => output(unhandled, keys).includes("alive"))).toEqual([true, false]);
   const ulimits = { nofile: { soft: 100, hard: 65536 }, core: -1 };
   expect(output("ulimit -n; ulimit -n 65536; ulimit -n; ulimit -c", { ulimits })).toEqual([
     "100",

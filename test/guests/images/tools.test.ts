@@ -21,6 +21,7 @@ here=\${0%/*}
 echo "\${0##*/} $*" >> "$here/calls"
 [ -e "$here/broken-$1" ] && echo "$1 is broken" >&2 && exit 1
 case "$*" in
+  "build --help") /bin/cat "$here/help";;
   *inspect*absent*) exit 1;;
   *inspect*) [ -e "$here/present" ] && echo sha256:${id};;
   pull*|build*|bud*) : > "$here/present";;
@@ -142,4 +143,14 @@ programTest("a scenario's missing and damaged images are all reported, each at i
   expect(stderr).toMatch(/s.yaml:4:9: the image postgres:16 is not on this machine/);
   expect(stderr).toMatch(/s.yaml:5:10: Dockerfile has not been built/);
   expect(stderr).toMatch(/s.yaml:6:11: the image .\/bad.tar is refused: layer 1 of 1: it is damaged/);
+});
+
+programTest("Docker builds with --load only if its builder has that flag", () => {
+  const { folder, env, find, calls } = machineWith("docker");
+  writeFileSync(join(folder, "Dockerfile"), "FROM scratch");
+  for (const help of ["      --label list\n", "      --label stringArray\n      --load   Shorthand\n"]) {
+    writeFileSync(join(env.PATH, "help"), help);
+    find({ image: "api", build: { context: ".", dockerfile: "Dockerfile", args: {} } }, BUILD);
+  }
+  expect(calls(/--tag/).map((line) => line.split(" --tag")[0])).toEqual(["docker build", "docker build --load"]);
 });

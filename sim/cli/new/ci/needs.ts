@@ -1,14 +1,16 @@
 /** Finds a project's scenarios, and what a fresh machine needs to run them. */
 import { spawnSync } from "node:child_process";
 import { realpathSync } from "node:fs";
-import { dirname, join, posix } from "node:path";
+import { dirname, join, posix, relative } from "node:path";
 import { parse } from "yaml";
 import { isFile, isFolder, readSource } from "../../../services/compose/files.ts";
 import { fieldsOf, isMap, listOf, textOf, type Fields } from "../../../services/compose/values.ts";
 import { findIn } from "../../../guests/programs/search-path.ts";
 import { KEPT_FOLDER } from "../../regressions/keep.ts";
+import { compileCommand, GO_PROGRAM } from "../compose/go-suite.ts";
+import { pathsFrom } from "../compose/mapped.ts";
 import { programsIn } from "../compose/missing.ts";
-import { namesIn, SKIPPED } from "../compose/suites.ts";
+import { namesIn, SKIPPED, suitesIn } from "../compose/suites.ts";
 import { isPythonProgram, pythonOf, type Python } from "./python.ts";
 
 export interface Needs {
@@ -18,6 +20,8 @@ export interface Needs {
   readonly python: Python | undefined;
   /** The folders with a package.json, other than the project's own. */
   readonly nodeFolders: readonly string[];
+  /** The commands that compile Go suites. */
+  readonly builds: readonly string[];
   readonly hasImages: boolean;
   /** Programs whose package is unknown. */
   readonly unknown: readonly string[];
@@ -90,7 +94,11 @@ export function needsOf(root: string): Needs {
   // One of Debian's Python programs would not see the packages that pip installs.
   const packages = others.map(packageOf).map((name) => (name?.startsWith("python") === true ? undefined : name));
   const starts = found.map(([path, data]) => posix.join(dirname(path), textOf(data["folder"]) ?? "."));
-  const folders = [...new Set([".", ...starts])];
+  const suites = [...new Set(starts)].flatMap((start) => suitesIn(join(root, start)));
+  const ofSuites = suites.map(({ folder }) => relative(root, folder)).filter((path) => path !== "");
+  const words = commands.flat().flatMap((one) => String(one).split(" "));
+  const folders = [...new Set([".", ...starts, ...ofSuites.filter((path) => words.includes(path))])];
+  const runsGo = all.some((data) => String(fieldsOf(data["test"])["client"]).includes(`./${GO_PROGRAM}`));
   const named = (name: string): string[] => folders.filter((folder) => isFile(join(root, folder, name)));
   const isReal = hasImages || servers.length + commands.length > 0;
   return {
@@ -105,6 +113,9 @@ export function needsOf(root: string): Needs {
       programs,
     ),
     nodeFolders: named("package.json").filter((folder) => folder !== "."),
+    builds: suites
+      .filter(({ language }) => runsGo && language === "go")
+      .map(({ folder, tags }) => compileCommand(pathsFrom(root).written(folder), tags)),
     hasImages,
     unknown: others.filter((_, at) => packages[at] === undefined),
   };

@@ -21,7 +21,8 @@ function installationIn(root: string, folder: string): string {
   return manager ? `cd ${shellQuoted(folder)} && ${manager.install}` : `npm install --prefix ${shellQuoted(folder)}`;
 }
 
-function setupSteps(root: string, { debianPackages, python, nodeFolders, hasImages }: Needs, install: string): string {
+function setupSteps(root: string, needs: Needs, install: string): string {
+  const { debianPackages, python, nodeFolders, builds, hasImages } = needs;
   const example = [".env.example", ".env.sample"].find((name) => isFile(join(root, name)));
   const apt = `sudo apt-get update && sudo apt-get install --yes --no-install-recommends ${debianPackages.join(" ")}`;
   const key = "splitbrain-${{ hashFiles('**/*compose*.y*ml', '**/Dockerfile*') }}";
@@ -33,6 +34,7 @@ function setupSteps(root: string, { debianPackages, python, nodeFolders, hasImag
     ...(python?.steps ?? []),
     step(install),
     ...nodeFolders.map((folder) => step(installationIn(root, folder))),
+    ...builds.map(step),
     ...(example === undefined ? [] : [step(`test -e .env || cp ${example} .env`)]),
     ...(hasImages ? ["- uses: actions/cache@v4", `  with: { path: ~/.cache/splitbrain, key: "${key}" }`] : []),
   ];

@@ -29,7 +29,8 @@ const SERVER_PORTS: readonly (readonly [image: RegExp, port: string])[] = [
 /** A database or broker. With a command of its own it may be a client, such as psql. */
 export function isStockServer(container: Container): boolean {
   const [program] = [...container.entrypoint, ...container.command];
-  const serves = program === undefined || /^-|(^|\/)(postgres|\w+-server|(mysql|mariadb|mongo|memcache)d)$/.test(program);
+  const serves =
+    program === undefined || /^-|(^|\/)(postgres|\w+-server|(mysql|mariadb|mongo|memcache)d)$/.test(program);
   return serves && SERVER_PORTS.some(([image]) => image.test(imageName(container)));
 }
 

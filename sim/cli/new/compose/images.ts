@@ -41,7 +41,10 @@ export function imagesPlan(project: Project, hasChosen: boolean): Plan {
   const hasWaits = Object.keys(waits).length > 0;
   return {
     root,
-    keys: { compose: Object.keys(settings).length === 0 ? written : { files: written, ...settings }, ...(hasWaits && { services: waits }) },
+    keys: {
+      compose: Object.keys(settings).length === 0 ? written : { files: written, ...settings },
+      ...(hasWaits && { services: waits }),
+    },
     test: own?.test,
     called: [...running.keys()],
     notes: [

@@ -49,7 +49,10 @@ export function importCompose(path: string, name: string, out: string, hasImages
     ...(endpoints.size === 0 ? [`No service has a port, so ${name}.sim.ts checks nothing until you add to it.`] : []),
     ...suitesIn(plan.root).flatMap((suite) => {
       const command = JSON.stringify(suite.command(relative(plan.root, suite.folder).replaceAll(sep, "/")));
-      return [`To run the project's own tests, write \`test: { client: ${command} }\`.`, ...preparationOf(suite, plan.root)];
+      return [
+        `To run the project's own tests, write \`test: { client: ${command} }\`.`,
+        ...preparationOf(suite, plan.root),
+      ];
     }),
   ];
   const notes = [

@@ -18,10 +18,12 @@ export interface OwnSuite {
 }
 
 const RUNNER = /\b(pytest|rspec|phpunit|jest|vitest|mocha|go test|node --test|(npm|pnpm|yarn)( run)? (test|e2e))\b/;
+const RUNNER_NAME = /^((e2e|integration|acceptance)[-_])?tests?$|^(e2e|sut)$/;
 const LANGUAGE_IMAGE = /^(python|node|ruby|php|nginx|golang)$/;
 const ON_MACHINE =
   "No service is built from the suite's files, so it runs with this machine's programs. Install its packages first.";
-const NOT_END_TO_END = "The project has no end-to-end suite by name. Check that `client` runs tests that use the services.";
+const NOT_END_TO_END =
+  "The project has no end-to-end suite by name. Check that `client` runs tests that use the services.";
 
 /** Undefined unless `path` is in `folder`. */
 function below(folder: string, path: string): string | undefined {
@@ -99,7 +101,10 @@ export function ownSuite(
   root: string,
 ): OwnSuite | undefined {
   const wordsOf = ({ entrypoint, command }: Container): string[] => [...entrypoint, ...command];
-  const runner = [...active, ...inactive].find((one) => RUNNER.test(wordsOf(one).join(" ")) && !hasPorts(one));
+  const runsTests = (one: Container): boolean =>
+    RUNNER.test(wordsOf(one).join(" ")) ||
+    (RUNNER_NAME.test(one.service.name) && /test|e2e/.test(wordsOf(one).join(" ")));
+  const runner = [...active, ...inactive].find((one) => runsTests(one) && !hasPorts(one));
   if (runner !== undefined && active.some((one) => one !== runner)) {
     const { service, command, entrypoint } = runner;
     const ofGo = /\bgo test\b/.test(wordsOf(runner).join(" ")) && suites.find(({ language }) => language === "go");
@@ -115,7 +120,11 @@ export function ownSuite(
     // Such a suite can have reached the services only through their published ports.
     if (!active.some(hasPorts)) return undefined;
     const notes = suite.language === "go" ? preparationOf(suite, root) : [ON_MACHINE];
-    return { isRunner: false, test: { client: suite.command(below(root, suite.folder) ?? "") }, notes: [...notes, ...doubts] };
+    return {
+      isRunner: false,
+      test: { client: suite.command(below(root, suite.folder) ?? "") },
+      notes: [...notes, ...doubts],
+    };
   }
   const { service } = container;
   const { test, notes } = suite.language === "go" ? goSuite(suite, root) : scriptedSuite(suite, container, root);

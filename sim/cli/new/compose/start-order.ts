@@ -23,7 +23,9 @@ export function waitsForServers(services: ReadonlyMap<Container, Fields>): Field
   const waits = Object.fromEntries(servers.map((name) => [name, "healthy"]));
   return Object.fromEntries(
     all
-      .filter(({ name, after, restarts }) => !first.has(name) && !restarts && servers.some((one) => after[one] !== "healthy"))
+      .filter(
+        ({ name, after, restarts }) => !first.has(name) && !restarts && servers.some((one) => after[one] !== "healthy"),
+      )
       .map(({ name, after }) => [name, { after: { ...after, ...waits } }]),
   );
 }

@@ -9,7 +9,8 @@ import { GO_PROGRAM, goTags } from "./go-suite.ts";
 const END_TO_END = /(^|[:_-])(e2e|end[_-]?to[_-]?end|integration|acceptance|smoke|system|functional)($|[:_-])/i;
 export const TEST_FOLDER = /^(tests?|__tests?__|spec|e2e)$/;
 /** The placeholder of `npm init`, and the runners of front ends. */
-const NO_SUITE = /no test specified|\b(playwright|cypress|testcafe|karma|protractor|react-scripts|vue-cli-service|ng)\b/;
+const NO_SUITE =
+  /no test specified|\b(playwright|cypress|testcafe|karma|protractor|react-scripts|vue-cli-service|ng)\b/;
 export const SKIPPED = /^(\.|node_modules$|vendor$|venv$|site-packages$)/;
 const MAX_DEPTH = 3;
 const MAX_SUITES = 3;

@@ -1,4 +1,5 @@
 /** A project's suite gets its pace and the scenario's duration from one call without faults. */
+import { shorten } from "../../../explain/shorten.ts";
 import { interruptibly } from "../../../guests/programs/interrupts.ts";
 import { ms, seconds } from "../../../kernel/time.ts";
 import { withoutFaults } from "../../../run/rerun.ts";
@@ -8,12 +9,15 @@ import { inputError } from "../../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../../scenario/reading/document.ts";
 import type { Override } from "../../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
+import { plainText } from "../../../scenario/services/describe.ts";
 import { commandsOf } from "../../../scenario/services/test-commands.ts";
 import { formatDuration } from "../../../scenario/values/quantities.ts";
+import type { Annotation, TraceSink } from "../../../trace/event.ts";
 import { realTimeOf } from "./calls.ts";
 
 const LIMIT_NS = seconds(600);
 const STEPS = 20;
+const QUOTED = { lines: 2, length: 160 };
 /** Each is as long as this many calls, or longer. The end has room for a call in flight, the last run and its retries. */
 const WORKLOAD = { calls: 3, leastNs: seconds(5) };
 const END = { calls: 4, leastNs: seconds(5) };
@@ -25,18 +29,31 @@ const setting = (path: string, ns: number): Override => ({ path, value: formatDu
 const isDecisive = (note: ProcessNote): boolean =>
   note.type === "failedJob" || (note.type === "commandEnded" && (note.stage === "client" || note.error !== undefined));
 
+/** Keeps the end of the test's output in `lines`. */
+function outputSink({ world }: Scenario, lines: string[]): TraceSink {
+  const annotation = (one: Annotation): void => {
+    if (one.type !== "log" || one.level !== "info" || one.node < world.nodes.length || one.text.trim() === "") return;
+    const line = shorten(plainText(one.text).trim(), QUOTED.length);
+    if (line !== lines.at(-1) && lines.push(line) > QUOTED.lines) lines.shift();
+  };
+  return { event() {}, annotation, takesAnnotations: "lines" };
+}
+
 /** 0 if the services never became ready, which the run itself then reports. */
 function timeOfFirstCall(scenario: Scenario): { callNs: number; realNs: number } {
-  const run = new Run(withoutFaults(scenario), { history: false, lean: true });
+  const lines: string[] = [];
+  const run = new Run(withoutFaults(scenario), { history: false, lean: true, sinks: [outputSink(scenario, lines)] });
   const { supervisor } = run.world;
   try {
     interruptibly(() => {
       while (!supervisor.notes.some(isDecisive) && run.advance(STEPS));
     });
     const ended = supervisor.notes.find(isDecisive);
-    if (ended?.type === "commandEnded") return { callNs: ended.atNs - ended.startedNs, realNs: realTimeOf(ended.systemCalls ?? 0) };
+    if (ended?.type === "commandEnded")
+      return { callNs: ended.atNs - ended.startedNs, realNs: realTimeOf(ended.systemCalls ?? 0) };
     if (ended !== undefined || !supervisor.notes.some(({ type }) => type === "loaded")) return { callNs: 0, realNs: 0 };
-    const message = `the test did not end within ${formatDuration(LIMIT_NS)} of virtual time, without faults`;
+    const output = lines.length === 0 ? "" : `. Its last output was “${lines.join(" ")}”`;
+    const message = `the test did not end within ${formatDuration(LIMIT_NS)} of virtual time, without faults${output}`;
     throw inputError(scenario.file, message, "set `duration`, and see what it waits for with `--log-level info`");
   } finally {
     supervisor.finish();
@@ -59,7 +76,9 @@ export function measuredSettings(scenario: Scenario, parse: (more: readonly Over
   const faultsNs = faults.length > 0 ? duration : 0;
   const neededNs = workload.from + Math.max(WORKLOAD.leastNs, WORKLOAD.calls * callNs, faultsNs);
   const untilNs = has("until") ? workload.until : neededNs;
-  const periodNs = Math.max(PACE_NS.leastPeriod, Math.min(realNs, (untilNs - workload.from) / WORKLOAD.calls));
+  // A pause also precedes the first call.
+  const longestNs = (untilNs - workload.from) / (WORKLOAD.calls + 1);
+  const periodNs = Math.max(PACE_NS.leastPeriod, Math.min(realNs, longestNs));
   return [
     setting("duration", Math.max(untilNs, faultsNs) + Math.max(END.leastNs, END.calls * callNs)),
     ...(has("until") ? [] : [setting("workload.until", untilNs)]),

@@ -6,6 +6,7 @@ import type { Command } from "../../../scenario/services/config.ts";
 import { builtin } from "../../../guests/common/machine.ts";
 import { OutputTail } from "../../../guests/programs/output-tail.ts";
 import { withColumn } from "../assertion-log.ts";
+import { failureBlockIn } from "./failure-blocks.ts";
 import { placeInText, readJunit, type FailedTest, type JunitReport } from "./junit.ts";
 import type { Ending } from "./running-command.ts";
 import { summaryIn } from "./summary.ts";
@@ -65,6 +66,8 @@ function errorOfTests([first, ...others]: readonly [FailedTest, ...FailedTest[]]
 
 /** The line that names a failed test, or else the one that most likely says why the command failed. */
 function causeIn(output: readonly string[]): UserError {
+  const block = failureBlockIn(output);
+  if (block !== undefined) return errorOfTests([block]);
   const at = output.findIndex((line) => FAILED_TEST.test(line));
   const tail = new OutputTail();
   for (const line of output) tail.add(line);

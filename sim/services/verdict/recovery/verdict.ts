@@ -36,7 +36,13 @@ function suspectOf(facts: RecoveryFacts, fault: FaultResult, first: Attempt): Su
   const serviceOf = (node: string): string | undefined => run.serviceOf(node)?.name;
   const exits = run.downAt(Infinity).flatMap(({ exit }) => (exit && exit.atNs >= run.calls.firstFaultNs ? exit : []));
   const [exit] = [...run.failedRestarts, ...exits];
-  if (exit !== undefined) return { service: serviceOf(exit.node) ?? "", evidence: `: ${exit.node} ${exitText(exit)}` };
+  if (exit !== undefined) {
+    const refuser = run.serviceOf(exit.node)?.restart === false ? run.traffic.refuserBefore(exit) : undefined;
+    const reason = refuser
+      ? `. ${refuser} had just refused or reset its connection, and ${exit.node} has \`restart: no\``
+      : "";
+    return { service: serviceOf(exit.node) ?? "", evidence: `: ${exit.node} ${exitText(exit)}${reason}` };
+  }
   const lastUseOf = ({ from, to }: Link): number =>
     Math.max(
       ...links.filter((one) => one.from === from && serviceOf(one.to) === serviceOf(to)).map((one) => one.lastNs),

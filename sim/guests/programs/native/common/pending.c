@@ -96,13 +96,16 @@ static void apply_job_control(struct process *process, int signal) {
 
 void signal_task(struct task *task, int signal, struct origin origin) {
   struct process *process = process_of(task);
-  if (signal == SIGKILL) {
+  /* The other processes of a container can send its process 1 only the signals that it expects. */
+  bool is_shielded = process->id == 1 && origin.sender > 1 && origin.code <= SI_USER && origin.code != SI_TIMER;
+  if (signal == SIGKILL && !is_shielded) {
     kill_process(process, origin);
     return;
   }
   apply_job_control(process, signal);
   if (((task->blocked | task->awaited) & SIGNAL_BIT(signal)) == 0) {
     enum disposition disposition = disposition_of(process, signal);
+    if (is_shielded && disposition != SIGNAL_HANDLED) return;
     if (disposition == SIGNAL_STOPS) stop_process(process, signal);
     if (disposition == SIGNAL_STOPS || disposition == SIGNAL_IGNORED) return;
   }

@@ -1,0 +1,63 @@
+/** Which of a project's tests `new services --from … --images` chooses, and what CI then needs. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { projectWorkflow } from "../../sim/cli/new/ci/workflow.ts";
+import { importCompose } from "../../sim/cli/new/compose/index.ts";
+import { folderWith, type Files } from "../guests/compose/support.ts";
+
+const BUILT = { "compose.yaml": "services: { api: { build: . } }", Dockerfile: "FROM base\nWORKDIR /a\nCOPY . ." };
+const ONLY_REDIS = { "compose.yaml": "services: { redis: { image: redis, ports: ['6379:6379'] } }" };
+const GO = { "go.mod": "", "api/a_test.go": "// +build e2e,!windows\r\n", "api/b_test.go": "//go:build linux && db" };
+const manifest = (scripts: object): string => `\uFEFF${JSON.stringify({ scripts })}`;
+
+function imported(files: Files) {
+  const folder = folderWith({ ...BUILT, ...files });
+  const { files: written, notes } = importCompose(join(folder, "compose.yaml"), "services", folder, true);
+  const text = written.at(-1)?.text ?? "";
+  writeFileSync(join(folder, "services.yaml"), text);
+  return { ...parse(text), notes: notes.join("\n"), workflow: () => projectWorkflow(folder, "hunt")?.text };
+}
+
+test.each<[Files, string | undefined]>([
+  [{ "tests/api/test_a.py": "", "tests/jobs/test_b.py": "" }, "pytest tests"],
+  [{ "tests/test_a.py": "", "tests/smoke/test_b.py": "" }, "pytest tests/smoke"],
+  [{ "tests/unit/test_a.py": "", "venv/tests/test_b.py": "" }, undefined],
+  [{ "package.json": manifest({ test: "jest" }), "tests/integration/a.test.js": "" }, "npm run test"],
+  [{ "package.json": manifest({ "pretest:e2e": "a", "e2e:watch": "b", "test:e2e": "c" }) }, "npm run test:e2e"],
+  [{ "package.json": manifest({ test: 'echo "Error: no test specified" && exit 1' }) }, undefined],
+  [{ "web/package.json": manifest({ test: "ng test", e2e: "ng e2e" }) }, undefined],
+])("%j has the suite %s", (files, client) => expect(imported(files).test.client).toBe(client));
+
+test("a suite that no image has runs on this machine, and CI installs its packages", () => {
+  const scenario = imported({ ...ONLY_REDIS, "backend/package.json": manifest({ test: "jest" }) });
+  expect(scenario.test).toEqual({ client: "npm run --prefix backend test" });
+  expect(scenario.workflow()).toContain("npm install --prefix backend");
+});
+
+test.each<[Files, object]>([
+  [{}, { service: "api", mounts: [{ from: ".", to: "/suite" }], workdir: "/suite/api" }],
+  [ONLY_REDIS, { client: "cd api && ./suite.test" }],
+  [
+    { "compose.yaml": "services: { db: { image: redis }, ci: { image: golang, command: go test ./... } }" },
+    { service: "ci", client: ["./suite.test"] },
+  ],
+])("a Go suite is compiled with its tags, also in CI: %#", (files, keys) => {
+  const scenario = imported({ ...GO, ...files });
+  expect(scenario.test).toMatchObject(keys);
+  for (const text of [scenario.notes, scenario.workflow()])
+    expect(text).toContain("(cd ./api && CGO_ENABLED=0 go test -c -tags e2e,db -o suite.test)");
+});
+
+test("a service that would stay down waits for the servers, unless a server waits for it", () => {
+  const compose = `
+services:
+  certs: { image: certs }
+  db: { image: postgres, depends_on: [certs] }
+  seed: { image: postgres, command: psql, depends_on: { db: { condition: service_healthy } } }
+  api: { image: shop, depends_on: { db: {}, seed: { condition: service_completed_successfully } } }
+  worker: { image: shop, restart: unless-stopped }`;
+  const { services } = imported({ "compose.yaml": compose });
+  expect(services).toEqual({ api: { after: { db: "healthy", seed: "completed" } } });
+});
