@@ -199,5 +199,8 @@ function legend(view: View): HTMLElement {
     h("span", { class: "legend-item", style: `--color: var(${color})` }, h("i", { class: "legend-dot" }), hasReply && h("i", { class: "legend-dot is-reply", title: "reply" }), family),
   );
   const clients = view.run.story.header.clients.length > 0 && h("span", { class: "legend-item", style: "--color: var(--message-client)" }, h("i", { class: "legend-dot" }), h("i", { class: "legend-dot is-reply" }), "clients");
-  return h("div", { class: "legend", "aria-label": "Message types: requests are filled, replies are hollow" }, ...items, clients);
+  const title = "Roles come from the test's leader function, so a stale leader appears as a follower.";
+  const isPolled = view.run.story.result?.services?.isLeaderPolled === true;
+  const polled = isPolled && h("span", { class: "legend-item", title }, "roles are polled");
+  return h("div", { class: "legend", "aria-label": "Message types: requests are filled, replies are hollow" }, ...items, clients, polled);
 }

@@ -136,9 +136,10 @@ const checked = new WeakSet<Drawn>();
  * A field that no node shows would never be drawn. Those that hold what is drawn are there from the start; others may come later, as a leader's
  * do, so that only a misspelt one is told. Throws an InputError.
  */
-export function checkShown({ protocol, protocolName }: Scenario, show: () => readonly object[]): void {
+export function checkShown({ protocol, protocolName, deployment }: Scenario, show: () => readonly object[]): void {
   const { drawn } = protocol;
-  if (drawn === undefined || checked.has(drawn)) return;
+  // A service reports what it can, when it can.
+  if (drawn === undefined || deployment !== undefined || checked.has(drawn)) return;
   const shown = [...new Set(show().flatMap((fields) => Object.keys(fields)))];
   if (shown.length === 0) return;
   for (const { path, name, kind, value } of entriesOf(drawn as unknown as Fields)) {

@@ -129,7 +129,7 @@ export interface Deployment {
   readonly releases: readonly string[];
   readonly cluster?: Cluster | undefined;
   /** `raft`, a module's path, or both. They check the state that instances report. */
-  readonly invariants?: string | readonly string[];
+  readonly invariants?: readonly string[];
   /** The test's `actions` that a hunt may call. */
   readonly actions?: readonly string[];
   /** The limit of `expect.recovers`. */

@@ -128,7 +128,7 @@ function deploymentOf(
     releases,
     commandReleases,
     imageReleases,
-    ...(file.invariants?.[0] !== undefined && { invariants: file.invariants[0] }),
+    ...(file.invariants?.[0] !== undefined && { invariants: file.invariants as readonly string[] }),
     ...(actions !== undefined && !usesActions && { actions }),
     ...(file.date && { date: file.date }),
     ...(file.imageDigests && { imageDigests: file.imageDigests }),

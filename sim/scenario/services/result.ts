@@ -11,6 +11,8 @@ export interface ServicesResult {
   readonly realInstances?: readonly string[];
   /** With real programs: a time at which the test, or the start of a service, had been waiting for long. */
   readonly hangAtNs?: number;
+  /** Roles come from the test's `leader`, and not from the instances. */
+  readonly isLeaderPolled?: true;
   /** Each time that a process ended by itself. */
   readonly exits: readonly ProcessExitResult[];
   /** The last exit of each process that has crashed in every boot since a fault. */

@@ -46,6 +46,8 @@ export class ReportedStates {
   readonly #patterns = new Map<string, readonly StatePattern[]>();
   readonly #boots = new Map<string, { readonly boot: number; readonly node: Reporting }>();
   readonly #logs = new Map<string, ReportedLog>();
+  /** The last term that each instance has led. */
+  readonly #led = new Map<string, number>();
   readonly #services: Deployment["services"];
 
   constructor(orchestrator: Orchestrator, deployment: Deployment) {
@@ -66,13 +68,22 @@ export class ReportedStates {
     if (log !== undefined) node.log = log.shown;
   }
 
+  #peersOf(name: string): readonly string[] {
+    return this.#services.find(({ instances }) => instances.includes(name))?.instances ?? [];
+  }
+
+  /** An Openraft leader restarts as the leader of its old term. If it has a successor by then, that is no election. */
+  #resumesStaleTerm(name: string, { term }: ReportedState): boolean {
+    if (typeof term !== "number" || this.#led.get(name) !== term) return false;
+    return this.#peersOf(name).some((peer) => (this.#led.get(peer) ?? 0) > term);
+  }
+
   #store(entry: ReportedEntry, name: string, node: Reporting): void {
     const log = this.#logs.get(name) ?? new ReportedLog();
     this.#logs.set(name, log);
     const replaced = log.store(entry);
     this.#showLog(name, node);
-    const peers = this.#services.find(({ instances }) => instances.includes(name))?.instances ?? [];
-    const [conflict] = peers.flatMap((peer) => {
+    const [conflict] = this.#peersOf(name).flatMap((peer) => {
       const other = this.#logs.get(peer)?.entryAt(entry.index);
       return other === undefined || equal(other, log.entryAt(entry.index)) ? [] : { node: peer, term: other.term };
     });
@@ -94,7 +105,10 @@ export class ReportedStates {
     if ("role" in state) this.withRole.add(ctx.self);
     this.#logs.get(ctx.self)?.onState(before, state);
     this.#showLog(ctx.self, node);
-    const changes = changesIn(before, update);
+    const changes = changesIn(before, update).filter(
+      (one) => one !== "leader" || !this.#resumesStaleTerm(ctx.self, state),
+    );
+    if (changes.includes("leader") && typeof state["term"] === "number") this.#led.set(ctx.self, state["term"]);
     this.#orchestrator.note({ type: "state", node: ctx.self, boot, update, state, changes });
     for (const change of changes)
       if (change === "snapshot") ctx.emit(stateEvents.snapshot);

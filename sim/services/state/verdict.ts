@@ -19,7 +19,7 @@ function judgeInvariants(run: ServicesFacts): ExpectationResult[] {
     reports: reportsOf(run, instances),
     entries: entries.filter(({ node }) => instances.includes(node)),
   }));
-  return [deployment.invariants].flat().flatMap((name) => {
+  return deployment.invariants.flatMap((name) => {
     if (name !== RAFT) return hasState ? judgeOwnInvariants(attachedTo(protocol) ?? [], run) : unknown("state");
     return hasState || entries.length > 0 ? [judgeRaft(groups), ...judgeSettling(run)] : unknown(RAFT);
   });
@@ -35,9 +35,13 @@ export const unmatchedPatterns = (run: ServicesFacts): string[] =>
     .filter(({ state, instances }) => state !== undefined && reportsOf(run, instances).length === 0)
     .map(({ name }) => `no line of ${name}'s output matched its \`state\``);
 
-/** A note for the report, if the test's `leader` is all that shows the elections. */
-export function polledLeader(run: ServicesFacts): string[] {
+/** Whether the test's `leader` is all that shows the elections. */
+export function isLeaderPolled(run: ServicesFacts): boolean {
   const { hasLeader = false, instances = [] } = run.scenario.deployment?.cluster ?? {};
-  if (!hasLeader || reportsOf(run, instances).some(({ state }) => "role" in state)) return [];
+  return hasLeader && !reportsOf(run, instances).some(({ state }) => "role" in state);
+}
+
+export function polledLeader(run: ServicesFacts): string[] {
+  if (!isLeaderPolled(run)) return [];
   return ["roles and elections are polled from the test's `leader`, so a stale leader appears as a follower"];
 }

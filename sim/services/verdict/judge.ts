@@ -18,7 +18,7 @@ import { outsiders } from "../../world/endpoints.ts";
 import { DataRecorder } from "../cause/data/recorder.ts";
 import { clusterAccount, mayHaveAccount } from "../cause/reruns/cluster-account.ts";
 import { withCauses } from "../cause/causes.ts";
-import { polledLeader } from "../state/verdict.ts";
+import { isLeaderPolled, polledLeader } from "../state/verdict.ts";
 import { namedAssertions } from "./assertions.ts";
 import { withControls } from "./controls.ts";
 import { MAX_LINE_LENGTH, placeIn, summaryOf } from "./error-summary.ts";
@@ -187,6 +187,7 @@ export class ServicesJudge implements Judge, TraceSink {
       ...(errors.length > 0 && { programErrors: errors }),
       failures,
       ...(account && { account }),
+      ...(isLeaderPolled(facts) && { isLeaderPolled: true }),
       ...(pendingCalls > 0 && { pendingCalls }),
       errors: commonErrors(calls.all).map((error) => ({ message: summaryOf(error), count: error.count })),
       delayNs,

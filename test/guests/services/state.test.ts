@@ -65,6 +65,12 @@ test("a polled leader that is paused is not elected again", () => {
   const result = simulate({ services, test: "leader.mjs", faults: [{ at: "500ms", for: "2s", pause: "leader" }] });
   expect(result.metrics["leader.changes"]).toBe(1);
   expect(result.notes?.join()).toContain("polled");
+  expect(result.services?.isLeaderPolled).toBe(true);
+});
+
+test("a leader that restarts in its old term after a successor's election is not elected again", () => {
+  const faults = [{ at: "1s", for: "1s", kill: "kv-1" }];
+  expect(simulate({ ...cluster(["100 1 leader t1", "1500 2 leader t2"]), faults }).metrics["leader.changes"]).toBe(2);
 });
 
 /** A line every 250 ms, until 5.75 s. */
