@@ -26,13 +26,21 @@ pub async fn bootstrap(raft: &Raft, store: &Store) {
     }
 }
 
-pub fn leader_of(metrics: &Metrics) -> Option<u64> {
+fn vote_holder(metrics: &Metrics) -> Option<u64> {
     metrics.vote.committed.then_some(metrics.vote.leader_id.node_id)
+}
+
+/// `ROUTE_BY_VOTE` works around issue 1693, which would hide the other bugs of the old releases.
+pub fn leader_of(metrics: &Metrics) -> Option<u64> {
+    if is_on("ROUTE_BY_VOTE") {
+        return vote_holder(metrics);
+    }
+    metrics.current_leader
 }
 
 fn state_of(metrics: &Metrics) -> Value {
     // The vote in the metrics is the stored one, which can lag behind the role.
-    let is_pending = metrics.state == ServerState::Leader && leader_of(metrics) != Some(metrics.id);
+    let is_pending = metrics.state == ServerState::Leader && vote_holder(metrics) != Some(metrics.id);
     json!({
         "role": if is_pending { ServerState::Candidate } else { metrics.state },
         "term": reported_term(metrics.vote.leader_id.term, metrics.vote.leader_id.node_id),
@@ -62,6 +70,7 @@ fn status(metrics: &Metrics, store: &Store) -> Value {
         "nodes": node_count(),
         "role": reported["role"],
         "term": reported["term"],
+        "leader": leader_of(metrics),
         "applied": state.applied.last_log_id.map(|id| id.index),
         "hash": state.kv.hash,
         "members": membership.nodes().map(|(id, _)| id).collect::<Vec<_>>(),
@@ -80,10 +89,9 @@ pub async fn handle(raft: Raft, store: Store, verb: &str, argument: Value) -> Va
     match verb {
         "status" => json!({ "Ok": status(&metrics, &store) }),
         "snapshot" => outcome(raft.trigger().snapshot().await),
-        "lead" if metrics.state == ServerState::Learner => json!({ "Err": "not a voter" }),
-        "lead" if metrics.state == ServerState::Leader && is_on("GUARD_ELECT") => json!({ "Ok": null }),
+        "lead" if metrics.state != ServerState::Follower => json!({ "Err": "not a follower" }),
         "lead" => crate::take_leadership(&raft).await,
-        _ if metrics.state != ServerState::Leader => json!({ "leader": leader_of(&metrics) }),
+        _ if leader_of(&metrics) != Some(metrics.id) => json!({ "leader": leader_of(&metrics) }),
         "write" => outcome(raft.client_write(parse(argument)).await),
         "read" if !crate::can_read(&raft).await => json!({ "leader": null }),
         "read" => json!({ "Ok": store.state().kv.values.get(argument.as_str().unwrap()) }),

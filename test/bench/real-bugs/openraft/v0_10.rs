@@ -125,6 +125,27 @@ async fn call<T: DeserializeOwned>(peer: &mut Peer, verb: &str, request: Value, 
     Ok(parse(reply.unwrap_or_else(|late| Err(late.into())).map_err(|error| Unreachable::new(&error))?))
 }
 
+/// An `AppendError`, which is not serializable.
+#[derive(serde::Serialize, serde::Deserialize)]
+enum Rejection {
+    Conflict(LogId, Option<Vec<LogId>>),
+    HigherVote(Vote),
+}
+
+fn encode_rejection(error: AppendError<Types>) -> Rejection {
+    match error {
+        AppendError::Conflict { log_id, hint } => Rejection::Conflict(log_id, hint.map(|hint| hint.log_ids)),
+        AppendError::HigherVote(vote) => Rejection::HigherVote(vote),
+    }
+}
+
+fn decode_rejection(rejection: Rejection) -> AppendError<Types> {
+    match rejection {
+        Rejection::Conflict(log_id, hint) => AppendError::Conflict { log_id, hint: hint.map(ConflictHint::new) },
+        Rejection::HigherVote(vote) => AppendError::HigherVote(vote),
+    }
+}
+
 impl RaftNetworkV2<Types> for Peer {
     type SnapshotData = String;
 
@@ -133,7 +154,8 @@ impl RaftNetworkV2<Types> for Peer {
         request: AppendEntriesRequest<Types>,
         option: RPCOption,
     ) -> Reply<AppendResult<Types>> {
-        call(self, "append", json!(request), option).await
+        let reply: Result<_, Rejection> = call(self, "append", json!(request), option).await?;
+        Ok(reply.map_err(decode_rejection))
     }
     async fn vote(&mut self, request: VoteRequest<Types>, option: RPCOption) -> Reply<VoteResponse<Types>> {
         call(self, "vote", json!(request), option).await
@@ -174,7 +196,7 @@ async fn take_leadership(raft: &Raft) -> Value {
 
 async fn handle(raft: Raft, store: Store, verb: String, argument: Value) -> Value {
     match verb.as_str() {
-        "append" => json!(raft.append_entries(parse(argument)).await.unwrap()),
+        "append" => json!(raft.append_entries(parse(argument)).await.unwrap().map_err(encode_rejection)),
         "vote" => json!(raft.vote(parse(argument)).await.unwrap()),
         "preVote" => json!(raft.pre_vote(parse(argument)).await.unwrap()),
         "transfer" => node::outcome(raft.trigger().transfer_leader(parse(argument)).await),

@@ -93,11 +93,13 @@ impl Server {
 
     fn status(&mut self, mut members: Vec<u64>) -> Value {
         members.sort();
+        let leader = self.node.raft.leader_id;
         let store = self.node.mut_store();
         json!({
             "nodes": node_count(),
             "role": self.reported["role"],
             "term": self.reported["term"],
+            "leader": leader,
             "applied": store.applied,
             "hash": store.kv.hash,
             "members": members,

@@ -53,6 +53,7 @@ export async function check() {
   const all = await Promise.all(Array.from({ length: nodes }, (_, at) => ask(at + 1, ["status", null])));
   const [leader] = all.filter(({ role }) => role === "Leader").sort((a, b) => b.term - a.term);
   assert.ok(leader, "there is no leader");
+  assert.ok(leader.leader, "the leader routes no requests to itself");
   for (const id of leader.members) {
     const { applied, hash, voters, lastSnapshot } = all[id - 1];
     const note = lastSnapshot ? ` (its last snapshot request: ${lastSnapshot})` : "";

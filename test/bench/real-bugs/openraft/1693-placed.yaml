@@ -1,4 +1,4 @@
-# An operator asks the current leader to take the leadership.
+# An operator demotes the leader to a learner.
 version: 1
 services:
   kv:
@@ -11,4 +11,4 @@ duration: 14s
 workload: { clients: 3, rate: 20/s, keys: { count: 3 }, operations: { read: 40, write: 60 }, until: 7s }
 expect: { linearizable: true, process.defects: "== 0" }
 faults:
-  - { at: 2s, action: leader, run: transfer }
+  - { at: 2s, action: leader, run: demote }
