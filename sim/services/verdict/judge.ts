@@ -10,9 +10,10 @@ import type { Aftermath } from "../../run/unchecked.ts";
 import { verdictOf } from "../../scenario/outcome/expectations.ts";
 import type { ExpectationResult, RunResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { realInstances } from "../../scenario/services/config.ts";
+import { DEFECTS, realInstances } from "../../scenario/services/config.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 import type { ServicesResult } from "../../scenario/services/result.ts";
+import { RAFT } from "../../scenario/services/state.ts";
 import { SOMETIMES, type Annotation, type TraceEvent, type TraceSink } from "../../trace/event.ts";
 import { outsiders } from "../../world/endpoints.ts";
 import { DataRecorder } from "../cause/data/recorder.ts";
@@ -44,11 +45,14 @@ export function checksOnlyTest({ expect, sometimes = [], stop, monitoring, world
 }
 
 /** The same for the time after one final read of each key. A queue or a log takes an unknown number of reads. */
-export function checksOnlyHistory({ expect, sometimes = [], stop, monitoring, world }: Scenario): boolean {
+export function checksOnlyHistory({ expect, sometimes = [], stop, monitoring, world, deployment }: Scenario): boolean {
   const { final, servers } = world.workload;
   if (servers === undefined || final === undefined || final.drains || final.f === "poll") return false;
   const hasOthers = sometimes.length > 0 || (stop ?? monitoring) !== undefined;
-  return !hasOthers && expect.every(({ type }) => type === "invariants" || type === "consistency");
+  // A Raft cluster runs on until it is at rest, so a panic during its recovery is still seen.
+  const isRaft = String(deployment?.invariants) === RAFT;
+  const others = expect.filter((one) => !(isRaft && one.type === "metric" && one.metric === DEFECTS));
+  return !hasOthers && others.every(({ type }) => type === "invariants" || type === "consistency");
 }
 
 export class ServicesJudge implements Judge, TraceSink {

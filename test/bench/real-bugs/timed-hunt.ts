@@ -25,7 +25,7 @@ export interface TimedHunt {
   readonly failureFile: string | undefined;
 }
 
-const POLL_MS = 250;
+const POLL_MS = 500;
 
 function fileIn(folder: string, ending: string): string | undefined {
   const name = readdirSync(folder).find((one) => one.endsWith(ending));

@@ -6,12 +6,12 @@ services:
     env: { VERSION: 0.9.26, SNAPSHOT_CHUNK_BYTES: "16", GUARD_PURGE: "on" }
 test: ./test.js
 invariants: raft
-duration: 30s
+duration: 22s
 workload:
   clients: 3
-  rate: 20/s
+  rate: 10/s
   keys: { count: 3 }
-  operations: { read: 40, write: 60 }
+  operations: { read: 25, write: 75 }
   until: 10s
   final: { after: 1s }
 expect: { linearizable: true, process.defects: "== 0" }
