@@ -23,6 +23,8 @@ interface Loop {
   readonly repeats: readonly Report[];
   /** False if a correct cluster could do the same. */
   readonly isCertain: boolean;
+  /** Set if no fault explains it, so that it counts even if it ends. */
+  readonly isUnprovoked?: boolean;
 }
 
 /** TCP and most clients double their delays, so a connection can stay silent for as long again as a fault lasted. */
@@ -48,7 +50,7 @@ function electionLoops(run: ServicesFacts, { name, instances }: ServiceConfig, f
   // An instance without a role is down, which may leave no quorum, or does not report whether it leads.
   const isLeaderless = roles.every((role) => role !== undefined && role !== "leader");
   return [
-    loop("new leader", won, true),
+    { ...loop("new leader", won, true), isUnprovoked: (won.at(-REPEATS)?.atNs ?? 0) > reconnectedNs(run) },
     ...(isLeaderless ? [loop("failed election", failed, failed.length >= FAILED_ELECTIONS)] : []),
   ];
 }
@@ -76,7 +78,8 @@ function loopsIn(run: ServicesFacts): Loop[] {
     const fromNs = Math.max(run.calls.lastFaultEndNs, first.atNs, ...bootsNs) + GRACE_NS;
     const lateNs = fromNs + LATE_SHARE * (run.lifetimes.nowNs - fromNs);
     return [...electionLoops(run, service, fromNs), ...snapshotLoops(run, service, fromNs)].filter(
-      ({ repeats }) => repeats.length >= REPEATS && (repeats.at(-1) as Report).atNs >= lateNs,
+      ({ repeats, isUnprovoked }) =>
+        isUnprovoked || (repeats.length >= REPEATS && (repeats.at(-1) as Report).atNs >= lateNs),
     );
   });
 }

@@ -97,7 +97,7 @@ test.each([
   expect(settling(scenario)).toEqual([`settles: ${name}`]);
   expect(settling({ ...scenario, invariants: undefined, expect: { "process.crashes": "== 0" } })).toEqual([name]);
   expect(settling({ ...scenario, faults: [{ at: "1s", for: "4s", isolate: "kv-1" }] })).toEqual([]);
-  expect(settling({ ...scenario, duration: "20s" })).toEqual([]);
+  expect(settling({ ...scenario, duration: "20s" })).toEqual(lines === wins ? ["settles: elections"] : []);
 });
 
 test("a hunt finds a loop that only a restart starts, and shrinks it to that fault", async () => {
