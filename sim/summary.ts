@@ -241,7 +241,7 @@ const CHECKS = new Map([
   ["converged", "The replicas do not converge"],
   ["agree", "The instances disagree"],
   ["raft", "A safety property of Raft is violated"],
-  ["settles", "The cluster never settles"],
+  ["settles", "The cluster does not settle after the faults"],
   ["state", "The reported state violates an invariant"],
   ["recovers", "The services never recover"],
   ["progress", "The system stops making progress"],

@@ -23,7 +23,8 @@ const MAX_ROWS = 3;
  * A startup message, or a request to cancel or to encrypt. Kafka's Metadata request starts like version 3, but goes on
  * with a small number instead of a parameter's name.
  */
-export const isPostgres = (bytes: string): boolean => /^\0\0[^]{2}(\0\x03\0[^][^\0]|\x04\xd2\x16[./0])/.test(bytes);
+export const isPostgres = (bytes: string): boolean =>
+  /^\0\0[^]{2}(\0\x03\0[^](?!\0[^]{3})|\x04\xd2\x16[./0])/.test(bytes);
 
 export const int16 = (bytes: string, at: number): number => (bytes.charCodeAt(at) << 8) | bytes.charCodeAt(at + 1);
 export const int32 = (bytes: string, at: number): number => (int16(bytes, at) << 16) | int16(bytes, at + 2);
