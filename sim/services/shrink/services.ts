@@ -17,6 +17,7 @@ import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
 import type { Registry } from "../../campaign/jobs/run-job.ts";
 import { EvidenceRecorder } from "./evidence.ts";
 import { Focus, hasPins } from "./focus.ts";
+import { fewerKinds } from "./groups.ts";
 import {
   explicitFaults,
   fewerVictims,
@@ -338,6 +339,7 @@ async function shrinkServices(bench: Bench, failed: string): Promise<Limit | und
   const { search } = bench;
   const quietNs = Math.max(0, durationOf(search.data) - settledNs(search.data));
   const short = new Cuts(bench, Math.min(quietNs, 5_000 * MS));
+  await fewerKinds(bench);
   if (failed === RECOVERS) {
     await search.accepts(withoutReports(search.data));
     await shrinkStall(bench, new Cuts(bench, quietNs));
