@@ -91,7 +91,8 @@ test("a burst adds its operations for one instance, and needs an open loop of op
 });
 
 test("a hunt aims an action at an unreachable instance, and shrinking removes the others", async () => {
-  const { stdout } = await splitbrain(["hunt", "s.yaml", "--runs", "30", "--workers", "1", "--json"], { cwd });
+  const flags = ["--runs", "30", "--workers", "1", "--set", "expect.recovers=off", "--json"];
+  const { stdout } = await splitbrain(["hunt", "s.yaml", ...flags], { cwd });
   const [failure] = JSON.parse(stdout).failures;
   expect(failure.faults).toBe(2);
   expect(readFileSync(resolve(cwd, failure.scenario), "utf8").match(/run: (transfer|print|refused)/g)).toEqual([
