@@ -57,7 +57,10 @@ export async function check() {
   for (const id of leader.members) {
     const { applied, hash, voters, lastSnapshot } = all[id - 1];
     const note = lastSnapshot ? ` (its last snapshot request: ${lastSnapshot})` : "";
-    assert.ok(applied === leader.applied, `kv-${id} is at index ${applied}, and the leader at ${leader.applied}${note}`);
+    assert.ok(
+      applied === leader.applied,
+      `kv-${id} is at index ${applied}, and the leader at ${leader.applied}${note}`,
+    );
     assert.ok(hash === leader.hash, `kv-${id} applied other entries than the leader`);
     assert.ok(voters === leader.voters, `kv-${id} has the voters ${voters}, and the leader ${leader.voters}`);
   }
