@@ -4,15 +4,18 @@ set -e
 library=github.com/hashicorp/raft
 release=$library@${1%%-*}
 temp=${CACHE:-/tmp}/hashicorp-$1 # The path is in the binary, so it is the same in each build.
+rm -rf "$temp"
 mkdir -p "$temp"
 trap 'rm -r "$temp"' EXIT
 cp go.mod go.sum "$temp"
 go mod download -modfile "$temp/go.mod" "$release"
 cp -r "$(go list -modfile "$temp/go.mod" -m -f '{{.Dir}}' "$release")" "$temp/raft"
 chmod -R u+w "$temp/raft"
-for fix in $(echo "$1" | grep -o 'fix[0-9]*'); do
-  sed -i.before -f "$fix.sed" "$temp/raft/raft.go"
-  if cmp -s "$temp/raft/raft.go" "$temp/raft/raft.go.before"; then
+sources() { cat "$temp/raft/raft.go" "$temp/raft/replication.go" | cksum; }
+for fix in $(echo "$1" | grep -o 'fix[^-]*'); do
+  before=$(sources)
+  sed -i -f "$fix.sed" "$temp/raft/raft.go" "$temp/raft/replication.go"
+  if [ "$(sources)" = "$before" ]; then
     echo "$fix.sed changes nothing in $release" >&2
     exit 1
   fi
