@@ -138,9 +138,12 @@ export class Supervisor implements Orchestrator {
     return waitNs > 0;
   }
 
+  get isAnyStopping(): boolean {
+    return [...this.#signalled].some((node) => this.#world.simulated(node).isStopping);
+  }
+
   get hasUnendedFaults(): boolean {
-    const isAnyStopping = [...this.#signalled].some((node) => this.#world.simulated(node).isStopping);
-    return this.#rollouts > 0 || isAnyStopping || this.#world.schedules.isAnyEnding;
+    return this.#rollouts > 0 || this.isAnyStopping || this.#world.schedules.isAnyEnding;
   }
 
   isUp(endpoint: string): boolean {

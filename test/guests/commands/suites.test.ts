@@ -138,3 +138,10 @@ programTest("a service that exits because another was not listening is reported 
   });
   expect(results["recovers"]).toContain("store had just refused or reset its connection, and api has `restart: no`");
 });
+
+programTest("a service that ignores SIGTERM for longer than the run does not prevent the verdict", () => {
+  const services = { ...store, worker: { command: bash("trap '' TERM; ask get a; sleep 99"), after: "store" } };
+  const faults = [{ at: "100ms", for: "100ms", stop: "worker" }];
+  const { results } = simulate({ client: bash("ask get a") }, { services, faults, expect: { recovers: true } });
+  expect(results["check"], JSON.stringify(results)).toMatch(/^pass: .* at 1[01]\.\d+s/);
+});

@@ -16,6 +16,7 @@ const BACKOFF_DIVISOR = 3;
 const MAX_IN_FLIGHT = 4;
 /** Faults that calls trigger could prolong a run for ever. */
 const MAX_LIMITS = 4;
+const MAX_GRACE_NS = seconds(30);
 const MAY_END_PROCESS = new Set(["stop", "deploy", "exec", "killChild"]);
 
 export class RecoveryOvertime implements Overtime {
@@ -33,6 +34,8 @@ export class RecoveryOvertime implements Overtime {
   readonly #faults: FaultLog;
   #world: World | undefined;
   #isOver = false;
+  /** How long it has waited for processes to stop. Their `grace` may be longer than the rest of the run. */
+  #graceNs = 0;
   /** When the workload and the faults had ended, and how many calls there had been. */
   #start: { readonly atNs: number; readonly calls: number } | undefined;
 
@@ -71,13 +74,17 @@ export class RecoveryOvertime implements Overtime {
 
   onTick(hasWorkload: boolean): number | undefined {
     const { now, supervisor } = this.#world as World;
-    if (this.#start === undefined && supervisor.hasUnendedFaults) return TICK_NS;
+    if (this.#start === undefined && supervisor.hasUnendedFaults) {
+      if (supervisor.isAnyStopping && this.#graceNs < MAX_GRACE_NS) this.#graceNs += TICK_NS;
+      this.addedNs = this.#graceNs;
+      return TICK_NS;
+    }
     this.#start ??= { atNs: now, calls: this.#waits.attempts.length };
     const mayRecover = hasWorkload && this.isHolding && this.#faults.lasting.length === 0 && this.lost.length === 0;
-    const isInTime = this.addedNs < MAX_LIMITS * (this.withinNs + WAIT.calls * this.#waits.hangNs);
+    const isInTime = this.addedNs - this.#graceNs < MAX_LIMITS * (this.withinNs + WAIT.calls * this.#waits.hangNs);
     const goesOn = isInTime && (supervisor.hasUnendedFaults || (mayRecover && this.#callAgain(now)));
     this.#isOver = !goesOn;
-    if (goesOn) this.addedNs = now + TICK_NS - this.#start.atNs;
+    if (goesOn) this.addedNs = this.#graceNs + now + TICK_NS - this.#start.atNs;
     else if (this.#addsCalls) supervisor.conclude();
     return goesOn ? TICK_NS : undefined;
   }
