@@ -79,7 +79,15 @@ test("early runs give each service each ordinary fault, for over a second", asyn
   const faultsOf = await huntOf({ services: { a: program, b: program } });
   const faults = [11, 16, 18, 20].flatMap(faultsOf);
   for (const name of ["a", "b"])
-    expect(kindsOn(faults, name)).toEqual(["stop", "pause", "diskError", "killChild", "kill", "deploy", "silentClient"]);
+    expect(kindsOn(faults, name)).toEqual([
+      "stop",
+      "pause",
+      "diskError",
+      "killChild",
+      "kill",
+      "deploy",
+      "silentClient",
+    ]);
   for (const { lasts } of faults) expect(lasts?.[0] ?? Infinity).toBeGreaterThan(1e9);
 });
 

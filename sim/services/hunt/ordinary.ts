@@ -11,7 +11,7 @@ export interface Ordinary {
   readonly instances: readonly string[];
 }
 
-/** A run gives each fault at least this long, to outlast several calls and for the recovery. */
+/** A run with more than two faults gives each this long, to outlast several calls and for the recovery. */
 const SLOT_MS = 2_000;
 const SHARE_OF_SLOT = { before: 0.1, fault: 0.6 };
 const probabilities = { kind: 0.5, byRole: 0.6 };
@@ -29,7 +29,7 @@ export function ordinaryRuns({ deployment, expect }: Scenario, windowMs: number)
   // The members of a cluster often know each other by their addresses.
   const members = deployment?.cluster?.instances ?? [];
   const movable = own.filter(({ instances }) => instances.length === 1 || instances[0] !== members[0]);
-  const perRun = Math.max(1, Math.floor(windowMs / SLOT_MS));
+  const perRun = Math.max(2, Math.floor(windowMs / SLOT_MS));
   const each = (kind: Ordinary["kind"], services: readonly ServiceConfig[]): Ordinary[] =>
     services.map(({ instances }) => ({ kind, instances }));
   const groups = [
@@ -39,7 +39,8 @@ export function ordinaryRuns({ deployment, expect }: Scenario, windowMs: number)
   ];
   // Callers come first: a later restart would repair one that its database's outage has broken for good.
   const order = all.toSorted((a, b) => Number(isServer(a)) - Number(isServer(b)) || b.after.length - a.after.length);
-  const rankOf = (one: Ordinary): number => order.findIndex(({ instances }) => instances === one.instances);
+  const rankOf = (one: Ordinary): number =>
+    one.kind === "pause" ? order.length : order.findIndex(({ instances }) => instances === one.instances);
   for (const group of groups) group.sort((a, b) => rankOf(a) - rankOf(b));
   return groups.flatMap((group) =>
     Array.from({ length: Math.ceil(group.length / perRun) }, (_, run) => group.slice(run * perRun, (run + 1) * perRun)),

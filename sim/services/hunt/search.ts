@@ -15,7 +15,14 @@ import { time, type Fields } from "../../campaign/swarm/data.ts";
 import { clusterFaults, type ClusterPlan } from "./cluster.ts";
 import { mixedFaults, ordinaryFaults, ordinaryRuns, type Ordinary } from "./ordinary.ts";
 import * as patterns from "./patterns.ts";
-import { failedSyncs, interruptedChanges, laggingLeader, missedTerms, outageRounds, scatteredActions } from "./rounds.ts";
+import {
+  failedSyncs,
+  interruptedChanges,
+  laggingLeader,
+  missedTerms,
+  outageRounds,
+  scatteredActions,
+} from "./rounds.ts";
 import type { Pattern, Stage, Targets } from "./stage.ts";
 
 export interface SearchPlan extends SearchInput {
@@ -68,7 +75,7 @@ const probabilities = { secondPattern: 0.25, earlyEnd: 0.5, lastCrash: 0.25, kep
 const MIN_WINDOW_MS = 200;
 /** The first runs have no fault, and then `SINGLE_FAULTS`. */
 const FIRST_RUNS = 1 + SINGLE_FAULTS.length;
-/** The turns that the ordinary faults take, counted from 0. Those after the list follow at this distance. */
+/** The turns of the ordinary faults, counted from 0: first two of the `random` item's, and then every second one. */
 const ORDINARY_TURNS = { first: [10, 15], distance: 2 };
 /** From this turn on, each run leaves out some kinds of fault. */
 const LATER_TURN = 24;
@@ -161,7 +168,9 @@ function patternRun(plan: SearchPlan, cluster: ClusterPlan | undefined, turn: nu
 function withSomeKinds(schedule: Schedule, stage: Stage, ordinary: readonly Ordinary[]): Schedule {
   const kinds = [...new Set(schedule.faults.map(kindOf))].filter(() => stage.dice.chance(probabilities.keptKind));
   const faults = schedule.faults.filter((fault) => kinds.includes(kindOf(fault)) || "heal" in fault);
-  return 2 * faults.length < schedule.faults.length ? { faults: mixedFaults(stage, ordinary) } : { ...schedule, faults };
+  return 2 * faults.length < schedule.faults.length
+    ? { faults: mixedFaults(stage, ordinary) }
+    : { ...schedule, faults };
 }
 
 function usualRun(plan: SearchPlan, cluster: ClusterPlan | undefined, turn: number): Schedule {
@@ -199,5 +208,8 @@ export function searchFaults(plan: SearchPlan | undefined, cluster: ClusterPlan 
   const { untilMs, ownFaults, calmSeed, startsCalm } = plan;
   if (seed === calmSeed && startsCalm) return [{ path: "faults", value: JSON.stringify(ownFaults) }];
   const { faults, endsEarly } = scheduleOf(plan, cluster, seed);
-  return [...listed(faults, ownFaults.length), ...(endsEarly ? [{ path: "workload.until", value: time(untilMs) }] : [])];
+  return [
+    ...listed(faults, ownFaults.length),
+    ...(endsEarly ? [{ path: "workload.until", value: time(untilMs) }] : []),
+  ];
 }

@@ -23,7 +23,8 @@ export const deploy: FaultDefinition = {
     address: {
       type: "choice",
       of: ["same", "new"],
-      summary: "With `new`, each instance returns 500 ms after its exit with another IP address. Nothing answers at the old one.",
+      summary:
+        "With `new`, each instance returns 500 ms after its exit with another IP address. Nothing answers at the old one.",
     },
     keep: {
       type: "choice",

@@ -66,7 +66,10 @@ test.each(["500ms", "20s"])("most runs of %s have actions, and some aim a burst 
   const overrides = Object.entries({ test: "operations.mjs", duration }).map(([path, value]) => ({ path, value }));
   const target = { seed: undefined, mutant: undefined, overrides, budget: undefined, mostEvents: 1e6 };
   const { plan, registry } = await planHunt(join(cwd, "s.yaml"), target);
-  const runs = Array.from({ length: 48 }, (_, at) => scenarioOf(plan, { index: 0, seed: 4 + at }, registry).world.faults);
+  const runs = Array.from(
+    { length: 48 },
+    (_, at) => scenarioOf(plan, { index: 0, seed: 4 + at }, registry).world.faults,
+  );
   const runsWith = (part: string) => runs.filter((faults) => faults.some(({ text }) => text.includes(part))).length;
   expect(runsWith('"action":')).toBeGreaterThan(24);
   expect(runsWith('"load":"victim"')).toBeGreaterThan(0);

@@ -33,12 +33,22 @@ const nodes = ["kv-1", "kv-2", "kv-3"];
 
 /** Waits for a first leader. */
 export async function setup() {
-  const isReady = () => send("ready=1", { node: nodes[0], fail: Error }).then(() => true, () => false);
+  const isReady = () =>
+    send("ready=1", { node: nodes[0], fail: Error }).then(
+      () => true,
+      () => false,
+    );
   while (!(await isReady())) await new Promise((resolve) => setTimeout(resolve, 100));
 }
 
 export async function check() {
   const all = await Promise.all(nodes.map(async (node) => (await fetch(`http://${node}:8080/status`)).json()));
-  assert.ok(all.every((one) => one.index === all[0].index), `a replica is behind: ${all.map((one) => one.index)}`);
-  assert.ok(all.every((one) => one.hash === all[0].hash), "the replicas applied different commands");
+  assert.ok(
+    all.every((one) => one.index === all[0].index),
+    `a replica is behind: ${all.map((one) => one.index)}`,
+  );
+  assert.ok(
+    all.every((one) => one.hash === all[0].hash),
+    "the replicas applied different commands",
+  );
 }
