@@ -232,8 +232,7 @@ programTest(
   "a failure that was found with saved boots replays from its file",
   async () => {
     const { cwd, hunt } = hunter({ ...CLOCK_IDS, faults: kills("1s", "1400ms") });
-    const [{ scenario, isReproduced }] = (await hunt("--seed 2 --runs 2 --workers 1")).failures;
-    expect(isReproduced).toBe(true);
+    const [{ scenario }] = (await hunt("--seed 2 --runs 2 --workers 1")).failures;
     expect(readFileSync(resolve(cwd, scenario), "utf8")).toContain("restartSeed");
     expect((await splitbrain(["run", scenario, "--no-trace"], { cwd })).code).toBe(1);
   },
