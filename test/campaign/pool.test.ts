@@ -1,11 +1,12 @@
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Executor } from "../../sim/campaign/jobs/executor.ts";
 import type { CampaignPlan, Outcome, PlannedModule } from "../../sim/campaign/jobs/job.ts";
 import { runJob } from "../../sim/campaign/jobs/run-job.ts";
 import { poolExecutor, type PoolOptions } from "../../sim/campaign/workers/pool.ts";
 import { protocols } from "../../protocols/index.ts";
-import { root } from "../cli/cli.ts";
+import { emptyFolder, root } from "../cli/cli.ts";
 import { withLongerLimits } from "../time-limits.ts";
 import { slow } from "../cases.ts";
 
@@ -92,6 +93,23 @@ describe("the pool of workers", () => {
     await new Promise((resolve) => setTimeout(resolve, 300));
     await executor.close();
     expect([await running, await executor.run({ index: 1, seed: 1 })]).toEqual([undefined, undefined]);
+  });
+
+  it("reports no failed start if it is closed just after SIGTERM has ended a starting worker", async () => {
+    const worker = join(emptyFolder(), "worker.mjs");
+    writeFileSync(
+      worker,
+      `import { writeFileSync } from "node:fs";
+      writeFileSync(new URL("worker.mjs.pid", import.meta.url), String(process.pid));
+      process.kill(process.pid, "SIGTERM");
+      await new Promise(() => {});`,
+    );
+    const executor = open(raft, { worker });
+    const running = executor.run({ index: 0, seed: 1 });
+    const probe = () => process.kill(Number(readFileSync(`${worker}.pid`, "utf8")), 0);
+    await vi.waitFor(() => expect(probe).toThrow("ESRCH"), { timeout: 60_000 });
+    await executor.close();
+    expect(await running).toBeUndefined();
   });
 
   it("says why where workers cannot even begin", async () => {
