@@ -177,7 +177,10 @@ const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: st
   "memory-only": { any: "store the change durably before you respond, and load it again on startup" },
   "unsynced-response": { any: "call fsync on the file, and on its folder if the file is new, before you respond" },
   "unsynced-rename": { any: "after the rename, open the file's folder and call fsync on it, before you respond" },
-  "lost-write": { any: "make the server sync or replicate each write before it replies" },
+  "lost-write": {
+    sql: "use a durable table (not UNLOGGED or MEMORY), and make the server sync each commit before it replies",
+    any: "make the server sync or replicate each write before it replies",
+  },
   "failover-loss": { any: "replicate each write synchronously, and promote only a replica that has all of them" },
   "replica-lag": { any: "read from the primary, or wait until the replica has applied the write" },
 };

@@ -103,6 +103,18 @@ test.each([
   expect(story.text.includes("unique constraint")).toBe(pattern === "check-then-insert");
 });
 
+test.each([
+  ["ord-11 is missing", "lost-update"],
+  ["ord-11 and ord-22 both won", "check-then-insert"],
+])("two requests set a key that was absent, and the assertion says that %s", (message, pattern) => {
+  const s = new Script();
+  const [a, b] = [s.work(), s.work()];
+  for (const work of [a, b]) s.redis(work, "GET orders", null);
+  s.redis(a, "SET orders ord-11");
+  s.redis(b, "SET orders ord-22");
+  expect(s.fail(message, (check) => s.redis(check, "GET orders", "ord-22")).pattern).toBe(pattern);
+});
+
 test("a read before WATCH is not told to use WATCH", () => {
   const s = new Script();
   const [a, b] = [s.work(), s.work()];

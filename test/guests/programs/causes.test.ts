@@ -222,6 +222,17 @@ programTest(
 );
 
 programTest(
+  "a connection that a paused server's kernel accepts is not shown as failed",
+  () => {
+    const faults = [{ at: "50ms", for: "100ms", pause: "store" }];
+    const types = explained({ api: "unreachable.py", store: "store.py" }, faults).steps.map(({ type }) => type);
+    expect(types).toContain("exchange");
+    expect(types).not.toContain("refused");
+  },
+  ["python3"],
+);
+
+programTest(
   "a connection that fails and a wait for a mutex are steps, and a connection that succeeds is none",
   () => {
     const faults = [{ at: "50ms", for: "100ms", kill: "store" }];

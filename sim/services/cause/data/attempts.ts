@@ -12,8 +12,8 @@ export class Attempts {
   readonly #names: Names;
   /** By node and local port. */
   readonly #open = new Map<string, Attempt>();
-  /** By the message that accepts each. */
-  readonly #accepted = new Map<number, Attempt>();
+  /** Those keys, by the SYN-ACK. A paused server's kernel sends it before the attempt's mark has been read. */
+  readonly #accepted = new Map<number, string>();
 
   constructor(names: Names) {
     this.#names = names;
@@ -31,12 +31,11 @@ export class Attempts {
 
   /** For a SYN-ACK that is sent to `port`. */
   onAccepted({ peer, message }: TraceEvent, port: number): void {
-    const attempt = this.#open.get(`${peer} ${port}`);
-    if (attempt !== undefined) this.#accepted.set(message, attempt);
+    this.#accepted.set(message, `${peer} ${port}`);
   }
 
   onDeliver({ message }: TraceEvent): void {
-    const [work, wait] = this.#accepted.get(message) ?? [];
+    const [work, wait] = this.#open.get(this.#accepted.get(message) ?? "") ?? [];
     if (work === undefined || wait === undefined || work.end !== undefined || !work.waits.includes(wait)) return;
     work.waits.splice(work.waits.indexOf(wait), 1);
   }

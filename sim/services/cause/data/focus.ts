@@ -112,6 +112,12 @@ export class Focus {
     return values.length > 0 && !tokensIn(values).some((token) => this.#words.includes(token));
   }
 
+  /** Whether the message has an id that is in the first exchange, and not in the second. */
+  namesOnly(one: Exchange, other: Exchange): boolean {
+    const shared = tokensOf(other);
+    return tokensOf(one).some((token) => isIdentifier(token) && this.#words.includes(token) && !shared.includes(token));
+  }
+
   /** The work that sent a value before any other had it. Undefined if a server's reply had it first. */
   authorOf(token: string): Work | undefined {
     if (this.#authors === undefined) {

@@ -45,12 +45,15 @@ function raceName(
   write: Exchange,
   otherRead: Exchange | undefined,
   other: Exchange,
+  focus: Focus,
 ): PatternName | undefined {
   const isSameRow = meet(writesOf(write), writesOf(other));
   const isInsert = [write, other].every((one) => writesOf(one)[0]?.verb === "insert");
   if (isSameRow && !isInsert && !isSameField(write, other)) return undefined;
-  if (isSameRow && overwrites(write, read) && isComputed(write) && !(isEmpty(read) && isFlag(write)))
-    return "lost-update";
+  // Text need not look computed, but the assertion may name the value that was overwritten.
+  const isMissed = applied(write.work).length === 1 && focus.namesOnly(other, write) && !focus.namesOnly(write, other);
+  const isUpdate = isComputed(write) ? !(isEmpty(read) && isFlag(write)) : isMissed;
+  if (isSameRow && overwrites(write, read) && isUpdate) return "lost-update";
   if (otherRead === undefined) return undefined;
   if (isEmpty(read) && isEmpty(otherRead) && (isInsert || isSameRow))
     return isRange(read) ? "write-skew" : "check-then-insert";
@@ -82,7 +85,7 @@ export function* races(late: Work, early: Work, focus: Focus): Generator<Match> 
       if (read === undefined || read.order > lastOrder) continue;
       const otherRead = staleRead(otherWrite, write);
       const isOwnRead = meet(readsOf(read), writesOf(write)) || otherRead !== undefined;
-      const name = isOwnRead ? raceName(read, write, otherRead, otherWrite) : undefined;
+      const name = isOwnRead ? raceName(read, write, otherRead, otherWrite, focus) : undefined;
       const watch = lateWatch(read, write);
       const roles = { read, write, otherWrite, ...(otherRead && { otherRead }), ...(watch && { watch }) };
       if (name !== undefined) yield { name, works: [late, early], roles };
