@@ -7,11 +7,12 @@ import type { ServicesFacts } from "./facts.ts";
 import { MIN_FAILURES } from "./test-calls.ts";
 import { WAIT } from "./waits.ts";
 
+const DENIED = /^(NOAUTH|NOPERM|WRONGPASS|UNAUTHENTICATED|PERMISSION_DENIED)\b|(permission|command) denied/i;
 /** The errors of Redis, gRPC and SQL that no data explains, unlike a duplicate key or a failed serialization. */
 const UNUSABLE = [
-  /^(NOAUTH|NOPERM|NOGROUP|NOSCRIPT|WRONGPASS|WRONGTYPE|READONLY|MISCONF|OOM|ERR wrong number)\b/,
-  /^(UNIMPLEMENTED|UNAUTHENTICATED|PERMISSION_DENIED)\b/,
-  /does(n't| not) exist|unknown column|syntax|(permission|command) denied|read-only|transaction is aborted/i,
+  DENIED,
+  /^(NOGROUP|NOSCRIPT|WRONGTYPE|READONLY|MISCONF|OOM|ERR wrong number|UNIMPLEMENTED)\b/,
+  /does(n't| not) exist|unknown column|syntax|read-only|transaction is aborted/i,
 ];
 
 const isQuery = ({ statements }: RequestRecord): boolean => /^(GET|HEAD|OPTIONS|DELETE) /.test(statements[0] ?? "");
@@ -45,35 +46,51 @@ function mayBeIntended(request: RequestRecord, run: ServicesFacts): boolean {
   return isProbe || run.serviceOf(from) === run.serviceOf(to) || run.requests.some(isPassedOn);
 }
 
+/** `redis-cli` and `psql -f` exit with 0 after an error. A script that is otherwise served may test access rights. */
+function isUnwantedByScript(request: RequestRecord, { requests }: ServicesFacts): boolean {
+  const { status, error, from, to } = request;
+  if (error === undefined) return status === 500;
+  const isServed = (one: RequestRecord) => one.from === from && one.to === to && one.isReplyRead && !one.error;
+  return isServerError(request) && !(DENIED.test(error) && requests.some(isServed));
+}
+
 /** A test with assertions or a runner may expect the error. A script's exit code often just ignores it. */
 function hasNeverWorked(requests: readonly RequestRecord[], run: ServicesFacts): boolean {
   const isOfTest = run.serviceOf(requests[0]?.from ?? "") === undefined;
-  if (!requests.every((one) => (isOfTest ? one.status === 500 : isServerError(one) || isRejected(one)))) return false;
+  const isError = (one: RequestRecord): boolean =>
+    isOfTest ? isUnwantedByScript(one, run) : isServerError(one) || isRejected(one);
+  if (!requests.every(isError)) return false;
   const commands = run.notesOf("commandEnded");
   if (isOfTest && (commands.length === 0 || commands.some((one) => one.tests || one.hasSummary))) return false;
   return requests.filter(({ sentNs }) => run.calls.isCalmAt(sentNs)).length >= MIN_FAILURES;
 }
 
-/** Empty unless an endpoint that worked has failed ever since a fault. */
-function errorsSinceFault(requests: readonly RequestRecord[], { calls, scenario }: ServicesFacts): RequestRecord[] {
-  // A circuit breaker may rightly stay open for a while.
-  const limitNs = calls.lastFaultEndNs + Math.min(scenario.deployment?.recoversWithinNs ?? 0, WAIT.hopelessNs);
+/** Empty unless an endpoint that worked has failed ever since a fault, or since a token expired or a store filled up. */
+function lastingErrors(requests: readonly RequestRecord[], run: ServicesFacts): RequestRecord[] {
+  const { calls, scenario } = run;
   // A service that has lost its session is refused from then on.
   const hasFailed = (one: RequestRecord): boolean => isServerError(one) || one.status === 401;
   const errors = requests.slice(requests.findLastIndex((one) => !hasFailed(one)) + 1);
-  const late = errors.filter(({ sentNs }) => sentNs >= calls.lastFaultEndNs);
+  const [first, lastNs = 0] = [errors[0], errors.at(-1)?.sentNs];
+  if (first === undefined || errors.length === requests.length) return [];
   // A request from just before the first fault may have met it.
-  const early = requests.filter(({ sentNs }) => sentNs < calls.firstFaultNs - WAIT.hangNs);
-  if (late.length < MIN_FAILURES || errors.length === requests.length || early.some(hasFailed)) return [];
-  const [firstNs = 0, lastNs = 0] = [late[0]?.sentNs, late.at(-1)?.sentNs];
+  const isEarly = ({ sentNs }: RequestRecord): boolean => sentNs < calls.firstFaultNs - WAIT.hangNs;
+  const isFlaky = requests.slice(0, -errors.length).some((one) => isEarly(one) && hasFailed(one));
+  // Without a fault, the test's own errors are for the test to judge.
+  if (isFlaky || (isEarly(first) && run.serviceOf(first.from) === undefined)) return [];
+  // A circuit breaker may rightly stay open for a while.
+  const allowedNs = Math.min(scenario.deployment?.recoversWithinNs ?? 0, WAIT.hopelessNs);
+  const limitNs = isEarly(first) ? first.sentNs + WAIT.hangNs : calls.lastFaultEndNs + allowedNs;
+  const counted = errors.filter((one) => isEarly(one) || one.sentNs >= calls.lastFaultEndNs);
+  const firstNs = counted[0]?.sentNs ?? 0;
   const isHidden = calls.all.some(({ outcome, fromNs }) => outcome === "ok" && firstNs <= fromNs && fromNs < lastNs);
-  return isHidden && lastNs >= limitNs && calls.isCalmAt(lastNs) ? errors : [];
+  return counted.length >= MIN_FAILURES && isHidden && lastNs >= limitNs && calls.isCalmAt(lastNs) ? errors : [];
 }
 
 /** One successful call is a recovery, so reads or a health check can hide that writes still fail. */
 export function failingEndpoints(run: ServicesFacts): UncheckedHarm[] {
   for (const requests of run.hasOperations ? [] : byEndpoint(run)) {
-    const errors = hasNeverWorked(requests, run) ? requests : errorsSinceFault(requests, run);
+    const errors = hasNeverWorked(requests, run) ? requests : lastingErrors(requests, run);
     const [first, last] = [errors[0], errors.at(-1)];
     if (first === undefined || last === undefined) continue;
     const client = run.serviceOf(last.from)?.name;

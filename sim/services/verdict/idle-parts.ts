@@ -79,6 +79,8 @@ export function abandonedServices(original: Run, facts: ServicesFacts): Unchecke
   const silent = later.length < MIN_FAILURES ? [] : silentDependencies(facts);
   if (silent.length === 0) return [];
   const found = watchRerun(original, withoutFaults(original.scenario), (run, calm) => {
+    // A periodic job goes on after `check` has passed, and may have run only a few times by then.
+    run.world.supervisor.isSearching = false;
     const uses = new Map<Dependency, number>();
     for (let ns = settledNs; ns < facts.lifetimes.nowNs && run.advance(Infinity, ns); ns += TICK_NS)
       for (const one of silent.filter((each) => lastUseNs(each, calm) > ns - TICK_NS))

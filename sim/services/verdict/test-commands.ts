@@ -65,8 +65,8 @@ function unrepeatable({ notes, calls }: ServicesFacts): ExpectationResult | unde
   if (failed?.error === undefined || runs.every(({ error }) => error !== undefined)) return undefined;
   const detail =
     `\`client\` can pass, but it fails when it is repeated, even without faults: ${summaryOf(failed.error)}, in ` +
-    `iteration ${failed.iteration} of ${failed.node}. Make it repeatable, for example with SPLITBRAIN_ITERATION in the ` +
-    "names that it creates.";
+    `iteration ${failed.iteration} of ${failed.node}. If its own leftover data is the cause, put ` +
+    "SPLITBRAIN_ITERATION in the names that it creates. Otherwise look for a bug in a service.";
   return { name: REPEAT, verdict: "unknown", detail };
 }
 

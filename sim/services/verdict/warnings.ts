@@ -15,7 +15,7 @@ import { exitText, failedRestartText } from "./findings.ts";
 import { adviceOnPorts, defaultsThatMattered } from "./programs.ts";
 import { exitsBeforeTest } from "./quiet-exits.ts";
 import { commonErrors } from "./test-calls.ts";
-import { hasContact, warningsOfCommands } from "./test-commands.ts";
+import { hasContact, isSuite, warningsOfCommands } from "./test-commands.ts";
 
 const MAX_WARNINGS = 3;
 
@@ -78,6 +78,8 @@ function futureDates({ hasLoggedFutureDate, calls, failures, scenario }: Service
 function defaultDate(run: ServicesFacts): string[] {
   const { deployment } = run.scenario;
   if (commandsOf(deployment) === undefined || deployment?.date !== undefined || futureDates(run).length > 0) return [];
+  // A suite that has passed once accepts the date.
+  if (isSuite(run) && run.calls.all.some(({ outcome }) => outcome === "ok")) return [];
   if (!hasContact(run) || !run.failures.some(({ atNs }) => atNs < run.calls.firstFaultNs)) return [];
   return [`the simulated date is ${DEFAULT_DATE}. If the test passes outside Splitbrain, try \`date: today\``];
 }

@@ -98,7 +98,8 @@ programTest("a suite that fails only when it is repeated is unknown, also if its
   const client = bash(`ask add user; [ $answer = null ]`);
   const pause = { workload: { until: "50ms" }, faults: [{ at: "60ms", for: "10ms", pause: "store" }] };
   for (const scenario of [{}, pause]) {
-    const { verdict, results } = simulate({ client }, scenario);
+    const { verdict, results, warnings } = simulate({ client }, scenario);
+    expect(String(warnings)).not.toContain("date");
     expect([verdict, results["repeat"]]).toEqual(["unknown", expect.stringContaining("fails when it is repeated")]);
   }
 });

@@ -1,6 +1,7 @@
 /** Ordinary mistakes in a test of commands get no unqualified pass, and a sound test gets no warning. */
 import { expect } from "vitest";
 import { programTest } from "../programs/support.ts";
+import { serverTest } from "../servers/support.ts";
 import { bash, simulate, storeProject } from "./support.ts";
 
 const API = `import { createServer } from "node:http";
@@ -26,6 +27,20 @@ programTest("calls that exit with 0 after only HTTP errors qualify a pass", () =
 programTest("a `check` whose requests were all rejected qualifies a pass", () => {
   expect(weaknessesOf({ check: bash(get(404)) })).toEqual([expect.stringMatching(/only HTTP errors such as 404$/)]);
   expect(weaknessesOf({ check: bash(get(409)) })).toEqual([]);
+});
+
+serverTest("a statement that always fails qualifies a script's pass, unless it may test access rights", () => {
+  const remarksOn = (settings: object, setup = "true"): string[] => {
+    const client = "redis-cli -h cache SET user alice; redis-cli -h cache GET user";
+    const scenario = { services: { cache: { redis: { settings } } }, workload: { until: "500ms" } };
+    const { verdict, unchecked = [] } = simulate({ setup, client }, scenario);
+    expect(verdict).toBe("pass");
+    return unchecked.map(({ text }) => text);
+  };
+  expect(remarksOn({ maxmemory: "1" })).toEqual([expect.stringMatching(/^`SET user.* such as `OOM/)]);
+  expect(remarksOn({ requirepass: "secret" })).toEqual([expect.stringContaining("NOAUTH")]);
+  expect(remarksOn({ maxmemory: "0" }, "redis-cli -h cache ACL SETUSER default -set")).toEqual([]);
+  expect(remarksOn({ maxmemory: "0" })).toEqual([]);
 });
 
 programTest("a lone `check` that contacts no service qualifies a pass", () => {

@@ -36,6 +36,9 @@ const programs = {
   dirty: `${RESTARTED} serve(() => assert(!isBroken));`,
   hung: `${RESTARTED} serve(() => isBroken && sleep(1e6));`,
   moved: `${RESTARTED} serve(() => {}, isBroken ? 81 : 80);`,
+  expiring: `let left = 9; serve(() => assert(!BUG || left-- > 0));`,
+  periodic: `serve(() => {}); const timer = setInterval(() => call("db").catch(() => BUG && clearInterval(timer)), 1200);`,
+  checked: `export { client } from "./test.mjs"; export const check = () => call("api");`,
   negative: `export const client = async () => assert.equal((await fetch("http://api/typo")).status, 500);`,
   sticky: `import dns from "node:dns/promises";
     export async function client() {
@@ -104,6 +107,8 @@ test.each([
   ["local", "db", {}, /^api kept logging `ECONNREFUSED`/],
   ["fallback", "db", kill("db"), /^api has sent nothing to db since 1\.\d+s/],
   ["lenient", "dirty", kill("db"), /^`GET \/` on db returned errors such as 500 .* from api since 2/],
+  ["lenient", "expiring", {}, /^`GET \/` on db returned errors such as 500 .* from api since/],
+  ["periodic", "db", { ...kill("db", "2s"), test: "checked.mjs" }, /^api has sent nothing to db since 2\.4/],
   ["lenient", "hung", kill("db"), /^db has responded to none of its \d+ requests/],
   ["lenient", "moved", kill("db"), /^db has refused every connection from api since 1/],
   ["balancer", "dirty*2", kill("db-2"), /^db-2 returned 500 to its last requests/],
