@@ -49,11 +49,12 @@ function tally(outcomes: readonly Outcome[]): string {
   return [...new Set(kinds)].map((kind) => `${kinds.filter((one) => one === kind).length} ${kind}`).join(", ");
 }
 
-/** Whether it found a failure with the signature. After any other failure, it continues from the next seed. */
+/** Whether it found a failure with the signature. It continues after any other, and after all in a latest release. */
 async function hunt({ name, kind, signature = "" }: Target, command: HuntCommand): Promise<boolean> {
   const print = (line: string): void => console.log(`${name} (${kind}), first seed ${command.seed}: ${line}`);
   const outcomes: Outcome[] = [];
   let spent = 0;
+  let isFound = false;
   while (spent < command.cpuSeconds) {
     const seed = command.seed + outcomes.length;
     const out = join(command.out, `from-${seed}`);
@@ -66,10 +67,12 @@ async function hunt({ name, kind, signature = "" }: Target, command: HuntCommand
     const verdict = match === undefined ? "another failure" : "FOUND";
     print(`${verdict} in run ${outcomes.length}, after ${spent.toFixed(1)} CPU s`);
     console.log(`  ${match ?? headlines[0]}\n  ${part.failureFile ?? out}`);
-    if (match !== undefined) return true;
+    isFound ||= match !== undefined;
+    if (isFound && kind !== "latest") return true;
   }
-  print(`not found in ${outcomes.length} runs (${tally(outcomes)}) and ${spent.toFixed(1)} CPU s`);
-  return false;
+  const ending = isFound ? "ended after" : "not found in";
+  print(`${ending} ${outcomes.length} runs (${tally(outcomes)}) and ${spent.toFixed(1)} CPU s`);
+  return isFound;
 }
 
 function runPlaced({ name, kind, setup, placed }: Target, { cli, cwd, out }: Pick<HuntCommand, "cli" | "cwd" | "out">) {
