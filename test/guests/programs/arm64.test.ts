@@ -17,9 +17,10 @@ async function prepared(): Promise<Arm64Machine> {
   cpSync(join(ARM64_SOURCES, "app"), machine.app, { recursive: true });
   await machine.compile(join(ARM64_SOURCES, "processor.c"), "processor");
   for (const name of checks) await machine.compile(join(CHECKS, `${name}.c`), name);
-  const services = [...checks, "processor"].map((name) => [name, { command: [`./${name}`], restart: "no" }]);
-  const scenario = { version: 1, name: "calls", duration: "10s", services: Object.fromEntries(services) };
-  writeFileSync(join(machine.app, "calls.yaml"), JSON.stringify(scenario));
+  for (const [name, programs] of Object.entries({ calls: checks, processor: ["processor"] })) {
+    const services = Object.fromEntries(programs.map((one) => [one, { command: [`./${one}`], restart: "no" }]));
+    writeFileSync(join(machine.app, `${name}.yaml`), JSON.stringify({ version: 1, name, duration: "10s", services }));
+  }
   return machine;
 }
 
@@ -28,11 +29,10 @@ programTest(
   "on arm64, a Python server with Redis repeats, and system calls behave as the kernel's do",
   async () => {
     const machine = await prepared();
-    const [first, again, simulated, processor, ...onKernel] = await machine.run([
+    const [first, again, simulated, ...onKernel] = await machine.run([
       run("tickets.yaml"),
       `export SPLITBRAIN_NAMESPACES=0; ${run("tickets.yaml")}`,
       run("calls.yaml"),
-      "./processor",
       ...checks.map((name) => `cd $(mktemp -d) && /home/app/${name}`),
     ]);
 
@@ -46,8 +46,9 @@ programTest(
       expect.soft(simulated!.stderr).toContain(` ${name} info: passed\n`);
     }
 
-    expect(JSON.parse(processor!.stdout)).toMatchObject({ signs: 1, hasRndr: 1 });
-    const seen = JSON.parse(/\{"seconds".*\}/.exec(simulated!.stderr)![0]);
+    const [real, controlled] = await machine.run(["./processor", run("processor.yaml")], { signsPointers: true });
+    expect(JSON.parse(real!.stdout)).toMatchObject({ signs: 1, hasRndr: 1 });
+    const seen = JSON.parse(/\{"seconds".*\}/.exec(controlled!.stderr)![0]);
     expect(seen).toMatchObject({ signs: 0, hasRndr: 0, seconds: expect.closeTo(1, 2) });
     expect(seen.equalTimings).toBeLessThan(100);
   },

@@ -1,6 +1,6 @@
 /** An arm64 machine under QEMU, with Debian, the built Splitbrain, one processor and no network device. */
 import { execFile } from "node:child_process";
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { version as esbuildVersion } from "esbuild";
@@ -14,9 +14,11 @@ export const MACHINE_TIMEOUT_MS = 3_600_000;
 const COMPILER = "aarch64-linux-gnu-gcc";
 export const MACHINE_TOOLS = [COMPILER, "qemu-system-aarch64", "apt-get", "mke2fs", "debugfs"];
 
-/** The processor has pointer authentication and RNDR. Scalable vectors are slow to emulate. */
+/** The processor has RNDR. Scalable vectors are slow to emulate, and so is pointer authentication. */
+const processor = (signsPointers: boolean): string =>
+  `max,sve=off,sme=off,lpa2=off,${signsPointers ? "pauth-impdef=on" : "pauth=off"}`;
 const HARDWARE = `
-  -machine virt -cpu max,sve=off,sme=off,lpa2=off,pauth-impdef=on -smp 1 -m 3G -nodefaults -nic none -display none
+  -machine virt -kernel kernel -smp 1 -m 3G -nodefaults -nic none -display none
   -serial stdio -no-reboot -drive if=none,id=root,format=raw,cache=unsafe,file=disk -device nvme,serial=1,drive=root`;
 const KERNEL_OPTIONS = "root=/dev/nvme0n1 rw rootwait init=/init panic=-1 quiet mitigations=off";
 
@@ -50,12 +52,13 @@ export class Arm64Machine {
   }
 
   /** Boots, runs the shell commands in order in /home/app, and returns the output of each. */
-  async run(commands: string[]): Promise<{ stdout: string; stderr: string }[]> {
+  async run(commands: string[], { signsPointers = false } = {}): Promise<{ stdout: string; stderr: string }[]> {
     const lines = commands.map((command, at) => `(${command}) </dev/null >../out/${at}.1 2>../out/${at}.2`);
     const job = ['splitbrain() { node /opt/splitbrain/.dist/cli.js "$@"; }', "cd /home/app", ...lines, "echo finished"];
     writeFileSync(join(this.#root, "home/job.sh"), job.join("\n"));
+    for (const name of ["disk", "out"]) rmSync(join(this.#folder, name), { recursive: true, force: true });
     await this.#execute("mke2fs", "-q", "-t", "ext4", "-d", "root", "disk", "2G");
-    const options = [...HARDWARE.trim().split(/\s+/), "-kernel", "kernel", "-append", KERNEL_OPTIONS];
+    const options = [...HARDWARE.trim().split(/\s+/), "-cpu", processor(signsPointers), "-append", KERNEL_OPTIONS];
     const serial = await this.#execute("qemu-system-aarch64", ...options);
     if (!/^finished/m.test(serial)) throw new Error(`the arm64 machine stopped early:\n${serial}`);
     await this.#execute("debugfs", "-R", "rdump /home/out .", "disk");
