@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 
 export interface Setup {
   readonly scenario: string;
@@ -26,6 +26,8 @@ interface Bug {
 export interface Library {
   readonly name: string;
   readonly folder: string;
+  /** Files from other folders, such as a bundled example's, that are copied beside the library's own. */
+  readonly shared?: readonly string[];
   readonly bugs: { readonly [id: string]: Bug };
   readonly latest?: Setup;
 }
@@ -46,11 +48,13 @@ export const setArguments = ({ set = {} }: Setup): string[] =>
 const hasContent = (path: string, content: Buffer): boolean => existsSync(path) && readFileSync(path).equals(content);
 
 /** Returns a hash of the build's inputs. Unchanged files keep their times, by which Cargo decides what to rebuild. */
-function copySources(from: string, to: string): Buffer {
+function copySources({ folder, shared = [] }: Library, to: string): Buffer {
   const hash = createHash("sha256");
-  for (const name of readdirSync(from, { recursive: true, encoding: "utf8" }).sort()) {
-    if (!statSync(join(from, name)).isFile()) continue;
-    const [content, copy] = [readFileSync(join(from, name)), join(to, name)];
+  const paths = new Map(shared.map((path) => [basename(path), path]));
+  for (const name of [...readdirSync(folder, { recursive: true, encoding: "utf8" }), ...paths.keys()].sort()) {
+    const source = join(folder, paths.get(name) ?? name);
+    if (!statSync(source).isFile()) continue;
+    const [content, copy] = [readFileSync(source), join(to, name)];
     if (!NEEDS_NO_BUILD.test(name)) hash.update(name).update(content);
     mkdirSync(dirname(copy), { recursive: true });
     if (!hasContent(copy, content)) writeFileSync(copy, content);
@@ -59,9 +63,10 @@ function copySources(from: string, to: string): Buffer {
 }
 
 /** Returns the folder of the copy. */
-export function prepare({ name, folder }: Library, { build }: Setup, home: string): string {
+export function prepare(library: Library, { build }: Setup, home: string): string {
+  const { name } = library;
   const [copy, cache] = [join(home, name), join(home, "cache", name)];
-  const hash = copySources(folder, copy);
+  const hash = copySources(library, copy);
   const marker = join(cache, `${build}.built`);
   if (build === undefined || hasContent(marker, hash)) return copy;
   console.error(`building ${name} ${build}`);

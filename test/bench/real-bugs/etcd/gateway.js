@@ -1,1 +1,0 @@
-../../../../sim/services/servers/examples/etcd/gateway.js
