@@ -78,11 +78,17 @@ function failedCalls({ calls: all, failedRestarts, hasOperations }: ServicesFact
   );
 }
 
-function crashes({ exits, calls, failedRestarts }: ServicesFacts): UncheckedHarm[] {
+function crashes(run: ServicesFacts): UncheckedHarm[] {
+  const { exits, calls, failedRestarts } = run;
   const names = (all: typeof exits): string => listOf([...new Set(all.map(({ node }) => node))]);
   if (failedRestarts.length > 0)
     return named("restart", `${names(failedRestarts)} could not start again after a fault`);
   const calm = exits.filter(({ isCrash, atNs }) => isCrash && calls.isCalmAt(atNs));
+  const lost = run.downAt(Infinity).flatMap(({ node, exit }) => {
+    return exit?.isCrash && exit.atNs >= calls.firstFaultNs && run.serviceOf(node)?.restart === false ? exit : [];
+  });
+  if (calm.length === 0 && lost.length > 0)
+    return named("exit", `${names(lost)} crashed after a fault, and stayed down`);
   const times = calm.length === 1 ? "once" : `${formatCount(calm.length)} times`;
   return named("process.crashes", calm.length > 0 && `${names(calm)} crashed ${times} while no fault was active`);
 }

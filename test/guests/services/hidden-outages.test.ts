@@ -39,6 +39,7 @@ const programs = {
   expiring: `let left = 9; serve(() => assert(!BUG || left-- > 0));`,
   periodic: `serve(() => {}); const timer = setInterval(() => call("db").catch(() => BUG && clearInterval(timer)), 1200);`,
   checked: `export { client } from "./test.mjs"; export const check = () => call("api");`,
+  fragile: `serve(() => {}); for (;;) await sleep(100).then(() => call("db"));`,
   negative: `export const client = async () => assert.equal((await fetch("http://api/typo")).status, 500);`,
   sticky: `import dns from "node:dns/promises";
     export async function client() {
@@ -116,6 +117,21 @@ test.each([
 ])("the api %s hides an outage of the db %s only from the test", (api, db, faults, text) => {
   expect(remarksOn({ db, api }, faults, "1")[0]).toMatch(text);
   expect(remarksOn({ db, api }, faults)).toEqual([]);
+});
+
+test("a worker that crashes during a fault qualifies the pass only if it stays down", () => {
+  const harmWith = (restart: string) =>
+    simulate({ ...base, ...kill("db"), services: { db, api: db, worker: { run: "fragile.mjs", restart } } }).unchecked;
+  expect(harmWith("no")?.[0]?.text).toBe("worker crashed after a fault, and stayed down");
+  expect(harmWith("always")).toBeUndefined();
+});
+
+test("`recovers` does not blame a fault that began after the service had exited", () => {
+  const faults = [...kill("db").faults, { at: "2100ms", for: "1s", isolate: "api" }];
+  const script = ["500ms", "2200ms", "4s"].map((at) => ({ at, client: "c1" }));
+  const services = { db, api: { run: "fragile.mjs", restart: "no" } };
+  const { expectations } = simulate({ ...base, ...recovers, faults, services, workload: { script } });
+  expect(expectations[0]?.detail).toMatch(/^api never recovered from the kill of db at 1/);
 });
 
 test("a rerun tests the instance that no client reached", () => {

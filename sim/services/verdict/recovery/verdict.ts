@@ -30,12 +30,16 @@ function faultText({ fault, nodes, fromNs }: FaultResult): string {
   return `the ${faultRecord(fault)?.noun ?? fault}${nodes.length === 0 ? "" : ` of ${listOf(nodes)}`} at ${formatInstant(fromNs)}`;
 }
 
+function lastingExit(run: ServicesFacts): ServicesFacts["exits"][number] | undefined {
+  const exits = run.downAt(Infinity).flatMap(({ exit }) => (exit && exit.atNs >= run.calls.firstFaultNs ? exit : []));
+  return run.failedRestarts[0] ?? exits[0];
+}
+
 /** An instance that has exited; or one that no longer uses a service that it had connected to; or the one that is called. */
 function suspectOf(facts: RecoveryFacts, fault: FaultResult, first: Attempt): Suspect {
   const [{ run }, { links }] = [facts, facts.overtime];
   const serviceOf = (node: string): string | undefined => run.serviceOf(node)?.name;
-  const exits = run.downAt(Infinity).flatMap(({ exit }) => (exit && exit.atNs >= run.calls.firstFaultNs ? exit : []));
-  const [exit] = [...run.failedRestarts, ...exits];
+  const exit = lastingExit(run);
   if (exit !== undefined) {
     const refuser = run.serviceOf(exit.node)?.restart === false ? run.traffic.refuserBefore(exit) : undefined;
     const reason = refuser
@@ -80,8 +84,9 @@ function isAnswering(facts: RecoveryFacts): boolean {
 function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): ExpectationResult {
   const { stalled } = facts.run.traffic.waits;
   const first = stalled[0] as Attempt;
-  const fault =
-    faults.findLast(({ fromNs }) => fromNs <= (first.untilNs ?? first.fromNs)) ?? (faults[0] as FaultResult);
+  // A fault that began after the exit did not cause it, even if the first failing call was still waiting.
+  const brokenNs = Math.min(first.untilNs ?? first.fromNs, lastingExit(facts.run)?.atNs ?? Infinity);
+  const fault = faults.findLast(({ fromNs }) => fromNs <= brokenNs) ?? (faults[0] as FaultResult);
   const { service, evidence } = suspectOf(facts, fault, first);
   const lastNs = (stalled.at(-1) as Attempt).fromNs;
   const calls = `All ${countOf(stalled.length, "call")} from ${formatInstant(first.fromNs)} to ${formatInstant(lastNs)} failed`;
