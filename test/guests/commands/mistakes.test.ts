@@ -43,6 +43,12 @@ serverTest("a statement that always fails qualifies a script's pass, unless it m
   expect(remarksOn({ maxmemory: "0" })).toEqual([]);
 });
 
+serverTest("a Redis setting can be a directive of several words", () => {
+  const settings = { user: "reader on >secret ~* +get", "rename-command": 'FLUSHALL ""' };
+  const check = bash(`[[ $(redis-cli -h cache ACL USERS) = *reader* && $(redis-cli -h cache FLUSHALL) = *unknown* ]]`);
+  expect(simulate({ check }, { services: { cache: { redis: { settings } } } }).verdict).toBe("pass");
+});
+
 programTest("a lone `check` that contacts no service qualifies a pass", () => {
   expect(weaknessesOf({ check: "echo ok" })).toEqual(["no command of the test contacted a service"]);
   expect(weaknessesOf({ check: bash(get(200)) })).toEqual([]);

@@ -66,6 +66,14 @@ function replicationDefaults({ settings, cluster }: RedisSpec): Settings {
 
 const isForSentinels = (name: string): boolean => SENTINEL_SETTINGS.includes(name);
 
+/** Redis itself splits the value of a setting such as `save`, but not of these directives. */
+const DIRECTIVES = ["user", "rename-command", "loadmodule"];
+
+function argumentsOf(name: string, value: string): string[] {
+  const words = DIRECTIVES.includes(name) ? value.split(/\s+/).map((word) => (word === '""' ? "" : word)) : [value];
+  return [`--${name}`, ...words];
+}
+
 /** With `replicaLag`, a crash is a failover to a replica that lags by so much. */
 export function redisEngine(spec: RedisSpec): Engine {
   const { replicaLag: replicaLagNs, replicas = 0, cluster } = spec;
@@ -82,7 +90,7 @@ export function redisEngine(spec: RedisSpec): Engine {
   if (replicaLagNs !== undefined && text(all["appendonly"]) !== "yes")
     throw new ProgramError("`replicaLag` needs the setting `appendonly`, because that file stands in for the replica");
   const program = findProgram("redis");
-  const argv = [program.path, ...Object.entries(all).flatMap(([name, value]) => [`--${name}`, text(value)])];
+  const argv = [program.path, ...Object.entries(all).flatMap(([name, value]) => argumentsOf(name, text(value)))];
   const password = settings["requirepass"];
   const clientEnv = { PATH: clientPath(program), ...(password !== undefined && { REDISCLI_AUTH: String(password) }) };
   const launch = { path: program.path, argv, env: {}, clientEnv, stopSignal: SIGTERM };
