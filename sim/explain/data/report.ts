@@ -23,7 +23,10 @@ export const NO_LINE = {
 function missingLines(steps: readonly DataStep[]): string[] {
   const isWaiting = steps.some((step) => step.type === "stuck" && step.sinceNs !== undefined);
   if (isWaiting && steps.every(({ frames }) => frames.length === 0))
-    return ["No stack has a line of your code: an event loop has no thread for a request, and C and Rust need `-g`."];
+    return [
+      "No stack has a line of your code. A request has no thread in an event loop, or before it is accepted; " +
+        "and C and Rust need `-g`.",
+    ];
   const lacking = steps.filter(({ mark, noLine }) => mark && noLine);
   if (lacking.length > 0 && lacking.every(({ type, noLine }) => type === "response" && noLine === "library"))
     return ["A response has no line if a library sends it after the handler has returned."];
