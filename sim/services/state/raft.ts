@@ -60,13 +60,29 @@ function neverFalls(reports: readonly Report[], field: Counter, within?: Counter
   return { count: reports.length - latest.size };
 }
 
+/**
+ * The term by which a report's commit index was committed. The reporter's own term can be older than the entry's: a
+ * re-elected leader of hashicorp/raft may send new entries from the replication thread of its earlier term.
+ */
+function commitTerms(entries: readonly Entry[]): (report: Report) => number {
+  const stored = new Map<string, Entry[]>();
+  for (const entry of entries) {
+    const key = `${entry.node} ${entry.index}`;
+    stored.set(key, [...(stored.get(key) ?? []), entry]);
+  }
+  return (report) => {
+    const entry = stored.get(`${report.node} ${read(report, "commit")}`)?.findLast(({ atNs }) => atNs <= report.atNs);
+    return Math.max(read(report, "term"), entry?.term ?? 0);
+  };
+}
+
 /** A stale leader may lack what a later term has committed, so only earlier terms count. */
-function leaderCompleteness(reports: readonly Report[]): Finding {
+function leaderCompleteness(reports: readonly Report[], entries: readonly Entry[]): Finding {
   const highest = new Map<number, Report>();
+  const termOf = commitTerms(entries);
   for (const report of listing(reports, "term", "commit")) {
-    const known = highest.get(read(report, "term"));
-    if (known === undefined || read(report, "commit") > read(known, "commit"))
-      highest.set(read(report, "term"), report);
+    const known = highest.get(termOf(report));
+    if (known === undefined || read(report, "commit") > read(known, "commit")) highest.set(termOf(report), report);
   }
   const leaders = highest.size === 0 ? [] : listing(ofLeaders(reports), "term", "last");
   for (const leader of leaders)

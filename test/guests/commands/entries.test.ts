@@ -31,6 +31,17 @@ programTest("a new leader may overwrite a stale leader's entries", () => {
   expect(run([...failover, [1, entry(2, 2, "d")]]).results["raft"]).toMatch(/^pass: .*log matching held/);
 });
 
+programTest("a leader need not have a later term's entry that a follower commits in an earlier term", () => {
+  const verdictWith = (term: number) =>
+    run([
+      [1, { state: { role: "leader", term: 3, last: 1 } }],
+      [2, entry(2, term, "b")],
+      [2, { state: { term: 2, commit: 2 } }],
+    ]).results["raft"];
+  expect(verdictWith(4)).toMatch(/^pass/);
+  expect(verdictWith(2)).toMatch(/^fail: “leader completeness”/);
+});
+
 programTest("two values for one index and term fail the run, and its account follows the logs", () => {
   const { results, services } = run([...failover, [1, entry(2, 2, "b")]]);
   expect(results["raft"]).toMatch(/^fail: “log matching”.*entry 2 of term 2, kv-2 stored "d" .* kv-1 stored "b"/);
