@@ -35,6 +35,9 @@ const folder = folders()({
       if (!response.ok) throw new Error("status " + response.status);
     }
     export const check = async () => assert.equal(await (await fetch("http://broker/check")).text(), "done");`,
+  "patient.mjs": `import { client as call } from "./test.mjs";
+    export const client = () => call().catch((error) => new Promise((_, reject) => setTimeout(reject, 4000, error)));
+    export const check = () => true;`,
   "sold-out.mjs": `export async function client({ iteration }) {
       await (await fetch("http://broker/check")).text();
       if (iteration > 3) throw new Error("sold out");
@@ -86,6 +89,12 @@ test("a worker that never reconnects fails five calls after the limit, and is na
   expect(simulate({ ...base, services: worker(), test: "hangs.mjs", expect: within("3s") }).verdicts["recovers"]).toBe(
     "fail",
   );
+});
+
+test("a harmless fault during the first hanging call does not take the blame", () => {
+  const faults = [...base.faults, { at: "3s", for: "100ms", diskFull: "worker" }];
+  const { expectations } = simulate({ ...base, services: worker(), faults, test: "patient.mjs", expect: within("3s") });
+  expect(expectations[0]?.detail).toMatch(/never recovered from the kill of broker at 1\.200s and 1 later fault:/);
 });
 
 test("calls that fail on damaged data blame no service, and come after the failed `check`", () => {

@@ -81,12 +81,22 @@ function isAnswering(facts: RecoveryFacts): boolean {
   );
 }
 
+/** Any fault since the last successful call can be the one that made the outage last. `first` is the next call. */
+function suspectedFaults(run: ServicesFacts, faults: readonly FaultResult[], first: Attempt): readonly FaultResult[] {
+  const exitNs = lastingExit(run)?.atNs ?? Infinity;
+  const brokenNs = Math.min(first.untilNs ?? first.fromNs + run.traffic.waits.hangNs, exitNs);
+  const workedNs = run.traffic.waits.attempts.findLast(({ isOk }) => isOk)?.fromNs ?? 0;
+  const early = faults.filter(({ fromNs }) => fromNs <= brokenNs);
+  const earliest = early.find(({ fromNs }) => fromNs >= workedNs) ?? early.at(-1) ?? (faults[0] as FaultResult);
+  // A fault that began after the exit did not cause it, even if the first failing call was still waiting.
+  return [earliest, ...faults.slice(faults.indexOf(earliest) + 1).filter(({ fromNs }) => fromNs <= exitNs)];
+}
+
 function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): ExpectationResult {
   const { stalled } = facts.run.traffic.waits;
   const first = stalled[0] as Attempt;
-  // A fault that began after the exit did not cause it, even if the first failing call was still waiting.
-  const brokenNs = Math.min(first.untilNs ?? first.fromNs, lastingExit(facts.run)?.atNs ?? Infinity);
-  const fault = faults.findLast(({ fromNs }) => fromNs <= brokenNs) ?? (faults[0] as FaultResult);
+  const [fault, ...later] = suspectedFaults(facts.run, faults, first) as [FaultResult, ...FaultResult[]];
+  const cause = faultText(fault) + (later.length === 0 ? "" : ` and ${countOf(later.length, "later fault")}`);
   const { service, evidence } = suspectOf(facts, fault, first);
   const lastNs = (stalled.at(-1) as Attempt).fromNs;
   const calls = `All ${countOf(stalled.length, "call")} from ${formatInstant(first.fromNs)} to ${formatInstant(lastNs)} failed`;
@@ -95,7 +105,7 @@ function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): Expectat
   const claim =
     symptom === WRONG_REPLIES
       ? `${service} responds, but no call has succeeded since ${faultText(fault)}`
-      : `${service} never recovered from ${faultText(fault)}${evidence}`;
+      : `${service} never recovered from ${cause}${evidence}`;
   const errors = commonestError(facts.run.calls.all.filter(({ fromNs }) => fromNs >= first.fromNs));
   const detail = `${claim}. ${calls}; ${limit}.${errors}`;
   return { name: RECOVERS, verdict: "fail", detail, symptom, event: first.event, atNs: first.fromNs };
