@@ -31,6 +31,7 @@ export async function printSavedBoots(root: string, [runs = "64", file]: readonl
     const start = totalSeconds();
     const outcome = runJob(plans[way], { index, seed: firstSeed + index, lean: true }, { protocols: registry });
     if (outcome.digest === "") throw new Error(`seed ${outcome.seed}: ${outcome.message}`);
+    if (snapshotCounts.hasDiverged) throw new Error("a run with snapshots differed from one without");
     return { ...outcome, seconds: totalSeconds() - start };
   };
   // The first run has no faults, and prepares the servers for both.
@@ -44,9 +45,8 @@ export async function printSavedBoots(root: string, [runs = "64", file]: readonl
     console.log(`  seed ${saved.seed}: ${times} without (${saved.kind}, ${real.kind})`);
   }
   const half = Number(runs) >> 1;
-  printRatio(`${runs} runs${file === undefined ? " (goal: 2)" : ""}`, done.saved, done.real);
+  printRatio(`${runs} runs`, done.saved, done.real);
   printRatio("their second half", done.saved.slice(half), done.real.slice(half));
   console.log(`${snapshotCounts.saves} snapshots were saved, and ${(storedBytes() / 1e6).toFixed(0)} MB are kept.`);
   for (const [reason, count] of snapshotCounts.declined) console.log(`  declined ${count} times: ${reason}`);
-  if (snapshotCounts.hasDiverged) throw new Error("a run with snapshots differed from one without");
 }

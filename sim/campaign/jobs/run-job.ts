@@ -114,7 +114,8 @@ function search(plan: CampaignPlan, job: Job, means: Means): Omit<Outcome, "inde
   const isFinal = !isLean || huntingOf(scenario.protocol).isSameWhenLean?.(scenario) === true;
   const attempt = (how: RunOptions) => (programs?: RunOptions["programs"]) =>
     outcomeOf(plan, scenario, means, { ...how, findsHarm, programs });
-  const first = isLean && plan.savesBoots === true ? withSavedBoots(attempt(options), plan, job) : attempt(options);
+  const savesBoots = plan.savesBoots === true && (isLean || (findsHarm && job.index > 0));
+  const first = savesBoots ? withSavedBoots(attempt(options), plan, job) : attempt(options);
   if (scenario.world.bootSeed !== undefined) return branchOrRepeat(first, attempt(FULL), isFinal, plan);
   const outcome = attempt(options)();
   return outcome.kind === "fail" && !isFinal ? attempt(FULL)() : outcome;
