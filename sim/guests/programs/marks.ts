@@ -112,7 +112,8 @@ export class Marks {
     const key = `${fromPort} ${to} ${port}`;
     const outbox = this.#outboxes.get(key);
     if (type.startsWith("SYN") && outbox?.id !== id) this.#outboxes.set(key, { id, nextSeq: 1, sends: [] });
-    if (outbox?.id !== id || seq < outbox.nextSeq) return;
+    // A datagram has neither an outbox nor an id.
+    if (outbox === undefined || outbox.id !== id || seq < outbox.nextSeq) return;
     outbox.nextSeq = seq + 1;
     const marks: Mark[] = [];
     let left = text?.length ?? Buffer.byteLength(base64, "base64");
