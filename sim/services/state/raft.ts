@@ -23,6 +23,8 @@ interface Property {
   readonly name: string;
   /** What a program must report for it. */
   readonly needs: string;
+  /** What a pass does not show. */
+  readonly limit?: string;
   check(reports: readonly Report[], entries: readonly Entry[]): Finding;
 }
 
@@ -128,7 +130,12 @@ const properties: readonly Property[] = [
     needs: "role, term, last",
     check: (all) => neverFalls(listing(ofLeaders(all), "term", "last"), "last", "term"),
   },
-  { name: "leader completeness", needs: "role, term, commit, last", check: leaderCompleteness },
+  {
+    name: "leader completeness",
+    needs: "role, term, commit, last",
+    limit: "Completeness compares only the logs' lengths; `agree` can compare applied entries.",
+    check: leaderCompleteness,
+  },
   { name: "commit within log", needs: "commit, last", check: committedEntriesStay },
   { name: "log matching", needs: "entries with values", check: (_, entries) => logMatching(entries) },
 ];
@@ -156,5 +163,7 @@ export function judgeRaft(
   const examined = { count, noun: "report" };
   if (held.length === 0) return { name: RAFT, verdict: "unknown", detail: `${gap}.`, examined };
   const detail = `In ${countOf(examined.count, "report")}, ${listOf(held.map(({ name }) => name))} held.`;
-  return { name: RAFT, verdict: "pass", detail, examined, ...(missing.length > 0 && { warning: gap }) };
+  const limits = held.map(({ limit }) => (limit === undefined ? "" : ` ${limit}`)).join("");
+  const warning = missing.length > 0 && { warning: gap };
+  return { name: RAFT, verdict: "pass", detail: detail + limits, examined, ...warning };
 }
