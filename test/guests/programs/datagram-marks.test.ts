@@ -3,8 +3,8 @@ import { expect, test, vi } from "vitest";
 import { Marks } from "../../../sim/guests/programs/marks.ts";
 
 test("a datagram, which belongs to no connection, is ignored", () => {
-  const onAnything = vi.fn();
-  const marks = new Marks(new Proxy({}, { get: () => onAnything }), "kv-1", {}, () => undefined);
-  marks.onPacket("kv-2", { type: "UDP", port: 7000, fromPort: 7000, text: "vote" });
+  const onAnything = vi.fn<() => void>();
+  const marks = new Marks(new Proxy({}, { get: () => onAnything }), "kv-1", {} as never, () => undefined);
+  marks.onPacket("kv-2", { type: "UDP", port: 7000, fromPort: 7000, text: "vote" } as never);
   expect(onAnything).not.toHaveBeenCalled();
 });
