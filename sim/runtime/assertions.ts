@@ -40,6 +40,7 @@ export type AssertionNote =
   /** `replaced` counts the entries that it removed, and `conflict` is another instance's entry at its index. */
   | (ReportedEntry & {
       readonly type: "entry";
+      readonly boot: number;
       readonly replaced: number;
       readonly conflict?: { readonly node: string; readonly term: number } | undefined;
     })

@@ -78,7 +78,7 @@ export class ReportedStates {
     return this.#peersOf(name).some((peer) => (this.#led.get(peer) ?? 0) > term);
   }
 
-  #store(entry: ReportedEntry, name: string, node: Reporting): void {
+  #store(entry: ReportedEntry, name: string, node: Reporting, boot: number): void {
     const log = this.#logs.get(name) ?? new ReportedLog();
     this.#logs.set(name, log);
     const replaced = log.store(entry);
@@ -87,7 +87,7 @@ export class ReportedStates {
       const other = this.#logs.get(peer)?.entryAt(entry.index);
       return other === undefined || equal(other, log.entryAt(entry.index)) ? [] : { node: peer, term: other.term };
     });
-    this.#orchestrator.note({ ...entry, type: "entry", node: name, replaced, conflict });
+    this.#orchestrator.note({ ...entry, type: "entry", node: name, boot, replaced, conflict });
   }
 
   add(record: StateRecord, ctx: GuestCtx): string | undefined {
@@ -95,7 +95,7 @@ export class ReportedStates {
     if (record.type === "agree") return void this.#orchestrator.note({ ...record, node: ctx.self });
     const { boot = 0, node } = this.#boots.get(ctx.self) ?? {};
     if (node === undefined) return `only a service can report \`${record.type}\``;
-    if (record.type === "entry") return void this.#store(record, ctx.self, node);
+    if (record.type === "entry") return void this.#store(record, ctx.self, node, boot);
     const before = node.reported ?? {};
     const update = Object.fromEntries(Object.entries(record.update).map(normalized));
     const fields = Object.entries({ ...before, ...update }).filter(([, value]) => value !== null);

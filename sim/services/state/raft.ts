@@ -3,37 +3,23 @@
  * A property reads only the reports that list all its fields. Otherwise a leader that reports a new term, and then its
  * new role, would seem to have led that term.
  */
-import { countOf, formatInstant, listOf } from "../../explain/index.ts";
+import { countOf, listOf } from "../../explain/index.ts";
 import type { ExpectationResult } from "../../scenario/outcome/result.ts";
 import { RAFT } from "../../scenario/services/state.ts";
-import type { NoteOf } from "../verdict/facts.ts";
 import { canonical, quoted } from "./agree.ts";
-import type { Report } from "./reports.ts";
-
-type Entry = NoteOf<"entry">;
-type Counter = "term" | "commit" | "last";
-
-interface Finding {
-  /** How many reports or pairs of them it examined. */
-  readonly count: number;
-  readonly violation?: { readonly report: Report | Entry; readonly text: string };
-}
+import { leaderCompleteness } from "./completeness.ts";
+import { at, listing, lists, ofLeaders, read, violated, type Counter, type Finding } from "./property.ts";
+import { electionsIn, type Entry, type Group, type Report } from "./reports.ts";
 
 interface Property {
   readonly name: string;
   /** What a program must report for it. */
   readonly needs: string;
-  /** What a pass does not show. */
-  readonly limit?: string;
-  check(reports: readonly Report[], entries: readonly Entry[]): Finding;
+  check(group: Group): Finding | Finding[];
 }
 
-const read = ({ update }: Report, field: Counter): number => update[field] as number;
-const at = ({ atNs }: Report | Entry): string => `at ${formatInstant(atNs)}`;
-const listing = (reports: readonly Report[], ...fields: Counter[]): Report[] =>
-  reports.filter(({ update }) => fields.every((field) => typeof update[field] === "number"));
-const ofLeaders = (reports: readonly Report[]): Report[] => reports.filter(({ update }) => update["role"] === "leader");
-const violated = (report: Report | Entry, text: string): Finding => ({ count: 1, violation: { report, text } });
+const MAX_ROLES = 5;
+const ONLY_LENGTHS = " Without `entry` records, completeness compares only the logs' lengths.";
 
 function electionSafety(reports: readonly Report[]): Finding {
   const leaders = new Map<number, Report>();
@@ -62,41 +48,6 @@ function neverFalls(reports: readonly Report[], field: Counter, within?: Counter
   return { count: reports.length - latest.size };
 }
 
-/**
- * The term by which a report's commit index was committed. The reporter's own term can be older than the entry's: a
- * re-elected leader of hashicorp/raft may send new entries from the replication thread of its earlier term.
- */
-function commitTerms(entries: readonly Entry[]): (report: Report) => number {
-  const stored = new Map<string, Entry[]>();
-  for (const entry of entries) {
-    const key = `${entry.node} ${entry.index}`;
-    stored.set(key, [...(stored.get(key) ?? []), entry]);
-  }
-  return (report) => {
-    const entry = stored.get(`${report.node} ${read(report, "commit")}`)?.findLast(({ atNs }) => atNs <= report.atNs);
-    return Math.max(read(report, "term"), entry?.term ?? 0);
-  };
-}
-
-/** A stale leader may lack what a later term has committed, so only earlier terms count. */
-function leaderCompleteness(reports: readonly Report[], entries: readonly Entry[]): Finding {
-  const highest = new Map<number, Report>();
-  const termOf = commitTerms(entries);
-  for (const report of listing(reports, "term", "commit")) {
-    const known = highest.get(termOf(report));
-    if (known === undefined || read(report, "commit") > read(known, "commit")) highest.set(termOf(report), report);
-  }
-  const leaders = highest.size === 0 ? [] : listing(ofLeaders(reports), "term", "last");
-  for (const leader of leaders)
-    for (const [term, other] of highest) {
-      if (term >= read(leader, "term") || read(other, "commit") <= read(leader, "last")) continue;
-      const led = `${leader.node} led term ${read(leader, "term")} ${at(leader)} with its log ending at ${read(leader, "last")}`;
-      const committed = `${other.node} committed index ${read(other, "commit")} in term ${term} ${at(other)}`;
-      return violated(other.atNs > leader.atNs ? other : leader, `${led}, but ${committed}`);
-    }
-  return { count: leaders.length };
-}
-
 function committedEntriesStay(reports: readonly Report[]): Finding {
   const all = listing(reports, "commit", "last");
   const short = all.find((one) => read(one, "last") < read(one, "commit"));
@@ -122,32 +73,42 @@ function logMatching(entries: readonly Entry[]): Finding {
 }
 
 const properties: readonly Property[] = [
-  { name: "election safety", needs: "a leader's role, term", check: electionSafety },
-  { name: "monotonic term", needs: "term", check: (all) => neverFalls(listing(all, "term"), "term") },
-  { name: "monotonic commit", needs: "commit", check: (all) => neverFalls(listing(all, "commit"), "commit") },
+  { name: "election safety", needs: "a leader's role, term", check: ({ reports }) => electionSafety(reports) },
+  { name: "monotonic term", needs: "term, twice", check: ({ reports }) => neverFalls(listing(reports, "term"), "term") },
+  {
+    name: "monotonic commit",
+    needs: "commit, twice",
+    check: ({ reports }) => neverFalls(listing(reports, "commit"), "commit"),
+  },
   {
     name: "leader append-only",
-    needs: "role, term, last",
-    check: (all) => neverFalls(listing(ofLeaders(all), "term", "last"), "last", "term"),
+    needs: "a leader's role, term, last, twice",
+    check: ({ reports }) => neverFalls(listing(ofLeaders(reports), "term", "last"), "last", "term"),
   },
-  {
-    name: "leader completeness",
-    needs: "role, term, commit, last",
-    limit: "Completeness compares only the logs' lengths; `agree` can compare applied entries.",
-    check: leaderCompleteness,
-  },
-  { name: "commit within log", needs: "commit, last", check: committedEntriesStay },
-  { name: "log matching", needs: "entries with values", check: (_, entries) => logMatching(entries) },
+  { name: "leader completeness", needs: "role, term, commit, last", check: leaderCompleteness },
+  { name: "commit within log", needs: "commit, last", check: ({ reports }) => committedEntriesStay(reports) },
+  { name: "log matching", needs: "entries with values", check: ({ entries }) => logMatching(entries) },
 ];
 
+/** Whether a later report of the same leadership has both the role and the term. */
+function getsTerm(election: Report, reports: readonly Report[]): boolean {
+  const own = reports.slice(reports.indexOf(election)).filter(({ node }) => node === election.node);
+  const end = own.findIndex(({ boot, state }) => boot !== election.boot || state["role"] !== "leader");
+  return listing(ofLeaders(end < 0 ? own : own.slice(0, end)), "term").length > 0;
+}
+
+/** The leaders that no property could see. */
+function unseenLeaders({ reports }: Group): string[] {
+  const roles = new Set(reports.flatMap(({ update }) => update["role"] ?? []));
+  if (roles.size > 0 && !roles.has("leader"))
+    return [`no instance reported the role "leader", only ${listOf([...roles].sort().slice(0, MAX_ROLES).map(quoted))}`];
+  const count = electionsIn(reports).filter((one) => !lists(one, "term") && !getsTerm(one, reports)).length;
+  return count === 0 ? [] : [`election safety skipped ${countOf(count, "leader")} whose report had no \`term\``];
+}
+
 /** Each service is one group. */
-export function judgeRaft(
-  groups: readonly { reports: readonly Report[]; entries: readonly Entry[] }[],
-): ExpectationResult {
-  const results = properties.map((one) => ({
-    ...one,
-    findings: groups.map(({ reports, entries }) => one.check(reports, entries)),
-  }));
+export function judgeRaft(groups: readonly Group[]): ExpectationResult {
+  const results = properties.map((one) => ({ ...one, findings: groups.flatMap(one.check) }));
   const [first] = results
     .flatMap(({ name, findings }) => findings.flatMap(({ violation }) => (violation ? { name, ...violation } : [])))
     .sort((a, b) => a.report.atNs - b.report.atNs);
@@ -158,12 +119,12 @@ export function judgeRaft(
   }
   const held = results.filter(({ findings }) => findings.some(({ count }) => count > 0));
   const missing = results.filter((one) => !held.includes(one)).map(({ name, needs }) => `${name} (${needs})`);
-  const gap = `\`invariants: raft\` lacked the reports to check ${listOf(missing)}`;
-  const count = groups.reduce((sum, { reports, entries }) => sum + reports.length + entries.length, 0);
-  const examined = { count, noun: "report" };
+  const lack = missing.length > 0 ? [`\`invariants: raft\` lacked the reports to check ${listOf(missing)}`] : [];
+  const gap = [...lack, ...groups.flatMap(unseenLeaders)].join("; ");
+  const examined = { count: groups.reduce((sum, { records }) => sum + records.length, 0), noun: "report" };
   if (held.length === 0) return { name: RAFT, verdict: "unknown", detail: `${gap}.`, examined };
   const detail = `In ${countOf(examined.count, "report")}, ${listOf(held.map(({ name }) => name))} held.`;
-  const limits = held.map(({ limit }) => (limit === undefined ? "" : ` ${limit}`)).join("");
-  const warning = missing.length > 0 && { warning: gap };
-  return { name: RAFT, verdict: "pass", detail: detail + limits, examined, ...warning };
+  const lacksEntries = groups.some(({ reports, entries }) => reports.length > 0 && entries.length === 0);
+  const limit = lacksEntries && held.some(({ check }) => check === leaderCompleteness) ? ONLY_LENGTHS : "";
+  return { name: RAFT, verdict: "pass", detail: detail + limit, examined, ...(gap !== "" && { warning: gap }) };
 }

@@ -2,6 +2,25 @@
 import type { NoteOf, ServicesFacts } from "../verdict/facts.ts";
 
 export type Report = NoteOf<"state">;
+export type Entry = NoteOf<"entry">;
+
+/** What the instances of one service reported. */
+export interface Group {
+  /** Both kinds, in order. */
+  readonly records: readonly (Report | Entry)[];
+  readonly reports: readonly Report[];
+  readonly entries: readonly Entry[];
+}
+
+export function groupOf(records: readonly (Report | Entry)[]): Group {
+  const reports = records.filter((one) => one.type === "state");
+  return { records, reports, entries: records.filter((one) => one.type === "entry") };
+}
+
+export function groupsIn({ notes, services }: ServicesFacts, untilNs = Infinity): Group[] {
+  const all = notes.filter((one) => one.type === "state" || one.type === "entry").filter(({ atNs }) => atNs <= untilNs);
+  return services.map(({ instances }) => groupOf(all.filter(({ node }) => instances.includes(node))));
+}
 
 export const reportsOf = (run: ServicesFacts, instances: readonly string[]): Report[] =>
   run.notesOf("state").filter(({ node }) => instances.includes(node));

@@ -6,7 +6,7 @@ import type { ServicesFacts } from "../verdict/facts.ts";
 import { judgeAgreement } from "./agree.ts";
 import { judgeOwnInvariants } from "./own-invariants.ts";
 import { judgeRaft } from "./raft.ts";
-import { reportsOf } from "./reports.ts";
+import { groupsIn, reportsOf } from "./reports.ts";
 import { judgeSettling } from "./settling.ts";
 
 function judgeInvariants(run: ServicesFacts): ExpectationResult[] {
@@ -15,13 +15,9 @@ function judgeInvariants(run: ServicesFacts): ExpectationResult[] {
   const [hasState, entries] = [run.notesOf("state").length > 0, run.notesOf("entry")];
   const detail = "No instance reported its state. Set the service's `state`, or write to SPLITBRAIN_ASSERTIONS.";
   const unknown = (name: string): ExpectationResult => ({ name, verdict: "unknown", detail });
-  const groups = run.services.map(({ instances }) => ({
-    reports: reportsOf(run, instances),
-    entries: entries.filter(({ node }) => instances.includes(node)),
-  }));
   return deployment.invariants.flatMap((name) => {
     if (name !== RAFT) return hasState ? judgeOwnInvariants(attachedTo(protocol) ?? [], run) : unknown("state");
-    return hasState || entries.length > 0 ? [judgeRaft(groups), ...judgeSettling(run)] : unknown(RAFT);
+    return hasState || entries.length > 0 ? [judgeRaft(groupsIn(run)), ...judgeSettling(run)] : unknown(RAFT);
   });
 }
 

@@ -1,0 +1,124 @@
+/**
+ * Leader completeness (§5.4): a leader has every entry that an earlier term committed. A crash or a snapshot changes a
+ * log without a report, so this rebuilds no logs. By log matching, it is enough to know where each term's entries
+ * start, and which entry they follow.
+ */
+import { at, listing, lists, ofLeaders, read, violated, type Finding } from "./property.ts";
+import type { Entry, Group, Report } from "./reports.ts";
+
+interface Commit {
+  readonly report: Report;
+  readonly index: number;
+  /** It was committed in this term or an earlier one. */
+  readonly term: number;
+  /** The entry at `index`, if no snapshot can have replaced it. */
+  readonly entry: Entry | undefined;
+}
+
+/** One instance stored `next` right after `previous`, which has another term. */
+interface Link {
+  readonly previous: Entry;
+  readonly next: Entry;
+  /** A snapshot that ends at `previous` may have replaced it in between. */
+  readonly isInDoubt: boolean;
+}
+
+const bootOf = ({ node, boot }: Report | Entry): string => `${node} ${boot}`;
+const leads = (report: Report | undefined, term: number): boolean =>
+  report?.state["role"] === "leader" && report.state["term"] === term;
+
+/** For each term: its highest commit index, and the highest one whose entry is known. */
+function commitsIn({ records }: Group): Commit[] {
+  const [stored, latest, newestTerms] = [new Map<string, Entry>(), new Map<string, Report>(), new Map<string, number>()];
+  const highest = new Map<string, Commit>();
+  for (const one of records) {
+    const newestTerm = newestTerms.get(one.node) ?? 0;
+    if (one.type === "entry") {
+      stored.set(`${bootOf(one)} ${one.index}`, one);
+      newestTerms.set(one.node, Math.max(newestTerm, one.term));
+    } else if (lists(one, "term", "commit")) {
+      // A re-elected leader of hashicorp/raft may send new entries from the replication thread of its earlier term.
+      const [index, term] = [read(one, "commit"), Math.max(read(one, "term"), newestTerm)];
+      const [entry, before] = [stored.get(`${bootOf(one)} ${index}`), latest.get(bootOf(one))];
+      const isOwnCommit = leads(before, term) && leads(one, term) && index > read(before as Report, "commit");
+      const isKnown = entry !== undefined && (entry.term === term || isOwnCommit);
+      const key = `${term} ${isKnown}`;
+      if (index > (highest.get(key)?.index ?? -1))
+        highest.set(key, { report: one, index, term, entry: isKnown ? entry : undefined });
+      latest.set(bootOf(one), one);
+    }
+  }
+  return [...highest.values()];
+}
+
+/** The first entry of each term. */
+function startsIn({ entries }: Group): Map<number, Entry> {
+  const starts = new Map<number, Entry>();
+  for (const one of entries) if (one.index < (starts.get(one.term)?.index ?? Infinity)) starts.set(one.term, one);
+  return starts;
+}
+
+function linksIn({ records }: Group): Link[] {
+  const tails = new Map<string, { readonly previous: Entry; isInDoubt: boolean }>();
+  const links: Link[] = [];
+  for (const one of records) {
+    const tail = tails.get(bootOf(one));
+    if (one.type === "entry") {
+      if (tail?.previous.index === one.index - 1 && tail.previous.term < one.term) links.push({ ...tail, next: one });
+      tails.set(bootOf(one), { previous: one, isInDoubt: false });
+    } else if (tail !== undefined) {
+      const [{ commit, first }, { index }] = [one.update, tail.previous];
+      tail.isInDoubt ||= one.changes.includes("snapshot") || Number(commit) >= index || Number(first) > index;
+    }
+  }
+  return links;
+}
+
+function lacking(evidence: Report | Entry, text: string, { report, index, term, entry }: Commit): Finding {
+  const what = entry === undefined || entry.term === term ? `index ${index}` : `entry ${index} of term ${entry.term}`;
+  const committed = `${report.node} committed ${what} in term ${term} ${at(report)}`;
+  return violated(report.atNs > evidence.atNs ? report : evidence, `${text}, but ${committed}`);
+}
+
+function checkLength(leader: Report, earlier: readonly Commit[]): Finding {
+  const lost = earlier.find(({ index }) => index > read(leader, "last"));
+  if (lost === undefined) return { count: 1 };
+  const led = `${leader.node} led term ${read(leader, "term")} ${at(leader)}`;
+  return lacking(leader, `${led} with its log ending at ${read(leader, "last")}`, lost);
+}
+
+function checkStart(start: Entry, earlier: readonly Commit[]): Finding {
+  const lost = earlier.find(({ index }) => index > 0 && index >= start.index);
+  if (lost === undefined) return { count: 1 };
+  return lacking(start, `${start.node} stored an entry of term ${start.term} at index ${start.index} ${at(start)}`, lost);
+}
+
+/** Terms never fall along a log, and a log has no gap in a term's entries. The second rule is Figure 8. */
+function checkLinks(links: readonly Link[], starts: ReadonlyMap<number, Entry>, earlier: readonly Commit[]): Finding {
+  const link = links.find(({ isInDoubt }) => !isInDoubt);
+  if (link === undefined || links.some(({ previous }) => previous.term !== link.previous.term)) return { count: 0 };
+  const { previous, next } = link;
+  const from = (starts.get(previous.term) as Entry).index;
+  const lost = earlier.find(
+    ({ entry }) => entry && (previous.term < entry.term || (previous.term > entry.term && from <= entry.index)),
+  );
+  if (lost === undefined) return { count: 1 };
+  const log = `a log whose entries from ${from} to ${previous.index} are of term ${previous.term}`;
+  return lacking(next, `${next.node} appended the first entry of term ${next.term} ${at(next)} to ${log}`, lost);
+}
+
+export function leaderCompleteness(group: Group): Finding[] {
+  const commits = commitsIn(group);
+  if (commits.length === 0) return [];
+  // A stale leader may lack what a later term has committed.
+  const before = (term: number): Commit[] => commits.filter((one) => one.term < term);
+  const [starts, links] = [startsIn(group), linksIn(group)];
+  const linksTo = ({ index, term }: Entry) => links.filter(({ next }) => next.term === term && next.index === index);
+  return [
+    ...listing(ofLeaders(group.reports), "term", "last").map((one) => checkLength(one, before(read(one, "term")))),
+    ...[...starts].flatMap(([term, one]) => [
+      checkStart(one, before(term)),
+      checkLinks(linksTo(one), starts, before(term)),
+    ]),
+  ];
+}
