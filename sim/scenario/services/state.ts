@@ -12,6 +12,8 @@ import type { ServiceConfig } from "./config.ts";
 
 export const RAFT = "raft";
 export const SETTLES = "settles";
+/** The expectations that check what instances report. */
+export const ABOUT_STATE = ["agree", RAFT, SETTLES, "state"];
 
 /** Where in the document a top-level key names its module: in a list, for `invariants: [raft, ./own.ts]`. */
 export function modulePathIn({ yaml }: ScenarioDocument, key: string): (string | number)[] {

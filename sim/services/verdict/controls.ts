@@ -6,6 +6,7 @@ import { verdictOf } from "../../scenario/outcome/expectations.ts";
 import type { ExpectationResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
+import { ABOUT_STATE } from "../../scenario/services/state.ts";
 import type { ServicesFacts } from "./facts.ts";
 import { WRONG_REPLIES, lacksLaterCall } from "./recovery/verdict.ts";
 import { isSuite, REPEAT } from "./test-commands.ts";
@@ -53,7 +54,8 @@ export function withControls(judgement: Judgement, original: Run, facts: Service
   if (recovery === undefined) return { expectations: all, notAsked };
   const [others, reason] = [all.filter((one) => one !== recovery), "the last calls also fail in a run without faults"];
   if (!succeedsWithoutFaults(original)) return { expectations: others, notAsked: [{ name: RECOVERS, reason }] };
-  // A stuck service comes first, because it explains the other failures. With wrong replies, those say more.
+  // A stuck service comes first, because it explains the other failures. Wrong replies or a wrong state say more.
   const known = others.filter(({ verdict }) => verdict !== "unknown");
-  return { expectations: recovery.symptom === WRONG_REPLIES ? [...known, recovery] : [recovery, ...known], notAsked };
+  const isSecondary = recovery.symptom === WRONG_REPLIES || ABOUT_STATE.some(failed);
+  return { expectations: isSecondary ? [...known, recovery] : [recovery, ...known], notAsked };
 }

@@ -5,12 +5,11 @@ import type { Verdicts } from "../../../run/subject.ts";
 import { isLevel } from "../../../scenario/format/index.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { reportsState } from "../../../scenario/services/config.ts";
-import { RAFT, SETTLES } from "../../../scenario/services/state.ts";
+import { ABOUT_STATE } from "../../../scenario/services/state.ts";
 import { reportedCourse } from "../../state/story.ts";
 import type { ServicesFacts } from "../../verdict/facts.ts";
 
 const ABOUT_DATA = ["client", "check", "always", "converged", "writes.lost"];
-const ABOUT_STATE = ["agree", RAFT, SETTLES, "state"];
 
 export const mayHaveAccount = ({ deployment }: Scenario): boolean =>
   reportsState(deployment) ||
