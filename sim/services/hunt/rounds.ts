@@ -4,6 +4,7 @@
  */
 import { time, type Fields } from "../../campaign/swarm/data.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
+import { ELECTED } from "../../scenario/services/config.ts";
 import { VICTIM } from "../../world/faults/victim.ts";
 import { starts, subsetOf, timed, triggered, type Pattern, type Stage } from "./stage.ts";
 
@@ -23,7 +24,7 @@ const probabilities = {
   atMoment: 0.3,
 };
 /** The election timeout is not known, so runs divide the window into rounds of different lengths. */
-const ROUND_COUNTS = { few: [1, 1, 2], usual: [1, 2, 2, 3, 3, 4, 6], many: [4, 6, 8] };
+const ROUND_COUNTS = { few: [1, 1, 2], some: [2, 3, 4, 6], usual: [1, 2, 2, 3, 3, 4, 6], many: [4, 6, 8] };
 const SHORTEST_ROUND_MS = 600;
 const LAST_ACTIONS_SHARE = 0.15;
 const LAG_STEPS = 16;
@@ -263,6 +264,28 @@ export const laggingLeader: Pattern = (stage) =>
       ...(round.takesLoad ? timed(round, deposed + lag / 3, lag, { load: members, operations: 40 }) : []),
     ];
   });
+
+/**
+ * Two halves that cannot hear each other compete for the vote of one instance. It restarts as soon as one candidate has
+ * won, and the winner is isolated, so only its disk keeps it from voting for the other.
+ */
+export const contestedVotes: Pattern = (stage) => {
+  const { dice, members, events = [] } = stage;
+  if (members.length < 3 || !events.includes(ELECTED)) return outageRounds(stage);
+  return roundsOf(stage, ROUND_COUNTS.some, 0.7).flatMap((round) => {
+    const { start, end } = round;
+    const [voter, ...others] = dice.shuffle(members);
+    const [left, right] = [others.slice(0, others.length >> 1), others.slice(others.length >> 1)];
+    const atWin = (length: number, item: Fields) => triggered(round, { when: ELECTED, from: start }, length, item);
+    return [
+      ...timed(round, start, 20, { kill: leaderOf(stage) }),
+      ...timed(round, start, end - start, { block: { from: left, to: right } }),
+      ...timed(round, start, end - start, { block: { from: right, to: left } }),
+      ...atWin((end - start) / 2, { isolate: "emitter" }),
+      ...atWin(1, { crash: voter }),
+    ];
+  });
+};
 
 /** For the faults of another pattern. */
 export const scatteredActions: Pattern = (stage) =>

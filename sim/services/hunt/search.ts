@@ -16,6 +16,7 @@ import { clusterFaults, type ClusterPlan } from "./cluster.ts";
 import { mixedFaults, ordinaryFaults, ordinaryRuns, type Ordinary } from "./ordinary.ts";
 import * as patterns from "./patterns.ts";
 import {
+  contestedVotes,
   failedSyncs,
   interruptedChanges,
   laggingLeader,
@@ -66,7 +67,7 @@ const CLUSTER_TURNS: readonly Turn[] = [
 const AIMED_TURNS: readonly Turn[] = [
   [outageRounds, missedTerms, undefined, outageRounds],
   [laggingLeader, interruptedChanges, undefined, missedTerms],
-  [outageRounds, failedSyncs, undefined, outageRounds],
+  [outageRounds, failedSyncs, undefined, contestedVotes],
   [laggingLeader, missedTerms, undefined, outageRounds],
 ].flat();
 
