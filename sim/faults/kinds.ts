@@ -384,7 +384,7 @@ const records = {
   },
   load: {
     noun: "burst of operations",
-    phrase: ({ nodes, parameter }) => `the clients send a burst of operations to ${nodes}: ${parameter("operations")}`,
+    phrase: ({ nodes, parameter }) => `the clients send ${nodes} a burst of size ${parameter("operations")}`,
     effect: "repair",
     random: "never",
     onRealHost: false,

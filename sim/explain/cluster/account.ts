@@ -35,6 +35,7 @@ export type StateStep = Moment & { readonly node: string } & (
     | { readonly type: "deposition"; readonly position: Position }
     | { readonly type: "truncation"; readonly index: number; readonly count: number }
     | { readonly type: "snapshot"; readonly count: number; readonly untilNs: number }
+    | { readonly type: "campaign"; readonly count: number; readonly untilNs: number }
     | {
         readonly type: "divergence";
         readonly index: number;
@@ -65,6 +66,8 @@ export interface ClusterAccount {
   readonly steps: readonly ClusterStep[];
   /** How many faults before the failure have no step. */
   readonly otherFaults: number;
+  /** The same for leaders and for steps of reported state. Set only if instances report their state. */
+  readonly omitted?: { readonly leaders: number; readonly states: number };
 }
 
 /** What the test's process knows about a call. */
@@ -78,8 +81,20 @@ const MAX_STEPS = 10;
 const FEW_CALLS = 5;
 /** A fault may have caused what happens this long after its end. */
 const AFTERMATH_NS = 3_000_000_000;
+/** A shrunk run has no more actions and bursts, and needs each of them. */
+const FEW_ACTIONS = 3;
 const MAX_VALUE = 200;
-const WEIGHT = { suspect: 100, fault: 80, leader: 75, log: 64, call: 60, state: 55, faultEnd: 50, distant: 10 };
+const WEIGHT = {
+  suspect: 100,
+  fault: 80,
+  leader: 75,
+  log: 64,
+  call: 60,
+  state: 55,
+  repeat: 45,
+  faultEnd: 50,
+  distant: 10,
+};
 
 type Weighed = readonly [step: ClusterStep, weight: number];
 
@@ -110,6 +125,27 @@ function callStep(call: RecordedCall, facts: CallFacts, recorder: ClusterRecorde
   };
 }
 
+const isByTest = (name: string): boolean => name === "action" || name === "load";
+
+/**
+ * A hunt's run can have dozens of actions, or slow a link in many steps, which would crowd out everything else. The last
+ * of each kind stands for the others. `suspect` is the instance that reported the wrong state.
+ */
+function withoutRepeats(faults: readonly Weighed[], suspect: string | undefined): Weighed[] {
+  const keys = faults.map(([step]) =>
+    step.type === "fault" && (isByTest(step.name) || step.name === "slow")
+      ? JSON.stringify([step.name, step.data.nodes, step.data["run"]])
+      : undefined,
+  );
+  if (keys.filter(Boolean).length <= FEW_ACTIONS) return [...faults];
+  return faults.map(([step, weight], at) => {
+    if (step.type !== "fault" || keys[at] === undefined) return [step, weight];
+    if (keys.lastIndexOf(keys[at]) > at) return [step, Math.min(weight, WEIGHT.repeat)];
+    const most = step.data.nodes?.includes(suspect ?? "") ? WEIGHT.log - 1 : WEIGHT.state - 1;
+    return [step, isByTest(step.name) ? Math.min(weight, most) : weight];
+  });
+}
+
 /** Those that were active while the shown operations ran weigh most, and of those the ones that affected their instances. */
 function faultSteps(
   faults: readonly RecordedFault[],
@@ -125,25 +161,28 @@ function faultSteps(
     const isNear = faults.length <= 3 || untilNs + AFTERMATH_NS >= firstNs;
     const weight = isDirect ? WEIGHT.fault : isNear ? WEIGHT.fault - (from.timeNs <= lastNs ? 10 : 15) : WEIGHT.distant;
     const start: Weighed = [{ type: "fault", ...from, name, data, ...(until && { untilNs }) }, weight];
+    if (isByTest(name)) return [start];
     if (until === undefined || untilNs === from.timeNs || untilNs > atNs || hasEffect(name, "shutdown")) return [start];
     return [start, [{ type: "faultEnd", name, ...until }, Math.min(weight - 1, WEIGHT.faultEnd + Number(isDirect))]];
   });
 }
 
-/** The leader at the first operation, and its successors. */
-function leaderSteps(elections: readonly Election[], firstNs: number): Weighed[] {
+/** The leader at the first operation, and its successors. A wrong state is most often the work of the last leaders. */
+function leaderSteps(elections: readonly Election[], firstNs: number, isOfState: boolean): Weighed[] {
   const first = elections.findLastIndex(({ timeNs }) => timeNs <= firstNs);
-  return elections.map((election, at) => [
-    { type: "leader", ...election, isFirst: at === 0 },
-    at >= first ? WEIGHT.leader - 4 * (at - first) : elections.length <= 3 ? WEIGHT.faultEnd : WEIGHT.distant,
-  ]);
+  return elections.map((election, at) => {
+    const early =
+      at >= first ? WEIGHT.leader - 4 * (at - first) : elections.length <= 3 ? WEIGHT.faultEnd : WEIGHT.distant;
+    const late = isOfState ? WEIGHT.fault - 8 * (elections.length - 1 - at) : 0;
+    return [{ type: "leader", ...election, isFirst: at === 0 }, Math.max(early, late)];
+  });
 }
 
 function leadershipSteps(
   recorder: ClusterRecorder,
   { leaders }: ReportedCourse,
   firstNs: number,
-  atNs: number,
+  { atNs, isOfState = false }: ClusterFailure,
 ): Weighed[] {
   const elections = recorder.elections
     .filter(({ timeNs }) => timeNs <= atNs)
@@ -154,14 +193,25 @@ function leadershipSteps(
     .filter(({ timeNs }) => timeNs <= atNs && timeNs > (newest?.timeNs ?? 0))
     .filter(({ node }) => node === newest?.node || leaders.length === 0)
     .map((one): Weighed => [{ type: "resignation", ...one }, WEIGHT.call]);
-  return [...resignations, ...leaderSteps(elections, firstNs)];
+  return [...resignations, ...leaderSteps(elections, firstNs, isOfState)];
 }
 
 /** Logs and snapshots are only context for a failure that a client saw. */
 function stateSteps(steps: readonly StateStep[], firstNs: number, { isOfState }: ClusterFailure): Weighed[] {
-  return steps
-    .filter((step) => (step.type === "snapshot" ? step.untilNs : step.timeNs) + AFTERMATH_NS >= firstNs)
-    .map((step) => [step, isOfState && step.type !== "deposition" ? WEIGHT.log : WEIGHT.state]);
+  const near = steps.filter((step) => ("untilNs" in step ? step.untilNs : step.timeNs) + AFTERMATH_NS >= firstNs);
+  const firstDivergence = near.find(({ type }) => type === "divergence");
+  return near.map((step) => {
+    if (!isOfState || step.type === "deposition") return [step, WEIGHT.state];
+    if (step === firstDivergence) return [step, WEIGHT.leader];
+    const isLast = step === near.findLast(({ type }) => type === step.type);
+    return [step, isLast || "untilNs" in step ? WEIGHT.log : WEIGHT.state];
+  });
+}
+
+/** An election has its own event, just after the one in which the leader also stored its first entry. */
+function afterElection(step: StateStep, elections: readonly Election[]): StateStep {
+  const own = elections.find(({ node, timeNs }) => node === step.node && timeNs === step.timeNs);
+  return own && step.type === "divergence" ? { ...step, event: Math.max(step.event, own.event) } : step;
 }
 
 export function accountOf(
@@ -187,24 +237,31 @@ export function accountOf(
   });
   const faults = [...recorder.faults.values()].filter(({ from }) => from.timeNs <= atNs);
   // No operation shows when a wrong state began, so its account starts at the last fault that lasted.
-  const lasting = faults.findLast(({ from, until = from }) => until.timeNs > from.timeNs) ?? faults.at(-1);
+  const lasting =
+    faults.findLast(({ name, from, until = from }) => !isByTest(name) && until.timeNs > from.timeNs) ?? faults.at(-1);
   const startNs = failure.isOfState ? (lasting?.from.timeNs ?? atNs) : atNs;
   const firstNs = Math.min(startNs, ...calls.map(({ timeNs }) => timeNs));
+  const states = reported.steps.map((step) => afterElection(step, recorder.elections));
   const weighed: Weighed[] = [
     ...calls.map((step): Weighed => [
       step,
       step.isSuspect ? WEIGHT.suspect : WEIGHT.call + (suspects.size === 0 ? 12 : 0),
     ]),
-    ...faultSteps(faults, calls, firstNs, atNs),
-    ...stateSteps(reported.steps, firstNs, failure),
-    ...leadershipSteps(recorder, reported, firstNs, atNs),
+    ...withoutRepeats(faultSteps(faults, calls, firstNs, atNs), failure.node),
+    ...leadershipSteps(recorder, reported, firstNs, { ...failure, atNs }),
+    ...stateSteps(states, firstNs, failure),
   ];
-  const steps = weighed
+  const chosen = weighed
     .filter(([, weight]) => weight > WEIGHT.distant)
     .sort(([a, weightA], [b, weightB]) => weightB - weightA || b.event - a.event)
-    .slice(0, MAX_STEPS)
-    .map(([step]) => step)
-    .sort((a, b) => a.event - b.event);
-  const otherFaults = faults.length - steps.filter(({ type }) => type === "fault").length;
-  return { name: failure.name, nodes, steps, otherFaults };
+    .slice(0, MAX_STEPS);
+  const steps = weighed.flatMap((one) => (chosen.includes(one) ? one[0] : [])).sort((a, b) => a.event - b.event);
+  const missing = (matches: (step: ClusterStep) => boolean): number =>
+    weighed.filter(([step]) => matches(step) && !steps.includes(step)).length;
+  const omitted = {
+    leaders: missing(({ type }) => type === "leader"),
+    states: states.filter((step) => !steps.includes(step)).length,
+  };
+  const otherFaults = missing(({ type }) => type === "fault");
+  return { name: failure.name, nodes, steps, otherFaults, ...(reported.leaders.length > 0 && { omitted }) };
 }

@@ -8,6 +8,8 @@ export interface ClusterFailure {
   readonly atNs: number;
   /** It is in the state that instances reported, and no client may have seen it. */
   readonly isOfState?: boolean;
+  /** The instance that reported it. */
+  readonly node?: string | undefined;
   /** For a checker's verdict: the invocations of its counterexample, the event that it points to, and its key. */
   readonly invocations?: readonly number[] | undefined;
   readonly event?: number | undefined;

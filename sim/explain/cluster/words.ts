@@ -38,6 +38,8 @@ function stateText(step: StateStep): string {
   if (step.type === "deposition") return `${node}, a stale leader, steps down${positionText(step.position)}`;
   if (step.type === "snapshot")
     return `${node} installs a snapshot${step.count > 1 ? `, and later ${step.count - 1} more` : ""}`;
+  if (step.type === "campaign")
+    return `${node} starts ${step.count} elections until ${formatInstant(step.untilNs)}, and wins none`;
   if (step.type === "truncation") {
     const { index, count } = step;
     return `${node} discards its ${count === 1 ? `entry ${index}` : `entries ${index} to ${index + count - 1}`}`;
@@ -66,16 +68,23 @@ export function stepText(step: ClusterStep, { nodes }: ClusterAccount): string {
 export function stepLabel(step: ClusterStep, account: ClusterAccount): string {
   if (step.type === "leader" && step.position?.term !== undefined) return `leader of term ${step.position.term}`;
   if (step.type === "divergence") return `logs diverge at ${step.index}`;
+  if (step.type === "campaign") return `loses ${step.count} elections`;
   return step.type === "deposition" ? "steps down" : stepText(step, account);
 }
 
 export function accountLines(account: ClusterAccount): string[] {
-  const { steps, otherFaults } = account;
+  const { steps, otherFaults, omitted } = account;
+  const counts = {
+    "other fault": otherFaults,
+    "other leader": omitted?.leaders,
+    "other state change": omitted?.states,
+  };
+  const others = Object.entries(counts).flatMap(([noun, count]) => (count ? countOf(count, noun) : []));
   const times = steps.map(({ timeNs }) => formatInstant(timeNs));
   const width = Math.max(0, ...times.map(({ length }) => length));
   return [
     ...steps.map((step, at) => `  ${times[at]?.padStart(width)}  ${stepText(step, account)}`),
-    ...(otherFaults === 0 ? [] : [`  Not shown: ${countOf(otherFaults, "other fault")}.`]),
+    ...(others.length === 0 ? [] : [`  Not shown: ${listOf(others)}.`]),
   ];
 }
 
@@ -92,6 +101,9 @@ export function stepsOfAccount(account: ClusterAccount, failure: Step): Steps {
       text: stepText(step, account),
     };
   });
-  const steps = own.some(({ kind }) => kind === "harm") ? own : [...own, failure].sort((a, b) => a.event - b.event);
+  const event = Math.max(failure.event, ...own.flatMap((one) => (one.timeNs === failure.timeNs ? one.event : [])));
+  const steps = own.some(({ kind }) => kind === "harm")
+    ? own
+    : [...own, { ...failure, event }].sort((a, b) => a.event - b.event);
   return { steps, focus: steps.findIndex(({ kind }) => kind === "harm"), course: undefined };
 }

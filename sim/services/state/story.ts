@@ -1,9 +1,10 @@
 /** What reported state adds to the account of a cluster's failure: terms, indexes, diverging logs and snapshots. */
 import type { Position, ReportedCourse, StateStep } from "../../explain/cluster/account.ts";
-import type { NoteOf, ServicesFacts } from "../verdict/facts.ts";
-import { electionsIn, installsIn, type Report } from "./reports.ts";
+import type { ServicesFacts } from "../verdict/facts.ts";
+import { electionsIn, groupsIn, installsIn, type Entry, type Group, type Report } from "./reports.ts";
 
-type Entry = NoteOf<"entry">;
+/** One or two split votes are routine. */
+const MIN_LOST_ELECTIONS = 3;
 
 const placeOf = ({ event, atNs, node }: Report | Entry) => ({ event, timeNs: atNs, node });
 
@@ -34,26 +35,51 @@ function depositions(reports: readonly Report[]): StateStep[] {
   });
 }
 
+const seriesOf = (own: readonly Report[]) => ({
+  ...placeOf(own[0] as Report),
+  count: own.length,
+  untilNs: (own.at(-1) as Report).atNs,
+});
+
 function snapshots(installs: readonly Report[]): StateStep[] {
-  return [...new Set(installs.map(({ node }) => node))].map((node) => {
-    const own = installs.filter((one) => one.node === node);
-    return { type: "snapshot", ...placeOf(own[0] as Report), count: own.length, untilNs: (own.at(-1) as Report).atNs };
-  });
+  const nodes = [...new Set(installs.map(({ node }) => node))];
+  return nodes.map((node) => ({ type: "snapshot", ...seriesOf(installs.filter((one) => one.node === node)) }));
 }
 
-export function reportedCourse(run: ServicesFacts, untilNs: number): ReportedCourse {
-  const entries = run.notesOf("entry").filter(({ atNs }) => atNs <= untilNs);
-  const reports = run.notesOf("state").filter(({ atNs }) => atNs <= untilNs);
+/** One step for all that an instance has lost between one leader and the next. */
+function lostElections(reports: readonly Report[]): StateStep[] {
+  const series = new Map<string, Report[]>();
+  let leaders = 0;
+  for (const report of reports) {
+    const key = `${leaders} ${report.node}`;
+    if (report.changes.includes("candidate")) series.set(key, [...(series.get(key) ?? []), report]);
+    if (!report.changes.includes("leader")) continue;
+    series.get(key)?.pop();
+    leaders += 1;
+  }
+  return [...series.values()]
+    .filter(({ length }) => length >= MIN_LOST_ELECTIONS)
+    .map((own) => ({ type: "campaign", ...seriesOf(own) }));
+}
+
+function stepsOf({ reports, entries }: Group): StateStep[] {
   const truncations = entries
     .filter(({ replaced }) => replaced > 0)
     .map((one): StateStep => ({ type: "truncation", ...placeOf(one), index: one.index, count: one.replaced }));
+  return [
+    depositions(reports),
+    truncations,
+    divergences(entries),
+    snapshots(installsIn(reports)),
+    lostElections(reports),
+  ].flat();
+}
+
+export function reportedCourse(run: ServicesFacts, untilNs: number): ReportedCourse {
+  const groups = groupsIn(run, untilNs);
+  const elections = groups.flatMap(({ reports }) => electionsIn(reports));
   return {
-    leaders: electionsIn(reports).map((one) => ({ ...placeOf(one), position: positionOf(one) })),
-    steps: [
-      ...run.services.flatMap(({ instances }) => depositions(reports.filter(({ node }) => instances.includes(node)))),
-      ...truncations,
-      ...divergences(entries),
-      ...snapshots(installsIn(reports)),
-    ],
+    leaders: elections.map((one) => ({ ...placeOf(one), position: positionOf(one) })),
+    steps: groups.flatMap(stepsOf),
   };
 }

@@ -44,10 +44,11 @@ export function clusterAccount(
   const calls = notes.filter((note) => note.type === "call");
   const thrown = notes.findLast((note) => note.type === "failed" && note.stage === name && note.atNs === atNs);
   const operation = calls.find((call) => name === "client" && call.outcome === "failed")?.operation;
+  const node = isOfState ? notes.find((note) => note.event === event)?.node : undefined;
   const failure =
     thrown?.type === "failed"
       ? { name, atNs, message: thrown.message, operation }
-      : { name, atNs, event, key, isOfState, invocations: isLevel(name) ? counterexample(name) : [] };
+      : { name, atNs, event, key, node, isOfState, invocations: isLevel(name) ? counterexample(name) : [] };
   const facts = new Map(calls.map((call) => [call.operation ?? -1, call]));
   return accountOf(recorder, failure, scenario.world.nodes, facts, reportedCourse(run, atNs));
 }
