@@ -20,10 +20,13 @@ const COUNTERS = ["term", "commit", "first", "last", "snapshots"];
 
 const numberOr = (text: string): Value => (/^-?\d{1,15}$/.test(text) ? Number(text) : text);
 
+/** etcd's library names its roles "StateLeader" and so on. */
+const roleOf = (text: string): string => text.toLowerCase().replace(/^state(?=leader|follower|(pre)?candidate)/, "");
+
 /** hashicorp/raft, for one, gives its role as "Leader" and its term as "3". */
 function normalized([field, value]: readonly [string, Value]): [string, Value] {
   if (typeof value !== "string") return [field, value];
-  return [field, field === "role" ? value.toLowerCase() : COUNTERS.includes(field) ? numberOr(value) : value];
+  return [field, field === "role" ? roleOf(value) : COUNTERS.includes(field) ? numberOr(value) : value];
 }
 
 function changesIn(before: ReportedState, { role, term, snapshots }: ReportedState): StateChange[] {

@@ -23,13 +23,20 @@ interface Link {
   readonly isInDoubt: boolean;
 }
 
+/** The first entry of each term. */
+type Starts = ReadonlyMap<number, Entry>;
+
 const bootOf = ({ node, boot }: Report | Entry): string => `${node} ${boot}`;
 const leads = (report: Report | undefined, term: number): boolean =>
   report?.state["role"] === "leader" && report.state["term"] === term;
 
-/** For each term: its highest commit index, and the highest one whose entry is known. */
+/** For each term: its highest commit index, and the highest known entry of each term that it committed. */
 function commitsIn({ records }: Group): Commit[] {
-  const [stored, latest, newestTerms] = [new Map<string, Entry>(), new Map<string, Report>(), new Map<string, number>()];
+  const [stored, latest, newestTerms] = [
+    new Map<string, Entry>(),
+    new Map<string, Report>(),
+    new Map<string, number>(),
+  ];
   const highest = new Map<string, Commit>();
   for (const one of records) {
     const newestTerm = newestTerms.get(one.node) ?? 0;
@@ -42,7 +49,7 @@ function commitsIn({ records }: Group): Commit[] {
       const [entry, before] = [stored.get(`${bootOf(one)} ${index}`), latest.get(bootOf(one))];
       const isOwnCommit = leads(before, term) && leads(one, term) && index > read(before as Report, "commit");
       const isKnown = entry !== undefined && (entry.term === term || isOwnCommit);
-      const key = `${term} ${isKnown}`;
+      const key = `${term} ${isKnown && entry.term}`;
       if (index > (highest.get(key)?.index ?? -1))
         highest.set(key, { report: one, index, term, entry: isKnown ? entry : undefined });
       latest.set(bootOf(one), one);
@@ -51,8 +58,7 @@ function commitsIn({ records }: Group): Commit[] {
   return [...highest.values()];
 }
 
-/** The first entry of each term. */
-function startsIn({ entries }: Group): Map<number, Entry> {
+function startsIn({ entries }: Group): Starts {
   const starts = new Map<number, Entry>();
   for (const one of entries) if (one.index < (starts.get(one.term)?.index ?? Infinity)) starts.set(one.term, one);
   return starts;
@@ -60,16 +66,19 @@ function startsIn({ entries }: Group): Map<number, Entry> {
 
 function linksIn({ records }: Group): Link[] {
   const tails = new Map<string, { readonly previous: Entry; isInDoubt: boolean }>();
+  const commits = new Map<string, unknown>();
   const links: Link[] = [];
   for (const one of records) {
     const tail = tails.get(bootOf(one));
     if (one.type === "entry") {
       if (tail?.previous.index === one.index - 1 && tail.previous.term < one.term) links.push({ ...tail, next: one });
       tails.set(bootOf(one), { previous: one, isInDoubt: false });
-    } else if (tail !== undefined) {
-      const [{ commit, first }, { index }] = [one.update, tail.previous];
-      tail.isInDoubt ||= one.changes.includes("snapshot") || Number(commit) >= index || Number(first) > index;
+      continue;
     }
+    const [{ commit, first }, index] = [one.state, tail?.previous.index ?? Infinity];
+    const hasPassed = (commit !== commits.get(bootOf(one)) && Number(commit) >= index) || Number(first) > index;
+    if (tail !== undefined) tail.isInDoubt ||= hasPassed || one.changes.includes("snapshot");
+    commits.set(bootOf(one), commit);
   }
   return links;
 }
@@ -90,18 +99,33 @@ function checkLength(leader: Report, earlier: readonly Commit[]): Finding {
 function checkStart(start: Entry, earlier: readonly Commit[]): Finding {
   const lost = earlier.find(({ index }) => index > 0 && index >= start.index);
   if (lost === undefined) return { count: 1 };
-  return lacking(start, `${start.node} stored an entry of term ${start.term} at index ${start.index} ${at(start)}`, lost);
+  return lacking(
+    start,
+    `${start.node} stored an entry of term ${start.term} at index ${start.index} ${at(start)}`,
+    lost,
+  );
 }
 
-/** Terms never fall along a log, and a log has no gap in a term's entries. The second rule is Figure 8. */
-function checkLinks(links: readonly Link[], starts: ReadonlyMap<number, Entry>, earlier: readonly Commit[]): Finding {
+/** Whether no log has both. Terms never fall along a log, and a term's entries have no gap. */
+function conflicts(a: Entry, b: Entry, starts: Starts): boolean {
+  const [older, newer] = a.term < b.term ? [a, b] : [b, a];
+  return older.term < newer.term && (starts.get(newer.term) as Entry).index <= older.index;
+}
+
+/** A leader that has appended nothing can still commit its stale entries, as in Figure 8. */
+function checkCommit({ report, entry, term }: Commit, starts: Starts, earlier: readonly Commit[]): Finding {
+  const lost = entry && earlier.find((one) => one.entry && conflicts(entry, one.entry, starts));
+  if (lost === undefined || entry === undefined) return { count: 0 };
+  const text = `${report.node} committed entry ${entry.index} of term ${entry.term} in term ${term} ${at(report)}`;
+  return lacking(report, `${text} on a different branch of the log`, lost);
+}
+
+function checkLinks(links: readonly Link[], starts: Starts, earlier: readonly Commit[]): Finding {
   const link = links.find(({ isInDoubt }) => !isInDoubt);
   if (link === undefined || links.some(({ previous }) => previous.term !== link.previous.term)) return { count: 0 };
   const { previous, next } = link;
   const from = (starts.get(previous.term) as Entry).index;
-  const lost = earlier.find(
-    ({ entry }) => entry && (previous.term < entry.term || (previous.term > entry.term && from <= entry.index)),
-  );
+  const lost = earlier.find(({ entry }) => entry && (previous.term < entry.term || conflicts(previous, entry, starts)));
   if (lost === undefined) return { count: 1 };
   const log = `a log whose entries from ${from} to ${previous.index} are of term ${previous.term}`;
   return lacking(next, `${next.node} appended the first entry of term ${next.term} ${at(next)} to ${log}`, lost);
@@ -120,5 +144,6 @@ export function leaderCompleteness(group: Group): Finding[] {
       checkStart(one, before(term)),
       checkLinks(linksTo(one), starts, before(term)),
     ]),
+    ...commits.map((one) => checkCommit(one, starts, before(one.term))),
   ];
 }

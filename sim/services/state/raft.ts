@@ -74,7 +74,11 @@ function logMatching(entries: readonly Entry[]): Finding {
 
 const properties: readonly Property[] = [
   { name: "election safety", needs: "a leader's role, term", check: ({ reports }) => electionSafety(reports) },
-  { name: "monotonic term", needs: "term, twice", check: ({ reports }) => neverFalls(listing(reports, "term"), "term") },
+  {
+    name: "monotonic term",
+    needs: "term, twice",
+    check: ({ reports }) => neverFalls(listing(reports, "term"), "term"),
+  },
   {
     name: "monotonic commit",
     needs: "commit, twice",
@@ -101,7 +105,9 @@ function getsTerm(election: Report, reports: readonly Report[]): boolean {
 function unseenLeaders({ reports }: Group): string[] {
   const roles = new Set(reports.flatMap(({ update }) => update["role"] ?? []));
   if (roles.size > 0 && !roles.has("leader"))
-    return [`no instance reported the role "leader", only ${listOf([...roles].sort().slice(0, MAX_ROLES).map(quoted))}`];
+    return [
+      `no instance reported the role "leader", only ${listOf([...roles].sort().slice(0, MAX_ROLES).map(quoted))}`,
+    ];
   const count = electionsIn(reports).filter((one) => !lists(one, "term") && !getsTerm(one, reports)).length;
   return count === 0 ? [] : [`election safety skipped ${countOf(count, "leader")} whose report had no \`term\``];
 }

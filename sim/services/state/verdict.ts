@@ -21,10 +21,12 @@ function judgeInvariants(run: ServicesFacts): ExpectationResult[] {
   });
 }
 
-export const judgeState = (run: ServicesFacts): ExpectationResult[] => [
-  ...judgeAgreement(run.notesOf("agree")),
-  ...judgeInvariants(run),
-];
+/** The earliest violation comes first, because it often causes the others. */
+export function judgeState(run: ServicesFacts): ExpectationResult[] {
+  const all = [...judgeAgreement(run.notesOf("agree")), ...judgeInvariants(run)];
+  const timeOf = ({ atNs = Number.MAX_VALUE }: ExpectationResult): number => atNs;
+  return all.sort((a, b) => timeOf(a) - timeOf(b));
+}
 
 export const unmatchedPatterns = (run: ServicesFacts): string[] =>
   run.services

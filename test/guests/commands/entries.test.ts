@@ -42,6 +42,29 @@ programTest("a leader need not have a later term's entry that a follower commits
   expect(verdictWith(2)).toMatch(/^fail: “leader completeness”/);
 });
 
+programTest("a leader whose log is long enough, but stale, fails the run", () => {
+  const { results, services } = run([
+    ...failover,
+    [2, { state: { term: 2, commit: 2 } }],
+    ...[3, 4, 5, 6].map((term): Turn => [1, { state: { role: "StateCandidate", term } }]),
+    [1, { state: { role: "StateLeader", term: 6, last: 3 } }],
+    [1, entry(4, 6, "e")],
+  ]);
+  expect(results["raft"]).toMatch(/^fail: “leader completeness”.*1 to 3 are of term 1, but kv-2 committed index 2/);
+  expect(services?.account?.steps.slice(-2)).toMatchObject([
+    { type: "campaign", node: "kv-1", count: 3 },
+    { type: "leader", node: "kv-1" },
+  ]);
+});
+
+programTest("leaders that election safety cannot see cause a warning", () => {
+  const warningsWith = (...states: object[]) =>
+    run([{ term: 1 }, { term: 1 }, ...states].map((state) => [1, { state }])).warnings?.join();
+  expect(warningsWith({ role: "primary", term: 1 })).toContain('only "primary"');
+  expect(warningsWith({ role: "leader" })).toContain("skipped 1 leader");
+  expect(warningsWith({ role: "leader" }, { role: "leader", term: 1 })).not.toContain("skipped");
+});
+
 programTest("two values for one index and term fail the run, and its account follows the logs", () => {
   const { results, services } = run([...failover, [1, entry(2, 2, "b")]]);
   expect(results["raft"]).toMatch(/^fail: “log matching”.*entry 2 of term 2, kv-2 stored "d" .* kv-1 stored "b"/);
