@@ -120,13 +120,15 @@ export class FaultLog implements TraceSink {
 
   event(event: TraceEvent): void {
     if (event.kind === "fault") {
-      const { name, nodes, groups, did: found, amid, command } = event.data as FaultData;
+      const { name, nodes, groups, did: found, amid, command, run } = event.data as FaultData & { run?: unknown };
       const to = event.name === "block" ? groups?.[1] : undefined;
       const did = found && amid === undefined;
       if (did && event.name !== "heal") this.lastChangeNs = event.time;
       const untilNs = isClockJump(this.#configOf(event.fault)) ? event.time : null;
       this.lastEndNs = untilNs ?? this.lastEndNs;
-      this.#results.set(event.fault, { name: name ?? event.name, fault: event.name, fromNs: event.time, untilNs, nodes, ...(to && { to }), did, ...(command !== undefined && { command }) });
+      const action = event.name === "action" && typeof run === "string" && { action: run };
+      this.#results.set(event.fault, { name: name ?? event.name, fault: event.name, fromNs: event.time, untilNs, nodes,
+        ...(to && { to }), ...action, did, ...(command !== undefined && { command }) });
     } else if (event.kind === "crash" && event.fault >= 0) {
       const begun = this.#results.get(event.fault); // One that lay in wait has struck.
       if (begun !== undefined) this.#results.set(event.fault, { ...begun, did: true });

@@ -217,8 +217,8 @@ export type ProcessNote = { readonly node: string } & (
   | { readonly type: "unfinishedJob" }
   /** `killChild` found no worker process. */
   | { readonly type: "childless" }
-  /** At the end of the run: no call of one of the test's `actions` has succeeded. */
-  | { readonly type: "failedAction"; readonly name: string; readonly failure: string }
+  /** At the end of the run, for each of the test's `actions` that was called. `failure`: no call succeeded. */
+  | { readonly type: "action"; readonly name: string; readonly failure: string | undefined }
   | { readonly type: "failedExec"; readonly command: string; readonly failure: string }
   /** At the end of the run, if a fault waited for any. */
   | { readonly type: "steps"; readonly steps: readonly StepRecord[] }

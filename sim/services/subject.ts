@@ -6,6 +6,7 @@ import { wordsOfMessage } from "../explain/free-text.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { DEFECTS } from "../scenario/services/config.ts";
+import { actionsCovered } from "./hunt/actions.ts";
 import { searchFaults } from "./hunt/search.ts";
 import { statementsCovered } from "./hunt/statements.ts";
 import { targetsCovered } from "./hunt/targets.ts";
@@ -48,6 +49,7 @@ function outcomeOf(result: RunResult, scenario: Scenario, plan?: CampaignPlan): 
       // A test's exports, and with them what is checked, are known only once it has run.
       ...expectations.filter((one) => one.verdict !== "unknown").map(({ name }) => `checked ${name}`),
       ...targetsCovered(faults, scenario.deployment?.services),
+      ...actionsCovered(services.actions),
       ...statementsCovered(statements),
       ...findings.map(({ key }) => `finding ${key}`),
     ],

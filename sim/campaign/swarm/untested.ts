@@ -16,7 +16,16 @@ import { optionPaths, readOptions } from "./options.ts";
 import { statedIn } from "./plan.ts";
 
 export interface Untested {
-  readonly dimension: "cluster" | "options" | "workload" | "faults" | "operations" | "guarantees";
+  readonly dimension:
+    | "cluster"
+    | "options"
+    | "workload"
+    | "faults"
+    | "operations"
+    | "guarantees"
+    | "actions"
+    | "ineffective faults"
+    | "opt-in faults";
   readonly detail: string;
   /** What `detail` lists. */
   readonly items: readonly string[];

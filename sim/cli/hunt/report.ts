@@ -22,7 +22,7 @@ export function formatHunt(result: HuntResult, style: ReportStyle, isVerbose = f
     const brief = briefReport(result, conclusion(result, style), summaryLine(result), style);
     return [result.audit === undefined ? "" : auditSection(result, style), assertions(), brief].filter((text) => text !== "").join("\n\n");
   }
-  const sections = [header, conclusion, failures, withoutVerdict, missing, auditSection, assertions, runs, ...(isVerbose ? [faults, statements, events, conditions, unreached] : []), untested];
+  const sections = [header, conclusion, failures, withoutVerdict, missing, auditSection, assertions, runs, ...(isVerbose ? [faults, actions, statements, events, conditions, unreached] : []), untested];
   return [...sections.map((one) => one(result, style)).filter((text) => text !== ""), summaryLine(result)].join("\n\n");
 }
 
@@ -198,6 +198,11 @@ function faults(result: HuntResult, style: ReportStyle): string {
   });
   const never = kinds.length === 0 || unmet.length === 0 || all.length === 1 ? [] : [paragraph(`No fault was active ${phasesText(unmet)}.`, style.columns, "  ")];
   return section("Injected faults", [...fitRows(rows, style.columns), ...never], style);
+}
+
+function actions({ actions: called = [], runs: all }: HuntResult, style: ReportStyle): string {
+  const rows = called.map((one) => [`  ${one.name}`, `called ${inRuns(one.runs, all)}, succeeded in ${one.succeeded}`]);
+  return section("Actions", fitRows(rows, style.columns), style);
 }
 
 /** The JSON result has them all. */

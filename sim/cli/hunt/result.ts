@@ -6,6 +6,7 @@ import { expectationName, type AuditedMutant } from "../../campaign/audit/audit.
 import type { Operations, OutcomeKind } from "../../campaign/jobs/job.ts";
 import type { AssertionTotal } from "../../campaign/hunt/assertions.ts";
 import { statementCoverage, type StatementCoverage } from "../../services/hunt/statements.ts";
+import { actionCoverage, excusedFindings, ignoredActions, type ActionCoverage } from "../../services/hunt/actions.ts";
 import { untriedFaults } from "../../services/hunt/untried.ts";
 import { targetCoverage, type TargetCoverage } from "../../services/hunt/targets.ts";
 import type { Acted } from "../../campaign/hunt/tally.ts";
@@ -72,6 +73,8 @@ export interface HuntResult {
   /** With `services`: those that are no jobs, and in how many runs each kind of fault named each. */
   readonly services?: readonly string[] | undefined;
   readonly targets?: readonly TargetCoverage[] | undefined;
+  /** The test's `actions` that were called, if any. */
+  readonly actions?: readonly ActionCoverage[] | undefined;
   readonly discoveries?: HuntCampaign["report"]["discoveries"];
   /** The runs that restarted a service from a saved boot, if any. */
   readonly savedBootRuns?: number | undefined;
@@ -141,6 +144,7 @@ export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet
   const expected = recorded.expected ?? scenario.expect.map(expectationName);
   const isUnchecked = recorded.verdict === "pass" && scenario.deployment === undefined && (scenario.protocol.invariants ?? []).length === 0 && expected.every((name) => name === "invariants");
   const warnings = [...(isUnchecked ? [ONLY_EXCEPTIONS] : []), ...(scenario.warnings ?? []), ...(recorded.warnings ?? []), ...findingWarnings(report),
+    ...ignoredActions(scenario, plan.search?.targets.actions),
     ...(recorded.verdict === "fail" ? (recorded.invariantGaps ?? []) : [])];
   return {
     ...recorded,
@@ -148,10 +152,10 @@ export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet
     ...reachedBy(scenario, report),
     // Of runs whose workers died nobody knows what they called.
     rulesNeverReached: report.events === 0 ? [] : rulesOf(scenario.protocol).filter((rule) => report.covered[rule] === undefined && (plan.swarm !== undefined || mayBeReached(rule, scenario))),
-    ...(scenario.deployment !== undefined ? generatedChecks(report) : plan.swarm === undefined && { expected: scenario.expect.map(expectationName) }),
+    ...((scenario.deployment ?? plan.swarm) === undefined && { expected: scenario.expect.map(expectationName) }),
     ...(scenario.deployment !== undefined && { moments: Object.fromEntries(Object.entries(recorded.moments).filter(([event]) => !event.startsWith("test."))) }),
     untested: scenario.deployment
-      ? untriedFaults(scenario.deployment, report)
+      ? untriedFaults(scenario.deployment, report, plan.search)
       : untestedBy(plan, scenario.protocol, report),
     ...(scenario.deployment && {
       services: scenario.deployment.services.flatMap(({ name, isJob }) => (isJob ? [] : name)),
@@ -167,7 +171,10 @@ export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet
 
 /** The most frequent first, each as the first run had it. A journal of an earlier version has only the keys. */
 function findingWarnings(report: HuntCampaign["report"]): string[] {
-  const all = Object.entries(coveredBy(report, "finding")).sort(([, a], [, b]) => b - a);
+  const excused = excusedFindings(report.covered);
+  const all = Object.entries(coveredBy(report, "finding"))
+    .filter(([key]) => !excused.includes(key))
+    .sort(([, a], [, b]) => b - a);
   return all.slice(0, MAX_FINDINGS + 1).map(([key, runs], at) => {
     if (at === MAX_FINDINGS) return `the journal has ${countOf(all.length - at, "rarer warning")}, under \`findings\``;
     const first = report.findings?.[key];
@@ -183,6 +190,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
   const verdict = ended === "incomplete" && report.failures.length === 0 ? "unknown" : verdictOf(report, isGenerated || protocol === SERVICES);
   const warnings = [...(report.onlyFixedFaults === true ? [ONLY_FIXED_FAULTS] : []), ...unfinishedWarning(report)];
   const invariantGaps = huntedInvariantGaps(report.covered);
+  const actions = actionCoverage(report.covered);
   return {
     version: 1,
     scenario,
@@ -215,7 +223,8 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     ...(report.assertions !== undefined && { assertions: report.assertions }),
     ...(report.savedBootRuns !== undefined && { savedBootRuns: report.savedBootRuns }),
     ...(report.acted !== undefined && { acted: report.acted }),
-    ...(isGenerated && generatedChecks(report)),
+    ...(actions.length > 0 && { actions }),
+    ...((isGenerated || protocol === SERVICES) && generatedChecks(report)),
     leftOut: [],
     ...(warnings.length > 0 && failures.length === 0 && { warnings }),
     ...(failures.length === 0 && report.outcomes.pass > 0 && isTested(report) && { failureRate: { atMost: failureRateBound(report.outcomes.pass), confidence: CONFIDENCE } }),

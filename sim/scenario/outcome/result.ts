@@ -168,6 +168,8 @@ export interface FaultResult {
   readonly nodes: readonly string[];
   /** Of a `block`: the receivers. `nodes` are the senders. */
   readonly to?: readonly string[];
+  /** Of an `action`: which of the test's actions it ran. */
+  readonly action?: string;
   /** False where it found nobody to strike, or changed nothing. */
   readonly did: boolean;
   /** Of a command: what it was given. `nodes` says who was asked first. */

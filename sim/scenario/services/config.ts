@@ -178,6 +178,8 @@ export interface TestInterface {
   readonly actions?: readonly string[] | undefined;
   /** The test refers to its `actions` itself, so they may be an unrelated table. */
   readonly usesActions?: boolean;
+  /** An export that looks meant as `actions`, but has another name or shape. */
+  readonly misspeltActions?: string | undefined;
   /** Nothing but the name of its `leader` suggests a cluster, so that may be an unrelated helper. */
   readonly isGuessed?: boolean;
 }

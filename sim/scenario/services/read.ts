@@ -121,6 +121,9 @@ function deploymentOf(
   const [releases, commandReleases] = [releasesOf(file, services, "run"), releasesOf(file, services, "command")];
   const imageReleases = releasesOf(file, services, "image");
   const { actions, usesActions } = interfaceOf(protocol) ?? {};
+  // A test from before hunts called `actions` may have a table of that name, but its scenario has none of these keys.
+  const hasState = file.invariants?.[0] !== undefined || services.some(({ state }) => state !== undefined);
+  const meansActions = !usesActions || hasState || file.faults?.some((fault) => fault?.kind === "action");
   return {
     folder: file.folder ?? ".",
     services,
@@ -129,7 +132,7 @@ function deploymentOf(
     commandReleases,
     imageReleases,
     ...(file.invariants?.[0] !== undefined && { invariants: file.invariants as readonly string[] }),
-    ...(actions !== undefined && !usesActions && { actions }),
+    ...(actions !== undefined && meansActions && { actions }),
     ...(file.date && { date: file.date }),
     ...(file.imageDigests && { imageDigests: file.imageDigests }),
   };

@@ -13,6 +13,8 @@ export interface ServicesResult {
   readonly hangAtNs?: number;
   /** Roles come from the test's `leader`, and not from the instances. */
   readonly isLeaderPolled?: true;
+  /** The test's `actions` that were called, if any. */
+  readonly actions?: readonly ActionResult[];
   /** Each time that a process ended by itself. */
   readonly exits: readonly ProcessExitResult[];
   /** The last exit of each process that has crashed in every boot since a fault. */
@@ -47,6 +49,11 @@ export interface ServicesResult {
   readonly faultsDuringCalls?: number;
   /** The distinct statements, commands and HTTP requests that services sent. */
   readonly statements?: readonly StatementResult[];
+}
+
+export interface ActionResult {
+  readonly name: string;
+  readonly hasSucceeded: boolean;
 }
 
 export interface ServicesWarning {

@@ -314,7 +314,7 @@ export class TestDriver {
   #noteEvidence({ guest, sent }: TestProcess): void {
     noteFindings(guest, TEST_MACHINE, this.#orchestrator);
     for (const [name, failure] of this.#actionFailures)
-      if (failure) this.#orchestrator.note({ type: "failedAction", node: TEST_MACHINE, name, failure });
+      this.#orchestrator.note({ type: "action", node: TEST_MACHINE, name, failure });
     for (const call of this.#pending("client")) this.#noteCall(call, "pending");
     if (this.leadership !== undefined && this.#hasStarted && !this.#hasFoundLeader)
       this.#orchestrator.note({ type: "leaderless", node: TEST_MACHINE, error: this.#leaderError });

@@ -1,5 +1,6 @@
 /** Finds out, before any run, which operations and which model a test exports, and whether it exports `leader`. */
 import { UnsupportedError } from "../../guests/common/guest.ts";
+import { closest } from "../../scenario/reading/diagnostics.ts";
 import type { TestInterface } from "../../scenario/services/config.ts";
 import { operationsOfModel } from "../../scenario/services/operations.ts";
 import type { Program } from "../../guests/async/guest.ts";
@@ -45,8 +46,8 @@ function meantOf(found: Exported, text: string, isAsked: boolean): TestInterface
 const COMMENT = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*/g;
 const USE_OF_ACTIONS = /\bactions(\??\.[\w[]|\[)|([(=]|\bin|\.\.\.)\s*actions\b|,\s*actions\s*\)/;
 
-function withActions(meant: TestInterface | undefined, { actions = [] }: Exported, text: string) {
-  if (actions.length === 0) return meant;
+function withActions(meant: TestInterface | undefined, { actions = [], misspeltActions }: Exported, text: string) {
+  if (actions.length === 0) return meant && misspeltActions ? { ...meant, misspeltActions } : meant;
   const usesActions = USE_OF_ACTIONS.test(text.replace(COMMENT, ""));
   return { operations: undefined, model: undefined, hasLeader: false, ...meant, actions, usesActions };
 }
@@ -70,7 +71,10 @@ function byLoading(program: Program): Exported | undefined {
   if (exports === undefined) return undefined;
   const has = (name: string): boolean => exports[name] === "function";
   const stages = { hasLeader: has("leader"), hasClient: has("client"), hasCheck: has("check") };
-  return { operations: operations?.length ? operations : undefined, model, actions, ...stages };
+  const misspeltActions = Object.keys(exports).find(
+    (name) => name === "actions" || (exports[name] === "object" && /^a/i.test(name) && closest(name, ["actions"])),
+  );
+  return { operations: operations?.length ? operations : undefined, model, actions, misspeltActions, ...stages };
 }
 
 /** Finds only the operations that the model defines. The run checks the result against the real exports. */

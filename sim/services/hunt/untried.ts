@@ -1,24 +1,41 @@
-/** The kinds of fault that could affect a scenario's services, and that no run of a hunt injected. */
+/** The kinds of fault that could affect a scenario's services, and the test's actions, that no run of a hunt had. */
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import type { Untested } from "../../campaign/swarm/untested.ts";
 import { CHILD_KILLED } from "../../runtime/process.ts";
 import { realInstances, type Deployment } from "../../scenario/services/config.ts";
+import { actionCoverage } from "./actions.ts";
+import type { SearchPlan } from "./search.ts";
 
 const OF_ALL = ["stop", "kill", "crash", "pause", "deploy", "reset", "hold", "block", "slow", "flaky", "skew"];
 const OF_SEVERAL = ["isolate", "partition"];
 const OF_PROGRAMS = ["diskError", "killChild", "silentClient", "diskFull", "diskSlow", "diskStall", "bitrot", "stall"];
+/** A hunt adds these only if they are among its ordinary faults. */
+const NOT_IN_PATTERNS = ["deploy", "diskError", "killChild", "silentClient", "bitrot"];
 
-export function untriedFaults(deployment: Deployment, report: Pick<HuntReport, "faults" | "covered">): Untested[] {
+const row = (dimension: Untested["dimension"], label: string, items: readonly string[]): Untested[] =>
+  items.length === 0 ? [] : [{ dimension, detail: `${label}: ${items.join(", ")}`, items }];
+
+export function untriedFaults(
+  deployment: Deployment,
+  { faults, covered }: Pick<HuntReport, "faults" | "covered">,
+  plan: SearchPlan | undefined,
+): Untested[] {
   const instances = deployment.services.flatMap((one) => (one.isJob ? [] : one.instances));
   const hasPrograms = realInstances(deployment).some((one) => instances.includes(one));
-  const kinds = [
-    ...(deployment.actions ? ["action"] : []),
-    ...OF_ALL,
-    ...(instances.length > 1 ? OF_SEVERAL : []),
-    ...(hasPrograms ? OF_PROGRAMS : []),
+  const kinds = [...OF_ALL, ...(instances.length > 1 ? OF_SEVERAL : []), ...(hasPrograms ? OF_PROGRAMS : [])];
+  const untried = kinds.filter((kind) => !faults[kind]?.runs);
+  const ordinary: string[] = plan?.ordinary?.flat().map(({ kind }) => kind) ?? [];
+  const manual = untried.filter((kind) => plan && NOT_IN_PATTERNS.includes(kind) && !ordinary.includes(kind));
+  const isChildless = faults["killChild"] !== undefined && covered[`emit ${CHILD_KILLED}`] === undefined;
+  const called = actionCoverage(covered).map(({ name }) => name);
+  return [
+    ...row("actions", "never called", deployment.actions?.filter((name) => !called.includes(name)) ?? []),
+    ...row(
+      "faults",
+      "never injected",
+      untried.filter((kind) => !manual.includes(kind)),
+    ),
+    ...row("ineffective faults", "found no worker process", isChildless ? ["killChild"] : []),
+    ...row("opt-in faults", "injected only if the scenario lists them", manual),
   ];
-  const runsWith = (kind: string): number =>
-    (kind === "killChild" ? report.covered[`emit ${CHILD_KILLED}`] : report.faults[kind]?.runs) ?? 0;
-  const items = kinds.filter((kind) => runsWith(kind) === 0);
-  return items.length === 0 ? [] : [{ dimension: "faults", detail: `never injected: ${items.join(", ")}`, items }];
 }

@@ -179,6 +179,7 @@ export class ServicesJudge implements Judge, TraceSink {
       return { name, node, atNs, message, stack, logs: facts.logs.before(note), ...(down.length > 0 && { down }) };
     });
     const warnings = warningsOf(facts);
+    const actions = facts.notesOf("action").map(({ name, failure }) => ({ name, hasSucceeded: !failure }));
     const pendingCalls = calls.all.filter(({ outcome }) => outcome === "pending").length;
     const hangAtNs = hangOf({ ...verdicts, notes, calls, traffic, failures, failedRestarts });
     return {
@@ -186,6 +187,7 @@ export class ServicesJudge implements Judge, TraceSink {
       ...(programs.length > 0 && { realInstances: programs, ...(facts.isComplete && hangAtNs && { hangAtNs }) }),
       ...(warnings.length > 0 && { warnings }),
       unsettled: [...new Set(facts.notesOf("unsettled").map(({ place }) => place))],
+      ...(actions.length > 0 && { actions }),
       exits: facts.exits,
       ...(failedRestarts.length > 0 && { failedRestarts }),
       ...(errors.length > 0 && { programErrors: errors }),

@@ -7,6 +7,7 @@ import type { ServicesWarning } from "../../scenario/services/result.ts";
 import { commandsOf } from "../../scenario/services/test-commands.ts";
 import { parseTrigger } from "../../scenario/services/triggers.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
+import { failedActionKey } from "../hunt/actions.ts";
 import { unmatchedPatterns } from "../state/verdict.ts";
 import { warningsOfRecords } from "./assertions.ts";
 import { summaryOf } from "./error-summary.ts";
@@ -114,8 +115,8 @@ function warningsOfTest({ notes, calls, hasOperations, caught }: ServicesFacts):
   return [
     ...counted(about(uncaught, `the test did not catch ${countOf(uncaught.length, "error")}; first`), "uncaught"),
     ...counted(leaderless, "leaderless"),
-    ...notesOf(notes, "failedAction").flatMap(({ name, failure }) =>
-      counted([`\`actions.${name}\` ${summaryOf({ message: failure, stack: "" })}`], `action ${name}`),
+    ...notesOf(notes, "action").flatMap(({ name, failure: message }) =>
+      counted(message ? [`\`actions.${name}\` ${summaryOf({ message, stack: "" })}`] : [], failedActionKey(name)),
     ),
     ...uncounted(about(caught, `the test caught ${countOf(caught.length, "failed assertion")}; first`)),
     ...counted(about(early, `${countOf(earlyCount, "call")} failed before any fault; most often`), "early calls"),

@@ -34,6 +34,8 @@ const cwd = create({
   "server.mjs": SERVER,
   "test.mjs": TEST,
   "own.mjs": `${TEST}; export const setup = () => Object.keys(actions);`,
+  "singular.mjs": TEST.replace("const actions", "const action"),
+  "picky.mjs": TEST.replace(/transfer:.*/, 'picky({ node }) { if (node !== "kv-2") throw new Error("no"); },'),
   "typo.mjs": TEST.replace("new Error", "new Eror"),
   "operations.mjs": TEST.replace(/export const client.*/, "export const operations = { read() {}, write() {} };"),
   "printing.mjs": `const print = ({ node }) => (console.log(node), null);
@@ -60,6 +62,34 @@ test("an unknown action is an input error", () => {
 test("hunts leave alone `actions` that the test uses itself", () => {
   expect(parse(scenario).deployment?.actions).toEqual(["transfer", "print", "refused"]);
   expect(parse({ ...scenario, test: "own.mjs" }).deployment?.actions).toBeUndefined();
+  expect(parse({ ...calling("print"), test: "own.mjs" }).deployment?.actions).toHaveLength(3);
+  expect(parse({ ...scenario, invariants: "raft", test: "own.mjs" }).deployment?.actions).toHaveLength(3);
+});
+
+async function hunt(runs: number, setting: string) {
+  const flags = ["--runs", String(runs), "--workers", "1", "--set", setting, "--json"];
+  return JSON.parse((await splitbrain(["hunt", "s.yaml", ...flags], { cwd })).stdout);
+}
+
+test.each([
+  ["test=own.mjs", "own code refers to them"],
+  ["test=singular.mjs", "ignored the test's export `action`"],
+  ["services.kv.reliable=true", "needs a cluster"],
+])("a hunt with %s says why it calls no action", async (setting, reason) => {
+  expect((await hunt(2, setting)).warnings.join()).toContain(reason);
+});
+
+test("a hunt lists the actions that it never called, and warns only of one that failed in every run", async () => {
+  const short = await hunt(2, "test=picky.mjs");
+  expect(short.untested).toMatchObject([
+    { dimension: "actions", items: ["picky", "print", "refused"] },
+    { dimension: "faults" },
+    { dimension: "opt-in faults", items: ["deploy"] },
+  ]);
+  const { actions, warnings } = await hunt(20, "test=picky.mjs");
+  const picky = actions.find(({ name }: { name: string }) => name === "picky");
+  expect(picky.succeeded).toBeLessThan(picky.runs);
+  expect(warnings.join().match(/actions\.\w+/g)).toEqual(["actions.refused"]);
 });
 
 test.each(["500ms", "20s"])("most runs of %s have actions, and some aim a burst at the victim", async (duration) => {

@@ -26,7 +26,8 @@ export const WRONG_REPLIES = "wrong replies";
 
 const endOf = ({ fromNs, untilNs }: FaultResult): number => untilNs ?? fromNs;
 
-function faultText({ fault, nodes, fromNs }: FaultResult): string {
+function faultText({ fault, action, nodes, fromNs }: FaultResult): string {
+  if (action !== undefined) return `the action ${action} for ${listOf(nodes)} at ${formatInstant(fromNs)}`;
   return `the ${faultRecord(fault)?.noun ?? fault}${nodes.length === 0 ? "" : ` of ${listOf(nodes)}`} at ${formatInstant(fromNs)}`;
 }
 
@@ -102,11 +103,15 @@ function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): Expectat
   const calls = `All ${countOf(stalled.length, "call")} from ${formatInstant(first.fromNs)} to ${formatInstant(lastNs)} failed`;
   const limit = `the limit is ${formatDuration(facts.overtime.withinNs)} after the last fault`;
   const symptom = evidence === "" && isAnswering(facts) ? WRONG_REPLIES : "stalled";
+  const hasWorkedSince = facts.run.traffic.waits.attempts.some(({ isOk, fromNs }) => isOk && fromNs > fault.fromNs);
+  const since = `${hasWorkedSince ? `${formatInstant(first.fromNs)}, after ` : ""}${faultText(fault)}`;
   const claim =
     symptom === WRONG_REPLIES
-      ? `${service} responds, but no call has succeeded since ${faultText(fault)}`
+      ? `${service} responds, but no call has succeeded since ${since}`
       : `${service} never recovered from ${cause}${evidence}`;
-  const errors = commonestError(facts.run.calls.all.filter(({ fromNs }) => fromNs >= first.fromNs));
+  const errors = commonestError(
+    facts.run.calls.all.filter(({ fromNs, isFinal }) => fromNs >= first.fromNs && !isFinal),
+  );
   const detail = `${claim}. ${calls}; ${limit}.${errors}`;
   return { name: RECOVERS, verdict: "fail", detail, symptom, event: first.event, atNs: first.fromNs };
 }
