@@ -24,7 +24,7 @@ export const LONG = `
   protocols/questions protocols/quorum-store/published protocols/scenarios protocols/workflow/questions
   readme/commands scenario/arbitrary-replies scenario/boundaries scenario/drawn-texts scenario/incident
   scenario/random scenario/random-scenario scenario/transactions viz/history viz/live/replay viz/summary viz/survey
-  wording/garbled
+  wording/garbled guests/services/votes
 `
   .trim()
   .split(/\s+/)
