@@ -2,7 +2,7 @@
 import { accountLines } from "../../explain/cluster/words.ts";
 import { storyCode, storyLines } from "../../explain/data/report.ts";
 import type { DataStory } from "../../explain/data/story.ts";
-import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
+import { countOf, formatCount, formatDuration, formatInstant } from "../../explain/index.ts";
 import { errorText } from "../../runtime/program-error.ts";
 import { RECOVERS } from "./config.ts";
 import type { LogLine, ProcessExitResult, ServicesResult, TestFailure } from "./result.ts";
@@ -26,9 +26,18 @@ export function frameLines(stack: string): string[] {
   return (own.length > 0 ? own : frames).slice(0, MAX_FRAMES).map((frame) => `    ${frame}`);
 }
 
-const errorLines = ({ message, stack }: TestFailure): string[] => [
-  ...indented(message.trimEnd(), "  "),
-  ...frameLines(stack),
+export function longerRunLines(failure: TestFailure | undefined): string[] {
+  if (failure?.passesWithExtraNs === undefined) return [];
+  return [
+    `  A rerun passes if \`check\` is retried for ${formatDuration(failure.passesWithExtraNs)} longer.`,
+    "  If so slow a recovery is acceptable, raise `duration` but not `workload.until`.",
+  ];
+}
+
+const errorLines = (failure: TestFailure): string[] => [
+  ...indented(failure.message.trimEnd(), "  "),
+  ...frameLines(failure.stack),
+  ...longerRunLines(failure),
 ];
 
 export function logLines({ logs }: Pick<TestFailure, "logs">): string[] {

@@ -105,6 +105,8 @@ export interface TestFailure {
   readonly story?: DataStory;
   /** What the instances of those requests logged while they ran. */
   readonly relatedLogs?: readonly LogLine[];
+  /** Set if `check` passed in a rerun that gave it this much more time. Only a run that `explains` has it. */
+  readonly passesWithExtraNs?: number;
 }
 
 export interface LogLine {

@@ -1,5 +1,6 @@
 /** Adds a story to each failure of a run, and to a service that never recovered or calls that never returned. */
 import type { Run } from "../../run/run.ts";
+import { RECOVERS_WITHIN } from "../../scenario/format/expect.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 import type { ServicesFacts } from "../verdict/facts.ts";
 import { storyOfStall, storyOf } from "./data/cause.ts";
@@ -25,6 +26,14 @@ function explainsStall(failure: TestFailure | undefined, expectations: readonly 
   return failure !== undefined && (!isStuck || (failure.story?.pattern ?? failure.story?.hang) !== undefined);
 }
 
+/** A run can end before a slow recovery does, as when only TCP keepalive ends a worker's wait for a reply. */
+function withLongerRun(failure: TestFailure, original: Run, { isComplete, calls }: ServicesFacts): TestFailure {
+  const isUnexplained = failure.name === "check" && failure.story?.pattern === undefined;
+  if (!isUnexplained || !isComplete || calls.firstFaultNs === Infinity) return failure;
+  const outcome = rerunOf(failure, original, RECOVERS_WITHIN)({ delayNs: 0 });
+  return outcome === "passed" ? { ...failure, passesWithExtraNs: RECOVERS_WITHIN } : failure;
+}
+
 export function withCauses(result: RunResult, original: Run, data: DataRecorder, facts: ServicesFacts): RunResult {
   const { services, expectations, virtualTimeNs } = result;
   if (services === undefined || services.account !== undefined) return result;
@@ -33,7 +42,7 @@ export function withCauses(result: RunResult, original: Run, data: DataRecorder,
     resolveWipes(recording.works);
     return recording;
   };
-  const failures = services.failures.map((failure, at): TestFailure => {
+  const withStories = services.failures.map((failure, at): TestFailure => {
     const message = plainText(facts.failures[at]?.quoted ?? failure.message);
     const rerun = facts.isComplete ? rerunOf(failure, original) : undefined;
     const story = storyOf(recorded(), { ...failure, message }, rerun);
@@ -41,6 +50,7 @@ export function withCauses(result: RunResult, original: Run, data: DataRecorder,
     const relatedLogs = facts.logs.during(story, failure.atNs);
     return { ...failure, story: withLines(story, original, failure.stack), relatedLogs };
   });
+  const failures = withStories.map((failure) => withLongerRun(failure, original, facts));
   const needsStall = facts.isComplete && !explainsStall(failures[0], expectations);
   const open = needsStall ? stalledIn(expectations, services.pendingCalls) : undefined;
   const story = open && storyOfStall(recorded(), virtualTimeNs, open.verdict === "fail" ? open.atNs : undefined);

@@ -2,7 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { run } from "../../../sim/run/run.ts";
 import { detailLines } from "../../../sim/scenario/outcome/thrown.ts";
+import { servicesSections } from "../../../sim/scenario/services/describe.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folders } from "../async/support.ts";
 import { project } from "./support.ts";
@@ -38,6 +40,8 @@ const folder = folders()({
   "patient.mjs": `import { client as call } from "./test.mjs";
     export const client = () => call().catch((error) => new Promise((_, reject) => setTimeout(reject, 4000, error)));
     export const check = () => true;`,
+  "background.mjs": `export const client = async () => void (await (await fetch("http://broker/check")).text());
+    export const check = async () => (await fetch("http://broker/")).ok;`,
   "sold-out.mjs": `export async function client({ iteration }) {
       await (await fetch("http://broker/check")).text();
       if (iteration > 3) throw new Error("sold out");
@@ -75,7 +79,7 @@ const folder = folders()({
     export const operations = { read: async () => (await call(), value), async write(one) { await call(); value = one.value; } };`,
   "s.yaml": JSON.stringify({ version: 1, services: worker(), ...base, faults: [{ random: { kinds: ["kill"] } }] }),
 });
-const { simulate, mistakes } = project(folder);
+const { parse, simulate, mistakes } = project(folder);
 const within = (limit: string) => ({ recovers: { within: limit } });
 
 test("a worker that never reconnects fails five calls after the limit, and is named with the fault", () => {
@@ -89,6 +93,17 @@ test("a worker that never reconnects fails five calls after the limit, and is na
   expect(simulate({ ...base, services: worker(), test: "hangs.mjs", expect: within("3s") }).verdicts["recovers"]).toBe(
     "fail",
   );
+});
+
+test("a failed `check` says that it needs more time if the worker reconnects after the run, and only then", () => {
+  const explained = (env?: object) =>
+    run(parse({ ...base, services: worker(env), test: "background.mjs" }), { explains: true }).result;
+  const [late, never] = [explained({ RETRY_MS: 30_000 }), explained()];
+  expect([late.verdict, never.verdict]).toEqual(["fail", "fail"]);
+  expect(servicesSections(late.services).join()).toContain("A rerun passes if `check` is retried for 1m longer.");
+  expect(never.services?.failures.map(({ name, passesWithExtraNs }) => [name, passesWithExtraNs])).toEqual([
+    ["check", undefined],
+  ]);
 });
 
 test("a harmless fault during the first hanging call does not take the blame", () => {

@@ -48,9 +48,9 @@ function changed({ scenario, world: { schedules, postponement } }: Run, change: 
   return { ...scenario, world: { ...world, faults, options, withheld: hold, duration: world.duration + addedNs } };
 }
 
-export function rerunOf(failure: Pick<TestFailure, "name" | "message">, original: Run): Rerun {
+/** `extraNs` lengthens every rerun that has faults. */
+export function rerunOf(failure: Pick<TestFailure, "name" | "message">, original: Run, extraNs = 0): Rerun {
   const { positions } = original.world.schedules;
-  let extraNs = 0;
   const attempt: Rerun = (change) => {
     const options = { isSearching: true, programs: EXPLAINING };
     const { result, seen } = rerun(changed(original, change, extraNs), options, (other) =>
