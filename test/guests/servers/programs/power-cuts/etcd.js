@@ -8,6 +8,10 @@ async function post(path, body) {
   return response.json();
 }
 
+// etcd listens and creates its WAL before it has synced its membership. After a power cut in between, it restarts
+// without voters and never elects a leader. So the cuts wait for a first write, outside the ledger's keys.
+export const setup = () => post("put", { key: btoa("bootstrapped") });
+
 export const { client, check } = ledger(
   (id, text) => post("put", { key: btoa(`k${id}`), value: btoa(text) }),
   async () => {
