@@ -1,6 +1,7 @@
 /** How a hunt spreads its runs, and what it demands of a protocol without a `swarm` declaration. */
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
+import type { Outcome } from "../../sim/campaign/jobs/job.ts";
 import { runJob } from "../../sim/campaign/jobs/run-job.ts";
 import { generateScenario } from "../../sim/campaign/swarm/generate.ts";
 import { guaranteesOf } from "../../sim/campaign/swarm/guarantees.ts";
@@ -40,14 +41,15 @@ function generated(protocol: any, count: number, kind?: any): any[] {
 
 const msOf = (text = "0s"): number => parseFloat(text) * (text.endsWith("us") ? 0.001 : text.endsWith("ms") ? 1 : 1000);
 
-function hunt(protocol: any, runs: number, settings = {}) {
+function hunt(protocol: any, runs: number, settings = {}, mayStall = (_: Outcome) => false) {
   const registry = { [protocol.name]: protocol };
   const plan = { ...swarmPlan(protocol.name, registry), ...settings };
   const failures: string[] = [];
   for (let seed = 1; seed <= runs && failures.length === 0; seed += 1) {
     const outcome = runJob(plan, { index: seed - 1, seed, lean: true }, { protocols: registry });
     if (outcome.kind === "error") throw new Error(`seed ${seed}: ${outcome.message}`);
-    failures.push(...outcome.failures.map(({ name }) => name));
+    const names = outcome.failures.map(({ name }) => name);
+    failures.push(...names.filter((one) => one !== "progress" || !mayStall(outcome)));
   }
   return failures;
 }
@@ -163,11 +165,18 @@ describe("a protocol without a declaration", () => {
   const safely = { kafka: { overrides: [{ path: "options.flushMessages", value: "1" }] } } as Record<string, object>;
   const declared = Object.keys(protocols).filter((name) => protocols[name]!.swarm !== undefined);
 
-  it.each(isNightly ? declared : ["quorum-store-siblings", "counter"])(
+  it.each(isNightly ? declared.filter((name) => name !== "viewstamped") : ["quorum-store-siblings", "counter"])(
     "%s passes with its declaration stripped",
     { timeout: 600_000 },
     (name) => expect(hunt({ ...protocols[name], swarm: undefined }, sampled(6, 60), safely[name])).toEqual([]),
   );
+
+  // Its log is in memory, so it stops for good once more than f nodes are recovering. Only its declaration knows that.
+  it("viewstamped stays safe with its declaration stripped, and stalls only after losing its quorum", slow, () => {
+    const stripped = { ...protocols["viewstamped"], swarm: undefined };
+    const hasLostQuorum = ({ metrics }: Outcome): boolean => (metrics["quorum.lost.count"] ?? 0) > 0;
+    expect(hunt(stripped, 60, { measure: ["quorum.lost.count"] }, hasLostQuorum)).toEqual([]);
+  });
 });
 
 it.each([
