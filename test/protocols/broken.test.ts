@@ -16,11 +16,17 @@ import { outsiders } from "../../sim/world/endpoints.ts";
 import { isNightly } from "../cases.ts";
 import { bundledContext } from "../scenario/bundled.ts";
 
+/** A bounded counter starts at zero, and rightly refuses decrements unless increments keep it stocked. */
+const WORKLOADS: Readonly<Record<string, object>> = {
+  "crdt-bounded-counter": { keys: { count: 1 }, operations: { read: 1, increment: 3, decrement: 1 } },
+};
+
 /** The system breaks halfway and stays broken. Client programs need longer, to form a group and commit offsets. */
-function scenarioOf(protocol: string, workload: object = {}, fault?: object): Scenario {
+function scenarioOf(protocol: string, changes: object = {}, fault?: object): Scenario {
   const half = isProgram(protocols[protocol]!.client) ? 14 : 4;
   const faults = fault === undefined ? [] : [{ at: `${half}s`, ...fault }];
-  const file = { version: 1, protocol, duration: `${2 * half + 2}s`, workload: { rate: "5/s", ...workload }, faults };
+  const workload = { rate: "5/s", ...WORKLOADS[protocol], ...changes };
+  const file = { version: 1, protocol, duration: `${2 * half + 2}s`, workload, faults };
   return parseScenario(JSON.stringify(file), bundledContext);
 }
 
