@@ -11,6 +11,8 @@ export interface Told<State> {
   readonly inputs: { readonly [f: string]: readonly unknown[] };
   /** What operations return that do not say what they saw. */
   readonly mute?: readonly string[];
+  /** Makes an output wrong. By default, it loses an element. */
+  readonly corrupt?: (output: unknown, choice: number) => unknown;
   /** Locks return nothing, and what cannot be is not there: the output is whether the operation was possible. */
   readonly isGuarded?: boolean;
   /** Operations whose inputs are to be unique: they are numbered, in a mixed order. */
@@ -81,7 +83,8 @@ function changed(told: Told<any>, deeds: readonly Placed[], { at, from, shift, l
   const deed = deeds[at % deeds.length]!;
   const alike = deeds.filter(({ f, input }) => f === deed.f && (input === deed.input || told.unique?.includes(f) === true));
   const { output } = alike[from % alike.length]!;
-  return deeds.with(at % deeds.length, { ...deed, output: loses ? without(output, from) : output, from: deed.from + shift, to: deed.to + shift });
+  const returned = loses ? (told.corrupt ?? without)(output, from) : output;
+  return deeds.with(at % deeds.length, { ...deed, output: returned, from: deed.from + shift, to: deed.to + shift });
 }
 
 function without(output: unknown, place: number): unknown {
@@ -114,6 +117,8 @@ export const objects = {
     operations: { add: (sum: number, by: number) => [null, sum + by], increment: (sum: number) => [null, sum + 1], decrement: (sum: number) => [null, sum - 1], read: (sum: number) => [sum, sum] },
     inputs: { add: [2, -1], increment: [null], decrement: [null], read: [null] },
     mute: ["add", "increment", "decrement"],
+    // Some order of the sessions nearly always explains a sum that another read returned.
+    corrupt: (sum, choice) => (typeof sum === "number" ? sum + [-3, -2, -1, 1, 2, 3][choice % 6]! : sum),
   },
   set: {
     initial: new Set<number>(),
