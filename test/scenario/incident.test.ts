@@ -98,6 +98,8 @@ test("a mistake in a cure is told at its own key, or value", () => {
   expect(places("network.los: 1%")).toEqual([[8, 5, "    network.los: 1%"]]);
   expect(places("network.loss: 1")).toEqual([[8, 19, "    network.loss: 1"]]);
   expect(places("duration.x: 1s")).toEqual([[8, 5, "    duration.x: 1s"]]);
+  expect(places("network: {los: 1%}")).toEqual([[8, 15, "    network: {los: 1%}"]]);
+  expect(places("network:\n      fifo: true # TCP\n      loss: 1")).toEqual([[10, 13, "      loss: 1"]]);
 });
 
 /** The manual's tests and kafka/questions.test.ts run these with seed 1, with and without the fix. */

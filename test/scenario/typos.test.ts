@@ -6,7 +6,7 @@ import { protocols } from "../../protocols/index.ts";
 import { scenarioJsonSchema } from "../../sim/scenario/reading/json-schema.ts";
 import { bundled, bundledContext, contractExample } from "./bundled.ts";
 import { mistakesIn } from "./support.ts";
-import { sampled } from "../cases.ts";
+import { sampled, slow } from "../cases.ts";
 
 const schema = scenarioJsonSchema(Object.values(protocols));
 const isValid = new Ajv({ strict: false }).compile(schema);
@@ -15,21 +15,27 @@ const isValid = new Ajv({ strict: false }).compile(schema);
 interface Key {
   readonly name: string;
   readonly at: number;
+  /** Set below `incident.cure` and `question.change`: the key is a setting's path, or part of its value. */
+  readonly override: "path" | "value" | undefined;
 }
 
-/** Maps whose keys a file names itself: zones, what varies, cells, kinds of client, and the labels of alerts. */
-const OWN_KEYS = ["nodes", "zones", "at", "vary", "cells", "clients", "labels", "annotations"];
+/** Maps whose keys a file names itself: zones, what varies, cells, kinds of client, slices and labels. */
+const OWN_KEYS = ["nodes", "zones", "at", "vary", "cells", "clients", "slices", "labels", "annotations"];
+const OVERRIDES = ["incident.cure", "question.change"];
 
 function keysOf(text: string): Key[] {
   const keys: Key[] = [];
-  const visit = (node: unknown, isOfRoles = false): void => {
-    if (isSeq(node)) node.items.forEach((item) => visit(item));
+  const visit = (node: unknown, parent?: unknown, override?: Key["override"]): void => {
+    if (isSeq(node)) node.items.forEach((item) => visit(item, undefined, override));
     if (!isMap(node)) return;
     for (const { key, value } of node.items) {
       const name = isScalar(key) ? key.value : undefined;
-      if (isScalar(key) && typeof name === "string" && key.range) keys.push({ name, at: key.range[0] });
+      // A file names the steps of its workflow, but not their settings.
+      if (isScalar(key) && typeof name === "string" && key.range && parent !== "steps")
+        keys.push({ name, at: key.range[0], override });
+      const below = override ? "value" : OVERRIDES.includes(`${parent}.${name}`) ? "path" : undefined;
       // The zones of a role have names of the file's own, too.
-      if (!isOfRoles && !OWN_KEYS.includes(name as string)) visit(value, name === "roles");
+      if (parent !== "roles" && !OWN_KEYS.includes(name as string)) visit(value, name, below);
     }
   };
   visit(parseDocument(text).contents);
@@ -63,26 +69,60 @@ function misspell(name: string, letter: number, kind: string): string {
   return next === undefined || !/[a-z]/i.test(next) ? `${name.slice(0, at + 1)}${name.slice(at)}` : name.slice(0, at) + next + name[at] + name.slice(at + 2);
 }
 
+/** The wrong name and the right one. Of a path, the message names only the misspelt segment, as with `--set`. */
+function namesOf({ name, override }: Key, wrong: string): [string, string] {
+  if (override !== "path") return [wrong, name];
+  const [given, right] = [wrong.split("."), name.split(".")];
+  const at = given.findIndex((segment, index) => segment !== right[index]);
+  return [given[at] ?? wrong, right[at] ?? name];
+}
+
+/** A name of one or two letters leaves nothing to guess from. */
+function isGuessable(key: Key, wrong: string): boolean {
+  // A metric's labels are only known after the run.
+  const labelsOf = (name: string) => /\(.*\)\./.exec(name)?.[0];
+  if (labelsOf(wrong) !== labelsOf(key.name)) return false;
+  const [given, right] = namesOf(key, wrong);
+  return !key.name.startsWith("options.") && right.length > 2 && given !== right && !meaningful.has(given);
+}
+
+function expectSuggestion(text: string, key: Key, wrong: string): void {
+  const broken = text.slice(0, key.at) + wrong + text.slice(key.at + key.name.length);
+  const found = mistakesIn(broken, bundledContext);
+  const before = broken.slice(0, key.at).split("\n");
+  const place = [wrong, before.length, (before.at(-1) as string).length + 1];
+  expect(found.map(({ line, column }) => [wrong, line, column])).toEqual([place]);
+  const [given, right] = namesOf(key, wrong);
+  expect(found[0]?.message).toContain(`\`${given}\`, did you mean \`${right}\`?`);
+  // The schema accepts any override, and any name for a metric with labels.
+  if (key.override === undefined && !key.name.includes(")."))
+    expect([wrong, isValid(parse(broken))]).toEqual([wrong, false]);
+}
+
 describe("a slip in one key of a right scenario", () => {
   it("is one mistake, at that key, and the right name is proposed; the schema refuses it too", () => {
     fc.assert(
       fc.property(slip, ({ text, key, letter, kind }) => {
         const keys = keysOf(text);
-        const { name, at } = keys[key % keys.length] as Key;
-        const wrong = misspell(name, letter, kind);
-        // Of a name of a letter or two nothing is left to guess from.
-        // What a cure sets is a path, of which the schema knows nothing.
-        fc.pre(!name.startsWith("options.") && name.length > 2 && wrong !== name && !meaningful.has(wrong));
-        const broken = text.slice(0, at) + wrong + text.slice(at + name.length);
-
-        const found = mistakesIn(broken, bundledContext);
-        const before = broken.slice(0, at).split("\n");
-        expect(found.map(({ line, column }) => [wrong, line, column])).toEqual([[wrong, before.length, (before.at(-1) as string).length + 1]]);
-        expect(found[0]?.message).toContain(`\`${wrong}\`, did you mean \`${name}\`?`);
-        expect([wrong, isValid(parse(broken))]).toEqual([wrong, false]);
+        const chosen = keys[key % keys.length] as Key;
+        const wrong = misspell(chosen.name, letter, kind);
+        fc.pre(isGuessable(chosen, wrong));
+        expectSuggestion(text, chosen, wrong);
       }),
       { numRuns: sampled(50, 7500) },
     );
+  });
+
+  it("keeps a metric's labels in the suggestion", () => {
+    const text = 'version: 1\nprotocol: causal-store\nexpect:\n  visibility(us/eu).mxa: "< 1s"';
+    expect(mistakesIn(text, bundledContext)[0]?.message).toContain("did you mean `visibility(us/eu).max`?");
+  });
+
+  it("is found in every key that a fix or a question overrides", slow, () => {
+    for (const text of texts)
+      for (const key of keysOf(text).filter(({ override }) => override !== undefined))
+        for (const wrong of [key.name[0] + key.name, misspell(key.name, 9, "replaced")])
+          if (isGuessable(key, wrong)) expectSuggestion(text, key, wrong);
   });
 });
 

@@ -1,5 +1,15 @@
 /** A scenario read again with other settings: an outage with its cure, a question with what changes the answer. */
-import { isMap, isScalar, stringify, type Document, type Node, type Scalar } from "yaml";
+import {
+  isMap,
+  isScalar,
+  LineCounter,
+  parseDocument,
+  stringify,
+  visit,
+  type Document,
+  type Node,
+  type Scalar,
+} from "yaml";
 import { type Diagnostic, InputError } from "../reading/diagnostics.ts";
 import { ScenarioDocument } from "../reading/document.ts";
 import type { Override } from "../reading/overrides.ts";
@@ -49,21 +59,37 @@ export function readOtherwise(
 }
 
 /** A setting's own key or value, where it is that which is wrong, and not what comes of it. */
-function spotOfMistake({ file, column }: Diagnostic, reader: Reader, at: string): Spot {
+function spotOfMistake({ file, line, column }: Diagnostic, reader: Reader, at: string): Spot {
   const settings = reader.spotOf(at);
   const items = isMap(settings.node) ? settings.node.items : [];
   // Settings are put in as those of `--set` are, and called so.
   const own = items.find(({ key }) => isScalar(key) && file.startsWith(`--set ${String(key.value)}=`));
   if (own === undefined) return settings;
   const path = String((own.key as Scalar).value);
-  return reader.below(settings, column <= path.length ? own.key : own.value, path);
+  const valueColumn = line === 1 ? column - `${path}=`.length : column;
+  return reader.below(settings, valueColumn <= 0 ? own.key : partAt(own.value as Node, line, valueColumn), path);
+}
+
+const flowText = (value: unknown): string => stringify(value, { collectionStyle: "flow", lineWidth: 0 }).trim();
+
+function nodesOf(root: Node | null): Node[] {
+  const nodes: Node[] = [];
+  visit(root, { Node: (_, node) => void nodes.push(node) });
+  return nodes;
+}
+
+/** The innermost node of a value at a position in its `flowText`, which has the same nodes in another layout. */
+function partAt(value: Node, line: number, column: number): Node {
+  const lineCounter = new LineCounter();
+  const copies = nodesOf(parseDocument(flowText(value), { lineCounter }).contents);
+  const offset = (lineCounter.lineStarts[line - 1] ?? 0) + column - 1;
+  const index = copies.findLastIndex(({ range }) => range && range[0] <= offset && offset < range[1]);
+  return nodesOf(value)[index] ?? value;
 }
 
 function settingsIn(settings: unknown): Override[] {
   if (!isMap(settings)) return [];
   return settings.items.flatMap(({ key, value }) =>
-    isScalar(key)
-      ? [{ path: String(key.value), value: stringify(value as Node, { collectionStyle: "flow", lineWidth: 0 }).trim() }]
-      : [],
+    isScalar(key) ? [{ path: String(key.value), value: flowText(value) }] : [],
   );
 }

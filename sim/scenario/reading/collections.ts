@@ -127,6 +127,15 @@ function reportCut(reader: Reader, { value }: Entry, last: Scalar): void {
   );
 }
 
+/** For a name such as `lga(billing).max`: the closest metric with the same labels, if it accepts them. */
+function labelledLike(name: string, shape: FieldsShape): string[] {
+  const [labels] = /\([^()]*\)/.exec(name) ?? [];
+  if (labels === undefined) return [];
+  const bare = closest(name.replace(labels, ""), Object.keys(shape.fields));
+  const labelled = bare?.replace(/\.\w+$/, (statistic) => labels + statistic);
+  return labelled !== undefined && shapeFor(shape, labelled) !== undefined ? [labelled] : [];
+}
+
 /** Reports a key that is not known. Returns the key that was meant, where its value may be read as that key's. */
 function unknownKey(
   shape: FieldsShape,
@@ -146,8 +155,9 @@ function unknownKey(
   const members = names.filter((one) => one.startsWith(`${name}.`));
   const member = members.find((one) => one === `${name}.count`) ?? members[0];
   if (member !== undefined && name.includes(".")) return reader.report(key, `unknown ${noun} ${quote(name)}, did you mean \`${member}\`?`, listed);
-  const meant = closest(name, names);
-  reader.report(key, `unknown ${noun} ${quote(name)}${didYouMean(name, names)}`, listed);
+  const candidates = [...names, ...labelledLike(name, shape)];
+  const meant = closest(name, candidates);
+  reader.report(key, `unknown ${noun} ${quote(name)}${didYouMean(name, candidates)}`, listed);
   return meant !== undefined && !present.has(meant) ? meant : undefined;
 }
 
