@@ -52,7 +52,8 @@ const fault = object({
   recoveryNs: { ...orNull, description: "Time from the start of the fault until its last outage ended. 0 if it caused no outage, null if the outage never ended." },
   command: { description: "For a command: its argument. `nodes` is the node that it was first sent to." },
   answer,
-}, ["command", "answer"]);
+  action: { type: "string", description: "For an `action`: which of the test's actions it ran." },
+}, ["command", "answer", "action"]);
 
 const text = { type: "string" } as const;
 const ending = object({ outcome: { enum: ["failed", "canceled", "lost"] }, event: text, words: text, count }, ["event"]);
@@ -89,6 +90,7 @@ const services = object({
   programErrors: { ...listOf(programError), description: "Signals, tracebacks, panics and failed assertions inside programs, by their place in the code." },
   account: { type: "object", description: "The faults, leaders and operations that led to a cluster's failure." },
   pendingCalls: count,
+  actions: listOf(object({ name: text, hasSucceeded: { type: "boolean" } })),
   stall: { ...object({ name: text, story }), description: "The requests that hang or keep failing." },
   failures: listOf(object({ name: text, ...userError, logs: listOf(object({ node: text, atNs: count, text })), story,
     passesWithExtraNs: { ...count, description: "`check` passed in a rerun that gave it this much more time." },
@@ -103,7 +105,7 @@ const services = object({
   faultFreeCalls: count,
   faultsDuringCalls: count,
   hangAtNs: nanoseconds("With real programs: a time at which the test, or the start of a service, had been waiting for long."),
-}, ["failedRestarts", "programErrors", "account", "stall", "pendingCalls", "hangAtNs", "warnings",
+}, ["failedRestarts", "programErrors", "account", "stall", "pendingCalls", "hangAtNs", "warnings", "actions",
   "delayNs", "assertions", "namedAssertions", "caught", "faultFreeCalls", "faultsDuringCalls"]);
 
 const cost = object({

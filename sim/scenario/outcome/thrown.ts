@@ -6,6 +6,7 @@ import {
   exitLines,
   frameLines,
   lastLines,
+  longerRunLines,
   programErrorLines,
   RELATED_LOGS,
   relatedLines,
@@ -56,6 +57,7 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
   ];
   return [
     ...frameLines(failure?.stack ?? "").map((frame) => frame.slice(2)),
+    ...longerRunLines(failure).map((line) => line.trimStart()),
     ...(story === undefined ? [] : storyLines(story)),
     ...sections.flatMap((text) => text.split("\n")),
   ];

@@ -101,6 +101,7 @@ test("a failed `check` says that it needs more time if the worker reconnects aft
   const [late, never] = [explained({ RETRY_MS: 30_000 }), explained()];
   expect([late.verdict, never.verdict]).toEqual(["fail", "fail"]);
   expect(servicesSections(late.services).join()).toContain("A rerun passes if `check` is retried for 1m longer.");
+  expect(detailLines(late, "check").join()).toContain("A rerun passes");
   expect(never.services?.failures.map(({ name, passesWithExtraNs }) => [name, passesWithExtraNs])).toEqual([
     ["check", undefined],
   ]);
