@@ -231,8 +231,10 @@ function withoutDelay(seen: Observation | undefined): Observation | undefined {
 async function keepEvidence({ search, observe }: Bench, cuts: Cuts, call: Fields): Promise<void> {
   if (search.data["test"] === undefined) return;
   const script = scriptOf(search.data);
-  const calls = observe(search.data)?.services?.faultFreeCalls;
-  if (script !== undefined && calls === 0) {
+  const seen = observe(search.data);
+  // Final reads count as fault-free calls, but a run in which only they succeed has no verdict.
+  const lacksCall = seen?.services?.faultFreeCalls === 0 || seen?.operations.every(({ isOk }) => !isOk);
+  if (script !== undefined && lacksCall) {
     const atNs = roundUp(settledNs(search.data)) + RECOVERY_NS;
     const clients = Math.max(1, Number(search.data.workload?.["clients"] ?? 1));
     const workload = { ...search.data.workload, clients, until: timeText(atNs + STEP_NS) };
@@ -281,7 +283,9 @@ async function searchForCalls(bench: Bench, timed: Bench, cuts: Cuts, focus: Foc
   };
   const [truncate, fewerFaults] = [() => cuts.truncate(), () => cuts.fewerFaults()];
   const script: Pass = (one) => asCalls(one, focus);
-  const clients: Pass = async (one) => (hasPins(search.data) ? undefined : fewerClients(one));
+  // An empty script stays, so that `keepEvidence` can add its call.
+  const clients: Pass = async (one) =>
+    hasPins(search.data) || scriptOf(search.data)?.length === 0 ? undefined : fewerClients(one);
   const hasCalls = (bench.observe(search.data)?.evidence?.calls.length ?? 0) > 0;
   if (hasCalls && !(await focus.onSuspects()))
     await run(
@@ -356,6 +360,8 @@ async function shrinkServices(bench: Bench, failed: string): Promise<Limit | und
   const focus = new Focus(timed, fitted);
   await search.accepts(withoutReports(search.data));
   if (!(await shrinkCluster(timed, focus, fitted))) await searchForCalls(bench, timed, cuts, focus);
+  // An action that mattered only through its timing may be needless now that there are fewer calls.
+  if (!search.isOver && faultsOf(search.data).some((fault) => "action" in fault)) await cuts.fewerFaults();
   const { limit } = search;
   search.share = Infinity;
   if (call !== undefined && failed !== "setup") await keepEvidence(bench, new Cuts(bench, quietNs), call);

@@ -52,4 +52,8 @@ test.each([
   const flags = ["--runs", "32", "--workers", "1", "--set", `services.kv.env.VOTE=${vote}`, "--json"];
   const { failures } = JSON.parse((await splitbrain(["hunt", "s.yaml", ...flags], { cwd })).stdout);
   expect(failures.map(({ message }: { message: string }) => message)).toEqual(expected);
+  for (const { scenario } of failures) {
+    const fixed = await splitbrain(["run", scenario, "--set", "services.kv.env.VOTE=stored", "--json"], { cwd });
+    expect(JSON.parse(fixed.stdout).verdict).toBe("pass");
+  }
 });
