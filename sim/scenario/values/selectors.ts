@@ -188,6 +188,10 @@ function checkName(reader: Reader, spot: Spot, name: string, cast: Cast): void {
     if (!checkStrikesClients(reader, spot, cast) || clients === undefined || index < clients) return;
     return reader.report(spot, `there is no client ${quote(name)}`, knownClients(clients, clientNames));
   }
+  if (spot.where === "faults.action" && !nodes.some((node) => letters(node) === letters(name))) {
+    const hint = "`action` is an instance, leader, follower or victim, as in { action: follower, run: transfer }";
+    return reader.report(spot, `there is no node ${quote(name)}${didYouMean(name, [...nodes, ...selectorWords])}`, hint);
+  }
   const listed = nodes.length > 10 ? `${nodes.slice(0, 3).join(", ")}, … ${nodes[nodes.length - 1]}` : nodes.join(", ");
   const words = part === "faults" ? selectorWords : ["all"];
   // Where only a number differs, no node is meant more than another.

@@ -223,12 +223,14 @@ export class TestDriver {
   }
 
   /** Actions run during faults, so an ordinary error is expected. */
-  #onActed({ name, node }: TestAction, { error }: TestOutcome): void {
-    if (error === undefined) return void this.#actionFailures.set(name, undefined);
-    if (error.kind !== "other") this.#fail("client", TEST_MACHINE, error, `the action ${name}`);
-    this.#process?.on(TEST_MACHINE, (ctx) => ctx.log("warn", `the action ${name} for ${node} threw ${error.message}`));
+  #onActed({ name, node }: TestAction, { error, ignoredStatus, hasReturnedFalse }: TestOutcome): void {
+    const refusal = ignoredStatus ? `got HTTP ${ignoredStatus}` : hasReturnedFalse && "returned false";
+    const failure = error ? `threw ${error.message}` : refusal;
+    if (!failure) return void this.#actionFailures.set(name, undefined);
+    if (error && error.kind !== "other") this.#fail("client", TEST_MACHINE, error, `the action ${name}`);
+    this.#process?.on(TEST_MACHINE, (ctx) => ctx.log("warn", `the action ${name} for ${node} ${failure}`));
     if (this.#actionFailures.get(name) !== undefined)
-      this.#actionFailures.set(name, `never succeeded; last, it threw ${error.message.split("\n")[0]}`);
+      this.#actionFailures.set(name, `never succeeded; last, it ${failure.split("\n")[0]}`);
   }
 
   /** The export has turned out to be an unrelated helper. */

@@ -34,6 +34,7 @@ const cwd = create({
   "server.mjs": SERVER,
   "test.mjs": TEST,
   "own.mjs": `${TEST}; export const setup = () => Object.keys(actions);`,
+  "false.mjs": TEST.replace(/throw .*;/, "return false;"),
   "singular.mjs": TEST.replace("const actions", "const action"),
   "picky.mjs": TEST.replace(/transfer:.*/, 'picky({ node }) { if (node !== "kv-2") throw new Error("no"); },'),
   "typo.mjs": TEST.replace("new Error", "new Eror"),
@@ -52,6 +53,7 @@ test("an action gets its target, the leader and all instances", () => {
 test("an action that never succeeds is a warning, and a bug in it fails the run", () => {
   const { verdict, warnings } = simulate(calling("refused"));
   expect([verdict, warnings]).toEqual(["pass", [expect.stringMatching(/actions.refused.*never succeeded.*not now/)]]);
+  expect(simulate({ ...calling("refused"), test: "false.mjs" }).warnings?.join()).toContain("it returned false");
   expect(simulate({ ...calling("refused"), test: "typo.mjs" }).verdict).toBe("fail");
 });
 

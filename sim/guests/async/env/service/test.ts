@@ -91,8 +91,8 @@ async function outcomeOfAction({
   name: string;
   timeoutMs: number;
 }): Promise<TestOutcome> {
-  await functions.actions?.[name]?.({ ...rest, signal: AbortSignal.timeout(timeoutMs) });
-  return {};
+  const result = await functions.actions?.[name]?.({ ...rest, signal: AbortSignal.timeout(timeoutMs) });
+  return { hasReturnedFalse: result === false };
 }
 
 /** What `fail` returns. An operation returns or throws it. */
