@@ -11,7 +11,7 @@ const FEW_NODES = 3;
 function numbered(rows: readonly SequenceRow[], steps: readonly Step[]): SequenceRow[] {
   const positions = steps.map(({ event, timeNs }, position) => {
     const isSame = (one: Step | SequenceRow): boolean => one.event === event && one.timeNs === timeNs;
-    return rows.filter(isSame).at(-steps.slice(position).filter(isSame).length);
+    return rows.filter(isSame)[steps.slice(0, position).filter(isSame).length];
   });
   return rows.map((row) => ({ ...row, step: positions.lastIndexOf(row) }));
 }

@@ -1,7 +1,7 @@
 /** The replay of real programs that report their state and log. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { expect, test } from "vitest";
+import { expect } from "vitest";
 import { splitbrain } from "../cli/cli.ts";
 import { bash, storeProject } from "../guests/commands/support.ts";
 import { browserTest } from "./browser.ts";
@@ -14,15 +14,21 @@ const SERVER = `term=\${HOSTNAME#kv-}; sleep 0.$term
   record '{"state": {"role": "leader", "term": '$term', "commit": 1, "last": 1}}'
   sleep 9`;
 
-const linuxTest = process.platform === "linux" ? browserTest : (name: string) => test.skip(name);
-
-linuxTest("it shows the leaders, the diverging logs and the violation, in that order", async (page) => {
-  const services = { kv: { count: 2, command: bash(SERVER) } };
-  const cwd = storeProject({ "s.yaml": JSON.stringify({ version: 1, services, invariants: "raft", duration: "1s" }) });
-  const { stdout } = await splitbrain(["export", "s.yaml"], { cwd });
-  await page.goto(pathToFileURL(join(cwd, stdout.split("\n")[0]!)).href);
-  await replayDrawn(page);
-  const steps = ["kv-1 is the leader (term 1", "kv-2 becomes the leader (term 2", "diverge at index 1", "completeness"];
-  expect(await page.locator(".step").allTextContents()).toEqual(steps.map((one) => expect.stringContaining(one)));
-  expect(await page.locator("body").innerText()).toContain("conflict with kv-2, the newest leader");
-});
+if (process.platform === "linux")
+  browserTest("it shows the leaders, the diverging logs and the violation, in that order", async (page) => {
+    const services = { kv: { count: 2, command: bash(SERVER) } };
+    const cwd = storeProject({
+      "s.yaml": JSON.stringify({ version: 1, services, invariants: "raft", duration: "1s" }),
+    });
+    const { stdout } = await splitbrain(["export", "s.yaml"], { cwd });
+    await page.goto(pathToFileURL(join(cwd, stdout.split("\n")[0]!)).href);
+    await replayDrawn(page);
+    const steps = [
+      "kv-1 is the leader (term 1",
+      "kv-2 becomes the leader (term 2",
+      "diverge at index 1",
+      "completeness",
+    ];
+    expect(await page.locator(".step").allTextContents()).toEqual(steps.map((one) => expect.stringContaining(one)));
+    expect(await page.locator("body").innerText()).toContain("conflict with kv-2, the newest leader");
+  });

@@ -73,7 +73,7 @@ export function troubleOf(result: RunResult, { first: wait, outages }: Waits): T
 function sentence(text: string): string {
   const trimmed = text.trim();
   // Names stay as they are: n5.
-  return `${/^[a-z]+\d/.test(trimmed) ? trimmed.charAt(0) : trimmed.charAt(0).toUpperCase()}${trimmed.slice(1)}${/[.!?…]$/.test(trimmed) ? "" : "."}`;
+  return `${/^[a-z-]+\d/.test(trimmed) ? trimmed.charAt(0) : trimmed.charAt(0).toUpperCase()}${trimmed.slice(1)}${/[.!?…]$/.test(trimmed) ? "" : "."}`;
 }
 
 export interface Remains {

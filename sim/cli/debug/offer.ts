@@ -22,7 +22,8 @@ const REPEATED_OPTIONS = ["seed", "set", "run-timeout"];
 /** That of the cause's last important step, or else one of the user's own. A trace has no `deployment`. */
 function instanceToOffer(deployment: Deployment | undefined, result: ServicesResult | undefined): string | undefined {
   const marked = result?.failures[0]?.story?.steps.filter(({ lane, mark }) => lane !== undefined && mark !== undefined);
-  const blamed = heaviest(marked ?? [], 1)[0]?.mark?.node;
+  const reporter = result?.realInstances?.find((name) => name === result.account?.node);
+  const blamed = reporter ?? heaviest(marked ?? [], 1)[0]?.mark?.node;
   if (deployment === undefined) {
     const names = result?.realInstances?.filter((name) => PLAIN_WORD.test(name));
     return names?.find((name) => name === blamed) ?? names?.at(-1);

@@ -44,7 +44,8 @@ function conclusion(result: HuntResult, { paint, columns }: ReportStyle): string
   if (failureRate !== undefined && failureRate.atMost < 1) {
     notes.push(`With 95% confidence, at most ${formatRatio(failureRate.atMost)} of runs like these fail (rule of three).`);
   }
-  if (ended === "interrupted" || (ended === "time" && found.length === 0)) notes.push(`Add --resume to continue from ${files.journal}.`);
+  if (ended === "interrupted" || (ended === "time" && found.length === 0))
+    notes.push(`Add --resume to continue from ${files.journal}.${ended === "time" ? RAISE_TIME : ""}`);
   return [
     paint.bold(colour(paragraph(verdictSentence(result), columns))),
     ...notes.map((note) => paragraph(note, columns)),
@@ -204,6 +205,8 @@ function actions({ actions: called = [], runs: all }: HuntResult, style: ReportS
   const rows = called.map((one) => [`  ${one.name}`, `called ${inRuns(one.runs, all)}, succeeded in ${one.succeeded}`]);
   return section("Actions", fitRows(rows, style.columns), style);
 }
+
+const RAISE_TIME = " Also raise --time, which counts the time already spent.";
 
 /** The JSON result has them all. */
 const MAX_NAMED_EVENTS = 4;

@@ -62,6 +62,8 @@ export interface ClusterAccount {
   /** The expectation that failed. */
   readonly name: string;
   readonly nodes: readonly string[];
+  /** The instance that reported a wrong state. */
+  readonly node?: string;
   /** In order of time. */
   readonly steps: readonly ClusterStep[];
   /** How many faults before the failure have no step. */
@@ -197,12 +199,13 @@ function leadershipSteps(
 }
 
 /** Logs and snapshots are only context for a failure that a client saw. */
-function stateSteps(steps: readonly StateStep[], firstNs: number, { isOfState }: ClusterFailure): Weighed[] {
+function stateSteps(steps: readonly StateStep[], firstNs: number, { isOfState, name }: ClusterFailure): Weighed[] {
   const near = steps.filter((step) => ("untilNs" in step ? step.untilNs : step.timeNs) + AFTERMATH_NS >= firstNs);
   const firstDivergence = near.find(({ type }) => type === "divergence");
   return near.map((step) => {
     if (!isOfState || step.type === "deposition") return [step, WEIGHT.state];
     if (step === firstDivergence) return [step, WEIGHT.leader];
+    if (step.type === "campaign" && name !== "settles") return [step, WEIGHT.state];
     const isLast = step === near.findLast(({ type }) => type === step.type);
     return [step, isLast || "untilNs" in step ? WEIGHT.log : WEIGHT.state];
   });
@@ -263,5 +266,12 @@ export function accountOf(
     states: states.filter((step) => !steps.includes(step)).length,
   };
   const otherFaults = missing(({ type }) => type === "fault");
-  return { name: failure.name, nodes, steps, otherFaults, ...(reported.leaders.length > 0 && { omitted }) };
+  return {
+    name: failure.name,
+    nodes,
+    ...(failure.node && { node: failure.node }),
+    steps,
+    otherFaults,
+    ...(reported.leaders.length > 0 && { omitted }),
+  };
 }

@@ -37,9 +37,9 @@ function stateText(step: StateStep): string {
   const { node } = step;
   if (step.type === "deposition") return `${node}, a stale leader, steps down${positionText(step.position)}`;
   if (step.type === "snapshot")
-    return `${node} installs a snapshot${step.count > 1 ? `, and later ${step.count - 1} more` : ""}`;
+    return `${node} installs a snapshot${step.count > 1 ? `, and later ${step.count - 1} more by ${formatInstant(step.untilNs)}` : ""}`;
   if (step.type === "campaign")
-    return `${node} starts ${step.count} elections until ${formatInstant(step.untilNs)}, and wins none`;
+    return `${node} starts ${step.count} elections, the last at ${formatInstant(step.untilNs)}, and wins none`;
   if (step.type === "truncation") {
     const { index, count } = step;
     return `${node} discards its ${count === 1 ? `entry ${index}` : `entries ${index} to ${index + count - 1}`}`;

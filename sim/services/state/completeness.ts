@@ -30,14 +30,17 @@ const bootOf = ({ node, boot }: Report | Entry): string => `${node} ${boot}`;
 const leads = (report: Report | undefined, term: number): boolean =>
   report?.state["role"] === "leader" && report.state["term"] === term;
 
-/** For each term: its highest commit index, and the highest known entry of each term that it committed. */
+const kindOf = ({ term, entry }: Commit): string => `${term} ${entry?.term}`;
+
+/** Those that raise the highest index of their kind, in order. */
 function commitsIn({ records }: Group): Commit[] {
   const [stored, latest, newestTerms] = [
     new Map<string, Entry>(),
     new Map<string, Report>(),
     new Map<string, number>(),
   ];
-  const highest = new Map<string, Commit>();
+  const highest = new Map<string, number>();
+  const commits: Commit[] = [];
   for (const one of records) {
     const newestTerm = newestTerms.get(one.node) ?? 0;
     if (one.type === "entry") {
@@ -49,13 +52,14 @@ function commitsIn({ records }: Group): Commit[] {
       const [entry, before] = [stored.get(`${bootOf(one)} ${index}`), latest.get(bootOf(one))];
       const isOwnCommit = leads(before, term) && leads(one, term) && index > read(before as Report, "commit");
       const isKnown = entry !== undefined && (entry.term === term || isOwnCommit);
-      const key = `${term} ${isKnown && entry.term}`;
-      if (index > (highest.get(key)?.index ?? -1))
-        highest.set(key, { report: one, index, term, entry: isKnown ? entry : undefined });
+      const commit = { report: one, index, term, entry: isKnown ? entry : undefined };
       latest.set(bootOf(one), one);
+      if (index <= (highest.get(kindOf(commit)) ?? -1)) continue;
+      highest.set(kindOf(commit), index);
+      commits.push(commit);
     }
   }
-  return [...highest.values()];
+  return commits;
 }
 
 function startsIn({ entries }: Group): Starts {
@@ -96,14 +100,21 @@ function checkLength(leader: Report, earlier: readonly Commit[]): Finding {
   return lacking(leader, `${led} with its log ending at ${read(leader, "last")}`, lost);
 }
 
-function checkStart(start: Entry, earlier: readonly Commit[]): Finding {
+/** A follower may be the first to show what its leader wrote. */
+function began({ node, term }: Entry, { reports }: Group): string {
+  const leader = ofLeaders(reports).find(({ state }) => state["term"] === term)?.node;
+  const source = leader === node ? "" : ` (as ${node}'s log shows)`;
+  return `${leader ?? "the leader"} began term ${term}${source}`;
+}
+
+function checkStart(start: Entry, earlier: readonly Commit[], group: Group): Finding {
   const lost = earlier.find(({ index }) => index > 0 && index >= start.index);
   if (lost === undefined) return { count: 1 };
-  return lacking(
-    start,
-    `${start.node} stored an entry of term ${start.term} at index ${start.index} ${at(start)}`,
-    lost,
-  );
+  const isOffByOne =
+    group.entries.some(({ index }) => index === 0) &&
+    listing(group.reports, "last").some((one) => group.entries.every(({ index }) => index < read(one, "last")));
+  const hint = isOffByOne ? " (do entries count from 0, and `commit` from 1?)" : "";
+  return lacking(start, `${began(start, group)} by writing index ${start.index} ${at(start)}${hint}`, lost);
 }
 
 /** Whether no log has both. Terms never fall along a log, and a term's entries have no gap. */
@@ -120,7 +131,7 @@ function checkCommit({ report, entry, term }: Commit, starts: Starts, earlier: r
   return lacking(report, `${text} on a different branch of the log`, lost);
 }
 
-function checkLinks(links: readonly Link[], starts: Starts, earlier: readonly Commit[]): Finding {
+function checkLinks(links: readonly Link[], starts: Starts, earlier: readonly Commit[], group: Group): Finding {
   const link = links.find(({ isInDoubt }) => !isInDoubt);
   if (link === undefined || links.some(({ previous }) => previous.term !== link.previous.term)) return { count: 0 };
   const { previous, next } = link;
@@ -128,7 +139,7 @@ function checkLinks(links: readonly Link[], starts: Starts, earlier: readonly Co
   const lost = earlier.find(({ entry }) => entry && (previous.term < entry.term || conflicts(previous, entry, starts)));
   if (lost === undefined) return { count: 1 };
   const log = `a log whose entries from ${from} to ${previous.index} are of term ${previous.term}`;
-  return lacking(next, `${next.node} appended the first entry of term ${next.term} ${at(next)} to ${log}`, lost);
+  return lacking(next, `${began(next, group)} ${at(next)} with ${log}`, lost);
 }
 
 export function leaderCompleteness(group: Group): Finding[] {
@@ -138,12 +149,19 @@ export function leaderCompleteness(group: Group): Finding[] {
   const before = (term: number): Commit[] => commits.filter((one) => one.term < term);
   const [starts, links] = [startsIn(group), linksIn(group)];
   const linksTo = ({ index, term }: Entry) => links.filter(({ next }) => next.term === term && next.index === index);
+  // A leader's log is shortest in its first report.
+  const leaders = new Map(
+    listing(ofLeaders(group.reports), "term", "last")
+      .reverse()
+      .map((one) => [read(one, "term"), one]),
+  );
+  const highest = new Map(commits.map((one) => [kindOf(one), one]));
   return [
-    ...listing(ofLeaders(group.reports), "term", "last").map((one) => checkLength(one, before(read(one, "term")))),
+    ...[...leaders].map(([term, one]) => checkLength(one, before(term))),
     ...[...starts].flatMap(([term, one]) => [
-      checkStart(one, before(term)),
-      checkLinks(linksTo(one), starts, before(term)),
+      checkStart(one, before(term), group),
+      checkLinks(linksTo(one), starts, before(term), group),
     ]),
-    ...commits.map((one) => checkCommit(one, starts, before(one.term))),
+    ...[...highest.values()].map((one) => checkCommit(one, starts, before(one.term))),
   ];
 }

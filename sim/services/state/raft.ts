@@ -76,17 +76,17 @@ const properties: readonly Property[] = [
   { name: "election safety", needs: "a leader's role, term", check: ({ reports }) => electionSafety(reports) },
   {
     name: "monotonic term",
-    needs: "term, twice",
+    needs: "term, in two reports",
     check: ({ reports }) => neverFalls(listing(reports, "term"), "term"),
   },
   {
     name: "monotonic commit",
-    needs: "commit, twice",
+    needs: "commit, in two reports",
     check: ({ reports }) => neverFalls(listing(reports, "commit"), "commit"),
   },
   {
     name: "leader append-only",
-    needs: "a leader's role, term, last, twice",
+    needs: "a leader's role, term, last, in two reports",
     check: ({ reports }) => neverFalls(listing(ofLeaders(reports), "term", "last"), "last", "term"),
   },
   { name: "leader completeness", needs: "role, term, commit, last", check: leaderCompleteness },
@@ -112,6 +112,11 @@ function unseenLeaders({ reports }: Group): string[] {
   return count === 0 ? [] : [`election safety skipped ${countOf(count, "leader")} whose report had no \`term\``];
 }
 
+function silentInstances({ instances, reports }: Group): string[] {
+  const silent = instances.filter((name) => !reports.some(({ node }) => node === name));
+  return reports.length === 0 || silent.length === 0 ? [] : [`${listOf(silent)} reported no \`state\` to check`];
+}
+
 /** Each service is one group. */
 export function judgeRaft(groups: readonly Group[]): ExpectationResult {
   const results = properties.map((one) => ({ ...one, findings: groups.flatMap(one.check) }));
@@ -126,7 +131,7 @@ export function judgeRaft(groups: readonly Group[]): ExpectationResult {
   const held = results.filter(({ findings }) => findings.some(({ count }) => count > 0));
   const missing = results.filter((one) => !held.includes(one)).map(({ name, needs }) => `${name} (${needs})`);
   const lack = missing.length > 0 ? [`\`invariants: raft\` lacked the reports to check ${listOf(missing)}`] : [];
-  const gap = [...lack, ...groups.flatMap(unseenLeaders)].join("; ");
+  const gap = [...groups.flatMap(silentInstances), ...lack, ...groups.flatMap(unseenLeaders)].join("; ");
   const examined = { count: groups.reduce((sum, { records }) => sum + records.length, 0), noun: "report" };
   if (held.length === 0) return { name: RAFT, verdict: "unknown", detail: `${gap}.`, examined };
   const detail = `In ${countOf(examined.count, "report")}, ${listOf(held.map(({ name }) => name))} held.`;

@@ -6,20 +6,22 @@ export type Entry = NoteOf<"entry">;
 
 /** What the instances of one service reported. */
 export interface Group {
+  readonly instances: readonly string[];
   /** Both kinds, in order. */
   readonly records: readonly (Report | Entry)[];
   readonly reports: readonly Report[];
   readonly entries: readonly Entry[];
 }
 
-export function groupOf(records: readonly (Report | Entry)[]): Group {
+export function groupOf(instances: readonly string[], all: readonly (Report | Entry)[]): Group {
+  const records = all.filter(({ node }) => instances.includes(node));
   const reports = records.filter((one) => one.type === "state");
-  return { records, reports, entries: records.filter((one) => one.type === "entry") };
+  return { instances, records, reports, entries: records.filter((one) => one.type === "entry") };
 }
 
 export function groupsIn({ notes, services }: ServicesFacts, untilNs = Infinity): Group[] {
   const all = notes.filter((one) => one.type === "state" || one.type === "entry").filter(({ atNs }) => atNs <= untilNs);
-  return services.map(({ instances }) => groupOf(all.filter(({ node }) => instances.includes(node))));
+  return services.map(({ instances }) => groupOf(instances, all));
 }
 
 export const reportsOf = (run: ServicesFacts, instances: readonly string[]): Report[] =>

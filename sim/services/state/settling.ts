@@ -1,5 +1,5 @@
 /** A cluster that keeps electing, or an instance that keeps installing snapshots, long after the last fault. */
-import { countOf, formatInstant } from "../../explain/index.ts";
+import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
 import { seconds } from "../../kernel/time.ts";
 import type { ExpectationResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
@@ -8,6 +8,7 @@ import type { ServicesFacts } from "../verdict/facts.ts";
 import { electionsIn, installsIn, reportsOf, rises, type Report } from "./reports.ts";
 
 const GRACE_NS = seconds(2);
+const REST_NS = seconds(1);
 const REPEATS = 5;
 /** Five split votes in a row are rare, but a hunt has many runs. */
 const FAILED_ELECTIONS = 10;
@@ -34,6 +35,13 @@ const reconnectedNs = ({ faults }: ServicesFacts): number =>
 const upSinceNs = ({ lifetimes, scenario }: ServicesFacts, node: string): number =>
   lifetimes.upSinceNs(scenario.world.nodes.indexOf(node));
 
+function lastRoles(run: ServicesFacts, instances: readonly string[]): unknown[] {
+  const reports = reportsOf(run, instances);
+  return instances.map(
+    (node) => reports.findLast((one) => one.node === node && one.atNs >= upSinceNs(run, node))?.state["role"],
+  );
+}
+
 /** A removed member may campaign for ever. That counts only if it deposes leaders, or if there is no leader. */
 function electionLoops(run: ServicesFacts, { name, instances }: ServiceConfig, fromNs: number): Loop[] {
   if (run.scenario.expect.some((one) => one.type === "metric" && ELECTION_METRICS.includes(one.metric))) return [];
@@ -43,12 +51,9 @@ function electionLoops(run: ServicesFacts, { name, instances }: ServiceConfig, f
     return { name: "elections", claim: `${name} kept electing`, noun, repeats, isCertain };
   };
   const won = electionsIn(reports).filter(({ atNs }) => atNs >= fromNs);
-  const roles = instances.map(
-    (node) => reports.findLast((one) => one.node === node && one.atNs >= upSinceNs(run, node))?.state["role"],
-  );
   const failed = rises(reports, "term").filter(({ atNs }) => atNs > (won.at(-1)?.atNs ?? fromNs));
   // An instance without a role is down, which may leave no quorum, or does not report whether it leads.
-  const isLeaderless = roles.every((role) => role !== undefined && role !== "leader");
+  const isLeaderless = lastRoles(run, instances).every((role) => role !== undefined && role !== "leader");
   return [
     { ...loop("new leader", won, true), isUnprovoked: (won.at(-REPEATS)?.atNs ?? 0) > reconnectedNs(run) },
     ...(isLeaderless ? [loop("failed election", failed, failed.length >= FAILED_ELECTIONS)] : []),
@@ -89,9 +94,23 @@ function textOf({ claim, noun, repeats }: Loop): string {
   return `${claim} while no fault was active: ${countOf(repeats.length, noun)} from ${from} to ${to}`;
 }
 
+/** A run that ends during a fault or an election shows neither that the cluster settles, nor that it does not. */
+function judgeRest(run: ServicesFacts): ExpectationResult[] {
+  const groups = run.services.filter(({ instances }) => reportsOf(run, instances).length > 0);
+  const reports = run.notesOf("state");
+  const changesNs = [electionsIn(reports), installsIn(reports)].map((all) => all.at(-1)?.atNs ?? 0);
+  const quietNs = run.lifetimes.nowNs - Math.max(run.calls.lastFaultEndNs, ...changesNs);
+  const isLed = groups.length > 0 && groups.every(({ instances }) => lastRoles(run, instances).includes("leader"));
+  if (!isLed || quietNs < REST_NS) return [];
+  const detail = `The leader stayed the same, and no snapshot was installed, in the last ${formatDuration(quietNs)}.`;
+  return [{ name: SETTLES, verdict: "pass", detail, examined: { count: reports.length, noun: "report" } }];
+}
+
 export function judgeSettling(run: ServicesFacts): ExpectationResult[] {
-  const loop = run.isComplete ? loopsIn(run).find(({ isCertain }) => isCertain) : undefined;
-  if (loop === undefined) return [];
+  if (!run.isComplete) return [];
+  const loops = loopsIn(run);
+  const loop = loops.find(({ isCertain }) => isCertain);
+  if (loop === undefined) return loops.length === 0 ? judgeRest(run) : [];
   const { event, atNs } = loop.repeats[REPEATS - 1] as Report;
   return [{ name: SETTLES, verdict: "fail", detail: `${textOf(loop)}.`, symptom: loop.name, event, atNs }];
 }

@@ -60,6 +60,7 @@ programTest("a leader whose log is long enough, but stale, fails the run", () =>
 programTest("leaders that election safety cannot see cause a warning", () => {
   const warningsWith = (...states: object[]) =>
     run([{ term: 1 }, { term: 1 }, ...states].map((state) => [1, { state }])).warnings?.join();
+  expect(warningsWith()).toContain("kv-2 reported no `state`");
   expect(warningsWith({ role: "primary", term: 1 })).toContain('only "primary"');
   expect(warningsWith({ role: "leader" })).toContain("skipped 1 leader");
   expect(warningsWith({ role: "leader" }, { role: "leader", term: 1 })).not.toContain("skipped");

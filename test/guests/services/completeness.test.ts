@@ -80,7 +80,11 @@ function simulate(seed: number, ways: string[], bug?: Bug) {
   const isViolated = cluster.writers.some((leader) =>
     cluster.commits.some(({ term, log }) => term < leader.term && shared(log, leader.log) < log.length),
   );
-  return { seed, isViolated, isFound: leaderCompleteness(groupOf(cluster.records)).some((one) => one.violation) };
+  return {
+    seed,
+    isViolated,
+    isFound: leaderCompleteness(groupOf([..."abc"], cluster.records)).some((one) => one.violation),
+  };
 }
 
 const runs = (ways: string[], bug?: Bug) => Array.from({ length: 2_000 }, (_, seed) => simulate(seed, ways, bug));

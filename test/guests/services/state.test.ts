@@ -44,7 +44,7 @@ test.each([
   ["a crash forgets the term and the commit index", ["100 3 t1 c0 l0", "200 3 t2 c5 l5"]],
 ])("it is legal that %s", (_, lines) => {
   const faults = [{ at: "1s", for: "1s", crash: "kv-3" }];
-  expect(simulate({ ...cluster(lines), faults }).verdicts).toEqual({ raft: "pass" });
+  expect(simulate({ ...cluster(lines), faults })).toMatchObject({ verdict: "pass", verdicts: { raft: "pass" } });
 });
 
 test("properties without reports are listed, and no report at all is unknown", () => {
@@ -116,6 +116,8 @@ test("a hunt finds a loop that only a restart starts, and shrinks it to that fau
   const { expectations, faults } = JSON.parse((await splitbrain(["run", `out/${saved}`, "--json"], { cwd })).stdout);
   expect(expectations).toContainEqual(expect.objectContaining({ name: "settles", verdict: "fail" }));
   expect(faults).toHaveLength(1);
+  const calm = JSON.parse((await splitbrain(["run", "s.yaml", "--json"], { cwd })).stdout);
+  expect(calm.expectations).toContainEqual(expect.objectContaining({ name: "settles", verdict: "pass" }));
 });
 
 test("a removed member may campaign for ever beside a stable leader", () => {
@@ -143,8 +145,9 @@ test("`raft` and a module are both checked, also by the file that a hunt saves",
   for (const file of ["s.yaml", `out/${saved}`]) {
     const { stdout } = await splitbrain(["run", file, "--no-trace", "--json"], { cwd });
     expect(JSON.parse(stdout).expectations).toMatchObject([
-      { name: "raft", verdict: "pass" },
       { name: "state", verdict: "fail" },
+      { name: "raft", verdict: "pass" },
+      { name: "settles", verdict: "pass" },
     ]);
   }
 });
