@@ -217,6 +217,21 @@ function afterElection(step: StateStep, elections: readonly Election[]): StateSt
   return own && step.type === "divergence" ? { ...step, event: Math.max(step.event, own.event) } : step;
 }
 
+/** No operation shows when a wrong state began, so its account starts at the last fault that lasted. */
+function stateStartNs(faults: readonly RecordedFault[], atNs: number): number {
+  const lasting = faults.findLast(({ name, from, until = from }) => !isByTest(name) && until.timeNs > from.timeNs);
+  return (lasting ?? faults.at(-1))?.from.timeNs ?? atNs;
+}
+
+/** In the order of their events. */
+function heaviestSteps(weighed: readonly Weighed[]): ClusterStep[] {
+  const chosen = weighed
+    .filter(([, weight]) => weight > WEIGHT.distant)
+    .sort(([a, weightA], [b, weightB]) => weightB - weightA || b.event - a.event)
+    .slice(0, MAX_STEPS);
+  return weighed.flatMap((one) => (chosen.includes(one) ? one[0] : [])).sort((a, b) => a.event - b.event);
+}
+
 export function accountOf(
   recorder: ClusterRecorder,
   failure: ClusterFailure,
@@ -239,11 +254,7 @@ export function accountOf(
     return { ...callStep(call, facts, recorder), ...(mention && { mention }), isSuspect: suspects.has(call) };
   });
   const faults = [...recorder.faults.values()].filter(({ from }) => from.timeNs <= atNs);
-  // No operation shows when a wrong state began, so its account starts at the last fault that lasted.
-  const lasting =
-    faults.findLast(({ name, from, until = from }) => !isByTest(name) && until.timeNs > from.timeNs) ?? faults.at(-1);
-  const startNs = failure.isOfState ? (lasting?.from.timeNs ?? atNs) : atNs;
-  const firstNs = Math.min(startNs, ...calls.map(({ timeNs }) => timeNs));
+  const firstNs = Math.min(failure.isOfState ? stateStartNs(faults, atNs) : atNs, ...calls.map(({ timeNs }) => timeNs));
   const states = reported.steps.map((step) => afterElection(step, recorder.elections));
   const weighed: Weighed[] = [
     ...calls.map((step): Weighed => [
@@ -254,24 +265,19 @@ export function accountOf(
     ...leadershipSteps(recorder, reported, firstNs, { ...failure, atNs }),
     ...stateSteps(states, firstNs, failure),
   ];
-  const chosen = weighed
-    .filter(([, weight]) => weight > WEIGHT.distant)
-    .sort(([a, weightA], [b, weightB]) => weightB - weightA || b.event - a.event)
-    .slice(0, MAX_STEPS);
-  const steps = weighed.flatMap((one) => (chosen.includes(one) ? one[0] : [])).sort((a, b) => a.event - b.event);
+  const steps = heaviestSteps(weighed);
   const missing = (matches: (step: ClusterStep) => boolean): number =>
     weighed.filter(([step]) => matches(step) && !steps.includes(step)).length;
   const omitted = {
     leaders: missing(({ type }) => type === "leader"),
     states: states.filter((step) => !steps.includes(step)).length,
   };
-  const otherFaults = missing(({ type }) => type === "fault");
   return {
     name: failure.name,
     nodes,
     ...(failure.node && { node: failure.node }),
     steps,
-    otherFaults,
+    otherFaults: missing(({ type }) => type === "fault"),
     ...(reported.leaders.length > 0 && { omitted }),
   };
 }
