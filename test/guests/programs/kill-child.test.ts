@@ -28,7 +28,8 @@ programTest("killChild spares a shell's children, and both a run and a hunt say 
   const cwd = create({ "s.yaml": JSON.stringify(scenario) });
   expect(simulator(cwd)(scenario).warnings).toContain("`killChild` found no worker process on api");
   const { stdout } = await splitbrain(["hunt", "s.yaml", "--runs", "3", "--workers", "1", "--json"], { cwd });
-  const [{ items }] = JSON.parse(stdout).untested;
-  expect(items).toEqual(expect.arrayContaining(["killChild", "diskError", "stop"]));
+  const [{ items }, ineffective] = JSON.parse(stdout).untested;
+  expect(ineffective).toMatchObject({ dimension: "ineffective faults", items: ["killChild"] });
+  expect(items).toEqual(expect.arrayContaining(["diskError", "stop"]));
   expect(items).not.toContain("crash");
 });
