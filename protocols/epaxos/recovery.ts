@@ -15,6 +15,7 @@ const MAX_RECOVERIES = 8;
 export function onRecoveryTimeout(state: State, ctx: EPaxosCtx, id: Id): void {
   if (state.recovering.includes(id)) return startRecovery(state, ctx, id);
   ctx.cancelTimer("retransmit", id);
+  if (state.submissions.has(id)) state.overdue = state.overdue.set(id, true);
   state.stalled = [...state.stalled, id];
   recoverStalled(state, ctx);
 }

@@ -108,7 +108,7 @@ export interface State extends Sessions, Requests {
   /** By coordinator, the instance up to which all are executed. */
   executed: Deps;
   submissions: SortedMap<Id, Submission>;
-  /** The submissions that are being recovered. */
+  /** The submissions that are being recovered, or wait for their recovery to start. */
   overdue: SortedMap<Id, true>;
   graph: SortedMap<Id, Vertex>;
   vertices: number;

@@ -60,6 +60,23 @@ test("EPaxos recovers the backlog of a crashed coordinator, eight instances at a
   expect(count(sent, "Commit")).toBeGreaterThanOrEqual(30 * peers);
 });
 
+test("an EPaxos node takes no new command while one of its own waits for its recovery to start", () => {
+  const workload = burst(11, { at: "100ms", to: "n2" });
+  // The nine instances of n2 take all eight places for recoveries on n1, and cannot finish without a quorum.
+  Object.assign(workload.script[9]!, { at: "200ms", to: "n1" });
+  Object.assign(workload.script[10]!, { at: "600ms", to: "n1" });
+  const { sent } = play({
+    protocol: "epaxos",
+    duration: "601.5ms",
+    options: { recoveryTimeout: "300ms..301ms", retransmitTimeout: "10s" },
+    disk: { write: "0s", sync: "0s" },
+    workload,
+    faults: [{ at: "102.5ms", crash: ["n2", "n3"] }],
+  });
+  const [proposals, peers] = [9 + 1, 2];
+  expect(count(sent, "PreAccept")).toBe(proposals * peers);
+});
+
 test("a preferred HotStuff leader that misses the replies to its takeover learns of its term", () => {
   const { result, sent } = play({
     protocol: "hotstuff",
