@@ -34,6 +34,7 @@ export interface RetryFile {
   readonly jitter?: number;
   readonly attempts?: number;
   readonly budget?: number;
+  readonly rotate?: boolean;
 }
 
 export interface WorkloadFile {

@@ -134,6 +134,15 @@ describe.each(tolerant)("%s", (protocol) => {
     expect([checks(["n1"]), checks(["n1", "n2"])]).toEqual([true, false]);
   });
 
+  it("has clients that rotate in every run that leaves nodes down, unless they choose the nodes themselves", () => {
+    const plan = swarmPlan(protocol, protocols);
+    const degraded = Array.from({ length: 40 }, (_, at) => at + 1).filter(
+      (seed) => livenessRunOf({ protocol: protocols[protocol], stated: {} } as never, seed)?.isDegraded,
+    );
+    const rotates = degraded.map((seed) => scenarioOf(plan, { index: seed, seed }, protocols).world.workload.retry.rotate);
+    expect(new Set(rotates)).toEqual(new Set([protocol === "hotstuff" ? undefined : true]));
+  });
+
   it("recovers from a burst at three times its measured capacity", { ...slow, timeout: 600_000 }, () => {
     const simulate = (duration: string, load: object) => {
       const workload = { keys: { count: 1000 }, operations: { write: 1 }, from: "1s", ...load };

@@ -15,7 +15,7 @@ import { decidesOnce, hasEpisodes, withEpisodes } from "./episodes.ts";
 import { generateFaults, restBeforePowerLossMs } from "./faults/faults.ts";
 import { faultsEndMs, guaranteesOf } from "./guarantees.ts";
 import { backlogMs, spreadOverRegions, withCondition } from "./liveness/conditions.ts";
-import { permanentFaults } from "./liveness/permanent-faults.ts";
+import { permanentFaults, withRotatingClients } from "./liveness/permanent-faults.ts";
 import { isLoaded, livenessRunOf } from "./liveness/runs.ts";
 import { slowLinkOptions } from "./liveness/slow-links.ts";
 import { featuresToAvoid } from "./liveness/tolerance.ts";
@@ -79,7 +79,7 @@ export function generateScenario(generation: Generation, seed: number, attempt =
     ...generateEnvironment(context),
     ...(workload && { workload }),
   };
-  const conditioned = withCondition(context, base, diceFor("condition"));
+  const conditioned = withRotatingClients(context, withCondition(context, base, diceFor("condition")));
   return complete(context, conditioned, outlineOf(context, workload, generation.length), diceFor);
 }
 

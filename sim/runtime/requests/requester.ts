@@ -155,7 +155,7 @@ export class Requester {
     if (pending === undefined) return;
     if (reply.type === "redirect") return this.#onRedirect(pending, envelope, reply.to ?? undefined, event);
     const from = this.#topology.identityOf(envelope.from);
-    this.#targets.remember(from);
+    this.#targets.onResponse(from);
     this.#owner.onAnswer(pending, reply, from, event);
   }
 

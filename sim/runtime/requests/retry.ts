@@ -14,6 +14,8 @@ export interface RetryConfig {
   readonly attempts?: number | undefined;
   /** For each operation a client may send so many requests more, retries and hedges: a share. Undefined: no limit. */
   readonly budget?: number | undefined;
+  /** Whether a client avoids the nodes that have timed out since its last response. */
+  readonly rotate?: boolean | undefined;
 }
 
 /** Hedged requests: what is not answered soon is asked of another node as well, and the first answer counts. */

@@ -12,8 +12,11 @@ export class Targets {
   readonly #distances: readonly number[] | undefined;
   /** The node that the policies `leader` and `sticky` ask first; -1 for none. */
   #favourite = -1;
+  /** With `retry.rotate`: the nodes that have timed out since the last response, the earliest first. */
+  #silent: readonly number[] | undefined;
 
-  constructor(policy: TargetPolicy, present: () => readonly number[], distances?: readonly number[]) {
+  constructor(policy: TargetPolicy, present: () => readonly number[], distances?: readonly number[], rotates = false) {
+    this.#silent = rotates ? [] : undefined;
     this.#policy = policy;
     this.#present = present;
     this.#distances = distances;
@@ -31,7 +34,7 @@ export class Targets {
   /** Whom an operation asks first. One draw, whatever the policy. */
   first(stream: Choices): number {
     const draw = stream.double();
-    const present = this.#present();
+    const present = this.#responsive(this.#present());
     if (this.#distances !== undefined) return oneOf(this.#nearest(present), draw);
     const any = oneOf(present, draw);
     if (this.#policy === "any") return any;
@@ -46,7 +49,15 @@ export class Targets {
     const left = others.filter((node) => !without.includes(node));
     const draw = stream.double();
     if (others.length === 0) return last;
-    return oneOf(this.#nearest(left.length > 0 ? left : others), draw);
+    return oneOf(this.#nearest(this.#responsive(left.length > 0 ? left : others)), draw);
+  }
+
+  /** Leaves out the nodes that have timed out. If all have, it keeps the one that did so first. */
+  #responsive(nodes: readonly number[]): readonly number[] {
+    const silent = this.#silent;
+    if (silent === undefined || silent.length === 0) return nodes;
+    const left = nodes.filter((node) => !silent.includes(node));
+    return left.length > 0 ? left : silent.filter((node) => nodes.includes(node)).slice(0, 1);
   }
 
   /** Those at the least distance; without the policy `nearest`, all. */
@@ -65,11 +76,19 @@ export class Targets {
   /** The node does not answer. */
   forget(node: number): void {
     if (this.#favourite === node) this.#favourite = -1;
+    this.#silent &&= [...this.#silent.filter((other) => other !== node), node];
+  }
+
+  /** The node has sent a result, so the cluster works and the others may be back too. */
+  onResponse(node: number): void {
+    this.remember(node);
+    this.#silent &&= [];
   }
 
   copy(present: () => readonly number[]): Targets {
     const copy = new Targets(this.#policy, present, this.#distances);
     copy.#favourite = this.#favourite;
+    copy.#silent = this.#silent;
     return copy;
   }
 }

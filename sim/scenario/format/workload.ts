@@ -37,6 +37,12 @@ const retry: FieldsShape = {
     jitter: { type: "ratio", default: 0.5, summary: "The percentage of each backoff that is random; 100% is full jitter." },
     attempts: { type: "integer", min: 1, summary: "The maximum number of attempts, not counting redirects and hedged requests. Default: unlimited." },
     budget: { type: "ratio", summary: "A retry budget: each client's retries and hedged requests, as a percentage of its operations. Default: unlimited." },
+    rotate: {
+      type: "boolean",
+      summary:
+        "Until it gets a result, a client avoids the nodes that have timed out, also for new operations. " +
+        "By default it can choose crashed nodes many times in a row.",
+    },
   },
 };
 

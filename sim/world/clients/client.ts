@@ -109,7 +109,10 @@ export class Client {
     this.#arrivals = original ? original.#arrivals.copy() : new Arrivals({ ...workload, clients: workload.driven ?? workload.clients }, member?.turn ?? index - config.nodes.length);
     const place = { name: this.id, zone: config.zones[index] ?? "", isClient: true };
     const present = (): readonly number[] => world.serving;
-    this.#targets = original ? original.#targets.copy(present) : new Targets(workload.target, present, workload.target === "nearest" ? roundTrips(config, place) : undefined);
+    this.#targets = original ? original.#targets.copy(present) : new Targets(
+      workload.target, present, workload.target === "nearest" ? roundTrips(config, place) : undefined,
+      workload.retry.rotate,
+    );
     this.#program = world.topology.hasPrograms ? world.simulated(index) : undefined;
     // Who takes a last look waits for each answer: of two that come, one would be lost.
     const isLooking = index >= config.nodes.length + workload.clients;

@@ -1,7 +1,7 @@
 /** The faults that stay until the end of a run, and temporary ones that disturb the failover. */
 import type { Dice } from "../../../scenario/random/dice.ts";
 import type { FaultWindow, RunContext } from "../context.ts";
-import { clientCount, time, type Fields, type SwarmData } from "../data.ts";
+import { clientCount, isFields, time, type Fields, type SwarmData } from "../data.ts";
 import { featuresOfFault, OUTAGES } from "../features.ts";
 import { toleranceOf } from "./tolerance.ts";
 
@@ -12,6 +12,14 @@ const UNREACHABLE_SHARE = 0.7;
 const DISTURBED_SHARE = 0.8;
 /** In timescales: the time before each failure. */
 const GAPS = [0.05, 1, 2, 3];
+
+/** A client that chooses nodes at random could miss the deadline by sending every request to one that is down. */
+export function withRotatingClients({ liveness, stated, exact = [] }: RunContext, data: SwarmData): SwarmData {
+  const retry = data.workload?.["retry"];
+  const isStated = exact.includes("workload") || stated.workload?.["retry"] !== undefined;
+  if (liveness?.isDegraded !== true || isStated || !isFields(retry)) return data;
+  return { ...data, workload: { ...data.workload, retry: { ...retry, rotate: true } } };
+}
 
 /** `data` has the run's temporary faults. */
 export function permanentFaults(context: RunContext, data: SwarmData, window: FaultWindow, dice: Dice): Fields[] {
