@@ -92,8 +92,12 @@ function forked(steps: Draw["steps"], age: number): Draw["steps"] {
 }
 
 /** As the transactions follow each other, in a store that has one of the faults, at some of its reads. */
-export function histories(model: TransactionModel, most: number): fc.Arbitrary<HistoryEvent[]> {
-  return fc.tuple(draws(most), fc.constantFrom(...FAULTS)).map(([drawn, fault]) => {
+export function histories(
+  model: TransactionModel,
+  most: number,
+  faults: readonly (typeof FAULTS)[number][] = FAULTS,
+): fc.Arbitrary<HistoryEvent[]> {
+  return fc.tuple(draws(most), fc.constantFrom(...faults)).map(([drawn, fault]) => {
     const versions: { [key: string]: unknown[][] } = Object.fromEntries(KEYS.map((key) => [key, [[]]]));
     const moments: number[][] = [KEYS.map(() => 1)];
     const ago = (age: number): number[] => moments[Math.max(0, moments.length - 1 - age)]!;

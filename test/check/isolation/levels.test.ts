@@ -11,11 +11,15 @@ import { sampled } from "../../cases.ts";
 const RUNS = sampled(500, 100_000);
 const timeout = 60_000 + 30 * RUNS;
 
+/** Only dirty reads violate read committed, and the usual mix has those in just 2% of its histories. */
+const mixed = (model: TransactionModel) =>
+  fc.oneof({ weight: 3, arbitrary: histories(model, 5) }, { weight: 1, arbitrary: histories(model, 5, ["dirty"]) });
+
 describe.each<TransactionModel>(["rw-register", "list-append"])("levels of isolation over %s", (model) => {
   test(`${RUNS} histories of up to 5 transactions get the verdict of the definition, all orders of commits tried`, { timeout }, () => {
     const counts: { [level: string]: { pass: number; fail: number } } = Object.fromEntries(levelNames.map((name) => [name, { pass: 0, fail: 0 }]));
     fc.assert(
-      fc.property(histories(model, 5), (history) => {
+      fc.property(mixed(model), (history) => {
         const transactions = transactionsOf(history, undefined, model);
         const readings = readingsOf(transactions, model);
         const held = heldByDefinition(transactions);
