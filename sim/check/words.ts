@@ -1,4 +1,5 @@
 /** How verdicts speak of operations: who did what, with which result, when. */
+import { abridge, abridgeMiddle, structureOf } from "../explain/abridge.ts";
 import type { Operation } from "./history.ts";
 import { jsonText } from "./whole.ts";
 
@@ -99,10 +100,17 @@ function pairOf({ input }: Operation): readonly [unknown, unknown] {
   return input as readonly [unknown, unknown];
 }
 
+/** The room for the count of the items that are left out. */
+const COUNT = 12;
+
 /** A value as people read it; of a long one, how it begins, which may tell it from others, and the end, where what was added last stands. */
 export function shown(value: unknown): string {
   const text = jsonText(value);
-  return text.length <= LONGEST_VALUE ? text : `${text.slice(0, BEGINNING)}…${text.slice(text.length - LONGEST_VALUE + BEGINNING)}`;
+  if (text.length <= LONGEST_VALUE) return text;
+  const structure = structureOf(value);
+  if (structure === undefined) return `${text.slice(0, BEGINNING)}…${text.slice(BEGINNING - LONGEST_VALUE)}`;
+  const ends = Array.isArray(structure) && abridgeMiddle(structure, BEGINNING, LONGEST_VALUE - BEGINNING - COUNT, jsonText);
+  return ends || abridge(structure, LONGEST_VALUE, jsonText);
 }
 
 /** `7.301992s`; of clocks that count steps, or have just begun, `12ns`. */

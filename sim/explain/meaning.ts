@@ -74,5 +74,5 @@ function valueText(value: unknown): string {
   const isRange = Array.isArray(value) && value.length > 2 && value.every((one, at) => one === value[0] + at);
   return isRange
     ? `${value[0]} to ${value.at(-1)}`
-    : formatValue(value, typeof value === "string" ? 100 : 40).replace(/^"(.*?)"?$/, "$1");
+    : formatValue(value, typeof value === "string" ? 100 : 60).replace(/^"(.*?)"?$/, "$1");
 }

@@ -1,10 +1,13 @@
 /** Plain data in a few characters. */
+import { abridge, structureOf } from "./abridge.ts";
 import { shorten } from "./shorten.ts";
 import { formatBytes } from "./units.ts";
 
-/** A value as people write it: `17`, `blue`, `[1, 2]`, `{a: 1}`; cut with `…` beyond `atMost` characters. */
+/** A value as people write it: `17`, `blue`, `[1, 2]`, `{a: 1}`; beyond `atMost` characters, items are counted and a text ends in `…`. */
 export function formatValue(value: unknown, atMost = 60): string {
-  return shorten(written(value), atMost);
+  const text = written(value);
+  const structure = text.length > atMost ? structureOf(value) : undefined;
+  return structure === undefined ? shorten(text, atMost) : abridge(structure, atMost, written);
 }
 
 export const isSameValue = (a: unknown, b: unknown): boolean => a === b || written(a) === written(b);

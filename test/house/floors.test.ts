@@ -13,7 +13,7 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   { floor: "protocols", is: /^protocols\//, may: ["sim/protocol.ts"] },
   { floor: "sim/runtime", is: /^sim\/runtime\//, may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace"] },
   { floor: "sim/world", is: /^sim\/world\//, may: ["sim/runtime", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace"] },
-  { floor: "sim/explain/units.ts", is: /^sim\/explain\/(units|times|shorten|shell)\.ts$/, may: [] },
+  { floor: "sim/explain/units.ts", is: /^sim\/explain\/(units|times|shorten|abridge|shell)\.ts$/, may: [] },
   { floor: "sim/wire", is: /^sim\/wire\//, may: ["sim/explain/units.ts"] },
   { floor: "sim/check", is: /^sim\/check\//, may: ["sim/data", "sim/explain/units.ts", "types:sim/trace"] },
   { floor: "sim/metrics", is: /^sim\/metrics\//, may: ["sim/kernel", "sim/explain/units.ts", "types:sim/check", "sim/data", "sim/trace", "types:sim/protocol.ts"] },
