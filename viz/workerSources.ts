@@ -3,7 +3,7 @@ import "../sim/run/places.ts";
 import { tellPlacesBy } from "../sim/runtime/thrown.ts";
 import type { CarriedModule } from "./model/navigation/carried.ts";
 import { excerptsOf, type SourcePosition } from "./step/excerpts.ts";
-import { BUNDLED_SOURCES, type Excerpt, type SourceIndex } from "./step/wire.ts";
+import { BUNDLED_SOURCES, CARRIED_SOURCES, type CarriedSources, type Excerpt, type SourceIndex } from "./step/wire.ts";
 
 interface StackFrame {
   readonly script: string;
@@ -41,9 +41,17 @@ export function noteModule({ name, text, sources }: CarriedModule, end: Error | 
   modules.set(name, { script: frame.script, start: frame.line - lines.length, index });
 }
 
-/** The live page expects its answers in order, so the request is synchronous. An exported page has no such file. */
+/** An exported page has only the source of its run's protocol. */
+function loadCarried(): Mapped[] {
+  const carried: CarriedSources | undefined = Reflect.get(globalThis, CARRIED_SOURCES);
+  const frame = carried && framesOf(carried.end)[0];
+  if (carried === undefined || frame === undefined) return [];
+  return [{ script: frame.script, start: frame.line - carried.lines, index: JSON.parse(carried.index) }];
+}
+
+/** The live page expects its answers in order, so the request is synchronous. */
 function loadBundled(): Mapped[] {
-  if (!ownScript.startsWith("http")) return [];
+  if (!ownScript.startsWith("http")) return loadCarried();
   try {
     const request = new XMLHttpRequest();
     request.open("GET", ownScript.replace(/\.js$/, BUNDLED_SOURCES), false);

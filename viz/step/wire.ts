@@ -43,3 +43,15 @@ export interface SourceIndex {
 
 /** The index of the bundled protocols has the name of the worker's file, with this in place of `.js`. */
 export const BUNDLED_SOURCES = ".sources.json";
+
+/** An exported page sets this global of its worker, on the line after the worker's code. */
+export const CARRIED_SOURCES = "carriedSources";
+
+export interface CarriedSources {
+  /** Its stack locates that line. */
+  readonly end: Error;
+  /** Of the worker's code. */
+  readonly lines: number;
+  /** A `SourceIndex` as JSON, which is parsed only if a step is opened. */
+  readonly index: string;
+}

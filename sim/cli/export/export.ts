@@ -37,6 +37,8 @@ export interface Exported {
 
 interface Checked {
   readonly run: CarriedRun;
+  /** Set if the page runs a bundled protocol. */
+  readonly protocol?: string | undefined;
   readonly digest: string;
   readonly events: number;
 }
@@ -73,9 +75,14 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
   }
 }
 
-function write(to: "html" | "site", path: string, { run, digest, events }: Checked, trace?: string): Exported {
+function write(
+  to: "html" | "site",
+  path: string,
+  { run, protocol, digest, events }: Checked,
+  trace?: string,
+): Exported {
   if (to === "site") return { to, folder: writeSite(`${path}-site`, run, trace), digest, events };
-  const page = trace === undefined ? pageOf(run) : pageWithTrace(run, trace);
+  const page = trace === undefined ? pageOf(run, protocol) : pageWithTrace(run, trace);
   writeWhole(`${path}.html`, page, "the page", "Choose another folder with --out.");
   const written = { to, file: `${path}.html`, bytes: Buffer.byteLength(page), digest, events };
   return trace === undefined ? written : { ...written, hasTrace: true };
@@ -96,7 +103,8 @@ async function check(
   mustBeRunOf(what, digest);
   const address =
     moment === undefined ? "" : addressIn(moment, { name: what, events, durationNs: virtualTimeNs }).slice(1);
-  return { run: carriedRun(loaded, address), digest, events };
+  const protocol = loaded.module === undefined ? loaded.scenario.protocolName : undefined;
+  return { run: carriedRun(loaded, address), protocol, digest, events };
 }
 
 function excerptsIn({ trace }: Recording): Pick<Exported, "excerpts"> {

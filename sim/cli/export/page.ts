@@ -9,6 +9,7 @@ import type { LoadedScenario } from "../load/load-scenario.ts";
 import { viewerFolder } from "../package.ts";
 import { hashOf, withPolicy } from "../../../viz/policy.node.ts";
 import { packedViewer } from "./packed-viewer.ts";
+import { workerWithSources } from "./protocol-sources.ts";
 
 /** What a mail takes along, and a chat shows. */
 const MOST_BYTES = 2_500_000;
@@ -27,17 +28,21 @@ export function carriedRun({ scenario, module, model, invariants }: LoadedScenar
   return { scenario: scenario.name, source: scenario.source, seed: scenario.world.seed, moment, modules };
 }
 
-/** Throws a UsageError where the page would be too large. */
-export function pageOf(run: CarriedRun): string {
+/** With the source of `protocol`, if that is a bundled one and fits. Throws a UsageError where the page would be too large. */
+export function pageOf(run: CarriedRun, protocol?: string): string {
   const folder = viewerFolder();
   const read = (name: string): string => readFileSync(join(folder, name), "utf8");
   const worker = readdirSync(join(folder, "assets")).find((name) => /^worker-.*\.js$/.test(name)) as string;
   const code = read(SCRIPT.exec(read("index.html"))?.[1] as string);
   const style = read(STYLE.exec(read("index.html"))?.[1] as string);
+  const withSources = protocol === undefined ? undefined : workerWithSources(join(folder, "assets", worker), protocol);
   const whole = withRun(read("index.html"), run)
     .replace(STYLE, "")
     .replace(SCRIPT, "")
-    .replace("</body>", () => `${packedViewer({ style, worker: read(join("assets", worker)), code })}</body>`);
+    .replace(
+      "</body>",
+      () => `${packedViewer({ style, worker: withSources ?? read(join("assets", worker)), code })}</body>`,
+    );
   const page = withPolicy(whole, {
     "script-src": [hashOf(code)],
     "style-src": [hashOf(style)],
@@ -45,6 +50,7 @@ export function pageOf(run: CarriedRun): string {
   });
   const bytes = Buffer.byteLength(page);
   if (bytes < MOST_BYTES) return page;
+  if (withSources !== undefined) return pageOf(run);
   throw new UsageError(
     `the page would be ${formatCount(bytes)} bytes, and the limit is ${formatCount(MOST_BYTES - 1)}`,
     `The scenario, its tables and its modules account for ${formatCount(runIn(run).length)} bytes, compressed. --to site has no limit.`,

@@ -1,5 +1,5 @@
 /** Collects the reference from the registries of protocols, faults, metrics, levels and models, and from the bundled scenarios. */
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import { anyModelOf, knownLevels, levelsFor, models, transactionModels } from "../../check/index.ts";
@@ -13,6 +13,7 @@ import { packagePath } from "../package.ts";
 import { bundledScenarios } from "../load/scenario-source.ts";
 import type { Entry, KeyEntry, ModelEntry, OptionEntry, ProtocolEntry, ScenarioEntry, SystemEntry } from "./entry.ts";
 import { protocolEntry } from "./protocol-entry.ts";
+import { protocolFolder } from "./protocol-folder.ts";
 import { settingsBelow } from "./settings.ts";
 
 export function collectEntries(): Entry[] {
@@ -40,11 +41,8 @@ export function collectEntries(): Entry[] {
 const titled = ({ name, title }: ScenarioEntry): Listed => ({ name, summary: title });
 const names = (entries: readonly Listed[]): string[] => entries.map(({ name }) => name);
 
-/** A family of protocols shares a folder: `crdt-or-set` is in `protocols/crdt`. */
 function pageOf(protocol: string): string | undefined {
-  const words = protocol.split("-");
-  const folders = words.map((_, dropped) => words.slice(0, words.length - dropped).join("-"));
-  const folder = folders.find((name) => existsSync(packagePath("protocols", name)));
+  const folder = protocolFolder(protocol);
   return folder && `protocols/${folder}/README.md`;
 }
 

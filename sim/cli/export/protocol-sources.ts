@@ -1,0 +1,48 @@
+/** The source of one bundled protocol, with which an exported page shows the handlers of a step. */
+import { readFileSync } from "node:fs";
+import { posix } from "node:path";
+import { BUNDLED_SOURCES, CARRIED_SOURCES, type SourceIndex } from "../../../viz/step/wire.ts";
+import { protocolFolder } from "../reference/protocol-folder.ts";
+
+const RELATIVE_IMPORT = /\bfrom "(\.\.\/[^"]+)"/g;
+
+/** `raft` for `protocols/raft/log.ts`. */
+const folderOf = (path: string): string | undefined => /^protocols\/([^/]+)\//.exec(path)?.[1];
+
+/** The worker's code, followed by the protocol's source. Undefined if the protocol is not bundled. */
+export function workerWithSources(workerPath: string, protocol: string): string | undefined {
+  const folder = protocolFolder(protocol);
+  if (folder === undefined) return undefined;
+  const code = readFileSync(workerPath, "utf8");
+  const all: SourceIndex = JSON.parse(readFileSync(workerPath.replace(/\.js$/, BUNDLED_SOURCES), "utf8"));
+  const index = JSON.stringify(restrictedTo(withImports(folder, all), all));
+  const lines = code.split("\n").length;
+  return `${code}\n;self.${CARRIED_SOURCES} = { end: new Error(), lines: ${lines}, index: ${JSON.stringify(index)} };`;
+}
+
+/** A protocol also runs the handlers of those that it has as parts. */
+function withImports(folder: string, { files }: SourceIndex): ReadonlySet<string | undefined> {
+  const folders = new Set([folder]);
+  for (const known of folders) {
+    for (const { name, text } of files.filter((file) => folderOf(file.name) === known)) {
+      for (const [, path] of text.matchAll(RELATIVE_IMPORT))
+        folders.add(folderOf(posix.join(name, "..", path!)) ?? known);
+    }
+  }
+  return folders;
+}
+
+function restrictedTo(folders: ReadonlySet<string | undefined>, index: SourceIndex): SourceIndex {
+  const files = index.files.filter(({ name }) => folders.has(folderOf(name)));
+  const positions = index.files.map((file) => files.indexOf(file));
+  const lines = index.lines.map((triples) => {
+    const kept: number[] = [];
+    for (let at = 0; at < triples.length; at += 3) {
+      const file = positions[triples[at + 1]!] ?? -1;
+      if (file >= 0) kept.push(triples[at]!, file, triples[at + 2]!);
+      else if (kept.at(-2) !== -1) kept.push(triples[at]!, -1, 0);
+    }
+    return kept;
+  });
+  return { files, lines };
+}
