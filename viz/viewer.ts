@@ -104,7 +104,7 @@ export class Viewer implements View {
     this.#askWorker(0);
     const panes = (this.panes = new Panes(this, () => this.#resize()));
     const [summary, sequence] = [summaryPanel(this), sequencePanel(this, () => panes.toggle("timeline"))];
-    summary?.element.firstElementChild?.after(mutantOffer(this, actions.branch));
+    summary?.element.querySelector("h2")?.after(mutantOffer(this, actions.branch));
     const [header, cluster] = [headerPanel(this, actions, scenarios, panes.buttons), clusterPanel(this)];
     const [state, transport] = [statePanel(this), transportPanel(this, actions)];
     const timeline = panes.whileOpen("timeline", timelinePanel(this, sequence && (() => panes.toggle("sequence"))));

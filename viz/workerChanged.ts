@@ -8,6 +8,7 @@ import type { Scenario } from "../sim/scenario/scenario.ts";
 import { SERVICES } from "../sim/scenario/services/config.ts";
 import type { TraceHeader } from "../sim/trace/event.ts";
 import type { Change, Changed, MutantShown } from "./model/wire.ts";
+import { caughtBy } from "./workerBug.ts";
 import { changedServices } from "./workerChangedServices.ts";
 import { optionsShown } from "./workerOptions.ts";
 import { isKnown, scenarioFrom } from "./workerRun.ts";
@@ -50,7 +51,7 @@ export function changedScenario(
 }
 
 function mutantsOf({ protocol, source }: Scenario): MutantShown[] {
-  const named = /--mutant[\s=]+([\w/-]+)/.exec(source)?.[1];
+  const named = caughtBy(source, protocol)?.name;
   const mutants = Object.entries<{ readonly summary: string }>(protocol.mutants ?? {});
   return mutants.map(([name, { summary }]) => ({ name, summary, isNamed: name === named }));
 }

@@ -3,18 +3,22 @@ import { isGeneratedDescription } from "../sim/explain/free-text.ts";
 import { lostChangeText } from "../sim/explain/lost-changes.ts";
 import { remarksOf } from "../sim/explain/remarks/fields.ts";
 import { linesBesides, remarkLines } from "../sim/explain/remarks/words.ts";
-import { shorten } from "../sim/explain/shorten.ts";
+import { formatValue } from "../sim/explain/value.ts";
 import { summaryOf } from "../sim/summary.ts";
 import type { RunResult } from "../sim/scenario/outcome/result.ts";
 import { flowText } from "../sim/scenario/reading/written.ts";
 import type { Trace } from "../sim/trace/decode.ts";
+import { listText } from "./model/layout/plainText.ts";
 import type { RunSummary } from "./model/narrative/story.ts";
+import { caughtBy, headlineWithout } from "./workerBug.ts";
 import { counterexampleIn } from "./workerHistory.ts";
 import { mappingOf, plainData } from "./workerOutcome.ts";
 import { protocolOf } from "./workerRun.ts";
 
 /** The page waits for the steps, and they take a pass over all events. */
 const MOST_EVENTS = 600_000;
+const MOST_SETTINGS = 6;
+/** Of one setting. */
 const MOST_LETTERS = 130;
 
 /** `isAtHand`: false for a trace that stays on its server, which is not read through. */
@@ -27,8 +31,10 @@ export function runSummary(trace: Trace, result: RunResult, isAtHand: boolean): 
       mostEvents: isAtHand ? MOST_EVENTS : 0,
     });
     const lost = (result.lostChanges ?? []).map(lostChangeText);
+    const absentBug = result.mutant === undefined ? caughtBy(trace.header.source, protocol) : undefined;
     return {
       ...summary,
+      ...(absentBug && { absentBug, headline: headlineWithout(absentBug.name, summary.headline) }),
       remarks: linesBesides(remarksOf(result), [summary.headline, ...lost]),
       notes: [
         ...lost.map((text) => ({ term: "Not persisted", text: `${text}.` })),
@@ -77,9 +83,12 @@ function scenarioNotes(source: string, kind: RunSummary["kind"]): RunSummary["no
 
 function settingNotes(settings: { readonly [term: string]: unknown }): RunSummary["notes"] {
   return Object.entries(settings).flatMap(([term, fields]) => {
-    const text = Object.entries(mappingOf(fields))
-      .map(([name, value]) => `${name}: ${flowText(value)}`)
-      .join(", ");
-    return text === "" ? [] : [{ term, text: shorten(text, MOST_LETTERS) }];
+    const texts = Object.entries(mappingOf(fields)).map(([name, value]) => `${name}: ${settingText(value)}`);
+    return texts.length === 0 ? [] : [{ term, text: listText(texts, ", ", MOST_SETTINGS) }];
   });
+}
+
+function settingText(value: unknown): string {
+  const text = flowText(value);
+  return text.length <= MOST_LETTERS ? text : formatValue(value, MOST_LETTERS);
 }

@@ -6,6 +6,7 @@ description: >-
   Replicas a and b each add x, and c copies a. Then a removes x and merges b's add, and b removes x too. Both adds are
   now removed, so x must be absent after a merges c and then b. Riak's set once kept it.
 protocol: crdt-orswot
+catches: unites-shared-dots
 options: { by: state }
 nodes: [a, b, c]
 seed: 1

@@ -7,6 +7,7 @@ description: >-
   single-ballot`, the bug that Sutra found in the original protocol, n1's old vote seems to be from ballot 4, and n1.1
   commits with a second value.
 protocol: epaxos
+catches: single-ballot
 options: { recoveryTimeout: 300ms }
 nodes: 3
 duration: 4s

@@ -6,6 +6,7 @@ description: >-
   `--mutant commits-across-skipped-views`, a bug reported in relab/hotstuff, n1 commits block 1.1 and the others commit
   2.1. No node has to be Byzantine.
 protocol: hotstuff
+catches: commits-across-skipped-views
 options: { viewTimeout: 100ms }
 nodes: 4
 seed: 1

@@ -5,6 +5,7 @@ description: >-
   with values that were overwritten long ago. Timestamps identify the newest value, so no replica goes back and all
   converge. With `--mutant last-heard-wins`, old values return.
 protocol: lww-register
+catches: last-heard-wins
 options: { gossipPeriod: 100ms }
 nodes: 5
 seed: 1

@@ -5,6 +5,7 @@ description: >-
   sending an entry to only one follower. Raft survives each case because it writes to stable storage before it responds
   (Figure 2). With `--mutant reply-before-persist` the same crashes lose acknowledged state, and the run fails.
 protocol: raft
+catches: reply-before-persist
 options: { electionTimeout: 100ms..200ms, heartbeat: 20ms }
 nodes: 3
 seed: 1

@@ -7,6 +7,7 @@ description: >-
   and overwrites the entry everywhere. Partitions force each election result. Raft passes. With `--mutant
   commit-old-term`, step (c) commits an entry that the leader of step (d) lacks.
 protocol: raft
+catches: commit-old-term
 options:
   preVote: true                    # only a winner raises the term, so the terms are 1, 2, 3 and 4
   maxEntries: 1                    # in (c), n3 must get the old entry before n1's new one

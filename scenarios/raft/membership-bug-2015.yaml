@@ -7,6 +7,7 @@ description: >-
   Raft passes, because n2 may not start a change before it has committed an entry of its own term. With `--mutant
   change-before-no-op`, n2 commits writes in step (c) that the leader of step (d) lacks.
 protocol: raft
+catches: change-before-no-op
 options: { membership: single, preVote: true }
 nodes: 4
 duration: 7s

@@ -5,6 +5,7 @@ description: >-
   and n3 installs it and applies later entries. Then the delayed copy arrives. Raft ignores a snapshot that is not ahead
   of the commit index, and passes. With `--mutant stale-snapshot-installed`, n3 returns to the older state.
 protocol: raft
+catches: stale-snapshot-installed
 options: { preVote: true }
 nodes: 3
 duration: 4s

@@ -6,6 +6,7 @@ description: >-
   returns no stale read, because a read is confirmed by a majority and not by a clock (§6.4). With `--mutant
   unconfirmed-reads` the run fails.
 protocol: raft
+catches: unconfirmed-reads
 options: { checkQuorum: true }
 nodes: 5
 seed: 1

@@ -5,6 +5,7 @@ description: >-
   A shard's leader crashes, a coordinator crashes, and another shard's leader is partitioned. Under snapshot isolation
   every read finds the same total. With `--mutant reads-ignore-locks`, some see half of a transfer.
 protocol: sharded-transactions
+catches: reads-ignore-locks
 options: { isolation: snapshot }
 roles: { coordinator: 2, storage: 5 }
 seed: 1

@@ -6,6 +6,7 @@ description: >-
   DoViewChange, and n3 restarts into view 1 too, where it acknowledges a write. The delayed DoViewChange then starts
   view 2 without that write.
 protocol: viewstamped
+catches: view-not-persisted
 options: { viewChangeTimeout: 200ms }
 nodes: 3
 duration: 3s

@@ -6,6 +6,7 @@ description: >-
   which keeps the write. With `--mutant transfer-truncates-first`, n3 follows the paper: it has already dropped the
   write and adopted view 2, so its empty log wins. Vanlightly found this bug with TLA+.
 protocol: viewstamped
+catches: transfer-truncates-first
 options: { viewChangeTimeout: 200ms }
 nodes: 3
 duration: 2s

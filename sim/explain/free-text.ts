@@ -217,6 +217,9 @@ export const lockHoldersIn = (blockedBy: string): { client: string; process: num
 /** Whether a hunt wrote a scenario's description. */
 export const isGeneratedDescription = (text: string): boolean => text.startsWith("A shrunk scenario in which ");
 
+/** A scenario from before the key `catches` names its mutant only in its description or a comment. */
+export const mutantMentionedIn = (source: string): string | undefined => /--mutant[\s=]+([\w/-]+)/.exec(source)?.[1];
+
 /** The facts that results before revision 2 have only in an expectation's `detail`. The limit is still text. */
 export function factsInDetail(name: string, detail: string) {
   const finding = detail

@@ -113,6 +113,7 @@ export interface ScenarioFile {
   readonly name?: string;
   readonly description?: string;
   readonly protocol?: string;
+  readonly catches?: string;
   readonly services?: { readonly [name: string]: ServiceFile | undefined };
   readonly test?: string | TestFile;
   readonly folder?: string;

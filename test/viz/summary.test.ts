@@ -1,6 +1,10 @@
 import { readFileSync } from "node:fs";
-import { mentionsIn } from "../../sim/explain/free-text.ts";
 import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { protocols } from "../../protocols/index.ts";
+import { mentionsIn, mutantMentionedIn } from "../../sim/explain/free-text.ts";
+import { describeEmitted } from "../../sim/explain/meaning.ts";
+import { bundledScenarios } from "../../sim/scenario/bundled.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { evidenceAt, keysNamed, rowsNamed } from "../../viz/model/narrative/evidence.ts";
@@ -28,6 +32,56 @@ async function open(source: string) {
   const texts = summary.steps.map(({ text }) => text);
   return { trace, result, summary, session, desk, events, texts, opening: events[session.event]! };
 }
+
+test("each bundled scenario that advises a mutant declares it, and its protocol has it", () => {
+  const about = Object.entries(bundledScenarios).filter(([, text]) => /--mutant|^catches:/m.test(text));
+  expect(about.length).toBeGreaterThanOrEqual(12);
+  for (const [name, text] of about) {
+    const { protocol, catches } = parse(text);
+    expect(Object.keys(protocols[protocol]!.mutants!), name).toContain(catches);
+    expect(mutantMentionedIn(text) ?? catches, name).toBe(catches);
+  }
+});
+
+test("the headline names the bug that a scenario catches, unless it is injected or the protocol has none such", async () => {
+  const source = bundled("epaxos/single-ballot").replace("--mutant", "the mutant");
+  const { summary } = await open(source);
+  expect(summary.headline).toMatch(/^Without the bug single-ballot, every expectation holds/);
+  expect(summary.absentBug?.summary).toBe(protocols["epaxos"]!.mutants!["single-ballot"]!.summary);
+  const injected = await open(source.replace("options: {", "options: { mutant: single-ballot,"));
+  expect(injected.summary.headline).toMatch(/^The invariant .* is violated$/);
+  const other = await open(source.replace("catches: single-ballot", "catches: local-reads"));
+  expect(other.summary.absentBug).toBeUndefined();
+  const beforeTheKey = await open(bundled("epaxos/single-ballot").replace(/^catches:.*\n/m, ""));
+  expect(beforeTheKey.summary.headline).toBe(summary.headline);
+});
+
+/** A bracket that is not closed, or closed without being opened. */
+function isCut(text: string): boolean {
+  const rest = text.replace(/\[[^[\]{}]*\]|\{[^[\]{}]*\}/g, "");
+  return rest === text ? /[[\]{}]/.test(text) : isCut(rest);
+}
+
+test.each([
+  ...Object.keys(protocols).map((protocol) => [
+    protocol,
+    `version: 1\nprotocol: ${protocol}\nduration: 900ms\nworkload: { rate: 40/s }\nfaults: [{ at: 400ms, for: 300ms, isolate: random }]`,
+  ]),
+  ...["kafka/open-transaction", "workflow/cancelled-activity"].map((name) => [name, bundled(name)]),
+])("the story of %s has no cut list or record", async (_, source) => {
+  const { summary, session, texts, events, trace } = await open(source);
+  const { beats, news, troubles } = session.run.story;
+  const { events: meanings = {} } = protocols[trace.header.protocol]!;
+  // Any event that a protocol emits can become a step of another run.
+  const emitted = events.filter(({ kind }) => kind === "emit");
+  const all = [
+    ...texts,
+    ...[...summary.notes, ...beats, ...news].map(({ text }) => text),
+    ...troubles.map(({ caption }) => caption),
+    ...emitted.map((event) => describeEmitted(event, trace.header, { meanings })),
+  ];
+  expect(all.filter(isCut)).toEqual([]);
+});
 
 test("a pass says so if its fault affected no node", async () => {
   const faults = "faults: [{ at: 1ms, crash: leader }]";

@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import type { Setup } from "./wire.ts";
 
 /** They do not affect the run, and would only lengthen a link. */
-const UNUSED = ["description", "question", "incident"];
+const UNUSED = ["description", "catches", "question", "incident"];
 
 /** The user takes over at `takeoverNs`, by default at the scenario's end. */
 export function setupOfScenario(source: string, takeoverNs = Number.MAX_SAFE_INTEGER): Setup {

@@ -77,7 +77,7 @@ export interface OptionShown {
 export interface MutantShown {
   readonly name: string;
   readonly summary: string;
-  /** The scenario's text has it after `--mutant`. */
+  /** The scenario is written to catch it. */
   readonly isNamed: boolean;
 }
 

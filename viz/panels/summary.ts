@@ -17,7 +17,12 @@ export function summaryPanel(view: View, title = "What happened"): Panel | undef
   const body = h(
     "div",
     { class: "summary-body", tabindex: 0, role: "group", "aria-label": "Steps" },
-    h("p", { class: `summary-headline is-${toneOf(view, summary)}` }, summary.headline),
+    h(
+      "p",
+      { class: `summary-headline is-${toneOf(view, summary)}` },
+      summary.headline,
+      summary.absentBug && h("small", {}, h("strong", {}, "The bug: "), ...withCode(summary.absentBug.summary)),
+    ),
     buttons.length > 0 && h("ol", { class: "steps" }, ...buttons.map((button) => h("li", {}, button))),
     ...remarkElements(summary.remarks),
     staleNote(view),
@@ -50,13 +55,13 @@ export function summaryPanel(view: View, title = "What happened"): Panel | undef
   };
 }
 
-/** The headline stays in view, so nothing scrolls if there is no room for both. */
+/** The headline stays in view, so nothing scrolls if there is no room for it and two such steps. */
 function reveal(step: HTMLElement | undefined, body: HTMLElement): void {
   if (step === undefined) return;
   const inner = step.getBoundingClientRect();
   const outer = body.getBoundingClientRect();
   const headline = body.firstElementChild!;
-  const hasRoom = 2 * headline.clientHeight + inner.height <= outer.height;
+  const hasRoom = headline.clientHeight + 2 * inner.height <= outer.height;
   if (!body.classList.toggle("has-fixed-headline", hasRoom)) return;
   body.scrollTop += Math.min(
     inner.top - headline.getBoundingClientRect().bottom,

@@ -11,27 +11,22 @@ const withMutant = (mutant: string): Change => ({
   value: mutant,
 });
 
-/** Stays empty unless the scenario has a mutant, or names one after `--mutant`. */
+/** Stays empty unless the run has a mutant, or its scenario catches one, and this page can rerun it. */
 export function mutantOffer({ link, run }: View, branch: (scenario: ScenarioText) => void): HTMLElement {
   const element = h("div", { class: "mutant-offer" });
-  const offer = (text: string, label: string, change: Change): void => {
+  const offer = async (label: string, change: Change): Promise<void> => {
     const click = async (): Promise<void> => {
       const changed = await link.changed(change);
       if ("problem" in changed) element.replaceChildren(changed.problem);
       else branch(changed);
     };
-    element.append(text, h("button", { type: "button", class: "link", click }, label));
+    if ("problem" in (await link.changed(undefined))) return;
+    element.append(h("button", { type: "button", class: "link", click }, label));
   };
-  const fill = async (): Promise<void> => {
-    const asIs = await link.changed(undefined);
-    if ("problem" in asIs) return;
-    if (asIs.mutant !== undefined)
-      return offer("", "Compare with the correct protocol", withoutMutant(asIs.mutant).change);
-    const named = asIs.mutants?.find(({ isNamed }) => isNamed)?.name;
-    if (named !== undefined)
-      offer("This run has no injected bug. ", `Compare with the mutant ${named}`, withMutant(named));
-  };
-  if (run.story.header.source.includes("mutant")) void fill();
+  const injected = run.story.result?.mutant;
+  const absent = run.story.summary?.absentBug?.name;
+  if (injected !== undefined) void offer("Compare with the correct protocol", withoutMutant(injected).change);
+  else if (absent !== undefined) void offer("Compare with the mutant", withMutant(absent));
   return element;
 }
 

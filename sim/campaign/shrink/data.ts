@@ -17,7 +17,7 @@ export interface WorkloadData extends Fields {
 }
 
 /** The keys in the order in which a person writes them; others follow. */
-const order = ["version", "name", "description", "protocol", "folder",
+const order = ["version", "name", "description", "protocol", "catches", "folder",
   "compose", "services", "test", "date", "bootFiles", "model", "invariants", "options", "nodes", "roles", "seed", "bootSeed",
   "restartSeed", "savedBoots", "duration", "network", "clocks", "disk", "cpu", "workload", "faults", "timing", "schedule", "expect", "stop"];
 

@@ -59,6 +59,14 @@ const invariants: FileShape = {
     " `[raft, ./invariants.ts]` selects both.",
 };
 
+/** Not of the type `mutant`, so that the scenario still runs with `--set protocol=…`. */
+const catches: FileShape = {
+  type: "text",
+  summary:
+    "The mutant that the scenario is written to catch. The replay names its bug, and offers a comparison with it." +
+    " It does not inject the mutant, and is ignored if the protocol has none of that name.",
+};
+
 /** A hunt reads a scenario for each run, and a shape lists every metric of its protocol several times. */
 const shapes = new WeakMap<AnyProtocol, { readonly key: string; readonly shape: FieldsShape }>();
 
@@ -94,6 +102,7 @@ function buildShape(protocol: AnyProtocol | undefined, protocolNames: readonly s
       description: { type: "text", default: "", summary: "What the scenario shows, in a sentence or two." },
       protocol: { type: "protocol", names: protocolNames, summary: "The name of a bundled protocol, or the path of your own module, such as ./my-protocol.ts." +
         " Required unless there are `services` or `compose`." },
+      catches,
       ...servicesFields,
       model: { type: "model", names: Object.keys({ ...models, ...transactionModels }), isOwn: typeof protocol?.model === "object", summary: "The data type that the history is checked against: a name from `splitbrain list models`, or the path of your own module. Default: the protocol's model." },
       invariants,

@@ -1,12 +1,16 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import { emptyFolder, outcomeOf, printed, root, start } from "../../cli/cli.ts";
+import { readTrace } from "../../../sim/trace/decode.ts";
+import { traceOf } from "../../../viz/workerRun.ts";
+import { emptyFolder, outcomeOf, printed, root, splitbrain, start } from "../../cli/cli.ts";
 import { barriersOn } from "../access.ts";
 import { browserTest, serveViewer } from "../browser.ts";
 import { drawn, replayDrawn } from "../idle.ts";
 import { at, LAPTOP, open, press, results, skip, withRole } from "../live/hands.ts";
+import { openTrace } from "../open.ts";
 
 /** The highlighted lines must be those lines of the file. */
 async function markedLines(page: Page, file: string): Promise<string> {
@@ -115,12 +119,41 @@ browserTest("the replay explains a module that declares nothing", async (page) =
   });
 });
 
+browserTest("an exported page has the source of its protocol, and of that protocol's parts", async (page) => {
+  const cwd = emptyFolder();
+  const scenario = { version: 1, name: "shards", protocol: "sharded-transactions", duration: "600ms" };
+  writeFileSync(join(cwd, "shards.yaml"), JSON.stringify(scenario));
+  const blob = traceOf(
+    { type: "run", scenario: "shards", source: JSON.stringify(scenario), seed: undefined },
+    () => {},
+  );
+  const { events } = openTrace(readTrace(new Uint8Array(await blob.arrayBuffer())));
+  const vote = events.find(({ kind, name }) => kind === "deliver" && name.endsWith("/RequestVote"))!;
+  const { stdout } = await splitbrain(["export", "shards.yaml", "--at", String(vote.id), "--json"], { cwd });
+  await page.context().setOffline(true);
+  await page.goto(pathToFileURL(join(cwd, JSON.parse(stdout).file)).href);
+  await press(page, "Changes and source");
+  await page.locator(".handler-source pre").first().waitFor();
+  expect(await page.textContent(".handler-source")).toContain("protocols/raft/election.ts");
+  expect(await page.locator(".handler-source mark").allTextContents()).toContainEqual(
+    expect.stringContaining("state.votedFor = from;"),
+  );
+});
+
 browserTest(
   "a scenario about a bug opens its mutant beside the correct protocol",
   async (page) => {
     await page.goto(`${await serveViewer({})}?scenario=raft/figure-8`);
     await replayDrawn(page);
-    await press(page, "Compare with the mutant commit-old-term");
+    const headline = page.locator(".summary-headline");
+    expect(await headline.textContent()).toMatch(
+      /^Without the bug commit-old-term, every expectation holds.*The bug: /,
+    );
+    const step = (await page.locator('.step[aria-current="step"]').boundingBox())!;
+    const [above, body] = [(await headline.boundingBox())!, (await page.locator(".summary-body").boundingBox())!];
+    expect(step.y).toBeGreaterThanOrEqual(above.y + above.height - 1);
+    expect(step.y + step.height).toBeLessThanOrEqual(body.y + body.height + 1);
+    await press(page, "Compare with the mutant");
     await page.waitForSelector(".compare-desk");
     await expect.poll(() => page.textContent("body")).toMatch(/without an entry of its own term/);
   },

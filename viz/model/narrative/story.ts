@@ -74,6 +74,8 @@ export interface Trouble {
 }
 
 export interface RunSummary extends Summary {
+  /** The mutant that the scenario catches, in a run without a mutant. */
+  readonly absentBug?: { readonly name: string; readonly summary: string } | undefined;
   /** Those that the headline does not state. */
   readonly remarks: readonly RemarkLine[];
   /** The scenario's description or settings, and the definitions. */
