@@ -2,7 +2,7 @@
 import { h, icon } from "../dom.ts";
 import type { Menu } from "./menu.ts";
 import type { CheckView } from "./wire.ts";
-import { checkText, GUARANTEE_TEXT, isAllowed } from "./words.ts";
+import { checkText, GUARANTEE_TEXT, isAllowed, uncheckedReasons, uncheckedText } from "./words.ts";
 
 const ICONS = { pass: "check", fail: "cross", unknown: "minus" } as const;
 
@@ -26,5 +26,18 @@ export function checkChip(check: CheckView, menu: Menu): HTMLElement {
     click,
   };
   const chip = h("button", attributes, icon(isAllowed(check) ? "minus" : ICONS[verdict]), checkText(check));
+  return chip;
+}
+
+/** It stands beside the verdicts, so that they are not taken for all of the protocol's guarantees. */
+export function uncheckedChip(names: readonly string[], menu: Menu): HTMLElement {
+  const text = uncheckedText(names);
+  const click = (): void =>
+    menu.show(
+      text,
+      chip,
+      uncheckedReasons(names).map((reason) => h("p", {}, reason)),
+    );
+  const chip = h("button", { type: "button", class: "live-unchecked", "aria-haspopup": "dialog", click }, text);
   return chip;
 }

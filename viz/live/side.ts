@@ -1,6 +1,6 @@
 /** One protocol's panel: its name, its verdicts, its cluster, and each node's log or state. */
 import { h, iconButton } from "../dom.ts";
-import { checkChip } from "./chips.ts";
+import { checkChip, uncheckedChip } from "./chips.ts";
 import { StepLog } from "./explain.ts";
 import type { Menu } from "./menu.ts";
 import { showOptions } from "./options.ts";
@@ -74,7 +74,10 @@ export class SidePanel {
   show(view: SideView): void {
     this.stage.show();
     this.#steps.show(view.latest);
-    renderIfChanged(this.#checks, view.checks, () => view.checks.map((check) => checkChip(check, this.#menu)));
+    renderIfChanged(this.#checks, view.checks, () => [
+      ...view.checks.map((check) => checkChip(check, this.#menu)),
+      view.unchecked.length > 0 && uncheckedChip(view.unchecked, this.#menu),
+    ]);
     this.#state.show();
   }
 }

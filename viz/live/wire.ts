@@ -170,6 +170,8 @@ export interface SideView {
   /** The median latencies between zones, each under one pair of their slots. */
   readonly latencies: readonly (readonly [from: number, to: number, ns: number])[];
   readonly checks: readonly CheckView[];
+  /** The guarantees that only `run` checks, by their names in `expect`. */
+  readonly unchecked: readonly string[];
   readonly violated: readonly string[];
   readonly tally: {
     readonly ended: number;

@@ -48,6 +48,21 @@ export function checkText({ name, verdict, label, guarantee, isMissing }: CheckV
   return verdict === "pass" ? level : `not ${level}`;
 }
 
+const AT_END_TEXT: { readonly [guarantee: string]: { readonly noun: string; readonly meaning: string } } = {
+  progress: { noun: "progress", meaning: "clients are served again after the last fault" },
+  delivered: { noun: "delivery", meaning: "every acknowledged item is delivered in the end" },
+};
+
+const nounsOf = (names: readonly string[]): string =>
+  listOf([...new Set(names)].map((name) => AT_END_TEXT[name]?.noun ?? `“${levelText(name)}”`));
+
+export const uncheckedText = (names: readonly string[]): string => `${nounsOf(names)} not checked`;
+
+export const uncheckedReasons = (names: readonly string[]): string[] => [
+  ...names.map((name) => `The protocol guarantees that ${AT_END_TEXT[name]?.meaning ?? `“${name}” holds`}.`),
+  "That can be decided only at the end of a run, and a live cluster has no end. splitbrain run checks it.",
+];
+
 const failuresOf = ({ checks }: SideView): CheckView[] => checks.filter(({ verdict }) => verdict === "fail");
 
 export function tallyText(side: SideView): string {
@@ -80,16 +95,18 @@ export function tradeOff(sides: readonly SideView[]): string | undefined {
   const best = sides.filter(({ tally }) => tally.ok === most(sides));
   const broken = sides.filter((side) => failuresOf(side).length > 0);
   const intact = sides.filter((side) => !broken.includes(side));
+  const unchecked = sides.flatMap((side) => side.unchecked);
+  const except = unchecked.length === 0 ? "" : ` Not checked: ${nounsOf(unchecked)}.`;
   if (intact.length === 0)
     return sides.flatMap(failuresOf).every(isAllowed)
-      ? "No side broke a guarantee: each protocol allows these results."
+      ? `No side broke a guarantee: each protocol allows these results.${except}`
       : `${listOf(sides.map((one) => `${named([one])} ${harmOf(one)}`))}.`;
   const atRisk = sides.filter(({ checks }) => checks.some(({ isMissing }) => isMissing));
   if (atRisk.length > 0) return `In ${named(atRisk)}, an acknowledged write is on no running node.`;
   if (broken.length === 0)
     return best.length < sides.length
-      ? `No check has failed so far, and ${named(best)} completed the most.`
-      : "No check has failed so far.";
+      ? `No check has failed so far, and ${named(best)} completed the most.${except}`
+      : `No check has failed so far.${except}`;
   const failed = broken.flatMap(failuresOf).filter(({ name }) => name !== "invariants");
   if (!intact.every(({ checks }) => failed.every(({ name }) => checks.some((one) => one.name === name))))
     return undefined;

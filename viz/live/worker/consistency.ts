@@ -1,6 +1,5 @@
 /** Which consistency levels a session shows, and which operations violate them. */
 import { guaranteedLevels } from "../../../sim/campaign/sweep/held.ts";
-import { EVENTUAL_LEVELS } from "../../../sim/check/eventual.ts";
 import { operationsOf, type HistoryEvent, type Operation } from "../../../sim/check/history.ts";
 import { knownLevel } from "../../../sim/check/known-levels.ts";
 import { implies } from "../../../sim/check/lattice.ts";
@@ -13,10 +12,9 @@ import type { Scenario } from "../../../sim/scenario/scenario.ts";
 import type { CheckView, Guarantee } from "../wire.ts";
 import type { Call } from "./calls.ts";
 import type { Prepared } from "./setup.ts";
+import { AT_END } from "./unchecked.ts";
 
 const NO_READ = "No read has completed yet, so there is nothing to check.";
-/** These need final reads, which a session does not have. */
-const AT_END = [...EVENTUAL_LEVELS, "delivered"];
 /** The models whose concurrent updates merge, so that a read can be current and still not linearizable. */
 const MERGING: readonly unknown[] = ["counter", "set", "2p-set"];
 /** The models in which a stale read is worth showing even if the protocol allows it. */

@@ -13,6 +13,7 @@ import { LiveCluster } from "./cluster.ts";
 import { Consistency } from "./consistency.ts";
 import { nodeViews } from "./nodes.ts";
 import { USUAL_NODES, type Prepared } from "./setup.ts";
+import { uncheckedGuarantees } from "./unchecked.ts";
 import { clusterSteps, tallyOf, withRejection } from "./verdicts.ts";
 import { plainText } from "../../model/layout/plainText.ts";
 
@@ -25,10 +26,12 @@ export const lacksLeader = (nodes: readonly NodeView[]): boolean =>
 export class Side {
   cluster: LiveCluster;
   readonly #consistency: Consistency;
+  readonly #unchecked: readonly string[];
 
   constructor(prepared: Prepared, levels: readonly string[]) {
     this.cluster = new LiveCluster(prepared);
     this.#consistency = new Consistency(levels, prepared.scenario);
+    this.#unchecked = uncheckedGuarantees(prepared.scenario);
   }
 
   /** Returns to time 0, in order to repeat the run up to `until`. */
@@ -70,6 +73,7 @@ export class Side {
       latest: cluster.explainer.lines(world),
       latencies: this.#latencies(),
       checks,
+      unchecked: this.#unchecked,
       violated: [...new Set(world.watch.violations.map(({ invariant }) => invariant))],
       tally: tallyOf(calls, this.#consistency.rejections),
     };
