@@ -2,7 +2,8 @@ version: 1
 name: A transfer across shards survives the crash of a shard's leader
 description: >-
   The accounts are on two shards, and each shard is a Raft group. Each transaction locks both, and uses two-phase
-  commit. After a leader crashes, its shard elects another, and the balances still add up to 200.
+  commit. Here one node leads both shards. After it crashes, each shard elects another leader, and the balances still
+  add up to 200.
 protocol: sharded-transactions
 options: { accounts: 2, shard: { instances: 2 } }
 roles: { coordinator: 1, storage: 3 }

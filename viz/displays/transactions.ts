@@ -128,8 +128,8 @@ export const shards: Display = {
   tables: { title: "Shards", of: shardTables },
   notes: {
     [TABLES_TAB]:
-      "Each shard is a Raft group with its own leader. A prepared transaction keeps its locks until the shard " +
-      "learns the decision.",
+      "Each shard is a Raft group and holds its own elections, so one node may lead several shards. A prepared " +
+      "transaction keeps its locks until the shard learns the decision.",
   },
   entry({ command }, field) {
     if (!field.endsWith("/log") || !command) return undefined;

@@ -53,7 +53,9 @@ export class GraphTable implements StateTable {
 function noteOf({ vertices, cycles, omitted }: Graph, node: string | undefined): string {
   if (vertices.length === 0) return "The graph is empty.";
   return [
-    node === undefined ? "The furthest status on any node. Inspect a node to see its own." : `As ${node} sees it.`,
+    node === undefined
+      ? "Each box has the furthest status, and the nodes that have reached it. Inspect a node to see its own."
+      : `As ${node} sees it.`,
     ...(cycles.length > 0 ? ["A frame marks a cycle."] : []),
     ...(omitted > 0 ? [`${omitted} older not shown.`] : []),
   ].join(" ");
@@ -72,7 +74,7 @@ function vertexElement(vertex: PlacedVertex, stages: number, clusterSize: number
     },
     h("b", {}, label),
     h("span", {}, status),
-    h("span", {}, where),
+    h("span", {}, `on ${where}`),
     vertex.detail && h("i", {}, vertex.detail),
   );
 }

@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { run } from "../../../sim/run/run.ts";
+import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
 import { challengeOf } from "../../../viz/live/challenges.ts";
+import { setupOfScenario } from "../../../viz/live/scenario.ts";
 import type { Action, Frame, Setup } from "../../../viz/live/wire.ts";
-import { checkText, tradeOff } from "../../../viz/live/words.ts";
+import { checkText, tradeOff, uncheckedText } from "../../../viz/live/words.ts";
 import { LiveSession } from "../../../viz/live/worker/session.ts";
 import { scenarioFrom } from "../../../viz/workerRun.ts";
 
@@ -39,6 +41,42 @@ test.each([
   ["epaxos", [split(1, 1), call("write", 0)], "Even the slow path takes 3."],
 ])("%s gives its own reason why an operation does not succeed", (protocol, actions, reason) => {
   expect(outcome(played([protocol], [...actions, 0.3]).frame()).why).toContain(reason);
+});
+
+test("a side lists the guarantees that only `run` checks, and a comparison repeats them", () => {
+  const unchecked = (protocol: string) => played([protocol], []).frame().sides[0]!.unchecked;
+  for (const [name, { promises = {} }] of Object.entries(protocols)) {
+    const atEnd = ["delivered", "progress"].filter((one) => one in promises);
+    expect(unchecked(name), name).toEqual(expect.arrayContaining(atEnd));
+  }
+  expect(["raft", "kafka"].map((name) => uncheckedText(unchecked(name)))).toEqual([
+    "progress not checked",
+    "delivery not checked",
+  ]);
+  expect(tradeOff(played(["raft", "abd"], [call("write", 0), 1]).frame().sides)).toBe(
+    "No check has failed so far. Not checked: progress.",
+  );
+});
+
+function shownStory(name: string): string[] {
+  const session = played([setupOfScenario(bundledScenarios[`intro/${name}`]!)], [5]);
+  return story(session.frame()).split("\n");
+}
+
+test("the quorum store's Show me repairs n1 once, by the read that succeeds", () => {
+  const lines = shownStory("quorum-store").filter((line) => /^Read|repair|agree/.test(line));
+  expect(lines).toEqual([
+    "Read k1 at n1",
+    "Read k1 at n1",
+    "n1 starts read repair of k1, because a read got 1 stale response",
+    "the replicas agree again",
+  ]);
+});
+
+test("one node leads both shards before the crash, as their Show me says", () => {
+  const lines = shownStory("sharded-transactions").filter((line) => /elected|crashes/.test(line));
+  const [leader, ...others] = lines.map((line) => line.split(" ")[0]);
+  expect(others.map((node) => node === leader)).toEqual([true, true, false, false]);
 });
 
 test("a protocol that declares no reason gets none", () => {
