@@ -1,48 +1,47 @@
 /** Places each latency on its link, clear of the nodes, their labels and the other latencies. */
-import { between, distance, type Point } from "./layout.ts";
+import { formatDuration } from "../../sim/explain/units.ts";
+import { DISC, overlap, type Box, type Point } from "./boxes.ts";
+import { between, distance } from "./layout.ts";
 import type { SideView } from "./wire.ts";
 
-interface Box extends Point {
-  readonly width: number;
-  readonly height: number;
-}
-
-/** Boxes are given by their centre, at zoom 1. */
-const LABEL = { width: 42, height: 12 };
-const CLIENT_AND_DISC = [
-  { y: -42, width: 84, height: 18 },
-  { y: 0, width: 60, height: 60 },
-];
-const [CAPTION_TOP, CAPTION_WIDTH, LINE] = [29, 96, 14];
+/** At zoom 1, in a wide font. */
+const LETTER = { width: 7.6, height: 14 };
 /** Positions along a link, the preferred one first. */
 const SHARES = [0.5, 0.54, 0.46, 0.58, 0.42, 0.62, 0.38, 0.66, 0.34, 0.7, 0.3];
-/** How far a label may move sideways, so that its edge still touches the link. */
-const SHIFTS = [0, LABEL.width / 2, -LABEL.width / 2];
+/** How many widths a label may move sideways, so that its edge still touches the link. */
+const SHIFTS = [0, 0.5, -0.5];
 
-const overlap = (a: Box, b: Box): number =>
-  Math.max(0, (a.width + b.width) / 2 - Math.abs(a.x - b.x)) *
-  Math.max(0, (a.height + b.height) / 2 - Math.abs(a.y - b.y));
+export interface LatencyLabel extends Box {
+  readonly text: string;
+}
 
-/** `lines`: how many lines of text each node has below it. Short links have the least room, so they choose first. */
+/** Short links have the least room, so they choose first. A link without room has no label. */
 export function placeLatencies(
   latencies: SideView["latencies"],
-  nodes: readonly (Point & { readonly lines: number })[],
+  nodes: readonly Point[],
+  taken: readonly Box[],
   zoom: number,
-): (Point & { readonly ns: number })[] {
-  const scaled = ({ width, height }: typeof LABEL) => ({ width: width * zoom, height: height * zoom });
-  const taken: Box[] = nodes.flatMap(({ x, y, lines }) => {
-    const caption = { y: CAPTION_TOP + (lines * LINE) / 2, width: CAPTION_WIDTH, height: lines * LINE };
-    return [...CLIENT_AND_DISC, caption].map((part) => ({ x, y: y + part.y * zoom, ...scaled(part) }));
-  });
-  const cost = (box: Box): number => taken.reduce((sum, other) => sum + overlap(box, other), 0);
-  return latencies
-    .map(([from, to, ns]) => ({ a: nodes[from]!, b: nodes[to]!, ns }))
-    .toSorted((one, other) => distance(one.a, one.b) - distance(other.a, other.b))
-    .map(({ a, b, ns }) => {
-      const along = SHARES.map((share) => between(a, b, share));
-      const boxes = SHIFTS.flatMap((shift) => along.map(({ x, y }) => ({ x: x + shift * zoom, y, ...scaled(LABEL) })));
-      const best = boxes.reduce((least, box) => (cost(box) < cost(least) ? box : least));
-      taken.push(best);
-      return { x: best.x, y: best.y, ns };
-    });
+): LatencyLabel[] {
+  const labels: LatencyLabel[] = [];
+  const isFree = (box: Box): boolean => [...taken, ...labels].every((other) => overlap(box, other) === 0);
+  const links = latencies
+    .map(([from, to, ns]) => ({ a: nodes[from]!, b: nodes[to]!, text: formatDuration(ns) }))
+    // The label of a link that runs through another node would seem to belong to a shorter one.
+    .filter(({ a, b }) => !nodes.some((node) => node !== a && node !== b && isOnLink(node, a, b, zoom)))
+    .toSorted((one, other) => distance(one.a, one.b) - distance(other.a, other.b));
+  for (const { a, b, text } of links) {
+    const width = text.length * LETTER.width * zoom;
+    const along = SHARES.map((share) => between(a, b, share));
+    const boxes = SHIFTS.flatMap((shift) =>
+      along.map(({ x, y }) => ({ x: x + shift * width, y, width, height: LETTER.height * zoom })),
+    );
+    const free = boxes.find(isFree);
+    if (free !== undefined) labels.push({ ...free, text });
+  }
+  return labels;
+}
+
+function isOnLink(node: Point, a: Point, b: Point, zoom: number): boolean {
+  const share = ((node.x - a.x) * (b.x - a.x) + (node.y - a.y) * (b.y - a.y)) / distance(a, b) ** 2;
+  return share > 0 && share < 1 && distance(node, between(a, b, share)) < (zoom * DISC.width) / 4;
 }

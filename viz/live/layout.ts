@@ -1,8 +1,7 @@
 /** Places each side of a partition on a separate island, as large as the stage allows. Lengths are in pixels. */
-export interface Point {
-  readonly x: number;
-  readonly y: number;
-}
+import { DISC, extentOf, largestZoom, type Footprint, type Point } from "./boxes.ts";
+
+export type { Point };
 
 /** A rectangle around its centre, whose corners have the `radius`. It is a circle unless the stage is small. */
 export interface Island extends Point {
@@ -24,13 +23,12 @@ export interface Layout {
 const [SPACING, MARGIN, GAP] = [122, 64, 14];
 const [MOST_SCALE, MOST_ZOOM] = [1.7, 1.15];
 
-/** What each line below a node adds to the spacing, after the first two. */
-const LINE = 26;
+/** How much further apart neighbours in a circle may move, to make room for their labels. */
+const SPREADS = [1, 1.2, 1.45];
 /** If circles would need a smaller zoom, the nodes stand in rows. */
 const LEGIBLE_ZOOM = 0.8;
-/** The height of such a row without its text, and of a line of text. */
-const ROW = 84;
-const TEXT = 16;
+/** Around a node and its labels in such a row. */
+const CELL_PADDING = 2;
 
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 
@@ -51,8 +49,8 @@ interface Shape extends Pick<Island, "width" | "height" | "radius"> {
   readonly nodes: readonly Point[];
 }
 
-function circleOf(count: number, lines: number): Shape {
-  const ring = count === 1 ? 0 : (SPACING + Math.max(0, lines - 2) * LINE) / (2 * Math.sin(Math.PI / count));
+function circleOf(count: number, spread: number): Shape {
+  const ring = count === 1 ? 0 : (SPACING * spread) / (2 * Math.sin(Math.PI / count));
   const nodes = Array.from({ length: count }, (_, position) => {
     const angle = (2 * Math.PI * (position - (count % 2 === 0 ? 0.5 : 0))) / count;
     return { x: ring * Math.sin(angle), y: -ring * Math.cos(angle) };
@@ -61,26 +59,43 @@ function circleOf(count: number, lines: number): Shape {
   return { nodes, radius, width: 2 * radius, height: 2 * radius };
 }
 
-function rowsOf(count: number, lines: number, rows: number): Shape {
+/** Every cell has room for the labels of any node. */
+function rowsOf(count: number, footprints: readonly Footprint[], rows: number): Shape {
+  const { left, right, up, down } = extentOf(footprints.flat());
+  const width = left + right + 2 * CELL_PADDING;
+  const height = up + down + 2 * CELL_PADDING;
   const columns = Math.ceil(count / rows);
   const used = Math.ceil(count / columns);
-  const pitch = ROW + lines * TEXT;
   const nodes = Array.from({ length: count }, (_, position) => {
     const row = Math.floor(position / columns);
     const inRow = Math.min(columns, count - row * columns);
-    return { x: ((position % columns) - (inRow - 1) / 2) * SPACING, y: (row - (used - 1) / 2) * pitch - TEXT / 2 };
+    return {
+      x: ((position % columns) - (inRow - 1) / 2) * width + (left - right) / 2,
+      y: (row - (used - 1) / 2) * height + (up - down) / 2,
+    };
   });
-  return { nodes, radius: Math.min(SPACING, pitch) / 2, width: columns * SPACING, height: used * pitch };
+  return { nodes, radius: Math.min(width, height) / 4, width: columns * width, height: used * height };
 }
 
-/** `lines`: how many lines of text a node has below it; one fewer if no client is above it. */
-export function layOut(groups: readonly number[], width: number, height: number, lines = 2): Layout {
-  const round = arrange(groups, width, height, (count) => circleOf(count, lines));
-  const zoom = Math.min(MOST_ZOOM, round.zoom * 1.1);
-  if (zoom >= LEGIBLE_ZOOM) return { ...round, zoom };
-  const packed = [2, 1, 3].map((rows) => arrange(groups, width, height, (count) => rowsOf(count, lines, rows)));
-  const best = packed.find((one) => one.zoom >= LEGIBLE_ZOOM) ?? packed.toSorted((a, b) => b.zoom - a.zoom)[0]!;
-  return best.zoom > zoom ? { ...best, zoom: Math.min(1, best.zoom) } : { ...round, zoom };
+/** No footprint overlaps another, or leaves the stage. */
+export function layOut(
+  groups: readonly number[],
+  width: number,
+  height: number,
+  footprints: readonly Footprint[] = groups.map(() => [DISC]),
+): Layout {
+  const largest = (layouts: readonly Layout[]): Layout => layouts.reduce((a, b) => (b.zoom > a.zoom + 0.01 ? b : a));
+  const round = largest(
+    SPREADS.map((spread) => {
+      const layout = arrange(groups, width, height, (count) => circleOf(count, spread));
+      const zoom = Math.min(MOST_ZOOM, layout.zoom * 1.1, largestZoom(layout.nodes, footprints, { width, height }));
+      return { ...layout, zoom };
+    }),
+  );
+  if (round.zoom >= LEGIBLE_ZOOM) return round;
+  const packed = [2, 1, 3].map((rows) => arrange(groups, width, height, (count) => rowsOf(count, footprints, rows)));
+  const best = packed.find((one) => one.zoom >= LEGIBLE_ZOOM) ?? largest(packed);
+  return best.zoom > round.zoom ? { ...best, zoom: Math.min(1, best.zoom) } : round;
 }
 
 function arrange(groups: readonly number[], width: number, height: number, shapeOf: (count: number) => Shape): Layout {

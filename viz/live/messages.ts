@@ -1,16 +1,13 @@
 /** The messages in flight, as buttons that travel from sender to receiver. */
 import { h, setAttribute } from "../dom.ts";
 import { familyOf } from "../model/layout/palette.ts";
-import { between, distance, type Point } from "./layout.ts";
+import type { Point } from "./layout.ts";
 import { placedAt } from "./node.ts";
 import { renderIfChanged } from "./render.ts";
+import { pointOn, routeOf, type Terrain } from "./route.ts";
 import type { MessageView, SideView } from "./wire.ts";
 
 const HUES = 7;
-/** A message starts and ends outside the nodes, and keeps to the right so that replies pass it. */
-const [CLEARANCE, LANE] = [36, 8];
-/** Where there is room, it also stays clear of a candidate's votes. */
-const MARGIN = 54;
 
 export class Messages {
   readonly element = h("div", { class: "live-messages" });
@@ -19,13 +16,18 @@ export class Messages {
   /** In order of first appearance, so that each keeps its colour. */
   readonly #families: string[] = [];
   readonly #marks = new Set<string>();
+  /** By sender and receiver, on `#terrain`. */
+  readonly #routes = new Map<string, readonly Point[]>();
+  #terrain: Terrain | undefined;
   readonly #create: (id: number) => HTMLElement;
 
   constructor(create: (id: number) => HTMLElement) {
     this.#create = create;
   }
 
-  show({ messages, clients, nodes }: SideView, places: ReadonlyMap<string, Point>, zoom: number): void {
+  show({ messages, clients, nodes }: SideView, places: ReadonlyMap<string, Point>, terrain: Terrain): void {
+    if (terrain !== this.#terrain) this.#routes.clear();
+    this.#terrain = terrain;
     const inFlight = new Set(messages.map(({ id }) => id));
     for (const [id, button] of this.#buttons) if (!inFlight.has(id) && this.#buttons.delete(id)) button.remove();
     for (const one of messages) {
@@ -43,12 +45,11 @@ export class Messages {
       if (mark !== undefined) this.#marks.add(mark);
       setAttribute(button, "data-mark", mark);
       setAttribute(button, "aria-label", `${one.message} from ${one.from} to ${one.to}${mark ? `, ${mark}` : ""}`);
+      const link = `${one.from} ${one.to}`;
+      const route = this.#routes.get(link) ?? routeOf(from, to, terrain);
+      this.#routes.set(link, route);
       const heading = `--heading:${Math.atan2(to.y - from.y, to.x - from.x).toFixed(2)}rad`;
-      setAttribute(
-        button,
-        "style",
-        `${placedAt(pointOn(from, to, one.progress, zoom))};--hue:var(--message-${hue});${heading}`,
-      );
+      setAttribute(button, "style", `${placedAt(pointOn(route, one.progress))};--hue:var(--message-${hue});${heading}`);
     }
     const timers = [...new Set(nodes.flatMap((node) => node.timers[0]?.name ?? []))].toSorted().slice(0, 2);
     renderIfChanged(this.legend, [this.#families, timers, this.#marks.size], () => [
@@ -64,13 +65,4 @@ export class Messages {
     if (!this.#families.includes(family) && this.#families.length < HUES) this.#families.push(family);
     return this.#families.includes(family) ? this.#families.indexOf(family) : "other";
   }
-}
-
-function pointOn(from: Point, to: Point, progress: number, zoom: number): Point {
-  const length = Math.max(1, distance(from, to));
-  // Between a node and its own client there is no room, so the message passes beside them.
-  const isShort = length < 2 * CLEARANCE * zoom;
-  const [margin, lane] = isShort ? [0, CLEARANCE * zoom] : [Math.min(0.4, (MARGIN * zoom) / length), LANE];
-  const { x, y } = between(from, to, margin + progress * (1 - 2 * margin));
-  return { x: x - (lane * (to.y - from.y)) / length, y: y + (lane * (to.x - from.x)) / length };
 }

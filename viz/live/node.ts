@@ -3,6 +3,7 @@ import { formatDuration } from "../../sim/explain/units.ts";
 import { h, s, setAttribute, setText } from "../dom.ts";
 import { termToken } from "../model/layout/palette.ts";
 import { isLeading } from "../model/layout/roles.ts";
+import { MeasuredFootprint } from "./footprint.ts";
 import type { Point } from "./layout.ts";
 import type { ClientView, NodeView } from "./wire.ts";
 import { roleName, termName } from "../../sim/explain/names.ts";
@@ -18,9 +19,6 @@ const VOTE_RADIUS = 36;
 
 export const placedAt = ({ x, y }: Point): string => `translate:${x.toFixed(1)}px ${y.toFixed(1)}px`;
 
-/** The most lines that a node has below it: its full name, its role and its value. */
-export const captionLines = ({ name }: NodeView): number => (name.length > LONGEST_NAME ? 3 : 2);
-
 type OnClient = (name: string, anchor: Element) => void;
 
 export class ClientLabel {
@@ -29,7 +27,13 @@ export class ClientLabel {
 
   constructor(onClick: OnClient) {
     const click = (): void => onClick(this.#name, this.element);
-    this.element = h("button", { type: "button", "aria-haspopup": "dialog", click });
+    this.element = h("button", {
+      type: "button",
+      class: "live-client",
+      hidden: true,
+      "aria-haspopup": "dialog",
+      click,
+    });
   }
 
   show(client: ClientView | undefined): void {
@@ -59,6 +63,7 @@ const skewText = (ns: number): string =>
 
 export class NodeFigure {
   readonly element: HTMLElement;
+  readonly footprint: MeasuredFootprint;
   readonly button = h("button", { type: "button", class: "live-disc", "aria-haspopup": "dialog" });
   readonly #ring = s("circle", { r: 27, pathLength: 100 });
   readonly #votes = [s("path", { class: "vote-dots" }), s("path", { class: "vote-dots is-granted" })];
@@ -69,18 +74,21 @@ export class NodeFigure {
   readonly #value = h("span");
   readonly #clock = h("span", { class: "live-skew" });
 
-  constructor(onClient: OnClient) {
+  constructor(onClient: OnClient, onGrowth: () => void) {
     const box = { viewBox: "-30 -30 60 60", "aria-hidden": "true" };
     this.#client = new ClientLabel(onClient);
+    const caption = h("div", { class: "live-label" }, this.#name, this.#role, this.#note, this.#value);
+    this.footprint = new MeasuredFootprint({ caption, client: this.#client.element, clock: this.#clock }, onGrowth);
     this.element = h(
       "div",
-      {},
+      // The labels may be measured before the first `show`.
+      { class: "live-node" },
       s("svg", { class: "live-timer", ...box }, this.#ring),
       s("svg", { class: "live-votes", ...box }, ...this.#votes),
       this.button,
       this.#client.element,
       this.#clock,
-      h("div", { class: "live-label" }, this.#name, this.#role, this.#note, this.#value),
+      caption,
     );
   }
 

@@ -1,11 +1,10 @@
 /** One cluster, whose nodes can be clicked, and dragged apart or together. */
-import { formatDuration } from "../../sim/explain/units.ts";
 import { h, s, setAttribute, setText } from "../dom.ts";
-import { placeLatencies } from "./latencies.ts";
-import { distance, isOn, layOut, regrouped, type Layout, type Point } from "./layout.ts";
+import { distance, isOn, regrouped, type Layout, type Point } from "./layout.ts";
 import type { Menu } from "./menu.ts";
 import { Messages } from "./messages.ts";
-import { captionLines, CLIENT_OFFSET, ClientLabel, NodeFigure, placedAt } from "./node.ts";
+import { CLIENT_OFFSET, ClientLabel, NodeFigure, placedAt } from "./node.ts";
+import { CLIENT_ROW, planOf, type Plan, type StageContents } from "./plan.ts";
 import type { Player } from "./player.ts";
 import { renderIfChanged } from "./render.ts";
 import type { SideView } from "./wire.ts";
@@ -14,10 +13,6 @@ import type { LiveState } from "./stateWire.ts";
 
 /** A pointer that moves less has clicked. */
 const DRAG_PIXELS = 8;
-/** For the clients that belong to no node. */
-const CLIENT_ROW = 34;
-/** For a note, such as a vote, below the lowest node. */
-const NOTE_ROW = 10;
 
 export class Stage {
   readonly element = h("div", { class: "live-stage" });
@@ -32,6 +27,7 @@ export class Stage {
   readonly #figures: readonly NodeFigure[];
   readonly #observer: ResizeObserver;
   #size = { width: 0, height: 0 };
+  #planned: { readonly contents: string; readonly plan: Plan } | undefined;
   #drag: { readonly slot: number; readonly at: Point } | undefined;
 
   constructor(player: Player, menu: Menu, side: number, inspect: (node: number) => void) {
@@ -49,6 +45,7 @@ export class Stage {
 
   close(): void {
     this.#observer.disconnect();
+    for (const { footprint } of this.#figures) footprint.close();
   }
 
   get #state(): LiveState {
@@ -60,21 +57,32 @@ export class Stage {
   }
 
   get #layout(): Layout {
-    const [{ nodes, clients, latencies }, { width, height }] = [this.#view, this.#size];
-    const reserved = clients.some(({ slot }) => slot === undefined) ? CLIENT_ROW : NOTE_ROW;
-    const lines = Math.max(...nodes.map(captionLines)) - Number(clients.every(({ slot }) => slot === undefined));
-    const layout = layOut(this.#player.frame!.groups.slice(0, nodes.length), width, height - reserved, lines);
-    // Smaller nodes leave room for the latencies on the links.
-    return latencies.length === 0 ? layout : { ...layout, zoom: 0.8 * layout.zoom };
+    return this.#plan.layout;
+  }
+
+  /** Most frames only move messages, and keep the plan. */
+  get #plan(): Plan {
+    const { nodes, clients, latencies } = this.#view;
+    const wanted: StageContents = {
+      stage: { width: this.#size.width, height: this.#size.height },
+      groups: this.#player.frame!.groups.slice(0, nodes.length),
+      footprints: this.#figures.map(({ footprint }) => footprint.boxes),
+      freeClients: clients.filter(({ slot }) => slot === undefined).length,
+      latencies,
+      drag: this.#drag,
+    };
+    const contents = JSON.stringify(wanted);
+    if (this.#planned?.contents !== contents) this.#planned = { contents, plan: planOf(wanted) };
+    return this.#planned.plan;
   }
 
   show(): void {
     const { width, height } = this.#size;
     if (width === 0 || height <= CLIENT_ROW) return;
-    const [view, layout, drag] = [this.#view, this.#layout, this.#drag];
-    const points = drag === undefined ? layout.nodes : layout.nodes.with(drag.slot, drag.at);
+    const [view, plan, drag] = [this.#view, this.#plan, this.#drag];
+    const { layout, points } = plan;
     const places = new Map<string, Point>();
-    setAttribute(this.element, "style", `--zoom:${layout.zoom.toFixed(2)}`);
+    setAttribute(this.element, "style", `--zoom:${layout.zoom.toFixed(3)}`);
     for (const [slot, node] of view.nodes.entries()) {
       const [at, client] = [points[slot]!, view.clients.find((one) => one.slot === slot)];
       this.#figures[slot]!.show(node, client, at, this.#state);
@@ -82,39 +90,35 @@ export class Stage {
       if (client !== undefined) places.set(client.name, { x: at.x, y: at.y - CLIENT_OFFSET * layout.zoom });
     }
     const free = view.clients.filter(({ slot }) => slot === undefined);
-    free.forEach(({ name }, at) =>
-      places.set(name, { x: (width * (at + 0.5)) / free.length, y: height - CLIENT_ROW / 2 }),
-    );
+    free.forEach(({ name }, at) => places.set(name, plan.freeClients[at]!));
     renderIfChanged(this.#clients, [free, width, height], () =>
-      free.map((client) => {
+      free.map((client, at) => {
         const label = new ClientLabel((name, anchor) => this.#menu.forClient(this.#side, name, anchor));
         label.show(client);
-        label.element.style.maxWidth = `${width / free.length - 4}px`;
+        label.element.style.maxWidth = `${plan.freeClients[at]!.width - 4}px`;
         return h("div", { class: "live-free", style: placedAt(places.get(client.name)!) }, label.element);
       }),
     );
     const { links, row } = this.#state.shown.drawing ?? {};
-    const ground = [layout, drag, view.cuts, links, row];
-    renderIfChanged(this.#ground, ground, () => this.#drawGround(layout, points));
-    this.messages.show(view, places, layout.zoom);
+    const ground = [layout, drag, plan.latencies, view.cuts, links, row];
+    renderIfChanged(this.#ground, ground, () => this.#drawGround(plan));
+    this.messages.show(view, places, plan.terrain);
     setText(this.#prompt, this.#promptText());
   }
 
-  #drawGround({ islands, zoom }: Layout, points: readonly Point[]): SVGElement[] {
+  #drawGround({ layout: { islands }, points, latencies }: Plan): SVGElement[] {
     const groups = this.#dropped() ?? this.#player.frame!.groups;
     const kind = islands.length > 1 ? "live-island is-split" : "live-island";
     const { shown, nodeOrder } = this.#state;
     const row = shown.drawing?.row ?? [];
     const links = shown.drawing?.links ?? row.slice(1).map((node, at) => [row[at]!, node] as const);
     const neighbours = links.map((pair) => pair.map((node) => nodeOrder.indexOf(node)));
-    const latencies = this.#view.latencies.filter(([from, to]) => groups[from] === groups[to]);
-    const nodes = this.#view.nodes.map((node, slot) => ({ ...points[slot]!, lines: captionLines(node) }));
     return [
       ...islands.map(({ x, y, width, height, radius }) =>
         s("rect", { class: kind, x: x - width / 2, y: y - height / 2, width, height, rx: radius }),
       ),
       ...linkPaths(points, groups, this.#view.cuts ?? [], neighbours),
-      ...placeLatencies(latencies, nodes, zoom).map(({ ns, ...at }) => s("text", at, formatDuration(ns))),
+      ...latencies.map(({ x, y, text }) => s("text", { x, y }, text)),
     ];
   }
 
@@ -140,7 +144,10 @@ export class Stage {
   }
 
   #figureOf(slot: number): NodeFigure {
-    const figure = new NodeFigure((name, anchor) => this.#menu.forClient(this.#side, name, anchor));
+    const figure = new NodeFigure(
+      (name, anchor) => this.#menu.forClient(this.#side, name, anchor),
+      () => this.#player.onChange(),
+    );
     const { button } = figure;
     let pressed: Point | undefined;
     let wasDragged = false;

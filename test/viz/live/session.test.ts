@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { run } from "../../../sim/run/run.ts";
+import { boxesAt, DISC, overlap } from "../../../viz/live/boxes.ts";
 import { placeLatencies } from "../../../viz/live/latencies.ts";
 import { isOn, layOut } from "../../../viz/live/layout.ts";
 import type { Action, Recording, Setup } from "../../../viz/live/wire.ts";
@@ -79,9 +80,9 @@ test("a comparison across regions names the sides that were not tuned for them",
 });
 
 test("links that cross at their midpoints have their latencies apart", () => {
-  const nodes = layOut([0, 0, 0, 0], 600, 500).nodes.map((at) => ({ ...at, lines: 2 }));
+  const nodes = layOut([0, 0, 0, 0], 600, 500).nodes;
   const diagonals = [0, 1].map((from) => [from, from + 2, 1e8] as const);
-  const [a, b] = placeLatencies(diagonals, nodes, 1);
+  const [a, b] = placeLatencies(diagonals, nodes, [], 1);
   expect(Math.abs(a!.y - b!.y)).toBeGreaterThan(11);
 });
 
@@ -181,5 +182,27 @@ test("every node is on the stage, and on the island of its own partition only", 
       expect(around).toEqual(groups.map((group) => [group]));
     },
   );
+  fc.assert(property, { numRuns: cases(100) });
+});
+
+test("labels of any size stay on the stage, and clear of other nodes' labels", () => {
+  const size = fc.integer({ min: 200, max: 1500 });
+  const label = fc.record({ width: fc.integer({ min: 20, max: 150 }), height: fc.integer({ min: 14, max: 100 }) });
+  const node = fc.record({ group: fc.nat(3), below: label, above: label });
+  const property = fc.property(fc.array(node, { minLength: 1, maxLength: 15 }), size, size, (all, width, height) => {
+    const footprints = all.map(({ below, above }) => [
+      DISC,
+      { x: 0, y: 30 + below.height / 2, ...below },
+      { x: 0, y: -30 - above.height / 2, ...above },
+    ]);
+    const groups = all.map(({ group }) => group);
+    const { nodes, zoom } = layOut(groups, width, height, footprints);
+    const boxes = boxesAt(nodes, footprints, zoom);
+    const stage = { x: width / 2, y: height / 2, width, height };
+    const isOnStage = (box: typeof stage): boolean =>
+      2 * Math.abs(box.x - stage.x) + box.width < width + 1 && 2 * Math.abs(box.y - stage.y) + box.height < height + 1;
+    expect(boxes.filter((box) => !isOnStage(box))).toEqual([]);
+    expect(boxes.filter((a) => boxes.some((b) => a !== b && overlap(a, b) > 0.01))).toEqual([]);
+  });
   fc.assert(property, { numRuns: cases(100) });
 });

@@ -1,0 +1,60 @@
+/** Measures a node's labels, whose size depends on the protocol's words and on the font. */
+import { DISC, type Box, type Footprint, type Size } from "./boxes.ts";
+
+/** Keeps the labels of neighbours apart. */
+const PADDING = 2;
+/** As in stage.css. */
+const CAPTION_TOP = 29;
+const CLIENT_BOTTOM = -33;
+const CLOCK = { left: 32, top: -14 };
+
+const PLACES = {
+  caption: ({ height }: Size) => ({ x: 0, y: CAPTION_TOP + height / 2 }),
+  client: ({ height }: Size) => ({ x: 0, y: CLIENT_BOTTOM - height / 2 }),
+  clock: ({ width, height }: Size) => ({ x: CLOCK.left + width / 2, y: CLOCK.top + height / 2 }),
+};
+type Label = keyof typeof PLACES;
+
+/** A label starts with room for its usual text, such as a role and a value. */
+const USUAL: { readonly [Each in Label]: Size } = {
+  caption: { width: 104, height: 28 },
+  client: { width: 90, height: 17 },
+  clock: { width: 0, height: 0 },
+};
+
+/** It only grows, so that nodes do not move back and forth as their labels change. */
+export class MeasuredFootprint {
+  boxes: Footprint = [DISC];
+  readonly #sizes = new Map<Label, Size>();
+  readonly #observer: ResizeObserver;
+
+  constructor(labels: { readonly [Each in Label]: Element }, onGrowth: () => void) {
+    const names = new Map(Object.entries(labels).map(([name, element]) => [element, name as Label]));
+    this.#observer = new ResizeObserver((entries) => {
+      const grown = entries.filter(({ target, borderBoxSize: [size] }) =>
+        this.#grow(names.get(target)!, { width: size!.inlineSize, height: size!.blockSize }),
+      );
+      if (grown.length > 0) onGrowth();
+    });
+    for (const element of names.keys()) this.#observer.observe(element);
+  }
+
+  close(): void {
+    this.#observer.disconnect();
+  }
+
+  #grow(label: Label, { width, height }: Size): boolean {
+    const known = this.#sizes.get(label);
+    if (width === 0 || (known !== undefined && width <= known.width && height <= known.height)) return false;
+    const least = known ?? USUAL[label];
+    this.#sizes.set(label, { width: Math.max(least.width, width), height: Math.max(least.height, height) });
+    this.boxes = [DISC, ...[...this.#sizes].map(([name, size]) => padded(name, size))];
+    return true;
+  }
+}
+
+const padded = (label: Label, size: Size): Box => ({
+  ...PLACES[label](size),
+  width: size.width + 2 * PADDING,
+  height: size.height + PADDING,
+});
