@@ -109,7 +109,8 @@ export function shown(value: unknown): string {
   if (text.length <= LONGEST_VALUE) return text;
   const structure = structureOf(value);
   if (structure === undefined) return `${text.slice(0, BEGINNING)}…${text.slice(BEGINNING - LONGEST_VALUE)}`;
-  const ends = Array.isArray(structure) && abridgeMiddle(structure, BEGINNING, LONGEST_VALUE - BEGINNING - COUNT, jsonText);
+  const tail = LONGEST_VALUE - BEGINNING - COUNT;
+  const ends = Array.isArray(structure) && abridgeMiddle(structure, BEGINNING, tail, jsonText);
   return ends || abridge(structure, LONGEST_VALUE, jsonText);
 }
 

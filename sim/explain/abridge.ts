@@ -41,7 +41,7 @@ export function abridge(value: object, atMost: number, write: Writer): string {
   return isList ? `[${countOf(entries.length, "item")}]` : `{${countOf(entries.length, "field")}}`;
 }
 
-/** `[1,2,… 14 more …,17,18]`, with at most `head` characters for the first items. Undefined if the last does not fit. */
+/** `[1,2,… 14 more …,17,18]`, whose first items take at most `head`. Undefined if the last does not fit. */
 export function abridgeMiddle(list: readonly unknown[], head: number, tail: number, write: Writer): string | undefined {
   const fitting = (items: readonly unknown[], room: number): string[] => {
     const texts: string[] = [];

@@ -3,7 +3,10 @@ import { abridge, structureOf } from "./abridge.ts";
 import { shorten } from "./shorten.ts";
 import { formatBytes } from "./units.ts";
 
-/** A value as people write it: `17`, `blue`, `[1, 2]`, `{a: 1}`; beyond `atMost` characters, items are counted and a text ends in `…`. */
+/**
+ * A value as people write it: `17`, `blue`, `[1, 2]`, `{a: 1}`. Beyond `atMost` characters, items are counted and a
+ * text ends in `…`.
+ */
 export function formatValue(value: unknown, atMost = 60): string {
   const text = written(value);
   const structure = text.length > atMost ? structureOf(value) : undefined;

@@ -43,7 +43,7 @@ test("each bundled scenario that advises a mutant declares it, and its protocol 
   }
 });
 
-test("the headline names the bug that a scenario catches, unless it is injected or the protocol has none such", async () => {
+test("the headline names the bug that a scenario catches, unless it is injected or unknown", async () => {
   const source = bundled("epaxos/single-ballot").replace("--mutant", "the mutant");
   const { summary } = await open(source);
   expect(summary.headline).toMatch(/^Without the bug single-ballot, every expectation holds/);
@@ -65,7 +65,8 @@ function isCut(text: string): boolean {
 test.each([
   ...Object.keys(protocols).map((protocol) => [
     protocol,
-    `version: 1\nprotocol: ${protocol}\nduration: 900ms\nworkload: { rate: 40/s }\nfaults: [{ at: 400ms, for: 300ms, isolate: random }]`,
+    `version: 1\nprotocol: ${protocol}\nduration: 900ms\nworkload: { rate: 40/s }
+faults: [{ at: 400ms, for: 300ms, isolate: random }]`,
   ]),
   ...["kafka/open-transaction", "workflow/cancelled-activity"].map((name) => [name, bundled(name)]),
 ])("the story of %s has no cut list or record", async (_, source) => {

@@ -65,7 +65,7 @@ export function largestZoom(nodes: readonly Point[], footprints: readonly Footpr
   return zoom;
 }
 
-/** On one axis. The nodes are `apart` at any zoom, while the boxes' `offset` and the `room` that they need grow with it. */
+/** On one axis. The nodes stay `apart`, while the boxes' `offset` and the `room` that they need grow with the zoom. */
 function zoomUntilContact(apart: number, offset: number, room: number): number {
   if (Math.abs(apart) < 0.5) return Math.abs(offset) >= room ? Infinity : 0;
   const approach = room - Math.sign(apart) * offset;

@@ -28,7 +28,7 @@ export function carriedRun({ scenario, module, model, invariants }: LoadedScenar
   return { scenario: scenario.name, source: scenario.source, seed: scenario.world.seed, moment, modules };
 }
 
-/** With the source of `protocol`, if that is a bundled one and fits. Throws a UsageError where the page would be too large. */
+/** With the source of `protocol`, if it is bundled and fits. Throws a UsageError if the page would be too large. */
 export function pageOf(run: CarriedRun, protocol?: string): string {
   const folder = viewerFolder();
   const read = (name: string): string => readFileSync(join(folder, name), "utf8");
