@@ -24,6 +24,7 @@ import { checkFinal, finalConfig, withFinal } from "./workload/final.ts";
 import { scenarioShape } from "./format/index.ts";
 import { incidentOf, misdated } from "./outcome/incident.ts";
 import { checkSettings, type Parse } from "./outcome/otherwise.ts";
+import { unknownCatch } from "./protocol/catches.ts";
 import type { Override } from "./reading/overrides.ts";
 import { checkKnownOperations } from "./workload/known-operations.ts";
 import { applyOption, applyOverrides } from "./reading/overrides.ts";
@@ -93,6 +94,7 @@ export function parseScenario(text: string, context: ParseContext): Scenario {
   if (diagnostics.length > 0 || protocol === undefined) throw new InputError(withSlips(inOrder(diagnostics, context.file), reader.document.source));
 
   const warnings = [...ofParts, ...reader.document.warnings, ...reader.warnings, ...misspeltRoles(protocol, reader), ...misdated(file)];
+  warnings.push(...unknownCatch(file, protocol, context.overrides));
   const experiment = takeExperiment(file, reader, paths, context.overrides ?? []);
   const drawn = drawRandom(file, protocol, reader);
   // Where faults are drawn, the text that has them is read below, so that both runs meet the same.

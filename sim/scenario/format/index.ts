@@ -64,7 +64,7 @@ const catches: FileShape = {
   type: "text",
   summary:
     "The mutant that the scenario is written to catch. The replay names its bug, and offers a comparison with it." +
-    " It does not inject the mutant, and is ignored if the protocol has none of that name.",
+    " It does not inject the mutant.",
 };
 
 /** A hunt reads a scenario for each run, and a shape lists every metric of its protocol several times. */
