@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
+import { ENGINE_FLAGS } from "../sim/campaign/workers/engine.ts";
 import SlowFirst from "./sequencer.ts";
 import { coreFiles, fullGroups } from "./tiers.ts";
 
@@ -14,7 +15,7 @@ export const common = {
   // Files share the modules that they import, which halves the time of most: a test leaves no global changed.
   isolate: false,
   // Simulations make short-lived objects, so a larger young generation saves garbage collections.
-  execArgv: ["--min-semi-space-size=64", "--max-semi-space-size=64"],
+  execArgv: ["--min-semi-space-size=64", "--max-semi-space-size=64", ...ENGINE_FLAGS],
   // Node.js itself loads the built program, and the source that tests spend their time in (see typescript-hooks.mjs).
   // Under vitest's module runner every use of an import is a getter call, which slows simulations and checkers.
   server: { deps: { external: [/\/\.dist\//, hotSource] } },

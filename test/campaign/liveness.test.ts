@@ -139,7 +139,9 @@ describe.each(tolerant)("%s", (protocol) => {
     const degraded = Array.from({ length: 40 }, (_, at) => at + 1).filter(
       (seed) => livenessRunOf({ protocol: protocols[protocol], stated: {} } as never, seed)?.isDegraded,
     );
-    const rotates = degraded.map((seed) => scenarioOf(plan, { index: seed, seed }, protocols).world.workload.retry.rotate);
+    const rotates = degraded.map(
+      (seed) => scenarioOf(plan, { index: seed, seed }, protocols).world.workload.retry.rotate,
+    );
     expect(new Set(rotates)).toEqual(new Set([protocol === "hotstuff" ? undefined : true]));
   });
 

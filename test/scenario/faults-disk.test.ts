@@ -1,12 +1,10 @@
-import Ajv from "ajv";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { protocols } from "../../protocols/index.ts";
 import { ms } from "../../sim/kernel/time.ts";
-import { scenarioJsonSchema } from "../../sim/scenario/reading/json-schema.ts";
+import { isValid } from "./schema.ts";
 import { mistakes, scenarioOf } from "./support.ts";
 
-const isValid = new Ajv({ strict: false }).compile(scenarioJsonSchema(Object.values(protocols)));
 const item = (fault: string): string => `nodes: 5\nfaults: [{ at: 5s, ${fault} }]`;
 const n1 = { type: "node", node: "n1" };
 

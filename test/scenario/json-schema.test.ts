@@ -1,16 +1,10 @@
-import Ajv from "ajv";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { protocols } from "../../protocols/index.ts";
-import { scenarioJsonSchema } from "../../sim/scenario/reading/json-schema.ts";
 import { cases } from "../cases.ts";
 import { bundled, bundledContext, contractExample } from "./bundled.ts";
+import { isValid, schema } from "./schema.ts";
 import { mistakesIn } from "./support.ts";
-
-const schema = scenarioJsonSchema(Object.values(protocols));
-const ajv = new Ajv({ allErrors: true, strict: true, strictRequired: false, allowUnionTypes: true, allowMatchingProperties: true });
-const isValid = ajv.compile(schema);
 
 /** What the schema says of a text that begins after its `version` and `protocol`. */
 const accepts = (rest: string): boolean => isValid(parse(`version: 1\nprotocol: raft\n${rest}`));

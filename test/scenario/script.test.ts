@@ -1,14 +1,12 @@
-import Ajv from "ajv";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { protocols } from "../../protocols/index.ts";
 import { ms, seconds } from "../../sim/kernel/time.ts";
-import { scenarioJsonSchema } from "../../sim/scenario/reading/json-schema.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { run } from "../../sim/run/run.ts";
 import { sampled } from "../cases.ts";
 import { bundledContext } from "./bundled.ts";
+import { isValid } from "./schema.ts";
 import { mistakes, scenarioOf } from "./support.ts";
 
 const wrong = (text: string): string[] => mistakes(`workload: { ${text} }`);
@@ -48,7 +46,6 @@ describe("a scripted workload", () => {
 });
 
 describe("the JSON Schema of a script", () => {
-  const isValid = new Ajv({ allErrors: true, strict: true, strictRequired: false, allowUnionTypes: true, allowMatchingProperties: true }).compile(scenarioJsonSchema(Object.values(protocols)));
   it.each([
     ["[{ at: 1s, client: c1, write: k1, to: n3 }]", true],
     ["[{ at: 0, client: c1, read: k1 }]", true],

@@ -1,15 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { isMap, isScalar, isSeq, parse, parseDocument } from "yaml";
-import Ajv from "ajv";
-import { protocols } from "../../protocols/index.ts";
-import { scenarioJsonSchema } from "../../sim/scenario/reading/json-schema.ts";
 import { bundled, bundledContext, contractExample } from "./bundled.ts";
+import { isValid, schema } from "./schema.ts";
 import { mistakesIn } from "./support.ts";
 import { sampled, slow } from "../cases.ts";
-
-const schema = scenarioJsonSchema(Object.values(protocols));
-const isValid = new Ajv({ strict: false }).compile(schema);
 
 /** A key of a scenario, and where it begins in the text. */
 interface Key {
