@@ -31,6 +31,11 @@ export const LONG = `
   cli/agreement cli/property cli/hunt-as-written
   viz/step/sentences viz/step/registry
   wording/garbled guests/services/votes campaign/capacity cli/regions
+  campaign/liveness campaign/spread check/budget check/levels check/session check/transactions/verify check/visibility
+  cli/check cli/describe cli/diff cli/hunt-page cli/new cli/own-invariants cli/real-bugs explain/messages
+  explore/explore explore/stuck guests/services/processes guests/services/state metrics/fold metrics/work
+  protocols/broken protocols/consensus/parallel-sync protocols/raft/extensions
+  protocols/replica-set/concerns runtime/shown-state scenario/typos viz/members world/cpu-queueing world/parts
 `
   .trim()
   .split(/\s+/)
