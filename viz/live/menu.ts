@@ -2,6 +2,7 @@
 import { h, iconButton, isNarrow, setText } from "../dom.ts";
 import type { Field } from "./arguments.ts";
 import { messageDetails } from "./explain.ts";
+import { makeModal } from "./modal.ts";
 import { clientOffers, messageOffers, nodeOffers, type Offer, type OfferGroups } from "./offers.ts";
 import type { Player } from "./player.ts";
 import type { MessageView } from "./wire.ts";
@@ -11,13 +12,14 @@ const LONGEST_TEXT = 40;
 
 export class Menu {
   readonly element = h("dialog", { class: "live-menu" });
+  readonly backdrop: HTMLElement;
   readonly #player: Player;
 
-  constructor(player: Player) {
+  constructor(player: Player, closed: AbortSignal) {
     const { element } = this;
     this.#player = player;
+    this.backdrop = makeModal(element, closed);
     element.addEventListener("close", () => player.hold(this, element.open));
-    element.addEventListener("click", ({ target }) => target === element && element.close());
   }
 
   forNode(side: number, slot: number, anchor: Element): void {
@@ -47,7 +49,7 @@ export class Menu {
     element.replaceChildren(h("div", {}, h("h2", {}, title), ...contents, close));
     element.style.cssText = "";
     this.#player.hold(this, true);
-    element.showModal();
+    element.show();
     if (isNarrow()) return;
     const [{ left, right, top }, { offsetWidth, offsetHeight }] = [anchor.getBoundingClientRect(), element];
     const x = right + offsetWidth + 24 <= innerWidth ? right + 14 : left - offsetWidth - 14;

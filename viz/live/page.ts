@@ -61,7 +61,7 @@ export class LivePage {
 
   constructor(actions: PageActions, closed: AbortSignal) {
     const player = (this.#player = new Player(actions.workshop.startWorker(), actions.workshop.modulesOf));
-    this.#menu = new Menu(player);
+    this.#menu = new Menu(player, closed);
     this.#story = new StoryPanel(player);
     this.#transport = transport(player);
     this.#story.element.querySelector(".live-steps")?.after(this.#later, this.#endFaults);
@@ -86,6 +86,7 @@ export class LivePage {
       this.#transport.element,
       listenForKeys(player, closed),
       this.#menu.element,
+      this.#menu.backdrop,
       reloadNotice(player, closed),
     );
     this.#key.addEventListener("change", () => void player.send({ do: "select", key: this.#key.value }));
