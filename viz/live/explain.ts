@@ -4,7 +4,9 @@ import { fieldsOf, stepParts } from "../step/section.ts";
 import type { StepLine } from "../step/wire.ts";
 import type { Menu } from "./menu.ts";
 import type { Player } from "./player.ts";
-import { renderIfChanged, secondsText } from "./render.ts";
+import { renderList, secondsText } from "./render.ts";
+
+const HINT = "Click a message, or step through the events, to see why a node acts.";
 
 /** It fills itself when the worker has answered. */
 function details(player: Player, side: number, subject: { message: number } | { event: number }): HTMLElement {
@@ -27,21 +29,24 @@ export class StepLog {
   readonly #player: Player;
   readonly #menu: Menu;
   readonly #side: number;
+  /** Setting `scrollTop` forces a layout, even if it is 0 already. */
+  #isScrolled = false;
 
   constructor(player: Player, menu: Menu, side: number) {
     this.#player = player;
     this.#menu = menu;
     this.#side = side;
+    this.element.addEventListener("scroll", () => (this.#isScrolled = this.element.scrollTop > 0));
   }
 
   /** While the cluster plays, the sentences would change too fast to read. */
   show(latest: readonly StepLine[]): void {
     const lines = this.#player.isPlaying ? [] : latest;
-    const hint = () => [
-      h("p", { class: "hint" }, "Click a message, or step through the events, to see why a node acts."),
-    ];
-    const build = () => (lines.length === 0 ? hint() : lines.toReversed().map((line) => this.#row(line)));
-    if (renderIfChanged(this.element, lines, build)) this.element.scrollTop = 0;
+    const rows = lines.length === 0 ? [HINT] : lines.toReversed();
+    const build = (row: StepLine | string) =>
+      typeof row === "string" ? h("p", { class: "hint" }, row) : this.#row(row);
+    if (renderList<StepLine | string>(this.element, rows, build).length > 0 && this.#isScrolled)
+      this.element.scrollTop = 0;
   }
 
   #row({ event, timeNs, sentence }: StepLine): HTMLElement {

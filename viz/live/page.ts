@@ -146,8 +146,9 @@ export class LivePage {
     this.#endFaults.hidden = !frame.controls.some(({ hasOtherFault }) => hasOtherFault);
     setText(this.#notice, this.#player.notice ?? "");
     showLater(this.#later, this.#player, frame);
-    this.#story.show(frame);
     this.#transport.show(frame);
+    // The story measures itself in order to scroll, so a change after it would need a second layout.
+    this.#story.show(frame);
   }
 
   #buildSides({ sides }: Frame): HTMLElement[] {

@@ -13,4 +13,24 @@ export function renderIfChanged(
   return true;
 }
 
+const listed = new WeakMap<Element, Map<string, HTMLElement>>();
+
+/**
+ * Builds only the children whose data is new, so that the browser lays out only those, and a screen reader announces
+ * only those. The others must keep their order. Returns the new children.
+ */
+export function renderList<Item>(list: Element, items: readonly Item[], build: (item: Item) => HTMLElement): Element[] {
+  const before = listed.get(list) ?? new Map<string, HTMLElement>();
+  const after = new Map<string, HTMLElement>();
+  for (const item of items) {
+    const key = JSON.stringify(item);
+    after.set(key, before.get(key) ?? build(item));
+  }
+  listed.set(list, after);
+  for (const [key, child] of before) if (!after.has(key)) child.remove();
+  return [...after.values()].flatMap((child, at) =>
+    child.parentNode === null ? list.insertBefore(child, list.children[at] ?? null) : [],
+  );
+}
+
 export const secondsText = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;

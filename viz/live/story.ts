@@ -3,7 +3,7 @@ import { h, icon, setAttribute } from "../dom.ts";
 import { challengeOf, challenges, type Challenge } from "./challenges.ts";
 import { Intro } from "./intro.ts";
 import type { Player } from "./player.ts";
-import { renderIfChanged, secondsText } from "./render.ts";
+import { renderIfChanged, renderList, secondsText } from "./render.ts";
 import { markSolved } from "./solved.ts";
 import { caveatsOf, sideNames, tallyText, tradeOff } from "./words.ts";
 import type { Frame, Outcome, Step } from "./wire.ts";
@@ -46,7 +46,6 @@ export class StoryPanel {
     this.#steps,
     this.#summary,
   );
-  #items = new Map<string, HTMLElement>();
   /** A later action may break a challenge's rules, and it stays solved. */
   #solvedAt = Infinity;
 
@@ -79,19 +78,11 @@ export class StoryPanel {
     markSolved(this.#player.challenge!);
   }
 
-  /** Keeps the items that have not changed, so that a screen reader announces only news. True if there is any. */
+  /** True if there is news. */
   #showSteps(steps: readonly Step[], names: readonly string[]): boolean {
-    const before = this.#items;
-    this.#items = new Map(
-      steps.map((step) => {
-        const key = JSON.stringify([step, names]);
-        return [key, before.get(key) ?? this.#item(step, names)];
-      }),
-    );
-    for (const [key, item] of before) if (!this.#items.has(key)) item.remove();
-    const added = [...this.#items.values()].flatMap((item, at) => (item.parentNode === null ? [{ item, at }] : []));
-    for (const { item, at } of added) this.#list.insertBefore(item, this.#list.children[at] ?? null);
-    return added.some(({ item }) => !item.classList.contains("is-event") || !this.#steps.matches(":hover"));
+    const items = steps.map((step) => ({ step, names }));
+    const added = renderList(this.#list, items, ({ step }) => this.#item(step, names));
+    return added.some((item) => !item.classList.contains("is-event") || !this.#steps.matches(":hover"));
   }
 
   #item({ at, kind, text, side, outcomes = [] }: Step, names: readonly string[]): HTMLElement {

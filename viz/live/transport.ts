@@ -53,7 +53,14 @@ export function transport(player: Player): { element: HTMLElement; show(frame: F
     undo.disabled = !player.canUndo;
     if (document.activeElement !== speed) speed.selectedIndex = SPEEDS.findIndex((one) => one === player.speed);
     const places = actions.slice(-MOST_MARKS).map(({ at }) => ((100 * at) / end).toFixed(1));
-    renderIfChanged(marks, places, () => places.map((left) => h("i", { style: `left:${left}%` })));
+    placeMarks(marks, places);
   };
   return { element, show };
+}
+
+/** Every mark moves as the session grows, so the elements are reused. */
+function placeMarks(marks: HTMLElement, percentages: readonly string[]): void {
+  while (marks.children.length > percentages.length) marks.lastElementChild!.remove();
+  for (const [at, left] of percentages.entries())
+    setAttribute(marks.children[at] ?? marks.appendChild(h("i")), "style", `left:${left}%`);
 }
