@@ -1,5 +1,5 @@
 version: 1
-name: A transfer across shards survives the crash of a shard's leader
+name: A committed transfer across shards outlasts the crash of a shard's leader
 description: >-
   The accounts are on two shards, and each shard is a Raft group. Each transaction locks both, and uses two-phase
   commit. Here one node leads both shards. After it crashes, each shard elects another leader, and the balances still
