@@ -142,6 +142,7 @@ export class LivePage {
     for (const [side, panel] of this.#panels.entries()) panel.show(frame.sides[side]!);
     this.#heal.hidden = new Set(frame.groups).size < 2 && !frame.sides.some(({ cuts }) => cuts?.length);
     renderIfChanged(this.#key, frame.keys, () => frame.keys.map((key) => h("option", { value: key }, `Key ${key}`)));
+    this.#key.hidden = frame.sides.every(({ clients }) => clients.length === 0);
     if (document.activeElement !== this.#key) this.#key.value = frame.key;
     this.#endFaults.hidden = !frame.controls.some(({ hasOtherFault }) => hasOtherFault);
     setText(this.#notice, this.#player.notice ?? "");
