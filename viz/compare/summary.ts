@@ -63,9 +63,18 @@ export function comparisonSummary({ a, b, isChange, compared, goToDivergence }: 
     { class: "compare-headline" },
     h("h1", { class: isChange && `is-${result}` }, headline),
     figureTable("Outcomes of both runs", names, columns),
+    failureLine(a, b),
     differences.length > 0 && differencesLine(differences),
     !differences.some(({ path }) => path === "protocol") && divergence,
   );
+}
+
+/** If only one run fails, its failure is what the comparison is about, and may come long after the divergence. */
+function failureLine(...runs: readonly [RunOutcome, RunOutcome]): HTMLElement | false {
+  const [inA, inB] = runs.map(({ checks }) => checks.find(({ status }) => status === "fail"));
+  const failure = inA ?? inB;
+  if (failure === undefined || (inA && inB)) return false;
+  return h("p", { class: "compare-failure" }, `Run ${inA ? "a" : "b"} fails ${failure.name}: ${failure.finding}`);
 }
 
 const DIFFERENCES_NAMED = 4;

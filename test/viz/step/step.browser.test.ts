@@ -155,7 +155,7 @@ browserTest(
     expect(step.y + step.height).toBeLessThanOrEqual(body.y + body.height + 1);
     await press(page, "Compare with the mutant");
     await page.waitForSelector(".compare-desk");
-    await expect.poll(() => page.textContent("body")).toMatch(/without an entry of its own term/);
+    expect(await page.textContent(".compare-failure")).toMatch(/^Run b fails .*without an entry of its own term/);
   },
   LAPTOP,
 );
