@@ -224,8 +224,8 @@ function onTick(state: State, ctx: Context): void {
 
 /** A controller announces the configuration that it has committed. If it fails first, the others find it in Raft. */
 function adoptUnannounced(state: State, ctx: Context): void {
-  const { kv } = ctx.part<{ kv: SortedMap<string, { value: Config }> }>("config").state!;
-  const stored = kv.get("chain")?.value;
+  // A controller that joined later is no member of the Raft group, and has no replica.
+  const stored = ctx.part<{ kv: SortedMap<string, { value: Config }> }>("config").state?.kv.get("chain")?.value;
   if (stored === undefined || stored.epoch <= state.config.epoch) {
     state.outdatedSince = null;
     return;
