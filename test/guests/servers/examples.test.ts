@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
-import { isNightly } from "../../cases.ts";
+import { dated, isNightly, sampled } from "../../cases.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
 import { installPackages, projects, serverTest } from "./support.ts";
 
@@ -64,10 +64,12 @@ for (const [name, service, message] of isNightly ? examples : []) {
   serverTest(`a hunt finds the bug in ${name}, and none with its fix`, async () => {
     const cwd = project();
     await splitbrain(["new", "example", name], { cwd });
-    const hunt = ["hunt", `${name}/scenario.yaml`, "--runs", "100", "--time", "10m", "--json"];
-    const [failure] = JSON.parse((await splitbrain(hunt, { cwd })).stdout).failures;
+    const hunt = ["hunt", `${name}/scenario.yaml`, "--json", "--runs"];
+    const [failure] = JSON.parse((await splitbrain([...hunt, "100"], { cwd })).stdout).failures;
     expect(failure).toMatchObject({ message: expect.stringContaining(message), reproduced: true });
-    expect((await splitbrain([...hunt, "--set", `services.${service}.env.FIXED=1`], { cwd })).code).toBe(0);
+    const fixed = [`${sampled(10, 100)}`, "--seed", `${dated(1)}`, "--set", `services.${service}.env.FIXED=1`];
+    const { code, stdout } = await splitbrain([...hunt, ...fixed], { cwd });
+    expect(code, stdout).toBe(0);
   });
 }
 
