@@ -159,9 +159,13 @@ describe("the longest outage", () => {
         let waited = 0;
         let most = 0;
         for (let second = 0; second < 100; second += 1) {
-          if (drawn.some(([from, took, kind]) => kind === "ok" && from + took === second)) waited = 0;
+          const ending = drawn.filter(([from, took]) => from + took === second).map(([, , kind]) => kind);
+          if (ending.includes("ok")) waited = 0;
+          // An operation that fails after a success of the same instant was still pending, so a new wait has begun.
+          const hasFailedLast = ending.length > 0 && ending.at(-1) !== "ok";
           const isPending = drawn.some(([from, took]) => from <= second && second < from + took);
-          if (isPending || (waited > 0 && drawn.some(([from, took]) => second < from + took))) waited += 1;
+          const isWaiting = waited > 0 || hasFailedLast;
+          if (isPending || (isWaiting && drawn.some(([from, took]) => second < from + took))) waited += 1;
           most = Math.max(most, waited);
         }
         expect(longest(events)).toBe(most);
