@@ -104,6 +104,29 @@ test.each<[string, Files]>([
   ],
 ])("the project's own command gives `%s`", (client, files) => expect(imported(files).test.client).toBe(client));
 
+test.each([
+  ['pytest -m "not integration" tests', "pytest -m integration tests"],
+  ["pytest --ignore=tests/smoke", 'pytest -m "not unit"'],
+  ["pytest -m unit", "pytest -x"],
+  ["pytest tests/unit", "pytest tests/api", "docker compose exec api "],
+  ["pytest tests", "pytest -x tests", "docker-compose -f ci.yml run --rm api "],
+  ["pytest tests/api/test_a.py", "pytest tests"],
+  ["rspec --tag ~integration", "rspec --tag integration", "", "bundle exec "],
+])("in either order, `%s` is listed as unused, and `%s` is chosen", (unused, chosen, compose = "", exec = "") => {
+  const tests = exec ? { "spec/a_spec.rb": "" } : { "tests/api/test_a.py": "", "tests/unit/test_b.py": "" };
+  const recipes = [`a:\n\t${unused}\n`, `b:\n\t${compose}${chosen}\n`];
+  for (const order of [recipes, recipes.toReversed()]) {
+    const scenario = imported({ ...tests, Makefile: order.join("") });
+    expect(scenario.test.client).toBe(exec + chosen);
+    expect(scenario.notes).toContain(`which are not used: \`${exec}${unused}\`.`);
+  }
+});
+
+test("an address is kept only if the project passes it into a service", () => {
+  const Makefile = "e2e:\n\tDOCKER_HOST=tcp://ci:2375 docker compose run -e API=http://api:8000 api pytest tests/e2e";
+  expect(imported({ ...E2E, Makefile }).test.client).toBe("API=http://api:8000 pytest tests/e2e");
+});
+
 test.each(["cd web && yarn test", "pnpm -r test", "npm test --workspace=web"])(
   "`%s` is left out, and listed",
   (command) => {

@@ -11,6 +11,8 @@ export interface DeclaredCommand {
   readonly workdir: string;
   readonly language: "python" | "ruby" | "php" | "node";
   readonly runner: string;
+  /** It runs in a service, through `docker compose exec` or `run`. */
+  readonly usesCompose: boolean;
   /** The shell's words, with their quotes. */
   readonly variables: readonly string[];
   readonly args: readonly string[];
@@ -30,6 +32,7 @@ const RUNNERS: readonly (readonly [RegExp, DeclaredCommand["language"], runner?:
   [/(vendor\/)?bin\/(phpunit|pest)(?!\S)/, "php"],
   [/(?<!\S)(npm|pnpm|yarn)( run)?(?= )/, "node"],
 ];
+const IN_SERVICE = /\bdocker[ -]compose\b.* (exec|run) /;
 const ONLY_MENTIONS = /^(echo|printf|which|command)\b| (install|add|require) |--(version|help|collect-only)\b/;
 /** Coverage only slows a run. */
 const COVERAGE = / --(cov|cov-(report|config|fail-under)|coverage-\w+)(=\S*| [^\s-]\S*)?(?!\S)| --cov\S*/g;
@@ -53,9 +56,14 @@ function commandsIn(script: string, source: string, start: string): DeclaredComm
     const rest = line.slice(found.index + found[0].length);
     if (/[$`]/.test(rest)) return [];
     const before = line.slice(0, found.index).match(WORD) ?? [];
-    // An address in a variable is that of the developer's machine or of CI, and the service has its own.
-    const variables = before.filter((word) => /^[A-Z_]+=[\w./-]+$/.test(word) && !/localhost|127\.0/.test(word));
-    return { source, workdir, language, runner: runner ?? found[0], variables, args: rest.match(WORD) ?? [] };
+    const usesCompose = IN_SERVICE.test(line);
+    // An address in a variable is that of the developer's machine or of CI, unless it is passed into a service.
+    const variables = before.filter((word, at) => {
+      const isPassed = usesCompose && /^(-e|--env)$/.test(before[at - 1] ?? "");
+      return (isPassed ? /^[A-Z_]+=[\w./:@-]+$/ : /^[A-Z_]+=[\w./-]+$/).test(word) && !/localhost|127\.0/.test(word);
+    });
+    const args = rest.match(WORD) ?? [];
+    return { source, workdir, language, runner: runner ?? found[0], usesCompose, variables, args };
   });
 }
 

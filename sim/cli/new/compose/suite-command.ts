@@ -6,9 +6,12 @@ import { declaredCommands, DJANGO, unquoted, type DeclaredCommand } from "./decl
 import { namesIn, textIn } from "./project-files.ts";
 import type { Suite } from "./suites.ts";
 
+export const END_TO_END = /(^|[:_-])(e2e|end[_-]?to[_-]?end|integration|acceptance|smoke|system|functional)($|[:_-])/i;
 const MANIFEST = /^(manage\.py|pyproject\.toml|setup\.(py|cfg)|requirements.*|Pipfile|Gemfile|composer\.json)$/;
 /** The word after one of these is no path of tests. */
 const TAKES_VALUE = /^(-[cmkpt]|--(ignore|rootdir|configuration|junit-?xml|settings))$/;
+/** The end of what precedes an excluded name, as in `-m "not e2e"`, `--tag ~e2e` or `--ignore=tests/e2e`. */
+const EXCLUDES = /(^| )(not|~|--(ignore|exclude|deselect)[\w-]*( \w+)*)$/;
 
 const pathTo = (from: string, to: string): string => relative(from, to).replaceAll(sep, "/");
 const contains = (folder: string, path: string): boolean => !/^\.\.(\/|$)/.test(pathTo(folder, path));
@@ -26,6 +29,18 @@ function usesPytest(folder: string): boolean {
   return manifests.some((name) => textIn(join(folder, name)).includes("pytest"));
 }
 
+const textOf = ({ runner, args }: DeclaredCommand): string => [runner, ...args].join(" ");
+
+/** Positive if the command probably uses the services, and negative if it avoids the tests that do. */
+function preferenceOf({ args, usesCompose }: DeclaredCommand): number {
+  const words = args.flatMap((word) => unquoted(word).match(/~|[\w-]+/g) ?? []);
+  const selects = (isName: (word: string) => boolean, isExcluded: boolean): boolean =>
+    words.some((word, at) => isName(word) && EXCLUDES.test(words.slice(0, at).join(" ")) === isExcluded);
+  const isEndToEnd = (word: string): boolean => END_TO_END.test(word);
+  if (selects(isEndToEnd, false)) return 2;
+  return selects(isEndToEnd, true) || selects((word) => word === "unit", false) ? -1 : Number(usesCompose);
+}
+
 /** Undefined if the command runs other tests. */
 function withCommand(suite: Suite, declared: DeclaredCommand, home: string): Suite | undefined {
   const { runner, variables, args, source } = declared;
@@ -38,7 +53,10 @@ function withCommand(suite: Suite, declared: DeclaredCommand, home: string): Sui
   const paths = pathsFrom(workdir);
   const targets = paths.map((word) => resolve(workdir, unquoted(word)));
   if (operands.some((word) => word.includes("/") && !paths.includes(word))) return undefined;
-  if (targets.length > 0 && !targets.some((target) => contains(target, suite.folder))) return undefined;
+  // Some of a suite's tests will do if the project runs those against its services.
+  const mayBePart = !suite.isEndToEnd && preferenceOf(declared) > 0;
+  const matches = (target: string) => contains(target, suite.folder) || (mayBePart && contains(suite.folder, target));
+  if (targets.length > 0 && !targets.some(matches)) return undefined;
   const isNarrowed = suite.isEndToEnd && !targets.includes(resolve(suite.folder));
   if (isNarrowed && args.some((word) => /^["']not |^--(ignore|exclude)|^unit$/.test(word))) return undefined;
   const own = posixQuoted(pathTo(workdir, suite.folder) || ".");
@@ -52,7 +70,7 @@ function withCommand(suite: Suite, declared: DeclaredCommand, home: string): Sui
     const start = posix.join(path, pathTo(suite.folder, workdir));
     return start === "." ? line : `cd ${posixQuoted(start)} && ${line}`;
   };
-  return { ...suite, command, source };
+  return { ...suite, command, source, declared: textOf(declared) };
 }
 
 export function withProjectCommand(suite: Suite, root: string): Suite {
@@ -60,6 +78,11 @@ export function withProjectCommand(suite: Suite, root: string): Suite {
   const home = homeOf(suite.folder, root);
   const source = pathTo(root, join(home, "manage.py"));
   const django = { source, workdir: home, language: "python", runner: DJANGO, variables: [], args: [] } as const;
-  const commands = [...declaredCommands(root, home), ...([home, root].some(usesPytest) ? [] : [django])];
-  return commands.map((one) => withCommand(suite, one, home)).find(Boolean) ?? suite;
+  const declared = declaredCommands(root, home).filter(({ language }) => language === suite.language);
+  const commands = [
+    ...declared.toSorted((a, b) => preferenceOf(b) - preferenceOf(a)),
+    ...([home, root].some(usesPytest) ? [] : [{ ...django, usesCompose: false }]),
+  ];
+  const chosen = commands.map((one) => withCommand(suite, one, home)).find(Boolean) ?? suite;
+  return { ...chosen, allDeclared: declared.map(textOf) };
 }

@@ -6,9 +6,8 @@ import { needsBrowser, scriptsIn } from "./browser-scripts.ts";
 import { declaredCommands } from "./declared-commands.ts";
 import { GO_PROGRAM, goTags } from "./go-suite.ts";
 import { namesIn } from "./project-files.ts";
-import { withProjectCommand } from "./suite-command.ts";
+import { END_TO_END, withProjectCommand } from "./suite-command.ts";
 
-const END_TO_END = /(^|[:_-])(e2e|end[_-]?to[_-]?end|integration|acceptance|smoke|system|functional)($|[:_-])/i;
 export const TEST_FOLDER = /^(tests?|__tests?__|spec|e2e)$/;
 /** That of `npm init`. */
 const PLACEHOLDER = "no test specified";
@@ -27,6 +26,9 @@ export interface Suite {
   readonly needsBrowser?: boolean;
   /** The file that its command comes from. */
   readonly source?: string;
+  /** That command, and all that the project has for this language, as the project wrote them. */
+  readonly declared?: string;
+  readonly allDeclared?: readonly string[];
   /** Go's build tags. */
   readonly tags?: readonly string[];
   /** Takes the path of `folder` from the working folder, which is empty if they are the same. */
@@ -119,9 +121,13 @@ export function notesOnSuites(root: string, chosen: readonly Suite[]): string[] 
   const others = distinctSuites(root)
     .filter((suite) => !commands.includes(commandFrom(root, suite)))
     .map((suite) => `\`${commandFrom(root, suite)}\`${suite.needsBrowser ? " (a front end's tests)" : ""}`);
+  const unused = [...new Set(chosen.flatMap(({ allDeclared = [] }) => allDeclared))]
+    .filter((text) => !chosen.some(({ declared }) => declared === text) && !others.includes(`\`${text}\``))
+    .map((text) => `\`${text}\``);
   return [
     ...chosen.flatMap(({ source }, at) => (source ? `The command \`${commands[at]}\` comes from ${source}.` : [])),
     ...(others.length > 0 ? [`Suites left out: ${others.join(", ")}.`] : []),
+    ...(unused.length > 0 ? [`The project's other test commands, which are not used: ${unused.join(", ")}.`] : []),
   ];
 }
 
