@@ -9,6 +9,13 @@ import { controlRun } from "./controls.ts";
 import { summaryOf } from "./error-summary.ts";
 import type { ServicesFacts } from "./facts.ts";
 
+type Result = Judgement["expectations"][number];
+
+const withCheck = (judgement: Judgement, change: (check: Result) => Result): Judgement => ({
+  ...judgement,
+  expectations: judgement.expectations.map((one) => (one.name === "check" ? change(one) : one)),
+});
+
 export function withLaterEnding(judgement: Judgement, original: Run, facts: ServicesFacts): Judgement {
   const [ending] = facts.notesOf("failedEnding");
   const failure = facts.failure("check");
@@ -21,9 +28,14 @@ export function withLaterEnding(judgement: Judgement, original: Run, facts: Serv
   const later = expectations.find(({ name }) => name === "check");
   const failed = judgement.expectations.flatMap(({ name, verdict }) => (verdict === "fail" ? name : []));
   const hasNewFailure = expectations.some(({ name, verdict }) => verdict === "fail" && !failed.includes(name));
+  if (later?.verdict === "fail")
+    return withCheck(judgement, (first) => {
+      const rerun = first.detail === later.detail ? "failed in the same way." : `also failed: ${later.detail}`;
+      return { ...first, detail: `${first.detail} A rerun that started it later ${rerun}` };
+    });
   if (later?.verdict !== "pass" || hasNewFailure) return judgement;
   facts.excused.add(failure);
   const first = `In this run it started at ${formatInstant(ending.startedNs)}, and failed: ${summaryOf(failure)}.`;
   const passed = { ...later, detail: `${later.detail} That was in a rerun that started it later. ${first}` };
-  return { ...judgement, expectations: judgement.expectations.map((one) => (one.name === "check" ? passed : one)) };
+  return withCheck(judgement, () => passed);
 }

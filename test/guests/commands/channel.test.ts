@@ -130,4 +130,5 @@ programTest("a `finally_` command that starts too early passes later, but one th
       .results["check"];
   expect(check("[ $(date +%S) -ge 3 ] || exit 1")).toMatch(/^pass: .*a rerun that started it later/);
   expect(check("cd $SPLITBRAIN_TEST_DIR; [ -e drained ] || { touch drained; exit 1; }")).toMatch(/^fail: /);
+  expect(check("[ $(date +%S) -ge 3 ] || exit 7; exit 9")).toMatch(/^fail: .*code 7.*later also failed: .*code 9/s);
 });
