@@ -18,7 +18,11 @@ const PATHS = {
   simulator: /./,
 };
 
-export const TEST_PARTS = Object.keys(PATHS).toReversed();
+export const TEST_PARTS = Object.keys(PATHS);
+
+/** Parts start in this order, so that the last ones to run beside each other are short. */
+const LONGEST = ["servers", "programs", "references", "commands", "hunts", "viewer", "manual", "protocols"];
+export const PARTS = [...new Set([...LONGEST, ...TEST_PARTS, "digests"])];
 
 /**
  * The part's files in which the nightly does more than `.ci/run`. Those in `generated` run whole, because their cases

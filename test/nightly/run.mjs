@@ -23,14 +23,14 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { build } from "esbuild";
 import { compareAsyncNodes } from "./async-nodes.mjs";
-import { TEST_PARTS, testPart } from "./parts.mjs";
+import { PARTS, TEST_PARTS, testPart } from "./parts.mjs";
+import { runParts } from "./schedule.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 /** The fetched versions stay here; what one run makes is in a folder of its own. */
 const work = join(root, ".dist/nightly");
 const own = join(work, `run-${process.pid}`);
 const MS_PER_DAY = 86_400_000;
-const PARTS = ["digests", "references", ...TEST_PARTS];
 
 const usage = `npm run nightly -- [--runs N] [--seed N] [--nodes LIST|none] [--node PATH]… [--no-browser]
   [--references LIST|all|none] [--cases N] [--parts LIST] [--vitest=FLAG]…`;
@@ -225,20 +225,36 @@ async function runPart(part) {
   }
 }
 
+function updateBuild() {
+  if (process.env["SPLITBRAIN_TEST_BUILD"] === "0") return;
+  const args = [join(root, "sim/cli/build.mjs"), "--without-types"];
+  const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
+  if (status !== 0) end(2, `error: the build failed\n${stderr}`);
+}
+
 const isLeftOut = (part) =>
   TEST_PARTS.includes(part) ? values.cases === "0" : part === "references" && values.references === "none";
 
-const results = [];
-for (const part of values.parts.split(",").filter((name) => !isLeftOut(name))) {
-  console.log(`\nPart ${part}, with seed ${values.seed}`);
+async function runHere(part) {
+  console.log(`Part ${part}, with seed ${values.seed}`);
   const begun = Date.now();
-  results.push({ part, code: await runPart(part), time: seconds(begun) });
-  if (part === "digests" && results.at(-1)?.code === 2) rmSync(own, { recursive: true, force: true });
+  const code = await runPart(part);
+  if (part === "digests" && code === 2) rmSync(own, { recursive: true, force: true });
+  return { part, code, ms: Date.now() - begun };
 }
-if (results.length === 0) end(2, "error: these options leave no part to run");
+
+const parts = PARTS.filter((part) => values.parts.split(",").includes(part) && !isLeftOut(part));
+if (parts.length === 0) end(2, "error: these options leave no part to run");
+const begun = Date.now();
+updateBuild();
+// The seed is passed on, because a part may start after midnight.
+const partArgs = [fileURLToPath(import.meta.url), ...process.argv.slice(2), "--seed", values.seed];
+const results = parts.length === 1 ? [await runHere(parts[0])] : await runParts(parts, partArgs);
+const row = (name, ms) => `${name.padEnd(10)} ${(ms / 60_000).toFixed(1).padStart(5)} min`;
 console.log("");
-for (const { part, code, time } of results) {
+for (const { part, code, ms } of results) {
   const again = `FAILED: npm run nightly -- --parts ${part} --seed ${values.seed} --cases ${values.cases}`;
-  console.log(`${part.padEnd(10)} ${time.padStart(9)}  ${code === 0 ? "passed" : again}`);
+  console.log(`${row(part, ms)}  ${code === 0 ? "passed" : again}`);
 }
+if (results.length > 1) console.log(row("elapsed", Date.now() - begun));
 process.exitCode = Math.max(...results.map(({ code }) => code));
