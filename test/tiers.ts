@@ -36,6 +36,11 @@ export const LONG = `
   explore/explore explore/stuck guests/services/processes guests/services/state metrics/fold metrics/work
   protocols/broken protocols/consensus/parallel-sync protocols/raft/extensions
   protocols/replica-set/concerns runtime/shown-state scenario/typos viz/members world/cpu-queueing world/parts
+  campaign/lean campaign/orderings campaign/intervals campaign/participants campaign/limits check/refute check/long
+  cli/hunt-brief cli/hunt-reporters cli/random cli/scenario-model cli/shrink guests/async/packages metrics/edges
+  metrics/percentiles metrics/unfinished protocols/random-faults protocols/sharded-transactions/workload
+  protocols/raft/timing protocols/consensus/shared runtime/state-identity scenario/guesses scenario/ignored-faults
+  scenario/members trace/encode viz/chances viz/partLeaders world/concerns
 `
   .trim()
   .split(/\s+/)
