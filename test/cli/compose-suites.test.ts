@@ -113,7 +113,7 @@ test.each([
   ["pytest tests/api/test_a.py", "pytest tests"],
   ["rspec --tag ~integration", "rspec --tag integration", "", "bundle exec "],
 ])("in either order, `%s` is listed as unused, and `%s` is chosen", (unused, chosen, compose = "", exec = "") => {
-  const tests = exec ? { "spec/a_spec.rb": "" } : { "tests/api/test_a.py": "", "tests/unit/test_b.py": "" };
+  const tests: Files = exec ? { "spec/a_spec.rb": "" } : { "tests/api/test_a.py": "", "tests/unit/test_b.py": "" };
   const recipes = [`a:\n\t${unused}\n`, `b:\n\t${compose}${chosen}\n`];
   for (const order of [recipes, recipes.toReversed()]) {
     const scenario = imported({ ...tests, Makefile: order.join("") });

@@ -38,7 +38,8 @@ test.runIf(availableParallelism() > 1)("two parts run at a time, and `outside` r
 });
 
 test("each line names its part, including a last line without a line break", async () => {
-  const [log, error] = (["log", "error"] as const).map((name) => vi.spyOn(console, name).mockReturnValue());
+  const log = vi.spyOn(console, "log").mockReturnValue();
+  const error = vi.spyOn(console, "error").mockReturnValue();
   await scheduled(["hunts"], `process.stdout.write("one\\ntwo"); console.error("three");`);
   expect(log.mock.calls.flat()).toEqual(["[hunts] one", "[hunts] two"]);
   expect(error.mock.calls.flat()).toEqual(["[hunts] three"]);
