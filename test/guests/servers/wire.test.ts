@@ -67,6 +67,11 @@ test("a script is split where psql splits it", () => {
   ]);
 });
 
+test("a script that is truncated inside an escape is one statement, which the server can reject", () => {
+  const text = `INSERT INTO t VALUES (E'${"a; ".repeat(100)}\\`;
+  expect(splitScript(text)).toEqual([{ line: 1, text }]);
+});
+
 test("any script is split into parts of itself", () => {
   const pieces = fc.constantFrom(
     ..."';\"$()\\\n a".split(""),

@@ -12,7 +12,8 @@ const WORD = /[\w\u0080-\uffff][\w$\u0080-\uffff]*/;
 const TOKEN = new RegExp(
   [
     /\s+|--.*|\/\*|\\.*/,
-    /[eE]'(?:[^'\\]+|\\[^]|'')*(?:'|$)|'[^']*(?:'|$)|"[^"]*(?:"|$)/,
+    // An open string must match even if it ends in a backslash. Failing there would take exponential time.
+    /[eE]'(?:[^'\\]+|\\[^]|'')*(?:'|\\?$)|'[^']*(?:'|$)|"[^"]*(?:"|$)/,
     /(\$(?:[A-Za-z_\u0080-\uffff][\w\u0080-\uffff]*)?\$)[^]*?(?:\1|$)/,
     WORD,
     /[^]/,
