@@ -84,7 +84,8 @@ function byReading(text: string): Exported {
   const model = /^[^=]*=\s*["'`]([\w-]+)/.exec(exported("model").exec(text)?.[1] ?? "")?.[1];
   const body = exported("operations").exec(text)?.[1] ?? "";
   const defined = operationsOfModel(model ?? "kv");
-  const operations = defined.filter((f) => new RegExp(`[{,]\\s*(?://.*\\s*)*(async\\s+)?${f}\\s*[(:,}]`).test(body));
+  const code = body.replace(/(?<=[\s{,])\/\/.*/g, "");
+  const operations = defined.filter((f) => new RegExp(`[{,]\\s*(async\\s+)?${f}\\s*[(:,}]`).test(code));
   return {
     operations: operations.length > 0 ? operations : undefined,
     model,
