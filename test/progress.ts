@@ -2,19 +2,30 @@
 import type { Reporter, TestModule, TestSpecification } from "vitest/node";
 
 const STEPS = 20;
+/** vitest's timeout cannot end a synchronous loop, so the log must at least name its file. */
+const REMINDER_MINUTES = 10;
 
 export default class Progress implements Reporter {
   #files = 0;
   #done = 0;
   #failed = 0;
   #begunAt = 0;
+  readonly #reminders = new Map<string, NodeJS.Timeout>();
 
   onTestRunStart(specifications: readonly TestSpecification[]): void {
     this.#files = specifications.length;
     this.#begunAt = performance.now();
   }
 
+  onTestModuleQueued({ moduleId }: TestModule): void {
+    let minutes = 0;
+    const remind = (): void =>
+      console.log(`--- ${moduleId} is still running after ${(minutes += REMINDER_MINUTES)} min`);
+    this.#reminders.set(moduleId, setInterval(remind, REMINDER_MINUTES * 60_000).unref());
+  }
+
   onTestModuleEnd(module: TestModule): void {
+    clearInterval(this.#reminders.get(module.moduleId));
     const stepOf = (done: number): number => Math.floor((done * STEPS) / this.#files);
     this.#done += 1;
     if (!module.ok()) this.#failed += 1;
