@@ -12,17 +12,22 @@ function reasonFor(test: TestCase): string {
 export default class Skipped implements Reporter {
   #isCore = false;
   #isFiltered = false;
+  /** The nightly leaves a file's other tests to `.ci/run`. */
+  #isOnlySlow = false;
 
   onInit({ config, vite }: Vitest): void {
     this.#isCore = vite.config.mode === "core";
     this.#isFiltered = config.testNamePattern !== undefined;
+    this.#isOnlySlow = String(config.tagsFilter) === "slow";
   }
 
   onTestRunEnd(modules: readonly TestModule[]): void {
     if (this.#isFiltered) return;
     const reasons = modules
       .filter((module) => module.ok())
-      .flatMap((module) => [...module.children.allTests("skipped")].map(reasonFor));
+      .flatMap((module) => [...module.children.allTests("skipped")])
+      .filter((test) => !this.#isOnlySlow || test.tags.includes("slow"))
+      .map(reasonFor);
     const print = (count: number, text: string): void => console.log(`${String(count).padStart(5)}  ${text}`);
     if (reasons.length > 0) console.log("Skipped tests:");
     for (const reason of new Set(reasons)) print(reasons.filter((other) => other === reason).length, reason);
