@@ -4,6 +4,7 @@ import { ms } from "../../sim/kernel/time.ts";
 import type { Ctx } from "../../sim/protocol.ts";
 import type { FaultConfig } from "../../sim/world/config.ts";
 import { ForbiddenError } from "../../sim/runtime/forbidden.ts";
+import "../../sim/run/places.ts"; // It finds the place of an exception.
 import { cases, dated } from "../cases.ts";
 import { constant, fault, heard, lives, note, puppet, run, withoutPlace, type Act } from "./build.ts";
 
