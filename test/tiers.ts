@@ -41,6 +41,10 @@ export const LONG = `
   metrics/percentiles metrics/unfinished protocols/random-faults protocols/sharded-transactions/workload
   protocols/raft/timing protocols/consensus/shared runtime/state-identity scenario/guesses scenario/ignored-faults
   scenario/members trace/encode viz/chances viz/partLeaders world/concerns
+  alerts/exporters alerts/fairness campaign/remarks check/import-formats check/isolation/judge check/isolation/mutants
+  cli/input cli/slow-worker explore/generated guests/async/modules metrics/bounds protocols/crdt/deltas
+  protocols/raft/adversary scenario/json-schema scenario/limits scenario/reach
+  viz/live/session viz/start viz/tale
 `
   .trim()
   .split(/\s+/)
