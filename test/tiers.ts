@@ -44,7 +44,9 @@ export const LONG = `
   alerts/exporters alerts/fairness campaign/remarks check/import-formats check/isolation/judge check/isolation/mutants
   cli/input cli/slow-worker explore/generated guests/async/modules metrics/bounds protocols/crdt/deltas
   protocols/raft/adversary scenario/json-schema scenario/limits scenario/reach
-  viz/live/session viz/start viz/tale
+  viz/live/session viz/start viz/tale viz/overviews viz/colours viz/header house/length campaign/systems
+  campaign/opt-in check/transactions/disagreement check/witness explore/soundness protocols/crdt/laws cli/questions
+  cli/run-unpersisted guests/async/network protocols/harm-counted scenario/empty-checks
 `
   .trim()
   .split(/\s+/)
