@@ -2,10 +2,10 @@
 import type { HuntResult } from "./cli/hunt/result.ts";
 import type { CountedRemark } from "./explain/remarks/remark.ts";
 import { remarkLines } from "./explain/remarks/words.ts";
-import { builtin } from "./guests/common/machine.ts";
+import { builtin } from "./platform/machine.ts";
 import type { RunResult } from "./scenario/outcome/result.ts";
 import { describeFailure, describeUndecided, type Described } from "./scenario/outcome/thrown.ts";
-import { shellQuoted } from "./explain/shell.ts";
+import { shellQuoted } from "./text/shell.ts";
 
 export interface VerifyOptions {
   /** Hunts with this many runs under random faults. Without it and `time`, the scenario runs once as it is. */

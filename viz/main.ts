@@ -26,7 +26,7 @@ import "./live/page.css";
 import "./live/state.css";
 import "./live/stage.css";
 import "./live/story.css";
-import { countOf } from "../sim/explain/units.ts";
+import { countOf } from "../sim/text/units.ts";
 import type { TraceHeader } from "../sim/trace/event.ts";
 import { SERVICES } from "../sim/trace/service-names.ts";
 import { addressBeside, besideIn, partsOf } from "./compare/address.ts";

@@ -14,7 +14,7 @@ import { embedTables } from "../sim/scenario/values/tables.ts";
 import { parseScenario, protocolsOf } from "../sim/scenario/parse.ts";
 import type { BringAsk, Brought, Problem } from "./start/brought.ts";
 import { registryWith } from "./workerModules.ts";
-import { shellQuoted } from "../sim/explain/shell.ts";
+import { shellQuoted } from "../sim/text/shell.ts";
 
 const CHUNK_BYTES = 1 << 20;
 /** So much of a file tells what it is. */

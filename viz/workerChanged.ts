@@ -1,6 +1,6 @@
 /** The scenario of a run as a file of its own, as it was or changed from a moment on. Only the worker imports this. */
 import { isMap, parseDocument } from "yaml";
-import { formatTime } from "../sim/explain/units.ts";
+import { formatTime } from "../sim/text/units.ts";
 import { InputError } from "../sim/scenario/reading/diagnostics.ts";
 import { withLuck } from "../sim/scenario/cluster/luck.ts";
 import type { Override } from "../sim/scenario/reading/overrides.ts";

@@ -1,6 +1,6 @@
 /** A changed scenario of services. No browser runs those, so it is only edited, as a file for the command line. */
 import { isSeq, parseDocument } from "yaml";
-import { formatTime } from "../sim/explain/units.ts";
+import { formatTime } from "../sim/text/units.ts";
 import type { TraceHeader } from "../sim/trace/event.ts";
 import type { Change, Changed } from "./model/wire.ts";
 

@@ -2,7 +2,7 @@
 import { protocols } from "../protocols/index.ts";
 import * as library from "../sim/library.ts";
 import type { AnyProtocol, Invariant } from "../sim/protocol.ts";
-import { withoutMachine } from "../sim/run/guard.ts";
+import { withoutMachine } from "../sim/platform/guard.ts";
 import { attachInvariants } from "../sim/scenario/protocol/own-invariants.ts";
 import { asModel, isOwnModel, withModel } from "../sim/scenario/protocol/own-model.ts";
 import { MODULE_END, MODULES, type CarriedModule } from "./model/navigation/carried.ts";

@@ -6,7 +6,7 @@ import { runJob } from "../sim/campaign/jobs/run-job.ts";
 import { putUnderRandomFaults } from "../sim/campaign/hunt/storm.ts";
 import { askingFor, cameAgain, remainsIn, troubleOf } from "../sim/campaign/hunt/trouble.ts";
 import { readThrough, turnsBefore } from "../sim/explain/reading.ts";
-import { formatCount } from "../sim/explain/units.ts";
+import { formatCount } from "../sim/text/units.ts";
 import { ScenarioDocument } from "../sim/scenario/reading/document.ts";
 import { InputError } from "../sim/scenario/reading/diagnostics.ts";
 import { showsProblem } from "../sim/scenario/outcome/harm.ts";

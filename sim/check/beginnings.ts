@@ -11,7 +11,7 @@ import { type Beginning, type Model, UNSEEN } from "./models/model.ts";
 import { decide, partsOf } from "./search/decide.ts";
 import { jsonText } from "./whole.ts";
 import type { Began, Verdict } from "./verdict.ts";
-import { shellQuoted } from "../explain/shell.ts";
+import { shellQuoted } from "../text/shell.ts";
 
 /** In place of what a history began with: nobody knows. */
 export const UNKNOWN = "unknown";

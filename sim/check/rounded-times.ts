@@ -1,5 +1,5 @@
 /** Checkers write exact times. A finished sentence has them rounded, because only then is it known which must differ. */
-import { formatInstant } from "../explain/times.ts";
+import { formatInstant } from "../text/times.ts";
 
 const NS_PER_S = 1_000_000_000;
 

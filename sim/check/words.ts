@@ -1,5 +1,5 @@
 /** How verdicts speak of operations: who did what, with which result, when. */
-import { abridge, abridgeMiddle, structureOf } from "../explain/abridge.ts";
+import { abridge, abridgeMiddle, structureOf } from "../text/abridge.ts";
 import type { Operation } from "./history.ts";
 import { jsonText } from "./whole.ts";
 

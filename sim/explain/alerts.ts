@@ -1,7 +1,7 @@
 /** Wording for graded alerts, shared by the report, the post-mortem and the replay. */
 import type { AlertGrades, BlindRule, Detection, FiredAlert, GradedOutage } from "../metrics/alerts/grade.ts";
 import type { Symptom } from "../metrics/alerts/impact.ts";
-import { formatDuration } from "./units.ts";
+import { formatDuration } from "../text/units.ts";
 
 const SYMPTOMS: { readonly [Name in Symptom]: string } = {
   unavailable: "no operation succeeded",

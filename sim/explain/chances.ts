@@ -1,6 +1,6 @@
 /** When a failure became inevitable: how often it still comes where luck was another from earlier moments on. */
-import { formatInstant } from "./times.ts";
-import { formatRatio } from "./units.ts";
+import { formatInstant } from "../text/times.ts";
+import { formatRatio } from "../text/units.ts";
 import type { Told } from "./way.ts";
 
 export interface Chance {

@@ -5,8 +5,8 @@ import type { EventLookup } from "../trace/lookup.ts";
 import { describeEvent, type Words } from "./event.ts";
 import { type DifferenceKind, type Matter, matterOf } from "./matter.ts";
 import type { Names } from "./names.ts";
-import { formatInstant } from "./times.ts";
-import { countOf, formatCount, formatDuration } from "./units.ts";
+import { formatInstant } from "../text/times.ts";
+import { countOf, formatCount, formatDuration } from "../text/units.ts";
 import { listOf } from "./value.ts";
 
 /** One of the two runs. */

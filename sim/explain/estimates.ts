@@ -1,5 +1,5 @@
 /** A sweep's figures in words, for both the terminal and the page. */
-import { formatCount, formatMetric, NOTHING } from "./units.ts";
+import { formatCount, formatMetric, NOTHING } from "../text/units.ts";
 
 type Unit = Parameters<typeof formatMetric>[1];
 

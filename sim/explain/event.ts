@@ -5,7 +5,7 @@ import { crashPhrase, describeFault, describeFaultEnd } from "./fault.ts";
 import { endpointName, fieldLabel, isClient, type Names } from "./names.ts";
 import { stepsText } from "./operation.ts";
 import { withReadableTimes } from "./time-fields.ts";
-import { countOf, formatBytes, formatDuration } from "./units.ts";
+import { countOf, formatBytes, formatDuration } from "../text/units.ts";
 import { describeFields, formatValue, isSameValue } from "./value.ts";
 import { describeServerEvent } from "./services/events.ts";
 import { describeFileChange, describeServiceTimer } from "./services/files.ts";

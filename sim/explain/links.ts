@@ -1,8 +1,8 @@
 /** Faults of links as phrases. */
 import type { FaultData } from "./fault.ts";
 import { formatDistribution, formatShare } from "./quantity.ts";
-import { formatInstant } from "./times.ts";
-import { countOf } from "./units.ts";
+import { formatInstant } from "../text/times.ts";
+import { countOf } from "../text/units.ts";
 import { listOf } from "./value.ts";
 
 /** The phrase of a fault that cuts links or worsens them; undefined for all others. `nodes`: the names of all nodes. */

@@ -1,5 +1,5 @@
 /** The durable fields that a crash lost for want of a `persist()`. */
-import { formatInstant } from "./times.ts";
+import { formatInstant } from "../text/times.ts";
 import { listOf } from "./value.ts";
 
 /** A crash that lost changes to durable fields, because no `persist()` had followed them. */

@@ -3,7 +3,7 @@ import type { TraceEvent } from "../trace/event.ts";
 import { phraseOfMeaning } from "./free-text.ts";
 import { endpointName, fieldLabel, type Names } from "./names.ts";
 import { withReadableTimes } from "./time-fields.ts";
-import { countOf, formatDuration } from "./units.ts";
+import { countOf, formatDuration } from "../text/units.ts";
 import { fieldText, formatValue } from "./value.ts";
 import { describeServerEvent } from "./services/events.ts";
 

@@ -1,7 +1,7 @@
 /** Wording for outages, shared by the report, the post-mortem and the replay. */
 import { lengthOf, type Outage } from "../metrics/outages/outage.ts";
-import { formatInstant } from "./times.ts";
-import { formatDuration } from "./units.ts";
+import { formatInstant } from "../text/times.ts";
+import { formatDuration } from "../text/units.ts";
 
 type Tense = "present" | "past";
 

@@ -1,5 +1,5 @@
 /** How hard a fault strikes, as its event carries it, in the words of a scenario file. */
-import { formatDuration, formatRatio } from "./units.ts";
+import { formatDuration, formatRatio } from "../text/units.ts";
 import { formatValue } from "./value.ts";
 
 /** A distribution of durations as plain data; a constant reads as the duration alone. Anything else reads as any value. */

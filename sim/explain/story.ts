@@ -8,7 +8,7 @@ import { crashPhrase, describeFault, describeFaultEnd } from "./fault.ts";
 import { timelineText, type Timeline } from "./meaning.ts";
 import { endpointName, roleName, termName, type Names } from "./names.ts";
 import { outageText } from "./outages.ts";
-import { countOf } from "./units.ts";
+import { countOf } from "../text/units.ts";
 import { listOf } from "./value.ts";
 import { Waits } from "./wait.ts";
 import type { WorkloadOptions } from "./workload.ts";

@@ -1,6 +1,6 @@
 /** Traces do not record units, so times in a protocol's data are recognized by the names of their fields. */
-import { formatInstant } from "./times.ts";
-import { formatDuration, formatTime } from "./units.ts";
+import { formatInstant } from "../text/times.ts";
+import { formatDuration, formatTime } from "../text/units.ts";
 
 /** The last word of a field's name: `leaseUntil`, `expires_at`, `retryDelay`. */
 const INSTANT = /^(at|time|now|since|until|due|deadline|expires|expiry)$/;

@@ -2,7 +2,7 @@
 import type { EventKind, TraceEvent, TraceSink } from "../trace/event.ts";
 import { describeEvent, type Words } from "./event.ts";
 import type { Names } from "./names.ts";
-import { formatTime } from "./units.ts";
+import { formatTime } from "../text/units.ts";
 
 export interface TranscriptOptions {
   readonly names: Names;

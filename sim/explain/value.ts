@@ -1,7 +1,7 @@
 /** Plain data in a few characters. */
-import { abridge, structureOf } from "./abridge.ts";
-import { shorten } from "./shorten.ts";
-import { formatBytes } from "./units.ts";
+import { abridge, structureOf } from "../text/abridge.ts";
+import { shorten } from "../text/shorten.ts";
+import { formatBytes } from "../text/units.ts";
 
 /**
  * A value as people write it: `17`, `blue`, `[1, 2]`, `{a: 1}`. Beyond `atMost` characters, items are counted and a

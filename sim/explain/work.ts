@@ -1,6 +1,6 @@
 /** Wording for what became of a run's work. */
 import type { Ending, WorkBalance } from "../metrics/work/balance.ts";
-import { byCount, countOf, formatCount, formatDuration } from "./units.ts";
+import { byCount, countOf, formatCount, formatDuration } from "../text/units.ts";
 
 const were = (count: number): string => byCount(count, "was", "were");
 

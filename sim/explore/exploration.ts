@@ -1,7 +1,7 @@
 /** An exploration in progress: one search for each set of bounds. */
-import { countOf } from "../explain/units.ts";
+import { countOf } from "../text/units.ts";
 import type { Bounds } from "../protocol.ts";
-import { withoutMachine } from "../run/guard.ts";
+import { withoutMachine } from "../platform/guard.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { BoundsPlan } from "./bounds.ts";
 import { outsideState } from "./cluster/audit.ts";

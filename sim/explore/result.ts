@@ -1,6 +1,6 @@
 /** What an exploration has shown. */
 import type { VerdictKind } from "../check/verdict.ts";
-import { countOf } from "../explain/units.ts";
+import { countOf } from "../text/units.ts";
 import type { Bounds } from "../protocol.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Cluster } from "./cluster/cluster.ts";

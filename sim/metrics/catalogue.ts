@@ -1,5 +1,5 @@
 /** The names of all metrics, and what each one means. */
-import { formatMetric, type SummedUnit } from "../explain/units.ts";
+import { formatMetric, type SummedUnit } from "../text/units.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import { alertMetrics } from "./alerts/metrics.ts";
 import { clusterMetrics } from "./cluster.ts";

@@ -1,6 +1,6 @@
 /** Latency, availability, throughput and staleness, of the whole workload and of each slice. Times are nanoseconds. */
 import type { Evidence } from "../check/evidence.ts";
-import { countOf } from "../explain/units.ts";
+import { countOf } from "../text/units.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { Sample, type LowerBounds } from "./bounds.ts";
 import { sliceEvidence, tooFewSamples } from "./evidence.ts";

@@ -1,7 +1,7 @@
 /** The evidence behind any metric: what it examined, and what it could not see. Times are nanoseconds. */
 import type { Evidence } from "../check/evidence.ts";
-import { formatInstant } from "../explain/times.ts";
-import { formatCount, formatDuration } from "../explain/units.ts";
+import { formatInstant } from "../text/times.ts";
+import { formatCount, formatDuration } from "../text/units.ts";
 import type { Claim, RunEnd } from "./kinds/gaps.ts";
 import type { MetricInfo } from "./metric.ts";
 import type { Tally } from "./operations.ts";

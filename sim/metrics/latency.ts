@@ -1,5 +1,5 @@
 /** How long operations took, over all and by kind. One that timed out or hangs took at least as long as it waited. */
-import { countOf, formatCount } from "../explain/units.ts";
+import { countOf, formatCount } from "../text/units.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { Sample, type LowerBounds } from "./bounds.ts";
 import type { Interrupted } from "./hung.ts";

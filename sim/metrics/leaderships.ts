@@ -1,6 +1,6 @@
 /** The elections of a whole system: those of the protocol itself, and those of each of its parts. */
 import type { Evidence } from "../check/evidence.ts";
-import { formatDuration } from "../explain/units.ts";
+import { formatDuration } from "../text/units.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import type { LowerBounds } from "./bounds.ts";
 import { Elections, electionValues, lastElected, openElections } from "./elections.ts";

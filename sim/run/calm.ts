@@ -1,6 +1,6 @@
 /** Whether a run ended in calm, so that what must hold in the end may be asked for. */
-import { formatInstant } from "../explain/times.ts";
-import { formatTime } from "../explain/units.ts";
+import { formatInstant } from "../text/times.ts";
+import { formatTime } from "../text/units.ts";
 import { seconds } from "../kernel/time.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import type { WorkloadConfig } from "../world/config.ts";

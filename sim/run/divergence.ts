@@ -3,7 +3,7 @@ import { differenceOf, type FindDifference } from "../check/difference.ts";
 import type { Operation } from "../check/history.ts";
 import type { WatchedNode } from "../world/observe/watch.ts";
 import type { World } from "../world/world.ts";
-import { withoutMachine } from "./guard.ts";
+import { withoutMachine } from "../platform/guard.ts";
 
 export const differenceFinder =
   (world: World, operations: () => readonly Operation[]): FindDifference =>

@@ -15,7 +15,7 @@ import { finalAfter, readOperationOf } from "../scenario/workload/final.ts";
 import type { FaultConfig, WorldConfig } from "../world/config.ts";
 import { outsiders } from "../world/endpoints.ts";
 import { World } from "../world/world.ts";
-import { withoutMachine } from "./guard.ts";
+import { withoutMachine } from "../platform/guard.ts";
 import { expectationsOf } from "./lean.ts";
 import { HistoryLog } from "./logs.ts";
 import { routesFor } from "./request-routes.ts";

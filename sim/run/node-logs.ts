@@ -2,7 +2,7 @@
 import type { Logged } from "../check/lost.ts";
 
 import type { World } from "../world/world.ts";
-import { withoutMachine } from "./guard.ts";
+import { withoutMachine } from "../platform/guard.ts";
 
 /** Undefined unless some running node has a replica, and each one can list its whole log. */
 export function logsOf({ nodes, protocol }: World): (readonly Logged[])[] | undefined {

@@ -1,6 +1,6 @@
 /** What the running nodes of a world hold and show. */
 import type { World } from "../world/world.ts";
-import { withoutMachine } from "./guard.ts";
+import { withoutMachine } from "../platform/guard.ts";
 
 /** What each running node holds of what must converge; undefined where the protocol does not say, or cannot. */
 export function heldBy({ nodes, protocol }: World): unknown[] | undefined {

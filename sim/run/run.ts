@@ -10,7 +10,7 @@ import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { World, type WorldOptions } from "../world/world.ts";
 import { lastOperationNs, type Ending } from "./calm.ts";
-import { withoutMachine } from "./guard.ts";
+import { withoutMachine } from "../platform/guard.ts";
 import { readsMetrics } from "./lean.ts";
 import { FaultLog } from "./logs.ts";
 import type { Backlog } from "./observers/backlog.ts";

@@ -1,8 +1,8 @@
 /** The harm in a run that no expectation covers. It qualifies a pass, and does not change the verdict. */
 import type { Wipe } from "../check/lost.ts";
 import { openOutageText } from "../explain/outages.ts";
-import { formatInstant } from "../explain/times.ts";
-import { byCount, countOf, formatCount, formatDuration, formatRatio } from "../explain/units.ts";
+import { formatInstant } from "../text/times.ts";
+import { byCount, countOf, formatCount, formatDuration, formatRatio } from "../text/units.ts";
 import { completedText, endingText, openText } from "../explain/work.ts";
 import { hasEffect } from "../faults/kinds.ts";
 import { withoutClients, type Observed } from "../metrics/evidence.ts";

@@ -1,5 +1,5 @@
 /** Wire formats are read from strings with one character for each byte, which works in browsers too. */
-import { shorten } from "../explain/shorten.ts";
+import { shorten } from "../text/shorten.ts";
 
 const decoder = new TextDecoder();
 

@@ -1,5 +1,5 @@
 /** A protocol that we do not know, or cannot read because it is encrypted. */
-import { countOf } from "../explain/units.ts";
+import { countOf } from "../text/units.ts";
 import { abridge, printable } from "./bytes.ts";
 import type { Access, Decoder, Moment, Operation } from "./operation.ts";
 

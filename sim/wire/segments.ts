@@ -1,5 +1,5 @@
 /** HTTP messages and the other TCP segments of a service in words. */
-import { countOf } from "../explain/units.ts";
+import { countOf } from "../text/units.ts";
 import { abridge, isBinary, utf8 } from "./bytes.ts";
 
 export interface Segment {

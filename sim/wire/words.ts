@@ -1,5 +1,5 @@
 /** A segment of a known conversation in words, for lists of requests and their replies. */
-import { countOf } from "../explain/units.ts";
+import { countOf } from "../text/units.ts";
 import { abridge } from "./bytes.ts";
 import type { Transmission } from "./conversations.ts";
 import { describeBytes } from "./describe.ts";

@@ -13,7 +13,7 @@ import { poolExecutor, sharingWorkers } from "../../sim/campaign/workers/pool.ts
 import { planHunt, type PlannedHunt } from "../../sim/cli/hunt/plan.ts";
 import type { ListedMutant, MutateResult } from "../../sim/cli/mutate/result.ts";
 import { sourceOf } from "../../sim/cli/mutate/source.ts";
-import { packagePath } from "../../sim/cli/package.ts";
+import { packagePath } from "../../sim/platform/package.node.ts";
 import { median } from "./median.ts";
 
 /** Far from the seeds that caught the mutants, which would favour the default. */

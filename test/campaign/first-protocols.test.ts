@@ -1,7 +1,7 @@
 /** The test that `splitbrain new protocol` writes, on two small protocols as a newcomer writes them. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { protocolTestTemplate } from "../../sim/cli/new/protocol.ts";
+import { protocolTestTemplate } from "../../sim/scaffold/protocol.ts";
 import { run, scenarios, withMutant, type AnyProtocol } from "../../sim/index.ts";
 import election from "./first-protocols/election.ts";
 import register from "./first-protocols/register.ts";

@@ -3,8 +3,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { projectWorkflow } from "../../sim/cli/new/ci/workflow.ts";
-import { importCompose } from "../../sim/cli/new/compose/index.ts";
+import { projectWorkflow } from "../../sim/scaffold/ci/workflow.node.ts";
+import { importCompose } from "../../sim/services/compose/import/import.node.ts";
 import { folderWith, type Files } from "../guests/compose/support.ts";
 
 const BUILT = { "compose.yaml": "services: { api: { build: . } }", Dockerfile: "FROM base\nWORKDIR /a\nCOPY . ." };

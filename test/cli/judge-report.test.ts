@@ -4,7 +4,7 @@ import { Ajv } from "ajv";
 import { expect, test } from "vitest";
 import { judgeHistories } from "../../sim/cli/check/judge.ts";
 import { jsonText } from "../../sim/cli/check/report.ts";
-import { verdictSchema } from "../../sim/cli/reference/verdict-schema.ts";
+import { verdictSchema } from "../../sim/reference/verdict-schema.ts";
 import { emptyFolder } from "./cli.ts";
 
 const options = { model: undefined, consistency: undefined, format: undefined, budget: undefined, lattice: true, isBlackBox: false, verify: true };

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { legend, type ListedFault } from "../../sim/cli/reference/fault-reference.ts";
+import { legend, type ListedFault } from "../../sim/reference/fault-reference.ts";
 import { ownMutants } from "../../sim/protocol/parts.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";
 

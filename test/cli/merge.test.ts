@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import type { HuntResult } from "../../sim/cli/hunt/result.ts";
 import { journalHeader, journalLine } from "../../sim/campaign/journal/journal.ts";
 import { shardName, type Shard } from "../../sim/campaign/journal/shard.ts";
-import { programState } from "../../sim/cli/program-state.ts";
+import { programState } from "../../sim/platform/program-state.node.ts";
 import { VERSION } from "../../sim/version.ts";
 import { passed } from "../campaign/outcomes.ts";
 import { emptyFolder, program, splitbrain, type Outcome } from "./cli.ts";

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { collectEntries } from "../../sim/cli/reference/collect.ts";
-import { findEntries } from "../../sim/cli/reference/find.ts";
-import { topics } from "../../sim/cli/reference/topics.ts";
+import { collectEntries } from "../../sim/reference/collect.node.ts";
+import { findEntries } from "../../sim/reference/find.ts";
+import { topics } from "../../sim/reference/topics.ts";
 import { kindsWhere } from "../../sim/faults/kinds.ts";
 import { wordsForFault } from "../../sim/faults/words.ts";
 import { faultHint } from "../../sim/scenario/reading/nearest-faults.ts";

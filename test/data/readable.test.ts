@@ -2,7 +2,7 @@ import { inspect } from "node:util";
 import { expect, test } from "vitest";
 import { StateReader } from "../../sim/data/readable/reader.ts";
 import { equal, Log, SortedMap } from "../../sim/protocol.ts";
-import { withoutMachine } from "../../sim/run/guard.ts";
+import { withoutMachine } from "../../sim/platform/guard.ts";
 import { withCloning } from "../../sim/runtime/invariants/cloning.ts";
 
 const readable = (state: object): any => new StateReader("everything").state(state);

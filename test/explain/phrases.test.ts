@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { linkPhrase } from "../../sim/explain/links.ts";
 import { withValues } from "../../sim/explain/meaning.ts";
-import { shorten, shortenMiddle } from "../../sim/explain/shorten.ts";
+import { shorten, shortenMiddle } from "../../sim/text/shorten.ts";
 
 test.each([
   ["the write was not removed", 25, "the write was not removed"],

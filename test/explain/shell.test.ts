@@ -1,6 +1,6 @@
 import { execSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { shellQuoted, windowsQuoted } from "../../sim/explain/shell.ts";
+import { shellQuoted, windowsQuoted } from "../../sim/text/shell.ts";
 
 test("this machine's shell passes each quoted word on unchanged", () => {
   const words = [

@@ -4,6 +4,8 @@ import { codeOf, importsOf, sourceFiles, type Import } from "./source.ts";
 /** Who may import whom: the table of the design. `types:` allows types alone. The first floor that fits is a file's own. */
 const floors: readonly { readonly floor: string; readonly is: RegExp; readonly may: readonly string[] }[] = [
   { floor: "sim/version.ts", is: /^sim\/version\.ts$/, may: [] },
+  { floor: "sim/text", is: /^sim\/text\//, may: [] },
+  { floor: "sim/usage-error", is: /^sim\/input\/usage-error\.ts$/, may: [] },
   { floor: "sim/kernel", is: /^sim\/kernel\//, may: [] },
   { floor: "sim/faults", is: /^sim\/faults\//, may: [] },
   { floor: "sim/data", is: /^sim\/data\//, may: [] },
@@ -13,10 +15,10 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   { floor: "protocols", is: /^protocols\//, may: ["sim/protocol.ts"] },
   { floor: "sim/runtime", is: /^sim\/runtime\//, may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace"] },
   { floor: "sim/world", is: /^sim\/world\//, may: ["sim/runtime", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace"] },
-  { floor: "sim/explain/units.ts", is: /^sim\/explain\/(units|times|shorten|abridge|shell)\.ts$/, may: [] },
-  { floor: "sim/wire", is: /^sim\/wire\//, may: ["sim/explain/units.ts"] },
-  { floor: "sim/check", is: /^sim\/check\//, may: ["sim/data", "sim/explain/units.ts", "types:sim/trace"] },
-  { floor: "sim/metrics", is: /^sim\/metrics\//, may: ["sim/kernel", "sim/explain/units.ts", "types:sim/check", "sim/data", "sim/trace", "types:sim/protocol.ts"] },
+  { floor: "sim/platform", is: /^sim\/platform\//, may: ["sim/protocol.ts", "sim/runtime", "sim/version.ts"] },
+  { floor: "sim/wire", is: /^sim\/wire\//, may: [] },
+  { floor: "sim/check", is: /^sim\/check\//, may: ["sim/data", "types:sim/trace"] },
+  { floor: "sim/metrics", is: /^sim\/metrics\//, may: ["sim/kernel", "types:sim/check", "sim/data", "sim/trace", "types:sim/protocol.ts"] },
   { floor: "sim/explain", is: /^sim\/explain\//, may: ["sim/trace", "sim/metrics", "types:sim/check"] },
   {
     floor: "sim/scenario",
@@ -31,23 +33,25 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
     may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/version.ts"],
   },
   { floor: "sim/guests/common", is: /^sim\/guests\/common\//, may: ["sim/run", "sim/runtime", "types:sim/protocol.ts", "types:sim/scenario"] },
-  { floor: "sim/guests/tcp", is: /^sim\/guests\/tcp\//, may: ["sim/explain/units.ts"] },
-  { floor: "sim/guests/async", is: /^sim\/guests\/async\//, may: ["sim/guests/common", "sim/guests/tcp", "sim/guests/maelstrom", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "types:sim/check", "sim/explain/units.ts", "sim/scenario", "sim/run"] },
+  { floor: "sim/guests/tcp", is: /^sim\/guests\/tcp\//, may: [] },
+  { floor: "sim/guests/async", is: /^sim\/guests\/async\//, may: ["sim/guests/common", "sim/guests/tcp", "sim/guests/maelstrom", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "types:sim/check", "sim/scenario", "sim/run"] },
   { floor: "sim/guests/contract", is: /^sim\/guests\/contract\//, may: ["types:sim/guests/common", "types:sim/protocol.ts", "types:sim/runtime", "types:sim/scenario"] },
+  { floor: "sim/services/import", is: /^sim\/services\/compose\/import\//, may: ["sim"] },
+  { floor: "sim/services/debug", is: /^sim\/services\/debug\//, may: ["sim"] },
   {
     floor: "sim/services/compose",
     is: /^sim\/services\/compose\//,
     may: ["sim/guests/common", "sim/guests/programs", "sim/scenario", "sim/input"],
   },
-  { floor: "sim/services/host", is: /^sim\/services\/host\//, may: ["sim/services", "sim/explain/units.ts", "sim/guests/contract", "sim/services/images", "sim/services/compose", "sim/guests/common", "sim/guests/async", "sim/guests/programs", "sim/services/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input", "sim/version.ts"] },
+  { floor: "sim/services/host", is: /^sim\/services\/host\//, may: ["sim/services", "sim/guests/contract", "sim/services/images", "sim/services/compose", "sim/guests/common", "sim/guests/async", "sim/guests/programs", "sim/services/servers", "sim/run", "types:sim/trace", "sim/kernel", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input", "sim/version.ts"] },
   {
     floor: "sim/guests/programs",
     is: /^sim\/guests\/programs\//,
     may: ["sim/kernel", "sim/guests/tcp", "sim/guests/maelstrom", "sim/guests/common", "sim/guests/contract",
-      "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario"],
+      "sim/run", "sim/protocol.ts", "sim/runtime", "sim/scenario"],
   },
   { floor: "sim/services/images", is: /^sim\/services\/images\//, may: ["sim/guests/programs", "sim/guests/common", "sim/guests/contract", "sim/run", "sim/scenario"] },
-  { floor: "sim/services/servers", is: /^sim\/services\/servers\//, may: ["sim/guests/programs", "sim/guests/tcp", "sim/guests/common", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/explain/units.ts", "sim/scenario", "sim/input"] },
+  { floor: "sim/services/servers", is: /^sim\/services\/servers\//, may: ["sim/guests/programs", "sim/guests/tcp", "sim/guests/common", "sim/guests/contract", "sim/run", "sim/protocol.ts", "sim/runtime", "sim/scenario", "sim/input"] },
   { floor: "sim/assert.ts", is: /^sim\/assert\.ts$/, may: [] },
   { floor: "sim/export", is: /^sim\/export\//, may: ["sim/data", "sim/trace", "sim/runtime", "sim/metrics", "sim/explain", "sim/run", "types:sim/scenario"] },
   { floor: "sim/input", is: /^sim\/input\//, may: ["sim/check", "sim/scenario"] },
@@ -66,6 +70,8 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
     is: /^sim\/services\//,
     may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/run", "sim/campaign"],
   },
+  { floor: "sim/scaffold", is: /^sim\/scaffold\//, may: ["sim", "protocols/index.ts"] },
+  { floor: "sim/reference", is: /^sim\/reference\//, may: ["sim", "protocols", "protocols/index.ts"] },
   { floor: "sim/cli", is: /^sim\/cli\//, may: ["sim", "protocols", "protocols/index.ts", "viz", "viz/worker.ts"] },
   { floor: "sim/index.ts", is: /^sim\/(index|library|property|verify|summary)\.ts$/, may: ["sim", "protocols", "protocols/index.ts"] },
   { floor: "viz/worker.ts", is: /^viz\/(worker|live\/worker|history\/judged)/, may: ["viz", "sim", "protocols", "protocols/index.ts"] },
@@ -87,14 +93,15 @@ function isAllowed({ from, to, typesOnly }: Import): boolean {
   if (own.floor === "protocols" && other.floor === "protocols") return from.split("/")[1] === to.split("/")[1] || /^protocols\/[^/]+\/index\.ts$/.test(to);
   if (own.floor === other.floor) return true;
   if (other.floor === "sim/faults") return !/^(protocols|sim\/(kernel|data|protocol|trace|runtime))\b/.test(from);
+  if (other.floor === "sim/text") return !/^(protocols|sim\/(kernel|data|protocol|trace|runtime|world))\b/.test(from);
+  if (other.floor === "sim/platform") return own.floor === "viz/worker.ts" || /^sim\/(?!kernel|data|text|protocol|trace|runtime|faults|world|wire|check|metrics|explain|scenario)/.test(from);
+  if (other.floor === "sim/usage-error") return /^sim\/(platform|input|app|services|scaffold|reference|cli)\b/.test(from) || own.may.includes("sim");
   if (other.floor === "sim/wire") return /^(viz|sim\/(explain|scenario|run|guests|services|export|campaign|cli))\b/.test(from);
   if (from.startsWith("viz/") && to === "sim/campaign/tally/tally.ts") return true;
   // The page hands out the jobs of a search. These two files only schedule, and load no simulator.
   if (from === "viz/experiment/runner.ts" && /^sim\/campaign\/design\/(design|race)\.ts/.test(to)) return true;
   if (from.startsWith("viz/") && other.floor === "sim/cli") return false;
   const names = other.floor.startsWith("sim/") ? ["sim", other.floor] : [other.floor];
-  if (other.floor === "sim/explain/units.ts" && own.floor === "sim/explain") return true;
-  if (other.floor === "sim/explain/units.ts") names.push("sim/explain");
   return names.some((name) => own.may.includes(name) || (typesOnly && own.may.includes(`types:${name}`)));
 }
 
@@ -163,7 +170,7 @@ test("only the command line, the real host and the files named *.node.ts import 
 });
 
 test("no source file is dead: something imports it, or it is an entry", () => {
-  const entries = new Set(["sim/index.ts", "sim/assert.ts", "sim/cli/main.node.ts", "sim/cli/campaign-worker.node.ts", "sim/cli/mutation-worker.node.ts", "sim/cli/real-node.node.ts", "sim/cli/unpack-image.node.ts", "sim/cli/reference/docs.mjs", "sim/cli/reference/pages.ts", "sim/cli/build.mjs", "sim/guests/async/env/main.ts", "sim/cli/schemas.ts", "viz/vite.config.ts", "viz/main.ts", "viz/worker.ts", "viz/sweep/main.ts", "viz/history/main.ts", "viz/site/build.mjs", "viz/site/config.ts"]);
+  const entries = new Set(["sim/index.ts", "sim/assert.ts", "sim/cli/main.node.ts", "sim/cli/campaign-worker.node.ts", "sim/cli/mutation-worker.node.ts", "sim/cli/real-node.node.ts", "sim/cli/unpack-image.node.ts", "sim/cli/reference/docs.mjs", "sim/reference/pages.node.ts", "sim/cli/build.mjs", "sim/guests/async/env/main.ts", "sim/cli/schemas.ts", "viz/vite.config.ts", "viz/main.ts", "viz/worker.ts", "viz/sweep/main.ts", "viz/history/main.ts", "viz/site/build.mjs", "viz/site/config.ts"]);
   const used = new Set([...files, ...sourceFiles("test")].flatMap(importsOf).map(({ to }) => to));
   const usedBySource = new Set(files.flatMap(importsOf).map(({ to }) => to));
   const dead = files.filter((file) => !entries.has(file) && !usedBySource.has(file));

@@ -8,7 +8,7 @@ interface Ban {
 }
 
 /** Below the command line the same code runs in Node and in the browser, and a run depends on its seed alone. */
-const BELOW = /^(sim\/(kernel|data|trace|runtime|world|check|metrics|explain|scenario|run|explore|services\/(verdict|cause))\/|sim\/protocol(\.ts|\/)|protocols\/)(?!.*\.node\.ts$)(?!guard\.ts$)/;
+const BELOW = /^(sim\/(text|kernel|data|trace|runtime|world|check|metrics|explain|scenario|run|explore|services\/(verdict|cause))\/|sim\/protocol(\.ts|\/)|protocols\/)(?!.*\.node\.ts$)(?!guard\.ts$)/;
 /** What decides the course of a run, and so reaches its digest. */
 const RUN = /^(sim\/(kernel|data|runtime|world)\/|sim\/protocol(\.ts|\/)|protocols\/)/;
 
@@ -28,7 +28,7 @@ const files = sourceFiles("sim", "protocols", "viz", "test");
 for (const { name, cure, where } of bans) {
   test(`${name.source} is banned in ${where.source}`, () => {
     const found = files
-      .filter((file) => where.test(file) && file !== "sim/run/guard.ts")
+      .filter((file) => where.test(file) && file !== "sim/platform/guard.ts")
       .flatMap((file) => codeOf(file).split("\n").map((line, index) => ({ file, line, number: index + 1 })))
       .filter(({ line }) => name.test(line));
     expect(found.map(({ file, line, number }) => `${file}:${number} “${name.exec(line)?.[0]}” is banned here: ${cure}`)).toEqual([]);
@@ -38,8 +38,8 @@ for (const { name, cure, where } of bans) {
 test("a ban sees what it bans, and not what is said in comments and strings", () => {
   const bad = ["const t = Date.now();", "const r = `${Math.random()}`;"];
   expect(bad.map((line) => bans.some(({ name }) => name.test(line)))).toEqual([true, true]);
-  expect(codeOf("sim/run/guard.ts")).not.toContain("Date.now is");
-  expect(read("sim/run/guard.ts")).toContain('"Date.now"');
+  expect(codeOf("sim/platform/guard.ts")).not.toContain("Date.now is");
+  expect(read("sim/platform/guard.ts")).toContain('"Date.now"');
 });
 
 test("no comment says that something is still to be done", () => {

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { membersOf } from "../../sim/cli/reference/interface-blocks.ts";
+import { membersOf } from "../../sim/reference/interface-blocks.node.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 import { read } from "../house/source.ts";

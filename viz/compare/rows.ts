@@ -1,5 +1,5 @@
 /** The events of two runs in one list, in order of time. Stretches that are the same in both are folded into a line each. */
-import { formatCount } from "../../sim/explain/units.ts";
+import { formatCount } from "../../sim/text/units.ts";
 import { h, isNarrow, setAttribute, setText } from "../dom.ts";
 import { momentText } from "../model/layout/clocktext.ts";
 import { Latest } from "../model/latest.ts";

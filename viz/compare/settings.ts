@@ -1,5 +1,5 @@
 /** The settings in which two runs differ, and a name for each run that says so. */
-import { shorten } from "../../sim/explain/shorten.ts";
+import { shorten } from "../../sim/text/shorten.ts";
 
 export interface SettingDifference {
   /** As in `--set`: `options.R`. */

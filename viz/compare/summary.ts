@@ -1,5 +1,5 @@
 /** The top of a comparison: whether the change helped, both verdicts with the key figures, and where the runs diverge. */
-import { countOf } from "../../sim/explain/units.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { h } from "../dom.ts";
 import { worstStatus, type RunOutcome, type Status } from "../model/narrative/outcome.ts";
 import { figureTable, type Cell } from "../panels/figureTable.ts";

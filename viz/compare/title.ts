@@ -1,5 +1,5 @@
 /** Which of the open runs stands on a side, and what happened in it last. */
-import { countOf, formatDuration } from "../../sim/explain/units.ts";
+import { countOf, formatDuration } from "../../sim/text/units.ts";
 import { h, setText } from "../dom.ts";
 import type { Panel } from "../view.ts";
 import { glyph, showLikeness } from "./glyph.ts";

@@ -1,5 +1,5 @@
 /** The consensus protocols other than Raft, whose log needs no display. */
-import { countOf } from "../../sim/explain/units.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { listOf } from "../../sim/explain/value.ts";
 import { GRAPH_TAB } from "../drawing/graph.ts";
 import { entryText } from "../model/layout/entries.ts";

@@ -1,5 +1,5 @@
 /** Each replica's value, beside the counts, tags or timestamps by which it merges. */
-import { formatTime } from "../../sim/explain/units.ts";
+import { formatTime } from "../../sim/text/units.ts";
 import { listText, plainText } from "../model/layout/plainText.ts";
 import {
   entriesOf,

@@ -1,6 +1,6 @@
 /** Work queues, outboxes, sagas and workflows. */
-import { formatInstant } from "../../sim/explain/times.ts";
-import { countOf } from "../../sim/explain/units.ts";
+import { formatInstant } from "../../sim/text/times.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { inWords } from "../drawing/fields.ts";
 import { plainText } from "../model/layout/plainText.ts";
 import {

@@ -1,5 +1,5 @@
 /** What a protocol's display adds to the tab that is open. */
-import { formatCount } from "../../sim/explain/units.ts";
+import { formatCount } from "../../sim/text/units.ts";
 import { TABLES_TAB, type Snapshot, type Table } from "./display.ts";
 import { displayed } from "./index.ts";
 

@@ -1,6 +1,6 @@
 /** Replicated stores, and membership. */
-import { formatInstant } from "../../sim/explain/times.ts";
-import { countOf } from "../../sim/explain/units.ts";
+import { formatInstant } from "../../sim/text/times.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { listText, plainText } from "../model/layout/plainText.ts";
 import { entriesOf, keysOf, type Data, type Display } from "./display.ts";
 

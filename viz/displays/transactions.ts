@@ -1,5 +1,5 @@
 /** Two-phase commit, on single nodes and on replicated shards. */
-import { countOf } from "../../sim/explain/units.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { listText, plainText } from "../model/layout/plainText.ts";
 import {
   entriesOf,

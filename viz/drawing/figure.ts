@@ -1,5 +1,5 @@
 /** What a node holds, as lines that stand below its disc. Each is made of simple shapes around the disc's middle. */
-import { countOf, formatDuration } from "../../sim/explain/units.ts";
+import { countOf, formatDuration } from "../../sim/text/units.ts";
 import { shortened } from "../panels/clusterWords.ts";
 import { textWidth } from "../theme.ts";
 import type { Copy, LeaseDrawn, LogExtent, NodeDrawn, QueueDrawn } from "./data.ts";

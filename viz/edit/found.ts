@@ -1,5 +1,5 @@
 /** What a hunt has found, by what was violated: grows while runs end, so that whoever reads or clicks is not disturbed. */
-import { countOf, formatCount } from "../../sim/explain/units.ts";
+import { countOf, formatCount } from "../../sim/text/units.ts";
 import { h, setText } from "../dom.ts";
 import type { Kind } from "./hunt.ts";
 

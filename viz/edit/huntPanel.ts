@@ -1,7 +1,7 @@
 /** Tries other seeds, and shows which of them failed, and how. */
 import { likelyShares } from "../../sim/explain/chances.ts";
 import { remarkLines } from "../../sim/explain/remarks/words.ts";
-import { countOf, formatCount, formatRatio } from "../../sim/explain/units.ts";
+import { countOf, formatCount, formatRatio } from "../../sim/text/units.ts";
 import type { Outcome } from "../../sim/campaign/jobs/job.ts";
 import { h, setText } from "../dom.ts";
 import type { ScenarioText } from "../model/wire.ts";

@@ -1,6 +1,6 @@
 /** Over the page: the text of a scenario, with what is wrong in it, and a hunt over its seeds. */
 import type { Diagnostic } from "../../sim/scenario/reading/diagnostics.ts";
-import { countOf } from "../../sim/explain/units.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { h, icon, setText } from "../dom.ts";
 import type { ScenarioText } from "../model/wire.ts";
 import { draftOf, keepDraft } from "./drafts.ts";

@@ -1,6 +1,6 @@
 /** An experiment in the viewer: its controls and progress, above the report that `sweep` would write. */
 /// <reference types="vite/client" />
-import { countOf, formatCount } from "../../sim/explain/units.ts";
+import { countOf, formatCount } from "../../sim/text/units.ts";
 import { h, setText } from "../dom.ts";
 import { save } from "../download.ts";
 import { Pool, type Workshop } from "../edit/pool.ts";

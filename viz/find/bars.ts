@@ -1,5 +1,5 @@
 /** What stands above the transcript while something is looked for: how much a filter hides, and the note of a bookmark. */
-import { countOf, formatCount } from "../../sim/explain/units.ts";
+import { countOf, formatCount } from "../../sim/text/units.ts";
 import { h, iconButton, setAttribute, setText } from "../dom.ts";
 import type { View } from "../view.ts";
 import { LONGEST_NOTE, MOST_BOOKMARKS } from "./bookmarks.ts";

@@ -1,5 +1,5 @@
 /** Paints on the timeline what one has found: the lit way from a fault to what broke, and the bookmarks. */
-import { shorten } from "../../sim/explain/shorten.ts";
+import { shorten } from "../../sim/text/shorten.ts";
 import type { Picture } from "../panels/timeline/brush.ts";
 import { faultBand } from "../panels/timeline/lanes.ts";
 import { laneY } from "../panels/timeline/paintEvents.ts";

@@ -2,7 +2,7 @@
  * Paints the timeline's events while a filter is on: only those that it shows, each where it happened with the way of its
  * message, or, of too many, how many there are. The worker says which, for the window that is looked at.
  */
-import { formatCount } from "../../sim/explain/units.ts";
+import { formatCount } from "../../sim/text/units.ts";
 import { eventKinds } from "../../sim/trace/event.ts";
 import { Latest } from "../model/latest.ts";
 import type { Picture } from "../panels/timeline/brush.ts";

@@ -1,5 +1,5 @@
 /** The lit way from the fault to what broke, a line a step, above the transcript. */
-import { countOf } from "../../sim/explain/units.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { h, iconButton, s, setAttribute, setText } from "../dom.ts";
 import { momentText } from "../model/layout/clocktext.ts";
 import type { View } from "../view.ts";

@@ -2,7 +2,7 @@
 import type { Operation, Shows, Verdict } from "../../sim/check/index.ts";
 import { operationText } from "../../sim/explain/operation.ts";
 import { circleName, inTime, keysBetween } from "../../sim/explain/refutation.ts";
-import { countOf, formatCount } from "../../sim/explain/units.ts";
+import { countOf, formatCount } from "../../sim/text/units.ts";
 import type { HistoryData, OperationData } from "./data.ts";
 
 /** More than a browser draws at once. */

@@ -1,5 +1,5 @@
 /** Draws the operations of a history on a canvas: bars, the points at which they took effect, and what refutes it. */
-import { leadingWords } from "../../sim/explain/shorten.ts";
+import { leadingWords } from "../../sim/text/shorten.ts";
 import { color, font } from "../theme.ts";
 import type { HistoryData } from "./data.ts";
 import type { Layout } from "./layout.ts";

@@ -1,7 +1,7 @@
 /** The picture of a history: a row a client, operations as bars; zoom, search, point, and walk with the keyboard. */
 import * as d3 from "d3";
-import { formatInstant } from "../../sim/explain/times.ts";
-import { formatTime } from "../../sim/explain/units.ts";
+import { formatInstant } from "../../sim/text/times.ts";
+import { formatTime } from "../../sim/text/units.ts";
 import { h, iconButton, setAttribute, setText } from "../dom.ts";
 import { color, font, onThemeChange } from "../theme.ts";
 import type { HistoryData } from "./data.ts";

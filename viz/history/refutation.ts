@@ -1,5 +1,5 @@
 /** What refutes a history, as a table: who did what, and beside it when, on one axis for all of them, so that one sees what came before what. */
-import { formatInstant } from "../../sim/explain/times.ts";
+import { formatInstant } from "../../sim/text/times.ts";
 import { h } from "../dom.ts";
 import type { HistoryData, OperationData } from "./data.ts";
 

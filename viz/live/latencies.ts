@@ -1,5 +1,5 @@
 /** Places each latency on its link, clear of the nodes, their labels and the other latencies. */
-import { formatDuration } from "../../sim/explain/units.ts";
+import { formatDuration } from "../../sim/text/units.ts";
 import { DISC, overlap, type Box, type Point } from "./boxes.ts";
 import { between, distance } from "./layout.ts";
 import type { SideView } from "./wire.ts";

@@ -1,5 +1,5 @@
 /** One node on the stage: a button with its timer around it, its client above, and its role and value below. */
-import { formatDuration } from "../../sim/explain/units.ts";
+import { formatDuration } from "../../sim/text/units.ts";
 import { h, s, setAttribute, setText } from "../dom.ts";
 import { termToken } from "../model/layout/palette.ts";
 import { isLeading } from "../model/layout/roles.ts";

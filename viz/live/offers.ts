@@ -1,5 +1,5 @@
 /** The actions that the menu of a node, a client or a message offers. */
-import { formatDuration } from "../../sim/explain/units.ts";
+import { formatDuration } from "../../sim/text/units.ts";
 import { argumentFrom, fieldsOf, type Field } from "./arguments.ts";
 import { regrouped } from "./layout.ts";
 import { DELAY_NS, SKEW_NS, type Action, type Frame, type MessageView, type ProcessFault } from "./wire.ts";

@@ -1,5 +1,5 @@
 /** The time bar: play, step, skip, rewind, speed and undo. */
-import { formatDuration } from "../../sim/explain/units.ts";
+import { formatDuration } from "../../sim/text/units.ts";
 import { h, icon, iconButton, setAttribute, setText } from "../dom.ts";
 import { pauseAnd } from "./keys.ts";
 import { SPEEDS, type Player } from "./player.ts";

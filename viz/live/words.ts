@@ -1,5 +1,5 @@
 /** The wording of verdicts and comparisons. */
-import { countOf, formatDuration } from "../../sim/explain/units.ts";
+import { countOf, formatDuration } from "../../sim/text/units.ts";
 import { listOf } from "../../sim/explain/value.ts";
 import { ENVIRONMENT, type CheckView, type Guarantee, type Setup, type SideView } from "./wire.ts";
 

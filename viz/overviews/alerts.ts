@@ -1,6 +1,6 @@
 /** What the alerts overview says about each outage and each rule. */
 import { describeBlind, describeOutage, gradeOf } from "../../sim/explain/alerts.ts";
-import { countOf, timesOf } from "../../sim/explain/units.ts";
+import { countOf, timesOf } from "../../sim/text/units.ts";
 import type { AlertGrades, GradedOutage } from "../../sim/metrics/alerts/grade.ts";
 
 const GRADES = { missed: "Missed", unknown: "Ungraded", caught: "Caught" } as const;

@@ -4,7 +4,7 @@ import { describeCall } from "../../sim/explain/event.ts";
 import { endpointName, type Names } from "../../sim/explain/names.ts";
 import { stepsText } from "../../sim/explain/operation.ts";
 import { circleName, inTime, keysBetween } from "../../sim/explain/refutation.ts";
-import { formatDuration } from "../../sim/explain/units.ts";
+import { formatDuration } from "../../sim/text/units.ts";
 import { formatValue } from "../../sim/explain/value.ts";
 import type { TraceEvent, TraceSink } from "../../sim/trace/event.ts";
 import type { Anomaly, AnomalyTransaction, ListRow } from "./data.ts";

@@ -1,6 +1,6 @@
 /** A run's outages, the missed ones first, and what each alerting rule did. */
-import { formatInstant } from "../../sim/explain/times.ts";
-import { countOf } from "../../sim/explain/units.ts";
+import { formatInstant } from "../../sim/text/times.ts";
+import { countOf } from "../../sim/text/units.ts";
 import type { AlertGrades } from "../../sim/metrics/alerts/grade.ts";
 import { h } from "../dom.ts";
 import { outageLines, ruleLines, type OutageLine } from "../overviews/alerts.ts";

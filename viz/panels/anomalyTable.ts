@@ -1,5 +1,5 @@
 /** The transactions of an anomaly: what each read and wrote, by key, and why they cannot be ordered. */
-import { formatInstant } from "../../sim/explain/times.ts";
+import { formatInstant } from "../../sim/text/times.ts";
 import { h } from "../dom.ts";
 import type { Anomaly, AnomalyTransaction } from "../overviews/data.ts";
 import type { View } from "../view.ts";

@@ -2,7 +2,7 @@
  * What the clients saw, below the timeline and on its time: a row a client, each operation from its call to its end, those that
  * refute the history marked. A click goes to an operation's end in the run; the operation that the current event serves is selected.
  */
-import { formatInstant } from "../../sim/explain/times.ts";
+import { formatInstant } from "../../sim/text/times.ts";
 import { h, iconButton, setAttribute, setText } from "../dom.ts";
 import type { HistoryData, OperationData } from "../history/data.ts";
 import { layoutOn, operationAt, type Layout, type Plan } from "../history/layout.ts";

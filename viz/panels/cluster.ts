@@ -1,7 +1,7 @@
 /** The cluster as a picture: who is what, who is cut off from whom, what each node holds, and the messages on their way. */
 import { termName } from "../../sim/explain/names.ts";
 import * as d3 from "d3";
-import { formatCount } from "../../sim/explain/units.ts";
+import { formatCount } from "../../sim/text/units.ts";
 import { h, s, setAttribute, setText } from "../dom.ts";
 import { WayInCluster } from "../find/wayInCluster.ts";
 import { KeyChoice } from "../drawing/keyChoice.ts";

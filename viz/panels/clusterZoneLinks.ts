@@ -1,5 +1,5 @@
 /** The links between zones in the cluster's picture, each labelled with its latency. */
-import { formatDuration } from "../../sim/explain/units.ts";
+import { formatDuration } from "../../sim/text/units.ts";
 import { s } from "../dom.ts";
 import type { Point } from "../model/layout/cluster.ts";
 import type { ZoneLatency } from "../model/narrative/story.ts";

@@ -2,7 +2,7 @@
 import { withReadableTimes } from "../../sim/explain/time-fields.ts";
 import { isSegment, payloadText } from "../../sim/wire/segments.ts";
 import { describeServerTraffic } from "../../sim/wire/describe.ts";
-import { countOf } from "../../sim/explain/units.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { formatValue } from "../../sim/explain/value.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
 import { changedKeys, inWords, isRecord } from "../drawing/fields.ts";

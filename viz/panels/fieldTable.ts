@@ -1,6 +1,6 @@
 /** All fields of all nodes: a row a field, a column a node, what the current event changed marked. */
 import { fieldLabel } from "../../sim/explain/names.ts";
-import { countOf } from "../../sim/explain/units.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { h, setAttribute, setText } from "../dom.ts";
 import { inNodeOrder } from "../model/layout/nodeOrder.ts";
 import type { FieldShown } from "../model/wire.ts";

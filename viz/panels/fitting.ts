@@ -1,5 +1,5 @@
 /** Keeps a box from showing part of a word or of a line. */
-import { shorten } from "../../sim/explain/shorten.ts";
+import { shorten } from "../../sim/text/shorten.ts";
 import { setText } from "../dom.ts";
 
 /** A text that is too wide for one line takes two smaller ones (`is-long`), and then loses words from its end. */

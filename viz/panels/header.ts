@@ -1,5 +1,5 @@
 /** Which run this is, how it was judged, and what else may be opened. */
-import { formatCount, formatDuration } from "../../sim/explain/units.ts";
+import { formatCount, formatDuration } from "../../sim/text/units.ts";
 import type { TraceHeader } from "../../sim/trace/event.ts";
 import { h, icon, iconButton, s } from "../dom.ts";
 import { currentTheme, onThemeChange, toggleTheme } from "../theme.ts";

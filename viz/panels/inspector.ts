@@ -2,7 +2,7 @@
 import { withValues } from "../../sim/explain/meaning.ts";
 import { fieldLabel } from "../../sim/explain/names.ts";
 import { withReadableTimes } from "../../sim/explain/time-fields.ts";
-import { countOf, formatBytes, formatCount, formatDuration } from "../../sim/explain/units.ts";
+import { countOf, formatBytes, formatCount, formatDuration } from "../../sim/text/units.ts";
 import { formatValue } from "../../sim/explain/value.ts";
 import { h, iconButton } from "../dom.ts";
 import { momentText } from "../model/layout/clocktext.ts";

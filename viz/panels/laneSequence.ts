@@ -2,7 +2,7 @@
  * The sequence of a failure of services, as a grid with two tracks for each lifeline. A label wraps between its
  * sender's lifeline and the next one, and a note within its own column.
  */
-import { formatStepTimes } from "../../sim/explain/times.ts";
+import { formatStepTimes } from "../../sim/text/times.ts";
 import { h, setAttribute } from "../dom.ts";
 import { currentRow } from "../model/narrative/rows.ts";
 import type { Lifeline, SequenceRow } from "../model/narrative/story.ts";

@@ -1,6 +1,6 @@
 /** The requests or transactions around the current event, each with its result. */
 import { bisector } from "d3";
-import { formatTimeColumn } from "../../sim/explain/times.ts";
+import { formatTimeColumn } from "../../sim/text/times.ts";
 import { h } from "../dom.ts";
 import type { ListRow } from "../overviews/data.ts";
 import { filtered, folded, type FoldedRow } from "../overviews/list.ts";

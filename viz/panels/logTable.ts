@@ -1,6 +1,6 @@
 /** The nodes' logs as columns: a row an index, the hue the entry's term, filled where it is committed. */
 import { termName } from "../../sim/explain/names.ts";
-import { formatCount } from "../../sim/explain/units.ts";
+import { formatCount } from "../../sim/text/units.ts";
 import { listOf } from "../../sim/explain/value.ts";
 import { SERVICES } from "../../sim/trace/service-names.ts";
 import { h, isNarrow, setAttribute, setText } from "../dom.ts";

@@ -1,7 +1,7 @@
 /** The inspector's view of the selected node, in the replay and in a live cluster. */
 import { fieldLabel, roleName, termName } from "../../sim/explain/names.ts";
 import { withReadableTimes } from "../../sim/explain/time-fields.ts";
-import { countOf } from "../../sim/explain/units.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { formatValue } from "../../sim/explain/value.ts";
 import { h, icon } from "../dom.ts";
 import { plainText, sizeText } from "../model/layout/plainText.ts";

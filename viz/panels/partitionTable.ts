@@ -1,5 +1,5 @@
 /** A partitioned log: a row for each partition with its replicas and offsets, and below it the groups' assignments. */
-import { formatCount } from "../../sim/explain/units.ts";
+import { formatCount } from "../../sim/text/units.ts";
 import { h } from "../dom.ts";
 import type { GroupRow, PartitionOverview, PartitionRow, ReplicaCell } from "../drawing/partitions.ts";
 import type { StateView } from "../view.ts";

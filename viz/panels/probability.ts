@@ -1,6 +1,6 @@
 /** For a run that failed, on request: the probability of the failure when the run is reseeded at each point in time. */
 import { decidedIn, decisionIn, shareOf } from "../../sim/explain/chances.ts";
-import { countOf, formatCount, formatDuration, formatRatio } from "../../sim/explain/units.ts";
+import { countOf, formatCount, formatDuration, formatRatio } from "../../sim/text/units.ts";
 import type { Told } from "../../sim/explain/way.ts";
 import { h, iconButton, setText } from "../dom.ts";
 import { Chances } from "../edit/chances.ts";

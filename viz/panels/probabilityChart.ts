@@ -1,7 +1,7 @@
 /** The failure probability curve with its 95% confidence band, from the start of the run to the failure. */
 import { scaleLinear, tickStep } from "d3";
 import { likelyShares, shareOf, type Chance } from "../../sim/explain/chances.ts";
-import { formatDuration, formatRatio } from "../../sim/explain/units.ts";
+import { formatDuration, formatRatio } from "../../sim/text/units.ts";
 import { s, setAttribute } from "../dom.ts";
 import { tickText } from "../model/layout/clocktext.ts";
 

@@ -1,6 +1,6 @@
 /** A record of every node as a table: a row a key, a column a node, and what differs between nodes marked. */
 import { withReadableTimes } from "../../sim/explain/time-fields.ts";
-import { formatCount } from "../../sim/explain/units.ts";
+import { formatCount } from "../../sim/text/units.ts";
 import type { DrawnReplicas } from "../../sim/protocol.ts";
 import { h, setAttribute, setText } from "../dom.ts";
 import { statesOf } from "../drawing/copies.ts";

@@ -1,6 +1,6 @@
 /** The remarks of one run or of many: the most serious, and the others on request. */
 import { MOST_REMARKS, type RemarkLine } from "../../sim/explain/remarks/words.ts";
-import { countOf } from "../../sim/explain/units.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { h, withCode } from "../dom.ts";
 
 const LABELS = { warning: "Warning: ", note: "Note: " };

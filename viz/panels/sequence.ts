@@ -1,6 +1,6 @@
 /** A small counterexample as a sequence diagram: a lifeline for each node and client, and a labelled arrow for each message. */
-import { shorten } from "../../sim/explain/shorten.ts";
-import { formatStepTimes } from "../../sim/explain/times.ts";
+import { shorten } from "../../sim/text/shorten.ts";
+import { formatStepTimes } from "../../sim/text/times.ts";
 import { h, s, setAttribute } from "../dom.ts";
 import type { SequenceRow } from "../model/narrative/story.ts";
 import type { Panel, View } from "../view.ts";

@@ -1,7 +1,7 @@
 /** The user's code at the selected step of a failure of services, and that step's stack. */
 import { excerptsText, isOwnFrame, type Excerpt, type OwnFrame } from "../../sim/explain/data/source.ts";
 import type { LibraryFrames } from "../../sim/explain/data/source.ts";
-import { countOf } from "../../sim/explain/units.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { h, iconButton, setAttribute, setText, withCode } from "../dom.ts";
 import { currentRow } from "../model/narrative/rows.ts";
 import type { SequenceRow } from "../model/narrative/story.ts";

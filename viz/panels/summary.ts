@@ -1,5 +1,5 @@
 /** What happened: the outcome in a sentence, the numbered steps that led to it, and the scenario's description. */
-import { formatStepTimes } from "../../sim/explain/times.ts";
+import { formatStepTimes } from "../../sim/text/times.ts";
 import { h, setAttribute, setText, withCode } from "../dom.ts";
 import { isNeutral, measurementOf, metricText } from "../model/narrative/outcome.ts";
 import { currentRow } from "../model/narrative/rows.ts";

@@ -2,7 +2,7 @@
  * The events around the current one, a line each: the canvas in words, for everybody, and for those whose screen reader
  * reads it. It holds some lines before and after; the arrow keys move through the rest. A filter leaves out what does not match.
  */
-import { countOf, formatCount } from "../../sim/explain/units.ts";
+import { countOf, formatCount } from "../../sim/text/units.ts";
 import { h, isNarrow, setAttribute, setText } from "../dom.ts";
 import { filterBar, NoteBar, type Bar } from "../find/bars.ts";
 import { bookmarkMenu } from "../find/bookmarkMenu.ts";

@@ -1,5 +1,5 @@
 /** Play, step, speed, jumps, and where we are. */
-import { countOf, formatCount } from "../../sim/explain/units.ts";
+import { countOf, formatCount } from "../../sim/text/units.ts";
 import { h, icon, iconButton, setAttribute, setText } from "../dom.ts";
 import { moment } from "../model/layout/clocktext.ts";
 import type { Jump } from "../model/run.ts";

@@ -1,5 +1,5 @@
 /** The run's verdicts in the header: a chip for every check, and a summary that opens the details. */
-import { countOf } from "../../sim/explain/units.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { h, icon } from "../dom.ts";
 import {
   isNeutral,

@@ -1,5 +1,5 @@
 /** Workflows, each as a row of its steps with their attempts, timers and compensations. */
-import { countOf, formatDuration } from "../../sim/explain/units.ts";
+import { countOf, formatDuration } from "../../sim/text/units.ts";
 import { h } from "../dom.ts";
 import type { StepCell, WorkflowRow } from "../drawing/workflows.ts";
 import type { StateView } from "../view.ts";

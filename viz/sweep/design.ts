@@ -1,7 +1,7 @@
 /** The answer of a search for a design, and its ranked table. */
 import type { DesignData, DesignRow, RunLink } from "../../sim/campaign/design/page.ts";
 import type { SweepPage, Unit } from "../../sim/campaign/sweep/page-data.ts";
-import { countOf } from "../../sim/explain/units.ts";
+import { countOf } from "../../sim/text/units.ts";
 import { h, withCode } from "../dom.ts";
 import { save } from "../download.ts";
 import { figure } from "./format.ts";

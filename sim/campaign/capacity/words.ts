@@ -1,5 +1,5 @@
 /** What limits a design's capacity, and how many shards it takes to reach a target. */
-import { countOf, formatCount } from "../../explain/units.ts";
+import { countOf, formatCount } from "../../text/units.ts";
 import { utilizationText } from "../../explain/utilization.ts";
 import type { CapacityAnswer } from "./answer.ts";
 import type { Limit } from "./search.ts";

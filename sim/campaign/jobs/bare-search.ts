@@ -1,7 +1,7 @@
 /** Runs a protocol's `bareSearch` for one seed of a hunt. A failure counts only if the simulator reproduces it. */
 import { Stream } from "../../kernel/stream.ts";
 import type { BareCounterexample, BareResult, BareSearch } from "../../protocol/bare-search.ts";
-import { withoutMachine } from "../../run/guard.ts";
+import { withoutMachine } from "../../platform/guard.ts";
 import { parseScenario } from "../../scenario/parse.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import type { Scenario } from "../../scenario/scenario.ts";

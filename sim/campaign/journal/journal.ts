@@ -7,7 +7,7 @@ import { Digest } from "../../data/digest.ts";
 import type { CampaignPlan, Outcome, PlannedModule } from "../jobs/job.ts";
 import type { ShardHeader } from "./shard.ts";
 import { earlierFields, upgraded } from "./stored-outcome.ts";
-import { shellQuoted } from "../../explain/shell.ts";
+import { shellQuoted } from "../../text/shell.ts";
 
 /** Of the journal's format. */
 export const JOURNAL_VERSION = 1;

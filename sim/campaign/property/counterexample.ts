@@ -1,7 +1,7 @@
 /** Shrinks the failure of a property, and saves its scenario and its trace. */
 import { countOf } from "../../explain/index.ts";
-import { shellQuoted } from "../../explain/shell.ts";
-import { builtin } from "../../guests/common/machine.ts";
+import { shellQuoted } from "../../text/shell.ts";
+import { builtin } from "../../platform/machine.ts";
 import { rerun } from "../../run/run.ts";
 import { advanceToEnd } from "../../run/rerun.ts";
 import type { Scenario } from "../../scenario/scenario.ts";

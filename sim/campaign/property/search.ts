@@ -1,8 +1,8 @@
 /** The runs of `assertProperty`. They stay in the test's process, because its invariants cannot be sent to workers. */
 import { countOf } from "../../explain/index.ts";
-import { withTimeLimit } from "../../guests/common/machine.ts";
+import { withTimeLimit } from "../../platform/machine.ts";
 import type { AnyProtocol, Invariant } from "../../protocol.ts";
-import { restoreMachine } from "../../run/guard.ts";
+import { restoreMachine } from "../../platform/guard.ts";
 import { unrepeatable } from "../../run/repeatable.ts";
 import { review, Run } from "../../run/run.ts";
 import { textOfObject } from "../../scenario/object.ts";

@@ -31,7 +31,7 @@ import { splitSlice } from "../../metrics/slices.ts";
 import { noteTexts } from "./notes.ts";
 import { plotsFor } from "./plots.ts";
 import type { PlannedSweep } from "./plan.ts";
-import { shellQuoted } from "../../explain/shell.ts";
+import { shellQuoted } from "../../text/shell.ts";
 import { withDesign } from "../design/page.ts";
 import { knownLevel } from "../../check/known-levels.ts";
 

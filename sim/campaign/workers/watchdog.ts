@@ -1,5 +1,5 @@
 /** A limit of wall time for code that does not come back of itself. */
-import { withTimeLimit } from "../../guests/common/machine.ts";
+import { withTimeLimit } from "../../platform/machine.ts";
 import { wallLimitMs } from "../../run/subject.ts";
 import type { Guard } from "../jobs/run-job.ts";
 

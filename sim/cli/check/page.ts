@@ -5,7 +5,7 @@ import { UsageError } from "../exit.ts";
 import type { JudgedHistory } from "./judge.ts";
 import { writeWhole } from "../output/output.ts";
 import { pictureData } from "../../../viz/history/judged.ts";
-import { packagePath } from "../package.ts";
+import { packagePath } from "../../platform/package.node.ts";
 import { withPolicy } from "../../../viz/policy.node.ts";
 import { bytesOf } from "../load/text-file.ts";
 

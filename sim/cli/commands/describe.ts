@@ -3,10 +3,10 @@ import type { Command } from "../command.ts";
 import { options } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { isModuleName } from "../../input/module-name.ts";
-import { entryKinds, ofKind, type Entry, type ProtocolEntry } from "../reference/entry.ts";
-import { findEntries, likelyName, mentioning, type Found } from "../reference/find.ts";
-import { namesIn, sections, selectTopic } from "../reference/protocol-sections.ts";
-import { findTopic, type Topic } from "../reference/topics.ts";
+import { entryKinds, ofKind, type Entry, type ProtocolEntry } from "../../reference/entry.ts";
+import { findEntries, likelyName, mentioning, type Found } from "../../reference/find.ts";
+import { namesIn, sections, selectTopic } from "../../reference/protocol-sections.ts";
+import { findTopic, type Topic } from "../../reference/topics.ts";
 import { paragraph, type Terminal } from "../output/terminal.ts";
 import { readCatalogue } from "./list.ts";
 
@@ -151,7 +151,7 @@ function unknownName(entries: readonly Entry[], name: string, kind: string | und
 
 async function moduleEntry(name: string): Promise<Entry> {
   const { loadProtocolModule } = await import("../load/module.node.ts");
-  const { protocolEntry } = await import("../reference/protocol-entry.ts");
+  const { protocolEntry } = await import("../../reference/protocol-entry.ts");
   const complain = (message: string, hint?: string): never => {
     throw new UsageError(message, hint);
   };

@@ -49,7 +49,7 @@ export const diffCommand: Command = {
     let equal = false;
     try {
       const { compare, formatComparison, jsonOf } = await import("../diff/report.ts");
-      const { programName } = await import("../program.ts");
+      const { programName } = await import("../../platform/program.ts");
       const compared = compare(sides.a, sides.b, limits);
       equal = compared.difference === undefined;
       const style = { paint: terminal.paint, columns: terminal.columns, program: programName() };

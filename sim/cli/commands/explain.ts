@@ -64,7 +64,7 @@ export const explainCommand: Command = {
     else if (args.flag("quiet")) terminal.print(postMortem.summary.join(" "));
     else {
       const { formatPostMortem } = await import("../explain/format.ts");
-      const { programName } = await import("../program.ts");
+      const { programName } = await import("../../platform/program.ts");
       const format = (args.text("format") ?? "text") as "text" | "markdown" | "html";
       const { debugCommands, rerunWordsOf } = await import("../debug/offer.ts");
       const style = { paint: terminal.paint, columns: terminal.columns, program: programName() };

@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import type { Command } from "../command.ts";
 import { options } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
-import type { FaultReference } from "../reference/fault-reference.ts";
-import { packagePath } from "../package.ts";
-import type { Entry } from "../reference/entry.ts";
+import type { FaultReference } from "../../reference/fault-reference.ts";
+import { packagePath } from "../../platform/package.node.ts";
+import type { Entry } from "../../reference/entry.ts";
 import { alignRows, fitRows, paragraph, type Terminal } from "../output/terminal.ts";
 
 export interface Listed {
@@ -58,7 +58,7 @@ export const listCommand: Command = {
     const isLong = args.flag("long");
     if (isLong && known !== "faults" && known !== "scenarios") throw new UsageError("--long applies only to faults and scenarios", "Use `splitbrain describe NAME` for details.");
     if (args.flag("json")) terminal.print(JSON.stringify(catalogue[known], null, 2));
-    else if (known === "faults") (await import("../reference/fault-pages.ts")).printFaults(catalogue.reference, terminal, isLong);
+    else if (known === "faults") (await import("../../reference/fault-pages.ts")).printFaults(catalogue.reference, terminal, isLong);
     else if (known === "scenarios" && !isLong) printLines(catalogue.titles, terminal);
     else if ((known === "questions" || known === "outages") && terminal.isPiped) printLines(catalogue[known], terminal);
     else printTable(catalogue[known], terminal);

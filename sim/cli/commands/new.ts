@@ -3,7 +3,7 @@ import type { Args, Command } from "../command.ts";
 import { options } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { paragraph, type Terminal } from "../output/terminal.ts";
-import { programName, shellQuoted } from "../program.ts";
+import { programName, shellQuoted } from "../../platform/program.ts";
 
 const kinds = ["services", "example", "node", "protocol", "system", "crdt", "scenario", "ci", "devcontainer"] as const;
 type Kind = (typeof kinds)[number];
@@ -41,15 +41,15 @@ export const newCommand: Command = {
     if (args.flag("images")) throw new UsageError("--images needs --from", "Add `--from compose.yaml`.");
     const name = checkedName(args.text("name") ?? usualNames[kind]);
     const folder = args.text("out") ?? ".";
-    const workflow = kind === "ci" ? (await import("../new/ci/workflow.ts")).projectWorkflow(folder, name) : undefined;
+    const workflow = kind === "ci" ? (await import("../../scaffold/ci/workflow.node.ts")).projectWorkflow(folder, name) : undefined;
     const files = (await filesOf(kind, name, folder)).map((file) => ({ ...file, text: workflow?.text ?? file.text }));
     const paths = await writeNewFiles(folder, files);
     if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, files: paths }, null, 2));
     else if (workflow !== undefined && !args.flag("quiet"))
       terminal.print([`Wrote ${paths[0]}.`, ...workflow.notes].map((one) => paragraph(one, terminal.columns)).join("\n"));
     else if (kind === "devcontainer" && !args.flag("quiet"))
-      terminal.print((await import("../new/devcontainer.ts")).devcontainerSteps(paths[0] as string, folder).map((one) => (one.startsWith(" ") ? one : paragraph(one, terminal.columns))).join("\n\n"));
-    else if (kind === "example" && !args.flag("quiet")) terminal.print((await import("../new/example.ts")).exampleSteps(paths));
+      terminal.print((await import("../../scaffold/devcontainer.ts")).devcontainerSteps(paths[0] as string, folder).map((one) => (one.startsWith(" ") ? one : paragraph(one, terminal.columns))).join("\n\n"));
+    else if (kind === "example" && !args.flag("quiet")) terminal.print((await import("../../scaffold/example.node.ts")).exampleSteps(paths));
     else if (!args.flag("quiet")) terminal.print(kind === "services" ? servicesSteps(paths, await missingPackages(folder, ["vitest"])) : nextSteps(kind, paths, hasTest(kind) ? await missingPackages(folder, kind === "node" ? ["vitest"] : ["vitest", "fast-check"]) : []));
     return exitCodes.pass;
   },
@@ -57,7 +57,7 @@ export const newCommand: Command = {
 
 async function fromCompose(kind: Kind, args: Args, terminal: Terminal): Promise<number> {
   if (kind !== "services") throw new UsageError(`new ${kind} has no option --from`, "Use `new services --from FILE`.");
-  const { importCompose, importSteps } = await import("../new/compose/index.ts");
+  const { importCompose, importSteps } = await import("../../services/compose/import/import.node.ts");
   const [name, folder] = [checkedName(args.text("name") ?? "services"), args.text("out") ?? "."];
   const imported = importCompose(args.text("from") as string, name, folder, args.flag("images"));
   const { files, notes } = imported;
@@ -76,27 +76,27 @@ const usualNames: { readonly [K in Kind]: string } = { services: "shop", example
 async function filesOf(kind: Kind, name: string, folder: string): Promise<NewFile[]> {
   const fill = (template: string): string => template.replaceAll("NAME", name);
   if (kind === "ci") {
-    const { workflowPath, workflowTemplate } = await import("../new/workflow.ts");
+    const { workflowPath, workflowTemplate } = await import("../../scaffold/workflow.ts");
     return [{ name: fill(workflowPath), text: fill(workflowTemplate) }];
   }
-  if (kind === "devcontainer") return [(await import("../new/devcontainer.ts")).devcontainerFile(folder)];
-  if (kind === "example") return (await import("../new/example.ts")).exampleFiles(name);
+  if (kind === "devcontainer") return [(await import("../../scaffold/devcontainer.ts")).devcontainerFile(folder)];
+  if (kind === "example") return (await import("../../scaffold/example.node.ts")).exampleFiles(name);
   if (kind === "services") {
-    const { servicesTemplates } = await import("../new/services.ts");
+    const { servicesTemplates } = await import("../../scaffold/services.node.ts");
     return Object.entries(servicesTemplates).map(([path, template]) => ({ name: fill(path), text: fill(template) }));
   }
   if (kind === "crdt") {
-    const { crdtTemplates } = await import("../new/crdt.ts");
+    const { crdtTemplates } = await import("../../scaffold/crdt.ts");
     return Object.entries(crdtTemplates).map(([ending, template]) => ({ name: name + ending, text: fill(template) }));
   }
   if (kind === "node") {
-    const { nodeScenarioTemplate, nodeTemplate, nodeTestTemplate, serviceTemplate } = await import("../new/node.ts");
+    const { nodeScenarioTemplate, nodeTemplate, nodeTestTemplate, serviceTemplate } = await import("../../scaffold/async-node.node.ts");
     const templates = { ".ts": nodeTemplate, ".test.ts": nodeTestTemplate, "-service.mjs": serviceTemplate, ".yaml": nodeScenarioTemplate };
     return Object.entries(templates).map(([ending, template]) => ({ name: name + ending, text: fill(template) }));
   }
-  const { protocolScenarioTemplate, protocolTemplate, protocolTestTemplate, scenarioTemplate } = await import("../new/protocol.ts");
+  const { protocolScenarioTemplate, protocolTemplate, protocolTestTemplate, scenarioTemplate } = await import("../../scaffold/protocol.ts");
   if (kind === "scenario") return [{ name: `${name}.yaml`, text: fill(scenarioTemplate) }];
-  const { systemScenarioTemplate, systemTemplate } = await import("../new/system.ts");
+  const { systemScenarioTemplate, systemTemplate } = await import("../../scaffold/system.ts");
   const [module, run] = kind === "system" ? [systemTemplate, systemScenarioTemplate] : [protocolTemplate, protocolScenarioTemplate];
   return [{ name: `${name}.ts`, text: fill(module) }, { name: `${name}.test.ts`, text: fill(protocolTestTemplate) }, { name: `${name}.yaml`, text: fill(run) }];
 }
@@ -126,7 +126,7 @@ async function writeNewFiles(folder: string, files: readonly NewFile[]): Promise
 async function missingPackages(folder: string, wanted: readonly string[]): Promise<string[]> {
   const { existsSync, readFileSync } = await import("node:fs");
   const { dirname, join, resolve } = await import("node:path");
-  const { packagePath } = await import("../package.ts");
+  const { packagePath } = await import("../../platform/package.node.ts");
   const above = (path: string): string[] => (dirname(path) === path ? [path] : [path, ...above(dirname(path))]);
   const folders = above(resolve(folder));
   const manifest = folders.map((one) => join(one, "package.json")).find((path) => existsSync(path));

@@ -47,7 +47,7 @@ async function runAndReport(args: Args, terminal: Terminal): Promise<number> {
   if (args.flag("json")) terminal.print(JSON.stringify(result, null, 2));
   else {
     const { formatReport, formatVerdictLine } = await import("../run/report.ts");
-    const { programName } = await import("../program.ts");
+    const { programName } = await import("../../platform/program.ts");
     const { paint, columns } = terminal;
     const { rerunWordsOf } = await import("../debug/offer.ts");
     const rerunWords = rerunWordsOf(args.text("scenario") as string, args, result.files.trace);

@@ -60,7 +60,7 @@ export const viewCommand: Command = {
     const moment = momentOf(args.text("at"));
     const { pictureOf, takePicture } = await import("../view/picture.ts");
     const picture = pictureOf(args);
-    const { viewerFolder } = await import("../package.ts");
+    const { viewerFolder } = await import("../../platform/package.node.ts");
     const viewer = viewerFolder();
     // The port first: where it cannot be had, no run may have overwritten anything.
     const { serve } = await import("../view/serve.ts");
@@ -97,7 +97,7 @@ async function viewLive(args: Args, terminal: Terminal): Promise<number> {
   onInterrupt(() => stop.abort());
   const { liveOf, reloadOnSave } = await import("../view/live.ts");
   const live = await liveOf(args);
-  const [{ viewerFolder }, { serve }] = [await import("../package.ts"), await import("../view/serve.ts")];
+  const [{ viewerFolder }, { serve }] = [await import("../../platform/package.node.ts"), await import("../view/serve.ts")];
   const where = { port: args.whole("port", 0, 65535), address: args.text("listen") };
   const server = await serve({ viewer: viewerFolder(), trace: () => undefined, served: () => live.served, ...where });
   const url = `${server.url}#${live.fragment}`;
@@ -115,7 +115,7 @@ async function viewAndWatch(args: Args, terminal: Terminal): Promise<number> {
   const { pictureOf } = await import("../view/picture.ts");
   if (pictureOf(args) !== undefined) throw new UsageError("--watch cannot be used with --screenshot");
   const { addressAt, momentOf } = await import("../view/moment.ts");
-  const { viewerFolder } = await import("../package.ts");
+  const { viewerFolder } = await import("../../platform/package.node.ts");
   const { serve } = await import("../view/serve.ts");
   const { watch } = await import("../run/watch.ts");
   const moment = momentOf(args.text("at"));

@@ -6,15 +6,15 @@ import { subjectOf } from "../load/subject.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { budgetOf } from "../run/budget.ts";
 import type { Moment } from "../view/moment.ts";
-import { Bridge } from "./bridge.ts";
-import { CommandSession } from "./command.ts";
-import { findGdb, runGdb } from "./gdb.ts";
+import { Bridge } from "../../services/debug/bridge.node.ts";
+import { CommandSession } from "../../services/debug/command.ts";
+import { findGdb, runGdb } from "../../services/debug/gdb.node.ts";
 import { debugOptionsOf, instancesOf, type DebugOptions } from "./options.ts";
-import { Rerun } from "./rerun.ts";
-import { debugServers } from "./servers.ts";
-import { printStacks } from "./stacks.ts";
+import { Rerun } from "../../services/debug/rerun.ts";
+import { debugServers } from "../../services/debug/servers.ts";
+import { printStacks } from "../../services/debug/stacks.node.ts";
 import { announce, findStop, programSettingsOf, type Stop } from "./stop.ts";
-import { Target } from "./target.ts";
+import { Target } from "../../services/debug/target.node.ts";
 import { located } from "../load/load-scenario.ts";
 
 /** It is opened before the run, so that a missing program or a port in use is reported at once. */

@@ -5,7 +5,7 @@ import type { Deployment } from "../../scenario/services/config.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
 import type { ServicesResult } from "../../scenario/services/result.ts";
 import type { Args } from "../command.ts";
-import { shellQuoted } from "../program.ts";
+import { shellQuoted } from "../../platform/program.ts";
 
 export interface DebugOffer {
   /** The instance for a shell. */

@@ -12,7 +12,7 @@ import { isTraceFile } from "../load/trace-file.ts";
 import type { Terminal } from "../output/terminal.ts";
 import type { Moment } from "../view/moment.ts";
 import type { DebugOptions, Tool } from "./options.ts";
-import { Checksums, type Rerun } from "./rerun.ts";
+import { Checksums, type Rerun } from "../../services/debug/rerun.ts";
 
 export interface Stop {
   /** Undefined for the end of the run. For `ready` it is only the latest moment. */

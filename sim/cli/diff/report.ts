@@ -7,7 +7,7 @@ import {
 import { compareRuns, type FieldDifference } from "../../trace/compare.ts";
 import { EventLookup } from "../../trace/lookup.ts";
 import type { OpenSide } from "./runs.ts";
-import { shellQuoted } from "../program.ts";
+import { shellQuoted } from "../../platform/program.ts";
 import { fitRows, wrap, type Paint } from "../output/terminal.ts";
 
 export interface Compared {

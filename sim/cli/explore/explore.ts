@@ -16,7 +16,7 @@ import { located, loadSource, type LoadedScenario } from "../load/load-scenario.
 import { readScenario, slugOf } from "../load/scenario-source.ts";
 import { DEFAULT_FOLDER, prepareFolder, RunFiles, writeWhole } from "../output/output.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { programName } from "../program.ts";
+import { programName } from "../../platform/program.ts";
 import { explicitText, loadOptionsOf } from "../run/scenario.ts";
 import { formatExploration, summaryLine, type ExploreReport } from "./report.ts";
 import { limitsOf, searchWithin } from "./search.ts";

@@ -4,7 +4,7 @@ import { boundNames } from "../../explore/bounds.ts";
 import type { Counterexample, ExploreResult, RoundSummary } from "../../explore/result.ts";
 import type { Bounds } from "../../protocol.ts";
 import { fitRows, paragraph } from "../output/terminal.ts";
-import { shellQuoted } from "../program.ts";
+import { shellQuoted } from "../../platform/program.ts";
 import type { ReportStyle } from "../run/report.ts";
 import { stuckScope, stuckSentence, stuckState } from "./stuck.ts";
 

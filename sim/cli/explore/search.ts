@@ -5,7 +5,7 @@ import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { countOf, formatBytes, formatCount, formatTime } from "../../explain/index.ts";
 import type { Exploration } from "../../explore/exploration.ts";
 import { summaryOf } from "../../explore/result.ts";
-import { restoreMachine } from "../../run/guard.ts";
+import { restoreMachine } from "../../platform/guard.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { duration, memory } from "../hunt/options.ts";

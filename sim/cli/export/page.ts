@@ -6,7 +6,7 @@ import { carriedIds, type CarriedModule, type CarriedRun } from "../../../viz/mo
 import { formatBytes, formatCount } from "../../explain/index.ts";
 import { UsageError } from "../exit.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
-import { viewerFolder } from "../package.ts";
+import { viewerFolder } from "../../platform/package.node.ts";
 import { hashOf, withPolicy } from "../../../viz/policy.node.ts";
 import { packedViewer } from "./packed-viewer.ts";
 import { workerWithSources } from "./protocol-sources.ts";

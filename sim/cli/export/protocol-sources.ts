@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { BUNDLED_SOURCES, CARRIED_SOURCES, type SourceIndex } from "../../../viz/step/wire.ts";
-import { protocolFolder } from "../reference/protocol-folder.ts";
+import { protocolFolder } from "../../reference/protocol-folder.node.ts";
 
 const RELATIVE_IMPORT = /\bfrom "(\.\.\/[^"]+)"/g;
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
 import { UsageError } from "../exit.ts";
 import { discard, systemReason } from "../output/output.ts";
-import { viewerFolder } from "../package.ts";
+import { viewerFolder } from "../../platform/package.node.ts";
 import { withRun } from "./page.ts";
 
 /** Beside its place first. A site that was there gives way, and nothing else does. Returns its name. */

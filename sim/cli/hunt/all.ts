@@ -15,7 +15,7 @@ import { writeStepSummary } from "./reporters.ts";
 import { formatMutants, mutantsGithub, mutantsJunit, mutantsLine, mutantsMarkdown } from "./mutants-report.ts";
 import { mutantsExitCode, mutantsResult, type MutantsResult } from "./mutants-result.ts";
 import { prepareFolder } from "../output/output.ts";
-import { programName } from "../program.ts";
+import { programName } from "../../platform/program.ts";
 import { bundledScenarios } from "../load/scenario-source.ts";
 import type { Terminal } from "../output/terminal.ts";
 

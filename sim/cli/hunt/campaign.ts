@@ -22,7 +22,7 @@ import type { PlannedHunt } from "./plan.ts";
 import { HuntProgress } from "./progress.ts";
 import { isChecksum } from "../../run/lean.ts";
 import { onInterrupt } from "../interrupt.ts";
-import { programState } from "../program-state.ts";
+import { programState } from "../../platform/program-state.node.ts";
 import { checkQueue, openExecutor, type ShrinkWorkers } from "./executor.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { startCpuClock } from "../cpu-time.ts";

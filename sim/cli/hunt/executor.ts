@@ -6,8 +6,8 @@ import { startsServers } from "../../scenario/services/real-programs.ts";
 import { poolExecutor } from "../../campaign/workers/pool.ts";
 import { forQueue, isDeployment } from "../../services/host/module.ts";
 import type { HuntSettings } from "./options.ts";
-import { packagePath } from "../package.ts";
-import { programState } from "../program-state.ts";
+import { packagePath } from "../../platform/package.node.ts";
+import { programState } from "../../platform/program-state.node.ts";
 import { PATIENCE_MS } from "./patience.ts";
 import type { Terminal } from "../output/terminal.ts";
 

@@ -1,7 +1,7 @@
 /** The scenario file of one failure. It is written again as the failure shrinks. */
 import { basename, join, resolve } from "node:path";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { withDigests } from "../images/digests.ts";
+import { withDigests } from "../../services/host/images/digests.ts";
 import { discard, writeWhole } from "../output/output.ts";
 import { explicitText } from "../run/scenario.ts";
 import { failureName } from "./failure-name.ts";

@@ -4,7 +4,7 @@ import { remarkLines } from "../../explain/remarks/words.ts";
 import { codeCell, command, tableCell } from "../output/github.ts";
 import { missingSentence } from "./missing.ts";
 import { continuation, otherMessages } from "./report.ts";
-import { shellQuoted } from "../program.ts";
+import { shellQuoted } from "../../platform/program.ts";
 import type { HuntFailure, HuntResult } from "./result.ts";
 import { auditWarnings, markdownTable } from "./mutants-report.ts";
 import { whyUntested } from "./untested.ts";

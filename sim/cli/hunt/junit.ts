@@ -3,7 +3,7 @@ import { countOf } from "../../explain/index.ts";
 import { remarkLines } from "../../explain/remarks/words.ts";
 import { missingSentence } from "./missing.ts";
 import { continuation, otherMessages } from "./report.ts";
-import { shellQuoted } from "../program.ts";
+import { shellQuoted } from "../../platform/program.ts";
 import type { HuntResult } from "./result.ts";
 import { testSuites, type TestCase } from "../output/junit.ts";
 import { auditCases } from "./mutants-report.ts";

@@ -4,7 +4,7 @@ import type { MissingShard } from "../../campaign/journal/merge.ts";
 import type { ShardHeader } from "../../campaign/journal/shard.ts";
 import { formatCount } from "../../explain/index.ts";
 import { DEFAULT_FOLDER } from "../output/output.ts";
-import { programName, shellQuoted } from "../program.ts";
+import { programName, shellQuoted } from "../../platform/program.ts";
 
 export interface MissingPart {
   /** `3/64`. */

@@ -4,7 +4,7 @@ import type { Job, Outcome } from "../../campaign/jobs/job.ts";
 import { runJob } from "../../campaign/jobs/run-job.ts";
 import { repeatableRuns, type Journal } from "../../campaign/journal/journal.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
-import { restoreMachine } from "../../run/guard.ts";
+import { restoreMachine } from "../../platform/guard.ts";
 import { isChecksum } from "../../run/lean.ts";
 import type { WrittenFailure } from "./failures.ts";
 import type { PlannedHunt } from "./plan.ts";

@@ -6,7 +6,7 @@ import { lostChangeText } from "../../explain/lost-changes.ts";
 import { reservationOf, shortened } from "../../explain/remarks/words.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { debugCommands } from "../debug/offer.ts";
-import { shellQuoted } from "../program.ts";
+import { shellQuoted } from "../../platform/program.ts";
 import type { ReportStyle } from "../run/report.ts";
 import { assertionLines } from "./assertions.ts";
 import { briefReport, checkedText, testEvidence } from "./brief.ts";

@@ -5,7 +5,7 @@ import { formatGithub, githubSummary } from "./github.ts";
 import { formatJunit } from "./junit.ts";
 import { formatHunt, summaryLine } from "./report.ts";
 import type { HuntResult } from "./result.ts";
-import { programName } from "../program.ts";
+import { programName } from "../../platform/program.ts";
 import type { Terminal } from "../output/terminal.ts";
 
 export function report(result: HuntResult, { reporter, quiet, verbose }: Pick<HuntSettings, "reporter" | "quiet" | "verbose">, terminal: Terminal): void {

@@ -12,7 +12,7 @@ import { plannedModules, loadScenario, type LoadedScenario } from "../load/load-
 import { slugOf } from "../load/scenario-source.ts";
 import { DEFAULT_FOLDER, prepareFolder } from "../output/output.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { programName } from "../program.ts";
+import { programName } from "../../platform/program.ts";
 import { expectManyRuns } from "../run/engine.ts";
 import { ShrinkWorkers } from "./executor.ts";
 import { writeFailure } from "./failures.ts";

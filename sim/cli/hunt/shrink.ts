@@ -6,7 +6,7 @@ import { faultsOf, readData } from "../../campaign/shrink/data.ts";
 import { localTrials, type Trials } from "../../campaign/shrink/trial.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { countOf } from "../../explain/index.ts";
-import { restoreMachine } from "../../run/guard.ts";
+import { restoreMachine } from "../../platform/guard.ts";
 import { commandOf } from "../../runtime/process.ts";
 import { nextTurn } from "../interrupt.ts";
 import type { Shrink } from "./failures.ts";

@@ -11,7 +11,7 @@ import { remark } from "../../explain/remarks/remark.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { loadSource } from "../load/load-scenario.ts";
 import { refuseStoredCommands } from "../load/stored-commands.ts";
-import { programState } from "../program-state.ts";
+import { programState } from "../../platform/program-state.node.ts";
 import type { HuntCampaign } from "./campaign.ts";
 import type { WrittenFailure } from "./failures.ts";
 import { planOfShards } from "./merge-plan.ts";

@@ -5,7 +5,7 @@ import type { OutcomeKind } from "../../campaign/jobs/job.ts";
 import { scenarioOf } from "../../campaign/jobs/run-job.ts";
 import { readData, writeData } from "../../campaign/shrink/data.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
-import { shellQuoted } from "../program.ts";
+import { shellQuoted } from "../../platform/program.ts";
 import { FailureFile } from "./failure-file.ts";
 import type { PlannedHunt } from "./plan.ts";
 

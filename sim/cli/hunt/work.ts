@@ -5,9 +5,9 @@ import { queueWorker, type QueueWorkerOptions } from "../../campaign/workers/que
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { onInterrupt } from "../interrupt.ts";
-import { packagePath } from "../package.ts";
+import { packagePath } from "../../platform/package.node.ts";
 import { PATIENCE_MS } from "./patience.ts";
-import { programState } from "../program-state.ts";
+import { programState } from "../../platform/program-state.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { startsServers } from "../../scenario/services/real-programs.ts";
 import { REFUSE_SERVERS } from "../../scenario/services/servers.ts";

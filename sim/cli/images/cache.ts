@@ -1,14 +1,14 @@
 /** Prints the cache of images, and clears it. */
 import { countOf } from "../../explain/index.ts";
-import { formatBytes } from "../../explain/units.ts";
-import { displayPath } from "../../guests/common/machine.ts";
+import { formatBytes } from "../../text/units.ts";
+import { displayPath } from "../../platform/machine.ts";
 import { clearImages, imageCache, listImages } from "../../services/images/cache.ts";
 import { ProgramError } from "../../guests/programs/errors.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { alignRows, type Terminal } from "../output/terminal.ts";
-import { shortDigest } from "./digests.ts";
+import { shortDigest } from "../../services/host/images/digests.ts";
 
 function cacheText(isCleared: boolean, asJson: boolean): string {
   const [folder, images] = [imageCache(), listImages()];

@@ -3,7 +3,7 @@ import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { measuredSettings } from "../../services/host/commands/first-run.ts";
 import type { ImageOptions } from "../../services/images/find.ts";
-import { provideImages } from "../images/provide.ts";
+import { provideImages } from "../../services/host/images/provide.ts";
 
 type Parse = (more: readonly Override[], seed: number | undefined) => Scenario;
 

@@ -14,7 +14,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import type { ModelModule } from "../check/model-module.node.ts";
 import { UsageError } from "../exit.ts";
-import type { Digests } from "../images/digests.ts";
+import type { Digests } from "../../services/host/images/digests.ts";
 import type { ModuleReference, ProtocolModule } from "./module.node.ts";
 import { notAScenario } from "../../input/kinds.ts";
 import { isModuleName } from "../../input/module-name.ts";

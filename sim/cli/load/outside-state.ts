@@ -7,7 +7,7 @@ import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { formatCount, listOf } from "../../explain/index.ts";
 import type { AnyProtocol, Ctx } from "../../protocol.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
-import { restoreMachine } from "../../run/guard.ts";
+import { restoreMachine } from "../../platform/guard.ts";
 import { textOfObject } from "../../scenario/object.ts";
 import { operationsOf } from "../../scenario/workload/operations.ts";
 import { parseScenario } from "../../scenario/parse.ts";

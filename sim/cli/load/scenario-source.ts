@@ -5,7 +5,7 @@ import { protocols } from "../../../protocols/index.ts";
 import { closest } from "../../scenario/reading/diagnostics.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { UsageError } from "../exit.ts";
-import { packagePath } from "../package.ts";
+import { packagePath } from "../../platform/package.node.ts";
 import { moduleDefining } from "./protocol-by-name.ts";
 import { readText } from "./text-file.ts";
 import { noteInput } from "./inputs.ts";

@@ -5,7 +5,7 @@ import type { Program } from "../../real/maelstrom/executable.ts";
 import { USUAL_FLOOD_LIMIT } from "../../real/maelstrom/flood.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
-import { shellQuoted } from "../program.ts";
+import { shellQuoted } from "../../platform/program.ts";
 
 export function binOf(args: Args): string {
   const bin = args.text("bin");

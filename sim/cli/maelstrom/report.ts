@@ -3,7 +3,7 @@ import { formatCount, formatDuration } from "../../explain/index.ts";
 import type { NodeFailure } from "../../real/maelstrom/driver.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { fitRows, type Terminal } from "../output/terminal.ts";
-import { programName } from "../program.ts";
+import { programName } from "../../platform/program.ts";
 import { formatReport, formatVerdictLine } from "../run/report.ts";
 import type { ScenarioRun } from "../run/scenario.ts";
 import type { Figures, MessageCount } from "./statistics.ts";

@@ -15,7 +15,7 @@ import { duration, memory } from "../hunt/options.ts";
 import { planHunt } from "../hunt/plan.ts";
 import { onInterrupt } from "../interrupt.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { packagePath } from "../package.ts";
+import { packagePath } from "../../platform/package.node.ts";
 import { parseOverride } from "../run/scenario.ts";
 import { formatMutate, mutantRows, mutateLine } from "./report.ts";
 import { inSourceOrder, listed, mutateExitCode, mutateResult, type MutateSubject } from "./result.ts";

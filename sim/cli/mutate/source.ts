@@ -9,7 +9,7 @@ import { moduleExtensions } from "../../input/module-name.ts";
 import { UsageError } from "../exit.ts";
 import type { PlannedHunt } from "../hunt/plan.ts";
 import { bundleModule } from "../load/module.node.ts";
-import { packagePath } from "../package.ts";
+import { packagePath } from "../../platform/package.node.ts";
 
 export interface ProtocolSource {
   /** The protocol's own files. Packages and the bundled protocols that it uses as parts are not among them. */

@@ -6,9 +6,9 @@ import { VERSION } from "../../version.ts";
 import { AbortedError, exitCodes, UsageError } from "../exit.ts";
 import { foreignPackagesError } from "./foreign-packages.ts";
 import { systemReason } from "./output.ts";
-import { packagePath } from "../package.ts";
+import { packagePath } from "../../platform/package.node.ts";
 import { paragraph, type Terminal } from "./terminal.ts";
-import { shellQuoted } from "../program.ts";
+import { shellQuoted } from "../../platform/program.ts";
 
 export interface FailureContext {
   readonly argv: readonly string[];

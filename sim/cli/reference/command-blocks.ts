@@ -3,8 +3,8 @@ import type { Options } from "yargs";
 import { options as shared, type Command } from "../command.ts";
 import { commands } from "../commands/index.ts";
 import { exitCodes } from "../exit.ts";
-import { sentence } from "./entry.ts";
-import { code, codeList, definitions, prose, table } from "./markdown.ts";
+import { sentence } from "../../reference/entry.ts";
+import { code, codeList, definitions, prose, table } from "../../reference/markdown.ts";
 
 const meanings: { readonly [Name in keyof typeof exitCodes]: string } = {
   pass: "Success. Every expectation held, including any that expect a violation.",

@@ -11,7 +11,7 @@ const chosen = process.argv.slice(2).map((path) => resolve(path));
 
 try {
   await build({
-    entryPoints: [join(root, "sim/cli/reference/pages.ts")],
+    entryPoints: [join(root, "sim/reference/pages.node.ts")],
     outfile: bundle,
     bundle: true,
     format: "esm",

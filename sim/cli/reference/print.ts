@@ -1,7 +1,7 @@
 /** Prints entries of the reference in a terminal. */
 import { flowText } from "../../scenario/reading/written.ts";
 import type { Listed } from "../commands/list.ts";
-import { faultFacts } from "./fault-pages.ts";
+import { faultFacts } from "../../reference/fault-pages.ts";
 import { fitRows, paragraph, type Terminal } from "../output/terminal.ts";
 import {
   sentence,
@@ -10,8 +10,8 @@ import {
   type ProtocolEntry,
   type ScenarioEntry,
   type Setting,
-} from "./entry.ts";
-import { namesIn, sections } from "./protocol-sections.ts";
+} from "../../reference/entry.ts";
+import { namesIn, sections } from "../../reference/protocol-sections.ts";
 
 type Style = Pick<Terminal, "columns" | "paint">;
 

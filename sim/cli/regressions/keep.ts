@@ -9,7 +9,7 @@ import { loadSource } from "../load/load-scenario.ts";
 import { readScenario } from "../load/scenario-source.ts";
 import { prepareFolder, systemReason, DEFAULT_FOLDER } from "../output/output.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { programName, shellQuoted } from "../program.ts";
+import { programName, shellQuoted } from "../../platform/program.ts";
 import { explicitText } from "../run/scenario.ts";
 
 export const KEPT_FOLDER = "regressions";

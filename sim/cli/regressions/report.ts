@@ -9,7 +9,7 @@ import { isInVerdictLine, linesBelowVerdict, reservationOf, shortened } from "..
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 import { paragraph, type Terminal } from "../output/terminal.ts";
-import { programName, shellQuoted } from "../program.ts";
+import { programName, shellQuoted } from "../../platform/program.ts";
 
 export interface Attempt {
   readonly seed: number;

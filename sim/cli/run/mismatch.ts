@@ -1,7 +1,7 @@
 /** The warning about a run with real programs that did not repeat. */
 import { readFileSync } from "node:fs";
 import { release } from "node:os";
-import { formatCount } from "../../explain/units.ts";
+import { formatCount } from "../../text/units.ts";
 import { formatCall } from "../../guests/programs/traced-calls.ts";
 import type { Divergence, Step } from "../../services/cause/reruns/divergence.ts";
 import type { Mismatch } from "../../services/cause/reruns/servers.ts";

@@ -6,7 +6,7 @@ import { Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { onInterrupt } from "../interrupt.ts";
 import type { LoadedScenario } from "../load/load-scenario.ts";
-import { packagePath } from "../package.ts";
+import { packagePath } from "../../platform/package.node.ts";
 import { Progress } from "../output/progress.ts";
 import type { NodeCode } from "../real-node.node.ts";
 import type { Terminal } from "../output/terminal.ts";

@@ -13,7 +13,7 @@ import { clientRows, clusterRows } from "./figures.ts";
 import { protocolMetricLines } from "./protocol-metrics.ts";
 import { sliceLines, slicesTitle } from "./slices.ts";
 import { abortedText, expectationLines, marksOf, paintVerdict, verdictSentence } from "./verdict.ts";
-import { shellQuoted } from "../program.ts";
+import { shellQuoted } from "../../platform/program.ts";
 import { alignRows, fitRows, paragraph, type Paint } from "../output/terminal.ts";
 import { debugCommands, debugOfferOf } from "../debug/offer.ts";
 import { cpuText } from "../cpu-time.ts";

@@ -9,7 +9,7 @@ import { WebSocketLog } from "../../explain/services/websockets.ts";
 import { Story } from "../../explain/index.ts";
 import { withRemarks } from "../../explain/remarks/fields.ts";
 import { remark } from "../../explain/remarks/remark.ts";
-import { restoreMachine } from "../../run/guard.ts";
+import { restoreMachine } from "../../platform/guard.ts";
 import { hasServices } from "../../scenario/services/compose.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";

@@ -7,7 +7,7 @@ import { withPolicy } from "../../../viz/policy.node.ts";
 import { UsageError } from "../exit.ts";
 import { pageOf as viewerOf } from "../export/page.ts";
 import { writeWhole } from "../output/output.ts";
-import { packagePath } from "../package.ts";
+import { packagePath } from "../../platform/package.node.ts";
 import type { NamedSweep } from "./plan.ts";
 
 export function pageOf(page: SweepPage): string {

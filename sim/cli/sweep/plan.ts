@@ -12,7 +12,7 @@ import type { Experiment } from "../../scenario/scenario.ts";
 import { UsageError } from "../exit.ts";
 import { carriedRun } from "../export/page.ts";
 import { plannedModules, loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.ts";
-import { packagePath } from "../package.ts";
+import { packagePath } from "../../platform/package.node.ts";
 import { displayPath, readScenario, slugOf } from "../load/scenario-source.ts";
 import { readText } from "../load/text-file.ts";
 

@@ -13,7 +13,7 @@ import type { Args } from "../command.ts";
 import { huntSettings, type HuntSettings } from "../hunt/options.ts";
 import { exitCodeOf, exitCodes, UsageError } from "../exit.ts";
 import { prepareFolder, writeWhole } from "../output/output.ts";
-import { programName, shellQuoted } from "../program.ts";
+import { programName, shellQuoted } from "../../platform/program.ts";
 import { loadOptionsOf } from "../run/scenario.ts";
 import { runSweep, type SweepCampaign } from "./campaign.ts";
 import { pageOf, withReplay } from "./page.ts";

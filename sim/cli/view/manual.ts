@@ -1,7 +1,7 @@
 /** Serves the package's Markdown pages as text, with working links between them. */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { packagePath } from "../package.ts";
+import { packagePath } from "../../platform/package.node.ts";
 
 const PAGE = /^\/manual\/(README\.md|CHANGELOG\.md|(?:protocols|scenarios|sim|test|viz)(?:\/[\w-]+)+\.md)$/;
 const LINK = /\[([^[\]]+)\]\(([\w.][\w./-]*\.md(?:#[\w-]*)?)\)/g;

@@ -6,7 +6,7 @@ import { extname, join, normalize, sep } from "node:path";
 import { pipeline } from "node:stream";
 import { DEBUG_HEADER } from "../../../viz/model/indexing/served.ts";
 import { UsageError } from "../exit.ts";
-import { programName, shellQuoted } from "../program.ts";
+import { programName, shellQuoted } from "../../platform/program.ts";
 import { watchedText, type WatchStatus } from "./reload.ts";
 import { manualPage, withManualLink } from "./manual.ts";
 import { servedText } from "./modules.ts";

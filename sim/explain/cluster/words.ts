@@ -2,10 +2,10 @@
 import { hasEffect } from "../../faults/kinds.ts";
 import { describeCall } from "../event.ts";
 import { describeFault, describeFaultEnd } from "../fault.ts";
-import { shorten } from "../shorten.ts";
+import { shorten } from "../../text/shorten.ts";
 import type { Step, Steps } from "../steps/index.ts";
-import { formatInstant } from "../times.ts";
-import { countOf, formatDuration } from "../units.ts";
+import { formatInstant } from "../../text/times.ts";
+import { countOf, formatDuration } from "../../text/units.ts";
 import { formatValue, isSameValue, listOf } from "../value.ts";
 import type { CallStep, ClusterAccount, ClusterStep, Position, StateStep } from "./account.ts";
 

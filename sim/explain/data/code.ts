@@ -1,5 +1,5 @@
 /** The user's code around a story's most important steps, as lines of text. */
-import { shorten } from "../shorten.ts";
+import { shorten } from "../../text/shorten.ts";
 import { isOwnFrame, type OwnFrame } from "./source.ts";
 import type { DataStep, DataStory } from "./story.ts";
 

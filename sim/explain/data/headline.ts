@@ -1,7 +1,7 @@
 /** A pattern in one sentence, and its usual fix in another. */
-import { shorten } from "../shorten.ts";
-import { formatInstant } from "../times.ts";
-import { countOf } from "../units.ts";
+import { shorten } from "../../text/shorten.ts";
+import { formatInstant } from "../../text/times.ts";
+import { countOf } from "../../text/units.ts";
 import { listOf } from "../value.ts";
 import type { DataStep, DataStory, ExchangeStep, PatternName, Role, Experiment } from "./story.ts";
 import { framesText, laneLetter, replyText, roughly, siteOf } from "./words.ts";

@@ -1,6 +1,6 @@
 /** A service's failure as lines of text: a sentence, the interleaving with a column for each request, and the fix. */
-import { leadingWords, shorten } from "../shorten.ts";
-import { formatInstant } from "../times.ts";
+import { leadingWords, shorten } from "../../text/shorten.ts";
+import { formatInstant } from "../../text/times.ts";
 import { codeLines } from "./code.ts";
 import { experimentOf, fixOf, headlineOf } from "./headline.ts";
 import { ESSENTIAL, heaviest, ROUTINE, type DataStep, type DataStory } from "./story.ts";

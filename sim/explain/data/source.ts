@@ -1,5 +1,5 @@
 /** The stacks of a story's steps, and the excerpts of the user's code that a trace stores for the replay. */
-import { countOf } from "../units.ts";
+import { countOf } from "../../text/units.ts";
 import { listOf } from "../value.ts";
 
 /** Consecutive lines of a file. */

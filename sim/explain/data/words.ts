@@ -1,8 +1,8 @@
 /** The steps and lanes of a service's failure in words. */
 import { describeLostFiles } from "../disks.ts";
 import { describeFault } from "../fault.ts";
-import { shorten } from "../shorten.ts";
-import { countOf, formatDuration } from "../units.ts";
+import { shorten } from "../../text/shorten.ts";
+import { countOf, formatDuration } from "../../text/units.ts";
 import type { Reply } from "./exchange.ts";
 import type { DataStep, ExchangeStep, Lane } from "./story.ts";
 

@@ -1,6 +1,6 @@
 /** Every kind of remark: its severity, the runs that it applies to, and its wording. No output names a kind. */
 import { lostChangeText, type LostChange } from "../lost-changes.ts";
-import { countOf, formatCount, formatDuration } from "../units.ts";
+import { countOf, formatCount, formatDuration } from "../../text/units.ts";
 import { doubtText, type DoubtFigures } from "./doubtful-reads.ts";
 
 /** The most serious first. An expectation that a hunt does not enforce, and harm, appear in the verdict line. */

@@ -1,6 +1,6 @@
 /** How reports word a list of remarks: the most serious in the verdict line, and the others below it. */
 import { uncheckedText } from "../unchecked.ts";
-import { countOf, formatCount } from "../units.ts";
+import { countOf, formatCount } from "../../text/units.ts";
 import { listOf } from "../value.ts";
 import { bySeriousness, type CountedRemark } from "./remark.ts";
 

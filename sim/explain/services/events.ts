@@ -1,5 +1,5 @@
 /** The events of a real PostgreSQL or Redis server, and of the services' test, in words. */
-import { countOf } from "../units.ts";
+import { countOf } from "../../text/units.ts";
 
 type Fields = { readonly [name: string]: string | number | undefined };
 

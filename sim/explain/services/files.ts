@@ -1,6 +1,6 @@
 /** The file system and the timers of a service in words. Its trace has journal entries that name files by inode. */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
-import { formatBytes } from "../units.ts";
+import { formatBytes } from "../../text/units.ts";
 import { describePayload } from "../../wire/segments.ts";
 
 interface JournalEntry {

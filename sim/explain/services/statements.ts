@@ -7,7 +7,7 @@ import { PostgresDecoder } from "../../wire/postgres/decoder.ts";
 import { describeReply, wordsOf } from "../../wire/words.ts";
 import { lockHoldersIn } from "../free-text.ts";
 import { endpointName, type Names } from "../names.ts";
-import { formatDuration } from "../units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { describeServerEvent } from "./events.ts";
 import { Traffic } from "./traffic.ts";
 

@@ -5,7 +5,7 @@ import type { Conversation, Transmission } from "../../wire/conversations.ts";
 import { isSegment, type Segment } from "../../wire/segments.ts";
 import { crashPhrase } from "../fault.ts";
 import { endpointName, type Names } from "../names.ts";
-import { countOf } from "../units.ts";
+import { countOf } from "../../text/units.ts";
 import { journalEntryOf } from "./files.ts";
 import { Traffic } from "./traffic.ts";
 

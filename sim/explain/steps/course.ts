@@ -3,7 +3,7 @@ import { extraPercentiles, Metrics, type MetricUnit } from "../../metrics/index.
 import { electionTimeAt, isElectionTime } from "../../metrics/leaderless.ts";
 import { splitSlice } from "../../metrics/slices.ts";
 import type { TraceEvent, TraceHeader, TraceSink } from "../../trace/event.ts";
-import { formatMetric } from "../units.ts";
+import { formatMetric } from "../../text/units.ts";
 import { workloadSteps } from "../workload.ts";
 import { WEIGHT, type Candidate, type Limit, type MetricSubject, type RunFacts } from "./step.ts";
 import type { Survey } from "./survey.ts";

@@ -4,7 +4,7 @@ import type { EventLookup } from "../../trace/lookup.ts";
 import { describeEvent } from "../event.ts";
 import { describeFault, describeFaultEnd } from "../fault.ts";
 import { endpointName } from "../names.ts";
-import { countOf, formatDuration } from "../units.ts";
+import { countOf, formatDuration } from "../../text/units.ts";
 import { withGroupNames } from "./groups.ts";
 import { describeRestart, describeUnsynced, type Crash } from "./restarts.ts";
 import { phasesOf, phaseSteps } from "./script.ts";

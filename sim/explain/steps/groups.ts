@@ -1,6 +1,6 @@
 /** Short names for long lists of nodes. */
 import type { TraceHeader } from "../../trace/event.ts";
-import { countOf } from "../units.ts";
+import { countOf } from "../../text/units.ts";
 import { listOf } from "../value.ts";
 
 const MOST_LISTED = 3;

@@ -1,6 +1,6 @@
 /** The steps for harm that a run shows besides its subject. */
 import { splitSlice } from "../../metrics/slices.ts";
-import { formatCount, formatMetric } from "../units.ts";
+import { formatCount, formatMetric } from "../../text/units.ts";
 import type { Sources } from "./sources.ts";
 import type { Candidate } from "./step.ts";
 

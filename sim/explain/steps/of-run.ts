@@ -1,5 +1,5 @@
 /** The possible steps of a run that passes, or that is about a metric. */
-import { formatCount } from "../units.ts";
+import { formatCount } from "../../text/units.ts";
 import { alertSteps, clusterSteps, outageSteps } from "./clients.ts";
 import { courseSteps, type MetricCourse } from "./course.ts";
 import { diskSteps, faultSteps, restartSteps } from "./faults.ts";

@@ -2,8 +2,8 @@
 import { mentionsIn, overlapOf, stemsOf, tokensOf, withConsequence } from "../free-text.ts";
 import { describeEmitted } from "../meaning.ts";
 import { endpointName } from "../names.ts";
-import { shortenMiddle } from "../shorten.ts";
-import { formatCount } from "../units.ts";
+import { shortenMiddle } from "../../text/shorten.ts";
+import { formatCount } from "../../text/units.ts";
 import type { StatementRow } from "../services/statements.ts";
 import { mentionsOf } from "./calls.ts";
 import { WEIGHT, type Candidate, type RunFacts } from "./step.ts";

@@ -2,7 +2,7 @@
 import type { Annotation, FieldChange, TraceEvent } from "../../trace/event.ts";
 import { lostFileOf, type LostFile } from "../../trace/lost-files.ts";
 import { describeLostFiles } from "../disks.ts";
-import { countOf } from "../units.ts";
+import { countOf } from "../../text/units.ts";
 import { formatValue, listOf } from "../value.ts";
 import { FilePaths, journalEntryOf } from "../services/files.ts";
 

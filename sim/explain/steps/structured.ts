@@ -1,6 +1,6 @@
 /** Words for the operations whose arguments or results are records. */
 import type { TraceEvent } from "../../trace/event.ts";
-import { countOf } from "../units.ts";
+import { countOf } from "../../text/units.ts";
 import { formatValue } from "../value.ts";
 
 const MOST_ITEMS = 12;

@@ -4,7 +4,7 @@ import type { TraceEvent } from "../../trace/event.ts";
 import type { EventLookup } from "../../trace/lookup.ts";
 import { describeEvent, type Words } from "../event.ts";
 import { endpointName, isClient, type Names } from "../names.ts";
-import { formatDuration } from "../units.ts";
+import { formatDuration } from "../../text/units.ts";
 import { formatValue, isSameValue } from "../value.ts";
 import { describeStep } from "../way.ts";
 import { callText, mentionsOf, transactionText } from "./calls.ts";

@@ -1,7 +1,7 @@
 /** The steps for writes that a counterexample does not list, but that explain it. */
 import type { TraceEvent } from "../../trace/event.ts";
 import { endpointName } from "../names.ts";
-import { countOf, formatCount, formatDuration } from "../units.ts";
+import { countOf, formatCount, formatDuration } from "../../text/units.ts";
 import { formatValue } from "../value.ts";
 import { callText, isDelta, mentionsOf } from "./calls.ts";
 import type { Sources } from "./sources.ts";

@@ -1,7 +1,7 @@
 /** Bundles an async node with the packages that it imports by name. */
 import type { Message } from "esbuild";
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
-import { builtin, displayPath } from "../common/machine.ts";
+import { builtin, displayPath } from "../../platform/machine.ts";
 import { compile } from "./modules/compile.ts";
 import { encodingProblemIn } from "./modules/diagnostics.ts";
 import { reachable, type Resolution } from "./modules/graph.ts";

@@ -1,5 +1,5 @@
 import type { Codec, Computations } from "./bridge.ts";
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { BaseFiles } from "./modules/base-files.ts";
 import { OnDemandModules } from "./modules/on-demand.ts";
 import type { Sources } from "./sources.ts";

@@ -2,7 +2,7 @@
 import type { Orchestrator } from "../../runtime/process.ts";
 import type { Bridge, Entries, Install, LoadBundle } from "./bridge.ts";
 import { environmentScript, type Script } from "./environment.ts";
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 
 export class Context {
   readonly global: object;

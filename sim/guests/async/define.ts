@@ -4,7 +4,7 @@ import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { checkParts } from "../../scenario/protocol/protocol-parts.ts";
 import { bundleNode, type NodeBundle } from "./bundle.ts";
 import type { Program } from "./guest.ts";
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import type { NodeDeclaration, NodeMain } from "./node.ts";
 import { protocolOfNode } from "./protocol.ts";
 

@@ -1,6 +1,6 @@
 /** The script that installs the simulated Node.js in a context. */
 import { environmentBuild } from "./environment-build.mjs";
-import { builtin, esbuild } from "../common/machine.ts";
+import { builtin, esbuild } from "../../platform/machine.ts";
 
 export interface Script {
   runInContext(context: object): unknown;

@@ -18,7 +18,7 @@ import type { NodeBundle } from "./bundle.ts";
 import { computationsFor } from "./computations.ts";
 import { openContext, type Context } from "./contexts.ts";
 import { environmentScript, type Script } from "./environment.ts";
-import { builtin, withTimeLimit } from "../common/machine.ts";
+import { builtin, withTimeLimit } from "../../platform/machine.ts";
 import type { ServiceReport } from "./service-bridge.ts";
 import { SocketTable } from "../common/sockets.ts";
 import { Sources } from "./sources.ts";

@@ -12,7 +12,7 @@ import { workloads } from "../maelstrom/workloads/index.ts";
 import { timerKinds } from "./bridge.ts";
 import type { NodeBundle } from "./bundle.ts";
 import { Guest, Program } from "./guest.ts";
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { handlerParts, type NodeDeclaration } from "./node.ts";
 import { probe } from "./probe.ts";
 import { refuseSegment } from "../common/sockets.ts";

@@ -2,7 +2,7 @@
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { BUNDLE_FILE } from "./bridge.ts";
 import type { NodeBundle } from "./bundle.ts";
-import { builtin, displayPath } from "../common/machine.ts";
+import { builtin, displayPath } from "../../platform/machine.ts";
 import { isInPackage, Layout, type SavedLayout } from "./modules/layout.ts";
 import { sourceMapComment } from "./source-map-comment.ts";
 

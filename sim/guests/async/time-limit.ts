@@ -1,10 +1,10 @@
 /** The library's watchdog. The command line has its own. */
-import { restoreMachine } from "../../run/guard.ts";
+import { restoreMachine } from "../../platform/guard.ts";
 import { wallLimitMs } from "../../run/subject.ts";
 import { review, Run, run, type RunOptions, type RunOutcome } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isAsyncNode } from "../common/guest.ts";
-import { withTimeLimit } from "../common/machine.ts";
+import { withTimeLimit } from "../../platform/machine.ts";
 
 const STEPS = 1_000;
 const LIMIT_MS = 30_000;

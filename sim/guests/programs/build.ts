@@ -1,5 +1,5 @@
 /** Compiles `native/` on first use. */
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { cacheFolder, ensureEntry, shortHash } from "./cache.ts";
 import { ProgramError } from "./errors.ts";
 import { findIn } from "./search-path.ts";

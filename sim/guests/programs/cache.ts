@@ -1,5 +1,5 @@
 /** The user's cache: the compiled shim and supervisor, empty PostgreSQL clusters, and the results of jobs. */
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { ProgramError } from "./errors.ts";
 
 export const shortHash = (text: string): string =>

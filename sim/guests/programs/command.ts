@@ -1,7 +1,7 @@
 /** The service kind `command`: any Linux program. */
-import { withMachine } from "../../run/guard.ts";
+import { withMachine } from "../../platform/guard.ts";
 import type { Command, ServiceConfig } from "../../scenario/services/config.ts";
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import type { Instance, ServiceKind } from "../contract/kind.ts";
 import { addressFor } from "../tcp/addresses.ts";
 import type { Launch } from "./boot.ts";

@@ -1,5 +1,5 @@
 /** The cached results of jobs. An entry is valid while every file that the jobs looked at is unchanged. */
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { cacheFolder, ensureEntry, shortHash, isIntact, removeEntry } from "./cache.ts";
 import { isBelow, statusOf } from "./search-path.ts";
 

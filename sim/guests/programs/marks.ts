@@ -1,8 +1,8 @@
 /** Passes one boot's marks to the run's tracer, and finds the sends behind each segment. See `native/common/marks.h`. */
 import type { AnyMessage } from "../../protocol.ts";
-import { withMachine } from "../../run/guard.ts";
+import { withMachine } from "../../platform/guard.ts";
 import { MARK_KINDS, type Mark, type MarkKind, type MarkTracer } from "../../runtime/marks.ts";
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import type { Segment } from "../tcp/connection.ts";
 import { addressText, type Operation, type Report } from "./messages.ts";
 import { DumpReader, partOf } from "./stacks/dump.ts";

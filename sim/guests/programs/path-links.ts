@@ -2,9 +2,9 @@
  * Gives every program the same PATH. The user's own would change a run, because its length moves a program's memory and
  * its order changes the number of lookups. Whatever the user's PATH adds to the standard folders is linked from LINKS.
  */
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { statusOf } from "./search-path.ts";
-import { posixQuoted } from "../../explain/shell.ts";
+import { posixQuoted } from "../../text/shell.ts";
 
 export const LINKS_ROOT = "/splitbrain";
 const LINKS = `${LINKS_ROOT}/bin`;

@@ -1,5 +1,5 @@
 /** Prepares the real folder that takes a program's changes, and tells the supervisor about the layers below it. */
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import type { Launch } from "./boot.ts";
 import type { Operation } from "./messages.ts";
 import { isBelow } from "./search-path.ts";

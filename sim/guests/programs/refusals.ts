@@ -1,6 +1,6 @@
 /** Words the reasons for which a supervisor ends a run. */
 import { InternalError } from "../../runtime/forbidden.ts";
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { ProgramError } from "./errors.ts";
 import { refusals, type Report } from "./messages.ts";
 import { fullFolderError } from "./temporary-folder.ts";

@@ -2,7 +2,7 @@
  * One instance's supervisor and files. Its private folder has `machine`, which describes the machine, `disk`, the
  * private layer of its root folder, and `template`, from which `disk` is restored for each run.
  */
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { buildFolder, requirePlatform } from "./build.ts";
 import { ProgramError } from "./errors.ts";
 import { commonFiles, containerFiles, instanceFiles, PRELOADED } from "./machine-files.ts";

@@ -1,5 +1,5 @@
 /** Finds programs on the user's PATH. */
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 
 interface Status {
   readonly size: number;

@@ -1,5 +1,5 @@
 /** The disks of real programs are in the real temporary folder. If that is full, no verdict means anything. */
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { ProgramError } from "./errors.ts";
 
 const MIN_FREE_BYTES = 256 << 10;

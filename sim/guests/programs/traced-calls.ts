@@ -1,6 +1,6 @@
 /** Decodes the record of `native/shim/inspect/trace.c`, and words it. */
 import type { TracedCall } from "../../runtime/program-settings.ts";
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import type { Report } from "./messages.ts";
 import { signalName } from "./refusals.ts";
 

@@ -1,5 +1,5 @@
 /** The mounts that make up a program's root folder. `native/common/tree.h` describes how they are used. */
-import { builtin } from "../common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { ProgramError } from "./errors.ts";
 import { CONTAINER_SYS, HOME, replacedPaths } from "./machine-files.ts";
 import { isBelow, statusOf } from "./search-path.ts";

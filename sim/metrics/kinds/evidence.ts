@@ -1,6 +1,6 @@
 /** The evidence behind a figure of a protocol's metric, by the metric's kind. */
 import type { Evidence } from "../../check/evidence.ts";
-import { countOf, formatCount } from "../../explain/units.ts";
+import { countOf, formatCount } from "../../text/units.ts";
 import type { EventMetric } from "../../protocol/metric.ts";
 import { seriesName } from "../labels.ts";
 import type { Figure } from "./figure.ts";

@@ -1,6 +1,6 @@
 /** What each kind of measurement can miss. Times are nanoseconds. */
-import { formatInstant } from "../../explain/times.ts";
-import { countOf, formatDuration } from "../../explain/units.ts";
+import { formatInstant } from "../../text/times.ts";
+import { countOf, formatDuration } from "../../text/units.ts";
 import type { Cadence, Gap } from "./cadence.ts";
 import type { OpenIntervals } from "./figure.ts";
 

@@ -2,7 +2,7 @@
 import type { Luck } from "../../scenario/cluster/luck.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { World } from "../../world/world.ts";
-import { withoutMachine } from "../guard.ts";
+import { withoutMachine } from "../../platform/guard.ts";
 import { HandlerRecorder, type Recorded } from "./recorder.ts";
 
 interface Position {

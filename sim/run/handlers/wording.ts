@@ -1,6 +1,6 @@
 /** A handler's call in words: the protocol's own sentence if it has one, and otherwise what it changed and sent. */
 import { describeCall } from "../../explain/event.ts";
-import { countOf, formatDuration } from "../../explain/units.ts";
+import { countOf, formatDuration } from "../../text/units.ts";
 import { describeFields, formatValue, listOf } from "../../explain/value.ts";
 import type { AnyProtocol, Handled, Reply, Request, Sentence, Sentences } from "../../protocol.ts";
 import { insideOf } from "../../protocol/parts.ts";

@@ -5,7 +5,7 @@ import { invariantGaps } from "../../runtime/invariants/evidence.ts";
 import type { NotAsked, ViolationResult } from "../../scenario/outcome/result.ts";
 import type { Violation } from "../../trace/event.ts";
 import { lastOperationNs, notAskedAtEnd } from "../calm.ts";
-import { withoutMachine } from "../guard.ts";
+import { withoutMachine } from "../../platform/guard.ts";
 import { doubtRemarks } from "../invariant-evidence.ts";
 import type { Run } from "../run.ts";
 import type { Observer } from "./observer.ts";

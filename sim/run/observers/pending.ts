@@ -9,7 +9,7 @@ import { isForbidden } from "../../runtime/forbidden.ts";
 import { commandOf } from "../../runtime/process.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { World } from "../../world/world.ts";
-import { withoutMachine } from "../guard.ts";
+import { withoutMachine } from "../../platform/guard.ts";
 import { protocolRunning } from "../protocol-judge.ts";
 import { runningOf } from "../subject.ts";
 import type { Run } from "../run.ts";

@@ -1,5 +1,5 @@
 /** What no machine would come to the end of is refused before a run begins: as a rule a unit is wrong. */
-import { formatCount } from "../../explain/units.ts";
+import { formatCount } from "../../text/units.ts";
 import { kindsWhere } from "../../faults/kinds.ts";
 import type { RateStage } from "../../world/config.ts";
 import type { FaultTimes, ScenarioFile } from "../file.ts";

@@ -1,5 +1,5 @@
 /** The network between nodes, with what the file leaves out filled in; and where everybody stands. */
-import { countOf } from "../../explain/units.ts";
+import { countOf } from "../../text/units.ts";
 import { acceptsAnyMessage } from "../../runtime/any-message.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { LinkConfig, NetworkConfig, RegionsConfig } from "../../world/config.ts";

@@ -1,6 +1,6 @@
 /** Roles: `roles: { controller: 3, broker: { eu: 2, us: 1 } }` in place of `nodes`, for a protocol whose nodes differ. */
 import { isMap } from "yaml";
-import { countOf } from "../../explain/units.ts";
+import { countOf } from "../../text/units.ts";
 import type { AnyProtocol, Role } from "../../protocol.ts";
 import { entriesOf } from "../reading/collections.ts";
 import { closest, didYouMean, suggesting } from "../reading/diagnostics.ts";

@@ -1,5 +1,5 @@
 /** Validates the keys with which an experiment chooses a design. */
-import { countOf, formatCount } from "../../explain/units.ts";
+import { countOf, formatCount } from "../../text/units.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { ScenarioFile } from "../file.ts";
 import { MOST_CELLS } from "../format/experiment.ts";

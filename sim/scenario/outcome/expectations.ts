@@ -1,8 +1,8 @@
 /** Judges what a scenario expects by what its run left. */
 import { weigh, type Evidence } from "../../check/evidence.ts";
 import { worst, type Verdict, type VerdictKind } from "../../check/verdict.ts";
-import { formatInstant } from "../../explain/times.ts";
-import { formatTime } from "../../explain/units.ts";
+import { formatInstant } from "../../text/times.ts";
+import { formatTime } from "../../text/units.ts";
 import { decides, type LowerBounds } from "../../metrics/bounds.ts";
 import { formatMeasured, metricInfo, type MetricMoment, type MetricValues } from "../../metrics/index.ts";
 import type { Claim } from "../../metrics/kinds/gaps.ts";

@@ -2,8 +2,8 @@
  * What a protocol promises of itself. Where a scenario expects nothing, its run is asked for those promises that it has room
  * for; the others are named, with what keeps them from being asked.
  */
-import { formatInstant } from "../../explain/times.ts";
-import { formatTime } from "../../explain/units.ts";
+import { formatInstant } from "../../text/times.ts";
+import { formatTime } from "../../text/units.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol, Shape, Value } from "../../protocol.ts";
 import { defaultOf } from "../reading/collections.ts";

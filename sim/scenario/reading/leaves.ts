@@ -18,7 +18,7 @@ import type { Spot } from "./spot.ts";
 import { found, textOf } from "./spot.ts";
 import { readNodesByZone } from "../cluster/zones.ts";
 import { comparisonExamples, forExample } from "./examples.ts";
-import { shellQuoted } from "../../explain/shell.ts";
+import { shellQuoted } from "../../text/shell.ts";
 
 type Leaf = Exclude<FileShape["type"], "fields" | "fault" | "either" | "map" | "list" | "oneOrMany" | "metric" | "roles" | "vary" | "cells" | "anything">;
 type Leaves = Pick<Readers, Leaf>;

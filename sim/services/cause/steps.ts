@@ -1,6 +1,6 @@
 /** A service's failure as the numbered steps of `explain` and the replay. */
 import type { Searchable } from "../../trace/lookup.ts";
-import { shorten } from "../../explain/shorten.ts";
+import { shorten } from "../../text/shorten.ts";
 import type { Step, Steps, Summary } from "../../explain/steps/index.ts";
 import { storyOf } from "../../services/cause/data/cause.ts";
 import type { FailedAssertion } from "../../services/cause/data/focus.ts";

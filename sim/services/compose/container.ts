@@ -1,5 +1,5 @@
 /** One Compose service as the keys of a scenario's service with an image. */
-import { builtin, displayPath } from "../../guests/common/machine.ts";
+import { builtin, displayPath } from "../../platform/machine.ts";
 import { isFile } from "./files.ts";
 import { isRemote } from "./long-form.ts";
 import { envFilesOf, environmentOf, resolved, type Project, type Service } from "./project.ts";

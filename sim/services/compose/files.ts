@@ -3,7 +3,7 @@ import { wholeText } from "../../input/decode.ts";
 import { InputError, inputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { Source } from "../../scenario/reading/document.ts";
 import type { Place } from "../../scenario/services/composed.ts";
-import { builtin, displayPath } from "../../guests/common/machine.ts";
+import { builtin, displayPath } from "../../platform/machine.ts";
 
 export type { Place };
 

@@ -1,6 +1,6 @@
 /** A service with its short syntax spelled out and its paths absolute, so that two files can be merged. */
 import { splitWords } from "../../scenario/values/words.ts";
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { hostPath } from "./files.ts";
 import { commandOf, fieldsOf, isFalse, isMap, isTrue, listOf, mapValues, pairsOf, textOf } from "./values.ts";
 import type { Fields } from "./values.ts";

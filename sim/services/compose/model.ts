@@ -1,5 +1,5 @@
 /** Loads Compose files into one model: `extends`, `include` and override files. */
-import { builtin, displayPath } from "../../guests/common/machine.ts";
+import { builtin, displayPath } from "../../platform/machine.ts";
 import { documentsOf, type ComposeDocument, type OnProblem } from "./document.ts";
 import { parseDotEnv } from "./dotenv.ts";
 import { errorAt, hostPath, isFile, readSource, type Place } from "./files.ts";

@@ -1,6 +1,6 @@
 /** A Compose project as `docker compose config` shows it. The shell's variables are not read, so that runs repeat. */
 import { inputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
-import { builtin, displayPath } from "../../guests/common/machine.ts";
+import { builtin, displayPath } from "../../platform/machine.ts";
 import { parseDotEnv, parseRawEnv } from "./dotenv.ts";
 import { hostPath, isFile, isFolder, problemAt, readSource, type Place } from "./files.ts";
 import type { VariableProblem } from "./interpolate.ts";

@@ -1,7 +1,7 @@
 /** A scenario's `compose`: the project's services as the scenario's own, and what cannot be simulated. */
 import { didYouMean, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import type { Composed, ComposedService, ComposeRequest } from "../../scenario/services/composed.ts";
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { containerOf, type Relative, type Translated } from "./container.ts";
 import { hostPath, problemAt } from "./files.ts";
 import { portsOf } from "./ports.ts";

@@ -1,6 +1,6 @@
 /** A Compose service's volumes, bind mounts, secrets and configs as `volumes` and `mounts`. */
 import type { Mount } from "../../scenario/services/config.ts";
-import { builtin, displayPath } from "../../guests/common/machine.ts";
+import { builtin, displayPath } from "../../platform/machine.ts";
 import { cacheFolder, ensureEntry, shortHash } from "../../guests/programs/cache.ts";
 import { kindAt } from "./files.ts";
 import type { Grant, Volume } from "./long-form.ts";

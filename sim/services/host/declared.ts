@@ -3,7 +3,7 @@
  * those that it reaches. A miss makes a hunt less exact, and never changes the verdict of a run.
  */
 import type { Deployment } from "../../scenario/services/config.ts";
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { markedIn, type Marks } from "./code-facts.ts";
 import type { Workspace } from "./workspace.ts";
 

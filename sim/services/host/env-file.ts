@@ -1,6 +1,6 @@
 /** Reads a file of environment variables as `node --env-file` does, in any encoding that an editor saves. */
 import { wholeText } from "../../input/decode.ts";
-import { builtin, displayPath } from "../../guests/common/machine.ts";
+import { builtin, displayPath } from "../../platform/machine.ts";
 
 export type Variables = { readonly [name: string]: string };
 

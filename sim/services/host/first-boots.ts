@@ -12,7 +12,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import type { Deployment, DeploymentOptions, ServiceConfig } from "../../scenario/services/config.ts";
 import { hostNamesOf } from "../../scenario/services/replication.ts";
 import { VERSION } from "../../version.ts";
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { saveFirstBoot } from "../images/first-boot.ts";
 import { buildFolder } from "../../guests/programs/build.ts";
 import { existingHost, type Host } from "../../guests/programs/host.ts";

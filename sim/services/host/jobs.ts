@@ -11,7 +11,7 @@ import type { Deployment, ServiceConfig } from "../../scenario/services/config.t
 import { isServer } from "../../scenario/services/kinds.ts";
 import { hostNamesOf, startsFromOneCopy, withoutReplicas } from "../../scenario/services/replication.ts";
 import type { Annotation } from "../../trace/event.ts";
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { interruptibly } from "../../guests/programs/interrupts.ts";
 import { findJobResult, storeJobResult, type JobResult } from "../../guests/programs/job-cache.ts";
 import type { Loader } from "./loader.ts";

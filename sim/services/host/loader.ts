@@ -3,7 +3,7 @@ import type { CodeFacts, Deployment, DeploymentLoader, ServiceConfig } from "../
 import type { TestInterface } from "../../scenario/services/config.ts";
 import type { Composed, ComposeRequest } from "../../scenario/services/composed.ts";
 import { serviceOfTest } from "../../scenario/services/test-commands.ts";
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { composed } from "../compose/services.ts";
 import type { JobResult } from "../../guests/programs/job-cache.ts";
 import { factsOf } from "./code-facts.ts";

@@ -2,7 +2,7 @@
 import { shortHash } from "../../guests/programs/cache.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import type { NodeBundle } from "../../guests/async/bundle.ts";
-import { displayPath, builtin } from "../../guests/common/machine.ts";
+import { displayPath, builtin } from "../../platform/machine.ts";
 import { readEnvFile, type Variables } from "./env-file.ts";
 import { Loader } from "./loader.ts";
 

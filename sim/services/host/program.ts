@@ -3,7 +3,7 @@ import type { Crash } from "../../guests/common/guest.ts";
 import type { AnyMessage, LogLevel, Value } from "../../protocol.ts";
 import type { Orchestrator, Packet } from "../../runtime/process.ts";
 import { Guest, type Program } from "../../guests/async/guest.ts";
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import type { ServiceBoot, ServiceReport } from "../../guests/async/service-bridge.ts";
 import { ErrorWatch } from "../../guests/programs/tracebacks/watch.ts";
 import { factsOf } from "./code-facts.ts";

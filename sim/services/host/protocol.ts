@@ -2,7 +2,7 @@
 import { markAsync, type Crash, type GuestCtx, type GuestState } from "../../guests/common/guest.ts";
 import { ms } from "../../kernel/time.ts";
 import type { AnyMessage, AnyProtocol, ClientProgram, Operation, Value } from "../../protocol.ts";
-import { withMachine } from "../../run/guard.ts";
+import { withMachine } from "../../platform/guard.ts";
 import { SUBJECT } from "../../run/subject.ts";
 import { forAnyMessage } from "../../runtime/any-message.ts";
 import { ACTION, SIGTERM, SOCKETS, type Orchestrator, type SocketLayer } from "../../runtime/process.ts";

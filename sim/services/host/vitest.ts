@@ -1,6 +1,6 @@
 /** Lets a test import `expect` from vitest, whose own entry works only inside its runner, and lets us count Chai's assertions. */
 import { inputError } from "../../scenario/reading/diagnostics.ts";
-import { builtin, displayPath } from "../../guests/common/machine.ts";
+import { builtin, displayPath } from "../../platform/machine.ts";
 
 const imports = (name: string) => (text: string) =>
   new RegExp(`\\b(from|import\\(?|require\\()\\s*["']${name}["']`).test(text);

@@ -3,7 +3,7 @@ import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import { isImagePath } from "../../scenario/services/image-names.ts";
 import { bundleNode, type NodeBundle } from "../../guests/async/bundle.ts";
 import { Program } from "../../guests/async/guest.ts";
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { Sources } from "../../guests/async/sources.ts";
 import { findImage, nameOf, ONLY_LOCAL, type ImageSource } from "../images/find.ts";
 import { readEnvFile, type Variables } from "./env-file.ts";

@@ -1,5 +1,5 @@
 /** Unpacked images by their digests, and the names under which they were found. */
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { cacheFolder, hashOfListing, shortHash } from "../../guests/programs/cache.ts";
 import { ProgramError } from "../../guests/programs/errors.ts";
 import { statusOf } from "../../guests/programs/search-path.ts";

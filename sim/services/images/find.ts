@@ -1,7 +1,7 @@
 /** From what a scenario says about an image to its digest in the cache. */
 import type { Build, Container } from "../../scenario/services/config.ts";
 import { isImagePath, parseImageName, type ImageName } from "../../scenario/services/image-names.ts";
-import { builtin, displayPath } from "../../guests/common/machine.ts";
+import { builtin, displayPath } from "../../platform/machine.ts";
 import { requirePlatform } from "../../guests/programs/build.ts";
 import { shortHash } from "../../guests/programs/cache.ts";
 import { ProgramError } from "../../guests/programs/errors.ts";

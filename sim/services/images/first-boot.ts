@@ -1,5 +1,5 @@
 /** The files that an image's first boot has left, in a folder of the cache. `../services/first-boots.ts` runs it. */
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import type { Image, Sandbox } from "../../guests/programs/sandbox.ts";
 import { isFile } from "../../guests/programs/search-path.ts";
 import type { RootEntry } from "../../guests/programs/view.ts";

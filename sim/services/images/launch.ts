@@ -1,7 +1,7 @@
 /** An image's first process: its settings, overridden by the service's as Compose overrides them. */
 import type { Command, Container } from "../../scenario/services/config.ts";
 import { splitWords } from "../../scenario/values/words.ts";
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import type { Launch } from "../../guests/programs/boot.ts";
 import { ProgramError } from "../../guests/programs/errors.ts";
 import { PRELOADED } from "../../guests/programs/machine-files.ts";

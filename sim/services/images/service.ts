@@ -1,5 +1,5 @@
 /** A service with `image` or `build`. */
-import { withMachine } from "../../run/guard.ts";
+import { withMachine } from "../../platform/guard.ts";
 import { TEST_MACHINE, type Container, type ServiceConfig } from "../../scenario/services/config.ts";
 import { machineVariables } from "../../guests/programs/command.ts";
 import { ProgramError } from "../../guests/programs/errors.ts";

@@ -1,5 +1,5 @@
 /** Notices that a built image may lack the user's latest change. */
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { statusOf } from "../../guests/programs/search-path.ts";
 import { aliasOf, cachedImage } from "./cache.ts";
 import { nameOf, resolvePath, type ImageSource } from "./find.ts";

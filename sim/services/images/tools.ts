@@ -1,6 +1,6 @@
 /** The installed tools that find, pull, build and export images. Splitbrain itself never contacts a registry. */
 import type { Build } from "../../scenario/services/config.ts";
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { ProgramError } from "../../guests/programs/errors.ts";
 import { findIn, statusOf } from "../../guests/programs/search-path.ts";
 

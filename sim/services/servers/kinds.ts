@@ -1,6 +1,6 @@
 /** The servers as kinds of service. Nothing starts before the first boot, so a trace opens without a server. */
 import { wholeText } from "../../input/decode.ts";
-import { withMachine } from "../../run/guard.ts";
+import { withMachine } from "../../platform/guard.ts";
 import { inputError } from "../../scenario/reading/diagnostics.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
 import { isSentinel, startsFromOneCopy } from "../../scenario/services/replication.ts";
@@ -10,7 +10,7 @@ import {
   type PostgresSpec,
   type RedisSpec,
 } from "../../scenario/services/servers.ts";
-import { builtin, displayPath } from "../../guests/common/machine.ts";
+import { builtin, displayPath } from "../../platform/machine.ts";
 import { shortHash } from "../../guests/programs/cache.ts";
 import { hostOf, locate, requirePermission, type Host } from "../../guests/programs/host.ts";
 import { ProgramProcess, type Observed } from "../../guests/programs/process.ts";

@@ -1,5 +1,5 @@
 /** Finds the installed servers. */
-import { builtin } from "../../guests/common/machine.ts";
+import { builtin } from "../../platform/machine.ts";
 import { requirePlatform } from "../../guests/programs/build.ts";
 import { ProgramError } from "../../guests/programs/errors.ts";
 import { findIn, isFile, pathFolders } from "../../guests/programs/search-path.ts";

@@ -1,7 +1,7 @@
 /** What qualifies a pass of a test of services: mistakes in the test, and failures that it does not count. */
 import { listOf } from "../../explain/index.ts";
-import { formatInstant } from "../../explain/times.ts";
-import { countOf, formatCount } from "../../explain/units.ts";
+import { formatInstant } from "../../text/times.ts";
+import { countOf, formatCount } from "../../text/units.ts";
 import { expects, type Aftermath } from "../../run/unchecked.ts";
 import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
 import { DEFECTS } from "../../scenario/services/config.ts";

@@ -1,5 +1,5 @@
 /** MongoDB's commands with their replies, from OP_MSG. Compressed messages are only counted. */
-import { countOf } from "../../explain/units.ts";
+import { countOf } from "../../text/units.ts";
 import { withoutIds } from "../bytes.ts";
 import { Cursor, Framer } from "../cursor.ts";
 import { answer, message, type Access, type Decoder, type Moment, type Operation, type Reply } from "../operation.ts";

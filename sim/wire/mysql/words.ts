@@ -1,5 +1,5 @@
 /** MySQL's packets in words: of one segment by itself, or of a query and its results where the session is known. */
-import { countOf } from "../../explain/units.ts";
+import { countOf } from "../../text/units.ts";
 import { abridge, isBinary, utf8 } from "../bytes.ts";
 import type { Query, Result } from "./session.ts";
 import { COM, errorOf, MARKERS, okOf, readPackets, type Packet } from "./packets.ts";

@@ -1,5 +1,5 @@
 /** PostgreSQL's frontend/backend protocol, version 3: its framing, and its messages in words. */
-import { countOf } from "../../explain/units.ts";
+import { countOf } from "../../text/units.ts";
 import { abridge, isBinary, utf8 } from "../bytes.ts";
 import { decodeValue } from "./binary.ts";
 

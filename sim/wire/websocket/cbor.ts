@@ -1,5 +1,5 @@
 /** Shows a CBOR map (RFC 8949) like JSON. Sync engines such as automerge-repo wrap their binary changes in one. */
-import { countOf } from "../../explain/units.ts";
+import { countOf } from "../../text/units.ts";
 import { printable } from "../bytes.ts";
 
 const MAP = 5;

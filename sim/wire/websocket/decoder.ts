@@ -1,5 +1,5 @@
 /** The messages of a connection that HTTP has upgraded to a WebSocket (RFC 6455, section 5). */
-import { countOf } from "../../explain/units.ts";
+import { countOf } from "../../text/units.ts";
 import { printable, withoutIds } from "../bytes.ts";
 import { message, type Decoder, type Operation } from "../operation.ts";
 import { cborText } from "./cbor.ts";

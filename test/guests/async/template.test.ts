@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { nodeScenarioTemplate, nodeTemplate, serviceTemplate } from "../../../sim/cli/new/node.ts";
+import { nodeScenarioTemplate, nodeTemplate, serviceTemplate } from "../../../sim/scaffold/async-node.node.ts";
 import { folders, load, simulate } from "./support.ts";
 
 const fill = (template: string): string => template.replaceAll("NAME", "kv");

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { buildInputs } from "../../../sim/cli/images/inputs.ts";
+import { buildInputs } from "../../../sim/services/host/images/inputs.node.ts";
 import { findImage, ONLY_LOCAL, type ImageOptions, type ImageSource } from "../../../sim/services/images/find.ts";
 import { newerSource } from "../../../sim/services/images/stale.ts";
 import type { ProgramError } from "../../../sim/guests/programs/errors.ts";

@@ -1,7 +1,7 @@
 /** The table of system calls, their trace, and the assertions on the shared state. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { callRows } from "../../../sim/cli/reference/system-calls.ts";
+import { callRows } from "../../../sim/reference/system-calls.node.ts";
 import { formatCall } from "../../../sim/guests/programs/traced-calls.ts";
 import type { TracedCall } from "../../../sim/runtime/program-settings.ts";
 import { splitbrain } from "../../cli/cli.ts";

@@ -1,7 +1,7 @@
 /** Random sequences of system calls give the same results in the simulator as on the real kernel. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { callRows } from "../../../sim/cli/reference/system-calls.ts";
+import { callRows } from "../../../sim/reference/system-calls.node.ts";
 import { sampled } from "../../cases.ts";
 import { folders } from "../async/support.ts";
 import { buildInterpreter, compare, describeDifference, runOnLinux, runSimulated } from "./kernel/compare.ts";

@@ -3,7 +3,7 @@ import { execSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { argumentsOf, clusterExamples } from "../../../sim/cli/new/cluster-examples.ts";
+import { argumentsOf, clusterExamples } from "../../../sim/scaffold/cluster-examples.node.ts";
 import { isNightly, slow } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { condaTest, programTest } from "../../programs.ts";

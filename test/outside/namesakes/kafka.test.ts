@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { parse } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
-import { clusterExamples } from "../../../sim/cli/new/cluster-examples.ts";
+import { clusterExamples } from "../../../sim/scaffold/cluster-examples.node.ts";
 import { run } from "../../../sim/run/run.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import type { TraceSink } from "../../../sim/trace/event.ts";

@@ -1,5 +1,5 @@
 /** The line of the story for each action. */
-import { formatDuration } from "../../../sim/explain/units.ts";
+import { formatDuration } from "../../../sim/text/units.ts";
 import { formatValue } from "../../../sim/explain/value.ts";
 import { DELAY_NS, SKEW_NS, type Action, type CallAction } from "../wire.ts";
 import { verbText } from "../words.ts";

@@ -1,5 +1,5 @@
 /** Answers the live page. A worker has one session at a time. */
-import { formatDuration } from "../../../sim/explain/units.ts";
+import { formatDuration } from "../../../sim/text/units.ts";
 import { isForbidden } from "../../../sim/runtime/forbidden.ts";
 import { InputError } from "../../../sim/scenario/reading/diagnostics.ts";
 import { registryWith } from "../../workerModules.ts";

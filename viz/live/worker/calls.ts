@@ -1,6 +1,6 @@
 /** Follows the operations that the user starts, and words what each client got. */
 import { roleName } from "../../../sim/explain/names.ts";
-import { formatDuration } from "../../../sim/explain/units.ts";
+import { formatDuration } from "../../../sim/text/units.ts";
 import { isSameValue } from "../../../sim/explain/value.ts";
 import type { TraceEvent, TraceSink } from "../../../sim/trace/event.ts";
 import type { World } from "../../../sim/world/world.ts";

@@ -1,5 +1,5 @@
 /** Words the results of `InterimChecks` as chips and as steps of the story. */
-import { byCount, countOf, formatDuration } from "../../../sim/explain/units.ts";
+import { byCount, countOf, formatDuration } from "../../../sim/text/units.ts";
 import { balanceText, completedText } from "../../../sim/explain/work.ts";
 import { endedAs, workMetric } from "../../../sim/metrics/work/balance.ts";
 import type { InterimChecks } from "../../../sim/run/interim.ts";

@@ -2,7 +2,7 @@
 import { faultsOf, withFaults, writeData, type Fields } from "../../../sim/campaign/shrink/data.ts";
 import { addTo } from "../../../sim/check/lists.ts";
 import { Story } from "../../../sim/explain/story.ts";
-import { withoutMachine } from "../../../sim/run/guard.ts";
+import { withoutMachine } from "../../../sim/platform/guard.ts";
 import { headerOf } from "../../../sim/run/header.ts";
 import { InterimChecks } from "../../../sim/run/interim.ts";
 import { formatDuration } from "../../../sim/scenario/values/quantities.ts";

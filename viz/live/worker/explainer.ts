@@ -2,7 +2,7 @@
 import { describeEvent } from "../../../sim/explain/event.ts";
 import { listOf } from "../../../sim/explain/value.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
-import { withoutMachine } from "../../../sim/run/guard.ts";
+import { withoutMachine } from "../../../sim/platform/guard.ts";
 import { readable } from "../../../sim/run/handlers/changes.ts";
 import { HandlerRecorder, type HandlerCall, type Recorded } from "../../../sim/run/handlers/recorder.ts";
 import type { TraceEvent, TraceHeader } from "../../../sim/trace/event.ts";

@@ -1,7 +1,7 @@
 /** The steps for a protocol's `live.story`, and for the events that its metrics call harm. */
 import { describeEmitted, timelineText, type Timeline } from "../../../sim/explain/meaning.ts";
 import { endpointName, type Names } from "../../../sim/explain/names.ts";
-import { byCount } from "../../../sim/explain/units.ts";
+import { byCount } from "../../../sim/text/units.ts";
 import { listOf } from "../../../sim/explain/value.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
 import type { TraceEvent, TraceSink } from "../../../sim/trace/event.ts";

@@ -2,7 +2,7 @@
 import { listOf } from "../../../sim/explain/value.ts";
 import type { LiveFacts, LiveOperation } from "../../../sim/protocol.ts";
 import { declaredQuorums } from "../../../sim/run/cluster-view.ts";
-import { withoutMachine } from "../../../sim/run/guard.ts";
+import { withoutMachine } from "../../../sim/platform/guard.ts";
 import { thrownInWords } from "../../../sim/runtime/thrown.ts";
 import type { World } from "../../../sim/world/world.ts";
 

@@ -1,6 +1,6 @@
 /** Plays a scenario's workload and faults in a live world, until the user takes over. */
 import { faultsOf, without, type Fields, type ScenarioData } from "../../../sim/campaign/shrink/data.ts";
-import { withoutMachine } from "../../../sim/run/guard.ts";
+import { withoutMachine } from "../../../sim/platform/guard.ts";
 import { headerOf } from "../../../sim/run/header.ts";
 import type { Luck } from "../../../sim/scenario/cluster/luck.ts";
 import { InputError } from "../../../sim/scenario/reading/diagnostics.ts";

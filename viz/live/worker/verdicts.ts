@@ -1,5 +1,5 @@
 /** What the checks say about one side: its chips, its operations' outcomes, and the harm in its story. */
-import { formatInstant } from "../../../sim/explain/times.ts";
+import { formatInstant } from "../../../sim/text/times.ts";
 import { formatValue } from "../../../sim/explain/value.ts";
 import type { Outcome, SideView, Step } from "../wire.ts";
 import { GUARANTEE_TEXT, levelText } from "../words.ts";

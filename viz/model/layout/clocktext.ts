@@ -1,5 +1,5 @@
 /** Moments of virtual time as the viewer writes them: digits in threes, so that they stand still while time runs. */
-import { formatCount, formatDuration } from "../../../sim/explain/units.ts";
+import { formatCount, formatDuration } from "../../../sim/text/units.ts";
 
 /** A moment in seconds with its milliseconds and microseconds apart: `5.012 345`. */
 export function moment(ns: number): { seconds: string; millis: string; micros: string } {

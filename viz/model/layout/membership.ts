@@ -1,5 +1,5 @@
 /** Recognizes a field in which each node keeps its view of the other nodes' status, as in SWIM. */
-import { countOf, formatCount } from "../../../sim/explain/units.ts";
+import { countOf, formatCount } from "../../../sim/text/units.ts";
 import { isRecord } from "../../drawing/fields.ts";
 
 /** By observer: its record, keyed by member. Undefined if the node does not show the field. */

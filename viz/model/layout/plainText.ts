@@ -1,6 +1,6 @@
 /** Data as a phrase, such as `epoch 2, nodes (n1, n2)`. Nothing is cut: what does not fit is counted. */
 import { withReadableTimes } from "../../../sim/explain/time-fields.ts";
-import { countOf, formatCount } from "../../../sim/explain/units.ts";
+import { countOf, formatCount } from "../../../sim/text/units.ts";
 import { formatValue } from "../../../sim/explain/value.ts";
 
 const MOST_ITEMS = 10;

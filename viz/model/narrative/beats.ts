@@ -5,7 +5,7 @@
 import { crashPhrase, describeFault, describeFaultEnd, type FaultData } from "../../../sim/explain/fault.ts";
 import { endpointName, termName } from "../../../sim/explain/names.ts";
 import { electionText } from "../../../sim/explain/story.ts";
-import { countOf, formatDuration } from "../../../sim/explain/units.ts";
+import { countOf, formatDuration } from "../../../sim/text/units.ts";
 import { listOf } from "../../../sim/explain/value.ts";
 import { hasEffect } from "../../../sim/faults/kinds.ts";
 import { LEAVES, type TraceEvent, type TraceHeader } from "../../../sim/trace/event.ts";

@@ -1,7 +1,7 @@
 /** What clients saw of a run in which little else happened: the first operation that failed, and the first answer after an outage. */
 import { describeCall } from "../../../sim/explain/event.ts";
 import { endpointName } from "../../../sim/explain/names.ts";
-import { formatDuration } from "../../../sim/explain/units.ts";
+import { formatDuration } from "../../../sim/text/units.ts";
 import type { Outage } from "../../../sim/metrics/outages/outage.ts";
 import type { TraceEvent, TraceHeader } from "../../../sim/trace/event.ts";
 import type { Beat } from "./beats.ts";

@@ -1,6 +1,6 @@
 /** Figures over a run: those that its protocol measures, and what its clients saw. */
 import type { MetricCourse } from "../../../sim/explain/steps/index.ts";
-import { formatMetric } from "../../../sim/explain/units.ts";
+import { formatMetric } from "../../../sim/text/units.ts";
 import type { MetricUnit } from "../../../sim/metrics/metric.ts";
 import { NEVER } from "../indexing/intervals.ts";
 import type { Run } from "../run.ts";

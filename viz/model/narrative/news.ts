@@ -3,7 +3,7 @@
  * What it says from the beginning on, or all the time, is its everyday work: that is news only where it ends long before the run does.
  */
 import { describeEmitted, type Meanings, type Timeline } from "../../../sim/explain/meaning.ts";
-import { formatCount } from "../../../sim/explain/units.ts";
+import { formatCount } from "../../../sim/text/units.ts";
 import type { TraceEvent, TraceHeader } from "../../../sim/trace/event.ts";
 import type { Beat } from "./beats.ts";
 

@@ -1,5 +1,5 @@
 /** How a run turned out, as the page shows it: its checks, its metrics, and the question or outage that it is about. */
-import { formatMetric } from "../../../sim/explain/units.ts";
+import { formatMetric } from "../../../sim/text/units.ts";
 import type { ShownUnit } from "../../../sim/metrics/index.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** What could be different from the moment on that is shown: each as a change of the run's scenario. */
 import { tickStep } from "d3";
-import { formatDuration, formatTime } from "../../../sim/explain/units.ts";
+import { formatDuration, formatTime } from "../../../sim/text/units.ts";
 import { NEVER } from "../indexing/intervals.ts";
 import type { Run } from "../run.ts";
 import type { Session } from "./session.ts";

@@ -1,6 +1,6 @@
 /** Outages and firing alerts, below the lanes and on their axis. Clicking a bar goes to its start. */
 import { describeAlert, describeOutage, gradeOf } from "../../../sim/explain/alerts.ts";
-import { formatInstant } from "../../../sim/explain/times.ts";
+import { formatInstant } from "../../../sim/text/times.ts";
 import type { AlertGrades, FiredAlert } from "../../../sim/metrics/alerts/grade.ts";
 import { h } from "../../dom.ts";
 import type { View } from "../../view.ts";

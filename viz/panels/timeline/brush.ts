@@ -1,5 +1,5 @@
 /** What the timeline's painters share: a canvas, its colours, and where the window lies. */
-import { leadingWords } from "../../../sim/explain/shorten.ts";
+import { leadingWords } from "../../../sim/text/shorten.ts";
 import type { Axis } from "../../model/layout/axis.ts";
 import { firstAbove, firstAtLeast } from "../../model/indexing/columns.ts";
 import { NEVER } from "../../model/indexing/intervals.ts";

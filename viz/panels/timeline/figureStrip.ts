@@ -1,5 +1,5 @@
 /** One figure over time, below the lanes and on their axis: a metric of the protocol's own, or what clients saw. */
-import { formatMetric } from "../../../sim/explain/units.ts";
+import { formatMetric } from "../../../sim/text/units.ts";
 import { h, setText } from "../../dom.ts";
 import { figuresOf, partText, valueAt, type Figure } from "../../model/narrative/figures.ts";
 import type { View } from "../../view.ts";

@@ -1,5 +1,5 @@
 /** A figure's bars. The metric that a run is about also gets its limit, and a large chart gets a title and the faults. */
-import { formatDuration } from "../../../sim/explain/units.ts";
+import { formatDuration } from "../../../sim/text/units.ts";
 import { valueText, type Figure } from "../../model/narrative/figures.ts";
 import type { Picture } from "./brush.ts";
 

@@ -1,7 +1,7 @@
 /** The timeline: a lane for each node, for faults and for operations; pan, zoom, point and click. */
 import { termName } from "../../../sim/explain/names.ts";
 import * as d3 from "d3";
-import { countOf, formatCount } from "../../../sim/explain/units.ts";
+import { countOf, formatCount } from "../../../sim/text/units.ts";
 import { h, iconButton, setAttribute, setText } from "../../dom.ts";
 import { CLIENTS_TAB } from "../../drawing/partitions.ts";
 import { bookmarkAt, paintFound } from "../../find/paintFound.ts";

@@ -1,7 +1,7 @@
 /** The page of a hunt of services. */
 import { countOf, formatCount, formatDuration, formatRatio } from "../../../explain/index.ts";
 import { reservationOf } from "../../../explain/remarks/words.ts";
-import { shellQuoted } from "../../program.ts";
+import { shellQuoted } from "../../../platform/program.ts";
 import { countsText } from "../assertions.ts";
 import { missingSentence } from "../missing.ts";
 import { huntRemarkLines } from "../remarks.ts";

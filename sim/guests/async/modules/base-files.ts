@@ -2,9 +2,9 @@
  * The files that a node's disk starts with: those of packages, the project's source files, and any that the scenario
  * lists. They are read on first use and never written. Their contents stay out of the journal, and so out of traces.
  */
-import { withMachine } from "../../../run/guard.ts";
+import { withMachine } from "../../../platform/guard.ts";
 import type { BaseKind } from "../bridge.ts";
-import { builtin } from "../../common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import { isInPackage, type Layout } from "./layout.ts";
 
 const SOURCE = /\.[cm]?[jt]sx?$|^package\.json$/;

@@ -1,6 +1,6 @@
 /** Compiles each file to a CommonJS module of its own, which the environment's loader evaluates on demand. */
 import type { BuildOptions, Loader } from "esbuild";
-import { builtin, esbuild } from "../../common/machine.ts";
+import { builtin, esbuild } from "../../../platform/machine.ts";
 import { nearest, withDecoratorMetadata } from "./decorators.ts";
 import { inputError, messagesOf } from "./diagnostics.ts";
 import { entryOptions, isTypeScript, type SourceFile } from "./graph.ts";

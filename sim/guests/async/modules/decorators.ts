@@ -1,6 +1,6 @@
 /** esbuild cannot emit decorator metadata, so files that need it go through the project's own TypeScript compiler. */
 import { InputError } from "../../../scenario/reading/diagnostics.ts";
-import { builtin, displayPath } from "../../common/machine.ts";
+import { builtin, displayPath } from "../../../platform/machine.ts";
 import { isTypeScript } from "./graph.ts";
 
 const DECORATOR = /^[ \t]*(?:export |constructor\()?@[\w$]/m;

@@ -1,7 +1,7 @@
 /** esbuild's errors as input errors. */
 import type { BuildFailure, Message } from "esbuild";
 import { InputError, type Diagnostic } from "../../../scenario/reading/diagnostics.ts";
-import { builtin, displayPath } from "../../common/machine.ts";
+import { builtin, displayPath } from "../../../platform/machine.ts";
 
 /** The messages of a failed build. Throws any other error again. */
 export function messagesOf(error: unknown): Message[] {

@@ -1,6 +1,6 @@
 /** Finds the files that a module imports by name. It is synchronous, as the library is, so it cannot use plugins. */
 import type { BuildOptions, Loader, Message, Metafile } from "esbuild";
-import { builtin, esbuild } from "../../common/machine.ts";
+import { builtin, esbuild } from "../../../platform/machine.ts";
 import { inputError, messagesOf } from "./diagnostics.ts";
 import { isInPackage } from "./layout.ts";
 

@@ -2,7 +2,7 @@
  * tsc leaves each import where it is written, so `dotenv.config()` between two imports runs before the second. esbuild
  * moves them all to the top. This makes such an import a function, and calls that in its place. No line moves.
  */
-import { builtin } from "../../common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 
 const IMPORT = /^(?:var (\S+) = (?:__toESM\d*\()?|__reExport\d*\(\S+ )require\("[^"]+"\)[\w ,.)]*;$/;
 const STARTS_STATEMENT = /^[^\s)}\]]/;

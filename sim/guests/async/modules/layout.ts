@@ -1,5 +1,5 @@
 /** Where the files of a project are on a node's disk. The project's root folder is `/app`. */
-import { builtin } from "../../common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 
 /** What a bundle stores of its layout. Real paths are relative, so that it is the same on every machine. */
 export interface SavedLayout {

@@ -1,8 +1,8 @@
 /** Modules whose names are computed at run time. They are compiled on first use, once for all boots. */
-import { withMachine } from "../../../run/guard.ts";
+import { withMachine } from "../../../platform/guard.ts";
 import { InputError } from "../../../scenario/reading/diagnostics.ts";
 import { BUNDLE_FILE } from "../bridge.ts";
-import { builtin } from "../../common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import type { Section, Sources } from "../sources.ts";
 import { compile } from "./compile.ts";
 import { reachable, resolveFile } from "./graph.ts";

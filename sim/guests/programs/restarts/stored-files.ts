@@ -1,5 +1,5 @@
 /** Whether an instance has stored anything. A lock counts, be it a file, a folder, a link or a socket, also in /tmp. */
-import { builtin } from "../../common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import { isBelow, statusOf } from "../search-path.ts";
 import { HOOK_PATH } from "../stacks/node-hook.ts";
 import type { Layout } from "../view.ts";

@@ -1,6 +1,6 @@
 /** The snapshots of all instances in this process, within one limit on their size. `../native/snapshot` makes them. */
 import { snapshotCounts } from "../../../run/snapshots.ts";
-import { builtin } from "../../common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import { ProgramError } from "../errors.ts";
 import type { Supervisor } from "../supervisor.ts";
 

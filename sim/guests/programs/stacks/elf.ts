@@ -1,5 +1,5 @@
 /** Reads what unwinding needs from a 64-bit, little-endian ELF file. */
-import { builtin } from "../../common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 
 export interface Elf {
   /** Where the file's own headers place the byte at this offset. */

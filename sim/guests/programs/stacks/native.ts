@@ -1,5 +1,5 @@
 /** The stack of compiled code: unwinds a dump, and asks `addr2line`, which comes with the C compiler, for the lines. */
-import { builtin } from "../../common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import { findIn } from "../search-path.ts";
 import { rulesAt } from "./call-frames.ts";
 import type { Dump, RawFrame } from "./dump.ts";

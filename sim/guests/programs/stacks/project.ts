@@ -1,6 +1,6 @@
 /** Finds the file of the user's project behind a frame. A build or an image may have had it under another path. */
 import type { Stack, StackFrame } from "../../../runtime/marks.ts";
-import { builtin } from "../../common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import { isBelow, statusOf } from "../search-path.ts";
 import type { RawFrame } from "./dump.ts";
 

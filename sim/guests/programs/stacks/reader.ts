@@ -1,7 +1,7 @@
 /** Turns one instance's dumps into stacks, with the user's frames found in the project. */
-import { withMachine } from "../../../run/guard.ts";
+import { withMachine } from "../../../platform/guard.ts";
 import type { NoLine, Stack } from "../../../runtime/marks.ts";
-import { builtin } from "../../common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import type { Sandbox } from "../sandbox.ts";
 import { isBelow } from "../search-path.ts";
 import { APP } from "../view.ts";

@@ -1,6 +1,6 @@
 /** Operations on files as steps: from the journal of the simulated Node.js, or from the marks of a real program. */
 import { abridge, isBinary, utf8 } from "../../../wire/bytes.ts";
-import { countOf } from "../../../explain/units.ts";
+import { countOf } from "../../../text/units.ts";
 import type { Access, Mark, Moment, Operation } from "../../../explain/data/exchange.ts";
 
 const VERBS: { readonly [op: string]: Access["verb"] } = {

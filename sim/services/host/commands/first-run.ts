@@ -1,5 +1,5 @@
 /** A project's suite gets its pace and the scenario's duration from one call without faults. */
-import { shorten } from "../../../explain/shorten.ts";
+import { shorten } from "../../../text/shorten.ts";
 import { interruptibly } from "../../../guests/programs/interrupts.ts";
 import { ms, seconds } from "../../../kernel/time.ts";
 import { withoutFaults } from "../../../run/rerun.ts";

@@ -1,9 +1,9 @@
 /** Decides what a command's exit, its JUnit reports and its output show. */
-import { countOf } from "../../../explain/units.ts";
+import { countOf } from "../../../text/units.ts";
 import type { Doubt } from "../../../runtime/assertions.ts";
 import type { UserError } from "../../../runtime/process.ts";
 import type { Command } from "../../../scenario/services/config.ts";
-import { builtin } from "../../../guests/common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import { OutputTail } from "../../../guests/programs/output-tail.ts";
 import { withColumn } from "../assertion-log.ts";
 import { failureBlockIn } from "./failure-blocks.ts";

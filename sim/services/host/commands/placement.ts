@@ -1,8 +1,8 @@
 /** Where the test's commands find the project and a template: in /app as services do, or in an image. */
-import { withMachine } from "../../../run/guard.ts";
+import { withMachine } from "../../../platform/guard.ts";
 import type { Container, ServiceConfig } from "../../../scenario/services/config.ts";
 import { isInImage, serviceOfTest, type TestCommands } from "../../../scenario/services/test-commands.ts";
-import { builtin } from "../../../guests/common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import { settingsOf } from "../../images/description.ts";
 import { imageFor } from "../../images/service.ts";
 import { ProgramError } from "../../../guests/programs/errors.ts";

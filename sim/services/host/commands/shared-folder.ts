@@ -2,7 +2,7 @@
  * The folder that all commands of a test share. A sandbox can write only below its own disk, but only one runs at a
  * time. So the real folder is moved to each sandbox before its turn, which keeps open files and their locks valid.
  */
-import { builtin } from "../../../guests/common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 
 export const TEST_DIR = "/run/splitbrain-test";
 

@@ -1,5 +1,5 @@
 /** Lists an Antithesis test template: a folder of executables, in which a file's prefix says when it runs. */
-import { builtin } from "../../../guests/common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 
 const ROLES = [
   "first",

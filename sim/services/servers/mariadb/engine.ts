@@ -1,5 +1,5 @@
 /** How MariaDB is set up and started. */
-import { builtin } from "../../../guests/common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import { buildFolder } from "../../../guests/programs/build.ts";
 import { cacheFolder, ensureEntry, shortHash } from "../../../guests/programs/cache.ts";
 import { ProgramError } from "../../../guests/programs/errors.ts";

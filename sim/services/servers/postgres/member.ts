@@ -3,7 +3,7 @@ import { crashFor } from "../../../guests/common/guest.ts";
 import { valuesOf } from "../../../wire/postgres/messages.ts";
 import type { AnyMessage } from "../../../protocol.ts";
 import { PROMOTE, SIGTERM, type Orchestrator } from "../../../runtime/process.ts";
-import { builtin } from "../../../guests/common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import { ProgramFiles } from "../../../guests/programs/disk.ts";
 import type { Host } from "../../../guests/programs/host.ts";
 import type { Instance } from "../../../guests/contract/kind.ts";

@@ -1,5 +1,5 @@
 /** Notices writes in the append-only file of an instance that rewrites it, as a replica does after each full sync. */
-import { builtin } from "../../../guests/common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 
 export class AofGrowth {
   readonly isOnDemand = true;

@@ -2,7 +2,7 @@
 import { readValue } from "../../../wire/redis/values.ts";
 import { seconds } from "../../../protocol.ts";
 import { SENTINEL_SETTINGS, type RedisSpec } from "../../../scenario/services/servers.ts";
-import { builtin } from "../../../guests/common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import { ProgramError } from "../../../guests/programs/errors.ts";
 import { EPOCH_SECONDS } from "../../../guests/programs/messages.ts";
 import type { Observed } from "../../../guests/programs/process.ts";

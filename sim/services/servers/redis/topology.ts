@@ -1,6 +1,6 @@
 /** The configuration files with which Redis instances find each other. Redis rewrites them as roles change. */
 import type { Replication } from "../../../scenario/services/config.ts";
-import { builtin } from "../../../guests/common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import type { Instance } from "../../../guests/contract/kind.ts";
 import { addressFor } from "../../../guests/tcp/addresses.ts";
 import type { Settings } from "../engine.ts";

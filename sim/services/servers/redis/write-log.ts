@@ -1,5 +1,5 @@
 /** Redis's append-only file has the same commands as its replication stream, so a prefix of it is a lagging replica. */
-import { builtin } from "../../../guests/common/machine.ts";
+import { builtin } from "../../../platform/machine.ts";
 import { ProgramError } from "../../../guests/programs/errors.ts";
 import type { Sandbox } from "../../../guests/programs/sandbox.ts";
 

@@ -4,7 +4,7 @@
  */
 #include "python.h"
 
-/* `sim/cli/debug/python.ts` writes it. */
+/* `sim/services/debug/python.node.ts` writes it. */
 #define SCRIPT_FILE "/python-script"
 
 static struct {

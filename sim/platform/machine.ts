@@ -1,0 +1,58 @@
+/** Node.js's modules, loaded on demand. The library also runs in browsers, so it cannot import them. */
+import type * as Esbuild from "esbuild";
+import { withMachine } from "./guard.ts";
+import { restarting } from "./restart-esbuild.ts";
+
+export const builtin: NodeJS.Process["getBuiltinModule"] = (name: string): any => {
+  if (globalThis.process?.getBuiltinModule === undefined)
+    throw new Error("an async node runs only in Node.js, because it needs node:vm");
+  return name === "fs" ? (fileSystem ??= openFileSystem()) : process.getBuiltinModule(name);
+};
+
+let fileSystem: object | undefined;
+
+/** graceful-fs, which many packages load, makes `closeSync` read the clock, and a run forbids that. */
+const CLOSING = ["closeSync", "readFileSync", "writeFileSync", "appendFileSync", "truncateSync", "cpSync"] as const;
+
+function openFileSystem(): object {
+  const fs = process.getBuiltinModule("fs");
+  const closing = CLOSING.map((name) => [
+    name,
+    { value: (...args: unknown[]): unknown => withMachine(() => Reflect.apply(fs[name], fs, args)) },
+  ]);
+  return Object.create(fs, Object.fromEntries(closing));
+}
+
+export function esbuild(): typeof Esbuild {
+  const library: typeof Esbuild = builtin("module").createRequire(import.meta.url)("esbuild");
+  return {
+    ...library,
+    buildSync: (options) => restarting(library, () => library.buildSync(options)),
+    transformSync: (input, options) => restarting(library, () => library.transformSync(input, options)),
+  };
+}
+
+/** A path as messages show it: relative if it is below the current folder. */
+export function displayPath(path: string): string {
+  const short = builtin("path").relative(process.cwd(), path);
+  return short !== "" && !short.startsWith("..") ? short : path;
+}
+
+const CALL = "splitbrain guest call";
+let script: { runInThisContext(options: object): unknown } | undefined;
+
+/** Ends `act` after a limit of wall time, without running its `finally` blocks. It costs about 140 µs. */
+export function withTimeLimit<T>(limitMs: number, act: () => T, onTimeout: () => never): T {
+  // A debugger may stop at a breakpoint for any length of time.
+  if (process.features.inspector && builtin("inspector").url() !== undefined) return act();
+  script ??= new (builtin("vm").Script)(`globalThis[${JSON.stringify(CALL)}]()`);
+  Reflect.set(globalThis, CALL, act);
+  try {
+    return script.runInThisContext({ timeout: limitMs }) as T;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException | null)?.code === "ERR_SCRIPT_EXECUTION_TIMEOUT") return onTimeout();
+    throw error;
+  } finally {
+    Reflect.deleteProperty(globalThis, CALL);
+  }
+}

@@ -1,0 +1,280 @@
+/** The Markdown for each kind of generated block in the manual. */
+import { posix } from "node:path";
+import { didYouMean } from "../scenario/reading/diagnostics.ts";
+import { flowText } from "../scenario/reading/written.ts";
+import type { Listed } from "../cli/commands/list.ts";
+import { faultFacts } from "./fault-pages.ts";
+import { faultReference, type Parameter } from "./fault-reference.ts";
+import { commandsBlock, exitCodesBlock } from "../cli/reference/command-blocks.ts";
+import { ofKind, sentence, type Entry, type FaultEntry, type ProtocolEntry, type Setting } from "./entry.ts";
+import { contextBlock, definitionBlock, propertyTestBlock } from "./interface-blocks.node.ts";
+import { code, codeList, prose, table } from "./markdown.ts";
+import { containerFields, imageFields } from "../scenario/format/container.ts";
+import { metricFamilies, withoutRepeatedKeys, withoutRepeatedTitles } from "./repeated-rows.ts";
+import { systemCallsBlock } from "./system-calls.node.ts";
+import { PROTOCOL_GROUPS } from "../explain/families.ts";
+
+export interface BlockContext {
+  readonly entries: readonly Entry[];
+  /** The words after the block's kind: protocols, or scenario keys. */
+  readonly names: readonly string[];
+  /** The page that contains the block, relative to the package. */
+  readonly page: string;
+}
+
+export const blocks: { readonly [kind: string]: (context: BlockContext) => string } = {
+  options: optionsBlock,
+  invariants: invariantsBlock,
+  metrics: (context) => (context.names.length === 0 ? commonMetrics(context) : protocolMetrics(context)),
+  mutants: mutantsBlock,
+  protocols: protocolsBlock,
+  keys: keysBlock,
+  "fault-keys": () => parameterTable(faultReference().common),
+  faults: faultsBlock,
+  levels: ({ entries }) =>
+    table(
+      ["Level", "Meaning", "Directly implies"],
+      ofKind(entries, "level").map(({ name, summary, implies }) => [code(name), sentence(summary), codeList(implies)]),
+    ),
+  models: ({ entries }) => prose(`The models are ${codeList(ofKind(entries, "model").map(({ name }) => name))}.`),
+  context: contextBlock,
+  definition: ({ names }) => definitionBlock(names),
+  "property-test": ({ names }) => propertyTestBlock(names.join("-")),
+  commands: commandsBlock,
+  "exit-codes": exitCodesBlock,
+  "system-calls": systemCallsBlock,
+};
+
+/** The protocols that a block names; `crdt-*` stands for a family. Throws on a name that matches none. */
+function protocolsIn({ entries, names }: BlockContext): ProtocolEntry[] {
+  const all = ofKind(entries, "protocol");
+  if (names.length === 0) throw new RangeError("this block needs the name of a protocol");
+  return names.flatMap((name) => {
+    const matching = all.filter((one) =>
+      name.endsWith("*") ? one.name.startsWith(name.slice(0, -1)) : one.name === name,
+    );
+    if (matching.length > 0) return matching;
+    throw new RangeError(
+      `unknown protocol ${name}${didYouMean(
+        name,
+        all.map((one) => one.name),
+      )}`,
+    );
+  });
+}
+
+/** The rows of all named protocols, without repetitions. A row that only some of them have says which. */
+function fromProtocols<Row extends Listed>(
+  context: BlockContext,
+  rowsOf: (protocol: ProtocolEntry) => readonly Row[],
+): Row[] {
+  const all = protocolsIn(context);
+  const keysOf = (protocol: ProtocolEntry): string[] => rowsOf(protocol).map((row) => JSON.stringify(row));
+  return [...new Set(all.flatMap(keysOf))].map((key) => {
+    const row = JSON.parse(key) as Row;
+    const having = all.filter((protocol) => keysOf(protocol).includes(key)).map(({ name }) => name);
+    return having.length === all.length ? row : { ...row, summary: `${row.summary} (${codeList(having)})` };
+  });
+}
+
+function listTable(first: string, second: string, rows: readonly Listed[]): string {
+  return table(
+    [first, second],
+    rows.map(({ name, summary }) => [code(name), summary]),
+  );
+}
+
+function settingTable(first: string, settings: readonly Setting[]): string {
+  const rows = withoutRepeatedKeys(settings).map(({ name, type, default: value, required, summary }) => {
+    const usual = value === undefined ? "" : code(flowText(value));
+    return [code(name), type, required === true ? "required" : usual, summary];
+  });
+  if (rows.some(([, , usual]) => usual !== "")) return table([first, "Type", "Default", "Meaning"], rows);
+  return table(
+    [first, "Type", "Meaning"],
+    rows.map((row) => row.toSpliced(2, 1)),
+  );
+}
+
+function link({ page }: BlockContext, text: string, target: string): string {
+  return `[${text}](${posix.relative(posix.dirname(page), target)})`;
+}
+
+/** The options that turn on session guarantees are the same everywhere, and the levels define them. */
+function optionsBlock(context: BlockContext): string {
+  const options = fromProtocols(context, (protocol) => protocol.options);
+  const levels = ofKind(context.entries, "level").map(({ name }) => name);
+  const sessions = options.filter((option) => levels.includes(option.name) && option.default === false);
+  const own = options.filter((option) => !sessions.includes(option));
+  const parts = [settingTable("Option", own)];
+  if (sessions.length > 0) {
+    const guarantee = link(context, "session guarantee", "scenarios/reference.md#consistency-levels");
+    parts.push(
+      prose(`Each ${guarantee} is an option too, false by default: ${codeList(sessions.map(({ name }) => name))}.`),
+    );
+  }
+  return parts.join("\n\n").trim() || "There are no options.";
+}
+
+function describeCommand(context: BlockContext, section: string): string {
+  const [only, ...others] = protocolsIn(context);
+  return code(`splitbrain describe ${others.length === 0 ? only?.name : "PROTOCOL"} ${section}`);
+}
+
+const namesOf = (rows: readonly Listed[]): string => codeList([...new Set(rows.map(({ name }) => name))]);
+
+function mutantsBlock(context: BlockContext): string {
+  const mutants = fromProtocols(context, (protocol) => protocol.mutants);
+  if (mutants.length === 0) return "There are no mutants.";
+  return prose(`${describeCommand(context, "mutants")} explains ${namesOf(mutants)}.`);
+}
+
+function invariantsBlock(context: BlockContext): string {
+  const guarantees = fromProtocols(context, (protocol) =>
+    Object.entries(protocol.guarantees).map(([name, value]) => ({
+      name,
+      summary: code(`${name}: ${flowText(value)}`),
+    })),
+  );
+  const all = fromProtocols(context, (protocol) => protocol.invariants);
+  const raft = ofKind(context.entries, "protocol").find(({ name }) => name === "raft")?.invariants ?? [];
+  const inherited = all.filter((one) => raft.some((original) => isInherited(one, original)));
+  const invariants = all.filter((one) => !inherited.includes(one));
+  return [
+    guarantees.length === 0
+      ? ""
+      : prose(`Guaranteed with default options: ${guarantees.map(({ summary }) => summary).join(", ")}.`),
+    invariants.length === 0
+      ? "There are no invariants."
+      : prose(`${describeCommand(context, "invariants")} defines the invariants: ${namesOf(invariants)}.`),
+    raftSentence(context, inherited, raft),
+  ]
+    .join("\n\n")
+    .trim();
+}
+
+/** A part's invariants have its name as a prefix: `config/log matching`. */
+function isInherited(invariant: Listed, original: Listed): boolean {
+  return invariant.name.endsWith(`/${original.name}`) && invariant.summary === original.summary;
+}
+
+function raftSentence(context: BlockContext, inherited: readonly Listed[], raft: readonly Listed[]): string {
+  if (inherited[0] === undefined) return "";
+  const missing = raft.filter((original) => !inherited.some((one) => isInherited(one, original)));
+  const except = missing.length === 0 ? "" : `, except ${codeList(missing.map(({ name }) => name))}`;
+  const invariants = link(context, "Raft's invariants", "protocols/raft/README.md#guarantees");
+  const [part] = inherited[0].name.split("/");
+  return prose(`${invariants} are checked too, with the prefix ${code(`${part}/`)}${except}.`);
+}
+
+function protocolMetrics(context: BlockContext): string {
+  const metrics = fromProtocols(context, (protocol) => protocol.metrics);
+  if (metrics.length === 0) return "There are no metrics beyond those that every run has.";
+  return prose(`${describeCommand(context, "metrics")} defines ${namesOf(metrics)}.`);
+}
+
+/** The latencies of single operations follow a pattern, which the page explains. */
+function commonMetrics({ entries }: BlockContext): string {
+  const common = ofKind(entries, "metric").filter(
+    ({ name, protocols }) => protocols.length === 0 && !/^latency\.\w+\./.test(name),
+  );
+  return table(
+    ["Metric", "Unit", "Meaning"],
+    metricFamilies(common).map(({ names, unit, summary }) => [codeList(names), unit, summary]),
+  );
+}
+
+function protocolsBlock(context: BlockContext): string {
+  const groupOf = (page = ""): string =>
+    Object.entries(PROTOCOL_GROUPS).find(([, folders]) => folders.includes(page.split("/")[1] ?? ""))?.[0] ?? "Others";
+  return [...Object.keys(PROTOCOL_GROUPS), "Others"]
+    .map((group) => `## ${group}\n\n${protocolsTable(context, (page) => groupOf(page) === group)}`)
+    .join("\n\n");
+}
+
+/** A large family gets one row, because its own page compares the members. */
+function protocolsTable(context: BlockContext, isListed: (page: string | undefined) => boolean): string {
+  const all = ofKind(context.entries, "protocol").filter(({ page }) => isListed(page));
+  const rows = all.flatMap((protocol) => {
+    const { name, summary, resembles, page } = protocol;
+    if (page === undefined) return [[code(name), resembles.join(", "), summary]];
+    const family = all.filter((other) => other.page === page);
+    if (family.length <= 3) return [[link(context, code(name), page), resembles.join(", "), summary]];
+    if (protocol !== family[0]) return [];
+    const prefix = `${name.split("-")[0]}-`;
+    const systems = [...new Set(family.flatMap((member) => member.resembles))];
+    const members = codeList(family.map((member) => member.name));
+    return [[link(context, code(`${prefix}*`), page), systems.join(", "), `${members}.`]];
+  });
+  return table(["Protocol", "Resembles", "Summary"], rows);
+}
+
+const IMAGE_KEYS = ["healthcheck", ...Object.keys({ ...imageFields, ...containerFields })];
+
+/** A service's keys for images have their own block, `images`. */
+function isInBlock(path: string, block: string): boolean {
+  const [top, , key = ""] = path.split(".");
+  return top === "services" && IMAGE_KEYS.includes(key) ? block === "images" : path.startsWith(`${block}.`);
+}
+
+/** For a key whose summary says when it is required. */
+const asOptional = ({ required: _required, ...key }: Setting): Setting => key;
+
+/** Without names, the top-level keys. Keys that repeat the settings of `network` or `stop` are listed only there. */
+function keysBlock({ entries, names }: BlockContext): string {
+  const all = ofKind(entries, "key");
+  if (names.length === 0)
+    return settingTable(
+      "Key",
+      all.filter(({ name }) => !name.includes(".")).map((key) => (key.name === "protocol" ? asOptional(key) : key)),
+    );
+  const isRepeated = (path: string): boolean =>
+    /^(experiment\.stop|workload\.network)\./.test(path) ||
+    (path.startsWith("network.links.") && all.some(({ name }) => name === path.replace(".links", "")));
+  const below = all.filter(({ name }) => names.some((top) => isInBlock(name, top)) && !isRepeated(name));
+  if (below.length === 0) throw new RangeError(`there are no scenario keys below ${names.join(", ")}`);
+  return settingTable("Key", below);
+}
+
+function parameterTable(parameters: readonly Parameter[]): string {
+  return settingTable(
+    "Key",
+    parameters.map(({ takes, required: _required, ...rest }) => ({ ...rest, type: code(takes) })),
+  );
+}
+
+/** A key that several faults explain in the same words, such as `link`, is explained once, before the faults. */
+function faultsBlock({ entries }: BlockContext): string {
+  const legend = Object.entries(faultReference().legend).map(([name, summary]) => ({ name, summary }));
+  const faults = ofKind(entries, "fault");
+  const items = faults.flatMap(parameterItems);
+  const shared = new Set(items.filter((item) => items.filter((other) => other === item).length >= 3));
+  return [
+    listTable("Placeholder", "Meaning", legend),
+    "Unless a fault describes them differently, these keys have the same meaning in each:",
+    [...shared].join("\n"),
+    ...withoutRepeatedTitles(faults).map((fault) => faultSection(fault, shared)),
+  ].join("\n\n");
+}
+
+/** The syntax above the list gives the types, and `crash: SEL` needs no further explanation. */
+function parameterItems(fault: FaultEntry): string[] {
+  return fault.parameters.flatMap(({ name, summary, default: value }) => {
+    if (name === fault.name && summary === "The nodes to target.") return [];
+    const usual = value === undefined ? "" : ` Default: ${code(flowText(value))}.`;
+    return [`- ${prose(`${code(name)}: ${summary}${usual}`, "  ")}`];
+  });
+}
+
+function faultSection(fault: FaultEntry, shared: ReadonlySet<string>): string {
+  const items = parameterItems(fault);
+  return [
+    `#### ${code(fault.name)}`,
+    prose(fault.summary),
+    ["```text", ...fault.forms.map((form) => prose(form, "    ")), "```"].join("\n"),
+    items.filter((item) => !shared.has(item)).join("\n"),
+    prose(faultFacts(fault).join(" ")),
+  ]
+    .filter((paragraph) => paragraph !== "")
+    .join("\n\n");
+}

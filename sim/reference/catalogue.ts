@@ -1,0 +1,29 @@
+/** What `splitbrain list` and `splitbrain describe` print. It is written down when the program is built. */
+import { formats } from "../check/index.ts";
+import type { Catalogue, Listed } from "../cli/commands/list.ts";
+import { faultReference } from "./fault-reference.ts";
+import { collectEntries } from "./collect.node.ts";
+import { ofKind, type Entry } from "./entry.ts";
+
+export function makeCatalogue(): Catalogue {
+  const entries = collectEntries();
+  const reference = faultReference();
+  const listed = (kind: Entry["kind"]): Listed[] => ofKind(entries, kind).map(({ name, summary }) => ({ name, summary }));
+  const scenarios = ofKind(entries, "scenario");
+  const titles = scenarios.map(({ name, title }) => ({ name, summary: title }));
+  return {
+    protocols: listed("protocol"),
+    scenarios: listed("scenario"),
+    questions: scenarios.flatMap(({ name, question }) => (question === undefined ? [] : [{ name, summary: question }])),
+    outages: titles.filter(({ name }) => name.startsWith("outages/")),
+    faults: reference.faults,
+    mutants: listed("mutant"),
+    models: listed("model"),
+    metrics: listed("metric"),
+    levels: listed("level"),
+    formats: Object.entries(formats).map(([name, format]) => ({ name, summary: format.summary })),
+    titles,
+    reference,
+    entries,
+  };
+}

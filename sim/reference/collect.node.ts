@@ -1,0 +1,202 @@
+/** Collects the reference from the registries of protocols, faults, metrics, levels and models, and from the bundled scenarios. */
+import { readFileSync } from "node:fs";
+import { parse } from "yaml";
+import { protocols } from "../../protocols/index.ts";
+import { anyModelOf, knownLevels, levelsFor, models, transactionModels } from "../check/index.ts";
+import { declaredInfos, metrics } from "../metrics/index.ts";
+import { workInfos } from "../metrics/work/balance.ts";
+import { ownMutants } from "../protocol/parts.ts";
+import { faultKinds, isLevel, scenarioShape } from "../scenario/format/index.ts";
+import type { Listed } from "../cli/commands/list.ts";
+import { faultReference } from "./fault-reference.ts";
+import { packagePath } from "../platform/package.node.ts";
+import { bundledScenarios } from "../cli/load/scenario-source.ts";
+import type { Entry, KeyEntry, ModelEntry, OptionEntry, ProtocolEntry, ScenarioEntry, SystemEntry } from "./entry.ts";
+import { protocolEntry } from "./protocol-entry.ts";
+import { protocolFolder } from "./protocol-folder.node.ts";
+import { settingsBelow } from "./settings.ts";
+
+export function collectEntries(): Entry[] {
+  const scenarios = bundledScenarios().map(scenarioEntry);
+  const ofProtocols = Object.entries(protocols).map(([name, protocol]) => {
+    const own = scenarios.filter((scenario) => scenario.protocol === name);
+    return { ...protocolEntry(protocol, own.map(titled), pageOf(name)), name };
+  });
+  const ofModels = modelEntries(ofProtocols);
+  return [
+    ...ofProtocols,
+    ...systemEntries(ofProtocols, scenarios),
+    ...faultEntries(scenarios),
+    ...levelEntries(ofProtocols, ofModels),
+    ...ofModels,
+    ...metricEntries(),
+    ...scenarios,
+    ...mutantEntries(),
+    ...shared(ofProtocols, ({ invariants }) => invariants.map((one) => ({ kind: "invariant" as const, ...one }))),
+    ...optionEntries(ofProtocols),
+    ...keyEntries(),
+  ];
+}
+
+const titled = ({ name, title }: ScenarioEntry): Listed => ({ name, summary: title });
+const names = (entries: readonly Listed[]): string[] => entries.map(({ name }) => name);
+
+function pageOf(protocol: string): string | undefined {
+  const folder = protocolFolder(protocol);
+  return folder && `protocols/${folder}/README.md`;
+}
+
+interface ScenarioContents {
+  readonly name?: string;
+  readonly description?: string;
+  readonly protocol?: string;
+  readonly question?: { readonly asks: string };
+  readonly experiment?: { readonly asks?: string };
+  readonly faults?: readonly object[];
+}
+
+function scenarioEntry(name: string): ScenarioEntry {
+  const text = readFileSync(packagePath("scenarios", `${name}.yaml`), "utf8");
+  const {
+    name: title = "",
+    description = title,
+    protocol,
+    question,
+    experiment,
+    faults = [],
+  } = parse(text) as ScenarioContents;
+  return {
+    kind: "scenario",
+    name,
+    summary: description.replace(/\s+/g, " ").trim(),
+    title,
+    protocol,
+    question: question?.asks ?? experiment?.asks,
+    isExperiment: experiment !== undefined,
+    faults: Object.keys(faultKinds).filter((kind) => faults.some((fault) => Object.hasOwn(fault, kind))),
+    text,
+  };
+}
+
+/** Items that several protocols declare identically become one entry, which lists those protocols. */
+function shared<Item extends object>(
+  all: readonly ProtocolEntry[],
+  itemsOf: (protocol: ProtocolEntry) => readonly Item[],
+): (Item & { protocols: string[] })[] {
+  const merged = new Map<string, Item & { protocols: string[] }>();
+  for (const protocol of all) {
+    for (const item of itemsOf(protocol)) {
+      const key = JSON.stringify(item);
+      merged.set(key, { ...item, protocols: [...(merged.get(key)?.protocols ?? []), protocol.name] });
+    }
+  }
+  return [...merged.values()];
+}
+
+function optionEntries(all: readonly ProtocolEntry[]): OptionEntry[] {
+  return shared(all, ({ options, aliases }) =>
+    options.map((option) => ({
+      kind: "option" as const,
+      ...option,
+      aliases: Object.keys(aliases).filter((setting) => aliases[setting] === option.name),
+    })),
+  );
+}
+
+function systemEntries(all: readonly ProtocolEntry[], scenarios: readonly ScenarioEntry[]): SystemEntry[] {
+  return [...new Set(all.flatMap(({ resembles }) => resembles))].map((name) => {
+    const similar = all.filter(({ resembles }) => resembles.includes(name));
+    const word = name.split(" ").at(-1) as string;
+    const mentioning = scenarios.filter(({ title, summary, question }) =>
+      `${title} ${summary} ${question}`.split(/\W+/).includes(word),
+    );
+    return {
+      kind: "system",
+      name,
+      summary: `${similar.length === 1 ? "The protocol below is a simplified model" : "The protocols below are simplified models"} of this kind of system.`,
+      protocols: similar.map((protocol) => ({ name: protocol.name, summary: protocol.summary })),
+      // Without the settings that come from a part, which belong to a different system.
+      aliases: Object.assign(
+        {},
+        ...similar.toReversed().map((one) => protocols[one.name]?.aliases),
+      ) as SystemEntry["aliases"],
+      scenarios: mentioning.map(titled),
+    };
+  });
+}
+
+function faultEntries(scenarios: readonly ScenarioEntry[]): Entry[] {
+  const { faults, legend } = faultReference();
+  return faults.map((fault) => {
+    const words = fault.forms.join(" ").split(/\W+/);
+    return {
+      kind: "fault",
+      ...fault,
+      legend: Object.fromEntries(Object.entries(legend).filter(([word]) => words.includes(word))),
+      scenarios: scenarios.filter((scenario) => scenario.faults.includes(fault.name)).map(titled),
+    };
+  });
+}
+
+function modelEntries(all: readonly ProtocolEntry[]): ModelEntry[] {
+  return Object.entries({ ...models, ...transactionModels }).map(([name, { summary }]) => ({
+    kind: "model",
+    name,
+    summary,
+    levels: levelsFor(anyModelOf(name)),
+    protocols: names(all.filter(({ model }) => model === name)),
+  }));
+}
+
+function levelEntries(all: readonly ProtocolEntry[], ofModels: readonly ModelEntry[]): Entry[] {
+  return Object.entries(knownLevels).map(([name, { summary, implies }]) => ({
+    kind: "level",
+    name,
+    summary,
+    implies,
+    impliedBy: Object.keys(knownLevels).filter((other) => knownLevels[other]?.implies.includes(name)),
+    models: names(ofModels.filter(({ levels }) => levels.includes(name))),
+    protocols: names(all.filter(({ guarantees }) => guarantees[name] === true)),
+  }));
+}
+
+function metricEntries(): Entry[] {
+  const declared = Object.entries(protocols).map(([name, protocol]) => ({
+    name,
+    infos: { ...declaredInfos(protocol.metrics), ...workInfos(protocol.work) },
+  }));
+  const all = Object.assign({}, metrics, ...declared.map(({ infos }) => infos)) as typeof metrics;
+  return Object.entries(all).map(([name, { summary, unit }]) => ({
+    kind: "metric",
+    name,
+    summary,
+    unit,
+    protocols: declared.filter(({ infos }) => Object.hasOwn(infos, name)).map((protocol) => protocol.name),
+  }));
+}
+
+function mutantEntries(): Entry[] {
+  return Object.entries(protocols).flatMap(([protocol, definition]) =>
+    Object.entries(ownMutants(definition)).map(([name, { summary, needs = {}, asks = [], requires }]) => ({
+      kind: "mutant" as const,
+      name: `${protocol}/${name}`,
+      summary,
+      protocol,
+      options: needs,
+      operations: asks,
+      requires,
+    })),
+  );
+}
+
+/** Metrics and levels are keys too, under `expect` and elsewhere, but they have entries of their own. */
+function keyEntries(): KeyEntry[] {
+  const isMetricOrLevel = (path: string): boolean => {
+    const name = path.replace(/^(expect|sometimes|incident\.\w+)\./, "");
+    return name !== path && (Object.hasOwn(metrics, name) || isLevel(name));
+  };
+  const settings = settingsBelow(scenarioShape(undefined, []), (path) => path !== "incident.cured");
+  const keys = settings.filter(({ name }) => !isMetricOrLevel(name));
+  const parentOf = (path: string): string => path.split(".").slice(0, -1).join(".");
+  return keys.map((key) => ({ kind: "key", ...key, keys: keys.filter(({ name }) => parentOf(name) === key.name) }));
+}

@@ -1,0 +1,82 @@
+/** The reference of the faults, as `splitbrain list faults` prints it. */
+import type { Listed } from "../cli/commands/list.ts";
+import type { FaultReference, ListedFault, Parameter } from "./fault-reference.ts";
+import { alignRows, wrap, type Terminal } from "../cli/output/terminal.ts";
+
+/** A line or two each, with the forms; `isLong`: everything that is known of each. */
+export function printFaults(reference: FaultReference, terminal: Terminal, isLong: boolean): void {
+  const { faults } = reference;
+  terminal.print(
+    faults
+      .map((fault) => (isLong ? longEntry(fault, terminal) : shortEntry(fault, terminal, faults)))
+      .join(isLong ? "\n\n" : "\n"),
+  );
+  terminal.print(`\n${footer(reference, terminal, isLong)}`);
+}
+
+function shortEntry(
+  { name, summary, forms }: ListedFault,
+  { columns, paint }: Terminal,
+  all: readonly Listed[],
+): string {
+  const widest = Math.max(...all.map((one) => one.name.length));
+  const margin = " ".repeat(widest + 2);
+  const text = (line: string): string => wrap(line, columns - margin.length, margin);
+  const lines = [text(summary), ...forms.map((form) => paint.dim(text(form)))];
+  return `${paint.bold(name)}${" ".repeat(widest - name.length)}  ${lines.join(`\n${margin}`)}`;
+}
+
+/** What there is to say of a fault besides its summary and parameters, a sentence each. */
+export function faultFacts(fault: ListedFault): string[] {
+  return [
+    ...(fault.clients ? ["It can also target clients."] : []),
+    ...(fault.instant ? ["It is instantaneous, so it takes no `for`."] : []),
+    ...(fault.source === "" ? [] : [`Source: ${fault.source}`]),
+  ];
+}
+
+function longEntry(fault: ListedFault, terminal: Terminal): string {
+  const { paint, columns } = terminal;
+  return [
+    paint.bold(fault.name),
+    `  ${wrap(fault.summary, columns - 2, "  ")}`,
+    ...fault.forms.map((form) => `  ${paint.cyan(wrap(form, columns - 6, "      "))}`),
+    ...parameterRows(fault.parameters, terminal),
+    ...faultFacts(fault).map((fact) => `  ${paint.dim(wrap(fact, columns - 2, "  "))}`),
+  ].join("\n");
+}
+
+/** Wide choices would leave no room for their meaning: it stands below them. */
+const WIDEST = 28;
+
+function parameterRows(parameters: readonly Parameter[], { columns }: Terminal): string[] {
+  const names = Math.max(...parameters.map(({ name }) => name.length));
+  const types = Math.max(...parameters.map((one) => (one.takes.length > WIDEST ? 0 : one.takes.length)));
+  const margin = " ".repeat(4 + names + 2 + types + 2);
+  return parameters.map(({ name, takes: of, summary, default: usual }) => {
+    const text = [summary, ...(usual === undefined ? [] : [`Default: ${String(usual)}.`])]
+      .filter((part) => part !== "")
+      .join(" ");
+    const said = wrap(text, columns - margin.length, margin);
+    return `    ${name.padEnd(names)}  ${of.length > WIDEST ? `${of}\n${margin}` : `${of.padEnd(types)}  `}${said}`.trimEnd();
+  });
+}
+
+function footer({ common, legend }: FaultReference, terminal: Terminal, isLong: boolean): string {
+  const { columns, paint } = terminal;
+  const widest = Math.max(...Object.keys(legend).map((word) => word.length));
+  const rows = Object.entries(legend).map(([word, meaning]) => [
+    `  ${word}`,
+    wrap(meaning, columns - widest - 4, " ".repeat(widest + 4)),
+  ]);
+  const company = isLong
+    ? ["", paint.bold("Keys for every fault"), ...parameterRows(common, terminal)]
+    : [
+        "",
+        wrap(
+          `Every fault also takes ${common.map(({ name }) => name).join(", ")}. For details, run \`splitbrain describe FAULT\`.`,
+          columns,
+        ),
+      ];
+  return [paint.bold("Placeholders"), ...alignRows(rows), ...company].join("\n");
+}

@@ -1,0 +1,86 @@
+/** Everything that a protocol declares about itself, as an entry of the reference. */
+import { declaredInfos } from "../metrics/index.ts";
+import { WORK_FIGURES } from "../metrics/work/balance.ts";
+import type { AnyProtocol } from "../protocol.ts";
+import { declaredName, instanceOptions } from "../protocol/instances.ts";
+import { declaredParts, ownMutants } from "../protocol/parts.ts";
+import { aliasesOf } from "../scenario/protocol/aliases.ts";
+import { faultItem } from "../scenario/format/faults.ts";
+import { optionsShape } from "../scenario/format/index.ts";
+import { operationsOf } from "../scenario/workload/operations.ts";
+import { promisesUnder } from "../scenario/protocol/promises.ts";
+import type { FileShape, ShapeOf } from "../scenario/reading/shape.ts";
+import type { Listed } from "../cli/commands/list.ts";
+import type { ProtocolEntry, Setting } from "./entry.ts";
+import { settingOf, settingsBelow } from "./settings.ts";
+
+const listed = (table: { readonly [name: string]: string | { readonly summary?: string } } = {}): Listed[] =>
+  Object.entries(table).map(([name, item]) => ({
+    name,
+    summary: typeof item === "string" ? item : (item.summary ?? ""),
+  }));
+
+export function protocolEntry(protocol: AnyProtocol, scenarios: readonly Listed[] = [], page?: string): ProtocolEntry {
+  const { name, summary = "", resembles = [], model, invariants = [], metrics = {} } = protocol;
+  // A part's options are described with the part's own protocol.
+  const parts = declaredParts(protocol);
+  const options = settingsBelow(optionsShape(protocol), (path) => !Object.hasOwn(parts, path)).flatMap((option) => [
+    option,
+    ...Object.entries(instanceOptions(protocol, option.name)).map(([own, shape]) =>
+      settingOf(`${option.name}.${own}`, shape as FileShape),
+    ),
+  ]);
+  const once = <Item extends { readonly name: string }>(items: readonly Item[]): Item[] => oncePerPart(protocol, items);
+  return {
+    kind: "protocol",
+    name,
+    summary,
+    resembles,
+    operations: operationsOf(protocol),
+    model: typeof model === "object" ? model.name : model,
+    roles: listed(protocol.roles),
+    options: options.filter((option) => option.name !== "mutant"),
+    aliases: aliasesOf(protocol),
+    guarantees: promisesUnder(protocol, {}),
+    invariants: once(invariants.map((invariant) => ({ name: invariant.name, summary: invariant.summary ?? "" }))),
+    commands: once(commandsOf(protocol)),
+    events: once(listed(protocol.events)),
+    metrics: once([
+      ...Object.entries(metrics).map(([family, metric]) => ({
+        name: family,
+        summary: metric.summary,
+        statistics: Object.keys(declaredInfos({ [family]: metric })).map((full) => full.slice(family.length + 1)),
+      })),
+      ...Object.keys(protocol.work ?? {}).map((work) => ({
+        name: `work.${work}`,
+        summary: `What became of the accepted ${work}.`,
+        statistics: WORK_FIGURES,
+      })),
+    ]),
+    mutants: listed(ownMutants(protocol)),
+    scenarios,
+    page,
+  };
+}
+
+/** Lists what all instances of a part have only once, as `shard-N/election.won`. */
+function oncePerPart<Item extends { readonly name: string }>(protocol: AnyProtocol, items: readonly Item[]): Item[] {
+  return items.flatMap((item) => {
+    const part = item.name.split(/[/.]/)[0] as string;
+    const declared = declaredName(protocol, part);
+    if (declared === part) return [item];
+    return part === `${declared}-1` ? [{ ...item, name: item.name.replace(part, `${declared}-N`) }] : [];
+  });
+}
+
+function commandsOf(protocol: AnyProtocol): Setting[] {
+  return Object.entries((faultItem(protocol) as ShapeOf<"fault">).kinds).flatMap(
+    ([name, { isCommand, params, summary }]) =>
+      isCommand === true
+        ? [
+            { ...settingOf(name, params as FileShape), summary },
+            ...settingsBelow(params as FileShape, () => true, `${name}.`),
+          ]
+        : [],
+  );
+}

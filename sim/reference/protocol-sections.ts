@@ -1,0 +1,56 @@
+/** The sections of a protocol's reference, which `describe PROTOCOL` summarizes and `describe PROTOCOL TOPIC` selects. */
+import { normalized } from "../scenario/protocol/aliases.ts";
+import type { ProtocolEntry } from "./entry.ts";
+
+export const sections = [
+  "roles",
+  "options",
+  "aliases",
+  "guarantees",
+  "invariants",
+  "commands",
+  "events",
+  "metrics",
+  "mutants",
+  "scenarios",
+] as const satisfies readonly (keyof ProtocolEntry)[];
+
+export type Section = (typeof sections)[number];
+
+export function namesIn(entry: ProtocolEntry, section: Section): string[] {
+  if (section === "aliases" || section === "guarantees") return Object.keys(entry[section]);
+  return entry[section].map(({ name }) => name);
+}
+
+/** The entry reduced to one section, or else to the items with that name. Undefined if the topic is neither. */
+export function selectTopic(entry: ProtocolEntry, topic: string): ProtocolEntry | undefined {
+  const wanted = normalized(topic);
+  const isWanted = (name: string): boolean => normalized(name) === wanted;
+  const section = sections.find((name) => name === wanted);
+  if (section !== undefined) return filtered(entry, (of) => of === section);
+
+  const aliased = Object.entries(entry.aliases).flatMap(([alias, option]) => (isWanted(alias) ? [option] : []));
+  const isOption = (name: string): boolean => aliased.includes(name) || spellings(name).some(isWanted);
+  const selected = filtered(entry, (of, name) => {
+    if (of === "aliases") return isOption(entry.aliases[name] ?? "");
+    return of === "options" ? isOption(name) : spellings(name).some(isWanted);
+  });
+  if (sections.some((name) => namesIn(selected, name).length > 0)) return selected;
+  return sections.some((name) => name === `${wanted}s`) ? selectTopic(entry, `${wanted}s`) : undefined;
+}
+
+/** `retry.backoff` is found by that name, by `retry` and by `backoff`. */
+function spellings(name: string): string[] {
+  const parents = [...name.matchAll(/\./g)].map(({ index }) => name.slice(0, index));
+  return [name, ...parents, name.replace(/.*[./]/, "")];
+}
+
+function filtered(entry: ProtocolEntry, keep: (section: Section, name: string) => boolean): ProtocolEntry {
+  const kept = sections.map((section) => [
+    section,
+    section === "aliases" || section === "guarantees"
+      ? Object.fromEntries(Object.entries(entry[section]).filter(([name]) => keep(section, name)))
+      : entry[section].filter(({ name }) => keep(section, name)),
+  ]);
+  return { ...entry, ...Object.fromEntries(kept) };
+}

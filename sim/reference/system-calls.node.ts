@@ -1,0 +1,66 @@
+/** The manual's list of system calls, from the table that the shim is compiled from. */
+import { readFileSync } from "node:fs";
+import { packagePath } from "../platform/package.node.ts";
+import { codeList, prose, table } from "./markdown.ts";
+
+export interface CallRow {
+  readonly area: string;
+  readonly kind: "SUPPORTED" | "PARTLY" | "KERNEL" | "OLDER" | "FAILS" | "STOPS";
+  readonly name: string;
+  /** The text of the arguments after the name, without the note. */
+  readonly rest: string;
+  readonly note: string;
+}
+
+/** A row goes on in lines that are indented. */
+const ROW = /^([A-Z]+)\((.*(?:\n +.*)*)\)$/gm;
+const NOTE = /((?:\s*"[^"]*")+)$/;
+
+export function callRows(): CallRow[] {
+  const text = readFileSync(packagePath("sim/guests/programs/native/shim/calls.def"), "utf8").replaceAll("\r\n", "\n");
+  let area = "";
+  return [...text.matchAll(ROW)].flatMap(([, kind, inside = ""]) => {
+    const hasNote = kind !== "SUPPORTED" && kind !== "KERNEL" && kind !== "OLDER";
+    const quoted = hasNote ? (NOTE.exec(inside)?.[1] ?? "") : "";
+    const note = quoted.replace(/"\s*"/g, "").replaceAll('"', "").trim();
+    if (kind === "AREA") area = note;
+    const [name = "", ...others] = inside.slice(0, inside.length - quoted.length).split(",");
+    const rest = others.join(",").replace(/,\s*$/, "").trim();
+    return kind === "AREA" ? [] : { area, kind: kind as CallRow["kind"], name, rest, note };
+  });
+}
+
+function statusOf({ kind, rest }: CallRow): string {
+  if (kind === "FAILS") return `fails with \`${rest}\``;
+  if (kind === "STOPS") return "ends the run";
+  return kind === "PARTLY" ? "partly supported" : "supported";
+}
+
+function groupsOf(rows: readonly CallRow[], keyOf: (row: CallRow) => string): CallRow[][] {
+  return [...new Set(rows.map(keyOf))].map((key) => rows.filter((row) => keyOf(row) === key));
+}
+
+function section(rows: readonly CallRow[]): string {
+  const namesOf = (some: readonly CallRow[]): string => codeList(some.map(({ name }) => name));
+  const supported = rows.filter((row) => statusOf(row) === "supported");
+  const others = rows.filter((row) => !supported.includes(row));
+  const ordered = (["PARTLY", "FAILS", "STOPS"] as const).flatMap((one) => others.filter(({ kind }) => kind === one));
+  const lines = groupsOf(ordered, (row) => statusOf(row) + row.note).map((group) => {
+    const first = group[0] as CallRow;
+    return [namesOf(group), statusOf(first), first.note];
+  });
+  const list = supported.length === 0 ? "" : prose(`Supported: ${namesOf(supported)}.`);
+  return [`### ${rows[0]?.area}`, list, table(["Call", "Status", "Note"], lines)].filter(Boolean).join("\n\n");
+}
+
+export function systemCallsBlock(): string {
+  const rows = callRows();
+  /** An older call has the status of the one that it is rewritten to. */
+  const resolved = rows.map((row) => {
+    const newer = row.kind === "OLDER" ? rows.find(({ name }) => name === row.rest.split(",")[0]) : undefined;
+    return newer === undefined ? row : { ...newer, area: row.area, name: row.name };
+  });
+  return groupsOf(resolved, ({ area }) => area)
+    .map(section)
+    .join("\n\n");
+}

@@ -1,0 +1,129 @@
+/** `splitbrain new services --from compose.yaml`: a scenario and a first test for an existing project. */
+import { basename, dirname, resolve } from "node:path";
+import { Document, isMap, isScalar, visit } from "yaml";
+import { kindAt } from "../files.ts";
+import { filesIn, readProject, USUAL_FILES } from "../project.ts";
+import { isJob, validName } from "../relations.ts";
+import { UsageError } from "../../../input/usage-error.ts";
+import { paragraph, wrap } from "../../../cli/output/terminal.ts";
+import { programName, shellQuoted } from "../../../platform/program.ts";
+import { endpointOf, type Endpoint } from "./endpoints.ts";
+import { firstTest } from "./first-test.node.ts";
+import { imagesPlan } from "./images.ts";
+import { installedPlan } from "./installed.node.ts";
+import { pathsFrom, type Mapped, type Plan } from "./mapped.node.ts";
+import { mayListenOn } from "./mentions.node.ts";
+import { preparationOf } from "./own-suite.node.ts";
+import { firstProfiles } from "./profiles.ts";
+import { commandFrom, notesOnSuites, suitesIn } from "./suites.node.ts";
+
+export interface Imported {
+  /** The scenario comes last. */
+  readonly files: readonly { readonly name: string; readonly text: string }[];
+  /** What could not be mapped, and what remains to be done. */
+  readonly notes: readonly string[];
+  /** Those of the notes that name something without which the scenario cannot run. */
+  readonly missing: readonly string[];
+  /** What the first run needs. */
+  readonly flags: readonly string[];
+}
+
+const COMMENT_COLUMNS = 110;
+
+/** With `hasImages`, the file that `docker compose` reads by default brings its override file. */
+function filesOf(path: string, hasImages: boolean): string[] {
+  const [absolute, kind] = [resolve(path), kindAt(path)];
+  if (kind === undefined) throw new UsageError(`there is no file ${path}`, "--from takes a file such as compose.yaml.");
+  const usual = hasImages && USUAL_FILES.includes(basename(path)) ? filesIn(dirname(absolute)) : [];
+  return usual[0] === absolute ? usual : [absolute];
+}
+
+export function importCompose(path: string, name: string, out: string, hasImages = false): Imported {
+  const paths = filesOf(path, hasImages);
+  const profiles = firstProfiles(readProject({ paths }));
+  const project = readProject({ paths, profiles });
+  const plan = hasImages ? imagesPlan(project, profiles !== undefined) : installedPlan(project, path);
+  const { endpoints, unused } = endpointsOf(plan);
+  const first = pathsFrom(plan.root).written(resolve(out, `${name}.sim.ts`));
+  const ofFirstTest = [
+    ...(endpoints.size === 0 ? [`No service has a port, so ${name}.sim.ts checks nothing until you add to it.`] : []),
+    ...suitesIn(plan.root).flatMap((suite) => {
+      const command = JSON.stringify(commandFrom(plan.root, suite));
+      return [
+        `To run the project's own tests, write \`test: { client: ${command} }\`.`,
+        ...preparationOf(suite, plan.root),
+      ];
+    }),
+    ...notesOnSuites(plan.root, suitesIn(plan.root)),
+  ];
+  const notes = [
+    ...(profiles ?? []).map((profile) => `Every service has a profile, so the scenario uses \`${profile}\`.`),
+    ...plan.notes,
+    ...(plan.test ? [`To check only that each service responds, write \`test: ${first}\`.`] : ofFirstTest),
+    ...unused.map(
+      (address) => `${name}.sim.ts does not call ${address}, because that service's files do not mention the port.`,
+    ),
+  ];
+  const folder = pathsFrom(resolve(out)).written(plan.root);
+  const scenario = {
+    version: 1,
+    name: `The services of ${basename(project.files[0] ?? path)}`,
+    ...(folder !== "." && { folder }),
+    ...plan.keys,
+    ...(plan.test
+      ? { date: "today", test: plan.test }
+      : { test: first, duration: "20s", workload: { clients: 2, rate: "2/s" } }),
+  };
+  const named = (pick: (one: Mapped) => readonly string[] | undefined): string[] =>
+    [...plan.services].flatMap(([service, one]) => pick(one)?.map((note) => `${service}: ${note}`) ?? []);
+  const missing = named((one) => one.missing);
+  return {
+    files: [
+      { name: `${name}.sim.ts`, text: firstTest(endpoints) },
+      { name: `${name}.yaml`, text: scenarioText(scenario, notes, plan.services) },
+    ],
+    notes: [...notes, ...named((one) => one.notes), ...missing],
+    missing,
+    flags: plan.flags ?? [],
+  };
+}
+
+function endpointsOf({ called }: Plan): { endpoints: Map<string, Endpoint>; unused: string[] } {
+  const services = called.map(({ service }) => service);
+  const [endpoints, unused] = [new Map<string, Endpoint>(), [] as string[]];
+  for (const container of called.filter(({ service }) => !isJob(service, services))) {
+    const [name, endpoint] = [validName(container.service.name), endpointOf(container, called)];
+    if (endpoint === undefined) continue;
+    if (endpoint.isChecked === true || mayListenOn(endpoint.port, container)) endpoints.set(name, endpoint);
+    else unused.push(`${name}:${endpoint.port}`);
+  }
+  return { endpoints, unused };
+}
+
+function scenarioText(scenario: object, notes: readonly string[], mapped: ReadonlyMap<string, Mapped>): string {
+  const document = new Document(scenario, { aliasDuplicateObjects: false });
+  const comment = (lines: readonly string[]): string | null =>
+    lines.map((line) => ` ${wrap(line, COMMENT_COLUMNS, "   ")}`).join("\n") || null;
+  document.commentBefore = comment(notes);
+  const services = document.get("services");
+  for (const key of isMap(services) ? services.items.map((pair) => pair.key).filter(isScalar) : []) {
+    const one = mapped.get(String(key.value));
+    key.commentBefore = comment([...(one?.missing ?? []), ...(one?.notes ?? [])]);
+  }
+  visit(document, { Seq: (_, list) => void (list.flow = true) });
+  return document.toString({ lineWidth: 0, flowCollectionPadding: false });
+}
+
+export function importSteps(paths: readonly string[], { notes, missing, flags }: Imported, columns: number): string {
+  const scenario = shellQuoted(paths.at(-1) as string);
+  const list = (title: string, items: readonly string[]): string[] =>
+    items.length === 0 ? [] : [title, items.map((note) => `- ${wrap(note, columns - 2, "  ")}`).join("\n")];
+  const others = notes.filter((note) => !missing.includes(note));
+  return [
+    paragraph(`Wrote ${paths.join(" and ")}.`, columns),
+    ...list("The scenario has these notes as comments:", others),
+    ...list("It cannot run until this machine has the following:", missing),
+    "Run it without faults, and then with random ones:",
+    `  ${[programName(), "run", scenario, ...flags].join(" ")}\n  ${programName()} hunt ${scenario}`,
+  ].join("\n\n");
+}

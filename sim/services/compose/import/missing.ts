@@ -1,0 +1,45 @@
+/** The programs that a command starts and this machine lacks. */
+import { isFile } from "../files.ts";
+import { wordsOf } from "../values.ts";
+import { findIn } from "../../../guests/programs/search-path.ts";
+
+/** The word after one of these starts a command. */
+const BEFORE_COMMAND = new Set([
+  "exec",
+  "if",
+  "then",
+  "else",
+  "elif",
+  "while",
+  "until",
+  "do",
+  "!",
+  "{",
+  "env",
+  "nohup",
+]);
+const BUILT_IN = new Set(
+  `. : [ [[ } alias break case cd continue done echo esac eval exit export false fi for kill printf read return set shift
+  source test trap true ulimit umask unset wait`.split(/\s+/),
+);
+/** A command ends at one of these, unless it is quoted. */
+const COMMAND = /(?:"(?:\\[^]|[^"\\])*"|'[^']*'|\\[^]|[<>]&|[^;&|()\n"'\\])+/g;
+
+export function programsIn(words: readonly string[]): string[] {
+  const at = words.findIndex((word) => !BEFORE_COMMAND.has(word) && !/^\w+=/.test(word));
+  const [program, flag = "", script] = at < 0 ? [] : words.slice(at);
+  if (program === undefined || BUILT_IN.has(program) || /^#|[$`<>*]/.test(program)) return [];
+  if (!/(^|\/)(ba|a|da)?sh$/.test(program) || !/^-\w*c$/.test(flag) || script === undefined) return [program];
+  return [program, ...(script.match(COMMAND) ?? []).flatMap((line) => programsIn(wordsOf(line)))];
+}
+
+/** A relative path, or one below /app, is the project's. */
+export function missingPrograms(words: readonly string[]): string[] {
+  return [...new Set(programsIn(words))].flatMap((program) => {
+    if (program.startsWith("/"))
+      return program.startsWith("/app/") || isFile(program)
+        ? []
+        : `Only the image has ${program}. Build it, and put its path in \`command\`.`;
+    return program.includes("/") || findIn([program]) !== undefined ? [] : `\`${program}\` is not on the PATH.`;
+  });
+}

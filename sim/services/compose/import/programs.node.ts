@@ -1,0 +1,119 @@
+/** Maps a container that runs the project's own code to a `command`. */
+import { dirname, join, posix } from "node:path";
+import { isFile, isFolder } from "../files.ts";
+import { envFileVariables } from "../project.ts";
+import { fieldsOf, type Variables } from "../values.ts";
+import { readEnvFile } from "../../host/env-file.ts";
+import { shellQuoted } from "../../../platform/program.ts";
+import { imageName, sourceOf, type Container } from "./container.node.ts";
+import type { Mapped, Paths } from "./mapped.node.ts";
+import { missingPrograms } from "./missing.ts";
+import { manifestIn } from "./project-files.node.ts";
+
+/** Images that have only a language or a shell, so that the Compose file gives the whole command. */
+const RUNTIME = /^(node|bun|deno|python|ruby|golang|php|rust|openjdk|eclipse-temurin|alpine|busybox|debian|ubuntu)$/;
+/** These describe the image's file system, which the program does not get. */
+const IMAGE_VARIABLE = /^(PATH|HOME|USER|VIRTUAL_ENV|PYTHONUSERBASE|GEM_HOME|BUNDLE_PATH|UV_.*)$/;
+const INIT_PROCESS = /(^|\/)(tini|dumb-init|docker-entrypoint\.sh)$/;
+const ABSOLUTE_PATH = /(?<=^|[\s="'])\/[\w./-]+/g;
+
+/** A string says why it cannot be mapped. */
+export function programOf(container: Container, paths: Paths): Mapped | string {
+  const { context, image, workdir } = container;
+  if (context !== undefined && !isFolder(context)) return `its build context ${paths.written(context)} is missing`;
+  const folder = folderOf(container);
+  const words = folder === undefined ? [] : startCommand(container, folder);
+  if (folder === undefined || words.length === 0 || (context === undefined && !RUNTIME.test(imageName(container))))
+    return `${image.base === "" ? "it has no image or Dockerfile" : `the image ${image.base} has its program`}. Install the program, and give its \`command\``;
+
+  const seen = (text: string): string =>
+    text.replace(ABSOLUTE_PATH, (path) => {
+      // `COPY . .` without a WORKDIR would make every path one of the project's.
+      const source = path === workdir && path !== "/" ? folder : sourceOf(path, container);
+      return source === undefined ? path : paths.seen(source);
+    });
+  const envFiles = container.envFiles.filter(isFile);
+  const fromFiles = envFileVariables(container.service);
+  const fromImage = Object.entries(image.env).filter(([name]) => !IMAGE_VARIABLE.test(name) && !(name in fromFiles));
+  const env = Object.fromEntries([
+    ...fromImage.map(([name, value]) => [name, seen(value)]),
+    ...Object.entries({ ...correctionsOf(container), ...container.env }),
+  ]);
+  const missing = container.envFiles.filter((path) => !isFile(path));
+  const started = withoutWatcher(words).map(seen);
+  // A volume inside the project, such as node_modules, is writable already.
+  const volumes = container.volumes.filter(
+    (path) => sourceOf(posix.dirname(path), container) === undefined || posix.dirname(path) === "/",
+  );
+  return {
+    keys: {
+      command: commandLine(started, paths.written(folder)),
+      ...(volumes.length > 0 && { volumes }),
+      ...(Object.keys(env).length > 0 && { env }),
+      ...(envFiles.length > 0 && { envFile: envFiles.map(paths.written) }),
+    },
+    notes: [
+      ...(image.hasBuildSteps
+        ? ["Its Dockerfile's RUN steps are not run, so install and build it on this machine."]
+        : []),
+      ...(words[0] === "nodemon" && started[0] === "node" ? ["It runs without nodemon."] : []),
+    ],
+    missing: [
+      ...missingPrograms(started),
+      ...missingPackages(folder, paths),
+      ...missing.map((path) => `${paths.written(path)} does not exist. Create it, and add it to \`envFile\`.`),
+    ],
+  };
+}
+
+/** The project's folder that stands for the working directory. */
+function folderOf(container: Container): string | undefined {
+  const { workdir, context } = container;
+  const manifests = ["package.json", "requirements.txt"].flatMap(
+    (name) => sourceOf(posix.join(workdir, name), container) ?? [],
+  );
+  return sourceOf(workdir, container) ?? manifests.map((path) => dirname(path))[0] ?? context;
+}
+
+function startCommand(container: Container, folder: string): string[] {
+  const [first = "", ...rest] = container.entrypoint;
+  const isInit = INIT_PROCESS.test(first) && sourceOf(posix.resolve(container.workdir, first), container) === undefined;
+  const entrypoint = isInit ? rest.filter((word) => word !== "--") : container.entrypoint;
+  const words = [...entrypoint, ...container.command];
+  if (words.length > 0 || !["", "node"].includes(imageName(container))) return words;
+  const { scripts, main } = manifestIn(folder);
+  if (fieldsOf(scripts)["start"] !== undefined) return ["npm", "start"];
+  return typeof main === "string" ? ["node", main] : [];
+}
+
+/** nodemon keeps running after its program has crashed, which would hide the crash. */
+function withoutWatcher(words: readonly string[]): readonly string[] {
+  const at = words.findIndex((word) => /\.[cm]?js$/.test(word));
+  return words[0] === "nodemon" && at > 0 ? ["node", ...words.slice(at)] : words;
+}
+
+/** `envFile` reads a file as Node.js does. These are the variables that Compose reads differently. */
+function correctionsOf({ service, envFiles }: Container): Variables {
+  const asNode: Variables = Object.assign({}, ...envFiles.filter(isFile).map(readEnvFile));
+  return Object.fromEntries(
+    Object.entries(envFileVariables(service)).filter(([name, value]) => asNode[name] !== value),
+  );
+}
+
+function commandLine(words: readonly string[], folder: string): string {
+  const isScript = words.length === 3 && /^(\/bin\/)?sh$/.test(words[0] ?? "") && words[1] === "-c";
+  const line = isScript ? (words[2] as string) : words.map(shellQuoted).join(" ");
+  return folder === "." ? line : `cd ${shellQuoted(folder)} && ${isScript ? "" : "exec "}${line}`;
+}
+
+function missingPackages(folder: string, paths: Paths): string[] {
+  const { dependencies } = manifestIn(folder);
+  const requirements = join(folder, "requirements.txt");
+  if (dependencies !== undefined && !isFolder(join(folder, "node_modules")))
+    return [
+      `Install its packages, and build it if it needs that: npm install --prefix ${shellQuoted(paths.written(folder))}`,
+    ];
+  return isFile(requirements)
+    ? [`It needs its packages: pip install -r ${shellQuoted(paths.written(requirements))}`]
+    : [];
+}

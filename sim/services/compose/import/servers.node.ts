@@ -1,0 +1,108 @@
+/** Maps the images of PostgreSQL, Redis and MariaDB to the installed servers. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { isFile, isFolder } from "../files.ts";
+import { environmentOf } from "../project.ts";
+import { wordsOf, type Variables } from "../values.ts";
+import { ProgramError } from "../../../guests/programs/errors.ts";
+import { findProgram, type Product } from "../../servers/programs.ts";
+import { imageName, type Container } from "./container.node.ts";
+import type { Mapped, Paths } from "./mapped.node.ts";
+
+const INIT_FOLDER = "/docker-entrypoint-initdb.d";
+const PLAIN = /^(postgres|postgresql|redis|valkey|mariadb)$/;
+const IMAGES: readonly (readonly [Product, RegExp])[] = [
+  ["postgres", /^(postgres|postgresql|postgis|pgvector|timescaledb(-ha)?)$/],
+  ["redis", /^(redis|valkey|redismod|redis-stack(-server)?)$/],
+  ["mariadb", /^mariadb$/],
+];
+/** Splitbrain chooses these itself. */
+const OWN_SETTINGS =
+  /^(port|bind|dir|logfile|daemonize|protected-mode|listen_addresses|config_file|hba_file|data_directory|bind_address|datadir|socket|ssl.*)$/;
+
+/** Undefined for any other image, and for one that runs a client such as `psql`. */
+export function serverOf(container: Container, paths: Paths): Mapped | undefined {
+  const name = imageName(container);
+  const words = [...container.entrypoint, ...container.command].flatMap((word, at, all) =>
+    all[at - 1] === "-c" && all[at - 2]?.endsWith("sh") === true ? wordsOf(word) : [word],
+  );
+  const isServer =
+    words.length === 0 ||
+    words[0]?.startsWith("-") ||
+    words.some((word) => /^(postgres|mysqld|mariadbd)$|-server$/.test(word));
+  const product = IMAGES.find(([, pattern]) => pattern.test(name))?.[0];
+  if (!isServer || words.includes("psql") || product === undefined) return undefined;
+  const { keys, notes } = product === "redis" ? redis(words) : sqlServer(product, container, words, paths);
+  const extensions = PLAIN.test(name) ? [] : [`The installed server needs the extensions of ${container.image.base}.`];
+  return { keys, notes: [...extensions, ...notes], missing: missingServer(product) };
+}
+
+function missingServer(product: Product): string[] {
+  try {
+    findProgram(product);
+    return [];
+  } catch (error) {
+    if (!(error instanceof ProgramError)) throw error;
+    return [`${error.message}. ${error.hint ?? ""}`.trim()];
+  }
+}
+
+function sqlServer(product: Product, container: Container, words: readonly string[], paths: Paths): Mapped {
+  const env: Variables = { ...container.image.env, ...environmentOf(container.service) };
+  // The installed MariaDB accepts any user.
+  const user = product === "postgres" ? env["POSTGRES_USER"] || env["POSTGRESQL_USERNAME"] : undefined;
+  const database =
+    product === "postgres"
+      ? env["POSTGRES_DB"] || env["POSTGRESQL_DATABASE"]
+      : env["MARIADB_DATABASE"] || env["MYSQL_DATABASE"];
+  const scripts = container.mounts
+    .filter(({ target }) => target.startsWith(INIT_FOLDER))
+    .toSorted((one, other) => (one.target < other.target ? -1 : 1))
+    .flatMap(({ source }) => (isFolder(source) ? filesIn(source) : [source]));
+  const init = [...new Set(scripts)].filter((path) => path.endsWith(".sql") && isFile(path));
+  const skipped = scripts.filter((path) => !init.includes(path)).map(paths.written);
+  const pairs = words.flatMap((word, at) => {
+    const [, name, value] = /^(?:--|-c ?)?([\w.-]+)=(.*)$/s.exec(word) ?? [];
+    const isSetting = word.startsWith("-") || words[at - 1] === "-c";
+    return isSetting && name !== undefined ? [[name.replaceAll("-", "_"), value ?? ""] as const] : [];
+  });
+  const { keys, notes } = settingsOf(pairs);
+  const spec = { ...(user && { user }), ...(database && { database }), ...keys };
+  return {
+    keys: { [product]: { ...spec, ...(init.length > 0 && { init: init.map(paths.written) }) } },
+    notes: [
+      ...notes,
+      ...(skipped.length > 0
+        ? [`Not run, because \`init\` takes only existing SQL files: ${skipped.join(", ")}.`]
+        : []),
+    ],
+  };
+}
+
+const filesIn = (folder: string): string[] =>
+  readdirSync(folder)
+    .filter((name) => !name.startsWith("."))
+    .toSorted()
+    .map((name) => join(folder, name));
+
+function redis(words: readonly string[]): Mapped {
+  const pairs = words.flatMap((word, at) => {
+    if (!word.startsWith("--")) return [];
+    const end = words.findIndex((other, index) => index > at && other.startsWith("--"));
+    const [name = "", ...values] = [...word.slice(2).split(" "), ...words.slice(at + 1, end < 0 ? undefined : end)];
+    return [[name, values.join(" ")] as const];
+  });
+  const { keys, notes } = settingsOf(pairs);
+  const file = words.find((word) => word.endsWith(".conf"));
+  const unread = file === undefined ? [] : [`${file} was not read. Put its directives under \`settings\`.`];
+  return { keys: { redis: keys }, notes: [...notes, ...unread] };
+}
+
+function settingsOf(pairs: readonly (readonly [string, string])[]): Mapped {
+  const kept = pairs.filter(([name]) => !OWN_SETTINGS.test(name));
+  const dropped = pairs.filter((pair) => !kept.includes(pair)).map((pair) => pair.join(" "));
+  return {
+    keys: kept.length > 0 ? { settings: Object.fromEntries(kept) } : {},
+    notes: dropped.length > 0 ? [`The server uses its default port and files. Not mapped: ${dropped.join(", ")}.`] : [],
+  };
+}

@@ -1,0 +1,31 @@
+/**
+ * On a real machine, Redis listens before Python has loaded its modules, so many Compose files do not wait for it.
+ * Computing takes no virtual time, so here the application would connect first, and might exit for good.
+ */
+import { validName } from "../relations.ts";
+import { fieldsOf, type Fields } from "../values.ts";
+import type { Container } from "./container.node.ts";
+import { isStockServer } from "./endpoints.ts";
+
+/** Takes the services that run, with their keys. Returns a new `after` for those that must also wait for a server. */
+export function waitsForServers(services: ReadonlyMap<Container, Fields>): Fields {
+  const all = [...services].map(([container, keys]) => ({
+    name: validName(container.service.name),
+    after: fieldsOf(keys["after"]),
+    isServer: isStockServer(container) && keys["once"] !== true,
+    restarts: keys["restart"] === "always",
+  }));
+  const servers = all.filter(({ isServer }) => isServer).map(({ name }) => name);
+  // What a server waits for cannot wait for the servers.
+  const first = new Set(servers);
+  for (const name of first)
+    for (const other of Object.keys(all.find((one) => one.name === name)?.after ?? {})) first.add(other);
+  const waits = Object.fromEntries(servers.map((name) => [name, "healthy"]));
+  return Object.fromEntries(
+    all
+      .filter(
+        ({ name, after, restarts }) => !first.has(name) && !restarts && servers.some((one) => after[one] !== "healthy"),
+      )
+      .map(({ name, after }) => [name, { after: { ...after, ...waits } }]),
+  );
+}

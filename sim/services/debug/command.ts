@@ -1,0 +1,141 @@
+/** A command or a shell inside an instance. Virtual time passes while it works, and not while it waits for input. */
+import { formatInstant, formatTime } from "../../explain/index.ts";
+import type { Execution, ExecutionResult } from "../../guests/programs/executions.ts";
+import { AbortedError, UsageError } from "../../cli/exit.ts";
+import { onInterrupt, nextTurn } from "../../cli/interrupt.ts";
+import type { Terminal } from "../../cli/output/terminal.ts";
+import { Inbox } from "./inbox.ts";
+import type { Target } from "./target.node.ts";
+
+const [SIGINT, SIGPIPE] = [2, 13];
+/** As with `timeout`. */
+const TIMED_OUT = 124;
+const NOT_FOUND = 127;
+const MAX_BACKLOG_BYTES = 1 << 20;
+const SHELL = "/bin/sh";
+
+const exitCodeOf = ({ status }: ExecutionResult): number => ((status & 127) === 0 ? status >> 8 : 128 + (status & 127));
+
+/** Says what it had to do to an instance that cannot run a command as it is. */
+function prepare(target: Target, terminal: Terminal): void {
+  const { name, rerun } = target;
+  if (target.process !== undefined) {
+    if (target.node.isPaused) terminal.say(`note: ${name} is paused. It resumes when the command starts.`);
+    return;
+  }
+  const { whyDown } = target;
+  if (target.bootEmpty())
+    return terminal.say(`note: ${name} is down${whyDown}. Its files are there, but its program is not running.`);
+  if (target.isFinishedJob)
+    throw new UsageError(
+      `${name} has no files, because this job's result comes from the cache`,
+      "Look at its servers.",
+    );
+  throw new UsageError(
+    `${name} has not started by ${formatInstant(rerun.world.now)}`,
+    "Choose a later moment with --at.",
+  );
+}
+
+export class CommandSession {
+  readonly #inbox = new Inbox<(execution: Execution) => void>();
+  readonly #words: readonly string[];
+  readonly #timeoutNs: number;
+  readonly #terminal: Terminal;
+  readonly #isInteractive: boolean;
+  #execution: Execution | undefined;
+  #unsentBytes = 0;
+  #result: ExecutionResult | undefined;
+
+  /** Input is read from now on, so that what a pipe already has is there when the command starts. */
+  constructor(words: readonly string[], timeoutNs: number, terminal: Terminal) {
+    this.#words = words;
+    this.#timeoutNs = timeoutNs;
+    this.#terminal = terminal;
+    this.#isInteractive = words.length === 0 && process.stdin.isTTY === true;
+    process.stdin.on("data", this.#onInput).on("end", this.#onInputEnd).on("error", this.#onInputEnd);
+  }
+
+  close(): void {
+    process.stdin.off("data", this.#onInput).off("end", this.#onInputEnd).off("error", this.#onInputEnd).pause();
+  }
+
+  /** Returns the command's exit code. */
+  async run(target: Target): Promise<number> {
+    target.rerun.holdTestAndFaults();
+    prepare(target, this.#terminal);
+    const execution = this.#start(target);
+    target.resume();
+    const interrupt = (): void => this.#inbox.add(() => execution.signal(SIGINT, "session"));
+    const release = this.#isInteractive ? onInterrupt(interrupt) : undefined;
+    try {
+      while (!(await this.#serve(target, execution))) {
+        const limit = `${formatTime(this.#timeoutNs)} of virtual time. Raise the limit with --timeout`;
+        this.#terminal.say(`${this.#isInteractive ? "interrupted" : "error: the command was stopped"} after ${limit}`);
+        if (!this.#isInteractive) return TIMED_OUT;
+        interrupt();
+      }
+    } finally {
+      release?.();
+    }
+    const result = this.#result as ExecutionResult;
+    if (this.#words.length === 0 && exitCodeOf(result) === NOT_FOUND && result.output.startsWith(`${SHELL}: not found`))
+      this.#terminal.say("This image has no shell. Name one of its programs after `--`.");
+    return exitCodeOf(result);
+  }
+
+  #start(target: Target): Execution {
+    // Without a terminal there is no job control, about which the shell would complain.
+    const shell = this.#isInteractive ? [SHELL, "-i", "+m"] : [SHELL];
+    target.act((boot) => {
+      this.#execution = boot.execute({
+        argv: this.#words.length > 0 ? this.#words : shell,
+        env: this.#isInteractive ? { PS1: `${target.name}$ `, TERM: "dumb" } : {},
+        hasInput: true,
+        onOutput: (bytes) => void process.stdout.write(bytes),
+        onErrors: (bytes) => void process.stderr.write(bytes),
+        onExit: (result) => void (this.#result = result),
+      });
+    });
+    return this.#execution as Execution;
+  }
+
+  /** Returns false if the command has worked for too long since its last input. */
+  async #serve(target: Target, execution: Execution): Promise<boolean> {
+    const { rerun } = target;
+    const isOver = (): boolean => this.#result !== undefined || target.process === undefined;
+    for (let untilNs = rerun.world.now + this.#timeoutNs; !isOver(); await nextTurn()) {
+      if (process.stdout.errored) target.act(() => execution.signal(SIGPIPE, "session"));
+      if (this.#unsentBytes + execution.backlogBytes < MAX_BACKLOG_BYTES) process.stdin.resume();
+      const act = this.#inbox.take();
+      if (act !== undefined) {
+        target.act(() => act(execution));
+        untilNs = rerun.world.now + this.#timeoutNs;
+      } else if (execution.isWaitingForInput) await this.#inbox.wait();
+      else if (rerun.world.now >= untilNs) return false;
+      else if (!this.#passesBacklog(target, execution))
+        rerun.step(untilNs, () => isOver() || execution.isWaitingForInput);
+    }
+    if (this.#result !== undefined) return true;
+    const at = formatInstant(rerun.world.now);
+    throw new AbortedError(`the program of ${target.name} ended at ${at}, and the command with it`);
+  }
+
+  /** For a reader that waits in `epoll`, which cannot be seen. */
+  #passesBacklog(target: Target, execution: Execution): boolean {
+    const before = execution.backlogBytes;
+    if (before > 0) target.act(() => execution.retryInput());
+    return execution.backlogBytes < before;
+  }
+
+  readonly #onInput = (bytes: Buffer): void => {
+    this.#unsentBytes += bytes.length;
+    if (this.#unsentBytes + (this.#execution?.backlogBytes ?? 0) >= MAX_BACKLOG_BYTES) process.stdin.pause();
+    this.#inbox.add((execution) => {
+      this.#unsentBytes -= bytes.length;
+      execution.write(bytes);
+    });
+  };
+
+  readonly #onInputEnd = (): void => this.#inbox.add((execution) => execution.endInput());
+}

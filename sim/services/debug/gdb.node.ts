@@ -1,0 +1,102 @@
+/**
+ * Attaches gdb to a process, and lets the run go on unchanged. Virtual time needs no help to wait: while gdb holds a
+ * thread, the instance's supervisor does not reply, and so the simulator stands still.
+ */
+import { spawn, spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { findIn } from "../../guests/programs/search-path.ts";
+import { exitCodes, UsageError } from "../../cli/exit.ts";
+import { onInterrupt, nextTurn } from "../../cli/interrupt.ts";
+import type { Terminal } from "../../cli/output/terminal.ts";
+import { shellQuoted } from "../../platform/program.ts";
+import type { DebugOptions } from "../../cli/debug/options.ts";
+import { endingText, SLICE_STEPS } from "./rerun.ts";
+import type { ProcessEntry, Target } from "./target.node.ts";
+
+const POLL_MS = 20;
+
+export function findGdb(): string {
+  const gdb = findIn(["gdb"]);
+  if (gdb !== undefined) return gdb;
+  throw new UsageError("gdb is not installed", "Install it with `sudo apt-get install gdb`.");
+}
+
+/** gdb needs the shim to unwind a stack. With their own names, `break dispatch` would stop in its functions too. */
+function shimFor({ realId }: ProcessEntry, folder: string): string {
+  const [shim, copy] = [`/proc/${realId}/exe`, `${folder}/shim`];
+  const steps = [
+    ["--prefix-symbols=splitbrain_", shim, copy],
+    ["--redefine-sym=splitbrain___restore_rt=__restore_rt", copy],
+  ];
+  return steps.every((words) => spawnSync("objcopy", words).status === 0) ? copy : shim;
+}
+
+const quoted = (path: string): string => `"${path.replace(/["\\]/g, "\\$&")}"`;
+
+/** Every process is really an execution of the shim, which has loaded the program. */
+function argumentsFor(chosen: ProcessEntry, target: Target, marker: string): string[] {
+  const { folder } = target.requireProgram().sandbox;
+  const before = [
+    "set exec-file-mismatch off",
+    "set print thread-events off",
+    `set sysroot ${target.root}`,
+    `set solib-search-path ${folder}/machine/proc`,
+  ];
+  const after = [
+    `with confirm off -- add-symbol-file ${quoted(shimFor(chosen, folder))}`,
+    // The shim gets each system call as SIGSYS, and `rdtsc` and `cpuid` as a SIGSEGV with the code SI_KERNEL.
+    "handle SIGSYS SIGSEGV nostop noprint pass",
+    "catch signal SIGSEGV",
+    "condition $bpnum $_siginfo.si_code > 0 && $_siginfo.si_code != 128",
+    `set substitute-path /app ${quoted(target.project)}`,
+    // An image was built elsewhere, so gdb can find its sources only by their names.
+    `directory ${quoted(target.project)}`,
+    `shell touch ${shellQuoted(marker)}`,
+  ];
+  const commands = [...before.flatMap((one) => ["-iex", one]), ...after.flatMap((one) => ["-ex", one])];
+  return ["-q", ...commands, "-se", chosen.executable, "-p", String(chosen.realId)];
+}
+
+function statusOf(realId: number): { readonly isTraced: boolean; readonly isHeld: boolean } {
+  try {
+    const status = readFileSync(`/proc/${realId}/status`, "utf8");
+    return { isTraced: /^TracerPid:\s*[1-9]/m.test(status), isHeld: /^State:\s*t/m.test(status) };
+  } catch {
+    return { isTraced: false, isHeld: false };
+  }
+}
+
+/** Returns gdb's exit code. */
+export async function runGdb(gdb: string, target: Target, options: DebugOptions, terminal: Terminal): Promise<number> {
+  const { rerun } = target;
+  const chosen = target.choose(options.process);
+  const { sandbox, currentBoot } = target.requireProgram();
+  const marker = `${sandbox.folder}/attached`;
+  const words = [...argumentsFor(chosen, target, marker), ...options.words];
+  currentBoot.isDebugged = true;
+  let code: number | undefined;
+  const child = spawn(gdb, words, { stdio: "inherit" });
+  const exited = new Promise<void>((resolve, reject) => {
+    child.on("error", reject).on("exit", (exitCode) => resolve(void (code = exitCode ?? exitCodes.unknown)));
+  });
+  // The terminal sends Ctrl-C to gdb as well.
+  const release = onInterrupt(() => undefined);
+  try {
+    while (code === undefined && (!existsSync(marker) || statusOf(chosen.realId).isHeld))
+      await Promise.race([exited, sleep(POLL_MS)]);
+    let isGoingOn = true;
+    while (code === undefined && statusOf(chosen.realId).isTraced && (isGoingOn = rerun.run.advance(SLICE_STEPS)))
+      await nextTurn();
+    if (!isGoingOn) {
+      terminal.say(endingText(rerun.finish()));
+      // Otherwise gdb would wait for the process for ever.
+      sandbox.supervisor.close();
+    }
+    await exited;
+    return code as number;
+  } finally {
+    release();
+    if (code === undefined) child.kill("SIGKILL");
+  }
+}

@@ -1,0 +1,149 @@
+/** Runs a scenario to a moment, and from there on if a debugger asks for that. */
+import { formatInstant } from "../../explain/index.ts";
+import { runningServicesOf } from "../host/protocol.ts";
+import { ms } from "../../protocol.ts";
+import { withoutMachine } from "../../platform/guard.ts";
+import { review, Run, type RunOptions } from "../../run/run.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { TraceEvent, TraceSink } from "../../trace/event.ts";
+import type { WorldEvent } from "../../world/event.ts";
+import type { World } from "../../world/world.ts";
+import { UsageError } from "../../input/usage-error.ts";
+import { nextTurn } from "../../cli/interrupt.ts";
+import { Progress } from "../../cli/output/progress.ts";
+import type { Terminal } from "../../cli/output/terminal.ts";
+import type { Moment } from "../../cli/view/moment.ts";
+
+/** Between two slices, signals and input are heard. */
+export const SLICE_STEPS = 200;
+
+/** Computing takes little virtual time, so only a program that sleeps or waits takes longer. */
+const LOADING_NS = ms(100);
+const READY_POLL_NS = ms(10);
+
+/** For each event, a checksum of the run up to it. */
+export class Checksums implements TraceSink {
+  readonly all: number[] = [];
+
+  event({ kind, time, node, cause, bytes }: TraceEvent): void {
+    let sum = this.all.at(-1) ?? 0;
+    for (const value of [kind.length, time % 2 ** 32, node, cause, bytes]) sum = Math.imul(sum ^ value, 0x01000193);
+    this.all.push(sum);
+  }
+}
+
+export interface FaultInEffect {
+  readonly id: number;
+  readonly kind: string;
+  readonly nodes: readonly string[];
+}
+
+/** The network, the disks and the services' own timers go on. The test, the faults and restarts do not. */
+function isHeldBack(event: WorldEvent, world: World): boolean {
+  if (event.type === "timer") return world.isClient(event.node);
+  if (event.type === "deliver") return world.isClient(event.to);
+  return !["corrupt", "connection", "served", "synced", "diskError", "release"].includes(event.type);
+}
+
+export class Rerun {
+  readonly checksums = new Checksums();
+  readonly run: Run;
+  readonly world: World;
+  readonly #faults = new Map<number, FaultInEffect>();
+  /** By node: the event of its last boot. */
+  readonly lastBoots = new Map<number, number>();
+  #lastEvent = Infinity;
+  #isFinished = false;
+
+  constructor(scenario: Scenario, programs?: RunOptions["programs"]) {
+    const sinks = [this.checksums, { event: (one: TraceEvent) => this.#onEvent(one) }];
+    this.run = new Run(scenario, { history: false, programs, sinks });
+    this.world = this.run.world;
+  }
+
+  get faults(): FaultInEffect[] {
+    return [...this.#faults.values()];
+  }
+
+  /** Whether the instance is listening, or has had the time to load its program. */
+  isReady(name: string): boolean {
+    const { process, startedNs = Infinity } = runningServicesOf(this.world.supervisor)?.members.get(name) ?? {};
+    return process?.isListening === true || this.world.now >= startedNs + LOADING_NS;
+  }
+
+  /**
+   * Without a moment it runs to the end. Returns false if the run ends before the moment. It stops earlier once the
+   * instance `awaited` is ready.
+   */
+  async advanceTo(moment: Moment | undefined, terminal: Terminal, awaited?: string): Promise<boolean> {
+    const { run, world } = this;
+    const untilNs = moment !== undefined && "timeNs" in moment ? moment.timeNs : Infinity;
+    this.#lastEvent = moment !== undefined && "event" in moment ? moment.event : Infinity;
+    const hasArrived = (): boolean =>
+      world.events > this.#lastEvent ||
+      (world.now >= untilNs && world.nextEventAt > untilNs) ||
+      (awaited !== undefined && this.isReady(awaited));
+    const advance = (): boolean =>
+      awaited === undefined
+        ? run.advance(SLICE_STEPS, untilNs)
+        : run.advance(1, Math.min(untilNs, world.now + READY_POLL_NS));
+    const progress = new Progress(run, terminal);
+    try {
+      while (!hasArrived() && advance()) {
+        progress.show();
+        await nextTurn();
+      }
+      // The last event of a trace is its end.
+      return moment === undefined || hasArrived() || world.events === this.#lastEvent;
+    } finally {
+      progress.clear();
+      this.#lastEvent = Infinity;
+    }
+  }
+
+  endedBefore(moment: Moment): UsageError {
+    const { events, now } = this.world;
+    if ("event" in moment)
+      return new UsageError(`the run has no event ${moment.event}`, `Its events are numbered 0 to ${events}.`);
+    return new UsageError(`the run ends before ${formatInstant(moment.timeNs)}`, `It ends at ${formatInstant(now)}.`);
+  }
+
+  /** From now on the run has no end, and only the services move. */
+  holdTestAndFaults(): void {
+    this.world.supervisor.holdsBack = (event) => isHeldBack(event, this.world);
+  }
+
+  /** Handles up to a slice of events, until `isDone`. If none is due by `untilNs`, the time becomes that. */
+  step(untilNs: number, isDone: () => boolean): void {
+    const { world } = this;
+    withoutMachine(() => {
+      for (let steps = 0; steps < SLICE_STEPS && !isDone(); steps += 1)
+        if (world.nextEventAt <= untilNs) world.step();
+        else return void world.runUntil(untilNs);
+    });
+  }
+
+  /** Of a run that has reached its end. */
+  finish(): RunResult {
+    this.#isFinished = true;
+    return review(this.run).result;
+  }
+
+  /** Releases its instances. */
+  close(): void {
+    if (!this.#isFinished) withoutMachine(() => this.world.supervisor.finish());
+  }
+
+  #onEvent({ id, kind, node, fault, name, data }: TraceEvent): void {
+    if (id === this.#lastEvent) this.world.interrupt();
+    if (kind === "boot") this.lastBoots.set(node, id);
+    if (kind === "faultEnd") this.#faults.delete(fault);
+    if (kind !== "fault") return;
+    const { nodes, did } = data as { nodes: readonly string[]; did: boolean };
+    if (did) this.#faults.set(fault, { id: fault, kind: name, nodes });
+  }
+}
+
+export const endingText = ({ virtualTimeNs, verdict, digest }: RunResult): string =>
+  `The run has ended at ${formatInstant(virtualTimeNs)}: ${verdict}, digest ${digest}.`;

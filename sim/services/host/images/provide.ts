@@ -1,0 +1,85 @@
+/** Gets a scenario's images before it runs, so that progress is shown once, and workers find them in the cache. */
+import { displayPath } from "../../../platform/machine.ts";
+import { isSameImage, labelOf, requireImage, type ImageOptions, type ImageSource } from "../../images/find.ts";
+import { newerSource } from "../../images/stale.ts";
+import { ProgramError } from "../../../guests/programs/errors.ts";
+import type { Loader } from "../loader.ts";
+import { InputError, type Diagnostic } from "../../../scenario/reading/diagnostics.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
+import { loaderOf, type Container, type Deployment, type ServiceConfig } from "../../../scenario/services/config.ts";
+import { isImagePath } from "../../../scenario/services/image-names.ts";
+import { digestWarnings, type Digests } from "./digests.ts";
+import { buildInputs } from "./inputs.node.ts";
+
+/** A service, or the test, that runs an image. */
+interface User {
+  readonly name?: string;
+  readonly container: Container;
+  readonly place?: ServiceConfig["place"];
+}
+
+interface Needed {
+  readonly source: ImageSource;
+  readonly users: readonly User[];
+}
+
+/** Builds come first, because another service may name the image that one of them builds. */
+function imagesOf({ services, test, imageReleases = [] }: Deployment): Needed[] {
+  const owners = [...services, ...(typeof test === "object" ? [test] : [])];
+  const users = owners
+    .flatMap(({ container, ...owner }): User[] => (container === undefined ? [] : [{ ...owner, container }]))
+    .toSorted((a, b) => Number(a.container.build === undefined) - Number(b.container.build === undefined));
+  return [...users.map(({ container }): ImageSource => container), ...imageReleases.map((image) => ({ image }))]
+    .filter((source, at, all) => all.findIndex((one) => labelOf(one) === labelOf(source)) === at)
+    .map((source) => ({ source, users: users.filter(({ container }) => labelOf(container) === labelOf(source)) }));
+}
+
+/** The message of a ProgramError, at the first service with that image. */
+function problemsOf(attempt: () => void, { users }: Needed, file: string, canLeaveOut = false): Diagnostic[] {
+  try {
+    attempt();
+    return [];
+  } catch (error) {
+    if (!(error instanceof ProgramError)) throw error;
+    const place = users[0]?.place ?? { file, line: 1, column: 1 };
+    // Only a Compose project has services in another file.
+    const isComposed = canLeaveOut && users.length > 0 && users.every((one) => (one.place?.file ?? file) !== file);
+    const without = `To run without it, add ${users.map(({ name }) => name).join(", ")} to \`compose.without\` in ${file}.`;
+    const hint = [error.hint ?? [], isComposed ? without : []].flat().join(" ");
+    return [{ ...place, message: error.message, ...(hint !== "" && { hint }) }];
+  }
+}
+
+function noteNewerSource({ source, users }: Needed, folder: string, digest: string, options: ImageOptions): void {
+  if (options.build || options.say === undefined || source.build === undefined || source.build.external) return;
+  const containers = users.map(({ container }) => container);
+  const newer = newerSource(source, folder, digest, buildInputs(source.build, containers, folder));
+  if (newer !== undefined)
+    options.say(`note: ${displayPath(newer)} is newer than ${labelOf(source)}; --build rebuilds it`);
+}
+
+/** Throws an InputError that lists each image that is missing, before any is built, pulled or exported. */
+export function provideImages(scenario: Scenario, options: ImageOptions): { scenario: Scenario; digests?: Digests } {
+  const { deployment, protocol, file, warnings = [] } = scenario;
+  const needed = deployment === undefined ? [] : imagesOf(deployment);
+  if (deployment === undefined || needed.length === 0) return { scenario };
+  const workspace = (loaderOf(protocol) as Loader).workspace(deployment.folder);
+  const willBeBuilt = ({ source }: Needed): boolean =>
+    options.build && needed.some((one) => one.source.build !== undefined && isSameImage(one.source, source));
+  const missing = needed
+    .filter((one) => !willBeBuilt(one))
+    .flatMap((one) => problemsOf(() => requireImage(one.source, workspace.folder, options), one, file, true));
+  // An archive shows its problems only when it is read.
+  const wanted = missing.length === 0 ? needed : needed.filter(({ source }) => isImagePath(source.image ?? ""));
+  const found: [label: string, digest: string][] = [];
+  const provide = (one: Needed): void => {
+    const digest = workspace.digestOf(one.source, options);
+    noteNewerSource(one, workspace.folder, digest, options);
+    found.push([labelOf(one.source), digest]);
+  };
+  const problems = [...missing, ...wanted.flatMap((one) => problemsOf(() => provide(one), one, file))];
+  if (problems.length > 0) throw new InputError(problems);
+  const digests = Object.fromEntries(found);
+  const changes = digestWarnings(deployment.imageDigests ?? {}, digests);
+  return { scenario: changes.length === 0 ? scenario : { ...scenario, warnings: [...warnings, ...changes] }, digests };
+}
