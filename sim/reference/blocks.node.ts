@@ -108,7 +108,7 @@ function optionsBlock(context: BlockContext): string {
   const own = options.filter((option) => !sessions.includes(option));
   const parts = [settingTable("Option", own)];
   if (sessions.length > 0) {
-    const guarantee = link(context, "session guarantee", "scenarios/reference.md#consistency-levels");
+    const guarantee = link(context, "session guarantee", "scenarios/manual/reference/scenario.md#consistency-levels");
     parts.push(
       prose(`Each ${guarantee} is an option too, false by default: ${codeList(sessions.map(({ name }) => name))}.`),
     );

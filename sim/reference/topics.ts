@@ -14,39 +14,39 @@ export const topics: readonly Topic[] = [
     summary:
       "A scenario's `services` are like those of a Compose file, and `compose` runs yours without an engine. " +
       "`splitbrain new services --from compose.yaml --images` writes that scenario.",
-    page: "scenarios/guides/compose-to-ci.md",
+    page: "scenarios/manual/programs/compose-to-ci.md",
   },
   {
     words: ["race condition", "race", "lost update", "concurrency bug", "flaky test"],
     summary:
       "`splitbrain hunt` tries many timings of concurrent requests, and shrinks the first that fails. " +
       "`splitbrain new example lost-update` creates a service with such a bug.",
-    page: "scenarios/guides/own-service.md",
+    page: "scenarios/manual/programs/own-service.md",
   },
   {
     words: ["Jepsen", "Knossos", "Elle", "Porcupine", "history checker"],
     summary: "`splitbrain check` reads a history that Jepsen or another tool recorded, and checks its consistency.",
-    page: "sim/check/README.md",
+    page: "scenarios/manual/checks/histories.md",
   },
   {
     words: ["model checking", "model checker", "TLA+", "exhaustive search"],
     summary: "`splitbrain explore` checks every order of messages, timers and faults in a small cluster.",
-    page: "sim/explore/README.md",
+    page: "scenarios/manual/protocols/explore.md",
   },
   {
     words: ["fuzzing", "fault injection", "chaos testing", "simulation testing"],
     summary: "`splitbrain hunt` runs many seeds with random faults, and shrinks the first failure.",
-    page: "sim/campaign/README.md",
+    page: "scenarios/manual/start/hunts.md",
   },
   {
     words: ["property test", "property-based testing", "fast-check", "vitest"],
     summary: "`splitbrain new protocol` creates a protocol with a property test for vitest and fast-check.",
-    page: "protocols/library.md",
+    page: "scenarios/manual/reference/library.md",
   },
   {
     words: ["CI", "continuous integration", "GitHub Actions"],
     summary: "`splitbrain new ci` creates a GitHub Actions workflow for a nightly hunt.",
-    page: "sim/campaign/README.md",
+    page: "scenarios/manual/start/ci.md",
   },
 ];
 

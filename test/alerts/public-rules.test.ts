@@ -35,7 +35,9 @@ test("each public rule file loads, and each of its alerts can fire or is named w
 test("with the guide's recording rules, Sloth's page fires once errors pass 1.44% of an hour", ({ skip }) => {
   const file = Object.keys(ruleFiles).find((name) => ruleFiles[name]!.includes("sloth_service: myservice"));
   if (file === undefined) return skip(NO_RULE_FILES);
-  const [alerts] = /^alerts:\n(?: {2}- .*\n)+? {2}- slo-rules\.yml\n/m.exec(read("scenarios/guides/alerts.md"))!;
+  const [alerts] = /^alerts:\n(?: {2}- .*\n)+? {2}- slo-rules\.yml\n/m.exec(
+    read("scenarios/manual/experiments/alerts.md"),
+  )!;
   const missed = (length: string) => {
     const text = `protocol: lww-register\nnodes: 1\nduration: 4m\nworkload: { clients: 1, rate: 2/s, timeout: 200ms }
 monitoring: { scrapeInterval: 15s }\nfaults: [{ at: 1m, for: ${length}, crash: all }]\n${alerts}`;

@@ -21,7 +21,7 @@ test("the template passes, and a call of Math.random in it is an error at its li
 
 test("the guide's Yjs list passes a hunt, and fails in two steps if its replicas share an ID", async () => {
   const cwd = project();
-  const guide = readFileSync(new URL("../../scenarios/guides/crdt.md", import.meta.url), "utf8");
+  const guide = readFileSync(new URL("../../scenarios/manual/protocols/crdt.md", import.meta.url), "utf8");
   const module = guide.split(/```(?:ts)?/).find((block) => block.includes('from "yjs"'))!;
   writeFileSync(join(cwd, "todo.ts"), module);
   writeFileSync(join(cwd, "shared.ts"), module.replace("clientID: id", "clientID: 1"));

@@ -89,7 +89,7 @@ describe("a generated block", () => {
 });
 
 describe("the scenario reference", () => {
-  const page = readFileSync(join(root, "scenarios/reference.md"), "utf8");
+  const page = readFileSync(join(root, "scenarios/manual/reference/scenario.md"), "utf8");
 
   it("has examples that are accepted", () => {
     const context = { file: "-", protocols: (name: string) => protocols[name], protocolNames: [] };

@@ -105,7 +105,7 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
 
   it("has pages that point only to files in it", () => {
     const pages = readdirSync(installed, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".md") && !name.includes("node_modules"));
-    expect(pages).toEqual(expect.arrayContaining(["README.md", "CHANGELOG.md", "protocols/README.md", "scenarios/reference.md", "sim/check/README.md", "sim/cli/README.md", "test/README.md"]));
+    expect(pages).toEqual(expect.arrayContaining(["README.md", "CHANGELOG.md", "protocols/README.md", "scenarios/manual/reference/scenario.md", "scenarios/manual/checks/histories.md", "scenarios/manual/reference/commands.md", "test/README.md"]));
     // The pages for contributors describe the source, which only a checkout has.
     const missing = pages.filter((page) => page !== "sim/README.md" && !page.startsWith("test/")).flatMap((page) => {
       const text = readFileSync(join(installed, page), "utf8");
@@ -156,7 +156,7 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
   });
 
   it("type-checks the guide's variant, and rejects a misspelt rule", () => {
-    const [variant = ""] = textsOf("protocols/variants.md", "ts");
+    const [variant = ""] = textsOf("scenarios/manual/protocols/variants.md", "ts");
     writeFileSync(join(home, "variant.mts"), variant);
     writeFileSync(join(home, "misspelt.mts"), variant.replace("isUpToDate", "isUptoDate"));
     const flags = ["--ignoreConfig", "--strict", "--noEmit", "--module", "nodenext", "variant.mts", "misspelt.mts"];
@@ -198,7 +198,7 @@ test("mine is linearizable under a partition", () => {
   });
 
   it.each(["assertProperty", "fast-check"])("fails the guide's %s test if its invariant is wrong or misspelt", (form) => {
-    const example = textsOf("scenarios/guides/invariants.md", "ts").find((text) => text.includes(form))!;
+    const example = textsOf("scenarios/manual/protocols/invariants.md", "ts").find((text) => text.includes(form))!;
     const runs = isNightly ? 20 : 3;
     const seeded = example
       .replace("numRuns: 20", `numRuns: ${runs}, seed: 1, endOnFailure: true`)

@@ -55,8 +55,8 @@ describe("splitbrain view", () => {
     expect(page.headers.get("content-type")).toBe("text/html; charset=utf-8");
     const html = await page.text();
     const manual = new URL(/<link rel="help" href="([^"]+)"/.exec(html)![1]!, url);
-    expect(await (await fetch(manual)).text()).toContain('<a href="scenarios/README.md');
-    expect((await fetch(new URL("scenarios/README.md", manual))).status).toBe(200);
+    expect(await (await fetch(manual)).text()).toContain('<a href="scenarios/manual/start/first-scenario.md');
+    expect((await fetch(new URL("scenarios/manual/start/first-scenario.md", manual))).status).toBe(200);
     expect((await fetch(new URL("package.json", manual))).status).toBe(404);
     const script = /<script[^>]+src="\.?\/?([^"]+\.js)"/.exec(html)?.[1] as string;
     expect((await fetch(new URL(script, url))).headers.get("content-type")).toBe("text/javascript; charset=utf-8");

@@ -194,7 +194,7 @@ test.each(Object.entries(cases))("%s: each metric equals an independent count", 
 });
 
 test("every metric that a guide limits has a case", () => {
-  const folder = new URL("../../scenarios/guides/", import.meta.url);
+  const folder = new URL("../../scenarios/manual/experiments/", import.meta.url);
   const guides = readdirSync(folder).map((name) => readFileSync(new URL(name, folder), "utf8"));
   const limited = guides.flatMap((text) =>
     [...text.matchAll(/([\w.()/-]+)(?:@[\w.]+)?: "[<>=]=? ?\d/g)].map(([, name]) => name!),

@@ -23,18 +23,18 @@ test.each(pages.filter((page) => textsOf(page, "yaml").length > 0))(
 );
 
 test("the example history gets the verdict that its page shows", async () => {
-  const [input = ""] = textsOf("sim/check/README.md", "json");
-  const [verdict] = textsOf("sim/check/README.md", "text");
+  const [input = ""] = textsOf("scenarios/manual/checks/histories.md", "json");
+  const [verdict] = textsOf("scenarios/manual/checks/histories.md", "text");
   const { code, stdout } = await splitbrain(["check", "-"], { cwd: emptyFolder(), input });
   expect([code, stdout.slice(0, verdict?.length)]).toEqual([1, verdict]);
 });
 
 test("the README's property test is the one in the guide to invariants", () => {
-  expect(textsOf("README.md", "ts")).toEqual(textsOf("scenarios/guides/invariants.md", "ts").slice(0, 1));
+  expect(textsOf("README.md", "ts")).toEqual(textsOf("scenarios/manual/protocols/invariants.md", "ts").slice(0, 1));
 });
 
 const exampleWith = (text: string): string =>
-  ["protocols/writing.md", "protocols/library.md"]
+  ["scenarios/manual/protocols/writing.md", "scenarios/manual/reference/library.md"]
     .flatMap((page) => textsOf(page, "ts"))
     .find((block) => block.includes(text)) ?? "";
 
@@ -75,7 +75,7 @@ test("the guide's invariant detects two leaders, with its mutant in place", asyn
 });
 
 test("the guide has a row or an explanation for every field of a definition and every member of the context", () => {
-  const guide = read("protocols/writing.md");
+  const guide = read("scenarios/manual/protocols/writing.md");
   const fields = membersOf("Protocol").map(({ name }) => name);
   expect(fields).toEqual(expect.arrayContaining(["name", "onStart", "partitions", "mutants"]));
   expect(fields.filter((name) => !new RegExp(`\`${name}\\b|^ *${name}:`, "m").test(guide))).toEqual([]);

@@ -5,7 +5,13 @@ import { ROOT } from "../house/source.ts";
 import { anchorsOf, linksOf, pages } from "./pages.ts";
 
 test("pages are found at every depth", () => {
-  expect(pages).toEqual(expect.arrayContaining(["README.md", "sim/glossary.md", "sim/check/models/README.md"]));
+  expect(pages).toEqual(
+    expect.arrayContaining([
+      "README.md",
+      "scenarios/manual/reference/glossary.md",
+      "scenarios/manual/checks/models.md",
+    ]),
+  );
 });
 
 test("every link points to an existing file and heading", () => {

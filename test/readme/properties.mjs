@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 
-const PAGES = { readme: "README.md", guide: "scenarios/guides/invariants.md" };
+const PAGES = { readme: "README.md", guide: "scenarios/manual/protocols/invariants.md" };
 const INVARIANT = "node.lastApplied <= node.commitIndex";
 
 for (const [name, page] of Object.entries(PAGES)) {

@@ -70,7 +70,7 @@ function figureOf(cell: string) {
 }
 
 test.each(tables)("the table $header in the $guide guide has today's figures", slow, async (table) => {
-  const page = `scenarios/guides/${table.guide}.md`;
+  const page = `scenarios/manual/experiments/${table.guide}.md`;
   const lines = read(page)
     .split("\n\n")
     .find((block) => block.startsWith(`| ${table.header} |`))!

@@ -53,7 +53,7 @@ test("every protocol has its types, and the guide lists them", () => {
   for (const [file, suffix] of [
     ["protocols/types.ts", "shown"],
     ["protocols/types.ts", "rules"],
-    ["scenarios/guides/invariants.md", "shown"],
+    ["scenarios/manual/protocols/invariants.md", "shown"],
   ] as const)
     expect(
       families.filter(

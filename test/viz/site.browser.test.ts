@@ -46,11 +46,11 @@ function writeManual(source: string): void {
     mkdirSync(dirname(join(source, path)), { recursive: true });
     writeFileSync(join(source, path), text);
   };
-  const complete = isNightly ? pages : ["scenarios/guides/sqs.md", "protocols/work-queue/README.md"];
+  const complete = isNightly ? pages : ["scenarios/manual/experiments/sqs.md", "protocols/work-queue/README.md"];
   const linked = complete.flatMap(linksOf).map(({ path }) => path);
   for (const path of [
     "README.md",
-    "scenarios/guides/README.md",
+    "scenarios/manual/README.md",
     `scenarios/${SCENARIO}.yaml`,
     "viz/picture",
     ...linked,
@@ -65,7 +65,7 @@ function writeManual(source: string): void {
     else cpSync(join(ROOT, path), join(source, path), { recursive: true });
   }
   for (const page of complete) write(page, read(page));
-  write("scenarios/guides/awkward.md", AWKWARD);
+  write("scenarios/manual/awkward.md", AWKWARD);
 }
 
 /** Builds the site once, and returns two addresses that serve it. */
@@ -97,7 +97,7 @@ browserTest("a search leads to a guide whose scenario runs in the playground, un
   await page.goto(first, { waitUntil: "networkidle" });
   await page.getByRole("button", { name: "Search" }).click();
   await page.getByRole("searchbox").fill("visibility timeout");
-  await page.locator('.VPLocalSearchBox a[href*="guides/sqs"]').first().click();
+  await page.locator('.VPLocalSearchBox a[href*="experiments/sqs"]').first().click();
   await page
     .getByRole("link", { name: `Run ${SCENARIO} in the playground`, exact: true })
     .first()
@@ -108,7 +108,7 @@ browserTest("a search leads to a guide whose scenario runs in the playground, un
     `${first}index.html`,
   );
   expect(requests.splice(0).filter((url) => !url.startsWith(first))).toEqual([]);
-  expect(await (await fetch(`${second}scenarios/guides/awkward.html`)).text()).toContain(
+  expect(await (await fetch(`${second}scenarios/manual/awkward.html`)).text()).toContain(
     "Replace &lt;name&gt; in {{ $labels.x }} and <code>{{ $value }}</code> { at: 3s }",
   );
   if (isNightly) await browseFurther(page, second);
@@ -122,7 +122,7 @@ async function browseFurther(page: Page, site: string): Promise<void> {
   await page.getByRole("button", { name: "New scenario" }).click();
   await expect.poll(() => page.locator(".bench-told").textContent()).toBe("No errors");
 
-  await page.goto(`${site}scenarios/guides/awkward.html`, { waitUntil: "networkidle" });
+  await page.goto(`${site}scenarios/manual/awkward.html`, { waitUntil: "networkidle" });
   expect(await page.locator(".vp-doc p").first().textContent()).toBe(
     "Replace <name> in {{ $labels.x }} and {{ $value }} { at: 3s }",
   );
@@ -141,10 +141,10 @@ async function useHomePage(page: Page, site: string): Promise<void> {
   await page.frameLocator(".live-replay").getByRole("button", { name: "Pause" }).waitFor();
   await page.getByRole("button", { name: "Search" }).click();
   const searches = {
-    "docker compose": "guides/own-service",
-    "packet loss": "scenarios/reference",
-    "race condition": "guides/own-service",
-    Jepsen: "sim/check/",
+    "docker compose": "programs/own-service",
+    "packet loss": "reference/scenario",
+    "race condition": "programs/own-service",
+    Jepsen: "checks/histories",
   };
   for (const [words, path] of Object.entries(searches)) {
     await page.getByRole("searchbox").fill(words);

@@ -14,19 +14,20 @@ test("the sidebar has every page of the manual once", () => {
   expect(links.map((link) => link.replace(/\/$/, "/README.md").slice(1)).toSorted()).toEqual(pages);
 });
 
-test("the index orders the sidebar, and a page that it omits comes last", () => {
+test("the contents page groups and orders the sidebar, and a page that it omits comes last", () => {
   const texts = {
     "README.md": "# Splitbrain",
-    "scenarios/guides/README.md": "# Index\n[a](a.md)\n## Design questions\n[b](b.md#x)",
-    "scenarios/guides/a.md": "# The `<a>` guide",
-    "scenarios/guides/b.md": "# B",
+    "scenarios/manual/README.md": "# Manual\n[a](a.md)\n## Start\n[c](c.md)\n## More\n[b](b.md#x) [c](c.md)\n[a](a.md)",
+    "scenarios/manual/a.md": "# The `<a>` guide",
+    "scenarios/manual/b.md": "# B",
+    "scenarios/manual/c.md": "# C",
     "sim/new/README.md": "# New",
   };
   const groups = sidebarOf(new Map(Object.entries(texts)));
   expect(groups.map(({ text, items }) => [text, items.map((item) => item.text)])).toEqual([
-    ["Getting started", ["Home", "Index"]],
-    ["Guides", ["B", "The &lt;a> guide"]],
-    ["Tools", ["New"]],
+    ["Start", ["Home", "Contents", "C"]],
+    ["More", ["B", "The &lt;a> guide"]],
+    ["Other pages", ["New"]],
   ]);
 });
 

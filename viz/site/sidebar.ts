@@ -1,4 +1,4 @@
-/** Derives the sidebar: a page's path gives its group, its heading the label, and the index page the order. */
+/** Derives the sidebar: the contents page gives the groups and the order, and a page's heading its label. */
 import { escapeHtml } from "../../sim/explain/html.ts";
 import { isExternal, resolveLink, stagedPath } from "./paths.ts";
 
@@ -11,36 +11,32 @@ export interface SidebarGroup {
   readonly items: { readonly text: string; readonly link: string }[];
 }
 
-/** A page belongs to the first group that matches it, or else to the group without a pattern. */
-const GROUPS: readonly { readonly text: string; readonly paths?: RegExp }[] = [
-  { text: "Getting started", paths: /^(scenarios\/(guides\/)?)?README\.md$/ },
-  { text: "Guides", paths: /^scenarios\/guides\// },
-  { text: "Tools" },
-  { text: "Protocols", paths: /^protocols\// },
-  { text: "Reference", paths: /^(scenarios\/|sim\/cli\/README\.md$|sim\/glossary\.md$)/ },
-  { text: "The project", paths: /^(test\/|sim\/README\.md$|[^/]+$)/ },
-];
+export const INDEX = "scenarios/manual/README.md";
 
-export const INDEX = "scenarios/guides/README.md";
-const CATALOGUE = "protocols/README.md";
-
+/** A page belongs to the first part of the contents that links to it. */
 export function sidebarOf(pages: Pages): SidebarGroup[] {
-  const whole = pages.get(INDEX) ?? "";
-  const index = whole.slice(Math.max(0, whole.search(/^## /m)));
-  const catalogue = (pages.get(CATALOGUE) ?? "").match(/^\|.*/gm)?.join("\n") ?? "";
-  const order = ["README.md", INDEX, CATALOGUE, ...linkedPaths(CATALOGUE, catalogue), ...linkedPaths(INDEX, index)];
-  const sorted = [...new Set([...order, ...pages.keys()])].filter((path) => pages.has(path));
+  const parts = [...(pages.get(INDEX) ?? "").matchAll(/^## (.*)\n([^]*?)(?=^## |$(?![^]))/gm)].map(
+    ([, text = "", body = ""], position) => ({
+      text,
+      paths: [...(position === 0 ? ["README.md", INDEX] : []), ...linkedPaths(INDEX, body)],
+    }),
+  );
+  const unplaced = new Set(pages.keys());
   const itemOf = (path: string): SidebarGroup["items"][number] => ({
-    text: path === "README.md" ? "Home" : labelOf(/^# (.*)/m.exec(pages.get(path) ?? "")?.[1] ?? path),
+    text: LABELS[path] ?? labelOf(/^# (.*)/m.exec(pages.get(path) ?? "")?.[1] ?? path),
     link: `/${stagedPath(path).replace(/index\.md$/, "")}`,
   });
-  return GROUPS.map(({ text, paths }, position) => ({
-    text,
-    // Every group's title fits on the first screen. VitePress expands the group of the current page.
-    collapsed: position > 0,
-    items: sorted.filter((path) => GROUPS.find((group) => group.paths?.test(path))?.paths === paths).map(itemOf),
-  })).filter(({ items }) => items.length > 0);
+  return [...parts, { text: "Other pages", paths: [...pages.keys()] }]
+    .map(({ text, paths }, position) => ({
+      text,
+      // Every group's title fits on the first screen. VitePress expands the group of the current page.
+      collapsed: position > 0,
+      items: paths.filter((path) => unplaced.delete(path)).map(itemOf),
+    }))
+    .filter(({ items }) => items.length > 0);
 }
+
+const LABELS: Readonly<Record<string, string>> = { "README.md": "Home", [INDEX]: "Contents" };
 
 /** VitePress reads a label as HTML. */
 const labelOf = (heading: string): string => escapeHtml(heading.replaceAll("`", ""), /[&<]/g);

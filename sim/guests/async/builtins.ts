@@ -60,7 +60,7 @@ export const hints: { readonly [name: string]: string } = {
 /** Follows the hint of every refusal in a service. */
 export const COMMAND_HINT = "To use the real Node.js, replace `run` with `command`, as in `command: npm start`.";
 
-export const GENERAL_HINT = "sim/guests/async/README.md lists what an async node can use.";
+export const GENERAL_HINT = "scenarios/manual/programs/node.md lists what an async node can use.";
 
 const DNS = `lookupService Resolver setServers getServers resolve resolve6 resolveAny resolveCaa resolveCname resolveMx
   resolveNaptr resolveNs resolvePtr resolveSoa resolveSrv resolveTxt reverse`;

@@ -13,9 +13,9 @@ const waitingCalls: { readonly [arch: string]: { readonly [number: number]: stri
 
 const [ENOSPC, EDQUOT] = [28, 122];
 
-const OUT_OF_REACH = "sim/guests/programs/README.md lists what is out of reach.";
+const OUT_OF_REACH = "scenarios/manual/programs/linux.md lists what is out of reach.";
 const CALL_LIST =
-  "sim/guests/programs/system-calls.md lists what each call does. --trace-calls shows the calls before it.";
+  "scenarios/manual/reference/system-calls.md lists what each call does. --trace-calls shows the calls before it.";
 
 function callName(number: number, name = waitingCalls[process.arch]?.[number] ?? ""): string {
   return name === "" ? `system call ${number}` : `the system call \`${name}\``;

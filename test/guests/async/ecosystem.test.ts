@@ -15,7 +15,7 @@ const packageOf = (specifier: string): string => /^(@[^/]+\/)?[^/]+/.exec(specif
 const folderWith = folders();
 
 test("the manual lists the packages that have an operation", () => {
-  const table = /## Packages\n[^]*?\n(\|[^]*?)\n\n/.exec(read("../../../sim/guests/async/README.md"))![1]!;
+  const table = /## Packages\n[^]*?\n(\|[^]*?)\n\n/.exec(read("../../../scenarios/manual/programs/node.md"))![1]!;
   const listed = [...table.matchAll(/`(.+?)`/g)].map(([, name]) => name);
   expect(listed.toSorted()).toEqual(operations.map(({ key }) => packageOf(key.split(" ")[0]!)).toSorted());
 });

@@ -1,4 +1,4 @@
-/** The table of runtimes in sim/guests/programs/README.md. Each server sleeps 100 ms, and replies with the year and random values. */
+/** The table of runtimes in scenarios/manual/programs/linux.md. Each server sleeps 100 ms, and replies with the year and random values. */
 import { execSync } from "node:child_process";
 import { cpSync } from "node:fs";
 import { join } from "node:path";

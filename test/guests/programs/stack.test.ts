@@ -1,4 +1,4 @@
-/** The table of servers in sim/guests/programs/README.md. No setting here works around the simulated kernel. */
+/** The table of servers in scenarios/manual/programs/linux.md. No setting here works around the simulated kernel. */
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";

@@ -1,4 +1,4 @@
-/** What clients saw, as scenarios/guides/measuring.md defines it. */
+/** What clients saw, as scenarios/manual/experiments/measuring.md defines it. */
 import { ms } from "../../../sim/protocol.ts";
 import {
   ascending,

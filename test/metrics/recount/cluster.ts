@@ -1,4 +1,4 @@
-/** What the nodes did, as scenarios/reference.md defines it. */
+/** What the nodes did, as scenarios/manual/reference/scenario.md defines it. */
 import { ms } from "../../../sim/protocol.ts";
 import { newerWrites } from "./clients.ts";
 import { emitted, ofKind, statistic, statistics, type Figures, type NodeState, type Recording } from "./recording.ts";

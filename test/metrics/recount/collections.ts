@@ -1,4 +1,4 @@
-/** The updates that a read of a counter or a set missed, as scenarios/guides/measuring.md defines them. */
+/** The updates that a read of a counter or a set missed, as scenarios/manual/experiments/measuring.md defines them. */
 import { sum, type Operation } from "./recording.ts";
 
 /** The updates of its key that may have taken effect before the read ended. */

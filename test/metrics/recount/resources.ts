@@ -1,4 +1,4 @@
-/** Messages, disks, queues and their cost, as scenarios/reference.md defines them. */
+/** Messages, disks, queues and their cost, as scenarios/manual/reference/scenario.md defines them. */
 import { ms } from "../../../sim/protocol.ts";
 import { ofKind, ratio, statistics, sum, type Event, type Figures, type Recording } from "./recording.ts";
 import { CLIENT_ZONES, PRICES } from "./scenarios.ts";
