@@ -2,7 +2,7 @@
 import { protocols } from "../protocols/index.ts";
 import { Recipes } from "./campaign/arbitraries/recipes.ts";
 import { modifiedText, namesakeOf, type ScenariosOptions } from "./campaign/arbitraries/scenarios.ts";
-import { search, type Property } from "./campaign/property/search.ts";
+import { search, type Property } from "./app/property/search.ts";
 import { writeData } from "./campaign/shrink/data.ts";
 import type { AnyProtocol } from "./protocol.ts";
 import { withSuspectRules } from "./run/suspect-rules.ts";
@@ -48,7 +48,7 @@ export async function assertProperty(protocol: AnyProtocol | string, options: Pr
   for (const warning of warnings) console.warn(`splitbrain: ${warning}`);
   if (gaps.length > 0) throw new ScenarioError(`No run failed, but ${gaps.join("; ")}.`);
   if (found === undefined) return { runs, warnings };
-  const { reportFailure } = await import("./campaign/property/counterexample.ts");
+  const { reportFailure } = await import("./app/property/counterexample.ts");
   throw new ScenarioError(await reportFailure(property, found));
 }
 

@@ -1,5 +1,5 @@
 /** `verify`: a scenario as one assertion in an ordinary test. It runs the command line, and so uses all cores. */
-import type { HuntResult } from "./cli/hunt/result.ts";
+import type { HuntResult } from "./app/hunt/result.ts";
 import type { CountedRemark } from "./explain/remarks/remark.ts";
 import { remarkLines } from "./explain/remarks/words.ts";
 import { builtin } from "./platform/machine.ts";

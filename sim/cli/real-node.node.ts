@@ -12,7 +12,7 @@ export interface NodeCode {
 
 async function load({ name, module }: NodeCode): Promise<AnyProtocol> {
   if (module === undefined) return (await import("../../protocols/index.ts")).protocols[name] as AnyProtocol;
-  return (await (await import("./load/module.node.ts")).openProtocolModule(module)).protocol;
+  return (await (await import("../app/load/module.node.ts")).openProtocolModule(module)).protocol;
 }
 
 serveNode(async (code) => {

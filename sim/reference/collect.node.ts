@@ -10,7 +10,7 @@ import { faultKinds, isLevel, scenarioShape } from "../scenario/format/index.ts"
 import type { Listed } from "../cli/commands/list.ts";
 import { faultReference } from "./fault-reference.ts";
 import { packagePath } from "../platform/package.node.ts";
-import { bundledScenarios } from "../cli/load/scenario-source.ts";
+import { bundledScenarios } from "../app/load/scenario-source.node.ts";
 import type { Entry, KeyEntry, ModelEntry, OptionEntry, ProtocolEntry, ScenarioEntry, SystemEntry } from "./entry.ts";
 import { protocolEntry } from "./protocol-entry.ts";
 import { protocolFolder } from "./protocol-folder.node.ts";

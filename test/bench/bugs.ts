@@ -10,7 +10,7 @@ import { analyse, type MutationJob, type MutationOutcome } from "../../sim/campa
 import { generateMutations } from "../../sim/campaign/mutation/generate.node.ts";
 import { instrument } from "../../sim/campaign/mutation/instrument.ts";
 import { poolExecutor, sharingWorkers } from "../../sim/campaign/workers/pool.ts";
-import { planHunt, type PlannedHunt } from "../../sim/cli/hunt/plan.ts";
+import { planHunt, type PlannedHunt } from "../../sim/app/hunt/plan.ts";
 import type { ListedMutant, MutateResult } from "../../sim/cli/mutate/result.ts";
 import { sourceOf } from "../../sim/cli/mutate/source.ts";
 import { packagePath } from "../../sim/platform/package.node.ts";

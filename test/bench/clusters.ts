@@ -1,7 +1,7 @@
 /** Virtual seconds per CPU second of a real cluster at 20 operations a second, counting the simulator and all servers. */
 import { copyFileSync, readFileSync } from "node:fs";
-import { expectManyRuns } from "../../sim/cli/run/engine.ts";
-import { cpuMs } from "../../sim/cli/cpu-time.ts";
+import { expectManyRuns } from "../../sim/app/run/engine.node.ts";
+import { cpuMs } from "../../sim/platform/cpu-time.node.ts";
 import { Loader } from "../../sim/services/host/loader.ts";
 import { servicesProtocol } from "../../sim/services/host/protocol.ts";
 import { run } from "../../sim/run/run.ts";

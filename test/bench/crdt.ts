@@ -2,8 +2,8 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
-import { startCpuClock } from "../../sim/cli/cpu-time.ts";
-import type { HuntResult } from "../../sim/cli/hunt/result.ts";
+import { startCpuClock } from "../../sim/platform/cpu-time.node.ts";
+import type { HuntResult } from "../../sim/app/hunt/result.ts";
 
 export function printCrdt(root: string, [runs = "10", version = "1.20.0"]: readonly string[]): void {
   const cwd = join(root, `.dist/bench/loro-${version}`);

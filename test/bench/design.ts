@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { SweepJson } from "../../sim/campaign/sweep/json.ts";
-import { startCpuClock } from "../../sim/cli/cpu-time.ts";
+import { startCpuClock } from "../../sim/platform/cpu-time.node.ts";
 import { writeLatencies } from "../campaign/design/placement.ts";
 import { awsRoundTrip } from "../campaign/design/search.ts";
 

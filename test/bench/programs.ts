@@ -5,7 +5,7 @@ import { copyFileSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "n
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { setTimeout } from "node:timers/promises";
-import { cpuMs } from "../../sim/cli/cpu-time.ts";
+import { cpuMs } from "../../sim/platform/cpu-time.node.ts";
 import { Loader } from "../../sim/services/host/loader.ts";
 import { servicesProtocol } from "../../sim/services/host/protocol.ts";
 import { run } from "../../sim/run/run.ts";

@@ -2,8 +2,8 @@
 import { copyFileSync } from "node:fs";
 import type { Outcome } from "../../sim/campaign/jobs/job.ts";
 import { runJob } from "../../sim/campaign/jobs/run-job.ts";
-import { cpuMs } from "../../sim/cli/cpu-time.ts";
-import { planHunt } from "../../sim/cli/hunt/plan.ts";
+import { cpuMs } from "../../sim/platform/cpu-time.node.ts";
+import { planHunt } from "../../sim/app/hunt/plan.ts";
 import { buildFolder } from "../../sim/guests/programs/build.ts";
 import { storedBytes } from "../../sim/guests/programs/snapshots/store.ts";
 import { snapshotCounts } from "../../sim/run/snapshots.ts";

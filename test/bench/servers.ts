@@ -1,6 +1,6 @@
 /** Runs per CPU minute of a two-second scenario with PostgreSQL, counting the simulator and all server processes. */
 import { copyFileSync, readFileSync } from "node:fs";
-import { cpuMs } from "../../sim/cli/cpu-time.ts";
+import { cpuMs } from "../../sim/platform/cpu-time.node.ts";
 import { Loader } from "../../sim/services/host/loader.ts";
 import { servicesProtocol } from "../../sim/services/host/protocol.ts";
 import { run } from "../../sim/run/run.ts";

@@ -2,8 +2,8 @@
 import { copyFileSync, cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { runJob } from "../../sim/campaign/jobs/run-job.ts";
-import { cpuMs } from "../../sim/cli/cpu-time.ts";
-import { planHunt, type PlannedHunt } from "../../sim/cli/hunt/plan.ts";
+import { cpuMs } from "../../sim/platform/cpu-time.node.ts";
+import { planHunt, type PlannedHunt } from "../../sim/app/hunt/plan.ts";
 import { buildFolder } from "../../sim/guests/programs/build.ts";
 import { storedBytes } from "../../sim/guests/programs/snapshots/store.ts";
 import { snapshotCounts } from "../../sim/run/snapshots.ts";

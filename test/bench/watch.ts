@@ -4,7 +4,7 @@ import { appendFileSync, copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { startCpuClock } from "../../sim/cli/cpu-time.ts";
+import { startCpuClock } from "../../sim/platform/cpu-time.node.ts";
 import { median } from "./median.ts";
 
 const RERUNS = 3;

@@ -4,7 +4,7 @@ import { failuresOf } from "../../sim/campaign/hunt/failures.ts";
 import { reseededRuns } from "../../sim/campaign/hunt/fault-free.ts";
 import { scenarioFrom } from "../../sim/campaign/shrink/candidate.ts";
 import { localTrials } from "../../sim/campaign/shrink/trial.ts";
-import { faultFreeIn } from "../../sim/cli/hunt/reruns.ts";
+import { faultFreeIn } from "../../sim/app/hunt/reruns.ts";
 import { run } from "../../sim/run/run.ts";
 
 test.each([

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runJob, scenarioOf } from "../../sim/campaign/jobs/run-job.ts";
-import { planHunt, type HuntTarget } from "../../sim/cli/hunt/plan.ts";
+import { planHunt, type HuntTarget } from "../../sim/app/hunt/plan.ts";
 import { folders } from "../guests/async/support.ts";
 import { programTest } from "../guests/programs/support.ts";
 import { ROOT } from "../house/source.ts";

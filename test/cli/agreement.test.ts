@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import type { SweepJson } from "../../sim/campaign/sweep/json.ts";
-import type { PostMortem } from "../../sim/cli/explain/postmortem.ts";
+import type { PostMortem } from "../../sim/app/explain/postmortem.ts";
 import { formatJunit } from "../../sim/cli/hunt/junit.ts";
 import { escapeHtml } from "../../sim/explain/html.ts";
 import { remarkKey } from "../../sim/explain/remarks/remark.ts";

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readHistoryFile } from "../../sim/cli/check/read.ts";
 import { decoderOf, encodingOf } from "../../sim/input/decode.ts";
-import { readText } from "../../sim/cli/load/text-file.ts";
+import { readText } from "../../sim/app/load/text-file.node.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { cases } from "../cases.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { PostMortem } from "../../sim/cli/explain/postmortem.ts";
+import type { PostMortem } from "../../sim/app/explain/postmortem.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";
 
 async function explained(protocol: string, scenario: string, runs = 0): Promise<PostMortem> {

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { PathStep } from "../../sim/cli/explain/path.ts";
-import type { PostMortem } from "../../sim/cli/explain/postmortem.ts";
+import type { PathStep } from "../../sim/app/explain/path.ts";
+import type { PostMortem } from "../../sim/app/explain/postmortem.ts";
 import { emptyFolder, root, splitbrain } from "./cli.ts";
 
 async function explained(files: Record<string, string>, ...args: string[]): Promise<PostMortem> {

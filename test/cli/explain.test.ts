@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { PostMortem } from "../../sim/cli/explain/postmortem.ts";
+import type { PostMortem } from "../../sim/app/explain/postmortem.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";
 
 const scenario = `version: 1

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { HuntResult } from "../../sim/cli/hunt/result.ts";
+import type { HuntResult } from "../../sim/app/hunt/result.ts";
 import type { MutantsResult } from "../../sim/cli/hunt/mutants-result.ts";
 import { splitbrain } from "./cli.ts";
 import { folderWith } from "./hunting.ts";

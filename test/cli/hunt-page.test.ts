@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { progressSentence } from "../../sim/cli/hunt/page/progress.ts";
-import type { HuntResult } from "../../sim/cli/hunt/result.ts";
+import type { HuntResult } from "../../sim/app/hunt/result.ts";
 import { foreignPackagesError } from "../../sim/cli/output/foreign-packages.ts";
 import { folderWith } from "../guests/compose/support.ts";
 import { splitbrain } from "./cli.ts";

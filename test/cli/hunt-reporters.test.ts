@@ -5,7 +5,7 @@ import { formatJunit } from "../../sim/cli/hunt/junit.ts";
 import { huntSettings } from "../../sim/cli/hunt/options.ts";
 import { withPipedProgress } from "../../sim/cli/hunt/piped-progress.ts";
 import { formatHunt, summaryLine } from "../../sim/cli/hunt/report.ts";
-import { huntExitCode, type HuntFailure, type HuntResult } from "../../sim/cli/hunt/result.ts";
+import { huntExitCode, type HuntFailure, type HuntResult } from "../../sim/app/hunt/result.ts";
 import { paintFor, type Terminal } from "../../sim/cli/output/terminal.ts";
 import { remark } from "../../sim/explain/remarks/remark.ts";
 import { isWindows } from "../platform.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { HuntResult } from "../../sim/cli/hunt/result.ts";
+import type { HuntResult } from "../../sim/app/hunt/result.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";
 import { folderWith, huntJson, quick } from "./hunting.ts";
 

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import type { HuntResult } from "../../sim/cli/hunt/result.ts";
+import type { HuntResult } from "../../sim/app/hunt/result.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import { withLongerLimits } from "../time-limits.ts";
 import { emptyFolder, outcomeOf, splitbrain, start } from "./cli.ts";

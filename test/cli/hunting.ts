@@ -1,7 +1,7 @@
 /** Hunts as a user starts them, and scenarios for them. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { HuntResult } from "../../sim/cli/hunt/result.ts";
+import type { HuntResult } from "../../sim/app/hunt/result.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";
 
 /** A short run that finds something to do: about a thousand events. */

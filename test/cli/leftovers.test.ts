@@ -1,7 +1,7 @@
 import { readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { prepareFolder } from "../../sim/cli/output/output.ts";
+import { prepareFolder } from "../../sim/app/files/output.node.ts";
 import { emptyFolder } from "./cli.ts";
 
 it("what a killed process was about to finish is removed after a while, and nothing else", () => {

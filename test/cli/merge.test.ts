@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { HuntResult } from "../../sim/cli/hunt/result.ts";
+import type { HuntResult } from "../../sim/app/hunt/result.ts";
 import { journalHeader, journalLine } from "../../sim/campaign/journal/journal.ts";
 import { shardName, type Shard } from "../../sim/campaign/journal/shard.ts";
 import { programState } from "../../sim/platform/program-state.node.ts";

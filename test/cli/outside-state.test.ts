@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { outsideState } from "../../sim/cli/load/outside-state.ts";
+import { outsideState } from "../../sim/app/load/outside-state.ts";
 import { defineProtocol, ms, parseScenario, type AnyProtocol } from "../../sim/library.ts";
 
 /** Checks a module with this source, whose single node ticks every millisecond. `sendsTotal`: its events depend on a module-level count. */

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import type { Job } from "../../sim/campaign/jobs/job.ts";
 import { campaignsIn, openQueue, planKey, workersIn } from "../../sim/campaign/workers/queue-data.ts";
 import type { SweepJson } from "../../sim/campaign/sweep/json.ts";
-import type { HuntResult } from "../../sim/cli/hunt/result.ts";
+import type { HuntResult } from "../../sim/app/hunt/result.ts";
 import { programState } from "../../sim/platform/program-state.node.ts";
 import { freePort, redisTest, type TestRedis, slowRedisTest } from "../campaign/redis.ts";
 import { emptyFolder, outcomeOf, printed, splitbrain, start } from "./cli.ts";

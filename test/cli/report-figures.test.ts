@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { clientRows, clusterRows } from "../../sim/cli/run/figures.ts";
+import { clientRows, clusterRows } from "../../sim/app/run/figures.ts";
 import { protocolMetricLines } from "../../sim/cli/run/protocol-metrics.ts";
 import { paintFor } from "../../sim/cli/output/terminal.ts";
 import { declareMetrics, Metrics, metricsJson } from "../../sim/metrics/index.ts";

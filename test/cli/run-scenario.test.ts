@@ -1,9 +1,9 @@
 import { getHeapStatistics } from "node:v8";
 import { expect, it } from "vitest";
-import { Whereabouts } from "../../sim/campaign/jobs/whereabouts.ts";
-import { Progress } from "../../sim/cli/output/progress.ts";
-import { Spending } from "../../sim/cli/run/budget.ts";
-import { advance } from "../../sim/cli/run/scenario.ts";
+import { Whereabouts } from "../../sim/run/driving/whereabouts.ts";
+import { Progress } from "../../sim/app/run/progress.ts";
+import { Spending } from "../../sim/app/run/budget.node.ts";
+import { advance } from "../../sim/app/run/run.node.ts";
 import { defineProtocol } from "../../sim/protocol.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { Run } from "../../sim/run/run.ts";

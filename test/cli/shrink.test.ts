@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import type { HuntFailure } from "../../sim/cli/hunt/result.ts";
+import type { HuntFailure } from "../../sim/app/hunt/result.ts";
 import { splitbrain } from "./cli.ts";
 import { folderWith, moduleWith, withModule } from "./hunting.ts";
 import { hasSignals, QUOTE } from "../platform.ts";

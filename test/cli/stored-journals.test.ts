@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import type { Outcome } from "../../sim/campaign/jobs/job.ts";
 import { journalLine, type JournalEntry, type JournalHeader } from "../../sim/campaign/journal/journal.ts";
 import type { SweepJson } from "../../sim/campaign/sweep/json.ts";
-import type { HuntResult } from "../../sim/cli/hunt/result.ts";
+import type { HuntResult } from "../../sim/app/hunt/result.ts";
 import { splitbrain } from "./cli.ts";
 import { folderWith, huntJson, quick, sometimes, withoutTime } from "./hunting.ts";
 

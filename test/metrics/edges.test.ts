@@ -1,7 +1,7 @@
 /** The start and the end of a run do not distort its figures. */
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { clientRows } from "../../sim/cli/run/figures.ts";
+import { clientRows } from "../../sim/app/run/figures.ts";
 import { run, scenarioText } from "../../sim/index.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import { splitbrain } from "../cli/cli.ts";

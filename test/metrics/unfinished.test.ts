@@ -1,6 +1,6 @@
 /** What results and reports say about something that never finished. */
 import { expect, test } from "vitest";
-import { clientRows, clusterRows } from "../../sim/cli/run/figures.ts";
+import { clientRows, clusterRows } from "../../sim/app/run/figures.ts";
 import { run, scenarioText } from "../../sim/index.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { PostMortem } from "../../sim/cli/explain/postmortem.ts";
+import type { PostMortem } from "../../sim/app/explain/postmortem.ts";
 import { decidedIn } from "../../sim/explain/chances.ts";
 import { Chances } from "../../viz/edit/chances.ts";
 import type { ScenarioTask, TaskAsk } from "../../viz/edit/tasks.ts";

@@ -20,8 +20,8 @@ import type { RunProgress } from "./executor.ts";
 import { afterBareSearch } from "./bare-search.ts";
 import { bootOf, branchOrRepeat } from "./branches.ts";
 import type { CampaignPlan, Job, Operations, Outcome } from "./job.ts";
-import { Pace } from "./pace.ts";
-import { Patience, SlowRunError } from "./patience.ts";
+import { Pace } from "../../run/driving/pace.ts";
+import { Patience, SlowRunError } from "../../run/driving/patience.ts";
 import { recall } from "./recall.ts";
 import { countedRemarks } from "./remarks.ts";
 import { restartsOf, withSavedBoots } from "./saved-boots.ts";
@@ -31,7 +31,7 @@ import { quickScenario, statedIn, swarmScenario } from "../swarm/plan.ts";
 import { usageOf } from "../swarm/untested.ts";
 import { collect } from "../sweep/collect.ts";
 import { metricOf } from "../sweep/names.ts";
-import { placeOf, Whereabouts } from "./whereabouts.ts";
+import { placeOf, Whereabouts } from "../../run/driving/whereabouts.ts";
 import { wallLimitMs } from "../../run/subject.ts";
 
 /** The protocols that a plan's scenario may name. */

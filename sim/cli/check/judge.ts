@@ -7,7 +7,7 @@ import { formatCount } from "../../explain/index.ts";
 import { closest, didYouMean, InputError, oneOf, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { UsageError } from "../exit.ts";
 import { whileDeaf } from "../interrupt.ts";
-import type { ModelModule } from "./model-module.node.ts";
+import type { ModelModule } from "../../app/load/model-module.node.ts";
 import { isModuleName } from "../../input/module-name.ts";
 import { judge, type JudgedHistory, type JudgeOptions } from "../../input/judgement.ts";
 import { listed } from "../../../viz/history/judged.ts";
@@ -56,7 +56,7 @@ function withoutOperations(judged: JudgedHistory): JudgedHistory {
 /** The model of the user's own that the option names, where it names a module. */
 async function ownModel(name: string | undefined): Promise<ModelModule | undefined> {
   if (name === undefined || !isModuleName(name)) return undefined;
-  const { loadModelModule } = await import("./model-module.node.ts");
+  const { loadModelModule } = await import("../../app/load/model-module.node.ts");
   return loadModelModule(name);
 }
 

@@ -3,11 +3,11 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { UsageError } from "../exit.ts";
 import type { JudgedHistory } from "./judge.ts";
-import { writeWhole } from "../output/output.ts";
+import { writeWhole } from "../../app/files/output.node.ts";
 import { pictureData } from "../../../viz/history/judged.ts";
 import { packagePath } from "../../platform/package.node.ts";
 import { withPolicy } from "../../../viz/policy.node.ts";
-import { bytesOf } from "../load/text-file.ts";
+import { bytesOf } from "../../app/load/text-file.node.ts";
 
 /** Throws a UsageError where there is a file that is no page, such as a history whose name was given in the place of the picture's. */
 export function mustBePage(path: string): void {

@@ -7,7 +7,7 @@ import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { notAHistory } from "../../input/kinds.ts";
 import type { HistoryFile } from "../../input/judgement.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { bytesOf, chunksOf } from "../load/text-file.ts";
+import { bytesOf, chunksOf } from "../../app/load/text-file.node.ts";
 import { diagnosticsOf, linesIn, type LinesAt } from "../../input/lines.ts";
 
 const FIRST_AFTER_MS = 1000;

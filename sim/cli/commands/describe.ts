@@ -150,7 +150,7 @@ function unknownName(entries: readonly Entry[], name: string, kind: string | und
 }
 
 async function moduleEntry(name: string): Promise<Entry> {
-  const { loadProtocolModule } = await import("../load/module.node.ts");
+  const { loadProtocolModule } = await import("../../app/load/module.node.ts");
   const { protocolEntry } = await import("../../reference/protocol-entry.ts");
   const complain = (message: string, hint?: string): never => {
     throw new UsageError(message, hint);

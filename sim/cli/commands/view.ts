@@ -148,11 +148,11 @@ interface Found {
 
 /** The trace to show: the one that is named, that of the scenario that is named, or of the newest run in the output folder. A run without a trace is run again. */
 async function traceOf(args: Args, terminal: Terminal): Promise<Found | "interrupted" | undefined> {
-  const { checkTrace, isTraceFile, newestRun } = await import("../load/trace-file.ts");
+  const { checkTrace, isTraceFile, newestRun } = await import("../../app/load/trace-file.node.ts");
   const what = args.text("what") ?? newestRun(args.text("out") ?? ".splitbrain");
   if (what === undefined) return undefined;
   if (!isTraceFile(what)) {
-    const { runScenario } = await import("../run/scenario.ts");
+    const { runScenario } = await import("../../app/run/run.node.ts");
     const { modulesOf } = await import("../view/modules.ts");
     let served: Served | undefined;
     const outcome = await runScenario(what, args, terminal, (one) => (served = { revision: 0, modules: modulesOf(one) }));

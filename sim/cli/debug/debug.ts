@@ -1,10 +1,10 @@
 /** `splitbrain debug`: finds the moment, runs to it, and hands the instance to a command or a debugger. */
 import type { Args } from "../command.ts";
 import { exitCodes } from "../exit.ts";
-import { repeatIfDivergedAsync } from "../load/snapshots.ts";
-import { subjectOf } from "../load/subject.ts";
+import { repeatIfDivergedAsync } from "../../app/load/snapshots.ts";
+import { subjectOf } from "../../app/load/subject.node.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { budgetOf } from "../run/budget.ts";
+import { budgetOf } from "../../app/run/budget.node.ts";
 import type { Moment } from "../view/moment.ts";
 import { Bridge } from "../../services/debug/bridge.node.ts";
 import { CommandSession } from "../../services/debug/command.ts";
@@ -15,7 +15,7 @@ import { debugServers } from "../../services/debug/servers.ts";
 import { printStacks } from "../../services/debug/stacks.node.ts";
 import { announce, findStop, programSettingsOf, type Stop } from "./stop.ts";
 import { Target } from "../../services/debug/target.node.ts";
-import { located } from "../load/load-scenario.ts";
+import { located } from "../../app/load/load-scenario.node.ts";
 
 /** It is opened before the run, so that a missing program or a port in use is reported at once. */
 interface Session {

@@ -1,8 +1,8 @@
 /** The two traces that `splitbrain diff` compares: opened where they are there, and written where a scenario is to be run. */
-import { refuseStoredCommands } from "../load/stored-commands.ts";
+import { refuseStoredCommands } from "../../app/load/stored-commands.ts";
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { Whereabouts } from "../../campaign/jobs/whereabouts.ts";
+import { Whereabouts } from "../../run/driving/whereabouts.ts";
 import type { Words } from "../../explain/index.ts";
 import { review, Run } from "../../run/run.ts";
 import type { TraceHeader } from "../../trace/event.ts";
@@ -10,15 +10,15 @@ import { openTraceFile, TraceFile, type OpenTraceFile } from "../../trace/file.n
 import { protocols } from "../../../protocols/index.ts";
 import type { Args } from "../command.ts";
 import type { ScenarioSide, Side, Sides } from "./sides.ts";
-import { located, loadScenario, loadSource, type LoadedScenario } from "../load/load-scenario.ts";
-import { DEFAULT_FOLDER, prepareFolder } from "../output/output.ts";
-import { Progress } from "../output/progress.ts";
-import { advance, fileName, loadSettings } from "../run/scenario.ts";
-import { budgetOf } from "../run/budget.ts";
-import { readScenario, type ScenarioSource } from "../load/scenario-source.ts";
-import { folderOfTrace, requireWithinBudget } from "../load/subject.ts";
+import { located, loadScenario, loadSource, type LoadedScenario } from "../../app/load/load-scenario.node.ts";
+import { DEFAULT_FOLDER, prepareFolder } from "../../app/files/output.node.ts";
+import { Progress } from "../../app/run/progress.ts";
+import { advance, fileName, loadSettings } from "../../app/run/run.node.ts";
+import { budgetOf } from "../../app/run/budget.node.ts";
+import { readScenario, type ScenarioSource } from "../../app/load/scenario-source.node.ts";
+import { folderOfTrace, requireWithinBudget } from "../../app/load/subject.node.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { checkTrace } from "../load/trace-file.ts";
+import { checkTrace } from "../../app/load/trace-file.node.ts";
 
 /** A side that can be read. */
 export interface OpenSide {

@@ -10,9 +10,9 @@ import { formatStepTimes } from "../../text/times.ts";
 import { withPolicy } from "../../../viz/policy.node.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import { fitRows, paragraph, wrap, type Paint } from "../output/terminal.ts";
-import type { PathStep } from "./path.ts";
-import { formatStack } from "./source-lines.ts";
-import type { PostMortem } from "./postmortem.ts";
+import type { PathStep } from "../../app/explain/path.ts";
+import { formatStack } from "../../app/explain/source-lines.node.ts";
+import type { PostMortem } from "../../app/explain/postmortem.ts";
 
 export const formats = ["text", "markdown", "html"] as const;
 export type Format = (typeof formats)[number];

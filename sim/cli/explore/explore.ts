@@ -11,13 +11,13 @@ import { review, Run } from "../../run/run.ts";
 import { MAX_BOUND } from "../../scenario/format/explore.ts";
 import type { Args } from "../command.ts";
 import { exitCodeOf, exitCodes, UsageError } from "../exit.ts";
-import { loadWithEnoughNodes, namesProtocol, protocolSource } from "../hunt/swarm.ts";
-import { located, loadSource, type LoadedScenario } from "../load/load-scenario.ts";
-import { readScenario, slugOf } from "../load/scenario-source.ts";
-import { DEFAULT_FOLDER, prepareFolder, RunFiles, writeWhole } from "../output/output.ts";
+import { loadWithEnoughNodes, namesProtocol, protocolSource } from "../../app/hunt/swarm.node.ts";
+import { located, loadSource, type LoadedScenario } from "../../app/load/load-scenario.node.ts";
+import { readScenario, slugOf } from "../../app/load/scenario-source.node.ts";
+import { DEFAULT_FOLDER, prepareFolder, RunFiles, writeWhole } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { programName } from "../../platform/program.ts";
-import { explicitText, loadOptionsOf } from "../run/scenario.ts";
+import { explicitText, loadOptionsOf } from "../../app/run/run.node.ts";
 import { formatExploration, summaryLine, type ExploreReport } from "./report.ts";
 import { limitsOf, searchWithin } from "./search.ts";
 

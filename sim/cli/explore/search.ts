@@ -1,6 +1,6 @@
 /** Runs an exploration in slices, between which it shows progress and checks time, memory and Ctrl-C. */
 import { getHeapStatistics } from "node:v8";
-import { Pace } from "../../campaign/jobs/pace.ts";
+import { Pace } from "../../run/driving/pace.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { countOf, formatBytes, formatCount, formatTime } from "../../explain/index.ts";
 import type { Exploration } from "../../explore/exploration.ts";
@@ -11,7 +11,7 @@ import { exitCodes, UsageError } from "../exit.ts";
 import { duration, memory } from "../hunt/options.ts";
 import { onInterrupt } from "../interrupt.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { expectLargeHeap } from "../run/engine.ts";
+import { expectLargeHeap } from "../../app/run/engine.node.ts";
 import type { ExploreReport } from "./report.ts";
 
 export interface Limits {

@@ -6,7 +6,7 @@ import type { Chunks, Counts } from "../../export/stream.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
-import { DEFAULT_FOLDER, discard, prepareFolder, requireWritable, systemReason } from "../output/output.ts";
+import { DEFAULT_FOLDER, discard, prepareFolder, requireWritable, systemReason } from "../../app/files/output.node.ts";
 import { wrap, type Terminal } from "../output/terminal.ts";
 import type { Format, FormatOptions } from "./formats.ts";
 import { drain, withRecording, type Recording } from "./recording.ts";
@@ -47,7 +47,7 @@ export async function exportData(to: string, format: Format, args: Args, termina
 }
 
 async function scenarioOfTrace(args: Args, terminal: Terminal): Promise<Scenario | undefined> {
-  const { subjectOf } = await import("../load/subject.ts");
+  const { subjectOf } = await import("../../app/load/subject.node.ts");
   try {
     return (await subjectOf(args)).scenario;
   } catch (error) {

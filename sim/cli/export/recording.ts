@@ -7,11 +7,11 @@ import type { Trace } from "../../trace/decode.ts";
 import { openTraceFile, TraceFile } from "../../trace/file.node.ts";
 import type { Args } from "../command.ts";
 import { onInterrupt } from "../interrupt.ts";
-import type { LoadedScenario } from "../load/load-scenario.ts";
-import { checkTrace, isTraceFile } from "../load/trace-file.ts";
-import { discard } from "../output/output.ts";
+import type { LoadedScenario } from "../../app/load/load-scenario.node.ts";
+import { checkTrace, isTraceFile } from "../../app/load/trace-file.node.ts";
+import { discard } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { refuseChanges } from "../load/subject.ts";
+import { refuseChanges } from "../../app/load/subject.node.ts";
 
 export interface Recording {
   readonly trace: Trace;
@@ -36,8 +36,8 @@ export async function withRecording<Result>(args: Args, terminal: Terminal, use:
 }
 
 async function withNewRecording<Result>(args: Args, terminal: Terminal, use: Use<Result>, given?: LoadedScenario) {
-  const { requireWithinBudget, runOnce, subjectOf } = await import("../load/subject.ts");
-  const { fileName } = await import("../run/scenario.ts");
+  const { requireWithinBudget, runOnce, subjectOf } = await import("../../app/load/subject.node.ts");
+  const { fileName } = await import("../../app/run/run.node.ts");
   const loaded = given ?? (await subjectOf(args));
   const folder = mkdtempSync(join(tmpdir(), "splitbrain-"));
   const file = new TraceFile(join(folder, "run.trace"));
@@ -48,7 +48,7 @@ async function withNewRecording<Result>(args: Args, terminal: Terminal, use: Use
     file.finish();
     // Only a replay passes its scenario, and only a replay shows the cause with its lines.
     if (given !== undefined) {
-      const { withStory } = await import("../run/story.ts");
+      const { withStory } = await import("../../app/run/story.ts");
       const written = { ...result, files: { trace: file.path } };
       await withStory(written, (write) => runOnce(loaded, args, terminal, { write, explains: true }));
     }

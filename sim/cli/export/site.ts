@@ -3,7 +3,7 @@ import { cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } f
 import { join } from "node:path";
 import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
 import { UsageError } from "../exit.ts";
-import { discard, systemReason } from "../output/output.ts";
+import { discard, systemReason } from "../../app/files/output.node.ts";
 import { viewerFolder } from "../../platform/package.node.ts";
 import { withRun } from "./page.ts";
 

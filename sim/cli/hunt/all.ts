@@ -7,16 +7,16 @@ import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { deferInterrupts } from "../interrupt.ts";
 import { selectMutants } from "./mutant-selection.ts";
-import { auditMutants } from "./mutants.ts";
+import { auditMutants } from "../../app/hunt/mutants.ts";
 import type { HuntSettings } from "./options.ts";
-import { planHunt, type PlannedHunt } from "./plan.ts";
-import { targetOf } from "./scenario.ts";
+import { planHunt, type PlannedHunt } from "../../app/hunt/plan.ts";
+import { targetOf } from "../../app/hunt/hunt.ts";
 import { writeStepSummary } from "./reporters.ts";
 import { formatMutants, mutantsGithub, mutantsJunit, mutantsLine, mutantsMarkdown } from "./mutants-report.ts";
 import { mutantsExitCode, mutantsResult, type MutantsResult } from "./mutants-result.ts";
-import { prepareFolder } from "../output/output.ts";
+import { prepareFolder } from "../../app/files/output.node.ts";
 import { programName } from "../../platform/program.ts";
-import { bundledScenarios } from "../load/scenario-source.ts";
+import { bundledScenarios } from "../../app/load/scenario-source.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 
 /** Throws before anything is written where the input is wrong. */

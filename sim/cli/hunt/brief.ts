@@ -6,8 +6,8 @@ import { RECOVERS, SERVICES } from "../../scenario/services/config.ts";
 import { paragraph } from "../output/terminal.ts";
 import type { ReportStyle } from "../run/report.ts";
 import { actedText } from "./mutants-report.ts";
-import type { HuntResult } from "./result.ts";
-import { cpuText } from "../cpu-time.ts";
+import type { HuntResult } from "../../app/hunt/result.ts";
+import { cpuText } from "../../platform/cpu-time.node.ts";
 
 const MAX_LINES = 10;
 /** Warnings are never cut, and do not take the last lines of "Not tested". */

@@ -5,10 +5,10 @@ import { codeCell, command, tableCell } from "../output/github.ts";
 import { missingSentence } from "./missing.ts";
 import { continuation, otherMessages } from "./report.ts";
 import { shellQuoted } from "../../platform/program.ts";
-import type { HuntFailure, HuntResult } from "./result.ts";
+import type { HuntFailure, HuntResult } from "../../app/hunt/result.ts";
 import { auditWarnings, markdownTable } from "./mutants-report.ts";
 import { whyUntested } from "./untested.ts";
-import { repeatCommands } from "./undecided.ts";
+import { repeatCommands } from "../../app/hunt/undecided.ts";
 
 /** A line a failure, and one of what it all comes to. */
 export function formatGithub(result: HuntResult): string {

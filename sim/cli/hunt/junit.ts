@@ -4,11 +4,11 @@ import { remarkLines } from "../../explain/remarks/words.ts";
 import { missingSentence } from "./missing.ts";
 import { continuation, otherMessages } from "./report.ts";
 import { shellQuoted } from "../../platform/program.ts";
-import type { HuntResult } from "./result.ts";
+import type { HuntResult } from "../../app/hunt/result.ts";
 import { testSuites, type TestCase } from "../output/junit.ts";
 import { auditCases } from "./mutants-report.ts";
 import { whyUntested } from "./untested.ts";
-import { repeatCommands, type UndecidedRuns } from "./undecided.ts";
+import { repeatCommands, type UndecidedRuns } from "../../app/hunt/undecided.ts";
 
 export function formatJunit(result: HuntResult): string {
   const { scenario, protocol, mutant, runs, failures, withoutVerdict, wallTimeMs, missing = [], audit = [] } = result;

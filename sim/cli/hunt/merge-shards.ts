@@ -7,19 +7,19 @@ import { JournalFile, readJournalFile } from "../../campaign/workers/journal-fil
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { reportStoredSweep } from "../sweep/stored.ts";
-import type { HuntCampaign } from "./campaign.ts";
-import type { FailureSettings } from "./failures.ts";
+import type { HuntCampaign } from "../../app/hunt/campaign.node.ts";
+import type { FailureSettings } from "../../app/hunt/failures.node.ts";
 import { reporterOf } from "./options.ts";
-import { recordedFailure } from "./recorded.ts";
+import { recordedFailure } from "../../app/hunt/recorded.ts";
 import { withPage } from "./page/write.ts";
 import { report } from "./reporters.ts";
-import { huntExitCode, huntResult, type HuntResult } from "./result.ts";
-import { refuseWrongInput, writeFailures } from "./scenario.ts";
+import { huntExitCode, huntResult, type HuntResult } from "../../app/hunt/result.ts";
+import { refuseWrongInput, writeFailures } from "../../app/hunt/hunt.ts";
 import { planForFiles } from "./merge-plan.ts";
 import { openShards, openWholeHunt, resultAsRecorded, type StoredHunt } from "./stored.ts";
-import { DEFAULT_FOLDER, prepareFolder, systemReason } from "../output/output.ts";
+import { DEFAULT_FOLDER, prepareFolder, systemReason } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { undecidedRuns, withUndecidedFiles } from "./undecided.ts";
+import { undecidedRuns, withUndecidedFiles } from "../../app/hunt/undecided.ts";
 
 const SHARD = /\.shard\d+of\d+\.hunt\.jsonl$/;
 const JOURNAL = /\.(hunt|sweep)\.jsonl$/;

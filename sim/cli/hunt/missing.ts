@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import type { MissingShard } from "../../campaign/journal/merge.ts";
 import type { ShardHeader } from "../../campaign/journal/shard.ts";
 import { formatCount } from "../../explain/index.ts";
-import { DEFAULT_FOLDER } from "../output/output.ts";
+import { DEFAULT_FOLDER } from "../../app/files/output.node.ts";
 import { programName, shellQuoted } from "../../platform/program.ts";
 
 export interface MissingPart {

@@ -3,8 +3,8 @@ import { protocols } from "../../../protocols/index.ts";
 import type { Mutant } from "../../protocol.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import { UsageError } from "../exit.ts";
-import { mutantsOf, type NamedMutant } from "./mutants.ts";
-import type { PlannedHunt } from "./plan.ts";
+import { mutantsOf, type NamedMutant } from "../../app/hunt/mutants.ts";
+import type { PlannedHunt } from "../../app/hunt/plan.ts";
 
 /** A module that extends a bundled protocol inherits its mutants, possibly as copies. */
 function isInherited([name, { summary }]: NamedMutant, { scenario }: PlannedHunt): boolean {

@@ -6,7 +6,7 @@ import { WORKER_MEMORY_MIB } from "../../campaign/workers/engine.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { isMutantSelection, type Reporter } from "./choices.ts";
-import { DEFAULT_FOLDER } from "../output/output.ts";
+import { DEFAULT_FOLDER } from "../../app/files/output.node.ts";
 
 export interface HuntSettings {
   /** Infinity: until time is over. */

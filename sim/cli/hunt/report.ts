@@ -11,13 +11,13 @@ import type { ReportStyle } from "../run/report.ts";
 import { assertionLines } from "./assertions.ts";
 import { briefReport, checkedText, testEvidence } from "./brief.ts";
 import { missingSentence } from "./missing.ts";
-import { huntRemarkLines } from "./remarks.ts";
-import type { HuntFailure, HuntResult } from "./result.ts";
+import { huntRemarkLines } from "../../app/hunt/remarks.ts";
+import type { HuntFailure, HuntResult } from "../../app/hunt/result.ts";
 import { actedText, holes, mutantTable, needsText } from "./mutants-report.ts";
 import { fitRows, paragraph } from "../output/terminal.ts";
-import { cpuText } from "../cpu-time.ts";
+import { cpuText } from "../../platform/cpu-time.node.ts";
 import { whyUntested } from "./untested.ts";
-import { repeatCommands } from "./undecided.ts";
+import { repeatCommands } from "../../app/hunt/undecided.ts";
 
 /** `isVerbose`: with the coverage, which uses the protocol's internal names. */
 export function formatHunt(result: HuntResult, style: ReportStyle, isVerbose = false): string {

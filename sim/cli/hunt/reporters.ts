@@ -4,7 +4,7 @@ import type { HuntSettings } from "./options.ts";
 import { formatGithub, githubSummary } from "./github.ts";
 import { formatJunit } from "./junit.ts";
 import { formatHunt, summaryLine } from "./report.ts";
-import type { HuntResult } from "./result.ts";
+import type { HuntResult } from "../../app/hunt/result.ts";
 import { programName } from "../../platform/program.ts";
 import type { Terminal } from "../output/terminal.ts";
 

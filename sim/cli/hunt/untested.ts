@@ -1,7 +1,7 @@
 /** Why the absence of failures in a hunt means nothing, in sentences. */
 import { huntGaps, type HuntGap } from "../../campaign/tally/hunt.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
-import type { HuntResult } from "./result.ts";
+import type { HuntResult } from "../../app/hunt/result.ts";
 
 /** Empty if the runs did test the system. */
 export function whyUntested(result: HuntResult): string[] {

@@ -5,7 +5,7 @@ import { UsageError } from "../exit.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { repeatOnChange, watch } from "../run/watch.ts";
 import { huntSettings } from "./options.ts";
-import { namesProtocol, protocolSource } from "./swarm.ts";
+import { namesProtocol, protocolSource } from "../../app/hunt/swarm.node.ts";
 
 const CONFLICTS = {
   resume: "Each change starts a new journal.",

@@ -6,7 +6,7 @@ import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { packagePath } from "../../platform/package.node.ts";
-import { PATIENCE_MS } from "./patience.ts";
+import { PATIENCE_MS } from "../../app/hunt/patience.ts";
 import { programState } from "../../platform/program-state.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { startsServers } from "../../scenario/services/real-programs.ts";

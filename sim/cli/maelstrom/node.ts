@@ -8,9 +8,9 @@ import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
-import { loadSource } from "../load/load-scenario.ts";
+import { loadSource } from "../../app/load/load-scenario.node.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { loadOptionsOf } from "../run/scenario.ts";
+import { loadOptionsOf } from "../../app/run/run.node.ts";
 
 const fits = (protocol: Scenario["protocol"]): boolean => Object.keys(handlersFor(protocol)).length > 0;
 

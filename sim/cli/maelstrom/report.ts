@@ -5,7 +5,7 @@ import type { RunResult } from "../../scenario/outcome/result.ts";
 import { fitRows, type Terminal } from "../output/terminal.ts";
 import { programName } from "../../platform/program.ts";
 import { formatReport, formatVerdictLine } from "../run/report.ts";
-import type { ScenarioRun } from "../run/scenario.ts";
+import type { ScenarioRun } from "../../app/run/run.node.ts";
 import type { Figures, MessageCount } from "./statistics.ts";
 
 export interface TestResult extends RunResult {

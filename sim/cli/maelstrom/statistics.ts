@@ -7,7 +7,7 @@ import { serviceNames } from "../../guests/maelstrom/services.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { outsiders } from "../../world/endpoints.ts";
-import type { ScenarioRun } from "../run/scenario.ts";
+import type { ScenarioRun } from "../../app/run/run.node.ts";
 import type { TestResult, TestRun } from "./report.ts";
 
 export interface MessageCount {

@@ -2,7 +2,7 @@
 import { randomInt } from "node:crypto";
 import type { Args } from "../command.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
-import { DEFAULT_FOLDER, prepareFolder } from "../output/output.ts";
+import { DEFAULT_FOLDER, prepareFolder } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { testExecutables } from "./executables.ts";
 import { formatTest } from "./report.ts";

@@ -5,7 +5,7 @@ import { formatDiagnostics, InputError, type Diagnostic } from "../../scenario/r
 import { VERSION } from "../../version.ts";
 import { AbortedError, exitCodes, UsageError } from "../exit.ts";
 import { foreignPackagesError } from "./foreign-packages.ts";
-import { systemReason } from "./output.ts";
+import { systemReason } from "../../app/files/output.node.ts";
 import { packagePath } from "../../platform/package.node.ts";
 import { paragraph, type Terminal } from "./terminal.ts";
 import { shellQuoted } from "../../platform/program.ts";

@@ -4,13 +4,13 @@ import { basename, join, relative } from "node:path";
 import { protocolOf } from "../../scenario/parse.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
-import { huntedFileOf } from "../hunt/failure-name.ts";
-import { loadSource } from "../load/load-scenario.ts";
-import { readScenario } from "../load/scenario-source.ts";
-import { prepareFolder, systemReason, DEFAULT_FOLDER } from "../output/output.ts";
+import { huntedFileOf } from "../../app/hunt/failure-name.node.ts";
+import { loadSource } from "../../app/load/load-scenario.node.ts";
+import { readScenario } from "../../app/load/scenario-source.node.ts";
+import { prepareFolder, systemReason, DEFAULT_FOLDER } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { programName, shellQuoted } from "../../platform/program.ts";
-import { explicitText } from "../run/scenario.ts";
+import { explicitText } from "../../app/run/run.node.ts";
 
 export const KEPT_FOLDER = "regressions";
 

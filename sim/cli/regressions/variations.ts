@@ -1,9 +1,9 @@
 /** Runs the variations of a kept failure in workers. Their number changes only how long that takes. */
 import type { Outcome } from "../../campaign/jobs/job.ts";
-import { ShrinkWorkers } from "../hunt/executor.ts";
+import { ShrinkWorkers } from "../../app/hunt/executor.ts";
 import type { HuntSettings } from "../hunt/options.ts";
 import { onInterrupt } from "../interrupt.ts";
-import { plannedModules, type LoadedScenario } from "../load/load-scenario.ts";
+import { plannedModules, type LoadedScenario } from "../../app/load/load-scenario.node.ts";
 import { variationOf } from "./nearby.ts";
 import { attemptRemarks, type Attempt } from "./report.ts";
 

@@ -2,7 +2,7 @@
 import { formatDuration, formatMoney, formatTimeColumn, NOTHING } from "../../explain/index.ts";
 import type { CostLine } from "../../metrics/index.ts";
 import { targetsOf, type FaultResult, type RunResult } from "../../scenario/outcome/result.ts";
-import { windowText } from "./figures.ts";
+import { windowText } from "../../app/run/figures.ts";
 import type { ReportStyle } from "./report.ts";
 import { alignRows, fitRows, paragraph, width, type Paint } from "../output/terminal.ts";
 

@@ -4,7 +4,7 @@ import { formatMeasured, metricInfo } from "../../metrics/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Incident } from "../../scenario/scenario.ts";
 import { alignRows, paragraph, width } from "../output/terminal.ts";
-import { figuresOf } from "./figures.ts";
+import { figuresOf } from "../../app/run/figures.ts";
 import type { ReportStyle } from "./report.ts";
 import { expectationLines } from "./verdict.ts";
 

@@ -3,7 +3,7 @@ import { formatInstant } from "../../explain/index.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { alignRows, paragraph, width, type Paint } from "../output/terminal.ts";
-import { figuresOf, type Figures } from "./figures.ts";
+import { figuresOf, type Figures } from "../../app/run/figures.ts";
 
 type Input = Figures & Pick<RunResult, "courses" | "series">;
 

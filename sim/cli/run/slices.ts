@@ -3,7 +3,7 @@ import { formatDuration, NOTHING } from "../../explain/index.ts";
 import type { SliceResult } from "../../metrics/slices.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { alignRows, paragraph, width } from "../output/terminal.ts";
-import { figuresOf } from "./figures.ts";
+import { figuresOf } from "../../app/run/figures.ts";
 import type { ReportStyle } from "./report.ts";
 
 const COLUMNS = [

@@ -6,7 +6,7 @@ import { reservationOf } from "../../explain/remarks/words.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
 import { fitRows, type Paint } from "../output/terminal.ts";
-import { figuresOf } from "./figures.ts";
+import { figuresOf } from "../../app/run/figures.ts";
 
 const marks = { pass: "✓", fail: "✗", unknown: "?" } as const;
 const colours = { pass: "green", fail: "red", unknown: "yellow" } as const;

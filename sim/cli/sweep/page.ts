@@ -6,9 +6,9 @@ import type { SweepPage } from "../../campaign/sweep/page-data.ts";
 import { withPolicy } from "../../../viz/policy.node.ts";
 import { UsageError } from "../exit.ts";
 import { pageOf as viewerOf } from "../export/page.ts";
-import { writeWhole } from "../output/output.ts";
+import { writeWhole } from "../../app/files/output.node.ts";
 import { packagePath } from "../../platform/package.node.ts";
-import type { NamedSweep } from "./plan.ts";
+import type { NamedSweep } from "../../app/sweep/plan.node.ts";
 
 export function pageOf(page: SweepPage): string {
   const template = readFileSync(packagePath(".dist", "sweep.html"), "utf8");

@@ -14,7 +14,7 @@ import { noteTexts } from "../../campaign/sweep/notes.ts";
 import { CELL } from "../../scenario/experiment/cells.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import type { ShownUnit } from "../../metrics/index.ts";
-import type { SweepCampaign } from "./campaign.ts";
+import type { SweepCampaign } from "../../app/sweep/campaign.node.ts";
 import type { PlannedSweep } from "../../campaign/sweep/plan.ts";
 import { alignRows, fitRows, wrap, type Paint } from "../output/terminal.ts";
 import { isDesignSweep } from "../../campaign/design/design.ts";

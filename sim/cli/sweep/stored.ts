@@ -12,10 +12,10 @@ import { raceReport, sweptCells, type SweepPlan, type SweepReport } from "../../
 import { tableOf } from "../../campaign/sweep/table.ts";
 import { UsageError } from "../exit.ts";
 import type { HuntSettings } from "../hunt/options.ts";
-import { prepareFolder, writeWhole } from "../output/output.ts";
+import { prepareFolder, writeWhole } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { formatSweep, type SweepSubject } from "./report.ts";
-import { jsonOf, sweepExitCode } from "./scenario.ts";
+import { jsonOf, sweepExitCode } from "../../app/sweep/sweep.node.ts";
 import { isDesignSweep, LEAST_FRESH_SEEDS } from "../../campaign/design/design.ts";
 import { recordedRace } from "../../campaign/design/race.ts";
 

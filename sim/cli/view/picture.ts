@@ -2,7 +2,7 @@
 import type { Page } from "playwright-core";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
-import { requireWritable, writeWhole } from "../output/output.ts";
+import { requireWritable, writeWhole } from "../../app/files/output.node.ts";
 import { findChromium } from "./chromium.ts";
 
 const ANOTHER_FILE = "Choose another file for --screenshot.";

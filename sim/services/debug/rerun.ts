@@ -11,7 +11,7 @@ import type { WorldEvent } from "../../world/event.ts";
 import type { World } from "../../world/world.ts";
 import { UsageError } from "../../input/usage-error.ts";
 import { nextTurn } from "../../cli/interrupt.ts";
-import { Progress } from "../../cli/output/progress.ts";
+import { Progress } from "../../app/run/progress.ts";
 import type { Terminal } from "../../cli/output/terminal.ts";
 import type { Moment } from "../../cli/view/moment.ts";
 

@@ -5,7 +5,7 @@ import { closeSync, mkdirSync, openSync, readdirSync, readFileSync } from "node:
 import { join } from "node:path";
 import type { Outcome } from "../../../sim/campaign/jobs/job.ts";
 import { readJournalFile } from "../../../sim/campaign/workers/journal-file.ts";
-import { cpuMs } from "../../../sim/cli/cpu-time.ts";
+import { cpuMs } from "../../../sim/platform/cpu-time.node.ts";
 
 export interface HuntCommand {
   readonly cli: string;

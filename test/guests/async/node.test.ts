@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { definesNode } from "../../../sim/cli/load/async-node.ts";
+import { definesNode } from "../../../sim/app/load/async-node.node.ts";
 import { bundleFile, bundleNode } from "../../../sim/guests/async/bundle.ts";
 import { folders, load, moduleOf, simulate } from "./support.ts";
 

@@ -2,7 +2,7 @@
 import { cpSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { hardwareHint } from "../../../sim/cli/run/mismatch.ts";
+import { hardwareHint } from "../../../sim/app/run/mismatch.node.ts";
 import { programTest } from "../../programs.ts";
 import { ARM64_SOURCES, Arm64Machine, MACHINE_TIMEOUT_MS, MACHINE_TOOLS } from "./arm64/machine.ts";
 

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { expect } from "vitest";
 import { Tally } from "../../../sim/campaign/hunt/tally.ts";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
-import { planHunt } from "../../../sim/cli/hunt/plan.ts";
+import { planHunt } from "../../../sim/app/hunt/plan.ts";
 import { snapshotCounts } from "../../../sim/run/snapshots.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { projects, simulator } from "../servers/support.ts";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
-import { planHunt } from "../../../sim/cli/hunt/plan.ts";
+import { planHunt } from "../../../sim/app/hunt/plan.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folders } from "../async/support.ts";
 import { project } from "./support.ts";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
-import { planHunt } from "../../../sim/cli/hunt/plan.ts";
+import { planHunt } from "../../../sim/app/hunt/plan.ts";
 import { folders } from "../async/support.ts";
 
 const create = folders();

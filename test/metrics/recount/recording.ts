@@ -1,7 +1,7 @@
 /** A run as plain lists. The recounts see only this and the scenario, and import nothing from `sim/metrics`. */
 import { fileURLToPath } from "node:url";
 import { protocols } from "../../../protocols/index.ts";
-import { loadSource } from "../../../sim/cli/load/load-scenario.ts";
+import { loadSource } from "../../../sim/app/load/load-scenario.node.ts";
 import { defineProtocol, ms, type AnyProtocol } from "../../../sim/protocol.ts";
 import { run } from "../../../sim/run/run.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";

@@ -1,6 +1,6 @@
 /** Whether the last runs of a hunt still did something new. */
 import { countOf, formatCount } from "../../../explain/index.ts";
-import type { HuntResult } from "../result.ts";
+import type { HuntResult } from "../../../app/hunt/result.ts";
 import { markup, type Content } from "./html.ts";
 
 /** With fewer runs, a quiet end means nothing. */

@@ -4,8 +4,8 @@ import { SERVICES } from "../../../scenario/services/config.ts";
 import { readTraceFile } from "../../../trace/file.node.ts";
 import { UsageError } from "../../exit.ts";
 import { pageWithTrace } from "../../export/page.ts";
-import { prepareFolder, writeWhole } from "../../output/output.ts";
-import type { HuntFailure, HuntResult } from "../result.ts";
+import { prepareFolder, writeWhole } from "../../../app/files/output.node.ts";
+import type { HuntFailure, HuntResult } from "../../../app/hunt/result.ts";
 import { huntPage } from "./sections.ts";
 
 /** Undefined if there is no trace, or a page cannot hold it. `view` still opens a large one. */

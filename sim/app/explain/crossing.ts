@@ -1,0 +1,41 @@
+/** When a metric passed its limit. An expectation reports the worst moment, which can be much later. */
+import type { Trouble } from "../../campaign/hunt/trouble.ts";
+import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { TraceEvent } from "../../trace/event.ts";
+import type { Evidence } from "./evidence.node.ts";
+import type { Rerun } from "./rerun.ts";
+
+/** The events that carry a measurement, so that a path can lead to them. */
+const MEASURING = new Set(["emit", "ok", "fail", "info"]);
+/** Alerts are graded with hindsight, and an outage's symptom is its start. */
+const KEEPS_ITS_MOMENT = /^(alerts|unavailable)\./;
+
+/**
+ * The failure as of the first event at which its expectation fails, found by bisecting runs that end early. For a metric
+ * that can recover, such as a percentile, this is one of the times at which it passed the limit.
+ */
+export async function firstCrossing(
+  trouble: Trouble,
+  { events }: Evidence,
+  rerun: Rerun | undefined,
+): Promise<Trouble> {
+  const expectation = rerun?.scenario.expect.find((one) => one.type === "metric" && one.metric === trouble.name);
+  if (rerun === undefined || expectation?.type !== "metric" || KEEPS_ITS_MOMENT.test(trouble.name)) return trouble;
+  const eventAt = (id: number): TraceEvent => events.at(id) as TraceEvent;
+  let [low, high] = [0, events.count - 1];
+  let [before, after]: (ExpectationResult | undefined)[] = [];
+  while (low < high && !rerun.isInterrupted) {
+    const middle = (low + high) >> 1;
+    const result = await rerun.judgedAt(expectation, eventAt(middle).time);
+    if (result?.verdict === "fail") [high, after] = [middle, result];
+    else [low, before] = [middle + 1, result];
+  }
+  // A count that must reach a minimum is too low from the start.
+  const hasHeld = before?.verdict === "pass" || (before !== undefined && !expectation.comparison.startsWith(">"));
+  if (after === undefined || !hasHeld) return trouble;
+  const atNs = eventAt(high).time;
+  let id = high;
+  while (events.at(id)?.time === atNs && !MEASURING.has(eventAt(id).kind)) id += 1;
+  const event = after.atNs === atNs ? after.event : events.at(id)?.time === atNs ? id : trouble.event;
+  return { ...trouble, atNs, event, message: `${trouble.name} first crosses its limit. ${after.detail}` };
+}

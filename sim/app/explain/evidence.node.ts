@@ -1,0 +1,94 @@
+/** The run that is explained: of a trace what it holds; a scenario is run first, into a trace. */
+import { join } from "node:path";
+import { EXPLAINING } from "../../run/snapshots.ts";
+import { upgradedResult } from "../../scenario/outcome/stored-result.ts";
+import { readThrough, type Reading } from "../../explain/reading.ts";
+import { Statements } from "../../explain/services/statements.ts";
+import { InputError } from "../../scenario/reading/diagnostics.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
+import { openTraceFile, TraceFile } from "../../trace/file.node.ts";
+import type { Args } from "../../cli/command.ts";
+import { UsageError } from "../../cli/exit.ts";
+import type { LoadedScenario } from "../load/load-scenario.node.ts";
+import { DEFAULT_FOLDER, prepareFolder } from "../files/output.node.ts";
+import { fileName } from "../run/run.node.ts";
+import { requireWithinBudget, runOnce, subjectOf } from "../load/subject.node.ts";
+import type { Terminal } from "../../cli/output/terminal.ts";
+import { isTraceFile } from "../load/trace-file.node.ts";
+
+export interface Evidence extends Reading {
+  readonly path: string;
+  readonly result: RunResult;
+  readonly statements: Statements;
+  /** To run it again; a sentence where that cannot be done. */
+  readonly scenario: LoadedScenario | string;
+  close(): void;
+}
+
+/** Throws an error for the user where there is nothing to explain. */
+export async function evidenceOf(args: Args, terminal: Terminal): Promise<Evidence | "interrupted"> {
+  const what = args.text("what") as string;
+  if (isTraceFile(what)) return read(what, await scenarioOfTrace(args));
+  const loaded = await subjectOf(args);
+  const folder = args.text("out") ?? DEFAULT_FOLDER;
+  const removeFolder = prepareFolder(folder);
+  const path = join(folder, `${fileName(loaded)}.trace`);
+  const file = new TraceFile(path);
+  try {
+    const { result } = await runOnce(loaded, args, terminal, {
+      write: file.write,
+      explains: true,
+      programs: EXPLAINING,
+    });
+    if (result.interrupted === true) return (file.abort(), removeFolder(), "interrupted");
+    requireWithinBudget(result);
+    file.finish();
+  } catch (error) {
+    file.abort();
+    removeFolder();
+    throw error;
+  }
+  return read(path, loaded);
+}
+
+/** A trace says what happened without its protocol's module, which may be elsewhere. */
+async function scenarioOfTrace(args: Args): Promise<LoadedScenario | string> {
+  try {
+    return await subjectOf(args);
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return cannotRerun(error);
+  }
+}
+
+const USE_FILE = "To try changes, pass the scenario's file";
+
+export const cannotRerun = (error: InputError): string =>
+  `the trace's scenario cannot be rerun here: ${error.diagnostics[0]?.message ?? error.message}`;
+
+function read(path: string, scenario: LoadedScenario | string): Evidence {
+  const { trace, close } = openTraceFile(path);
+  const { footer } = trace;
+  const result = upgradedResult(footer.result as RunResult | null);
+  if (result === null || !footer.complete) {
+    close();
+    if (result !== null) requireWithinBudget(result, `the run in ${path}`);
+    throw new UsageError(
+      `${path} records an interrupted run, which has no final verdict`,
+      "Pass its scenario instead, to run it to the end.",
+    );
+  }
+  const protocol = typeof scenario === "string" ? undefined : scenario.scenario.protocol;
+  const statements = new Statements(trace.header);
+  if (trace.header.protocol === SERVICES) trace.forEach(statements);
+  return {
+    ...readThrough(trace, protocol ?? {}),
+    path,
+    result,
+    statements,
+    scenario:
+      typeof scenario === "string" && trace.header.protocol === SERVICES ? `${scenario}. ${USE_FILE}` : scenario,
+    close,
+  };
+}

@@ -1,0 +1,76 @@
+/** The causal path of async nodes and services, whose handlers are the simulator's and mean nothing to their author. */
+import { dirname, resolve } from "node:path";
+import type { Trouble } from "../../campaign/hunt/trouble.ts";
+import { endpointName, formatCount } from "../../explain/index.ts";
+import { describeStep, type Told } from "../../explain/way.ts";
+import type { TraceEvent } from "../../trace/event.ts";
+import type { LoadedScenario } from "../load/load-scenario.node.ts";
+import { displayPath } from "../load/scenario-source.node.ts";
+import type { Evidence } from "./evidence.node.ts";
+import { GuestProbe, type Undone } from "./guest-probe.ts";
+import type { Rerun } from "./rerun.ts";
+import type { SourceLine } from "./source-lines.node.ts";
+
+export type GuestStep = Told & Partial<SourceLine> & { readonly stack?: readonly SourceLine[] };
+
+/** Of each kind, the last ones before the failure are shown. */
+const MAX_CRASHES = 2;
+const MAX_UNDONE = 3;
+const MAX_INTERRUPTED = 2;
+
+export async function guestPath(
+  steps: readonly Told[],
+  { atNs = Infinity, event: end = Infinity }: Trouble,
+  evidence: Evidence & { readonly scenario: LoadedScenario },
+  rerun: Rerun,
+): Promise<GuestStep[]> {
+  const { header, events, scenario: loaded } = evidence;
+  const probe = new GuestProbe(header.nodes);
+  await rerun.traced(probe, atNs);
+  const { deployment } = loaded.scenario;
+  const folder = deployment ? resolve(loaded.folder, deployment.folder) : dirname(loaded.module?.bundled.path ?? ".");
+  const located = (step: Told, site: string | undefined): GuestStep => {
+    const [, file, line] = /^(.*):(\d+)$/.exec(site ?? "") ?? [];
+    const source = file === undefined ? undefined : { file: displayPath(resolve(folder, file)), line: Number(line) };
+    return source === undefined ? step : { ...step, ...source, stack: [source] };
+  };
+  const siteOf = (id: number): string | undefined => {
+    const event = events.at(id);
+    return probe.sites.get(event?.kind === "deliver" || event?.kind === "drop" ? event.cause : id);
+  };
+  const context = deployment === undefined ? [] : interruptedWork(end, probe, evidence);
+  const known = new Map([...context, ...steps].map((step) => [step.event, located(step, siteOf(step.event))]));
+  const undone = probe.undone.filter(({ crash }) => crash <= end).slice(-MAX_CRASHES);
+  const losses = undone.flatMap((one) => lossSteps(one, evidence).map(([step, site]) => located(step, site)));
+  return [...known.values(), ...losses].sort((a, b) => a.event - b.event);
+}
+
+function lossSteps({ crash, node, operations }: Undone, { events, header }: Evidence): [Told, string | undefined][] {
+  const timeNs = events.at(crash)?.time ?? 0;
+  // A large write is one entry for each page.
+  const distinct = [...new Map(operations.map((one) => [`${one.text} ${one.site}`, one])).values()];
+  const others = distinct.length - MAX_UNDONE;
+  return distinct.slice(-MAX_UNDONE).map(({ text, site, entry: { op } }, at) => {
+    const cause = op === "write" || op === "truncate" ? "the file" : "its folder";
+    const more = at === 0 && others > 0 ? `, and ${formatCount(others)} earlier ones` : "";
+    const step = `the crash of ${endpointName(node, header)} undoes ${text}, because ${cause} was not synced${more}`;
+    return [{ event: crash, timeNs, text: step }, site];
+  });
+}
+
+/** The last request or response that the user's code sent before each of the last kills, crashes and pauses. */
+function interruptedWork(end: number, { sites }: GuestProbe, evidence: Evidence): Told[] {
+  const { events } = evidence;
+  const lastSends = new Map<number, number>();
+  const found: number[][] = [];
+  const onEvent = ({ id, kind, node }: TraceEvent): void => {
+    if (id > end) return;
+    if (sites.has(id)) lastSends.set(node, id);
+    else if ((kind === "crash" || kind === "pause") && lastSends.has(node)) found.push([lastSends.get(node) ?? id, id]);
+  };
+  events.trace.forEach({ event: onEvent });
+  return found
+    .slice(-MAX_INTERRUPTED)
+    .flat()
+    .map((id) => describeStep(events.at(id) as TraceEvent, evidence));
+}

@@ -1,0 +1,110 @@
+/** The timeline of a post-mortem: fault, first symptom, detection, reaction, recovery. */
+import { describeEvent, describeFault, formatDuration } from "../../explain/index.ts";
+import type { FaultResult } from "../../scenario/outcome/result.ts";
+import type { TraceEvent } from "../../trace/event.ts";
+import type { EventLookup } from "../../trace/lookup.ts";
+import { isCausedBy } from "./caused.ts";
+import type { Rerun } from "./rerun.ts";
+import { isDetection } from "../../metrics/detection.ts";
+import type { Evidence } from "./evidence.node.ts";
+import type { Trouble } from "../../campaign/hunt/trouble.ts";
+
+export interface Phase {
+  readonly phase: "fault" | "symptom" | "detection" | "reaction" | "fault ends" | "recovery";
+  readonly timeNs: number;
+  /** Null where no single event says it. */
+  readonly event: number | null;
+  readonly text: string;
+}
+
+/** In order of time; without a fault, the symptom alone. */
+export async function phasesOf(
+  evidence: Evidence,
+  trouble: Trouble | undefined,
+  fault: FaultResult | undefined,
+  rerun: Rerun | undefined,
+): Promise<Phase[]> {
+  const ofIt = fault === undefined ? [] : [...ofFault(fault, evidence), ...(await responses(fault, evidence, rerun))];
+  const phases = [...symptom(trouble), ...ofIt];
+  const order = ["fault", "symptom", "detection", "reaction", "fault ends", "recovery"];
+  return phases.sort((a, b) => a.timeNs - b.timeNs || order.indexOf(a.phase) - order.indexOf(b.phase));
+}
+
+function symptom(trouble: Trouble | undefined): Phase[] {
+  if (trouble?.atNs === undefined) return [];
+  return [
+    {
+      phase: "symptom",
+      timeNs: trouble.atNs,
+      event: trouble.kind === "wait" ? null : (trouble.event ?? null),
+      text: symptomOf(trouble).replace(/\.$/, ""),
+    },
+  ];
+}
+
+function ofFault(fault: FaultResult, { events, header }: Evidence): Phase[] {
+  const { fromNs, untilNs, recoveryNs, unavailableNs } = fault;
+  const begun = at(events, fromNs, (event) => event.kind === "fault" && event.name === fault.fault);
+  const phases: Phase[] = [
+    {
+      phase: "fault",
+      timeNs: fromNs,
+      event: begun?.id ?? null,
+      text: `${fault.name === fault.fault ? "" : `${fault.name}: `}${describeFault(fault.fault, begun?.data, header.nodes)}`,
+    },
+  ];
+  if (untilNs !== null)
+    phases.push({
+      phase: "fault ends",
+      timeNs: untilNs,
+      event: at(events, untilNs, ({ kind }) => kind === "faultEnd")?.id ?? null,
+      text: `it lasted ${formatDuration(untilNs - fromNs)}`,
+    });
+  if (recoveryNs !== null && recoveryNs > 0)
+    phases.push({
+      phase: "recovery",
+      timeNs: fromNs + recoveryNs,
+      event: null,
+      text: `operations succeed again, after ${formatDuration(unavailableNs ?? 0)} of outage in total`,
+    });
+  return phases;
+}
+
+/** Detection and reaction. Each is an event that the fault caused, or it is left out. */
+async function responses(fault: FaultResult, evidence: Evidence, rerun: Rerun | undefined): Promise<Phase[]> {
+  const { events, header, moments, words } = evidence;
+  const { fromNs, untilNs, detectionNs } = fault;
+  const phases: Phase[] = [];
+  const noticed = detectionNs === null ? undefined : at(events, fromNs + detectionNs, isDetection);
+  if (noticed !== undefined && (await isCausedBy(noticed, fault, evidence, rerun))) {
+    const text = `${describeEvent(noticed, header, words)}, ${formatDuration(noticed.time - fromNs)} after the fault`;
+    phases.push({ phase: "detection", timeNs: noticed.time, event: noticed.id, text });
+  }
+  // An election in a part may be far from whom the fault struck.
+  const earliestNs = Math.min(phases[0]?.timeNs ?? Infinity, untilNs ?? Infinity);
+  const reaction = moments.find(
+    ({ kind, part, timeNs }) => kind === "leader" && part === undefined && timeNs >= earliestNs,
+  );
+  if (reaction === undefined) return phases;
+  const elected = events.at(reaction.event) as TraceEvent;
+  // Where only a node's role shows who leads, the event is an ordinary message, and counting those says nothing.
+  const isCaused = elected.kind === "emit" ? await isCausedBy(elected, fault, evidence, rerun) : phases.length > 0;
+  if (isCaused) phases.push({ phase: "reaction", timeNs: reaction.timeNs, event: reaction.event, text: reaction.text });
+  return phases;
+}
+
+/** The first event at a time that is of a kind. */
+function at(events: EventLookup, timeNs: number, is: (event: TraceEvent) => boolean): TraceEvent | undefined {
+  let [low, high] = [0, events.count];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((events.at(middle) as TraceEvent).time < timeNs) low = middle + 1;
+    else high = middle;
+  }
+  for (let event = events.at(low); event?.time === timeNs; event = events.at(event.id + 1)) if (is(event)) return event;
+  return undefined;
+}
+
+/** What went wrong. Whether the scenario expected it does not matter in a post-mortem. */
+export const symptomOf = ({ kind, message, finding = message }: Trouble): string =>
+  kind === "level" ? finding : message;

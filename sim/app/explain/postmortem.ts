@@ -1,0 +1,252 @@
+/** A post-mortem as data: what broke, what it did to clients, how it came about, and what would have helped. */
+import { faultFreeText } from "../../campaign/hunt/fault-free.ts";
+import type { Trouble } from "../../campaign/hunt/trouble.ts";
+import { decidedIn, type Chance } from "../../explain/chances.ts";
+import { remarksOf } from "../../explain/remarks/fields.ts";
+import type { Remark } from "../../explain/remarks/remark.ts";
+import type { TraceEvent } from "../../trace/event.ts";
+import type { DataStory } from "../../explain/data/story.ts";
+import { countOf, formatCount, formatInstant, listOf } from "../../explain/index.ts";
+import { turnsBefore } from "../../explain/reading.ts";
+import type { Step, Summary } from "../../explain/steps/index.ts";
+import type { Told } from "../../explain/way.ts";
+import { summaryOf } from "../../summary.ts";
+import type { FaultResult, RunResult } from "../../scenario/outcome/result.ts";
+import { alertRows, alertSummary, mostImportant, sloRows } from "../../cli/run/alerts.ts";
+import { clientRows } from "../run/figures.ts";
+import { blameFor, type Blame } from "./blame.ts";
+import { counterexampleOf } from "./counterexample.ts";
+import { firstCrossing } from "./crossing.ts";
+import type { Evidence } from "./evidence.node.ts";
+import type { Remedy } from "./confirm.ts";
+import { pathTo, type PathStep } from "./path.ts";
+import { phasesOf, type Phase, symptomOf } from "./phases.ts";
+import type { Remedies } from "./remedies.ts";
+import type { Rerun } from "./rerun.ts";
+
+export interface PostMortem {
+  readonly version: 1;
+  readonly scenario: string;
+  readonly protocol: string;
+  readonly mutant: string | null;
+  readonly seed: number;
+  readonly digest: string;
+  readonly runVerdict: RunResult["verdict"];
+  readonly remarks: readonly Remark[];
+  /** Null: nothing went wrong. */
+  readonly trouble: Trouble | null;
+  /** Three sentences. */
+  readonly summary: readonly string[];
+  /** The crashes that lost changes which were not persisted. */
+  readonly lostChanges?: RunResult["lostChanges"];
+  /** The few events that show what happened. The replay lists the same ones. */
+  readonly steps: readonly Step[];
+  /** For a failed test of services: the requests that wrote what its assertion read. */
+  readonly story?: DataStory | undefined;
+  readonly impact: readonly { readonly what: string; readonly value: string }[];
+  readonly timeline: readonly Phase[];
+  /** For a scenario with `alerts`: how they did. */
+  readonly alerts?: { readonly summary: string; readonly rows: ReturnType<typeof alertRows> } | undefined;
+  /** For a scenario with real servers: the last statements and commands before the failure. */
+  readonly statements?: ReturnType<Evidence["statements"]["before"]> | undefined;
+  /** The events that the failure is about and their causes, in order of time. */
+  readonly path: readonly PathStep[];
+  readonly remedies: readonly Remedy[];
+  /** Why there are no remedies, or not all. */
+  readonly note?: string | undefined;
+  /** By the moment from which on luck was another; empty where nobody asked. */
+  readonly chances: readonly Chance[];
+  /** Where it was decided, in one sentence. */
+  readonly decided?: string | undefined;
+  readonly trace: string;
+}
+
+const MAX_STATEMENTS = 40;
+
+export async function postMortemOf(
+  evidence: Evidence,
+  trouble: Trouble | undefined,
+  { tried, note }: Remedies,
+  chances: readonly Chance[],
+  rerun: Rerun | undefined,
+): Promise<PostMortem> {
+  const { header, result, path: trace } = evidence;
+  const symptom = trouble && (await firstCrossing(trouble, evidence, rerun));
+  const traced = symptom === undefined ? [] : await pathTo(symptom, evidence, rerun);
+  const { steps: numbered, story, account } = summaryFor(evidence);
+  const suspect = faultOf(traced, evidence) ?? faultAt(trouble?.atNs, result);
+  const blame = trouble && suspect && (await blameFor(trouble, suspect, result, rerun));
+  const struck = blame === undefined ? suspect : blame.fault;
+  const steps = symptom && blame ? withoutHarmless(traced, symptom, blame, evidence) : traced;
+  const statements = evidence.statements.before(trouble?.atNs ?? Infinity, MAX_STATEMENTS);
+  return {
+    version: 1,
+    scenario: header.scenario,
+    protocol: header.protocol,
+    mutant: result.mutant ?? null,
+    seed: header.seed,
+    digest: result.digest,
+    runVerdict: result.verdict,
+    remarks: remarksOf(result),
+    trouble: trouble ?? null,
+    summary: [
+      whatHappened(trouble, result),
+      scheduleSentence(evidence) ?? howItCame(trouble, struck, blame, result),
+      whatHelps(
+        trouble,
+        tried.map((one) => despite(blame, one)),
+        note,
+      ),
+    ],
+    lostChanges: result.lostChanges,
+    steps: numbered,
+    story,
+    impact: impactOf(result),
+    timeline: await phasesOf(evidence, symptom, struck, rerun),
+    alerts: result.alerts && { summary: alertSummary(result.alerts), rows: mostImportant(alertRows(result)) },
+    statements: statements.total > 0 ? statements : undefined,
+    path: account === undefined ? steps : steps.filter(({ event }) => isExplained(evidence.events.at(event))),
+    remedies: tried,
+    note,
+    chances,
+    decided: trouble && decidedIn(chances, turnsBefore(trouble, evidence)),
+    trace,
+  };
+}
+
+/** A segment in an unknown protocol, or of a handshake, says nothing about a cluster's failure. */
+const isExplained = (event: TraceEvent | undefined): boolean =>
+  event === undefined || !["send", "deliver", "drop", "timer"].includes(event.kind) || event.name.startsWith("HTTP");
+
+function summaryFor(evidence: Evidence): Summary {
+  const { events, result, scenario } = evidence;
+  return summaryOf(events.trace, result, {
+    protocol: typeof scenario === "string" ? undefined : scenario.scenario.protocol,
+    counterexample: (name) => counterexampleOf({ kind: "level", name }, evidence).map(({ id }) => id),
+  });
+}
+
+/** A violation's path keeps its other steps. Any other path is a chain that starts at the fault, so only its end is left. */
+function withoutHarmless(
+  steps: readonly PathStep[],
+  { kind, event }: Trouble,
+  { harmless }: Blame,
+  { events, result }: Evidence,
+): readonly PathStep[] {
+  const isHarmless = (step: PathStep): boolean =>
+    harmless.includes(result.faults[events.at(step.event)?.fault ?? -1] as FaultResult);
+  if (kind === "violation" || kind === "level")
+    return steps.filter((step) => step.event === event || !isHarmless(step));
+  return steps.some(isHarmless) ? steps.slice(-1) : steps;
+}
+
+/** The last fault on the path, as the run's result has it. */
+function faultOf(steps: readonly Told[], { events, result }: Evidence): FaultResult | undefined {
+  const begun = steps.map(({ event }) => events.at(event)).findLast((event) => event?.kind === "fault");
+  return begun && result.faults[begun.fault];
+}
+
+/** The latest fault that was active at that time, or else the first one before it. */
+function faultAt(atNs: number | undefined, { faults }: RunResult): FaultResult | undefined {
+  const earlier = faults.filter(({ did, fromNs }) => did && fromNs <= (atNs ?? Infinity));
+  return earlier.findLast(({ untilNs }) => untilNs !== null && untilNs >= (atNs ?? Infinity)) ?? earlier[0];
+}
+
+function whatHappened(trouble: Trouble | undefined, result: RunResult): string {
+  if (trouble === undefined) return withoutFailure(result);
+  if (trouble.kind === "violation")
+    return `The invariant “${trouble.name}” was violated at ${formatInstant(trouble.atNs ?? 0)}: ${lowerFirst(trouble.message)}`;
+  if (result.expectations.some(({ name, limit }) => name === trouble.name && limit && trouble.kind === "expectation"))
+    return `${trouble.name}: ${lowerFirst(trouble.message)}`;
+  return trouble.kind === "level"
+    ? `The run violates the consistency level ${trouble.name}: ${lowerFirst(symptomOf(trouble))}`
+    : trouble.message;
+}
+
+/** Lower-cases an ordinary first word, and leaves names such as AppendEntries alone. */
+const lowerFirst = (text: string): string => text.replace(/^[A-Z](?=[a-z]*\s)/, (letter) => letter.toLowerCase());
+
+/** A run without a failure to trace is still not good news if it reproduced expected harm, or could not be checked. */
+function withoutFailure({ expectations }: RunResult): string {
+  const harm = expectations.filter((one) => one.harm === true);
+  const undecided = expectations.filter(({ verdict }) => verdict === "unknown").map(({ name }) => name);
+  if (harm.length > 0)
+    return `The run reproduced the problem that its scenario expects (${listOf(harm.map(({ name }) => name))}).`;
+  if (undecided.length > 0) return `No failure was found, but ${listOf(undecided)} could not be decided.`;
+  return `Nothing failed: ${expectations.length === 0 ? "the scenario has no expectations" : "every expectation held"}, and there was no outage.`;
+}
+
+/** The crashes and losses of an explicit schedule are steps, not faults. */
+function scheduleSentence({ scenario: loaded }: Evidence): string | undefined {
+  const steps = typeof loaded === "string" ? undefined : loaded.scenario.world.schedule;
+  if (steps === undefined) return undefined;
+  const nouns = {
+    crash: ["crash", "crashes"],
+    down: ["node that stays down", "nodes that stay down"],
+    drop: ["lost message"],
+    duplicate: ["duplicated message"],
+  } as const;
+  const faults = Object.entries(nouns).flatMap(([type, [noun, plural]]) => {
+    const count = steps.filter((step) => step.type === type).length;
+    return count === 0 ? [] : [countOf(count, noun, plural)];
+  });
+  return `The run follows a schedule of ${countOf(steps.filter(({ type }) => type !== "finish").length, "step")}, with ${faults.length === 0 ? "no faults" : listOf(faults)}.`;
+}
+
+function howItCame(
+  trouble: Trouble | undefined,
+  fault: FaultResult | undefined,
+  blame: Blame | undefined,
+  { services }: RunResult,
+): string {
+  const cause = `the cause lies in ${services === undefined ? "the protocol" : "the services' code"} or the scenario's settings`;
+  if (blame?.type === "none") return `It also happens without any injected fault, so ${cause}.`;
+  if (blame?.type === "likelier") return faultFreeText(blame.faultFree);
+  if (blame?.type === "several")
+    return "It does not happen without faults, but no single fault that was removed prevented it.";
+  if (fault === undefined)
+    return trouble === undefined ? "No fault affected any node." : `No injected fault preceded it, so ${cause}.`;
+  const targets = fault.nodes.length === 0 ? "" : `on ${listOf(fault.nodes)} `;
+  const phrase = `${fault.name === fault.fault ? `the ${fault.fault} fault` : `the fault “${fault.name}”`} ${targets}at ${formatInstant(fault.fromNs)}`;
+  if (trouble === undefined) return `The run included ${phrase}.`;
+  return blame?.type === "needed"
+    ? `It traces back to ${phrase}.`
+    : `It followed ${phrase}, but no rerun showed whether that fault matters.`;
+}
+
+/** A sentence with more of them is a list. */
+const MOST_NAMED = 3;
+
+/** Removing a fault is no likely fix if another run has failed without any. */
+const despite = (blame: Blame | undefined, remedy: Remedy): Remedy =>
+  blame?.type === "likelier" && remedy.removesFault && remedy.outcome === "unconfirmed"
+    ? { ...remedy, outcome: "remains" }
+    : remedy;
+
+function whatHelps(trouble: Trouble | undefined, tried: readonly Remedy[], note: string | undefined): string {
+  if (trouble === undefined) return "No change was tried, because there is no single failure to prevent.";
+  const helped = tried.filter(({ outcome }) => outcome === "gone").map(({ what }) => what);
+  if (helped.length > 0)
+    return `It does not happen ${[...helped.slice(0, MOST_NAMED), ...(helped.length > MOST_NAMED ? [`with ${countOf(helped.length - MOST_NAMED, "other change")}`] : [])].join(", or ")}.`;
+  const likely = tried.filter(({ outcome }) => outcome === "unconfirmed").map(({ what }) => what);
+  if (likely.length > 0)
+    return `It did not recur ${likely.slice(0, MOST_NAMED).join(", or ")}, but there were too few runs to confirm that.`;
+  if (tried.length === 0) return `No change was tried${note === undefined ? "" : `: ${note}`}.`;
+  const less = tried.filter(({ outcome }) => outcome === "less").map(({ what }) => what);
+  if (less.length > 0) return `It is at most half as bad ${less.slice(0, MOST_NAMED).join(", or ")}.`;
+  const undecided = tried.filter(({ outcome }) => outcome === "unknown").length;
+  if (undecided > 0)
+    return `No change is known to prevent it: ${undecided} of ${countOf(tried.length, "rerun")} gave no verdict.`;
+  return tried.length === 1
+    ? "The only change tried does not prevent it."
+    : `None of the ${formatCount(tried.length)} changes tried prevents it.`;
+}
+
+/** The clients' figures, as in the report of `run`. */
+function impactOf(result: RunResult): PostMortem["impact"] {
+  const rows = [...clientRows(result), ...sloRows(result)].map(([what = "", value = ""]) => ({
+    what: what.trim(),
+    value,
+  }));
+  return rows.length > 0 ? rows : [{ what: "operations", value: "none" }];
+}

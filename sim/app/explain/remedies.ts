@@ -1,0 +1,131 @@
+/** What would have helped: the same run again, each time with one thing changed. Nothing here is guessed. */
+import { countOf, formatInstant } from "../../explain/index.ts";
+import type { AnyProtocol, Shape } from "../../protocol.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { hasValidOptions } from "../../scenario/protocol/validate.ts";
+import type { FaultConfig } from "../../world/config.ts";
+import type { LoadedScenario } from "../load/load-scenario.node.ts";
+import { capacityScalings } from "./capacity.ts";
+import { scaledCandidates, type Change } from "./scaling.ts";
+import { toleranceScalings } from "./tolerance.ts";
+import { tryRemedy, type Trials } from "./trial.ts";
+import { confirm, CONFIRMATION, type Candidate, type Remedy } from "./confirm.ts";
+import type { Trouble } from "../../campaign/hunt/trouble.ts";
+
+export interface Remedies {
+  readonly tried: readonly Remedy[];
+  /** What was not tried, and why. */
+  readonly note?: string;
+}
+
+/** By default, as many reruns as fit in this many events, within the limits below. */
+const USUAL_EVENTS = 2_000_000;
+const [LEAST_RUNS, MOST_RUNS] = [24, 400];
+
+const SCHEDULED =
+  "a changed protocol would send other messages than the schedule lists, so check a fix with `splitbrain explore`";
+
+/** Every change is tried with the run's own seed. The remaining runs confirm those that helped, on other seeds. */
+export async function remediesFor(trials: Trials, runs: number | undefined): Promise<Remedies | "interrupted"> {
+  if (trials.loaded.scenario.world.schedule !== undefined) return { tried: [], note: SCHEDULED };
+  const mostRuns = runs ?? Math.max(LEAST_RUNS, Math.min(MOST_RUNS, Math.floor(USUAL_EVENTS / trials.before.events)));
+  const changes = changesOf(trials.loaded, trials.trouble);
+  const isOfDegree = trials.trouble.kind === "expectation" || trials.trouble.kind === "wait";
+  const scalings = isOfDegree ? [...toleranceScalings(trials.loaded.scenario), ...capacityScalings(trials.loaded)] : [];
+  const scaled = await scaledCandidates(scalings, trials, mostRuns - Math.min(changes.length, mostRuns >> 1));
+  if (scaled === "interrupted") return scaled;
+  if (changes.length + scaled.candidates.length === 0)
+    return { tried: [], note: "there is no earlier fault, mutant or alternative option to change" };
+  const candidates: Candidate[] = [];
+  for (const change of changes.slice(0, mostRuns - scaled.runs)) {
+    const remains = await tryRemedy(change.scenario, trials);
+    if (remains === "interrupted") return remains;
+    candidates.push({ ...change, remains });
+  }
+  const tried = await confirm(
+    [...candidates, ...scaled.candidates],
+    trials,
+    mostRuns - candidates.length - scaled.runs,
+  );
+  if (tried === "interrupted") return tried;
+  const order: readonly Remedy["outcome"][] = ["gone", "unconfirmed", "less", "unknown", "shifted", "remains", "same"];
+  tried.sort((a, b) => order.indexOf(a.outcome) - order.indexOf(b.outcome));
+  const left = changes.length - candidates.length;
+  if (left > 0)
+    return {
+      tried,
+      note: `${countOf(left, "more change")} can be tried with --runs ${changes.length + scaled.runs}`,
+    };
+  if (tried.every(({ outcome }) => outcome !== "unconfirmed")) return { tried };
+  return { tried, note: `${CONFIRMATION}; --runs ${Math.min(10_000, Math.max(200, 5 * mostRuns))} tries more seeds` };
+}
+
+function changesOf({ scenario, registry }: LoadedScenario, { atNs = Infinity }: Trouble): Change[] {
+  const { mutant, protocolName, incident, world } = scenario;
+  const right = registry[protocolName];
+  const changes: Change[] = [];
+  if (mutant !== undefined && right !== undefined)
+    changes.push({
+      what: `without the mutant ${mutant}`,
+      scenario: { ...scenario, protocol: right, mutant: undefined },
+    });
+  if (incident !== undefined)
+    changes.push({
+      what: `with the fix (${incident.cure.map(({ path, value }) => `${path.replace(/^options\./, "")}=${value}`).join(", ")})`,
+      scenario: incident.cured,
+    });
+  world.faults.forEach((fault, position) => {
+    // What began later has no part in it.
+    if (beginsNs(fault) > atNs || fault.kind === "heal") return;
+    changes.push({
+      what: `without ${nameOf(fault, world.faults)}`,
+      removesFault: true,
+      scenario: withWorld(scenario, { faults: world.faults.filter((_, at) => at !== position) }),
+    });
+  });
+  const others = optionsOf(right ?? scenario.protocol, world.options as Options).map(([name, value]) => ({
+    what: `with ${name}=${String(value)}`,
+    scenario: withWorld(scenario, { options: { ...(world.options as Options), [name]: value } }),
+  }));
+  return [...changes, ...others.filter((change) => hasValidOptions(scenario.protocol, change.scenario.world))];
+}
+
+const withWorld = (scenario: Scenario, changed: Partial<Scenario["world"]>): Scenario => ({
+  ...scenario,
+  world: { ...scenario.world, ...changed },
+});
+
+function beginsNs({ start }: FaultConfig): number {
+  return start.type === "at" ? start.at[0] : (start.between?.[0] ?? 0);
+}
+
+/** By its own name; of several of a kind that have none, also by when it comes. */
+function nameOf({ name, kind, start, text }: FaultConfig, all: readonly FaultConfig[]): string {
+  if (name !== undefined) return `the fault “${name}”`;
+  const isAlone = all.filter((other) => other.kind === kind && other.name === undefined).length === 1;
+  if (isAlone) return `the ${kind} fault`;
+  const whom = (JSON.parse(text) as { readonly [kind: string]: unknown })[kind];
+  const fault = typeof whom === "string" ? `${kind} fault on ${whom}` : `${kind} fault`;
+  if (start.type === "every") return `the recurring ${fault}`;
+  return `the ${fault} at ${start.type === "at" ? formatInstant(start.at[0], all.map(beginsNs)) : start.event}`;
+}
+
+/** Of a long list the values beside the present one: numbers, mostly. */
+function nearest(values: readonly string[], chosen: string): readonly string[] {
+  const at = values.indexOf(chosen);
+  return values.length <= 4 ? values : values.slice(Math.max(0, at - 1), at + 2);
+}
+
+type Options = { readonly [name: string]: unknown };
+
+/** The other values of its switches and choices, without those that give up what the protocol promises. */
+function optionsOf({ options = {} }: AnyProtocol, chosen: Options): [name: string, value: unknown][] {
+  return Object.entries(options as { readonly [name: string]: Shape }).flatMap(([name, shape]) => {
+    if (shape.type !== "boolean" && shape.type !== "choice") return [];
+    const values = shape.type === "boolean" ? [true, false] : nearest(shape.of, String(chosen[name]));
+    const others = values.filter(
+      (value) => value !== chosen[name] && (shape.weakens !== true || value === shape.default),
+    );
+    return others.map((value): [string, unknown] => [name, value]);
+  });
+}

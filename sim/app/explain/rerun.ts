@@ -1,0 +1,97 @@
+/** Reruns of the explained scenario that watch it more closely than a trace does, or leave out a fault. */
+import { failuresOf } from "../../campaign/hunt/failures.ts";
+import { failsAlike } from "../../campaign/hunt/fault-free.ts";
+import { askingFor, cameAgain, remainsIn, type Remains, type Trouble } from "../../campaign/hunt/trouble.ts";
+import type { AnyProtocol } from "../../protocol.ts";
+import type { RunOptions, RunOutcome } from "../../run/run.ts";
+import { EXPLAINING } from "../../run/snapshots.ts";
+import type { CodeTracer } from "../../runtime/process.ts";
+import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
+import type { Expectation, Scenario } from "../../scenario/scenario.ts";
+import type { TraceSink } from "../../trace/event.ts";
+import type { FaultConfig } from "../../world/config.ts";
+import type { Args } from "../../cli/command.ts";
+import type { LoadedScenario } from "../load/load-scenario.node.ts";
+import { runOnce } from "../load/subject.node.ts";
+import type { Terminal } from "../../cli/output/terminal.ts";
+
+/** Follows a run's events, and changes the protocol so that it can look inside. The run must stay the same. */
+export interface Probe extends TraceSink {
+  instrument(protocol: AnyProtocol): AnyProtocol;
+}
+
+export class Rerun {
+  readonly scenario: Scenario;
+  /** Set once a run was interrupted. Later ones are skipped. */
+  isInterrupted = false;
+  readonly #loaded: LoadedScenario;
+  readonly #args: Args;
+  readonly #terminal: Terminal;
+
+  constructor(loaded: LoadedScenario, args: Args, terminal: Terminal) {
+    this.scenario = loaded.scenario;
+    this.#loaded = loaded;
+    this.#args = args;
+    this.#terminal = terminal;
+  }
+
+  probed(probes: readonly Probe[], untilNs: number): Promise<void> {
+    const protocol = probes.reduce((code, probe) => probe.instrument(code), this.scenario.protocol);
+    return this.watched({ ...this.scenario, protocol }, probes, untilNs);
+  }
+
+  async traced(tracer: CodeTracer & TraceSink, untilNs: number): Promise<void> {
+    await this.#run(endingAt(this.scenario, untilNs, []), { sinks: [tracer], tracer, history: false });
+  }
+
+  /** Runs just past `untilNs`, and checks no expectation. */
+  async watched(scenario: Scenario, sinks: readonly TraceSink[], untilNs: number): Promise<void> {
+    await this.#run(endingAt(scenario, untilNs, []), { sinks, history: false });
+  }
+
+  /** The expectation's result if the run ends just past `untilNs`. */
+  async judgedAt(expectation: Expectation, untilNs: number): Promise<ExpectationResult | undefined> {
+    const outcome = await this.#run(endingAt(this.scenario, untilNs, [expectation]), { history: false });
+    return outcome?.result.expectations[0];
+  }
+
+  /** Whether the failure also occurs with these faults instead of the scenario's. */
+  async remainsWith(faults: readonly FaultConfig[], trouble: Trouble, before: RunResult): Promise<Remains> {
+    const { scenario, options } = askingFor(trouble, { ...this.scenario, world: { ...this.scenario.world, faults } });
+    const outcome = await this.#run(scenario, options);
+    if (outcome === undefined) return { outcome: "unknown", detail: "interrupted" };
+    const first = before.outages?.[0];
+    if (trouble.kind !== "wait" || first === undefined || outcome.result.givenUp !== undefined)
+      return remainsIn(outcome, trouble, before);
+    // The post-mortem is about the first outage, and other faults may cause later ones.
+    const overlapNs = (outcome.result.outages ?? []).reduce(
+      (sum, { fromNs, untilNs }) =>
+        sum + Math.max(0, Math.min(untilNs, first.untilNs) - Math.max(fromNs, first.fromNs)),
+      0,
+    );
+    return { outcome: 2 * overlapNs > first.untilNs - first.fromNs ? "remains" : "gone", detail: "" };
+  }
+
+  /** Whether a changed scenario fails in the same way. Another assertion of a test does not count. */
+  async recursIn(changed: Scenario, trouble: Trouble, before: RunResult): Promise<boolean> {
+    const { scenario, options } = askingFor(trouble, changed);
+    const outcome = await this.#run(scenario, options);
+    if (outcome === undefined || cameAgain(remainsIn(outcome, trouble, before)) !== true) return false;
+    const failure =
+      trouble.kind === "expectation" && failuresOf(before, scenario.protocol).find(({ name }) => name === trouble.name);
+    return !failure || failsAlike(outcome.result, scenario, failure);
+  }
+
+  async #run(scenario: Scenario, options: RunOptions): Promise<RunOutcome | undefined> {
+    if (this.isInterrupted) return undefined;
+    const loaded = { ...this.#loaded, scenario };
+    const outcome = await runOnce(loaded, this.#args, this.#terminal, { ...options, programs: EXPLAINING });
+    this.isInterrupted = outcome.result.interrupted === true;
+    return outcome;
+  }
+}
+
+function endingAt(scenario: Scenario, untilNs: number, expect: readonly Expectation[]): Scenario {
+  const world = { ...scenario.world, duration: Math.min(scenario.world.duration, untilNs + 1) };
+  return { ...scenario, world, expect, promised: undefined };
+}

@@ -1,0 +1,76 @@
+/** Maps stack frames to lines of a protocol's source: a user's module, or a bundled protocol in the built package. */
+import { existsSync, readFileSync } from "node:fs";
+import { SourceMap, type SourceMapping } from "node:module";
+import { dirname, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { PlannedModule } from "../../campaign/jobs/job.ts";
+import { displayPath } from "../load/scenario-source.node.ts";
+
+export interface SourceLine {
+  /** Relative to the working directory for a user's module, and to the package for a bundled protocol. */
+  readonly file: string;
+  readonly line: number;
+}
+
+const FRAME = /^\s+at (?:.*? \()?(.+?):(\d+):(\d+)\)?$/gm;
+const MODULE_FRAME = /^splitbrain(-module-\d+\.js|:bundle)$/;
+const BUNDLED_SOURCE = /^(?:\.\.\/)*(protocols\/.*)$/;
+
+export class SourceLines {
+  readonly #module: { readonly folder: string; readonly map: SourceMap } | undefined;
+  /** By the file of a frame. The build keeps a source map only for chunks that contain protocols. */
+  readonly #chunkMaps = new Map<string, SourceMap | undefined>();
+
+  constructor(module: Pick<PlannedModule, "path" | "map"> | undefined) {
+    this.#module = module && { folder: dirname(module.path), map: new SourceMap(JSON.parse(module.map)) };
+  }
+
+  /** The frames that are in the protocol's own code, from the handler inwards. */
+  of({ stack = "" }: { readonly stack?: string | undefined }): SourceLine[] {
+    const lines = [...stack.matchAll(FRAME)]
+      .flatMap(([, file = "", line, column]) => this.#resolve(file, Number(line), Number(column)) ?? [])
+      .reverse();
+    return lines.filter(({ file, line }, at) => file !== lines[at - 1]?.file || line !== lines[at - 1]?.line);
+  }
+
+  #resolve(file: string, line: number, column: number): SourceLine | undefined {
+    if (this.#module !== undefined && MODULE_FRAME.test(file)) {
+      const original = lookUp(this.#module.map, line, column);
+      if (original === undefined || original.file.includes("node_modules/")) return undefined;
+      return { ...original, file: displayPath(resolve(this.#module.folder, original.file)) };
+    }
+    const original = lookUp(this.#chunkMap(file), line, column);
+    const source = original && BUNDLED_SOURCE.exec(original.file)?.[1];
+    return original === undefined || source === undefined ? undefined : { ...original, file: source };
+  }
+
+  #chunkMap(file: string): SourceMap | undefined {
+    if (!this.#chunkMaps.has(file)) {
+      const path = `${file.startsWith("file:") ? fileURLToPath(file) : file}.map`;
+      this.#chunkMaps.set(file, existsSync(path) ? new SourceMap(JSON.parse(readFileSync(path, "utf8"))) : undefined);
+    }
+    return this.#chunkMaps.get(file);
+  }
+}
+
+function lookUp(map: SourceMap | undefined, line: number, column: number): SourceLine | undefined {
+  const entry = map?.findEntry(line - 1, column - 1) as Partial<SourceMapping> | undefined;
+  // For code that the bundler added, the nearest entry is on an earlier line.
+  if (entry?.originalSource === undefined || entry.generatedLine !== line - 1) return undefined;
+  return { file: entry.originalSource, line: (entry.originalLine ?? 0) + 1 };
+}
+
+/**
+ * `protocols/raft/requests.ts:31 → reads.ts:12`. Of consecutive frames in one file only the innermost is shown, and a
+ * folder only where it changes.
+ */
+export function formatStack(frames: readonly SourceLine[]): string {
+  const stack = frames.filter(({ file }, at) => file !== frames[at + 1]?.file);
+  const folderOf = (file = ""): string => file.slice(0, file.lastIndexOf("/") + 1);
+  return stack
+    .map(({ file, line }, at) => {
+      const isSameFolder = at > 0 && folderOf(file) === folderOf(stack[at - 1]?.file);
+      return `${isSameFolder ? file.slice(folderOf(file).length) : file}:${line}`;
+    })
+    .join(" → ");
+}

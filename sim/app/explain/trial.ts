@@ -1,0 +1,47 @@
+/** One more run, to see whether it has the same trouble. */
+import type { RunOutcome } from "../../run/run.ts";
+import { EXPLAINING } from "../../run/snapshots.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { Args } from "../../cli/command.ts";
+import type { LoadedScenario } from "../load/load-scenario.node.ts";
+import { runOnce } from "../load/subject.node.ts";
+import type { Terminal } from "../../cli/output/terminal.ts";
+import { askingFor, remainsIn, type Remains, type Trouble } from "../../campaign/hunt/trouble.ts";
+import { shiftOf, shiftText } from "./shifted.ts";
+
+/** What all trials of a post-mortem share. */
+export interface Trials {
+  readonly trouble: Trouble;
+  /** The run that is explained. */
+  readonly before: RunResult;
+  readonly loaded: LoadedScenario;
+  readonly args: Args;
+  readonly terminal: Terminal;
+  /** Called before each trial. */
+  readonly onRun?: () => void;
+}
+
+/** `shifted`: the failed count fell, and other harm rose as much. */
+export type Effect = Remains | { readonly outcome: "shifted"; readonly detail: string };
+
+export async function tryWith(scenario: Scenario, trials: Trials): Promise<Remains | "interrupted"> {
+  const outcome = await outcomeOf(scenario, trials);
+  return outcome.result.interrupted === true ? "interrupted" : remainsIn(outcome, trials.trouble, trials.before);
+}
+
+/** For a change with the explained run's seed, whose counts can be compared with that run's. */
+export async function tryRemedy(scenario: Scenario, trials: Trials): Promise<Effect | "interrupted"> {
+  const { trouble, before } = trials;
+  const outcome = await outcomeOf(scenario, trials);
+  if (outcome.result.interrupted === true) return "interrupted";
+  const remains = remainsIn(outcome, trouble, before);
+  const shift = remains.outcome === "gone" && shiftOf(trouble.name, scenario.protocol, before, outcome.result);
+  return shift ? { outcome: "shifted", detail: shiftText(shift) } : remains;
+}
+
+function outcomeOf(scenario: Scenario, { trouble, loaded, args, terminal, onRun }: Trials): Promise<RunOutcome> {
+  onRun?.();
+  const asked = askingFor(trouble, scenario);
+  return runOnce({ ...loaded, scenario: asked.scenario }, args, terminal, { ...asked.options, programs: EXPLAINING });
+}

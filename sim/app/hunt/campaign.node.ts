@@ -1,0 +1,236 @@
+/** A hunt's campaign: its journal, its workers, its progress, and its end by runs, time, failure or Ctrl-C. */
+import { existsSync } from "node:fs";
+import { join, relative, sep } from "node:path";
+import { notableOf, withWritten, writtenJob } from "../../campaign/hunt/as-written.ts";
+import { leanExecutor, type Executor } from "../../campaign/jobs/executor.ts";
+import { hunt } from "../../campaign/hunt/hunt.ts";
+import type { CampaignPlan, Job, Outcome } from "../../campaign/jobs/job.ts";
+import { cannotResumeHint, GUIDED, JournalError, journalHeader, repeatableRuns, type JournalHeader } from "../../campaign/journal/journal.ts";
+import { commonScenario } from "../../campaign/jobs/run-job.ts";
+import { inShard, inWhole, runsOf, shardName, steeringOf as shardSteering, WHOLE, type Shard, type ShardHeader } from "../../campaign/journal/shard.ts";
+import { cannotStart } from "../../campaign/hunt/startup.ts";
+import type { HuntReport } from "../../campaign/hunt/tally.ts";
+import { findJournal, JournalFile, readJournalFile, type FoundJournal } from "../../campaign/workers/journal-file.ts";
+import { countOf, formatCount } from "../../explain/index.ts";
+import { ScenarioDocument } from "../../scenario/reading/document.ts";
+import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
+import { VERSION } from "../../version.ts";
+import { exitCodes } from "../../cli/exit.ts";
+import type { HuntSettings } from "../../cli/hunt/options.ts";
+import type { MissingPart } from "../../cli/hunt/missing.ts";
+import type { PlannedHunt } from "./plan.ts";
+import { HuntProgress } from "./progress.ts";
+import { isChecksum } from "../../run/lean.ts";
+import { onInterrupt } from "../../cli/interrupt.ts";
+import { programState } from "../../platform/program-state.node.ts";
+import { checkQueue, openExecutor, type ShrinkWorkers } from "./executor.ts";
+import type { Terminal } from "../../cli/output/terminal.ts";
+import { startCpuClock } from "../../platform/cpu-time.node.ts";
+import { OverdueRuns } from "../../campaign/workers/overdue.ts";
+
+export interface HuntCampaign {
+  readonly report: HuntReport;
+  readonly ended: "runs" | "time" | "failure" | "interrupted" | "incomplete" | "startup";
+  /** Wall time, of earlier parts of the same campaign as well. */
+  readonly elapsedMs: number;
+  /** Set if real programs ran, and all of them in this part and on this machine. */
+  readonly cpuTimeMs?: number | undefined;
+  readonly journal: string;
+  /** Of a campaign in shards: what is not there. */
+  readonly missing?: readonly MissingPart[] | undefined;
+  /** Set if another build recorded some of the runs, so that a failure may not recur. */
+  readonly hasForeignRuns?: boolean | undefined;
+}
+
+/** With --keep-going and a failure, the search gets this share of --time, and shrinking the rest. */
+const SEARCH_SHARE = 0.75;
+
+/** Throws a JournalError where its journal cannot be written, or is not the one to carry on. */
+export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, terminal: Terminal, heir?: ShrinkWorkers): Promise<HuntCampaign> {
+  await checkQueue(settings, terminal);
+  const shard = settings.shard ?? WHOLE;
+  const { path, journal, found: inJournal } = openJournal(journalPath(planned, settings), headerOf(planned, settings), settings, terminal);
+  // The journal knows a run by its place in the whole campaign, and the hunt by its place in what is done here.
+  const found = inJournal === undefined ? undefined : { ...inJournal, outcomes: inShard(shard, inJournal.outcomes) };
+  const runs = runsOf(shard, settings.runs);
+  const [clock, cpuClock] = [new Clock(found?.elapsedMs ?? 0, settings.timeMs), found ? undefined : cpuClockFor(planned, settings)];
+  let hasFailed = [...(found?.outcomes.values() ?? [])].some(({ kind }) => kind === "fail");
+  const isOutOfTime = (): boolean => clock.isOver || (hasFailed && settings.isTimeGiven === true && clock.elapsedMs >= SEARCH_SHARE * settings.timeMs);
+  const executor = await openExecutor({ plan: planned.plan, name: `${planned.slug}-seed${planned.firstSeed}`, runs, isOver: () => clock.isOver }, settings, terminal).catch((error: unknown) => {
+    journal.close();
+    throw error;
+  });
+  const progress = new HuntProgress({ runs, timeMs: settings.timeMs, elapsedMs: clock.elapsedMs }, found?.outcomes.values() ?? [], settings.quiet ? undefined : terminal, planned.scenario.deployment && executor);
+  let [isInterrupted, isHandedOver] = [false, false];
+  const release = onInterrupt(() => {
+    if (isInterrupted) process.exit(exitCodes.interrupted);
+    isInterrupted = true;
+    abandon(executor, cpuClock);
+  });
+  const watchdog = abandonLateRuns(() => abandon(executor, cpuClock), clock);
+  try {
+    if (found !== undefined) await checkSame(found, executor, path);
+    const asWritten = await runAsWritten(planned, executor, clock);
+    const timed = settings.queue === undefined ? new OverdueRuns(executor, found !== undefined) : undefined;
+    const report = await hunt(leanExecutor(timed ?? executor), {
+      firstSeed: planned.firstSeed, runs: asWritten?.endsHunt ? 0 : runs, keepGoing: settings.keepGoing,
+      isOver: () => isInterrupted || (settings.keepGoing ? isOutOfTime() : clock.isOver),
+      steering: shardSteering(shard, planned.firstSeed),
+      done: found?.outcomes,
+      onOutcome(outcome) {
+        if (isHandedOver || timed?.isOverdue(outcome) === true) return;
+        journal.write({ outcome: inWhole(shard, outcome), atMs: Math.round(clock.elapsedMs) });
+        progress.add(outcome);
+        hasFailed ||= outcome.kind === "fail";
+      },
+    }).then((own) => withWritten(own, asWritten));
+    const ended = isInterrupted ? "interrupted" : endOf(report, runs, settings);
+    if (!isInterrupted) journal.write({ end: true, by: ended, asWritten });
+    isHandedOver = heir !== undefined && hasFailed && !isInterrupted && !clock.isOver && settings.queue === undefined;
+    return { report, ended, elapsedMs: clock.elapsedMs, cpuTimeMs: cpuClock?.(), journal: path, hasForeignRuns: found !== undefined && found.header.program !== VERSION };
+  } finally {
+    clearInterval(watchdog);
+    progress.clear();
+    release();
+    await (isHandedOver ? heir?.adopt(executor) : executor.close());
+    journal.close();
+  }
+}
+
+/** It does not use up the time for the search. */
+async function runAsWritten({ plan, firstSeed }: PlannedHunt, executor: Executor, clock: Clock) {
+  if (plan.written === undefined) return undefined;
+  const beforeMs = clock.elapsedMs;
+  const outcome = await executor.run(writtenJob(firstSeed));
+  clock.limitMs += outcome === undefined ? 0 : clock.elapsedMs - beforeMs;
+  return notableOf(outcome);
+}
+
+/**
+ * The plan of a campaign that is carried on. One that version 0.1.0 began asked its runs for less, and had them all alike: it goes
+ * on by the text that it was begun by, under which they come to the same again.
+ */
+export function asItBegan(given: PlannedHunt, settings: HuntSettings): PlannedHunt {
+  const path = journalPath(given, settings);
+  const begun = settings.resume && existsSync(path) ? readJournalFile(path)?.header.plan : undefined;
+  // A hunt of services that began without the ordinary faults keeps the order of its turns.
+  const search = begun?.search?.ordinary === undefined && given.plan.search !== undefined && begun?.search;
+  const { savesBoots } = begun ?? given.plan;
+  const planned = { ...given, plan: { ...given.plan, ...(search && { search }), savesBoots } };
+  const { plan, registry, firstSeed } = planned;
+  if (begun === undefined || plan.swarm !== undefined || begun.swarm !== undefined || begun.varied !== undefined || withoutExpect(begun) !== withoutExpect(plan)) return planned;
+  const earlier = { ...plan, text: begun.text, varied: undefined };
+  return { ...planned, plan: earlier, scenario: commonScenario(earlier, firstSeed, registry), notAsked: [] };
+}
+
+function withoutExpect({ text, file }: Pick<CampaignPlan, "text" | "file">): string {
+  const { expect: _, ...others } = new ScenarioDocument(text, file).yaml.toJS() as { readonly expect?: unknown };
+  return JSON.stringify(others);
+}
+
+/** Runs that are in progress at the time limit get this long to finish. */
+const GRACE_MS = 10_000;
+
+function abandon(executor: Executor, cpuClock: (() => number) | undefined): void {
+  cpuClock?.();
+  void executor.close();
+}
+
+/** Closes the executor if a run outlasts the time limit, for example in a long consistency check. */
+function abandonLateRuns(close: () => void, clock: Clock): NodeJS.Timeout {
+  const startMs = clock.elapsedMs;
+  return setInterval(() => clock.elapsedMs >= Math.max(clock.limitMs, startMs) + GRACE_MS && close(), 500).unref();
+}
+
+/** Where a campaign's journal lies, or a shard's. */
+function journalPath({ slug, firstSeed }: PlannedHunt, { folder, shard }: HuntSettings): string {
+  return join(folder, `${slug}-seed${firstSeed}${shard === undefined ? "" : `.${shardName(shard)}`}.hunt.jsonl`);
+}
+
+/** The journal of a guided hunt keeps its runs, and continues with consecutive seeds. */
+function headerOf(planned: PlannedHunt, settings: HuntSettings): JournalHeader {
+  const path = journalPath(planned, settings);
+  const wasGuided = settings.resume && existsSync(path) && readJournalFile(path)?.header.steering === GUIDED;
+  const header = journalHeader(VERSION, planned.plan, planned.firstSeed, wasGuided ? GUIDED : undefined);
+  // The shards may be merged on another operating system.
+  const portable = { ...header, plan: { ...header.plan, file: header.plan.file.replaceAll(sep, "/") } };
+  return settings.shard === undefined ? header : { ...portable, shard: shardHeaderOf(settings.shard, planned, settings) };
+}
+
+/** What whoever merges the shards needs to report as this machine would. */
+function shardHeaderOf(shard: Shard, { plan, slug, leftOut, notAsked, loaded }: PlannedHunt, { runs, keepGoing, command }: HuntSettings): ShardHeader {
+  const folder = relative(process.cwd(), loaded.folder).replaceAll(sep, "/");
+  return { ...shard, state: programState(), runs: runs === Infinity ? null : runs, keepGoing, slug, leftOut, ...(notAsked.length > 0 && { notAsked }), folder: folder === "" ? "." : folder, command, module: plan.module, ...(plan.model !== undefined && { model: plan.model }),
+    ...(plan.invariants !== undefined && { invariants: plan.invariants }) };
+}
+
+function endOf(report: HuntReport, runs: number, { keepGoing }: HuntSettings): HuntCampaign["ended"] {
+  if (report.asWritten?.endsHunt || (report.failures.length > 0 && !keepGoing)) return "failure";
+  return report.runs >= runs ? "runs" : cannotStart(report) ? "startup" : "time";
+}
+
+/** A queue's workers are not our processes. */
+const cpuClockFor = ({ scenario }: PlannedHunt, { queue }: HuntSettings): (() => number) | undefined =>
+  hasRealPrograms(scenario) && queue === undefined ? startCpuClock() : undefined;
+
+/** The campaign's wall time, over all of its parts. */
+class Clock {
+  readonly #before: number;
+  readonly #begun = performance.now();
+  limitMs: number;
+
+  constructor(beforeMs: number, limitMs: number) {
+    this.#before = beforeMs;
+    this.limitMs = limitMs;
+  }
+
+  get elapsedMs(): number {
+    return this.#before + performance.now() - this.#begun;
+  }
+
+  get isOver(): boolean {
+    return this.elapsedMs >= this.limitMs;
+  }
+}
+
+/** The journal of a campaign that is under way. */
+export interface OpenedJournal {
+  readonly path: string;
+  readonly journal: JournalFile;
+  readonly found: FoundJournal | undefined;
+}
+
+/** Begins a campaign's journal, or goes on with the one that is there. Throws a JournalError. */
+export function openJournal(path: string, header: JournalHeader, { resume, quiet }: HuntSettings, terminal: Terminal): OpenedJournal {
+  if (!resume) return { path, journal: JournalFile.begin(path, header), found: undefined };
+  const found = findJournal(path, header);
+  if (!quiet) terminal.say(resumption(path, found));
+  return { path, journal: found === undefined ? JournalFile.begin(path, header) : JournalFile.goOn(path, found.wholeBytes), found };
+}
+
+/** What is carried on, and what is wrong with it. */
+function resumption(path: string, found: FoundJournal | undefined): string {
+  if (found === undefined) return `no journal at ${path}; starting from the beginning`;
+  const { outcomes, damaged, isTorn } = found;
+  const lines = [`resuming after ${countOf(outcomes.size, "run")} recorded in ${path}`];
+  if (isTorn) lines.push("  the last line is incomplete; that run will be repeated");
+  if (damaged.length > 0) lines.push(`  damaged entries will be repeated: line ${damaged.slice(0, 10).join(", ")}${damaged.length > 10 ? ` and ${formatCount(damaged.length - 10)} more` : ""}`);
+  return lines.join("\n");
+}
+
+/** The version's number does not tell every change of the program: one of the runs is done again, and must be what it was. */
+export async function checkSame({ header, outcomes }: FoundJournal, executor: Executor, path: string, overridesOf: (index: number) => Job["overrides"] = () => undefined): Promise<void> {
+  const [first] = repeatableRuns({ header, outcomes });
+  if (first === undefined) return;
+  const rerun = (lean: boolean): Promise<Outcome | undefined> =>
+    executor.run({ index: first.index, seed: first.seed, overrides: overridesOf(first.index), lean });
+  const again = await rerun(isChecksum(first.digest));
+  if (again === undefined || again.digest === first.digest) return;
+  // A lean run of services has a digest too, and may end earlier than a full one.
+  if (!isChecksum(first.digest) && (await rerun(true))?.digest === first.digest) return;
+  const change = again.digest === "" ? `now ends with “${again.message ?? again.kind}”` : `now has ${again.digest}`;
+  throw new JournalError(
+    `${path} was written by a different build of Splitbrain (${header.program}) or of the protocol: the run with seed ${first.seed} had the digest ${first.digest}, but ${change}`,
+    cannotResumeHint(path),
+  );
+}

@@ -1,0 +1,67 @@
+/** Who does a campaign's runs: processes of this machine, or workers wherever they are. */
+import type { Executor } from "../../campaign/jobs/executor.ts";
+import type { CampaignPlan } from "../../campaign/jobs/job.ts";
+import { checkNamespaces } from "../../guests/programs/sandbox.ts";
+import { startsServers } from "../../scenario/services/real-programs.ts";
+import { poolExecutor } from "../../campaign/workers/pool.ts";
+import { forQueue, isDeployment } from "../../services/host/module.ts";
+import type { HuntSettings } from "../../cli/hunt/options.ts";
+import { packagePath } from "../../platform/package.node.ts";
+import { programState } from "../../platform/program-state.node.ts";
+import { PATIENCE_MS } from "./patience.ts";
+import type { Terminal } from "../../cli/output/terminal.ts";
+
+export interface CampaignRuns {
+  readonly plan: CampaignPlan;
+  /** For people. */
+  readonly name: string;
+  readonly runs: number;
+  /** Whether no worker needs to be waited for any more. */
+  readonly isOver: () => boolean;
+}
+
+/** Who goes through all mutants begins a campaign for each. */
+let checked: string | undefined;
+
+/** Throws an ExecutorError where the redis that is asked for takes no campaigns: to be known before anything is written or put aside. */
+export async function checkQueue({ queue, quiet }: HuntSettings, terminal: Terminal): Promise<void> {
+  if (queue === undefined || queue === checked) return;
+  const { checkRedis } = await import("../../campaign/workers/check-redis.ts");
+  await checkRedis(queue, (text) => (quiet ? undefined : terminal.say(text)));
+  checked = queue;
+}
+
+const localPool = (plan: CampaignPlan, { workers, memoryMiB, stallMs }: HuntSettings): Executor =>
+  poolExecutor(plan, { worker: packagePath(".dist/worker.js"), workers, memoryMiB, stallMs });
+
+/** The workers that shrink a failure of services. A hunt hands over its own, whose code and servers are warm. */
+export class ShrinkWorkers {
+  readonly #open: () => Executor;
+  #executor: Executor | undefined;
+
+  constructor(plan: CampaignPlan, settings: HuntSettings) {
+    this.#open = () => localPool(plan, settings);
+  }
+
+  adopt(executor: Executor): void {
+    this.#executor = executor;
+  }
+
+  readonly get = (): Executor => (this.#executor ??= this.#open());
+
+  async close(): Promise<void> {
+    await this.#executor?.close();
+  }
+}
+
+export async function openExecutor({ plan, name, runs, isOver }: CampaignRuns, settings: HuntSettings, terminal: Terminal): Promise<Executor> {
+  const { memoryMiB, stallMs, queue, workers, quiet } = settings;
+  if (queue === undefined && startsServers(plan, ["command"])) checkNamespaces();
+  if (queue === undefined) return localPool(plan, { ...settings, workers: Math.min(workers, runs) });
+  const { queueExecutor } = await import("../../campaign/workers/queue.ts");
+  const say = (text: string): void => (quiet ? undefined : terminal.say(text));
+  if (startsServers(plan)) say("this scenario starts real programs, so only workers started with --allow-servers run it");
+  const { module, warnings } = plan.module !== undefined && isDeployment(plan.module) ? forQueue(plan.module) : { module: plan.module, warnings: [] };
+  for (const warning of warnings) terminal.say(`warning: ${warning}`);
+  return queueExecutor({ url: queue, name, version: programState(), plan: { ...plan, module }, memoryMiB, stallMs, patienceMs: PATIENCE_MS, isOver, say });
+}

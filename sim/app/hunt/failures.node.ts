@@ -1,0 +1,217 @@
+/** What a hunt leaves of each failure: a scenario that fails the same way, its trace, and its history. */
+import { existsSync } from "node:fs";
+import { failuresOf } from "../../campaign/hunt/failures.ts";
+import { reseededRuns, simultaneousRuns, type FaultFree, type FaultFreeRun } from "../../campaign/hunt/fault-free.ts";
+import type { Failure } from "../../campaign/jobs/job.ts";
+import { scenarioOf } from "../../campaign/jobs/run-job.ts";
+import { readData, writeData } from "../../campaign/shrink/data.ts";
+import { fallbacks } from "../../campaign/shrink/fallbacks.ts";
+import { hasOtherMessage } from "../../campaign/shrink/message.ts";
+import { isSameFailure } from "../../campaign/shrink/shrink.ts";
+import { localTrials, type Trials } from "../../campaign/shrink/trial.ts";
+import { exceedsGuarantees } from "../../campaign/swarm/guarantees.ts";
+import { undeclaredOptions } from "../../campaign/swarm/untested.ts";
+import type { FoundFailure } from "../../campaign/hunt/tally.ts";
+import { RepeatedRequests } from "../../explain/repeated-requests.ts";
+import { WebSocketLog } from "../../explain/services/websockets.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
+import { review, Run } from "../../run/run.ts";
+import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
+import type { Rerun } from "../../services/cause/reruns/servers.ts";
+import { detailLines } from "../../scenario/outcome/thrown.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { TraceSink } from "../../trace/event.ts";
+import { outsiders } from "../../world/endpoints.ts";
+import { debugOfferOf } from "../../cli/debug/offer.ts";
+import { FailureFile, type GivenFile } from "./failure-file.node.ts";
+import type { HuntSettings } from "../../cli/hunt/options.ts";
+import type { PlannedHunt } from "./plan.ts";
+import { confirm, faultFreeIn, runThrough } from "./reruns.ts";
+import { retryAdvice } from "./retry-advice.ts";
+import type { ShrinkStop } from "./shrinker.ts";
+import { loadSource } from "../load/load-scenario.node.ts";
+import { RunFiles } from "../files/output.node.ts";
+import { mismatchText } from "../run/mismatch.node.ts";
+
+/** A failure with what was written of it. */
+export interface WrittenFailure extends FoundFailure {
+  /** The scenario's file: `splitbrain run` on it fails the same way. */
+  readonly scenario: string;
+  readonly trace: string;
+  readonly history: string;
+  /** How many faults the scenario has, and how many operations its clients invoke. */
+  readonly faults: number;
+  readonly operations: number;
+  /** Options that the hunt varied on its own, and that the scenario still has. */
+  readonly options?: readonly string[] | undefined;
+  /** Set if the violated expectation is the scenario's own, and asks for more than the protocol guarantees. */
+  readonly beyondGuarantees?: true | undefined;
+  readonly details?: readonly string[] | undefined;
+  /** An instance for `splitbrain debug --on`, and whether `--stacks` has a hang to show. */
+  readonly debugOn?: string | undefined;
+  readonly hangs?: true | undefined;
+  /** The file of the run as it was found, before shrinking. */
+  readonly originalScenario?: string | undefined;
+  /** Set if the shrunk run fails with another message. */
+  readonly original?: { readonly message: string; readonly scenario: string } | undefined;
+  readonly lostChanges?: RunResult["lostChanges"];
+  /** Set if it also occurs without any fault. */
+  readonly faultFree?: FaultFree | undefined;
+  /** False where the run, done again by itself, did not fail in this way: then it depends on more than its seed. */
+  readonly isReproduced: boolean;
+  readonly shrinkingAttempts?: number | undefined;
+  readonly shrinkingStopped?: ShrinkStop | undefined;
+  /** Set if Ctrl-C came before the file was run, so that it has no trace and no history. */
+  readonly unconfirmed?: true | undefined;
+  /** Set if only a journal has this failure, and no files were written. */
+  readonly recordedOnly?: true | undefined;
+}
+
+export interface ShrinkResult {
+  readonly text: string;
+  readonly attempts?: number;
+  readonly operations?: number;
+  readonly stopped?: ShrinkStop | undefined;
+  /** The workers, if they did the attempts. */
+  readonly trials?: Trials;
+}
+
+/** A failing scenario with its faults written out, made smaller as far as it fails the same way. */
+export type Shrink = (scenario: Scenario, failure: FoundFailure, onSmaller?: (text: string) => void) => Promise<ShrinkResult>;
+
+/** Of a hunt's settings, what its failures are written by. */
+export type FailureSettings = Pick<HuntSettings, "folder" | "mostEvents" | "quiet"> & {
+  /** Takes notes for standard error. */
+  readonly say?: ((text: string) => void) | undefined;
+  readonly isInterrupted?: (() => boolean) | undefined;
+};
+
+/** What the steps of writing one failure share. */
+interface Writing {
+  readonly failure: FoundFailure;
+  readonly plan: PlannedHunt["plan"];
+  readonly found: Scenario;
+  readonly protocols: PlannedHunt["registry"];
+  readonly cpuLimitMs: number | undefined;
+  readonly file: FailureFile;
+  readonly settings: FailureSettings;
+  /** A run of real programs takes too long to wait for after Ctrl-C. */
+  readonly isAbandoned: () => boolean;
+}
+
+/** Throws a UsageError where a file cannot be written. */
+export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedHunt, "plan" | "registry" | "loaded" | "slug">, settings: FailureSettings, shrink: Shrink, given?: GivenFile): Promise<WrittenFailure> {
+  const found = scenarioOf(planned.plan, failure.job, planned.registry);
+  const file = new FailureFile(found, failure.job.seed, planned, settings.folder, given);
+  if (file.name !== file.usualName) settings.say?.(`note: ${file.usualName}.yaml is from another scenario file, so it is not overwritten`);
+  const isAbandoned = (): boolean => hasRealPrograms(found) && settings.isInterrupted?.() === true;
+  const writing = { failure, plan: planned.plan, protocols: planned.registry, found, file, settings, isAbandoned, cpuLimitMs: planned.loaded.cpuLimitMs };
+  if (failure.minimal !== undefined)
+    return { ...(await writeResult(writing, failure.minimal, undefined)), details: failure.minimal.steps, options: undefined };
+  if (failure.cannotStart && given === undefined) {
+    settings.say?.("note: the test failed before it contacted a service, so there is nothing to shrink");
+    return writeResult(writing, { text: found.source }, undefined);
+  }
+  const original = keepOriginal(writing, given);
+  if (given === undefined) writeAtOnce(writing);
+  const versions = [found.source];
+  const onSmaller = (text: string): void => {
+    versions.push(text);
+    if (given === undefined) file.write(text);
+  };
+  // Workers start shrinking while this thread repeats the run.
+  const [rerun, shrunk] = await Promise.all([confirm(found, failure, isAbandoned), shrink(found, failure, onSmaller)]);
+  let written = await writeResult(writing, shrunk, rerun);
+  // An attempt may end early or resume from a snapshot, so only that run has read the result as a user will.
+  for (const text of shrunk.text === found.source ? [] : fallbacks(versions))
+    if (!written.isReproduced) written = await writeResult(writing, { ...shrunk, text }, rerun);
+  return { ...written, originalScenario: original };
+}
+
+/** `shrink` overwrites a hunt's file. If that has an original already, it is the earlier one, and stays. */
+function keepOriginal(writing: Writing, given: GivenFile | undefined): string {
+  const { file } = writing;
+  if (given?.isContinued !== true || !existsSync(file.originalPath)) file.write(asFound(writing), [], file.originalPath);
+  return file.originalPath;
+}
+
+/** A generated scenario is a single line of JSON. */
+const asFound = ({ plan, found }: Writing): string =>
+  plan.swarm === undefined ? found.source : writeData(readData(found.source));
+
+/** Shrinking can take a minute, and the process may be killed meanwhile. */
+function writeAtOnce(writing: Writing): void {
+  const { failure: { name, message, job }, found, file, settings } = writing;
+  file.write(asFound(writing));
+  file.discardResults();
+  if (found.deployment === undefined) return;
+  settings.say?.(`found: ${name} (seed ${job.seed}): ${message}\nwrote ${file.path}; shrinking it now. Ctrl-C keeps the smallest so far.`);
+}
+
+/** Writes the scenario, and does what `run` does with that file, so that what is shown is what others will see. */
+async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun | undefined): Promise<WrittenFailure> {
+  const { failure, plan, protocols, found, file, settings: { folder, mostEvents }, isAbandoned } = writing;
+  const text = file.write(shrunk.text === found.source ? asFound(writing) : shrunk.text, rerun?.versions);
+  const { scenario } = await loadSource({ text, file: file.path, folder, slug: file.name }, { seed: undefined, mutant: undefined, overrides: [], cpuLimitMs: writing.cpuLimitMs });
+  const known = { ...failure, scenario: file.path, faults: scenario.world.faults.length, shrinkingAttempts: shrunk.attempts };
+  const runs = failure.cannotStart ? [] : faultFreeRuns({ ...scenario, source: shrunk.text }, found, shrunk.stopped);
+  const inWorkers = shrunk.trials && faultFreeIn(shrunk.trials, runs, failure);
+  inWorkers?.catch(() => undefined);
+  const requests = new RepeatedRequests();
+  const sockets = new WebSocketLog({ nodes: scenario.world.nodes, clients: outsiders(scenario.world) });
+  const traced = isAbandoned() ? undefined : await writeTrace(scenario, writing, [requests, sockets]);
+  if (traced === undefined) {
+    file.discardResults();
+    return { ...known, trace: "", history: "", operations: shrunk.operations ?? 0, isReproduced: true, shrinkingStopped: "interrupted", unconfirmed: true };
+  }
+  const { result, trace, history } = traced;
+  const all = failuresOf(result, scenario.protocol);
+  const again = all.find((one) => isSameFailure(one, failure)) ?? all.find((one) => one.name === failure.name);
+  const options = undeclaredOptions(plan, scenario);
+  const isBeyond = plan.swarm !== undefined && exceedsGuarantees(found.protocol, readData(found.source), failure.name);
+  const hint = again === undefined ? "" : await retryAdvice(scenario, requests, again, mostEvents);
+  const message = `${again?.message ?? failure.message}${hint}${rerun?.mismatch === undefined ? "" : ` Warning: ${mismatchText(rerun.mismatch)}`}`;
+  const faultFree = again === undefined ? undefined : await (inWorkers ?? faultFreeIn(localTrials({ protocols }, plan), runs, again));
+  const operations = (result.metrics["operations.invoked"] ?? 0) - (result.recoveryCalls ?? 0);
+  const original = again && keptOriginal(writing, again, rerun);
+  return { ...known, original, lostChanges: result.lostChanges, ...debugOfferOf(scenario.deployment, result), faultFree, message, trace, history, operations, isReproduced: again !== undefined, ...(shrunk.stopped && { shrinkingStopped: shrunk.stopped }),
+    ...detailsOf(result, failure.name, sockets),
+    ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
+}
+
+function detailsOf(result: RunResult, name: string, sockets: WebSocketLog): Pick<WrittenFailure, "details"> {
+  const details = result.services && detailLines(result, name);
+  const messages = sockets.lines();
+  if (messages.length > 0) return { details: [...(details ?? []), "WebSocket messages:", ...messages] };
+  return details === undefined ? {} : { details };
+}
+
+/** The shrunk run may show a second bug, and then the first must not be lost. */
+function keptOriginal({ failure, found, file }: Writing, shrunk: Failure, rerun: Rerun | undefined): WrittenFailure["original"] {
+  if (!hasOtherMessage(shrunk, failure)) return undefined;
+  file.write(found.source, rerun?.versions, file.otherFailurePath);
+  return { message: failure.message, scenario: file.otherFailurePath };
+}
+
+/** The whole workload has more chances to race than the few operations that are left of it. */
+function faultFreeRuns(shrunk: Scenario, found: Scenario, stopped: ShrinkStop | undefined): FaultFreeRun[] {
+  if (shrunk.world.faults.length === 0 || stopped === "interrupted") return [];
+  const runs = [...simultaneousRuns(shrunk), ...reseededRuns(shrunk).slice(0, 1), ...reseededRuns(found)];
+  return stopped === "time" ? runs.slice(0, hasRealPrograms(found) ? 0 : 1) : runs;
+}
+
+/** Undefined if it was abandoned. */
+async function writeTrace(scenario: Scenario, { file, settings, isAbandoned }: Writing,
+  sinks: TraceSink[]): Promise<{ result: RunResult; trace: string; history: string } | undefined> {
+  const files = new RunFiles(settings.folder, file.name);
+  try {
+    const run = new Run(scenario, { write: files.write, explains: true, sinks });
+    if (!(await runThrough(run, settings.mostEvents, isAbandoned))) return void files.abort();
+    const { result, events } = review(run);
+    files.finish(events);
+    return { result, trace: files.trace, history: files.history };
+  } catch (error) {
+    files.abort();
+    throw error;
+  }
+}

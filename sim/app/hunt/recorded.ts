@@ -1,0 +1,51 @@
+/** Whether this build repeats the runs that a journal recorded. A version number cannot tell, so they are run again. */
+import type { FoundFailure } from "../../campaign/hunt/tally.ts";
+import type { Job, Outcome } from "../../campaign/jobs/job.ts";
+import { runJob } from "../../campaign/jobs/run-job.ts";
+import { repeatableRuns, type Journal } from "../../campaign/journal/journal.ts";
+import { watchdog } from "../../campaign/workers/watchdog.ts";
+import { restoreMachine } from "../../platform/guard.ts";
+import { isChecksum } from "../../run/lean.ts";
+import type { WrittenFailure } from "./failures.node.ts";
+import type { PlannedHunt } from "./plan.ts";
+
+/** The recorded runs ended, but the protocol's module may have changed since. */
+const HANDLER_TIMEOUT_MS = 60_000;
+
+function abort(whereabouts: string): never {
+  restoreMachine();
+  throw new Error(`a handler did not return: ${whereabouts}`);
+}
+
+function rerun({ plan, registry }: PlannedHunt, { index, seed, lean, isAsWritten }: Job): Outcome {
+  return runJob(
+    plan,
+    { index, seed, lean, isAsWritten },
+    { protocols: registry, guard: watchdog(HANDLER_TIMEOUT_MS, abort) },
+  );
+}
+
+/** Reruns the journal's first and last seeds. Describes the first difference; undefined if there is none. */
+export function differenceOnRerun(planned: PlannedHunt, journal: Journal): string | undefined {
+  const runs = repeatableRuns(journal);
+  for (const recorded of new Set([...runs.slice(0, 1), ...runs.slice(-1)])) {
+    const asHunted = rerun(planned, { ...recorded, lean: true });
+    // Earlier versions had no lean runs.
+    const isFinal = asHunted.digest === recorded.digest || isChecksum(recorded.digest);
+    const { digest, kind, message } = isFinal ? asHunted : rerun(planned, recorded);
+    const run = `the run with seed ${recorded.seed}`;
+    if (digest === "") return `${run} ends with “${message ?? kind}” in this build`;
+    if (digest !== recorded.digest) return `${run} had the digest ${recorded.digest}, and has ${digest} in this build`;
+    if (kind !== recorded.kind) return `${run} had the verdict ${recorded.kind}, and has ${kind} in this build`;
+  }
+  return undefined;
+}
+
+export function failsAgain(planned: PlannedHunt, { job, name }: FoundFailure): boolean {
+  return rerun(planned, job).failures.some((failure) => failure.name === name);
+}
+
+export function recordedFailure(failure: FoundFailure): WrittenFailure {
+  const noFiles = { scenario: "", trace: "", history: "", faults: 0, operations: 0 };
+  return { ...failure, ...noFiles, isReproduced: false, recordedOnly: true };
+}

@@ -1,0 +1,71 @@
+/** The runs that a failure gets besides shrinking. Workers and Ctrl-C are served meanwhile. */
+import { firstFailing, isAlike, type FaultFree, type FaultFreeRun } from "../../campaign/hunt/fault-free.ts";
+import type { FoundFailure } from "../../campaign/hunt/tally.ts";
+import type { Failure, Outcome } from "../../campaign/jobs/job.ts";
+import { readData, scriptOf, timeOf, timeText, without, withScript } from "../../campaign/shrink/data.ts";
+import type { ScenarioData } from "../../campaign/shrink/data.ts";
+import type { Trials } from "../../campaign/shrink/trial.ts";
+import type { Run } from "../../run/run.ts";
+import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
+import { startRerun, type Rerun } from "../../services/cause/reruns/servers.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { nextTurn } from "../../cli/interrupt.ts";
+
+/** Steps between two turns of the event loop. */
+const SLICE = { usual: 20_000, ofPrograms: 20 };
+
+/** Runs to the end, or for `mostSteps`. False if it was abandoned, and must not be finished. */
+export async function runThrough(run: Run, mostSteps: number, isAbandoned = (): boolean => false): Promise<boolean> {
+  const slice = hasRealPrograms(run.scenario) ? SLICE.ofPrograms : SLICE.usual;
+  for (let left = mostSteps; left > 0 && !isAbandoned(); left -= slice) {
+    if (!run.advance(Math.min(left, slice))) return true;
+    await nextTurn();
+  }
+  if (!isAbandoned()) return true;
+  // Ends its programs.
+  run.world.supervisor.finish();
+  return false;
+}
+
+/** Repeats a failure of real programs from nothing. Undefined for any other, and if it is abandoned. */
+export async function confirm(
+  found: Scenario,
+  failure: FoundFailure,
+  isAbandoned: () => boolean,
+): Promise<Rerun | undefined> {
+  // The workers get their first attempt before this thread is busy.
+  await nextTurn();
+  if (!hasRealPrograms(found) || isAbandoned()) return undefined;
+  const { run, finish } = startRerun(found, failure);
+  return (await runThrough(run, Infinity, isAbandoned)) ? finish() : undefined;
+}
+
+function dataOf({ scenario, how: { seed, simultaneous } }: FaultFreeRun): ScenarioData {
+  const data = { ...without(readData(scenario.source), "faults", ...(scenario.world.timing ? [] : ["timing"])), seed };
+  const script = scriptOf(data);
+  if (simultaneous !== true || script === undefined) return data;
+  const at = timeText(Math.min(...script.map((call) => timeOf(call["at"]) ?? 0)));
+  return withScript(
+    data,
+    script.map((call) => ({ ...call, at })),
+  );
+}
+
+/** The first of these runs that fails like the target, with as many runs at a time as there are workers. */
+export function faultFreeIn(
+  trials: Trials,
+  runs: readonly FaultFreeRun[],
+  target: Failure,
+): Promise<FaultFree | undefined> {
+  const started: Promise<Outcome>[] = [];
+  return firstFailing(runs, async (scenario) => {
+    const at = runs.findIndex((one) => one.scenario === scenario);
+    for (const one of runs.slice(started.length, at + trials.width)) {
+      const outcome = trials.run({ data: dataOf(one), target, isSearching: true, isControl: true });
+      outcome.catch(() => undefined);
+      started.push(outcome);
+    }
+    const { failures, events } = await (started[at] as Promise<Outcome>);
+    return { isFailed: failures.some((one) => isAlike(one, target)), events };
+  });
+}

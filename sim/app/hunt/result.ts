@@ -1,0 +1,257 @@
+/** What a hunt comes to, as `hunt --json` prints it (version 1; fields are only ever added), and its exit code. */
+import type { GradedOutages } from "../../campaign/jobs/graded-outages.ts";
+import type { ActionCoverage } from "../../campaign/tally/evidence.ts";
+import { huntGaps, huntVerdict } from "../../campaign/tally/hunt.ts";
+import type { VerdictKind } from "../../check/verdict.ts";
+import { CONFIDENCE, failureRateBound } from "../../campaign/hunt/evidence.ts";
+import { expectationName, type AuditedMutant } from "../../campaign/audit/audit.ts";
+import type { Operations, OutcomeKind } from "../../campaign/jobs/job.ts";
+import type { AssertionTotal } from "../../campaign/hunt/assertions.ts";
+import { remark, type CountedRemark, type Remark } from "../../explain/remarks/remark.ts";
+import { statementCoverage, type StatementCoverage } from "../../services/hunt/statements.ts";
+import { ignoredActions } from "../../services/hunt/actions.ts";
+import { untriedFaults } from "../../services/hunt/untried.ts";
+import { targetCoverage, type TargetCoverage } from "../../services/hunt/targets.ts";
+import type { Acted, UncheckedRuns } from "../../campaign/hunt/tally.ts";
+import { rulesOf } from "../../campaign/audit/rules.ts";
+import { untestedBy, type Untested } from "../../campaign/swarm/untested.ts";
+import { formatTime } from "../../explain/index.ts";
+import type { Shard } from "../../campaign/journal/shard.ts";
+import type { Mutant } from "../../protocol.ts";
+import type { NotAsked } from "../../scenario/outcome/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
+import { transactionsOf } from "../../scenario/workload/transactions.ts";
+import { TXN } from "../../world/clients/steps.ts";
+import { exitCodeOf, exitCodes } from "../../cli/exit.ts";
+import type { HuntCampaign } from "./campaign.node.ts";
+import type { WrittenFailure } from "./failures.node.ts";
+import type { MissingPart } from "../../cli/hunt/missing.ts";
+import type { PlannedHunt } from "./plan.ts";
+import { huntRemarkFields } from "./remarks.ts";
+import { undecidedRuns, type UndecidedRuns } from "./undecided.ts";
+
+export interface HuntResult {
+  readonly version: 1;
+  readonly scenario: string;
+  readonly protocol: string;
+  readonly mutant?: string | undefined;
+  readonly verdict: VerdictKind;
+  /** What it ended by. */
+  readonly ended: HuntCampaign["ended"];
+  readonly firstSeed: number;
+  readonly runs: number;
+  readonly events: number;
+  readonly virtualTime: string;
+  readonly virtualTimeNs: number;
+  readonly outcomes: { readonly [Kind in OutcomeKind]: number };
+  /** What clients asked in all runs together, and how much of it was answered: where nothing is, little can fail. */
+  readonly operations?: Operations | undefined;
+  /** Set if an expectation is about missed outages: how those of all runs were graded. */
+  readonly outages?: GradedOutages | undefined;
+  /** Set if no generated run finished its work: what the protocol's `unfinished` said about the first. */
+  readonly unfinished?: string | undefined;
+  /** Set if no run evaluated one of the scenario's own invariants, or had a field that it reads. */
+  readonly invariantGaps?: readonly string[] | undefined;
+  /** Set if runs of a scenario passed with harm that no expectation covers. */
+  readonly unchecked?: readonly UncheckedRuns[] | undefined;
+  /** What qualifies the verdict, the most serious first. `unchecked` and `warnings` are derived from it. */
+  readonly remarks?: readonly CountedRemark[] | undefined;
+  readonly failures: readonly HuntFailure[];
+  /** Runs that came to no verdict, by why they did not, with the first of them. */
+  readonly withoutVerdict: readonly UndecidedRuns[];
+  /** Of each kind of fault: in how many runs it struck, and how often. */
+  readonly faults: { readonly [kind: string]: { readonly runs: number; readonly times: number } };
+  /** In how many runs the protocol came by each of its moments. */
+  readonly moments: { readonly [event: string]: number };
+  /** Those of its moments that no run came by. */
+  readonly momentsNeverSeen: readonly string[];
+  /** In how many runs each thing that the scenario's `sometimes` names was reached, and what else the protocol marks as good or rare. */
+  readonly reached: { readonly [name: string]: number };
+  /** Those that no run reached, the scenario's first. They leave the verdict as it is: nothing has failed. */
+  readonly neverReached: readonly string[];
+  /** Set if some of those are the scenario's own. */
+  readonly sometimesNeverReached?: readonly string[] | undefined;
+  /** Rules and handlers of the protocol that no run called: of what is wrong in them, the campaign says nothing. */
+  readonly rulesNeverReached: readonly string[];
+  /** With `services`: the statements that they sent, and in how many runs each was interrupted. */
+  readonly statements?: readonly StatementCoverage[] | undefined;
+  /** With `services`: those that are no jobs, and in how many runs each kind of fault named each. */
+  readonly services?: readonly string[] | undefined;
+  readonly targets?: readonly TargetCoverage[] | undefined;
+  /** The test's `actions` that were called, if any. */
+  readonly actions?: readonly ActionCoverage[] | undefined;
+  readonly discoveries?: HuntCampaign["report"]["discoveries"];
+  /** The runs that restarted a service from a saved boot, if any. */
+  readonly savedBootRuns?: number | undefined;
+  /** With `services`: each named assertion in their code, with how often it held. */
+  readonly assertions?: readonly AssertionTotal[] | undefined;
+  /** Kinds of faults in the protocol's phases, `crash @ election.won`, and in how many runs each was met. */
+  readonly phases: { readonly [fault: string]: number };
+  /** With a mutant: in how many runs its mistake acted, and how often. */
+  readonly acted?: Acted | undefined;
+  /** What the same runs come to with each of the protocol's mutants in place, on `--audit`. */
+  readonly audit?: readonly AuditedMutant[] | undefined;
+  /** What each run was asked for, by name. */
+  readonly expected?: readonly string[] | undefined;
+  /** Set if the runs were generated: in how many of them each expectation was checked. */
+  readonly checked?: { readonly [expectation: string]: number } | undefined;
+  readonly violated?: HuntCampaign["report"]["violated"];
+  /** What the runs did not vary or never used, by dimension. */
+  readonly untested?: readonly Untested[] | undefined;
+  /** Expectations of the scenario that were not asked under random faults. */
+  readonly leftOut: readonly string[];
+  /** What the protocol promises and these runs have no room for. */
+  readonly notAsked?: readonly NotAsked[] | undefined;
+  /** What looks wrong in the protocol and changes nothing, such as a field that nobody reads. */
+  readonly warnings?: readonly string[] | undefined;
+  /** Options that are set because the mutant changes nothing without them. */
+  readonly needs?: Mutant["needs"];
+  /** The same of operations that clients ask for. */
+  readonly asks?: readonly string[] | undefined;
+  /** Without a failure: with this confidence, at most this share of such runs fails. */
+  readonly failureRate?: { readonly atMost: number; readonly confidence: number } | undefined;
+  readonly interrupted?: boolean | undefined;
+  /** Of a part of a campaign: which. */
+  readonly shard?: string | undefined;
+  /** Of a campaign in shards: what is not there, and the command that does it. The campaign is over when this is empty or not there. */
+  readonly missing?: readonly MissingPart[] | undefined;
+  /** All that depends on the machine. */
+  readonly wallTimeMs: number;
+  /** With real programs: the CPU time of all processes, without shrinking. */
+  readonly cpuTimeMs?: number | undefined;
+  /** A hunt of `services` has a page. */
+  readonly files: { readonly journal: string; readonly page?: string };
+}
+
+type Unreported = Exclude<keyof HuntCampaign["report"]["failures"][number], "name" | "message" | "also" | "runs">;
+
+export interface HuntFailure extends Omit<WrittenFailure, Unreported | "isReproduced"> {
+  readonly seed: number;
+  /** Later runs that failed at the same assertion with other messages. */
+  readonly variants?: readonly { readonly seed: number; readonly message: string }[] | undefined;
+  readonly reproduced: boolean;
+  /** Set if the scenario fails as written, without the faults that the hunt adds. */
+  readonly isAsWritten?: true | undefined;
+}
+
+export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet: { needs, asks } }: PlannedHunt, campaign: HuntCampaign, failures: readonly WrittenFailure[], shard?: Shard): HuntResult {
+  const { report } = campaign;
+  const recorded = recordedResult({ scenario: scenario.name, protocol: scenario.protocolName, mutant: scenario.mutant, firstSeed, isGenerated: plan.swarm !== undefined }, campaign, failures);
+  const known = Object.keys(scenario.protocol.events ?? {});
+  const expected = recorded.expected ?? scenario.expect.map(expectationName);
+  const isUnchecked = recorded.verdict === "pass" && scenario.deployment === undefined && (scenario.protocol.invariants ?? []).length === 0 && expected.every((name) => name === "invariants");
+  const remarks = [
+    ...(isUnchecked ? [remark("hunt.onlyExceptions", "")] : []),
+    ...(scenario.warnings ?? []).map((text) => remark("scenario.input", text)),
+    ...ignoredActions(scenario, plan.search?.targets.actions).map((text) => remark("hunt.ignoredActions", text)),
+  ];
+  return {
+    ...recorded,
+    momentsNeverSeen: known.filter((event) => recorded.moments[event] === undefined),
+    ...reachedBy(scenario, report),
+    // Of runs whose workers died nobody knows what they called.
+    rulesNeverReached: report.events === 0 ? [] : rulesOf(scenario.protocol).filter((rule) => report.covered[rule] === undefined && (plan.swarm !== undefined || mayBeReached(rule, scenario))),
+    ...((scenario.deployment ?? plan.swarm) === undefined && { expected: scenario.expect.map(expectationName) }),
+    ...(scenario.deployment !== undefined && { moments: Object.fromEntries(Object.entries(recorded.moments).filter(([event]) => !event.startsWith("test."))) }),
+    untested: scenario.deployment
+      ? untriedFaults(scenario.deployment, report, plan.search)
+      : untestedBy(plan, scenario.protocol, report),
+    ...(scenario.deployment && {
+      services: scenario.deployment.services.flatMap(({ name, isJob }) => (isJob ? [] : name)),
+    }),
+    leftOut,
+    ...(notAsked.length > 0 && { notAsked }),
+    ...huntRemarkFields(report, recorded.verdict, remarks),
+    ...(Object.keys(needs).length > 0 && { needs }),
+    ...(asks.length > 0 && { asks }),
+    ...(shard !== undefined && { shard: `${shard.number}/${shard.of}` }),
+  };
+}
+
+export type HuntSubject = Pick<HuntResult, "scenario" | "protocol" | "mutant" | "firstSeed"> & { readonly isGenerated: boolean };
+
+/** The part of the result that a journal holds, and that needs neither the scenario nor the protocol. */
+export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenerated }: HuntSubject, { report, ended, elapsedMs, cpuTimeMs, journal, missing }: HuntCampaign, failures: readonly WrittenFailure[],
+  remarks: readonly Remark[] = []): HuntResult {
+  const hasOwnChecks = isGenerated || protocol === SERVICES;
+  const verdict = huntVerdict(report, { toleratesUnknown: hasOwnChecks, isIncomplete: ended === "incomplete" });
+  const { invariantGaps = [], actions = [], checked = {} } = report;
+  const gaps = huntGaps(report);
+  return {
+    version: 1,
+    scenario,
+    protocol,
+    ...(mutant !== undefined && { mutant }),
+    verdict,
+    ended,
+    firstSeed,
+    runs: report.runs,
+    events: report.events,
+    virtualTime: formatTime(report.virtualNs),
+    virtualTimeNs: report.virtualNs,
+    outcomes: report.outcomes,
+    ...(report.operations !== undefined && { operations: report.operations }),
+    ...(report.outages !== undefined && { outages: report.outages }),
+    ...(report.unfinished !== undefined && failures.length === 0 && { unfinished: report.unfinished }),
+    ...(invariantGaps.length > 0 && { invariantGaps }),
+    failures: failures.map((one) => ({ ...failureJson(one), ...(one.job.isAsWritten && { isAsWritten: true }) })),
+    withoutVerdict: undecidedRuns(report),
+    faults: report.faults,
+    moments: coveredBy(report, "emit"),
+    momentsNeverSeen: [],
+    reached: { ...coveredBy(report, "sometimes"), ...coveredBy(report, "reached") },
+    neverReached: [],
+    rulesNeverReached: [],
+    phases: coveredBy(report, "fault"),
+    ...(protocol === SERVICES && { statements: statementCoverage(report.covered) }),
+    ...(protocol === SERVICES && { targets: targetCoverage(report.covered), discoveries: report.discoveries, violated: report.violated }),
+    ...(report.assertions !== undefined && { assertions: report.assertions }),
+    ...(report.savedBootRuns !== undefined && { savedBootRuns: report.savedBootRuns }),
+    ...(report.acted !== undefined && { acted: report.acted }),
+    ...(actions.length > 0 && { actions }),
+    ...((hasOwnChecks || gaps.includes("checks")) && { expected: Object.keys(checked), checked }),
+    leftOut: [],
+    ...huntRemarkFields(report, verdict, remarks),
+    ...(failures.length === 0 && report.outcomes.pass > 0 && gaps.length === 0 && { failureRate: { atMost: failureRateBound(report.outcomes.pass), confidence: CONFIDENCE } }),
+    ...(ended === "interrupted" && { interrupted: true }),
+    ...(missing !== undefined && missing.length > 0 && { missing }),
+    wallTimeMs: Math.round(elapsedMs * 10) / 10,
+    ...(cpuTimeMs !== undefined && { cpuTimeMs }),
+    files: { journal },
+  };
+}
+
+/** Who asks for transactions asks for nothing else, and who does not, for none: that is no matter of luck. */
+function mayBeReached(rule: string, { protocol, world }: Scenario): boolean {
+  if (!rule.startsWith("request ") || transactionsOf(protocol).length === 0) return true;
+  return (rule === `request ${TXN}`) === (world.workload.transactions !== undefined);
+}
+
+/** In how many runs each thing of a kind was come by, by what coverage calls it. */
+function coveredBy({ covered }: HuntCampaign["report"], kind: string): { [name: string]: number } {
+  return Object.fromEntries(Object.entries(covered).flatMap(([what, runs]) => (what.startsWith(`${kind} `) ? [[what.slice(kind.length + 1), runs]] : [])));
+}
+
+function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign["report"]): Pick<HuntResult, "reached" | "neverReached" | "sometimesNeverReached"> {
+  const known = { ...coveredBy(report, "sometimes"), ...coveredBy(report, "reached") };
+  const wanted = [...new Set([...sometimes.map(({ name }) => name), ...Object.keys(protocol.sometimes ?? {}), ...Object.keys(known)])];
+  const reached = Object.fromEntries(wanted.flatMap((name) => (known[name] === undefined ? [] : [[name, known[name]]])));
+  const neverReached = report.runs === 0 ? [] : wanted.filter((name) => known[name] === undefined);
+  const own = neverReached.filter((name) => sometimes.some((one) => one.name === name));
+  return { reached, neverReached, ...(own.length > 0 && { sometimesNeverReached: own }) };
+}
+
+export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, unconfirmed, details, shrinkingStopped, lostChanges, faultFree, shrinkingAttempts, debugOn, hangs, original, variants,
+  originalScenario }: WrittenFailure): HuntFailure {
+  const others = { ...(original && { original }), ...(variants && { variants: variants.map((one) => ({ seed: one.seed, message: one.message })) }) };
+  const causes = { ...(lostChanges && { lostChanges }), ...(faultFree && { faultFree }), ...(shrinkingAttempts && { shrinkingAttempts }) };
+  return { seed: job.seed, name, message, ...(originalScenario && { originalScenario }),
+    ...others, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), ...(debugOn && { debugOn }), ...(hangs && { hangs }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }), ...(unconfirmed && { unconfirmed }) };
+}
+
+export function huntExitCode({ verdict, ended, outcomes }: HuntResult): number {
+  if (ended === "interrupted") return exitCodes.interrupted;
+  if (verdict !== "fail" && outcomes.error > 0) return exitCodes.internal;
+  return exitCodeOf(verdict);
+}

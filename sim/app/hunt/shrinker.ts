@@ -1,0 +1,117 @@
+/** Makes what a hunt found small enough to read, as a whole scenario's text. */
+import type { Executor } from "../../campaign/jobs/executor.ts";
+import { withoutResult, type Guard } from "../../campaign/jobs/run-job.ts";
+import { attempter, isSameFailure, NotReproducedError, shrink, type Attempt, type ShrinkOptions, type ShrinkProgress } from "../../campaign/shrink/shrink.ts";
+import { faultsOf, readData } from "../../campaign/shrink/data.ts";
+import { localTrials, type Trials } from "../../campaign/shrink/trial.ts";
+import { watchdog } from "../../campaign/workers/watchdog.ts";
+import { countOf } from "../../explain/index.ts";
+import { restoreMachine } from "../../platform/guard.ts";
+import { commandOf } from "../../runtime/process.ts";
+import { nextTurn } from "../../cli/interrupt.ts";
+import type { Shrink } from "./failures.node.ts";
+import type { PlannedHunt } from "./plan.ts";
+import type { Terminal } from "../../cli/output/terminal.ts";
+
+/** Runs that shrinking may take; the limit on their events comes first where runs are long. */
+const MOST_ATTEMPTS = 3000;
+/** Every attempt boots real programs, whose CPU time is not that of this process. */
+const MOST_ATTEMPTS_OF_PROGRAMS = 120;
+/** Only a protocol with very slow handlers gets this far. Below it, the result is the same on every machine. */
+const MOST_CPU_MS = 55_000;
+/** A protocol's scenario may get smaller hundreds of times a second. */
+const SAVE_EVERY_MS = 2_000;
+
+/** Why shrinking stopped early. `budget`: the attempts, events or CPU time that a hunt allows it. */
+export type ShrinkStop = "time" | "budget" | "interrupted";
+
+/** Runs in this thread, or for services in `workers`. Once `stop` gives a reason, what it has is the result. Without a budget, nothing else ends it early. */
+export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registry">, terminal: Terminal | undefined, stop: () => ShrinkStop | undefined, hasBudget = true, workers?: () => Executor): Shrink {
+  const attemptsUnder = (guard?: Guard): Attempt => {
+    const run = attempter(plan, { protocols: registry, guard });
+    return async (candidate, cutoff) => {
+      await nextTurn();
+      return run(candidate, cutoff);
+    };
+  };
+  return async ({ source, deployment, protocol }, failure, save) => {
+    if (stop() !== undefined) return { text: source, stopped: stop() };
+    const cpuBefore = process.cpuUsage();
+    const begun = performance.now();
+    const isStopped = (workersCpuMs: number): boolean =>
+      stop() !== undefined || (hasBudget && workersCpuMs + process.cpuUsage(cpuBefore).user / 1000 > MOST_CPU_MS);
+    const onProgress = (progress: ShrinkProgress): void => terminal?.progress(`  shrinking: ${progressText(progress)}`);
+    let savedMs = begun;
+    const onSmaller = (text: () => string): void => {
+      if (deployment === undefined && performance.now() - savedMs < SAVE_EVERY_MS) return;
+      save?.(text());
+      savedMs = performance.now();
+    };
+    const mostAttempts = commandOf(protocol) === undefined ? MOST_ATTEMPTS : MOST_ATTEMPTS_OF_PROGRAMS;
+    const budget = hasBudget ? { mostAttempts } : { mostAttempts: Infinity, mostEvents: Infinity };
+    const shrunk = async (options: Pick<ShrinkOptions, "attempt" | "trials" | "target">): ReturnType<Shrink> => {
+      const { text, stoppedBy, attempts, operations } = await shrink(source, { ...options, protocols: registry, ...budget, isStopped, onProgress, onSmaller, isRunByCaller: deployment !== undefined });
+      return { text, operations, ...(deployment && { attempts }), stopped: stoppedBy && (stop() ?? "budget") };
+    };
+    // A run of services is too slow to repeat only to identify its failure.
+    if (deployment !== undefined && workers !== undefined && failure.symptom !== undefined) {
+      const trials = trialsIn(workers(), () => stop() !== undefined);
+      onProgress({ attempts: 0, mostAttempts, faults: faultsOf(readData(source)).length, operations: undefined });
+      return shrunk({ attempt: attemptsUnder(), trials, target: failure }).then((result) => ({ ...result, trials }), (error) => {
+        if (error instanceof NotReproducedError) return { text: source, stopped: stop() };
+        throw error;
+      });
+    }
+    const { failures, digest } = await attemptsUnder()(source);
+    // A journal of an earlier version has the same run, but its failure has no symptom.
+    const same = failures.filter((one) => isSameFailure(one, failure));
+    const target = same.find(({ event }) => event === failure.event) ?? same[0] ?? failures.find(({ name }) => name === failure.name && digest === failure.digest);
+    if (target === undefined) return { text: source }; // It depends on more than its seed: there is nothing to go by.
+    const guard = impatient(Math.max(LEAST_PATIENCE_MS, PATIENCE * (performance.now() - begun)));
+    const { width, run } = localTrials({ protocols: registry, guard }, plan);
+    return shrunk({ attempt: attemptsUnder(guard), trials: { width, run: (trial) => nextTurn().then(() => run(trial)) }, target });
+  };
+}
+
+/** The indexes are negative, because the workers may still be finishing the hunt's own runs. */
+let lastIndex = 0;
+
+const STOP_POLL_MS = 50;
+
+/** Once it is stopped, attempts in progress are abandoned, because one can take many seconds. */
+function trialsIn(executor: Executor, isStopped: () => boolean): Trials {
+  return {
+    width: executor.width,
+    async run(trial) {
+      const job = { index: (lastIndex -= 1), seed: 0, trial };
+      let poll: NodeJS.Timeout | undefined;
+      const stopped = new Promise<undefined>((resolve) => (poll = setInterval(() => isStopped() && resolve(undefined), STOP_POLL_MS)));
+      const outcome = await Promise.race([isStopped() ? undefined : executor.run(job), stopped]).finally(() => clearInterval(poll));
+      return outcome ?? withoutResult(job, { kind: "died", message: "the attempt was abandoned" });
+    },
+  };
+}
+
+/** No attempt takes so many times as long as the run that was found, or it does not end. */
+const PATIENCE = 20;
+const LEAST_PATIENCE_MS = 1000;
+const SHORTEST_PATIENCE_MS = 100;
+
+/**
+ * A handler that comes back in the cluster that was found may loop for ever in a smaller one: it looks for another node,
+ * and there is none. Whoever does so once does so in many attempts, and is waited for half as long each time.
+ */
+function impatient(limitMs: number): Guard {
+  let patienceMs = Math.round(limitMs);
+  const giveUp = (whereabouts: string): never => {
+    restoreMachine();
+    patienceMs = Math.max(SHORTEST_PATIENCE_MS, patienceMs >> 1);
+    throw new Error(`a handler did not return: ${whereabouts}`);
+  };
+  return (...given) => watchdog(patienceMs, giveUp)(...given);
+}
+
+function progressText({ attempts, faults, operations }: ShrinkProgress): string {
+  const left = [countOf(faults, "fault"), ...(operations === undefined ? [] : [countOf(operations, "operation")])];
+  return `${countOf(attempts, "attempt")}, ${left.join(" and ")} left`;
+}

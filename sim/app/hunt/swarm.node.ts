@@ -1,0 +1,135 @@
+/** The plan of `hunt PROTOCOL` and `hunt SCENARIO --vary`, whose runs are generated. */
+import { statSync } from "node:fs";
+import { basename, extname } from "node:path";
+import { isMap } from "yaml";
+import { protocols } from "../../../protocols/index.ts";
+import { asOverrides } from "../../campaign/audit/audit.ts";
+import { writtenPlan } from "../../campaign/hunt/as-written.ts";
+import type { CampaignPlan } from "../../campaign/jobs/job.ts";
+import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
+import { DeclarationError } from "../../campaign/swarm/declared.ts";
+import { swarmProblem } from "../../campaign/swarm/declaration.ts";
+import { DEFAULT_BUDGET, statedText } from "../../campaign/swarm/plan.ts";
+import { profileOf } from "../../campaign/swarm/profile.ts";
+import { moduleExtensions } from "../../input/module-name.ts";
+import type { AnyProtocol, Mutant } from "../../protocol.ts";
+import { InputError } from "../../scenario/reading/diagnostics.ts";
+import { ScenarioDocument } from "../../scenario/reading/document.ts";
+import { acceptProperties, embedProperties } from "../../scenario/protocol/properties.ts";
+import { applyOverrides } from "../../scenario/reading/overrides.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { limitsMonitoring } from "../../campaign/hunt/storm.ts";
+import { embedTables } from "../../scenario/values/tables.ts";
+import { UsageError } from "../../cli/exit.ts";
+import { plannedModules, loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.node.ts";
+import { readBeside, readScenario, slugOf, type ScenarioSource } from "../load/scenario-source.node.ts";
+import type { HuntTarget, PlannedHunt } from "./plan.ts";
+
+const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+const isModule = (name: string): boolean => moduleExtensions.includes(extname(name));
+
+/** Whether the argument of `hunt` is a bundled protocol or a protocol module, rather than a scenario. */
+export const namesProtocol = (name: string): boolean =>
+  isModule(name) || (Object.hasOwn(protocols, name) && !isFile(name));
+
+/** Throws an InputError or a UsageError if the protocol cannot be loaded, or the fixed settings leave no valid scenario. */
+export async function planSwarm(name: string, target: HuntTarget): Promise<PlannedHunt> {
+  const source = namesProtocol(name) ? protocolSource(name) : readScenario(name);
+  const loaded = await loadWithEnoughNodes(source, target, namesProtocol(name));
+  const { scenario, registry } = loaded;
+  const protocol = registry[scenario.protocolName] as AnyProtocol;
+  if (scenario.deployment !== undefined)
+    throw new UsageError(
+      "--vary cannot be used with `services`",
+      "A hunt keeps the services as the scenario lists them.",
+    );
+  const problem = swarmProblem(protocol);
+  if (problem !== undefined) throw new UsageError(`${scenario.protocolName}: ${problem}`);
+  const document = new ScenarioDocument(scenario.experiment?.text ?? source.text, source.file);
+  acceptProperties(document, () => protocol);
+  applyOverrides(document, target.overrides);
+  embedTables(document, (file) => readBeside(source, file));
+  embedProperties(document, protocol, (file) => readBeside(source, file));
+  for (const key of ["incident", "question"]) document.yaml.delete(key);
+  const asWritten = document.yaml.toString({ lineWidth: 0 });
+  const leftOut = namesProtocol(name) ? [] : removeMetricLimits(document, scenario, protocol);
+  const unmet = { needs: (protocol.mutants?.[scenario.mutant ?? ""] as Mutant | undefined)?.needs ?? {}, asks: [] };
+  const plan: CampaignPlan = {
+    text: document.yaml.toString({ lineWidth: 0 }),
+    file: source.file,
+    mutant: target.mutant,
+    overrides: asOverrides(unmet, scenario),
+    swarm: { profile: profileOf(protocol), ...(target.defaultOptions === true && { defaultOptions: true }) },
+    mostEvents: target.mostEvents,
+    budget: target.budget ?? DEFAULT_BUDGET,
+    ...plannedModules(loaded),
+    // Generated runs are too lean to measure the limits of zero.
+    ...(leftOut.length > 0 && { written: { ...writtenPlan(asWritten, scenario, leftOut), zero: [] } }),
+  };
+  const firstSeed = scenario.world.seed;
+  const first = { ...firstScenario(plan, firstSeed, registry), warnings: scenario.warnings };
+  const slug = [
+    loaded.slug ?? slugOf(scenario.name),
+    ...(namesProtocol(name) ? [] : ["varied"]),
+    ...(scenario.mutant === undefined ? [] : [slugOf(scenario.mutant)]),
+  ].join("-");
+  return { plan, firstSeed, scenario: first, loaded, registry, leftOut, notAsked: [], unmet, slug };
+}
+
+export function protocolSource(name: string): ScenarioSource {
+  if (isModule(name) && !isFile(name))
+    throw new UsageError(`there is no protocol module ${name}`, "`splitbrain new protocol NAME` creates one.");
+  return {
+    text: statedText(name),
+    file: `the scenario for ${name}`,
+    folder: process.cwd(),
+    slug: slugOf(basename(name, extname(name))),
+  };
+}
+
+/** Loading checks a scenario with the default of three nodes, which the protocol or the fixed options may reject. */
+export async function loadWithEnoughNodes(
+  source: ScenarioSource,
+  target: LoadOptions,
+  mayResize: boolean,
+): Promise<LoadedScenario> {
+  try {
+    return await loadSource(source, target);
+  } catch (error) {
+    if (!mayResize || !(error instanceof InputError)) throw error;
+    for (const value of ["5", "4", "7", "2"]) {
+      const overrides = [{ path: "nodes", value }, ...target.overrides];
+      const loaded = await loadSource(source, { ...target, overrides }).catch(() => undefined);
+      if (loaded !== undefined) return loaded;
+    }
+    throw error;
+  }
+}
+
+/** Limits on metrics were written for the scenario's own settings. Returns the names of those removed. */
+function removeMetricLimits(
+  document: ScenarioDocument,
+  { expect }: Scenario,
+  { promises = {} }: AnyProtocol,
+): string[] {
+  const names = expect.flatMap((one) =>
+    one.type === "metric" && !(one.metric in promises) && !limitsMonitoring(one) ? [one.metric] : [],
+  );
+  const expectations = document.yaml.get("expect", true);
+  if (isMap(expectations)) for (const name of names) expectations.delete(name);
+  return names;
+}
+
+function firstScenario(plan: CampaignPlan, seed: number, registry: Registry): Scenario {
+  try {
+    return commonScenario(plan, seed, registry);
+  } catch (error) {
+    if (error instanceof DeclarationError) throw new UsageError(error.message);
+    if (!(error instanceof InputError)) throw error;
+    const [first] = error.diagnostics;
+    throw new UsageError(
+      `cannot generate a valid scenario: ${first?.message ?? ""}`,
+      first?.hint ?? "Check the settings that are held fixed, and the protocol's `swarm` declaration.",
+    );
+  }
+}

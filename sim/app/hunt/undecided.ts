@@ -1,0 +1,89 @@
+/** What a hunt leaves of runs without a verdict, such as hangs: a scenario, and the command that repeats it. */
+import { isAborted, planFor, writtenJob } from "../../campaign/hunt/as-written.ts";
+import type { HuntReport } from "../../campaign/hunt/tally.ts";
+import type { OutcomeKind } from "../../campaign/jobs/job.ts";
+import { scenarioOf } from "../../campaign/jobs/run-job.ts";
+import { readData, writeData } from "../../campaign/shrink/data.ts";
+import { InputError } from "../../scenario/reading/diagnostics.ts";
+import { shellQuoted } from "../../platform/program.ts";
+import { FailureFile } from "./failure-file.node.ts";
+import type { PlannedHunt } from "./plan.ts";
+
+/** Runs that had no verdict for the same reason. `seed` is that of the first. */
+export interface UndecidedRuns {
+  readonly kind: OutcomeKind;
+  readonly message: string;
+  readonly seed: number;
+  readonly runs: number;
+  /** The run of the scenario as written, which the hunt's counts leave out. */
+  readonly isAsWritten?: true | undefined;
+  /** The file of the first run, with its random faults written out. */
+  readonly scenario?: string | undefined;
+  /** The flags that give `splitbrain run` the limits that the hunt had. */
+  readonly flags?: readonly string[] | undefined;
+}
+
+interface Settings {
+  readonly folder: string;
+  /** The hunt's arguments. */
+  readonly command?: readonly string[];
+}
+
+/** An aborted run of the scenario as written is listed unless the hunt's own runs were aborted in the same way. */
+export function undecidedRuns({ withoutVerdict, asWritten }: HuntReport): UndecidedRuns[] {
+  const own = withoutVerdict.map(({ kind, message, seed, runs }) => ({ kind, message, seed, runs }));
+  if (asWritten === undefined || !isAborted(asWritten)) return own;
+  const { kind, message = "", seed, hang } = asWritten;
+  const isKnown = withoutVerdict.some((one) => one.kind === kind && one.hang === hang);
+  return isKnown ? own : [{ kind, message, seed, runs: 1, isAsWritten: true }, ...own];
+}
+
+const MACHINE_LIMITS = ["--run-timeout", "--run-memory"];
+
+/** `run` has higher limits than a campaign, whose arguments are in `command`. */
+export function limitFlags(kind: OutcomeKind, mostEvents: number, command: readonly string[]): string[] {
+  const given = command.flatMap((word, at) => (MACHINE_LIMITS.includes(word) ? command.slice(at, at + 2) : []));
+  return kind === "endless" ? ["--run-events", String(mostEvents), ...given] : given;
+}
+
+/** Writes one file for each reason. It runs nothing, because the run may never end. */
+export function withUndecidedFiles<Result extends { readonly withoutVerdict: readonly UndecidedRuns[] }>(
+  result: Result,
+  planned: PlannedHunt,
+  { folder, command = [] }: Settings,
+): Result {
+  const withoutVerdict = result.withoutVerdict.map((runs) => {
+    const own = runs.isAsWritten ? writtenHunt(planned) : planned;
+    // It may have ended in the bare search, before the seed's scenario began.
+    if (own.plan.swarm && planned.scenario.protocol.bareSearch && (runs.kind === "died" || runs.kind === "error"))
+      return { ...runs, message: `${runs.message}\nRepeat it with --seed ${runs.seed} --runs 1.` };
+    const scenario = writeScenario(runs.seed, own, folder);
+    const flags = limitFlags(runs.kind, planned.plan.mostEvents, command);
+    return scenario === undefined ? runs : { ...runs, scenario, flags };
+  });
+  return { ...result, withoutVerdict };
+}
+
+/** The hunt's own first run has the same seed, so this file needs another name. */
+const writtenHunt = (planned: PlannedHunt): PlannedHunt => ({
+  ...planned,
+  plan: planFor(planned.plan, writtenJob(planned.firstSeed)),
+  slug: `${planned.slug}-as-written`,
+});
+
+/** Undefined if the seed has no valid scenario, which the run's own message then says. */
+function writeScenario(seed: number, planned: PlannedHunt, folder: string): string | undefined {
+  try {
+    const found = scenarioOf(planned.plan, { index: seed - planned.firstSeed, seed }, planned.registry);
+    const file = new FailureFile(found, seed, planned, folder, undefined, "unknown");
+    file.write(planned.plan.swarm === undefined ? found.source : writeData(readData(found.source)));
+    return file.path;
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
+}
+
+/** One command, or none if no file was written. */
+export const repeatCommands = ({ scenario, flags = [] }: UndecidedRuns, program = "splitbrain"): string[] =>
+  scenario === undefined ? [] : [`${program} run ${[scenario, ...flags].map((word) => shellQuoted(word)).join(" ")}`];

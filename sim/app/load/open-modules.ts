@@ -1,0 +1,18 @@
+/** The user's modules of a plan, in a process that has only their bundled text. */
+import type { CampaignPlan } from "../../campaign/jobs/job.ts";
+import { openModelModule } from "./model-module.node.ts";
+import { openInvariantsModule } from "./invariants-module.node.ts";
+import type { OwnModules } from "./load-scenario.node.ts";
+import { openProtocolModule } from "./module.node.ts";
+
+export async function openModules({
+  module,
+  model,
+  invariants,
+}: Pick<CampaignPlan, keyof OwnModules>): Promise<OwnModules> {
+  return {
+    module: module && (await openProtocolModule(module)),
+    model: model && (await openModelModule(model)),
+    invariants: invariants && (await openInvariantsModule(invariants)),
+  };
+}

@@ -1,0 +1,63 @@
+/** A printed counterexample has its protocol's name, but not its path. This finds the module, without running any. */
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { dirname, join, relative, resolve, sep } from "node:path";
+import { moduleExtensions } from "../../input/module-name.ts";
+import { UsageError } from "../../cli/exit.ts";
+
+const MAX_FILES = 500;
+const DEFINITION = /\b(?:define(?:Protocol|System|Node)|(?:raft|multiPaxos|viewstamped|epaxos|hotStuff)With)\s*[<(]/g;
+const RELATIVE_IMPORT = /\b(?:from|import)\s*\(?["'](\.{1,2}(?:\/[^"']*)?)["']/g;
+
+const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+const isModule = (path: string): boolean => moduleExtensions.some((one) => path.endsWith(one)) && isFile(path);
+
+function importedFile(path: string): string | undefined {
+  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+  const stems = [path.replace(/\.m?js$/, ""), ...(isFolder ? [join(path, "index")] : [])];
+  return [path, ...stems.flatMap((stem) => moduleExtensions.map((extension) => stem + extension))].find(isModule);
+}
+
+/** The text of the folder's modules, which include the test, and of the files that they import. */
+function modulesFrom(folder: string): Map<string, string> {
+  const names = readdirSync(folder).sort();
+  const paths = new Set(names.map((name) => join(folder, name)).filter(isModule));
+  const texts = new Map<string, string>();
+  for (const path of paths) {
+    if (texts.size === MAX_FILES) break;
+    const text = readFileSync(path, "utf8");
+    texts.set(path, text);
+    for (const [, specifier = ""] of text.matchAll(RELATIVE_IMPORT)) {
+      const imported = importedFile(resolve(dirname(path), specifier));
+      if (imported !== undefined) paths.add(imported);
+    }
+  }
+  return texts;
+}
+
+/** Undefined in a folder with files that cannot be read: the caller then reports an unknown protocol. */
+function readableModulesFrom(folder: string): Map<string, string> | undefined {
+  try {
+    return modulesFrom(folder);
+  } catch {
+    return undefined;
+  }
+}
+
+/** The module's path from `folder`; undefined if there is none. Throws a UsageError if the user must choose. */
+export function moduleDefining(name: string, folder: string): string | undefined {
+  const extension = moduleExtensions.find((one) => isFile(resolve(folder, name + one)));
+  if (extension !== undefined) return `./${name}${extension}`;
+  const found = [...(readableModulesFrom(folder) ?? [])].flatMap(([path, text]) => {
+    const definitions = text.match(DEFINITION)?.length ?? 0;
+    if (definitions === 0 || !['"', "'", "`"].some((quote) => text.includes(quote + name + quote))) return [];
+    const file = relative(folder, path).split(sep).join("/");
+    const isAlone = definitions === 1 && !/\.(test|spec)\.\w+$/.test(file);
+    return { file: file.startsWith("../") ? file : `./${file}`, isAlone };
+  });
+  const [first, second] = found;
+  if (first === undefined || (first.isAlone && second === undefined)) return first?.file;
+  throw new UsageError(
+    `the protocol '${name}' is defined in ${found.map(({ file }) => file).join(" or ")}`,
+    "Make it the default export of a module other than the test, and set `protocol` to that module's path.",
+  );
+}

@@ -1,0 +1,96 @@
+/** Finding a scenario's text: a path, the bare name of a bundled one, or `-` for standard input. */
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { basename, dirname, relative, resolve, sep } from "node:path";
+import { protocols } from "../../../protocols/index.ts";
+import { closest } from "../../scenario/reading/diagnostics.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
+import { UsageError } from "../../cli/exit.ts";
+import { packagePath } from "../../platform/package.node.ts";
+import { moduleDefining } from "./protocol-by-name.node.ts";
+import { readText } from "./text-file.node.ts";
+import { noteInput } from "./inputs.node.ts";
+
+export interface ScenarioSource {
+  readonly text: string;
+  /** As messages name it; `-` for standard input. */
+  readonly file: string;
+  /** Where what it names (a module, a table of latencies) is looked for. */
+  readonly folder: string;
+  /** For the names of files that a run leaves; undefined for standard input, where the scenario's name must do. */
+  readonly slug: string | undefined;
+}
+
+/** The names of the bundled scenarios: `raft/leader-isolated`. */
+export function bundledScenarios(): string[] {
+  const root = packagePath("scenarios");
+  if (!existsSync(root)) return [];
+  return readdirSync(root, { recursive: true, encoding: "utf8" })
+    .filter((path) => path.endsWith(".yaml"))
+    .map((path) => path.slice(0, -".yaml".length).split(sep).join("/"))
+    .sort();
+}
+
+/** Reads a scenario. Throws a UsageError where there is none. */
+export function readScenario(name: string): ScenarioSource {
+  if (name === "-") return { text: asFile(readText("-"), process.cwd()), file: "-", folder: process.cwd(), slug: undefined };
+  const bundled = bundledScenarios();
+  const bare = name.replace(/\.ya?ml$/, "");
+  const stat = statSync(name, { throwIfNoEntry: false });
+  if (stat?.isFile() || stat?.isFIFO()) return readFile(name, name, slugOf(basename(bare)));
+  if (bundled.includes(bare)) {
+    const path = packagePath("scenarios", `${bare}.yaml`);
+    return readFile(path, displayPath(path), slugOf(bare));
+  }
+  if (stat?.isDirectory()) throw new UsageError(`${name} is a folder, not a scenario${suggest(bare, bundled)}`);
+  throw new UsageError(`there is no file or bundled scenario named '${name}'${suggest(bare, bundled)}`, "Run `splitbrain list scenarios` to see the bundled ones.");
+}
+
+function readFile(path: string, file: string, slug: string): ScenarioSource {
+  noteInput(path);
+  const folder = dirname(resolve(path));
+  return { text: asFile(readText(path, file), folder), file, folder, slug };
+}
+
+/**
+ * A counterexample as fast-check prints it, with or without its brackets, is a scenario whose protocol goes by its name: that is
+ * looked for beside it. Lines stay where they are.
+ */
+function asFile(text: string, folder: string): string {
+  const [, inside = text] = /^(?:Counterexample: )?\[\r?(\n(?:#|version:)[^]*?\n)\]/.exec(text) ?? [];
+  return inside.replace(/^(protocol: *)([A-Za-z][\w -]*?) *$/m, (line, key: string, name: string) => {
+    const module = Object.hasOwn(protocols, name) || name === SERVICES ? undefined : moduleDefining(name, folder);
+    return module === undefined ? line : `${key}${/^[\w./-]+$/.test(module) ? module : JSON.stringify(module)}`;
+  });
+}
+
+/** A file that the scenario names; undefined where there is none. Throws an InputError where it is no text. */
+export function readBeside(source: ScenarioSource, name: string): string | undefined {
+  const path = resolve(source.folder, name);
+  noteInput(path);
+  return statSync(path, { throwIfNoEntry: false })?.isFile() === true ? readText(path, name) : undefined;
+}
+
+/** Beside the scenario, or else in the current folder, so that `--set protocol=./mine.ts` works for any scenario. */
+export function modulePath(folder: string, name: string): string {
+  return [resolve(folder, name), resolve(name)].find((path) => existsSync(path)) ?? resolve(folder, name);
+}
+
+/** `, did you mean …?`: the nearest whole name, else the one whose last part is nearest. */
+function suggest(name: string, bundled: readonly string[]): string {
+  const lastPart = (scenario: string): string => scenario.slice(scenario.lastIndexOf("/") + 1);
+  const part = closest(lastPart(name), bundled.map(lastPart));
+  const found = closest(name, bundled) ?? bundled.find((scenario) => lastPart(scenario) === part);
+  return found === undefined ? "" : `, did you mean \`${found}\`?`;
+}
+
+/** A path as a person would write it: relative where it lies below the current folder. */
+export function displayPath(path: string): string {
+  const short = relative(process.cwd(), path);
+  return short !== "" && !short.startsWith("..") ? short : path;
+}
+
+/** A text as a part of a file's name. */
+export function slugOf(text: string): string {
+  const slug = text.toLowerCase().replace(/[^a-z0-9]+/g, "-").replace(/^-+|-+$/g, "").slice(0, 60);
+  return slug === "" ? "scenario" : slug;
+}

@@ -1,0 +1,150 @@
+/** What `export` and `explain` are about: a scenario, or the one that a trace carries, which is run again. */
+import { existsSync } from "node:fs";
+import { basename, dirname, posix, resolve } from "node:path";
+import { readData } from "../../campaign/shrink/data.ts";
+import { inputError } from "../../scenario/reading/diagnostics.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunOptions, RunOutcome } from "../../run/run.ts";
+import type { TraceHeader } from "../../trace/event.ts";
+import { openTraceFile } from "../../trace/file.node.ts";
+import type { Args } from "../../cli/command.ts";
+import { AbortedError, UsageError } from "../../cli/exit.ts";
+import { located, loadScenario, loadSource, type LoadedScenario } from "./load-scenario.node.ts";
+import { isModuleName } from "../../input/module-name.ts";
+import { budgetOf } from "../run/budget.node.ts";
+import { loadOptionsOf, loadSettings, simulate } from "../run/run.node.ts";
+import { abortedText } from "../../cli/run/verdict.ts";
+import type { Terminal } from "../../cli/output/terminal.ts";
+import { refuseStoredCommands } from "./stored-commands.ts";
+import { checkTrace, isTraceFile } from "./trace-file.node.ts";
+
+/** Finds and checks it. Throws an error for the user where there is none, or where it is wrong. */
+export async function subjectOf(args: Args, mayHaveCommands = args.flag("allow-commands")): Promise<LoadedScenario> {
+  const what = args.text("what") as string;
+  if (isTraceFile(what)) return scenarioIn(what, args, mayHaveCommands);
+  return loadScenario(what, loadOptionsOf(args));
+}
+
+export function refuseChanges(args: Args): void {
+  const given = ["seed", "mutant", "set"].find((option) => args.isGiven(option));
+  if (given !== undefined)
+    throw new UsageError(
+      `--${given} cannot be used with a trace`,
+      "A trace records a finished run. Pass a scenario to run it with other options.",
+    );
+}
+
+async function scenarioIn(path: string, args: Args, mayHaveCommands: boolean): Promise<LoadedScenario> {
+  refuseChanges(args);
+  checkTrace(path);
+  const header = headerOf(path);
+  const { source, seed, scenario: name, host } = header;
+  if (host === "real")
+    throw new UsageError(
+      `${path} was recorded on real processes, so the run cannot be repeated`,
+      "This command reruns the scenario. Open the trace with `view`, or pass the scenario to use a simulated run.",
+    );
+  const slug = basename(path).replace(/\.trace(\.part)?$/, "");
+  const loaded = await loadSource(
+    {
+      text: source,
+      file: `the scenario in ${path}`,
+      folder: folderOfTrace(header, path),
+      slug,
+    },
+    { seed, mutant: undefined, overrides: [], ...loadSettings(args) },
+  );
+  refuseStoredCommands(loaded.scenario, path, mayHaveCommands);
+  return { ...loaded, scenario: { ...loaded.scenario, name } };
+}
+
+/** The folder in which to rerun a trace's scenario. Throws an InputError if its services' files are not there. */
+export function folderOfTrace({ protocol, source }: TraceHeader, path: string): string {
+  if (isModuleName(protocol)) return folderOf(protocol, path);
+  if (protocol !== SERVICES) return folderOf(String(readData(source)["invariants"] ?? protocol), path);
+  const entry = entryIn(source, path);
+  const folder = folderOf(entry, path);
+  if (existsSync(resolve(folder, entry))) return folder;
+  throw inputError(
+    path,
+    `its services' file ${posix.normalize(entry)} is not here`,
+    "To rerun it, use the scenario's folder. `view`, `logs`, `export`, and `diff` of two traces need no files.",
+  );
+}
+
+/** Where the scenario most likely was: a trace says how it names its module, and not from where. Runs leave their traces a folder below. */
+function folderOf(protocol: string, path: string): string {
+  return (
+    foldersNear(path).find(
+      (folder) => (isModuleName(protocol) || protocol.startsWith("./")) && existsSync(resolve(folder, protocol)),
+    ) ?? process.cwd()
+  );
+}
+
+/** A file that a scenario with `services` names, by which its folder can be recognized. */
+function entryIn(source: string, path: string): string {
+  const {
+    folder = ".",
+    test,
+    services = {},
+  } = readData(source) as { folder?: string; test?: string | object; services?: object };
+  const module = typeof test === "string" ? test : Object.values(services).find((service) => "run" in service)?.run;
+  const exists = (word: string): boolean => foldersNear(path).some((one) => existsSync(resolve(one, folder, word)));
+  const words = JSON.stringify([test, services]).match(/(?<![\w./-])[\w.][\w-]*[./][\w./-]+/g) ?? [];
+  return `./${folder}/${module ?? words.find(exists) ?? "."}`;
+}
+
+function foldersNear(path: string): string[] {
+  return [process.cwd(), dirname(resolve(path)), dirname(dirname(resolve(path)))];
+}
+
+const headerOf = (path: string) => withTrace(path, ({ header }) => header);
+
+/** Whether it is a trace of real processes or of services, which a browser cannot rerun. */
+export function isRecordedOnly(what: string): boolean {
+  if (!isTraceFile(what)) return false;
+  checkTrace(what);
+  const { host, protocol } = headerOf(what);
+  return host === "real" || protocol === SERVICES;
+}
+
+function withTrace<Result>(path: string, look: (trace: ReturnType<typeof openTraceFile>["trace"]) => Result): Result {
+  const { trace, close } = openTraceFile(path, { mayBeCut: true });
+  try {
+    return look(trace);
+  } finally {
+    close();
+  }
+}
+
+/** Throws a UsageError where the trace's scenario gives another run by now: what is said of it would not be about the trace. */
+export function mustBeRunOf(what: string, digest: string): void {
+  if (!isTraceFile(what)) return;
+  const { footer, header } = withTrace(what, (trace) => trace);
+  if (!footer.complete || footer.digest === digest) return;
+  throw new UsageError(
+    `rerunning the scenario in ${what} does not reproduce the trace`,
+    `Splitbrain or the protocol module has changed since version ${header.program} wrote it. Run the scenario again and use the new trace.`,
+  );
+}
+
+/** Throws an AbortedError if the run exceeded its budget: nothing can be concluded from the part that ran. */
+export function requireWithinBudget(result: RunResult, run = "the run"): void {
+  if (result.givenUp !== undefined) throw new AbortedError(`${run} was ${abortedText(result)}`);
+}
+
+/** Runs it to its end, with progress and within the budget, and writes no files. A run that was interrupted or given up says so in its result. */
+export async function runOnce(
+  { scenario, ...loaded }: LoadedScenario,
+  args: Args,
+  terminal: Terminal,
+  options: RunOptions = {},
+): Promise<RunOutcome> {
+  try {
+    const progressOn = args.flag("quiet") || args.flag("json") ? undefined : terminal;
+    return await simulate(scenario, options, budgetOf(args), progressOn);
+  } catch (error) {
+    throw located(error, loaded) ?? error;
+  }
+}

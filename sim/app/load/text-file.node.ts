@@ -1,0 +1,117 @@
+/** Reads what people bring, from a file, a pipe or standard input: in chunks, unpacked where gzip has packed it, decoded by one decoder. */
+import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { gunzipSync } from "node:zlib";
+import { LOOKED_AT } from "../../check/index.ts";
+import { byCharacters, textDecoder, wholeText, type Decode } from "../../input/decode.ts";
+import { UsageError } from "../../cli/exit.ts";
+
+const CHUNK_BYTES = 1 << 20;
+
+/** What is told of a file while it is read. */
+export interface Watch {
+  bytes: number;
+  size: number;
+}
+
+/** Its text, chunk by chunk; of a binary file, a character a byte. Throws an InputError where the text is damaged, a UsageError where it cannot be read. */
+export function* chunksOf(file: string, watch?: Watch): Generator<string> {
+  let decode: Decode | undefined;
+  for (const chunk of unpacked(bytesIn(file, watch), file)) {
+    decode ??= textDecoder(chunk, file);
+    yield decode(chunk);
+  }
+  const last = decode?.();
+  if (last !== undefined && last !== "") yield last;
+}
+
+/** The whole text of a file that must be one; `shown`: as messages name it. Throws as {@link chunksOf} does. */
+export function readText(file: string, shown = file): string {
+  return wholeText([...unpacked(bytesIn(file), shown)], shown);
+}
+
+/** A file's first bytes, a character each. */
+export function bytesOf(file: string, most: number): string {
+  const handle = open(file);
+  try {
+    const bytes = new Uint8Array(most);
+    return byCharacters(bytes.subarray(0, read(handle, bytes, file)));
+  } finally {
+    closeSync(handle);
+  }
+}
+
+function* bytesIn(file: string, watch?: Watch): Generator<Uint8Array> {
+  const handle = file === "-" ? 0 : open(file);
+  try {
+    if (watch !== undefined && file !== "-") watch.size = fstatSync(handle).size;
+    for (;;) {
+      const bytes = fill(handle, file);
+      if (bytes.length === 0) return;
+      if (watch !== undefined) watch.bytes += bytes.length;
+      yield bytes;
+    }
+  } finally {
+    if (file !== "-") closeSync(handle);
+  }
+}
+
+/** As much as a chunk holds, or what a pipe has to say; enough, where there is more, to tell what the file is. */
+function fill(handle: number, file: string): Uint8Array {
+  const bytes = new Uint8Array(CHUNK_BYTES);
+  let filled = 0;
+  while (filled < LOOKED_AT) {
+    const count = read(handle, bytes.subarray(filled), file);
+    if (count === 0) break;
+    filled += count;
+  }
+  return bytes.subarray(0, filled);
+}
+
+/** What gzip has packed is unpacked, as a whole. */
+function* unpacked(chunks: Iterable<Uint8Array>, file: string): Generator<Uint8Array> {
+  let packed: Uint8Array[] | undefined;
+  let isFirst = true;
+  for (const chunk of chunks) {
+    if (isFirst && chunk[0] === 0x1f && chunk[1] === 0x8b) packed = [];
+    isFirst = false;
+    if (packed === undefined) yield chunk;
+    else packed.push(chunk);
+  }
+  if (packed === undefined) return;
+  const whole = gunzip(Buffer.concat(packed), file);
+  for (let at = 0; at < whole.length; at += CHUNK_BYTES) yield whole.subarray(at, at + CHUNK_BYTES);
+}
+
+function gunzip(packed: Uint8Array, file: string): Uint8Array {
+  try {
+    return gunzipSync(packed);
+  } catch (error) {
+    throw cannotRead(file, error);
+  }
+}
+
+function open(file: string): number {
+  try {
+    return openSync(file, "r");
+  } catch (error) {
+    throw cannotRead(file, error);
+  }
+}
+
+function read(handle: number, bytes: Uint8Array, file: string): number {
+  for (;;) {
+    try {
+      return readSync(handle, bytes, 0, bytes.length, null);
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (code === "EOF") return 0;
+      // A pipe whose other end has nothing to say yet.
+      if (code !== "EAGAIN") throw cannotRead(file, error);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+    }
+  }
+}
+
+function cannotRead(file: string, error: unknown): UsageError {
+  return new UsageError(`cannot read ${file}: ${(error as Error).message}`);
+}

@@ -1,0 +1,61 @@
+/** Shrinks the failure of a property, and saves its scenario and its trace. */
+import { countOf } from "../../explain/index.ts";
+import { shellQuoted } from "../../text/shell.ts";
+import { builtin } from "../../platform/machine.ts";
+import { rerun } from "../../run/run.ts";
+import { advanceToEnd } from "../../run/rerun.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { Failure } from "../../campaign/jobs/job.ts";
+import { scenarioFrom } from "../../campaign/shrink/candidate.ts";
+import { readData, without } from "../../campaign/shrink/data.ts";
+import { attempter, isSameFailure, NotReproducedError, shrink } from "../../campaign/shrink/shrink.ts";
+import { DEFAULT_BUDGET } from "../../campaign/swarm/plan.ts";
+import { MAX_STEPS, timeLimit, type Found, type Property } from "./search.ts";
+
+/** A handler may loop for ever in a smaller cluster, for example while it looks for another node. */
+const SLICE_LIMIT_MS = 5_000;
+
+/** The message of the test's error. */
+export async function reportFailure(property: Property, { scenario, failure, seed }: Found): Promise<string> {
+  const { registry: protocols } = property;
+  const plan = { text: scenario.source, file: "-", overrides: [], mostEvents: MAX_STEPS, budget: DEFAULT_BUDGET };
+  const attempt = attempter(plan, { protocols, guard: timeLimit(SLICE_LIMIT_MS) });
+  const options = { attempt, protocols, target: failure, mostAttempts: Infinity, mostEvents: Infinity };
+  const shrunk = await shrink(scenario.source, options).catch((error: unknown) => {
+    if (!(error instanceof NotReproducedError)) throw error;
+  });
+  if (shrunk === undefined)
+    return `${headline(failure)}\n\nIt failed with seed ${seed}, but not again. Look for a variable that outlives a run.`;
+  const final = shrunk.outcome.failures.find((one) => isSameFailure(one, failure)) ?? failure;
+  const size = `${countOf(shrunk.faults, "fault")} and ${countOf(shrunk.operations, "operation")}`;
+  const text = property.fileText(without(readData(shrunk.text), "description"));
+  const name = `${property.protocol.name}-${failure.name}`
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}]+/gu, "-")
+    .slice(0, 60);
+  const path = builtin("path").join(property.out, `${name}-${shrunk.outcome.digest.slice(0, 6)}.failure`);
+  return [
+    headline(final),
+    `Found with seed ${seed}, and shrunk to ${size}:`,
+    text.trimEnd().replace(/^/gm, "  "),
+    save(path, text, scenarioFrom(shrunk.text, protocols), final),
+  ].join("\n\n");
+}
+
+const headline = ({ name, message }: Failure): string => `“${name}” was violated: ${message}`;
+
+/** The trace opens without the test's code. A folder that cannot be written must not hide the failure. */
+function save(path: string, text: string, scenario: Scenario, { event }: Failure): string {
+  const { mkdirSync, writeFileSync } = builtin("fs");
+  const chunks: Uint8Array[] = [];
+  rerun(scenario, { write: (bytes) => void chunks.push(bytes.slice()) }, (run) => advanceToEnd(run, MAX_STEPS));
+  try {
+    mkdirSync(builtin("path").dirname(path), { recursive: true });
+    writeFileSync(`${path}.yaml`, text);
+    writeFileSync(`${path}.trace`, Buffer.concat(chunks));
+  } catch (error) {
+    return `The replay could not be saved: ${(error as Error).message}`;
+  }
+  const view = `npx splitbrain view ${shellQuoted(`${path}.trace`)}${event < 0 ? "" : ` --at ${event}`}`;
+  return `Scenario: ${path}.yaml\nReplay:   ${view}`;
+}

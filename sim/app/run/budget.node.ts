@@ -1,0 +1,89 @@
+/** What one run may take, by the same options as a hunt's runs, and with more room. */
+import { setFlagsFromString, getHeapStatistics } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { countOf, formatCount } from "../../explain/index.ts";
+import type { Args } from "../../cli/command.ts";
+import { withMemory } from "../../cli/check/room.ts";
+import { UsageError } from "../../cli/exit.ts";
+import { duration, memory } from "../../cli/hunt/options.ts";
+import { expectLargeHeap } from "./engine.node.ts";
+
+export interface Budget {
+  readonly mostEvents: number;
+  readonly memoryMiB: number;
+  /** Wall time after which a handler that has not returned never will. */
+  readonly stallMs: number;
+}
+
+const MIB = 2 ** 20;
+/** Many times what the largest bundled scenario takes. */
+const USUAL_EVENTS = 200_000_000;
+/** Of what Node.js gives this process: judging takes room, too. */
+const USUAL_SHARE = 0.8;
+const LARGE_MIB = 200;
+
+/** Throws a UsageError where an option is wrong. */
+export function budgetOf(args: Args): Budget {
+  return {
+    mostEvents: args.whole("run-events", 1, Number.MAX_SAFE_INTEGER) ?? USUAL_EVENTS,
+    memoryMiB: memory(args) ?? usualMemoryMiB(),
+    stallMs: duration(args, "run-timeout") ?? 30_000,
+  };
+}
+
+/** The exit code of another process that did all there is to do, because it may have the memory that is asked for; undefined where this one may. */
+export function ranWithMemory(args: Args): number | undefined {
+  const asked = memory(args) ?? 0;
+  if (asked <= usualMemoryMiB() || process.execArgv.some((option) => /max.old.space.size/.test(option)))
+    return undefined;
+  const code = withMemory(Math.ceil(asked / USUAL_SHARE));
+  if (code === undefined)
+    throw new UsageError(`this machine cannot provide the ${formatCount(asked)} MiB that --run-memory asks for`);
+  return code;
+}
+
+function usualMemoryMiB(): number {
+  return Math.floor((getHeapStatistics().heap_size_limit * USUAL_SHARE) / MIB);
+}
+
+/** Looks after a run's budget while it goes on. */
+export class Spending {
+  readonly #budget: Budget;
+  #isLarge = false;
+  /** When memory may be cleaned up again, to see how much of it is in use. */
+  #nextCleaning = 0;
+
+  constructor(budget: Budget) {
+    this.#budget = budget;
+  }
+
+  /** What is used up, in a sentence; undefined while there is some left. */
+  exceeded(steps: number): string | undefined {
+    const { mostEvents, memoryMiB } = this.#budget;
+    if (steps >= mostEvents)
+      return `it exceeded the limit of ${countOf(mostEvents, "event")} (raise it with --run-events)`;
+    if (!this.#isLarge && usedMiB() > LARGE_MIB) {
+      this.#isLarge = true;
+      expectLargeHeap();
+    }
+    if (usedMiB() <= memoryMiB || performance.now() < this.#nextCleaning) return undefined;
+    this.#clean();
+    return usedMiB() <= memoryMiB
+      ? undefined
+      : `it exceeded the limit of ${formatCount(memoryMiB)} MiB of memory (raise it with --run-memory)`;
+  }
+
+  /** What nobody holds any more does not count. Takes a twentieth of the time at most. */
+  #clean(): void {
+    const begun = performance.now();
+    setFlagsFromString("--expose-gc");
+    (runInNewContext("gc") as () => void)();
+    const ended = performance.now();
+    this.#nextCleaning = ended + 20 * (ended - begun);
+  }
+}
+
+function usedMiB(): number {
+  const { used_heap_size: own, external_memory: beside } = getHeapStatistics();
+  return (own + beside) / MIB;
+}

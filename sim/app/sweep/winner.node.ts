@@ -1,0 +1,17 @@
+/** Writes the best design as a scenario. */
+import { rmSync } from "node:fs";
+import { dirname } from "node:path";
+import { winnerText } from "../../campaign/design/winner.ts";
+import type { SweepReport } from "../../campaign/sweep/sweep.ts";
+import { writeWhole } from "../files/output.node.ts";
+import { explicitText } from "../run/run.node.ts";
+import type { NamedSweep } from "./plan.node.ts";
+
+/** Returns the path if there is a winner. Otherwise it removes an earlier search's, which would look like the answer. */
+export function writeWinner(planned: NamedSweep, { ranking }: SweepReport, file: string): string | undefined {
+  if (ranking === undefined) return undefined;
+  if (ranking.best === undefined) return void rmSync(file, { force: true });
+  const source = winnerText(planned, ranking.best);
+  writeWhole(file, explicitText({ source, file }, planned.folder, dirname(file)), "the best design");
+  return file;
+}
