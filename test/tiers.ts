@@ -1,7 +1,11 @@
 /** Divides the test files between `npm test` and `npm run test:full`. Every file is in exactly one of the two. */
 import { readdirSync, readFileSync } from "node:fs";
 
+/** The parts of `.ci/run` that `npm run test:full` consists of. */
+export const FULL_PARTS = ["long", "browser", "programs", "package", "real-time"] as const;
+
 interface Group {
+  readonly part: (typeof FULL_PARTS)[number];
   /** Completes "12 files that…". */
   readonly reason: string;
   readonly has: (file: string, source: string) => boolean;
@@ -28,9 +32,9 @@ export const LONG = `
   scenario/random scenario/random-scenario scenario/transactions viz/history viz/live/replay viz/live/continue
   viz/live/verdicts viz/live/offers viz/live/controls viz/live/state
   viz/summary viz/survey
-  cli/agreement cli/property cli/hunt-as-written
+  cli/property cli/hunt-as-written
   viz/step/sentences viz/step/registry
-  wording/garbled guests/services/votes campaign/capacity cli/regions
+  guests/services/votes campaign/capacity cli/regions
   campaign/liveness campaign/spread check/budget check/levels check/session check/transactions/verify check/visibility
   cli/check cli/describe cli/diff cli/hunt-page cli/new cli/own-invariants cli/real-bugs explain/messages
   explore/explore explore/stuck guests/services/processes guests/services/state metrics/fold metrics/work
@@ -41,7 +45,7 @@ export const LONG = `
   metrics/percentiles metrics/unfinished protocols/random-faults protocols/sharded-transactions/workload
   protocols/raft/timing protocols/consensus/shared runtime/state-identity scenario/guesses scenario/ignored-faults
   scenario/members trace/encode viz/chances viz/partLeaders world/concerns
-  alerts/exporters alerts/fairness campaign/remarks check/import-formats check/isolation/judge check/isolation/mutants
+  alerts/exporters alerts/fairness check/import-formats check/isolation/judge check/isolation/mutants
   cli/input cli/slow-worker explore/generated guests/async/modules metrics/bounds protocols/crdt/deltas
   protocols/raft/adversary scenario/json-schema scenario/limits scenario/reach
   viz/live/session viz/start viz/tale viz/overviews viz/colours viz/header house/length campaign/systems
@@ -53,23 +57,31 @@ export const LONG = `
   .map((name) => `test/${name}.test.ts`);
 
 const GROUPS: readonly Group[] = [
-  { reason: "need Chromium", has: (_, source) => /[bB]rowserTest\b/.test(source) },
   {
+    part: "real-time",
+    reason: "run clusters on the wall clock",
+    has: (file) => /^test\/(real\/(run|parts|maelstrom)|outside\/[^/]+)\.test\.ts$/.test(file),
+  },
+  { part: "package", reason: "install the package", has: (file) => file === "test/cli/package.test.ts" },
+  { part: "browser", reason: "need Chromium", has: (_, source) => /[bB]rowserTest\b/.test(source) },
+  {
+    part: "programs",
     reason: "need Linux and a C compiler, a server or another program",
     has: (file, source) =>
       /^test\/(outside|guests\/(programs|servers|commands))\//.test(file) ||
       /\b(program|conda|redis|slowRedis|server)Test\b|\bPYTHON\b/.test(source),
   },
   {
+    part: "long",
     reason: "need git or the npm registry",
     has: (file, source) => /^test\/(bench|nightly)\//.test(file) || /\(\s*"(git|npm)",/.test(source),
   },
   {
+    part: "long",
     reason: "need Unix tools such as gzip and script",
     has: (file) => /^test\/cli\/(check-formats|kinds|terminal)\./.test(file),
   },
-  { reason: "run clusters on the wall clock", has: (file) => /^test\/real\/(run|parts)\./.test(file) },
-  { reason: "run long hunts, sweeps or property tests", has: (file) => LONG.includes(file) },
+  { part: "long", reason: "run long hunts, sweeps or property tests", has: (file) => LONG.includes(file) },
 ];
 
 const files = readdirSync(new URL(".", import.meta.url), { recursive: true, encoding: "utf8" })
@@ -83,4 +95,11 @@ const files = readdirSync(new URL(".", import.meta.url), { recursive: true, enco
 const filesIn = (wanted?: Group): string[] => files.filter(({ group }) => group === wanted).map(({ file }) => file);
 
 export const coreFiles = filesIn(undefined);
-export const fullGroups = GROUPS.map((group) => ({ reason: group.reason, files: filesIn(group) }));
+export const fullGroups = GROUPS.map((group) => ({ part: group.part, reason: group.reason, files: filesIn(group) }));
+
+/** The files of a vitest mode: `core`, `full`, or parts of the latter, such as `long,browser`. Otherwise, all files. */
+export function filesOfMode(mode: string): string[] {
+  if (mode === "core") return coreFiles;
+  const groups = fullGroups.filter(({ part }) => mode === "full" || mode.split(",").includes(part));
+  return (groups.length === 0 ? [{ files: coreFiles }, ...fullGroups] : groups).flatMap((group) => group.files);
+}

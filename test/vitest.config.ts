@@ -1,8 +1,9 @@
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { ENGINE_FLAGS } from "../sim/campaign/workers/engine.ts";
+import { changedFiles, reaches } from "./reach.ts";
 import SlowFirst from "./sequencer.ts";
-import { coreFiles, fullGroups } from "./tiers.ts";
+import { filesOfMode } from "./tiers.ts";
 
 /** See test/cases.ts: who draws more cases has more time for them. */
 const times = Math.max(1, Number(process.env["SPLITBRAIN_TEST_CASES"] ?? 1));
@@ -26,14 +27,18 @@ export const common = {
   tags: [{ name: "slow", description: "Runs only in the nightly.", skip: times === 1 }],
 };
 
-/** These run clusters of processes on the wall clock. They go last, one at a time, so that other tests cannot starve them. */
-const realTime = ["test/real/{run,parts,maelstrom}.test.ts", "test/outside/*.test.ts"];
+/** These go last, one at a time, so that other tests cannot starve them. */
+const realTime = filesOfMode("real-time");
 
-/** `npm test` has the mode `core`, and `npm run test:full` the mode `full`. Without a mode, every file runs. */
-const leftOut: { [mode: string]: string[] } = { core: fullGroups.flatMap(({ files }) => files), full: coreFiles };
+function reachedFiles(): string[] {
+  const changed = changedFiles(process.env["SPLITBRAIN_TEST_SINCE"] ?? "main");
+  return filesOfMode("all").filter((file) => reaches(changed, file));
+}
 
+/** The npm scripts have the modes `core`, `full` and `changed`. Without a mode, every file runs. */
 export default defineConfig(({ mode }) => {
-  const exclude = leftOut[mode] ?? [];
+  const chosen = new Set(mode === "changed" ? reachedFiles() : filesOfMode(mode));
+  const exclude = filesOfMode("all").filter((file) => !chosen.has(file));
   // vitest would leave a core free, which is half of a small machine.
   const main = { name: "main", include: ["test/**/*.test.ts"], exclude: [...realTime, ...exclude], maxWorkers: "100%" };
   const last = { name: "real time", include: realTime, exclude, maxWorkers: 1, sequence: { groupOrder: 1 } };

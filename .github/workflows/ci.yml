@@ -14,6 +14,10 @@ concurrency:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [static, core, long, browser, programs, package, real-time]
     runs-on: ubuntu-latest
     # .ci/run installs Debian's packages. Ubuntu's Chromium is a snap.
     container:
@@ -21,10 +25,10 @@ jobs:
       options: --init --shm-size=1g
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/fetch-data "$RUNNER_TEMP/data" >> "$GITHUB_ENV"
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
 
   # The README's commands, with only Node.js and as an ordinary user.
   portable:
@@ -41,10 +45,10 @@ jobs:
       run:
         working-directory: with space
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           path: with space
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
       - run: npm install

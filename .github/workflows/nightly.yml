@@ -21,11 +21,11 @@ jobs:
     # The limit of a hosted runner, for a manual run with many cases.
     timeout-minutes: 360
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/fetch-data "$RUNNER_TEMP/data" >> "$GITHUB_ENV"
       # .ci/run gets Compose, MongoDB and Temporal from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - name: Download TLC's official release and the Raft specification
         run: |
           cd "$(mktemp -d)"
@@ -42,7 +42,7 @@ jobs:
           CASES: ${{ inputs.cases || '2' }}
       - name: Keep the traces whose digests differ
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: differing-traces
           path: .dist/nightly/run-*
