@@ -2,14 +2,10 @@
 import type { VerdictKind } from "../check/verdict.ts";
 
 export { UsageError } from "../input/usage-error.ts";
+export { AbortedError } from "../platform/aborted-error.ts";
 
 export const exitCodes = { pass: 0, fail: 1, usage: 2, unknown: 3, internal: 70, interrupted: 130 } as const;
 
 export function exitCodeOf(verdict: VerdictKind): number {
   return exitCodes[verdict];
-}
-
-/** A run exceeded its budget, so the command has no result: exit code 3, as for any unknown verdict. */
-export class AbortedError extends Error {
-  override readonly name = "AbortedError";
 }

@@ -1,6 +1,8 @@
 /** Ctrl-C, and the polite request to end: at any moment there is one thing that it does. */
 import { exitCodes } from "./exit.ts";
 
+export { nextTurn } from "../platform/next-turn.ts";
+
 let act = (): void => {
   process.stderr.write("interrupted before there was a result\n");
   process.exit(exitCodes.interrupted);
@@ -60,5 +62,3 @@ export function deferInterrupts(): () => void {
     release();
   };
 }
-
-export const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));

@@ -2,11 +2,16 @@
 import { posix } from "node:path";
 import { didYouMean } from "../scenario/reading/diagnostics.ts";
 import { flowText } from "../scenario/reading/written.ts";
-import type { Listed } from "../cli/commands/list.ts";
-import { faultFacts } from "./fault-pages.ts";
-import { faultReference, type Parameter } from "./fault-reference.ts";
-import { commandsBlock, exitCodesBlock } from "../cli/reference/command-blocks.ts";
-import { ofKind, sentence, type Entry, type FaultEntry, type ProtocolEntry, type Setting } from "./entry.ts";
+import { faultFacts, faultReference, type Parameter } from "./fault-reference.ts";
+import {
+  ofKind,
+  sentence,
+  type Entry,
+  type FaultEntry,
+  type ProtocolEntry,
+  type Setting,
+  type Listed,
+} from "./entry.ts";
 import { contextBlock, definitionBlock, propertyTestBlock } from "./interface-blocks.node.ts";
 import { code, codeList, prose, table } from "./markdown.ts";
 import { containerFields, imageFields } from "../scenario/format/container.ts";
@@ -22,7 +27,9 @@ export interface BlockContext {
   readonly page: string;
 }
 
-export const blocks: { readonly [kind: string]: (context: BlockContext) => string } = {
+export type Blocks = { readonly [kind: string]: (context: BlockContext) => string };
+
+export const blocks: Blocks = {
   options: optionsBlock,
   invariants: invariantsBlock,
   metrics: (context) => (context.names.length === 0 ? commonMetrics(context) : protocolMetrics(context)),
@@ -40,8 +47,6 @@ export const blocks: { readonly [kind: string]: (context: BlockContext) => strin
   context: contextBlock,
   definition: ({ names }) => definitionBlock(names),
   "property-test": ({ names }) => propertyTestBlock(names.join("-")),
-  commands: commandsBlock,
-  "exit-codes": exitCodesBlock,
   "system-calls": systemCallsBlock,
 };
 

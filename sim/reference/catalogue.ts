@@ -1,9 +1,9 @@
 /** What `splitbrain list` and `splitbrain describe` print. It is written down when the program is built. */
 import { formats } from "../check/index.ts";
-import type { Catalogue, Listed } from "../cli/commands/list.ts";
+import type { Catalogue } from "./listing.node.ts";
 import { faultReference } from "./fault-reference.ts";
 import { collectEntries } from "./collect.node.ts";
-import { ofKind, type Entry } from "./entry.ts";
+import { ofKind, type Entry, type Listed } from "./entry.ts";
 
 export function makeCatalogue(): Catalogue {
   const entries = collectEntries();

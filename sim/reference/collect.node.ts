@@ -7,11 +7,19 @@ import { declaredInfos, metrics } from "../metrics/index.ts";
 import { workInfos } from "../metrics/work/balance.ts";
 import { ownMutants } from "../protocol/parts.ts";
 import { faultKinds, isLevel, scenarioShape } from "../scenario/format/index.ts";
-import type { Listed } from "../cli/commands/list.ts";
 import { faultReference } from "./fault-reference.ts";
 import { packagePath } from "../platform/package.node.ts";
 import { bundledScenarios } from "../app/load/scenario-source.node.ts";
-import type { Entry, KeyEntry, ModelEntry, OptionEntry, ProtocolEntry, ScenarioEntry, SystemEntry } from "./entry.ts";
+import type {
+  Entry,
+  KeyEntry,
+  ModelEntry,
+  OptionEntry,
+  ProtocolEntry,
+  ScenarioEntry,
+  SystemEntry,
+  Listed,
+} from "./entry.ts";
 import { protocolEntry } from "./protocol-entry.ts";
 import { protocolFolder } from "./protocol-folder.node.ts";
 import { settingsBelow } from "./settings.ts";

@@ -1,6 +1,10 @@
 /** The reference as data. `splitbrain describe` prints one entry, and `npm run docs` turns them into tables. */
-import type { Listed } from "../cli/commands/list.ts";
 import type { ListedFault } from "./fault-reference.ts";
+
+export interface Listed {
+  readonly name: string;
+  readonly summary: string;
+}
 
 /** An option of a protocol, or a key of the scenario file. */
 export interface Setting extends Listed {

@@ -4,7 +4,7 @@ import { faultItem, faultKinds } from "../scenario/format/faults.ts";
 import { defaultText } from "../scenario/reading/json-schema.ts";
 import { selectorWords } from "../scenario/values/selectors.ts";
 import type { FaultKind, FieldsShape, FileShape, ShapeOf } from "../scenario/reading/shape.ts";
-import type { Listed } from "../cli/commands/list.ts";
+import type { Listed } from "./entry.ts";
 
 /** One thing that a fault takes: under its own key, below it, or beside it. */
 export interface Parameter {
@@ -131,4 +131,13 @@ function takes(shape: FileShape): string {
   if (shape.type === "list") return `[${shape.of.type === "choice" ? "kind" : takes(shape.of)}, …]`;
   if (shape.type === "fields" || shape.type === "either") return alternatives(shape).join(" or ");
   return words[shape.type] ?? shape.type;
+}
+
+/** What there is to say of a fault besides its summary and parameters, a sentence each. */
+export function faultFacts(fault: ListedFault): string[] {
+  return [
+    ...(fault.clients ? ["It can also target clients."] : []),
+    ...(fault.instant ? ["It is instantaneous, so it takes no `for`."] : []),
+    ...(fault.source === "" ? [] : [`Source: ${fault.source}`]),
+  ];
 }

@@ -1,5 +1,5 @@
 /** Small pieces of Markdown. */
-import { wrap } from "../cli/output/terminal.ts";
+import { wrap } from "../text/layout.ts";
 
 const COLUMNS = 120;
 

@@ -3,19 +3,22 @@ import { readdirSync, readFileSync } from "node:fs";
 import { sep } from "node:path";
 import { didYouMean } from "../scenario/reading/diagnostics.ts";
 import { packagePath } from "../platform/package.node.ts";
-import { blocks } from "./blocks.node.ts";
+import { blocks, type Blocks } from "./blocks.node.ts";
 import { collectEntries } from "./collect.node.ts";
 import type { Entry } from "./entry.ts";
 
 const BEGIN = /^<!-- generated: (.+?) -->\s*$/;
 const END = "<!-- end generated -->";
 
-/** The pages whose generated blocks are out of date, each with its new text. Paths are relative to the package. */
-export function stalePages(): { readonly page: string; readonly text: string }[] {
+/**
+ * The pages whose generated blocks are out of date, each with its new text. Paths are relative to the package.
+ * `more` has the blocks that describe the command line.
+ */
+export function stalePages(more: Blocks): { readonly page: string; readonly text: string }[] {
   const entries = collectEntries();
   return markdownPages().flatMap((page) => {
     const old = readFileSync(packagePath(page), "utf8").replaceAll("\r\n", "\n");
-    const text = filled(old, page, entries);
+    const text = filled(old, page, entries, more);
     return text === old ? [] : [{ page, text }];
   });
 }
@@ -30,7 +33,7 @@ function markdownPages(): string[] {
 }
 
 /** The page with every block regenerated. Throws an error with the line number if a marker is wrong. */
-export function filled(text: string, page: string, entries: readonly Entry[]): string {
+export function filled(text: string, page: string, entries: readonly Entry[], more: Blocks = {}): string {
   const lines = text.split("\n");
   const result: string[] = [];
   let isInFence = false;
@@ -43,7 +46,7 @@ export function filled(text: string, page: string, entries: readonly Entry[]): s
     const end = lines.findIndex((other, index) => index > at && (other.trimEnd() === END || BEGIN.test(other)));
     if (lines[end]?.trimEnd() !== END) throw new Error(`${page}:${at + 1}: this block has no ${END}`);
     try {
-      result.push("", blockText(marker, page, entries), "", END);
+      result.push("", blockText(marker, page, entries, { ...blocks, ...more }), "", END);
     } catch (error) {
       throw new Error(`${page}:${at + 1}: ${(error as Error).message}`, { cause: error });
     }
@@ -52,9 +55,9 @@ export function filled(text: string, page: string, entries: readonly Entry[]): s
   return result.join("\n");
 }
 
-function blockText(marker: string, page: string, entries: readonly Entry[]): string {
+function blockText(marker: string, page: string, entries: readonly Entry[], all: Blocks): string {
   const [kind = "", ...names] = marker.split(/[\s,]+/);
-  const generate = Object.hasOwn(blocks, kind) ? blocks[kind] : undefined;
-  if (generate === undefined) throw new RangeError(`unknown block ${kind}${didYouMean(kind, Object.keys(blocks))}`);
+  const generate = Object.hasOwn(all, kind) ? all[kind] : undefined;
+  if (generate === undefined) throw new RangeError(`unknown block ${kind}${didYouMean(kind, Object.keys(all))}`);
   return generate({ entries, names, page });
 }

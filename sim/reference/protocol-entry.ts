@@ -10,8 +10,7 @@ import { optionsShape } from "../scenario/format/index.ts";
 import { operationsOf } from "../scenario/workload/operations.ts";
 import { promisesUnder } from "../scenario/protocol/promises.ts";
 import type { FileShape, ShapeOf } from "../scenario/reading/shape.ts";
-import type { Listed } from "../cli/commands/list.ts";
-import type { ProtocolEntry, Setting } from "./entry.ts";
+import type { ProtocolEntry, Setting, Listed } from "./entry.ts";
 import { settingOf, settingsBelow } from "./settings.ts";
 
 const listed = (table: { readonly [name: string]: string | { readonly summary?: string } } = {}): Listed[] =>

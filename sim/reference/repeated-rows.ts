@@ -1,6 +1,5 @@
 /** Shortens the manual's tables, so that a reader meets each explanation once. `describe` prints every row in full. */
-import type { Listed } from "../cli/commands/list.ts";
-import type { FaultEntry, Setting } from "./entry.ts";
+import type { FaultEntry, Setting, Listed } from "./entry.ts";
 import { code, codeList } from "./markdown.ts";
 
 /** Fewer repeated rows are easier to read than a reference to them. */

@@ -5,7 +5,7 @@ import { protocols } from "../../protocols/index.ts";
 import { collectEntries } from "../../sim/reference/collect.node.ts";
 import { ofKind, type Entry } from "../../sim/reference/entry.ts";
 import { findEntries } from "../../sim/reference/find.ts";
-import { formatEntry, formatSummary } from "../../sim/cli/reference/print.ts";
+import { formatEntry, formatSummary } from "../../sim/cli/describe/print.ts";
 import { namesIn, sections, selectTopic } from "../../sim/reference/protocol-sections.ts";
 import { paintFor } from "../../sim/cli/output/terminal.ts";
 import { aliasesOf } from "../../sim/scenario/protocol/aliases.ts";

@@ -5,7 +5,8 @@ import { protocols } from "../../protocols/index.ts";
 import { commands } from "../../sim/cli/commands/index.ts";
 import { collectEntries } from "../../sim/reference/collect.node.ts";
 import { table } from "../../sim/reference/markdown.ts";
-import { filled, stalePages } from "../../sim/reference/pages.node.ts";
+import { staleManualPages } from "../../sim/cli/docs/command-blocks.ts";
+import { filled } from "../../sim/reference/pages.node.ts";
 import { metrics } from "../../sim/metrics/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { root } from "./cli.ts";
@@ -16,7 +17,7 @@ const block = (marker: string, content = ""): string =>
 const fill = (text: string): string => filled(text, "protocols/README.md", entries);
 
 it("the generated parts of the manual are up to date: run `npm run docs`", () => {
-  expect(stalePages().map(({ page }) => page)).toEqual([]);
+  expect(staleManualPages().map(({ page }) => page)).toEqual([]);
 });
 
 describe("a generated block", () => {

@@ -8,7 +8,7 @@ import { findEntries, likelyName, mentioning, type Found } from "../../reference
 import { namesIn, sections, selectTopic } from "../../reference/protocol-sections.ts";
 import { findTopic, type Topic } from "../../reference/topics.ts";
 import { paragraph, type Terminal } from "../output/terminal.ts";
-import { readCatalogue } from "./list.ts";
+import { readCatalogue } from "../../reference/listing.node.ts";
 
 /** More matches than this are listed instead of printed in full. */
 const MOST_IN_FULL = 3;
@@ -58,7 +58,7 @@ export const describeCommand: Command = {
     }
     const selected = topic === undefined ? undefined : await topicOf(protocolOf(name, found), topic);
     const matches = selected === undefined ? found.matches : [selected];
-    const { formatEntry, formatIndex, formatSections, formatSummary } = await import("../reference/print.ts");
+    const { formatEntry, formatIndex, formatSections, formatSummary } = await import("../describe/print.ts");
     const format = (entry: Entry): string => {
       if (args.flag("long") || ofKind(matches, "protocol").length === 0) return formatEntry(entry, terminal);
       if (entry.kind !== "protocol") return formatIndex([entry], terminal);
@@ -122,7 +122,7 @@ async function formatFound(
   format: (entry: Entry) => string,
   terminal: Terminal,
 ): Promise<string> {
-  const { formatIndex } = await import("../reference/print.ts");
+  const { formatIndex } = await import("../describe/print.ts");
   const kinds = new Set(matches.map(({ kind }) => kind));
   const note = `'${name}' matches ${matches.length} entries.${kinds.size > 1 ? " Use --kind to choose between kinds." : ""}`;
   const isInFull = matches.length <= MOST_IN_FULL || matches.every(({ kind }) => kind === "option");

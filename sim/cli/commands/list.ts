@@ -1,31 +1,10 @@
 /** `splitbrain list`: what can be named in a scenario and on the command line. */
-import { readFileSync } from "node:fs";
 import type { Command } from "../command.ts";
 import { options } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
-import type { FaultReference } from "../../reference/fault-reference.ts";
-import { packagePath } from "../../platform/package.node.ts";
-import type { Entry } from "../../reference/entry.ts";
+import type { Listed } from "../../reference/entry.ts";
+import { kinds, readCatalogue } from "../../reference/listing.node.ts";
 import { alignRows, fitRows, paragraph, type Terminal } from "../output/terminal.ts";
-
-export interface Listed {
-  readonly name: string;
-  readonly summary: string;
-}
-
-const kinds = ["protocols", "scenarios", "questions", "outages", "faults", "mutants", "models", "metrics", "levels", "formats"] as const;
-
-/** What there is of each kind, in the order in which it is shown. */
-export type Catalogue = { readonly [Kind in (typeof kinds)[number]]: readonly Listed[] } & {
-  /** Of the scenarios, the titles, which say in a line what their prose says at length. */
-  readonly titles: readonly Listed[];
-  readonly reference: FaultReference;
-  /** What `splitbrain describe` prints. */
-  readonly entries: readonly Entry[];
-};
-
-/** As the build has written it down: to load all protocols for their names would take longer than everything else here. */
-export const readCatalogue = (): Catalogue => JSON.parse(readFileSync(packagePath(".dist", "catalogue.json"), "utf8")) as Catalogue;
 
 export const listCommand: Command = {
   name: "list",
@@ -58,7 +37,7 @@ export const listCommand: Command = {
     const isLong = args.flag("long");
     if (isLong && known !== "faults" && known !== "scenarios") throw new UsageError("--long applies only to faults and scenarios", "Use `splitbrain describe NAME` for details.");
     if (args.flag("json")) terminal.print(JSON.stringify(catalogue[known], null, 2));
-    else if (known === "faults") (await import("../../reference/fault-pages.ts")).printFaults(catalogue.reference, terminal, isLong);
+    else if (known === "faults") (await import("../describe/fault-pages.ts")).printFaults(catalogue.reference, terminal, isLong);
     else if (known === "scenarios" && !isLong) printLines(catalogue.titles, terminal);
     else if ((known === "questions" || known === "outages") && terminal.isPiped) printLines(catalogue[known], terminal);
     else printTable(catalogue[known], terminal);

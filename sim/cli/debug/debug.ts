@@ -5,31 +5,35 @@ import { repeatIfDivergedAsync } from "../../app/load/snapshots.ts";
 import { subjectOf } from "../../app/load/subject.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { budgetOf } from "../../app/run/budget.node.ts";
-import type { Moment } from "../view/moment.ts";
+import type { Moment } from "../../trace/moment.ts";
+import type { DebugOptions } from "../../services/debug/session.ts";
+import { onInterrupt } from "../interrupt.ts";
+import { Progress } from "../../app/run/progress.ts";
 import { Bridge } from "../../services/debug/bridge.node.ts";
 import { CommandSession } from "../../services/debug/command.ts";
 import { findGdb, runGdb } from "../../services/debug/gdb.node.ts";
-import { debugOptionsOf, instancesOf, type DebugOptions } from "./options.ts";
+import { debugOptionsOf, instancesOf } from "./options.ts";
 import { Rerun } from "../../services/debug/rerun.ts";
 import { debugServers } from "../../services/debug/servers.ts";
-import { printStacks } from "../../services/debug/stacks.node.ts";
+import { printStacks } from "./stacks.ts";
 import { announce, findStop, programSettingsOf, type Stop } from "./stop.ts";
 import { Target } from "../../services/debug/target.node.ts";
 import { located } from "../../app/load/load-scenario.node.ts";
 
 /** It is opened before the run, so that a missing program or a port in use is reported at once. */
 interface Session {
-  run(...targets: Target[]): Promise<number>;
+  run(...targets: Target[]): Promise<number | void>;
   close?(): void;
 }
 
 async function openSession(options: DebugOptions, terminal: Terminal): Promise<Session> {
   const { tool, words, timeoutNs } = options;
-  if (tool === "command") return new CommandSession(words, timeoutNs, terminal);
+  const user = { say: terminal.say, onInterrupt };
+  if (tool === "command") return new CommandSession(words, timeoutNs, user);
   if (tool === "stacks") return { run: async (...targets) => printStacks(targets, terminal) };
-  if (tool === "inspect" || tool === "debugpy") return Bridge.open(debugServers[tool], options, terminal);
+  if (tool === "inspect" || tool === "debugpy") return Bridge.open(debugServers[tool], options, user);
   const gdb = findGdb();
-  return { run: (target) => runGdb(gdb, target, options, terminal) };
+  return { run: async (target) => (await runGdb(gdb, target, options, user)) ?? exitCodes.unknown };
 }
 
 export async function debug(args: Args, terminal: Terminal): Promise<number> {
@@ -46,7 +50,7 @@ export async function debug(args: Args, terminal: Terminal): Promise<number> {
     const stopped = (rerun = new Rerun(loaded.scenario, programSettingsOf(options, args)));
     const awaited = stop.why === "ready" ? names[0] : undefined;
     // A failure that is found when the run is judged belongs to an event after its end.
-    if (!(await stopped.advanceTo(stop.moment, terminal, awaited)) && stop.why === "asked")
+    if (!(await stopped.advanceTo(stop.moment, new Progress(stopped.run, terminal), awaited)) && stop.why === "asked")
       throw stopped.endedBefore(stop.moment as Moment);
     const targets = names.map((name) => new Target(stopped, name));
     for (const target of targets) target.catchUp();
@@ -57,7 +61,7 @@ export async function debug(args: Args, terminal: Terminal): Promise<number> {
     if (reached === undefined) return exitCodes.interrupted;
     const [stop, targets] = reached;
     announce(rerun as Rerun, stop, names[0] as string, args.flag("quiet"), terminal);
-    return await session.run(...targets);
+    return (await session.run(...targets)) ?? exitCodes.pass;
   } catch (error) {
     throw located(error, loaded) ?? error;
   } finally {

@@ -3,12 +3,12 @@ import { didYouMean, oneOf } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { realInstances } from "../../scenario/services/config.ts";
 import { parseDuration, QuantityError } from "../../scenario/values/quantities.ts";
+import type { DebugOptions, Tool } from "../../services/debug/session.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
-import { momentOf, type Moment } from "../view/moment.ts";
+import { momentOf } from "../view/moment.ts";
 
 const TOOLS = ["stacks", "gdb", "inspect", "debugpy"] as const;
-export type Tool = (typeof TOOLS)[number] | "command";
 
 const usedWith: { readonly [option: string]: readonly Tool[] } = {
   process: ["gdb", "inspect", "debugpy"],
@@ -16,16 +16,6 @@ const usedWith: { readonly [option: string]: readonly Tool[] } = {
   timeout: ["command"],
 };
 const LONGEST_TIMEOUT_NS = 86_400e9;
-
-export interface DebugOptions {
-  readonly tool: Tool;
-  readonly moment: Moment | undefined;
-  /** The command, or gdb's arguments. */
-  readonly words: readonly string[];
-  readonly process: number | undefined;
-  readonly port: number | undefined;
-  readonly timeoutNs: number;
-}
 
 function timeoutOf(text = "60s"): number {
   try {

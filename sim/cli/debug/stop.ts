@@ -10,8 +10,8 @@ import type { LoadedScenario } from "../../app/load/load-scenario.node.ts";
 import { mustBeRunOf, requireWithinBudget, runOnce } from "../../app/load/subject.node.ts";
 import { isTraceFile } from "../../app/load/trace-file.node.ts";
 import type { Terminal } from "../output/terminal.ts";
-import type { Moment } from "../view/moment.ts";
-import type { DebugOptions, Tool } from "./options.ts";
+import type { Moment } from "../../trace/moment.ts";
+import type { DebugOptions, Tool } from "../../services/debug/session.ts";
 import { Checksums, type Rerun } from "../../services/debug/rerun.ts";
 
 export interface Stop {

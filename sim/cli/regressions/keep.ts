@@ -11,8 +11,7 @@ import { prepareFolder, systemReason, DEFAULT_FOLDER } from "../../app/files/out
 import type { Terminal } from "../output/terminal.ts";
 import { programName, shellQuoted } from "../../platform/program.ts";
 import { explicitText } from "../../app/run/run.node.ts";
-
-export const KEPT_FOLDER = "regressions";
+import { KEPT_FOLDER } from "../../platform/folders.ts";
 
 /** Where the file's paths start. One that was downloaded from CI is no longer in the folder in which a hunt wrote it. */
 function homeOf({ text, file, folder }: ReturnType<typeof readScenario>): string {

@@ -13,7 +13,7 @@ import { DEFAULT_FOLDER, prepareFolder } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { budgetOf } from "../../app/run/budget.node.ts";
 import { explicitText, loadOptionsOf, simulate } from "../../app/run/run.node.ts";
-import { KEPT_FOLDER } from "./keep.ts";
+import { KEPT_FOLDER } from "../../platform/folders.ts";
 import { variationOf } from "./nearby.ts";
 import { attemptRemarks, keptLines, summaryLine, type Attempt, type Kept } from "./report.ts";
 import { runVariations } from "./variations.ts";

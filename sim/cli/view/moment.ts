@@ -3,9 +3,8 @@ import { formatTime } from "../../explain/index.ts";
 import { parseDuration, QuantityError } from "../../scenario/values/quantities.ts";
 import { openTraceFile } from "../../trace/file.node.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { Moment } from "../../trace/moment.ts";
 import { UsageError } from "../exit.ts";
-
-export type Moment = { readonly event: number } | { readonly timeNs: number };
 
 /** `412`, `#412` or `7.3s`. Throws a UsageError on anything else. */
 export function momentOf(text: string | undefined): Moment | undefined {

@@ -7,7 +7,7 @@ import { protocols } from "../../../protocols/index.ts";
 import { isFile, isFolder, readSource } from "../../services/compose/files.ts";
 import { fieldsOf, isMap, listOf, textOf, type Fields } from "../../services/compose/values.ts";
 import { findIn } from "../../guests/programs/search-path.ts";
-import { KEPT_FOLDER } from "../../cli/regressions/keep.ts";
+import { KEPT_FOLDER } from "../../platform/folders.ts";
 import { compileCommand, GO_PROGRAM } from "../../services/compose/import/go-suite.node.ts";
 import { pathsFrom } from "../../services/compose/import/mapped.node.ts";
 import { programsIn } from "../../services/compose/import/missing.ts";

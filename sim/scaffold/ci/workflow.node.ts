@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { isFile } from "../../services/compose/files.ts";
 import { posixQuoted } from "../../platform/program.ts";
-import { KEPT_FOLDER } from "../../cli/regressions/keep.ts";
+import { KEPT_FOLDER } from "../../platform/folders.ts";
 import { installation } from "./installation.node.ts";
 import { needsOf, type Needs } from "./needs.node.ts";
 import { packageManagerIn } from "./package-manager.ts";

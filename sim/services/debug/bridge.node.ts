@@ -10,15 +10,14 @@ import type { Boot } from "../../guests/programs/boot.ts";
 import type { ProgramProcess } from "../../guests/programs/process.ts";
 import type { Connection } from "../../guests/tcp/connection.ts";
 import { seconds } from "../../protocol.ts";
-import { exitCodes, UsageError } from "../../cli/exit.ts";
-import { onInterrupt, nextTurn } from "../../cli/interrupt.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
+import { UsageError } from "../../input/usage-error.ts";
+import { nextTurn } from "../../platform/next-turn.ts";
 import { Conversation } from "./conversation.ts";
 import { Inbox } from "./inbox.ts";
-import type { DebugOptions } from "../../cli/debug/options.ts";
 import { writePythonScript } from "./python.node.ts";
 import { endingText, SLICE_STEPS } from "./rerun.ts";
 import type { DebugServer } from "./servers.ts";
+import type { DebugConsole, DebugOptions } from "./session.ts";
 import type { Target } from "./target.node.ts";
 
 const LOOPBACK = "127.0.0.1";
@@ -42,7 +41,7 @@ export class Bridge {
   readonly #kind: DebugServer;
   readonly #server: Server;
   readonly #options: DebugOptions;
-  readonly #terminal: Terminal;
+  readonly #terminal: DebugConsole;
   readonly #inbox = new Inbox<(boot: Boot) => void>();
   readonly #conversations = new Map<Socket, Conversation>();
   #target!: Target;
@@ -53,11 +52,11 @@ export class Bridge {
   /** A reply is awaited until the program is this far ahead. */
   #patientUntilNs = 0;
 
-  static async open(kind: DebugServer, options: DebugOptions, terminal: Terminal): Promise<Bridge> {
+  static async open(kind: DebugServer, options: DebugOptions, terminal: DebugConsole): Promise<Bridge> {
     return new Bridge(kind, await listen(options.port ?? kind.port), options, terminal);
   }
 
-  private constructor(kind: DebugServer, server: Server, options: DebugOptions, terminal: Terminal) {
+  private constructor(kind: DebugServer, server: Server, options: DebugOptions, terminal: DebugConsole) {
     this.#kind = kind;
     this.#server = server;
     this.#options = options;
@@ -70,7 +69,7 @@ export class Bridge {
     for (const socket of this.#conversations.keys()) socket.destroySoon();
   }
 
-  async run(target: Target): Promise<number> {
+  async run(target: Target): Promise<void> {
     this.#target = target;
     this.#program = target.requireProgram();
     this.#startServer();
@@ -79,14 +78,13 @@ export class Bridge {
     const { workingFolder } = this.#program;
     const place = workingFolder === "/" ? "" : ` under ${workingFolder}`;
     this.#terminal.say(`Attach, and set a breakpoint${place}. The run then continues. Press Ctrl-C to stop.`);
-    const release = onInterrupt(() => this.#end());
+    const release = this.#terminal.onInterrupt(() => this.#end());
     try {
       while (!this.#isOver && target.process === this.#program) await this.#turn();
     } finally {
       release();
     }
     if (!this.#isOver) this.#terminal.say(`${target.name} has ended at ${formatInstant(target.rerun.world.now)}.`);
-    return exitCodes.pass;
   }
 
   #end(): void {

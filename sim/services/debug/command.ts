@@ -1,10 +1,11 @@
 /** A command or a shell inside an instance. Virtual time passes while it works, and not while it waits for input. */
 import { formatInstant, formatTime } from "../../explain/index.ts";
 import type { Execution, ExecutionResult } from "../../guests/programs/executions.ts";
-import { AbortedError, UsageError } from "../../cli/exit.ts";
-import { onInterrupt, nextTurn } from "../../cli/interrupt.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
+import { UsageError } from "../../input/usage-error.ts";
+import { AbortedError } from "../../platform/aborted-error.ts";
+import { nextTurn } from "../../platform/next-turn.ts";
 import { Inbox } from "./inbox.ts";
+import type { DebugConsole } from "./session.ts";
 import type { Target } from "./target.node.ts";
 
 const [SIGINT, SIGPIPE] = [2, 13];
@@ -17,7 +18,7 @@ const SHELL = "/bin/sh";
 const exitCodeOf = ({ status }: ExecutionResult): number => ((status & 127) === 0 ? status >> 8 : 128 + (status & 127));
 
 /** Says what it had to do to an instance that cannot run a command as it is. */
-function prepare(target: Target, terminal: Terminal): void {
+function prepare(target: Target, terminal: DebugConsole): void {
   const { name, rerun } = target;
   if (target.process !== undefined) {
     if (target.node.isPaused) terminal.say(`note: ${name} is paused. It resumes when the command starts.`);
@@ -41,14 +42,14 @@ export class CommandSession {
   readonly #inbox = new Inbox<(execution: Execution) => void>();
   readonly #words: readonly string[];
   readonly #timeoutNs: number;
-  readonly #terminal: Terminal;
+  readonly #terminal: DebugConsole;
   readonly #isInteractive: boolean;
   #execution: Execution | undefined;
   #unsentBytes = 0;
   #result: ExecutionResult | undefined;
 
   /** Input is read from now on, so that what a pipe already has is there when the command starts. */
-  constructor(words: readonly string[], timeoutNs: number, terminal: Terminal) {
+  constructor(words: readonly string[], timeoutNs: number, terminal: DebugConsole) {
     this.#words = words;
     this.#timeoutNs = timeoutNs;
     this.#terminal = terminal;
@@ -67,7 +68,7 @@ export class CommandSession {
     const execution = this.#start(target);
     target.resume();
     const interrupt = (): void => this.#inbox.add(() => execution.signal(SIGINT, "session"));
-    const release = this.#isInteractive ? onInterrupt(interrupt) : undefined;
+    const release = this.#isInteractive ? this.#terminal.onInterrupt(interrupt) : undefined;
     try {
       while (!(await this.#serve(target, execution))) {
         const limit = `${formatTime(this.#timeoutNs)} of virtual time. Raise the limit with --timeout`;

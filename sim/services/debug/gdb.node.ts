@@ -6,12 +6,11 @@ import { spawn, spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findIn } from "../../guests/programs/search-path.ts";
-import { exitCodes, UsageError } from "../../cli/exit.ts";
-import { onInterrupt, nextTurn } from "../../cli/interrupt.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
+import { UsageError } from "../../input/usage-error.ts";
+import { nextTurn } from "../../platform/next-turn.ts";
 import { shellQuoted } from "../../platform/program.ts";
-import type { DebugOptions } from "../../cli/debug/options.ts";
 import { endingText, SLICE_STEPS } from "./rerun.ts";
+import type { DebugConsole, DebugOptions } from "./session.ts";
 import type { ProcessEntry, Target } from "./target.node.ts";
 
 const POLL_MS = 20;
@@ -67,21 +66,26 @@ function statusOf(realId: number): { readonly isTraced: boolean; readonly isHeld
   }
 }
 
-/** Returns gdb's exit code. */
-export async function runGdb(gdb: string, target: Target, options: DebugOptions, terminal: Terminal): Promise<number> {
+/** Returns gdb's exit code, or null if a signal ended it. */
+export async function runGdb(
+  gdb: string,
+  target: Target,
+  options: DebugOptions,
+  terminal: DebugConsole,
+): Promise<number | null> {
   const { rerun } = target;
   const chosen = target.choose(options.process);
   const { sandbox, currentBoot } = target.requireProgram();
   const marker = `${sandbox.folder}/attached`;
   const words = [...argumentsFor(chosen, target, marker), ...options.words];
   currentBoot.isDebugged = true;
-  let code: number | undefined;
+  let code: number | null | undefined;
   const child = spawn(gdb, words, { stdio: "inherit" });
   const exited = new Promise<void>((resolve, reject) => {
-    child.on("error", reject).on("exit", (exitCode) => resolve(void (code = exitCode ?? exitCodes.unknown)));
+    child.on("error", reject).on("exit", (exitCode) => resolve(void (code = exitCode)));
   });
   // The terminal sends Ctrl-C to gdb as well.
-  const release = onInterrupt(() => undefined);
+  const release = terminal.onInterrupt(() => undefined);
   try {
     while (code === undefined && (!existsSync(marker) || statusOf(chosen.realId).isHeld))
       await Promise.race([exited, sleep(POLL_MS)]);
@@ -94,7 +98,7 @@ export async function runGdb(gdb: string, target: Target, options: DebugOptions,
       sandbox.supervisor.close();
     }
     await exited;
-    return code as number;
+    return code ?? null;
   } finally {
     release();
     if (code === undefined) child.kill("SIGKILL");

@@ -10,10 +10,8 @@ import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import type { World } from "../../world/world.ts";
 import { UsageError } from "../../input/usage-error.ts";
-import { nextTurn } from "../../cli/interrupt.ts";
-import { Progress } from "../../app/run/progress.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
-import type { Moment } from "../../cli/view/moment.ts";
+import { nextTurn } from "../../platform/next-turn.ts";
+import type { Moment } from "../../trace/moment.ts";
 
 /** Between two slices, signals and input are heard. */
 export const SLICE_STEPS = 200;
@@ -76,7 +74,11 @@ export class Rerun {
    * Without a moment it runs to the end. Returns false if the run ends before the moment. It stops earlier once the
    * instance `awaited` is ready.
    */
-  async advanceTo(moment: Moment | undefined, terminal: Terminal, awaited?: string): Promise<boolean> {
+  async advanceTo(
+    moment: Moment | undefined,
+    progress: { show(): void; clear(): void },
+    awaited?: string,
+  ): Promise<boolean> {
     const { run, world } = this;
     const untilNs = moment !== undefined && "timeNs" in moment ? moment.timeNs : Infinity;
     this.#lastEvent = moment !== undefined && "event" in moment ? moment.event : Infinity;
@@ -88,7 +90,6 @@ export class Rerun {
       awaited === undefined
         ? run.advance(SLICE_STEPS, untilNs)
         : run.advance(1, Math.min(untilNs, world.now + READY_POLL_NS));
-    const progress = new Progress(run, terminal);
     try {
       while (!hasArrived() && advance()) {
         progress.show();

@@ -5,7 +5,7 @@ import { kindAt } from "../files.ts";
 import { filesIn, readProject, USUAL_FILES } from "../project.ts";
 import { isJob, validName } from "../relations.ts";
 import { UsageError } from "../../../input/usage-error.ts";
-import { paragraph, wrap } from "../../../cli/output/terminal.ts";
+import { paragraph, wrap } from "../../../text/layout.ts";
 import { programName, shellQuoted } from "../../../platform/program.ts";
 import { endpointOf, type Endpoint } from "./endpoints.ts";
 import { firstTest } from "./first-test.node.ts";

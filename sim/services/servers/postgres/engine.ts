@@ -20,7 +20,7 @@ const INITDB = [
 ];
 const ACCESS = "host all all all trust\nhost replication all all trust\n";
 
-/** A scenario may change these. They make a start cheap, and an idle server quiet. `../README.md` lists them. */
+/** A scenario may change these. They make a start cheap, and an idle server quiet. `../../../../scenarios/manual/programs/databases.md` lists them. */
 const defaults: Settings = {
   shared_buffers: "8MB",
   max_files_per_process: 100,

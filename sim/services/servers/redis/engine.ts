@@ -18,7 +18,7 @@ import { WriteLog } from "./write-log.ts";
 
 const SIGTERM = 15;
 
-/** A scenario may change these. `../README.md` lists them. */
+/** A scenario may change these. `../../../../scenarios/manual/programs/databases.md` lists them. */
 const defaults: Settings = {
   appendonly: "yes",
   appendfsync: "always",

@@ -3,9 +3,9 @@ import { basename } from "node:path";
 import { countOf } from "../../explain/index.ts";
 import type { ThreadStack } from "../../guests/programs/stacks/reader.ts";
 import type { StackFrame } from "../../runtime/marks.ts";
-import { exitCodes } from "../../cli/exit.ts";
-import type { Paint, Terminal } from "../../cli/output/terminal.ts";
-import { titleOf, type ProcessEntry, type Target } from "./target.node.ts";
+import { exitCodes } from "../exit.ts";
+import type { Paint, Terminal } from "../output/terminal.ts";
+import { titleOf, type ProcessEntry, type Target } from "../../services/debug/target.node.ts";
 
 const SHELL = /^(sh|ash|dash|bash|busybox)$/;
 

@@ -1,7 +1,6 @@
 /** Prints entries of the reference in a terminal. */
 import { flowText } from "../../scenario/reading/written.ts";
-import type { Listed } from "../commands/list.ts";
-import { faultFacts } from "../../reference/fault-pages.ts";
+import { faultFacts } from "../../reference/fault-reference.ts";
 import { fitRows, paragraph, type Terminal } from "../output/terminal.ts";
 import {
   sentence,
@@ -10,6 +9,7 @@ import {
   type ProtocolEntry,
   type ScenarioEntry,
   type Setting,
+  type Listed,
 } from "../../reference/entry.ts";
 import { namesIn, sections } from "../../reference/protocol-sections.ts";
 

@@ -1,7 +1,7 @@
 /** The reference of the faults, as `splitbrain list faults` prints it. */
-import type { Listed } from "../cli/commands/list.ts";
-import type { FaultReference, ListedFault, Parameter } from "./fault-reference.ts";
-import { alignRows, wrap, type Terminal } from "../cli/output/terminal.ts";
+import type { Listed } from "../../reference/entry.ts";
+import { faultFacts, type FaultReference, type ListedFault, type Parameter } from "../../reference/fault-reference.ts";
+import { alignRows, wrap, type Terminal } from "../output/terminal.ts";
 
 /** A line or two each, with the forms; `isLong`: everything that is known of each. */
 export function printFaults(reference: FaultReference, terminal: Terminal, isLong: boolean): void {
@@ -24,15 +24,6 @@ function shortEntry(
   const text = (line: string): string => wrap(line, columns - margin.length, margin);
   const lines = [text(summary), ...forms.map((form) => paint.dim(text(form)))];
   return `${paint.bold(name)}${" ".repeat(widest - name.length)}  ${lines.join(`\n${margin}`)}`;
-}
-
-/** What there is to say of a fault besides its summary and parameters, a sentence each. */
-export function faultFacts(fault: ListedFault): string[] {
-  return [
-    ...(fault.clients ? ["It can also target clients."] : []),
-    ...(fault.instant ? ["It is instantaneous, so it takes no `for`."] : []),
-    ...(fault.source === "" ? [] : [`Source: ${fault.source}`]),
-  ];
 }
 
 function longEntry(fault: ListedFault, terminal: Terminal): string {

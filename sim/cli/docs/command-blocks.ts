@@ -5,6 +5,7 @@ import { commands } from "../commands/index.ts";
 import { exitCodes } from "../exit.ts";
 import { sentence } from "../../reference/entry.ts";
 import { code, codeList, definitions, prose, table } from "../../reference/markdown.ts";
+import { stalePages } from "../../reference/pages.node.ts";
 
 const meanings: { readonly [Name in keyof typeof exitCodes]: string } = {
   pass: "Success. Every expectation held, including any that expect a violation.",
@@ -15,7 +16,9 @@ const meanings: { readonly [Name in keyof typeof exitCodes]: string } = {
   interrupted: "Interrupted by Ctrl-C.",
 };
 
-export function exitCodesBlock(): string {
+export const staleManualPages = () => stalePages({ commands: commandsBlock, "exit-codes": exitCodesBlock });
+
+function exitCodesBlock(): string {
   const rows = Object.entries(exitCodes).map(([name, value]) => [
     String(value),
     meanings[name as keyof typeof exitCodes],
@@ -23,7 +26,7 @@ export function exitCodesBlock(): string {
   return table(["Code", "Meaning"], rows);
 }
 
-export function commandsBlock(): string {
+function commandsBlock(): string {
   const index = commands.map(({ name }) => `[${code(name)}](#${name})`);
   const everywhere = [
     [code("--help"), "Show the command's help."],

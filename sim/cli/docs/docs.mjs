@@ -11,7 +11,7 @@ const chosen = process.argv.slice(2).map((path) => resolve(path));
 
 try {
   await build({
-    entryPoints: [join(root, "sim/reference/pages.node.ts")],
+    entryPoints: [join(root, "sim/cli/docs/command-blocks.ts")],
     outfile: bundle,
     bundle: true,
     format: "esm",
@@ -19,8 +19,8 @@ try {
     packages: "external",
     logLevel: "error",
   });
-  const { stalePages } = await import(pathToFileURL(bundle).href);
-  for (const { page, text } of stalePages()) {
+  const { staleManualPages } = await import(pathToFileURL(bundle).href);
+  for (const { page, text } of staleManualPages()) {
     if (chosen.length > 0 && !chosen.includes(join(root, page))) continue;
     writeFileSync(join(root, page), text);
     console.log(`updated ${page}`);
