@@ -33,7 +33,7 @@ function markdownPages(): string[] {
 }
 
 /** The page with every block regenerated. Throws an error with the line number if a marker is wrong. */
-export function filled(text: string, page: string, entries: readonly Entry[], more: Blocks = {}): string {
+export function filled(text: string, page: string, entries: readonly Entry[], more: Blocks): string {
   const lines = text.split("\n");
   const result: string[] = [];
   let isInFence = false;

@@ -5,7 +5,7 @@ import { protocols } from "../../protocols/index.ts";
 import { commands } from "../../sim/cli/commands/index.ts";
 import { collectEntries } from "../../sim/reference/collect.node.ts";
 import { table } from "../../sim/reference/markdown.ts";
-import { staleManualPages } from "../../sim/cli/docs/command-blocks.ts";
+import { commandBlocks, staleManualPages } from "../../sim/cli/docs/command-blocks.ts";
 import { filled } from "../../sim/reference/pages.node.ts";
 import { metrics } from "../../sim/metrics/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
@@ -14,7 +14,7 @@ import { root } from "./cli.ts";
 const entries = collectEntries();
 const block = (marker: string, content = ""): string =>
   `<!-- generated: ${marker} -->\n${content}<!-- end generated -->`;
-const fill = (text: string): string => filled(text, "protocols/README.md", entries);
+const fill = (text: string): string => filled(text, "protocols/README.md", entries, commandBlocks);
 
 it("the generated parts of the manual are up to date: run `npm run docs`", () => {
   expect(staleManualPages().map(({ page }) => page)).toEqual([]);

@@ -16,7 +16,9 @@ const meanings: { readonly [Name in keyof typeof exitCodes]: string } = {
   interrupted: "Interrupted by Ctrl-C.",
 };
 
-export const staleManualPages = () => stalePages({ commands: commandsBlock, "exit-codes": exitCodesBlock });
+export const commandBlocks = { commands: commandsBlock, "exit-codes": exitCodesBlock };
+
+export const staleManualPages = () => stalePages(commandBlocks);
 
 function exitCodesBlock(): string {
   const rows = Object.entries(exitCodes).map(([name, value]) => [
