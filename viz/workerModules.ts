@@ -3,6 +3,7 @@ import { protocols } from "../protocols/index.ts";
 import * as library from "../sim/library.ts";
 import type { AnyProtocol, Invariant } from "../sim/protocol.ts";
 import { withoutMachine } from "../sim/platform/guard.ts";
+import { withOwnNames } from "../sim/protocol/added-names.ts";
 import { attachInvariants } from "../sim/scenario/protocol/own-invariants.ts";
 import { asModel, isOwnModel, withModel } from "../sim/scenario/protocol/own-model.ts";
 import { MODULE_END, MODULES, type CarriedModule } from "./model/navigation/carried.ts";
@@ -15,7 +16,7 @@ type Exports = { readonly [name: string]: unknown };
 export function registryWith(modules: readonly CarriedModule[]): { readonly [name: string]: AnyProtocol } {
   const own = modules
     .filter(({ kind }) => kind === "protocol")
-    .map((module) => [module.name, exported(module, isProtocol) as AnyProtocol] as const);
+    .map((module) => [module.name, withOwnNames(exported(module, isProtocol) as AnyProtocol)] as const);
   const model = modules.find(({ kind }) => kind === "model");
   const invariants = modules.find(({ kind }) => kind === "invariants");
   const list = invariants && (exported(invariants, Array.isArray) as Invariant[]);

@@ -8,5 +8,6 @@ export * from "./preferred-leader.ts";
 export * from "./requests.ts";
 export * from "./sessions.ts";
 export * from "./state-machine.ts";
+export * from "./tolerance.ts";
 export * from "./with-machine.ts";
 export type { Store } from "./store.ts";

@@ -1,5 +1,6 @@
 /** Which nodes should lead, and when one of them takes over. Each protocol then uses its own change of leader. */
 import type { Cluster, Ctx, NodeId, OptionProblem, OptionShapes } from "../../sim/protocol.ts";
+import { added, addedKey } from "../../sim/protocol/added-names.ts";
 
 export interface LeaderOptions {
   readonly preferredLeader: string;
@@ -14,17 +15,23 @@ export const leaderOptions: OptionShapes<LeaderOptions> = {
   },
 };
 
+/** A protocol that borrows only the handlers may lack the option. */
+const placeOf = (options: LeaderOptions): string => added(options, "preferredLeader") ?? "";
+
 /** A node's name starts with its zone's, and a zone's with its region's. */
-export const isPreferred = (node: NodeId, { preferredLeader: place }: LeaderOptions): boolean =>
-  place !== "" && (node === place || node.startsWith(`${place}-`));
+export function isPreferred(node: NodeId, options: LeaderOptions): boolean {
+  const place = placeOf(options);
+  return place !== "" && (node === place || node.startsWith(`${place}-`));
+}
 
 export function validateLeader(options: LeaderOptions, { nodes, joining }: Cluster): OptionProblem[] {
   const all = [...nodes, ...joining];
-  if (options.preferredLeader === "" || all.some(({ name }) => isPreferred(name, options))) return [];
+  if (placeOf(options) === "" || all.some(({ name }) => isPreferred(name, options))) return [];
   const places = [...new Set(all.map(({ name, zone }) => (zone && name.startsWith(`${zone}-`) ? zone : name)))];
-  const message = `\`preferredLeader\` is \`${options.preferredLeader}\`, which matches no node`;
+  const option = addedKey(options, "preferredLeader");
+  const message = `\`${option}\` is \`${placeOf(options)}\`, which matches no node`;
   const hint = `use a node, zone or region, such as ${places.slice(0, 5).join(", ")}`;
-  return [{ option: "preferredLeader", severity: "error", message, hint }];
+  return [{ option, severity: "error", message, hint }];
 }
 
 /** For protocols with elections: the node that starts the first one without waiting for a timeout. */
@@ -38,7 +45,7 @@ interface Rotation {
 
 /** For protocols whose nodes take turns: the leader of a term. The first term belongs to a preferred node. */
 export function leaderByTurn(term: number, { nodes, options }: Rotation): NodeId {
-  const first = options.preferredLeader === "" ? 0 : nodes.findIndex((node) => isPreferred(node, options));
+  const first = placeOf(options) === "" ? 0 : nodes.findIndex((node) => isPreferred(node, options));
   return nodes[(first + term - 1) % nodes.length]!;
 }
 

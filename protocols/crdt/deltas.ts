@@ -3,6 +3,7 @@
  * that has changed since what it has acknowledged, in one piece; if that is no longer in memory, everything.
  */
 import { SortedMap } from "../../sim/protocol.ts";
+import { added } from "../../sim/protocol/added-names.ts";
 import type { NodeId } from "../../sim/protocol.ts";
 import { includes, NOTHING_SEEN } from "./context.ts";
 import { newPart } from "./new-part.ts";
@@ -52,7 +53,7 @@ export function onChanges(state: State, m: Changes, from: NodeId, ctx: CrdtCtx):
   if (m.since === NONE && !includes(m.context, state.context)) delete state.acknowledged[from];
   const before = storeOf(state);
   if (take(state, m, ctx))
-    remember(state, ctx.options.forward === "all" ? storeOf(m) : newPart(before, m, state, ctx.rules));
+    remember(state, added(ctx.options, "forward") === "all" ? storeOf(m) : newPart(before, m, state, ctx.rules));
   state.heard[from] = m.since === NONE ? m.until : Math.max(m.until, state.heard[from]!);
   ctx.persist();
   ctx.send(from, { type: "Acknowledgement", until: m.until });

@@ -3,6 +3,7 @@
  * Each type is a file in `types`, and a protocol of its own, `crdt-or-set`; how replicas tell each other is the same for all.
  */
 import { defineProtocol } from "../../sim/protocol.ts";
+import { withAddedNames } from "../../sim/protocol/added-names.ts";
 import type { AnyProtocol, Value } from "../../sim/protocol.ts";
 import { argumentsOf } from "./arguments.ts";
 import { hasGap, knownTo, onAcknowledgement, onChanges } from "./deltas.ts";
@@ -139,6 +140,9 @@ function optionalFieldsOf({ name, resembles, model, isOfElements, refuse, figure
 }
 
 const crdt = (type: DataType): AnyProtocol =>
+  withAddedNames(protocolOf(type), { options: ["forward", "replicaIds"], rules: ["dots"] });
+
+const protocolOf = (type: DataType): AnyProtocol =>
   defineProtocol<State, Message, "gossip", Options, Rules, Shown>({
     name: `crdt-${type.name}`,
     summary: type.summary,

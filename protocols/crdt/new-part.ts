@@ -3,6 +3,7 @@
  * state" of Enes, Almeida, Baquero and Leitão, “Efficient synchronization of state-based CRDTs” (arXiv 1803.02750).
  */
 import { equal, SortedMap } from "../../sim/protocol.ts";
+import { added } from "../../sim/protocol/added-names.ts";
 import { contextOf, dotOf, knows, type Context, type Dot } from "./context.ts";
 import type { Rules, Store } from "./state.ts";
 
@@ -13,7 +14,9 @@ const isRecord = (value: unknown): value is Entries =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** A delta that takes `before` to `after`, which is the join of `before` and `received`. */
-export function newPart(before: Store, received: Store, after: Store, { initial, dots }: Layout): Store {
+export function newPart(before: Store, received: Store, after: Store, layout: Layout): Store {
+  const { initial } = layout;
+  const dots = added(layout, "dots");
   const newDots = dotsBeyond(received.context, before.context);
   const changed: [string, unknown][] = [];
   const unchanged: [string, unknown][] = [];
@@ -45,10 +48,10 @@ function dotsBeyond({ upTo, apart }: Context, known: Context): Dot[] {
 }
 
 function addedEntries(before: Entries, after: Entries): Entries {
-  const added: Record<string, unknown> = {};
+  const entries: Record<string, unknown> = {};
   for (const [key, entry] of Object.entries(after)) {
     const old = before[key];
-    if (!equal(old, entry)) added[key] = isRecord(old) && isRecord(entry) ? addedEntries(old, entry) : entry;
+    if (!equal(old, entry)) entries[key] = isRecord(old) && isRecord(entry) ? addedEntries(old, entry) : entry;
   }
-  return added;
+  return entries;
 }

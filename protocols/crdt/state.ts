@@ -1,5 +1,6 @@
 /** What a node keeps, what it sends, and what mutants replace. */
 import { ms, sessionGuarantees, SortedMap } from "../../sim/protocol.ts";
+import { added } from "../../sim/protocol/added-names.ts";
 import type { Ctx, NodeId, OptionShapes, Request, SessionGuarantees, Value } from "../../sim/protocol.ts";
 import { NOTHING_SEEN } from "./context.ts";
 import type { Context, Dot, ReplicaId, Vector } from "./context.ts";
@@ -50,7 +51,7 @@ export const isOfSameLife = (one: number, other: number): boolean =>
   Math.floor(one / DELTAS_OF_A_LIFE) === Math.floor(other / DELTAS_OF_A_LIFE);
 
 export function boot(ctx: CrdtCtx): State {
-  const isRandom = ctx.options.replicaIds !== "node";
+  const isRandom = added(ctx.options, "replicaIds") !== "node";
   const life = isRandom ? ctx.pick(lives) : 1;
   return {
     replica: isRandom ? ctx.rules.identity(ctx.self, life) : ctx.self,

@@ -1,5 +1,6 @@
 /** A client trusts no single replica. It sends each command to all, and accepts a result that f+1 of them report. */
 import { defineClient, equal, SortedMap } from "../../sim/protocol.ts";
+import { added } from "../../sim/protocol/added-names.ts";
 import type { ClientCtx, Completion, NodeId, Operation } from "../../sim/protocol.ts";
 import { toleratedOf, type Options, type Rules } from "./context.ts";
 import type { Message, Result } from "./messages.ts";
@@ -27,7 +28,11 @@ function onOperation(client: Client, operation: Operation, ctx: Ctx): void {
 function submit({ calls }: Client, { operation, f, key, value, sequence }: Operation, ctx: Ctx): void {
   const command = { operation, f, key, value, client: ctx.self, sequence, firstOpen: calls.first()![0] };
   for (const node of ctx.nodes) ctx.send(node, { type: "Submit", command });
-  ctx.setTimer("retry", ctx.options.clientTimeout * ctx.rules.backoff(calls.get(sequence)!.retries), String(sequence));
+  ctx.setTimer(
+    "retry",
+    ctx.options.clientTimeout * added(ctx.rules, "backoff")(calls.get(sequence)!.retries),
+    String(sequence),
+  );
 }
 
 export const backoff = (retries: number): number => 1 << Math.min(retries, MAX_DOUBLINGS);

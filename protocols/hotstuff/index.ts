@@ -1,5 +1,6 @@
 /** Chained HotStuff (Yin et al., "HotStuff: BFT Consensus with Linearity and Responsiveness", 2019). */
 import type { Protocol } from "../../sim/protocol.ts";
+import { withAddedNames } from "../../sim/protocol/added-names.ts";
 import {
   applyOnce,
   earlierReply,
@@ -155,7 +156,11 @@ const core: Core<HotStuff> = {
 /** HotStuff with your own state machine. */
 export function hotStuffWith<Data extends object, Own = {}>(machine: StateMachine<Data, Own>): HotStuff {
   const protocol = withMachine<HotStuff>(core, machine, { title: "HotStuff", factory: "hotStuffWith", boot, rules });
-  return { ...protocol, client: clientFor(operationsOf(machine)) };
+  const names = {
+    options: ["preferredLeader", "parallelSync"],
+    rules: ["viewsToSkip", "backoff", "onRetried", "needsViewTimer", "earlierReply", "isQuery", "execute", "query"],
+  };
+  return withAddedNames({ ...protocol, client: clientFor(operationsOf(machine)) }, names);
 }
 
 export const hotStuff = hotStuffWith({

@@ -1,6 +1,6 @@
 /** When an entry is committed (§5.3, §5.4.2), and what happens then. */
 import type { NodeId, Reply } from "../../sim/protocol.ts";
-import type { RaftCtx, SyncToken } from "./context.ts";
+import { syncsInParallel, type RaftCtx, type SyncToken } from "./context.ts";
 import { answerFollowerReads } from "./follower-reads.ts";
 import { isAlone, peersOf, reachedByQuorum } from "./membership/configuration.ts";
 import { announceConfiguration } from "./membership/removal.ts";
@@ -45,7 +45,7 @@ export const mayCommit = (state: State, index: number): boolean => termAt(state.
 
 /** A cluster of one has nobody to wait for but its own disk. With `parallelSync`, every leader waits for it. */
 export function commitAlone(state: State, ctx: RaftCtx): void {
-  if (ctx.rules.tuning(ctx.options).parallelSync)
+  if (syncsInParallel(ctx))
     ctx.disk.sync(["log", lastLogIndex(state.log), state.currentTerm] satisfies SyncToken);
   else if (isAlone(state, ctx)) ctx.disk.sync(["log", lastLogIndex(state.log)] satisfies SyncToken);
 }

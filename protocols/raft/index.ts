@@ -10,10 +10,11 @@
  * for what goes wrong without a rule; `invariants` for what must hold.
  */
 import type { Protocol } from "../../sim/protocol.ts";
+import { withAddedNames, withMovedNames } from "../../sim/protocol/added-names.ts";
 import { firstCandidate, MachineHost, onTakeoverTimeout, validateLeader, withMachine } from "../consensus/index.ts";
 import type { StateMachine } from "../consensus/index.ts";
 import { heldBy, mayCommit } from "./commit.ts";
-import { options } from "./context.ts";
+import { tuningOf, options } from "./context.ts";
 import type { Options, RaftCtx, Rules, Timer } from "./context.ts";
 import { afterDenial, afterPreVotes, canvass, countVote, firstVotes, isFreeToVote, isUpToDate, isVoteForThisTerm, nextTerm } from "./election.ts";
 import { onElectionTimeout, onPreVote, onPreVoteReply, onRequestVote, onRequestVoteReply } from "./election.ts";
@@ -44,7 +45,7 @@ import { isSameSnapshot, isSnapshotStale, logAfterSnapshot, onInstallSnapshot } 
 import { snapshotMutants } from "./snapshots/mutants.ts";
 import { needsSnapshot } from "./snapshots/sending.ts";
 import { sometimes } from "./sometimes.ts";
-import { atLastApplied, RAFT_SHOWS, rulesFor, YIELDED } from "./state-machine.ts";
+import { atLastApplied, RAFT_SHOWS, rulesFor } from "./state-machine.ts";
 import { sentences } from "./sentences.ts";
 import { boot, durable, inspect, mustConverge } from "./state.ts";
 import type { Shown, State } from "./state.ts";
@@ -117,7 +118,7 @@ function onStart(state: State, ctx: RaftCtx): void {
   adoptLatestConfiguration(state, ctx);
   // Before it crashed, this node may have granted a lease that is still running.
   if (ctx.options.reads === "lease" && state.currentTerm > 0) state.heardLeaderAt = ctx.now;
-  const isFirst = state.currentTerm === 0 && firstCandidate(ctx.nodes, ctx.rules.tuning(ctx.options)) === ctx.self;
+  const isFirst = state.currentTerm === 0 && firstCandidate(ctx.nodes, tuningOf(ctx)) === ctx.self;
   if (isFirst) ctx.setTimer("election", 0);
   else resetElectionTimer(ctx);
 }
@@ -211,10 +212,13 @@ const core = {
   mutants: { ...mutants, ...snapshotMutants, ...membershipMutants },
 } satisfies Partial<Raft>;
 
+/** A variant or a state machine may have its own options with these names. */
+const ADDED_OPTIONS = ["preferredLeader", "parallelSync"];
+
 /** Raft with your own state machine. Sessions, snapshots, membership changes, invariants and mutants all apply to it. */
 export function raftWith<Data extends object, Own = {}>(machine: StateMachine<Data, Own>): Raft {
   const host = new MachineHost(machine, boot);
-  const own = rulesFor(machine, host);
+  const own = rulesFor(host);
   const protocol = withMachine<Raft>({ ...core, invariants: invariants(host.isCommand) }, machine, {
     title: "Raft",
     factory: "raftWith",
@@ -224,13 +228,16 @@ export function raftWith<Data extends object, Own = {}>(machine: StateMachine<Da
       host.isQuery(request) ? ctx.rules.serveRead(state, request, ctx) : onCommand(state, request, ctx),
     adapt: atLastApplied,
     shows: RAFT_SHOWS,
-    yields: Object.keys(YIELDED),
+    yields: ADDED_OPTIONS,
   }, host);
-  return {
+  const whole: Raft = {
     ...protocol,
-    validate: (chosen, cluster) => validateLeader(own.tuning(chosen), cluster),
+    validate: validateLeader,
     replicated: (state) => (mustConverge(state) ? protocol.replicated!(state) : undefined),
   };
+  const taken = ADDED_OPTIONS.filter((name) => Object.hasOwn(machine.options ?? {}, name));
+  const names = { options: ADDED_OPTIONS.filter((name) => !taken.includes(name)), rules: ["tuning"] };
+  return withAddedNames(taken.length === 0 ? whole : withMovedNames(whole, core, { options: taken }), names);
 }
 
 export const raft = raftWith(keyValueStore);

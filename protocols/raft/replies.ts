@@ -1,7 +1,7 @@
 /** What a leader learns from the replies to its AppendEntries (§5.3), and from its own disk. */
 import type { NodeId, Value } from "../../sim/protocol.ts";
 import { advanceCommitIndex } from "./commit.ts";
-import type { RaftCtx, SyncToken } from "./context.ts";
+import { syncsInParallel, type RaftCtx, type SyncToken } from "./context.ts";
 import { becomeLeader } from "./leadership.ts";
 import { advanceMembership } from "./membership/changes.ts";
 import { noteLive } from "./membership/live-quorum.ts";
@@ -73,7 +73,7 @@ function advanceNextIndex(state: State, m: AppendEntriesReply, from: NodeId, ctx
 
 /** A leader can be the only voter and still have learners. Only what one of them has is certainly on its own disk. */
 function heldHere(state: State, ctx: RaftCtx): number {
-  if (ctx.rules.tuning(ctx.options).parallelSync) return state.syncedIndex;
+  if (syncsInParallel(ctx)) return state.syncedIndex;
   return state.configuration === null ? lastLogIndex(state.log) : Math.max(...Object.values(state.matchIndex));
 }
 

@@ -1,7 +1,7 @@
 /** What a node does with a client's request (§8). */
 import type { Request } from "../../sim/protocol.ts";
 import { commitAlone } from "./commit.ts";
-import type { RaftCtx } from "./context.ts";
+import { syncsInParallel, type RaftCtx } from "./context.ts";
 import { remembered } from "./machine.ts";
 import { readByIndex } from "./reads.ts";
 import { streamToAll } from "./replication.ts";
@@ -47,7 +47,7 @@ function propose(state: State, request: Request, ctx: RaftCtx): void {
 
 /** The leader syncs an entry before it sends it, unless it tracks its own disk separately (dissertation §10.2.1). */
 export function replicate(state: State, ctx: RaftCtx): void {
-  ctx.persist({ background: ctx.rules.tuning(ctx.options).parallelSync });
+  ctx.persist({ background: syncsInParallel(ctx) });
   streamToAll(state, ctx);
 }
 

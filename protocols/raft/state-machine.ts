@@ -1,6 +1,6 @@
 /** How Raft runs a state machine (§2). */
 import { copyState } from "../../sim/protocol.ts";
-import type { MachineHost, MachineRules, StateMachine } from "../consensus/index.ts";
+import type { MachineHost, MachineRules } from "../consensus/index.ts";
 import type { Rules, Tuning } from "./context.ts";
 import { applyOnce } from "./machine.ts";
 import type { Shown, State } from "./state.ts";
@@ -37,14 +37,10 @@ export function atLastApplied({ execute, query }: MachineRules): Pick<Rules, "ex
   };
 }
 
-/** Machines that are older than these options may have their own with these names. Raft then uses the defaults. */
-export const YIELDED: Tuning = { preferredLeader: "", parallelSync: false };
-
-export function rulesFor(machine: StateMachine, host: MachineHost<State>) {
-  const taken = Object.entries(YIELDED).filter(([name]) => Object.hasOwn(machine?.options ?? {}, name));
+export function rulesFor(host: MachineHost<State>) {
   const { execute } = atLastApplied(host.operationRules());
   return {
-    tuning: (options): Tuning => (taken.length === 0 ? options : { ...options, ...Object.fromEntries(taken) }),
+    tuning: (options): Tuning => options,
     applyCommand: (state, command, ctx) => applyOnce(state, command, ctx?.rules.execute ?? execute, ctx),
     captureMachine: (state) => host.capture(state),
     restoreMachine: (state, data) => void Object.assign(state, copyState(data)),

@@ -1,5 +1,8 @@
 /** How `splitbrain hunt raft` varies options and operator commands. */
+import { nodesBeyond } from "../consensus/index.ts";
+import { majority } from "./terms.ts";
 import type { Settings, Swarm, SwarmAction, SwarmRandom, SwarmRun } from "../../sim/protocol.ts";
+import { addedKey } from "../../sim/protocol/added-names.ts";
 import type { Options } from "./context.ts";
 
 const time = (ms: number): string => `${Math.floor(ms)}ms`;
@@ -123,7 +126,7 @@ export const swarm: Swarm<Options> = {
     workload: { retry: retriesFor(options, random) },
     options: {
       ...(random.chance(0.25) && { reads: "lease" }),
-      ...(random.chance(0.2) && { preferredLeader: random.pick(nodes) }),
+      ...(random.chance(0.2) && { [addedKey(options, "preferredLeader")]: random.pick(nodes) }),
     },
     ...(options.reads === "lease" && { without: ["skew"] }),
   }),
@@ -131,8 +134,8 @@ export const swarm: Swarm<Options> = {
     converged: { within: "2s" },
     ...(run.uses("transactions") && { strictSerializable: true }),
   }),
-  tolerates: ({ nodes }) => ({
-    down: Math.floor((nodes.length - 1) / 2),
+  tolerates: ({ nodes: { length: nodes }, rules }) => ({
+    down: nodesBeyond(nodes, majority(nodes), rules?.majority(nodes)),
     // Without pre-vote, a batch that outlasts the election timeout arrives in a later term, and is rejected (§5.6).
     onSlowLinks: [{ maxEntries: 8 }, { preVote: true }],
   }),

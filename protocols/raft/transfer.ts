@@ -1,7 +1,7 @@
 /** A leader hands its lead to another node, at an operator's request or for `preferredLeader` (dissertation §3.10). */
 import type { NodeId, Request } from "../../sim/protocol.ts";
 import { isTakeoverDue, outranks } from "../consensus/index.ts";
-import type { RaftCtx } from "./context.ts";
+import { tuningOf, type RaftCtx } from "./context.ts";
 import { startElection } from "./election.ts";
 import { orInitial } from "./membership/configuration.ts";
 import type { TimeoutNow } from "./messages.ts";
@@ -22,7 +22,7 @@ export function onTransfer(state: State, request: Request, ctx: RaftCtx): void {
 
 /** Requests are refused during a transfer, so it starts only when at most one message of entries remains to be sent. */
 export function transferIfPreferred(state: State, to: NodeId, ctx: RaftCtx): void {
-  if (!outranks(to, ctx.self, ctx.rules.tuning(ctx.options)) || state.role !== "leader") return;
+  if (!outranks(to, ctx.self, tuningOf(ctx)) || state.role !== "leader") return;
   if (state.handOver !== null || state.changes.length > 0) return;
   if (!orInitial(state.configuration, ctx).voters.includes(to)) return;
   if (state.probing[to] || lastLogIndex(state.log) - state.nextIndex[to]! >= ctx.options.maxEntries) return;

@@ -3,6 +3,7 @@
  * state transfer and its recovery.
  */
 import type { Protocol } from "../../sim/protocol.ts";
+import { withAddedNames } from "../../sim/protocol/added-names.ts";
 import {
   admit,
   commandsIn,
@@ -111,12 +112,16 @@ const core: Core<Viewstamped> = {
 
 /** Viewstamped Replication with your own state machine. */
 export function viewstampedWith<Data extends object, Own = {}>(machine: StateMachine<Data, Own>): Viewstamped {
-  return withMachine<Viewstamped>(core, machine, {
+  const protocol = withMachine<Viewstamped>(core, machine, {
     title: "Viewstamped Replication",
     factory: "viewstampedWith",
     boot,
     rules,
     onRequest,
+  });
+  return withAddedNames(protocol, {
+    options: ["replication", "maxCommands", "preferredLeader"],
+    rules: ["admit", "isLogInFlight", "sharedPrefix", "backoff", "isQuery", "execute", "query"],
   });
 }
 

@@ -1,4 +1,6 @@
+import { nodesBeyond } from "../consensus/index.ts";
 import type { Swarm, SwarmAction, SwarmRun } from "../../sim/protocol.ts";
+import { addedKey } from "../../sim/protocol/added-names.ts";
 import { quorumOf, type Options } from "./context.ts";
 
 /** The faults that stop a node, which then loses its log. */
@@ -33,16 +35,19 @@ export const swarm: Swarm<Options> = {
   without: ["powerLoss"],
   actions: { restart: restartMinority },
   /** Unrestricted crashes often stop the cluster for good, and such a run checks only safety. */
-  plan: ({ nodes }, random) => ({
+  plan: ({ nodes, options }, random) => ({
     without: random.chance(0.6) ? STOPS.filter((kind) => kind !== "restart") : [],
-    options: random.chance(0.2) ? { preferredLeader: random.pick(nodes) } : {},
+    options: random.chance(0.2) ? { [addedKey(options, "preferredLeader")]: random.pick(nodes) } : {},
   }),
   guarantees: (run) => ({
     converged: { within: "3s" },
     ...(run.uses("transactions") && { strictSerializable: true }),
   }),
   /** A node that restarts counts as down until it has recovered, and it needs a majority of the others for that. */
-  tolerates: ({ nodes }) => ({ down: nodes.length - quorumOf(nodes), without: STOPS }),
+  tolerates: ({ nodes, options, rules }) => {
+    const backups = rules?.backupsNeeded({ nodes, options, rules, self: nodes[0], peers: nodes.slice(1) });
+    return { down: nodesBeyond(nodes.length, quorumOf(nodes), backups + 1), without: STOPS };
+  },
   exemptions: [
     { skips: ["progress", "converged"], because: "a majority may have lost its memory", when: mayLoseQuorum },
   ],

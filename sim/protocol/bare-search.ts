@@ -18,3 +18,11 @@ export interface BareResult {
 
 /** Yields before each step, so a time limit applies to one step. The yielded function returns the steps so far. */
 export type BareSearch = Generator<() => BareCounterexample, BareResult>;
+
+/** Registered, because a user's module may import another copy of the library. */
+const MARK = Symbol.for("splitbrain.bareSearch");
+
+export const asBareSearch = <Search extends object>(search: Search): Search => Object.assign(search, { [MARK]: true });
+
+/** False for a definition's own helper of that name. */
+export const isBareSearch = (value: unknown): value is Function => typeof value === "function" && MARK in value;

@@ -2,6 +2,7 @@
  * Protocols that are made of others. A part runs beside its protocol at the same nodes, with a state, messages and timers of its
  * own. From outside its names carry the part's and a slash, `config/AppendEntries`; inside they carry none.
  */
+import { withOwnNames } from "./added-names.ts";
 import type { TimelineEntry } from "./timeline.ts";
 import { setField } from "../data/copy.ts";
 import { Layouts } from "../data/layouts.ts";
@@ -198,7 +199,7 @@ function versionsOf({ versions, parts = {} }: AnyProtocol): AnyProtocol["version
 /** The protocol as it shows itself: with the events, messages in words, commands, options, invariants and mutants of its parts. */
 export function withPartsOutside(declared: AnyProtocol): AnyProtocol {
   if (!isWellFormed(declared)) return declared; // Whoever runs it is told.
-  const protocol = expandInstances(declared);
+  const protocol = expandInstances(withOwnNamesInParts(declared));
   const { parts = {}, options = {}, invariants = [] } = protocol;
   const kinds = declaredParts(protocol);
   const nested = Object.entries(kinds).map(([part, one]): [string, Shape] => {
@@ -230,6 +231,12 @@ export function withPartsOutside(declared: AnyProtocol): AnyProtocol {
       ...Object.entries(parts).flatMap(([part, one]) => (one.invariants ?? []).map(invariantsOf(part, parts))),
     ],
   };
+}
+
+function withOwnNamesInParts(protocol: AnyProtocol): AnyProtocol {
+  const parts = Object.entries(protocol.parts ?? {});
+  if (parts.every(([, one]) => withOwnNames(one) === one)) return protocol;
+  return { ...protocol, parts: Object.fromEntries(parts.map(([part, one]) => [part, withOwnNames(one)])) };
 }
 
 const isWellFormed = ({ parts = {}, instances = {} }: AnyProtocol): boolean =>

@@ -148,8 +148,9 @@ export interface Swarm<Options = any> {
   guarantees?(run: SwarmRun<Options>): Settings;
   /**
    * With this, some runs check progress while that much stays broken. They also add regions, limited bandwidth and
-   * bursts of load, unless `without` lists `regions`, `bandwidth` or `overload`.
+   * bursts of load, unless `without` lists `regions`, `bandwidth` or `overload`. `rules` are the protocol's, so
+   * that a variant's quorums count.
    */
-  readonly tolerates?: ((setup: SwarmSetup<Options>) => SwarmTolerance) | undefined;
+  readonly tolerates?: ((setup: SwarmSetup<Options> & { readonly rules?: any }) => SwarmTolerance) | undefined;
   readonly exemptions?: readonly SwarmExemption<Options>[];
 }

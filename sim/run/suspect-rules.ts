@@ -1,6 +1,7 @@
 /** A variant with a misspelt rule replaces nothing, and so tests the original protocol. */
 import { remark, type Remark } from "../explain/remarks/remark.ts";
 import type { AnyProtocol } from "../protocol.ts";
+import { withOwnNames } from "../protocol/added-names.ts";
 import { closest } from "../scenario/reading/diagnostics.ts";
 
 const SUSPECTS = Symbol("suspect rules");
@@ -17,7 +18,8 @@ const marked = new WeakMap<AnyProtocol, AnyProtocol>();
 export function withSuspectRules(protocol: AnyProtocol, bundled: readonly AnyProtocol[]): AnyProtocol {
   if (!marked.has(protocol)) {
     const suspects = suspectsOf(namesOf(protocol), bundled.map(namesOf));
-    marked.set(protocol, suspects.size === 0 ? protocol : { ...protocol, [SUSPECTS as symbol]: suspects });
+    const separated = withOwnNames(protocol);
+    marked.set(protocol, suspects.size === 0 ? separated : { ...separated, [SUSPECTS as symbol]: suspects });
   }
   return marked.get(protocol)!;
 }

@@ -1,5 +1,12 @@
 /** `defineCrdt`: a user's state-based type, replicated like the bundled ones. */
-import { sessionGuarantees, type AnyProtocol, type Request, type Swarm } from "../../../sim/protocol.ts";
+import {
+  type SwarmRandom,
+  sessionGuarantees,
+  type AnyProtocol,
+  type Request,
+  type Swarm,
+} from "../../../sim/protocol.ts";
+import { asBareSearch } from "../../../sim/protocol/bare-search.ts";
 import { OF_TEXT } from "../arguments.ts";
 import { onGossipTimeout, start } from "../gossip.ts";
 import { onRead } from "../requests.ts";
@@ -50,7 +57,7 @@ export function defineCrdt(type: Definition): AnyProtocol {
     promises: { converged: { within: "3s" } },
     invariants: invariantsOf(type),
     swarm: swarmFor(type),
-    bareSearch: (random, nodes) => bareSearch(type, random, nodes),
+    bareSearch: asBareSearch((random: SwarmRandom, nodes: number | undefined) => bareSearch(type, random, nodes)),
     explore: {
       options: { stepwise: true },
       convergence: CONVERGENCE,

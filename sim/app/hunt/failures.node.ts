@@ -10,6 +10,7 @@ import { hasOtherMessage } from "../../campaign/shrink/message.ts";
 import { isSameFailure } from "../../campaign/shrink/shrink.ts";
 import { localTrials, type Trials } from "../../campaign/shrink/trial.ts";
 import { exceedsGuarantees } from "../../campaign/swarm/guarantees.ts";
+import { inheritedTolerance } from "../../campaign/swarm/liveness/tolerance.ts";
 import { undeclaredOptions } from "../../campaign/swarm/untested.ts";
 import type { FoundFailure } from "../../campaign/hunt/tally.ts";
 import { RepeatedRequests } from "../../explain/repeated-requests.ts";
@@ -46,6 +47,8 @@ export interface WrittenFailure extends FoundFailure {
   readonly options?: readonly string[] | undefined;
   /** Set if the violated expectation is the scenario's own, and asks for more than the protocol guarantees. */
   readonly beyondGuarantees?: true | undefined;
+  /** The protocol from which a variant inherits `swarm.tolerates`, if the run failed with nodes down for good. */
+  readonly inheritsTolerates?: string | undefined;
   readonly details?: readonly string[] | undefined;
   /** An instance for `splitbrain debug --on`, and whether `--stacks` has a hang to show. */
   readonly debugOn?: string | undefined;
@@ -169,13 +172,14 @@ async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun 
   const again = all.find((one) => isSameFailure(one, failure)) ?? all.find((one) => one.name === failure.name);
   const options = undeclaredOptions(plan, scenario);
   const isBeyond = plan.swarm !== undefined && exceedsGuarantees(found.protocol, readData(found.source), failure.name);
+  const inheritsTolerates = plan.swarm && inheritedTolerance(found.protocol, readData(scenario.source), failure.name);
   const hint = again === undefined ? "" : await retryAdvice(scenario, requests, again, mostEvents);
   const message = `${again?.message ?? failure.message}${hint}${rerun?.mismatch === undefined ? "" : ` Warning: ${mismatchText(rerun.mismatch)}`}`;
   const faultFree = again === undefined ? undefined : await (inWorkers ?? faultFreeIn(localTrials({ protocols }, plan), runs, again));
   const operations = (result.metrics["operations.invoked"] ?? 0) - (result.recoveryCalls ?? 0);
   const original = again && keptOriginal(writing, again, rerun);
   return { ...known, original, lostChanges: result.lostChanges, ...debugOfferOf(scenario.deployment, result), faultFree, message, trace, history, operations, isReproduced: again !== undefined, ...(shrunk.stopped && { shrinkingStopped: shrunk.stopped }),
-    ...detailsOf(result, failure.name, sockets),
+    ...detailsOf(result, failure.name, sockets), ...(inheritsTolerates && { inheritsTolerates }),
     ...(options.length > 0 && { options }), ...(isBeyond && { beyondGuarantees: true }) };
 }
 

@@ -1,4 +1,5 @@
 /** What a hunt leaves of runs without a verdict, such as hangs: a scenario, and the command that repeats it. */
+import { isBareSearch } from "../../protocol/bare-search.ts";
 import { isAborted, planFor, writtenJob } from "../../campaign/hunt/as-written.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import type { OutcomeKind } from "../../campaign/jobs/job.ts";
@@ -55,7 +56,11 @@ export function withUndecidedFiles<Result extends { readonly withoutVerdict: rea
   const withoutVerdict = result.withoutVerdict.map((runs) => {
     const own = runs.isAsWritten ? writtenHunt(planned) : planned;
     // It may have ended in the bare search, before the seed's scenario began.
-    if (own.plan.swarm && planned.scenario.protocol.bareSearch && (runs.kind === "died" || runs.kind === "error"))
+    if (
+      own.plan.swarm &&
+      isBareSearch(planned.scenario.protocol.bareSearch) &&
+      (runs.kind === "died" || runs.kind === "error")
+    )
       return { ...runs, message: `${runs.message}\nRepeat it with --seed ${runs.seed} --runs 1.` };
     const scenario = writeScenario(runs.seed, own, folder);
     const flags = limitFlags(runs.kind, planned.plan.mostEvents, command);

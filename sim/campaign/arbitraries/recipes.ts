@@ -3,6 +3,7 @@ import { kindsWhere } from "../../faults/kinds.ts";
 import { Stream } from "../../kernel/stream.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
+import { withOwnNames } from "../../protocol/added-names.ts";
 import { rolesFor } from "../../scenario/cluster/roles.ts";
 import { parseScenario } from "../../scenario/parse.ts";
 import { invariantsProblem } from "../../scenario/protocol/own-invariants.ts";
@@ -39,7 +40,8 @@ export class Recipes {
   readonly #profile: Profile;
 
   /** Throws a RangeError if the options allow no scenario. */
-  constructor(protocol: AnyProtocol, options: ScenariosOptions) {
+  constructor(given: AnyProtocol, options: ScenariosOptions) {
+    const protocol = withOwnNames(given);
     const { invariants } = options;
     const problem = invariants && invariantsProblem(invariants);
     if (problem !== undefined) throw new RangeError(`in \`invariants\`, ${problem}`);

@@ -9,6 +9,7 @@
  */
 import * as fc from "fast-check";
 import type { AnyProtocol, Invariant } from "../../protocol.ts";
+import { withOwnNames } from "../../protocol/added-names.ts";
 import { rerun, run } from "../../run/run.ts";
 import { invariantNames, textOfObject, type ScenarioObject } from "../../scenario/object.ts";
 import { parseScenario } from "../../scenario/parse.ts";
@@ -127,7 +128,8 @@ function reasonsIn(scenario: DrawnScenario): string {
   try {
     const { text, named } = textOfObject(scenario);
     const known = attachInvariants(named, scenario.invariants);
-    const parsed = parseScenario(text, { file: "-", protocols: (name) => known[name], protocolNames: Object.keys(named) });
+    const parsed = parseScenario(text, { file: "-", protocols: (name) => known[name] && withOwnNames(known[name]),
+      protocolNames: Object.keys(named) });
     const { result } = run(parsed);
     const broken = result.expectations.filter(({ verdict }) => verdict !== "pass");
     const [failure] = failuresOf(result, parsed.protocol);

@@ -1,7 +1,7 @@
 /** Runs a protocol's `bareSearch` for one seed of a hunt. A failure counts only if the simulator reproduces it. */
 import { Stream } from "../../kernel/stream.ts";
-import type { BareCounterexample, BareResult, BareSearch } from "../../protocol/bare-search.ts";
 import { withoutMachine } from "../../platform/guard.ts";
+import { isBareSearch, type BareCounterexample, type BareResult, type BareSearch } from "../../protocol/bare-search.ts";
 import { parseScenario } from "../../scenario/parse.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -28,7 +28,7 @@ export function afterBareSearch(
   const stated = statedIn(plan);
   const name = String(stated["protocol"]);
   const protocol = means.protocols[name];
-  if (protocol?.bareSearch === undefined || RESTRICTIONS.some((key) => key in stated)) return simulate();
+  if (!isBareSearch(protocol?.bareSearch) || RESTRICTIONS.some((key) => key in stated)) return simulate();
   const nodes = typeof stated["nodes"] === "number" ? stated["nodes"] : undefined;
   const search = protocol.bareSearch(new Dice(new Stream(`${seed}/bare`)), nodes);
   const { updates, merges, counterexample } = finish(search, means.guard);

@@ -99,6 +99,7 @@ export function failureNotes(failure: HuntFailure): string[] {
     ...(failure.faultFree === undefined ? [] : [faultFreeText(failure.faultFree)]),
     ...(also.length > 0 ? [`The original run also violated: ${also.join(", ")}.`] : []),
     ...(failure.beyondGuarantees === true ? [BEYOND_GUARANTEES] : []),
+    ...(failure.inheritsTolerates === undefined ? [] : inheritedToleranceNote(failure.inheritsTolerates)),
     ...(failure.options === undefined ? [] : [optionsNote(failure.options)]),
     failure.recordedOnly === true
       ? RECORDED_ONLY
@@ -143,6 +144,12 @@ function sizeSentence({ faults: faultCount, operations, shrinkingStopped, unconf
 const RECORDED_ONLY = "This is the failure as the journal recorded it. This build cannot repeat the run, so no scenario or trace was written.";
 
 const BEYOND_GUARANTEES = "The scenario expects more than the protocol guarantees with this run's settings, so this need not be a bug. State the settings that the expectation depends on to hold them fixed.";
+
+const inheritedToleranceNote = (origin: string): string[] => [
+  `Nodes stay down in this run because the variant inherits \`swarm.tolerates\` from ${origin}. ` +
+    "If it is not meant to survive that, add this line to its definition:",
+  `  swarm: { ...protocols[${JSON.stringify(origin)}].swarm, tolerates: () => ({ down: 0 }) },`,
+];
 
 const optionsNote = (options: readonly string[]): string =>
   `The hunt changed these options: ${options.join(", ")}. If one of them gives up this guarantee by design, mark it with \`weakens: true\` or list its safe values in \`swarm.options\`.`;

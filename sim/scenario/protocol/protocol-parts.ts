@@ -1,4 +1,6 @@
 /** What a protocol must have and may have, checked where no compiler may have looked: on a module of somebody's own, and on a value. */
+import { lineageOf, movedName } from "../../protocol/added-names.ts";
+import { isBareSearch } from "../../protocol/bare-search.ts";
 import { isExplorable } from "../../protocol/explore.ts";
 import { anyModelOf, CheckError, models, transactionModels } from "../../check/index.ts";
 import type { AnyProtocol, Invariant, Mutant, Role } from "../../protocol.ts";
@@ -73,6 +75,8 @@ const isClient: Check = (value) => {
 
 interface Part {
   readonly isRequired?: boolean;
+  /** Set on every field added after 0.9: a definition may have its own of this name, or of a similar one. */
+  readonly isAdded?: true;
   readonly check: Check;
   /** What it must be. */
   readonly must: string;
@@ -142,14 +146,18 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
   work: { check: isTableOfRecords, must: 'an object of kinds of work by name: work: { jobs: { noun: "job", … } }' },
   unfinished: { check: isFunction, must: "a function of the metrics that returns a sentence or undefined" },
   quorums: { check: isFunction, must: "a function that returns a list of { voters, size }" },
-  withRegions: { check: isFunction, must: "a function of the options and the regions that returns options" },
+  withRegions: {
+    isAdded: true,
+    check: isFunction,
+    must: "a function of the options and the regions that returns options",
+  },
   hasOwnLoad: { check: isFunction, must: "a function of the options that returns true or false" },
   copes: {
     check: (value) => Array.isArray(value) && value.every((item) => item === "join" || item === "leave"),
     must: 'a list of the supported membership changes: "join", "leave"',
   },
   twins: twinsField,
-  bareSearch: { check: isFunction, must: "the function that `defineCrdt` sets" },
+  bareSearch: { isAdded: true, check: isBareSearch, must: "the function that `defineCrdt` sets" },
   swarm: { check: isRecord, must: "an object that says how hunts may vary the protocol: swarm: { nodes: [3, 5] }" },
   explore: {
     check: isExplorable,
@@ -163,9 +171,17 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
     check: isClient,
     must: "{ target, token, onReply }, or a program: { boot, onOperation, onMessage, onTimer }",
   },
-  sentences: { check: isRecord, must: "an object of functions that word each step: sentences: { onMessage: { … } }" },
+  sentences: {
+    isAdded: true,
+    check: isRecord,
+    must: "an object of functions that word each step: sentences: { onMessage: { … } }",
+  },
   events: { check: isRecord, must: "an object of descriptions by event name" },
-  live: { check: isRecord, must: "an object with any of `obstacle`, `story`, `settings` and `usesNearestNode`" },
+  live: {
+    isAdded: true,
+    check: isRecord,
+    must: "an object with any of `obstacle`, `story`, `settings` and `usesNearestNode`",
+  },
   optionalEvents: { check: isTextList, must: "a list of event names" },
   words: { check: isTable, must: "an object of formatting functions by message type" },
   timeline: {
@@ -287,7 +303,7 @@ export function checkParts(value: unknown): PartsCheck {
   const told = new Set(wrong.map(({ about }) => about));
   const check = {
     mistakes: [...wrong, ...strange.mistakes.filter(({ about }) => !told.has(about)), ...deeper],
-    warnings: strange.warnings,
+    warnings: [...strange.warnings, ...sharedNames(value)],
   };
   checked.set(value, check);
   return check;
@@ -295,7 +311,8 @@ export function checkParts(value: unknown): PartsCheck {
 
 function missingParts(given: Fields): PartMistake[] {
   const others = Object.keys(given).filter((name) => !Object.hasOwn(parts, name));
-  return Object.entries(parts).flatMap(([name, { isRequired, check, must }]): PartMistake[] => {
+  return Object.entries(parts).flatMap(([name, { isRequired, isAdded, check, must }]): PartMistake[] => {
+    if (isAdded) return [];
     const hint = `It must be ${must}.`;
     if (given[name] !== undefined)
       return check(given[name]) ? [] : [{ message: `the protocol's \`${name}\` is invalid`, hint, about: name }];
@@ -309,6 +326,19 @@ function missingParts(given: Fields): PartMistake[] {
       },
     ];
   });
+}
+
+const ESTABLISHED = Object.entries(parts).flatMap(([name, { isAdded }]) => (isAdded ? [] : [name]));
+
+/** The definition's own fields and rules whose names Splitbrain uses too. */
+function sharedNames(given: Fields): string[] {
+  const fields = Object.entries(parts)
+    .filter(([name, { isAdded, check }]) => isAdded && given[name] !== undefined && !check(given[name]))
+    .map(([name, { must }]) => `the protocol's \`${name}\` is ignored, because it is not ${must}`);
+  const rules = (lineageOf(given)?.movedRules ?? []).map(
+    (name) => `the variant has its own rule \`${name}\`; to replace the bundled one, define \`${movedName(name)}\``,
+  );
+  return [...fields, ...rules];
 }
 
 /** Fields that nobody reads. What is nearly the name of another was meant to be that; the rest may be somebody's own. */
@@ -330,8 +360,9 @@ function strangers(given: Fields): PartsCheck {
   const warnings: string[] = [];
   for (const [whose, fields, known] of groups) {
     for (const name of Object.keys(fields).filter((key) => !Object.hasOwn(known, key) && fields[key] !== undefined)) {
-      const meant = didYouMean(name, Object.keys(known));
-      if (meant === "") warnings.push(`${whose} has an unknown field \`${name}\`, which is ignored`);
+      const meant = didYouMean(name, known === parts ? ESTABLISHED : Object.keys(known));
+      const similar = meant === "" ? didYouMean(name, Object.keys(known)) : "";
+      if (meant === "") warnings.push(`${whose} has an unknown field \`${name}\`, which is ignored${similar}`);
       else
         mistakes.push({
           message: `${whose} has an unknown field \`${name}\`${meant}`,

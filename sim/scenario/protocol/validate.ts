@@ -15,8 +15,25 @@ import { found } from "../reading/spot.ts";
 
 type Options = { readonly [name: string]: unknown };
 
-export const optionsIn = (regions: readonly string[] | undefined, protocol: AnyProtocol, options: Options): Options =>
-  (regions && protocol.withRegions?.(options, regions)) ?? options;
+/** A `withRegions` that throws, or returns no options, is the definition's own helper. */
+export function optionsIn(
+  regions: readonly string[] | undefined,
+  protocol: AnyProtocol,
+  options: Options,
+  warnings: string[] = [],
+): Options {
+  if (regions === undefined || typeof protocol.withRegions !== "function") return options;
+  const names = Object.keys(protocol.options ?? {});
+  try {
+    const result = protocol.withRegions(options, regions) ?? options;
+    const isRecord = typeof result === "object" && !Array.isArray(result);
+    if (isRecord && (names.length === 0 || names.some((name) => name in result))) return result;
+    warnings.push("the protocol's `withRegions` is ignored, because it did not return the options");
+  } catch (error) {
+    warnings.push(`the protocol's \`withRegions\` is ignored, because it threw ${String(error)}`);
+  }
+  return options;
+}
 
 /** Records errors as diagnostics and warnings in `reader.warnings`. */
 export function checkOptions(file: ScenarioFile, protocol: AnyProtocol, reader: Reader, isBundled: boolean): void {
@@ -31,7 +48,7 @@ export function checkOptions(file: ScenarioFile, protocol: AnyProtocol, reader: 
   const regions = regionsConfig(file, reader)?.names;
   const problems = optionProblems(
     protocol,
-    optionsIn(regions, protocol, options),
+    optionsIn(regions, protocol, options, reader.warnings),
     clusterOf(file, reader, regions),
     setup,
   );

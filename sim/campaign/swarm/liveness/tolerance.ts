@@ -1,15 +1,20 @@
 /** A protocol's `swarm.tolerates`, and whether a run stays within it. */
 import { kindsWhere } from "../../../faults/kinds.ts";
 import type { AnyProtocol, SwarmRun, SwarmSetup } from "../../../protocol.ts";
+import { variantOf } from "../../../protocol/added-names.ts";
 import type { SwarmTolerance } from "../../../protocol/swarm.ts";
-import { isFields, type Fields } from "../data.ts";
+import { isFields, type Fields, type SwarmData } from "../data.ts";
 import { callDeclared, DeclarationError } from "../declared.ts";
 import { actionsOf } from "../faults/actions.ts";
 import { OUTAGES } from "../features.ts";
 import { isLoaded, type LivenessRun } from "./runs.ts";
 
-export function toleranceOf({ swarm }: AnyProtocol, { nodes, options }: SwarmSetup): Required<SwarmTolerance> {
-  const declared = callDeclared("tolerates", () => swarm?.tolerates?.({ nodes, options }));
+const declaredFor = ({ swarm, rules }: AnyProtocol, { nodes, options }: SwarmSetup): SwarmTolerance | undefined =>
+  callDeclared("tolerates", () => swarm?.tolerates?.({ nodes, options, rules }));
+
+export function toleranceOf(protocol: AnyProtocol, setup: SwarmSetup): Required<SwarmTolerance> {
+  const { nodes } = setup;
+  const declared = declaredFor(protocol, setup);
   const {
     down = NaN,
     unreachable = 0,
@@ -37,15 +42,44 @@ export function featuresToAvoid(protocol: AnyProtocol, setup: SwarmSetup, run: L
   ];
 }
 
+function permanentFaultsOf({ faults }: Pick<SwarmRun, "faults">): readonly Fields[] {
+  const lastHeal = faults.findLastIndex((item) => "heal" in item);
+  return faults.slice(lastHeal + 1).filter((item) => !("for" in item));
+}
+
+/** The shrinker tries clusters smaller than `swarm.nodes`, for which a constant such as `{ down: 1 }` was not meant. */
+function toleranceOfShrunk(protocol: AnyProtocol, setup: SwarmSetup): { down: number; unreachable: number } {
+  const { down = 0, unreachable = 0 } = declaredFor(protocol, setup) ?? {};
+  const sizes = (protocol.swarm?.nodes ?? []).filter((size) => typeof size === "number");
+  const least = sizes.length === 0 ? 0 : Math.min(...sizes);
+  const offered = { ...setup, nodes: Array.from({ length: least }, (_, index) => `n${index + 1}`) };
+  const isConstant = setup.nodes.length < least && down > 0 && declaredFor(protocol, offered)?.down === down;
+  return isConstant || down + unreachable >= setup.nodes.length ? { down: 0, unreachable: 0 } : { down, unreachable };
+}
+
+/** The bundled protocol whose `tolerates` a variant did not replace, if the failure may be due to that. */
+export function inheritedTolerance(
+  protocol: AnyProtocol,
+  { faults = [] }: SwarmData,
+  name: string,
+): string | undefined {
+  const tolerates = protocol.swarm?.tolerates;
+  const origin = variantOf(protocol);
+  if (tolerates === undefined || tolerates !== origin?.swarm?.tolerates) return undefined;
+  const staysBroken = permanentFaultsOf({ faults: faults as SwarmRun["faults"] }).some((item) =>
+    [...OUTAGES, "block"].some((kind) => kind in item),
+  );
+  return staysBroken && (name === "progress" || name === "converged") ? origin.name : undefined;
+}
+
 /** Withdraws the guarantees that the run's permanent faults rule out. A shrunk cluster tolerates fewer of them. */
 export function beyondTolerance(protocol: AnyProtocol, run: SwarmRun): Fields {
   if (protocol.swarm?.tolerates === undefined) return {};
-  const lastHeal = run.faults.findLastIndex((item) => "heal" in item);
-  const permanent: readonly Fields[] = run.faults.slice(lastHeal + 1).filter((item) => !("for" in item));
+  const permanent = permanentFaultsOf(run);
   const stopped = permanent.flatMap((item) => OUTAGES.flatMap((kind) => item[kind] ?? []));
   const blocked = permanent.flatMap(({ block }) => (isFields(block) ? block["to"] : []));
   if (stopped.length + blocked.length === 0) return {};
-  const { down, unreachable } = toleranceOf(protocol, run);
+  const { down, unreachable } = toleranceOfShrunk(protocol, run);
   if (stopped.length > down || blocked.length > unreachable) return { progress: undefined, converged: undefined };
   // `converged` ignores only crashed nodes.
   return permanent.some((item) => "pause" in item || "isolate" in item) ? { converged: undefined } : {};
