@@ -1,7 +1,7 @@
 /** A variant with a misspelt rule replaces nothing, and so tests the original protocol. */
 import { remark, type Remark } from "../explain/remarks/remark.ts";
 import type { AnyProtocol } from "../protocol.ts";
-import { withOwnNames } from "../protocol/added-names.ts";
+import { movedName, withOwnNames } from "../protocol/added-names.ts";
 import { closest } from "../scenario/reading/diagnostics.ts";
 
 const SUSPECTS = Symbol("suspect rules");
@@ -17,8 +17,10 @@ const marked = new WeakMap<AnyProtocol, AnyProtocol>();
 /** Marks a user's rules that resemble another, and all that a variant adds to a bundled protocol's. */
 export function withSuspectRules(protocol: AnyProtocol, bundled: readonly AnyProtocol[]): AnyProtocol {
   if (!marked.has(protocol)) {
-    const suspects = suspectsOf(namesOf(protocol), bundled.map(namesOf));
     const separated = withOwnNames(protocol);
+    const moved = namesOf(separated).map(movedName);
+    const names = namesOf(separated).filter((name) => !moved.includes(name));
+    const suspects = suspectsOf(names, bundled.map(namesOf));
     marked.set(protocol, suspects.size === 0 ? separated : { ...separated, [SUSPECTS as symbol]: suspects });
   }
   return marked.get(protocol)!;
