@@ -2,6 +2,7 @@
 import { formatMetric, type SummedUnit } from "../text/units.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import { alertMetrics } from "./alerts/metrics.ts";
+import { brokeredMetrics } from "./brokered.ts";
 import { clusterMetrics } from "./cluster.ts";
 import { convergenceMetrics } from "./convergence.ts";
 import { costMetrics } from "./cost.ts";
@@ -43,6 +44,7 @@ export const metrics: Readonly<Record<string, MetricInfo>> = {
   ...electionMetrics,
   ...replicationMetrics,
   ...clusterMetrics,
+  ...brokeredMetrics,
   ...faultMetrics,
   ...convergenceMetrics,
   ...progressMetrics,

@@ -91,6 +91,7 @@ const services = object({
   failedRestarts: { ...listOf(exit), description: "The last exit of each process that could not start after a fault." },
   programErrors: { ...listOf(programError), description: "Signals, tracebacks, panics and failed assertions inside programs, by their place in the code." },
   account: { type: "object", description: "The faults, leaders and operations that led to a cluster's failure." },
+  logs: { ...listOf(object({ node: text, atNs: count, text })), description: "What programs printed as calls failed." },
   pendingCalls: count,
   actions: listOf(object({ name: text, hasSucceeded: { type: "boolean" } })),
   stall: { ...object({ name: text, story }), description: "The requests that hang or keep failing." },
@@ -108,7 +109,7 @@ const services = object({
   faultsDuringCalls: count,
   hangAtNs: nanoseconds("With real programs: a time at which the test, or the start of a service, had been waiting for long."),
 }, ["failedRestarts", "programErrors", "account", "stall", "pendingCalls", "hangAtNs", "warnings", "actions",
-  "delayNs", "assertions", "namedAssertions", "caught", "faultFreeCalls", "faultsDuringCalls"]);
+  "logs", "delayNs", "assertions", "namedAssertions", "caught", "faultFreeCalls", "faultsDuringCalls"]);
 
 const cost = object({
   currency: { type: "string" },

@@ -2,7 +2,8 @@
 import type { Operation } from "../check/history.ts";
 import type { Verdict } from "../check/verdict.ts";
 import type { Remark } from "../explain/remarks/remark.ts";
-import type { Metrics, MetricValues } from "../metrics/index.ts";
+import type { Measured } from "../metrics/brokered.ts";
+import type { Metrics } from "../metrics/index.ts";
 import type { RunEnd } from "../metrics/kinds/gaps.ts";
 import type { Facts } from "../scenario/outcome/expectations.ts";
 import type { ExpectationResult, NotAsked, RunResult, UncheckedHarm } from "../scenario/outcome/result.ts";
@@ -47,7 +48,7 @@ export interface Judge {
   readonly shiftsTimes?: boolean;
   start?(): void;
   /** Called before all that follows. Returns its own metrics. */
-  finish?(isComplete: boolean): MetricValues;
+  finish?(isComplete: boolean): Measured;
   convergence?(): Verdict | undefined;
   judge(facts: RunFacts): Judgement;
   /** Decides what needs a second run, such as whether a failure also occurs without faults. */

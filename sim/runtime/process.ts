@@ -154,6 +154,21 @@ export interface TriggeredFault {
 /** A process that is killed at `sending` never sends the request. */
 export type RequestStep = "sending" | "sent" | "received";
 
+/** A message that a broker accepted, for one consumer group. */
+export interface MessageRecord {
+  readonly publishedNs: number;
+  readonly deliveries: number;
+  readonly acknowledgedNs?: number;
+}
+
+/** A service's change of what `check` had read, after that passed. */
+export interface LateWrite {
+  readonly node: string;
+  readonly text: string;
+  readonly atNs: number;
+  readonly passedNs: number;
+}
+
 /** One segment with statements, commands or an HTTP request. */
 export interface RequestRecord {
   readonly type: string;
@@ -304,7 +319,12 @@ export type ProcessNote = { readonly node: string } & (
   /** At the end of the run: a node of `defineNode` has received requests for which it has no handler. */
   | { readonly type: "unserved"; readonly operation: string }
   /** At the end of the run: all requests since the workload started. */
-  | { readonly type: "requests"; readonly requests: readonly RequestRecord[] }
+  | {
+      readonly type: "requests";
+      readonly requests: readonly RequestRecord[];
+      readonly messages: readonly MessageRecord[];
+      readonly lateWrite: LateWrite | undefined;
+    }
   /** At the end of the run: how often `always` was evaluated. */
   | { readonly type: "evaluated"; readonly count: number }
 );

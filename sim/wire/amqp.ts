@@ -43,6 +43,8 @@ const WITH_CONTENT = /^basic\.(publish|return|deliver|get-ok)$/;
 const SETTLING = /^basic\.(ack|nack|reject)$/;
 /** Their first argument, after a reserved one, names a queue or an exchange. */
 const NAMING = /^(queue\.|exchange\.|basic\.(consume|get)$)/;
+/** The bit of `no-ack` among their flags. */
+const NO_ACK: { readonly [name: string]: number } = { "basic.consume": 2, "basic.get": 1 };
 const OF_DATA = /^(basic\.get|tx\.(commit|rollback)|queue\.(purge|delete))$/;
 
 interface Method {
@@ -91,6 +93,8 @@ interface Channel {
   /** Queues by consumer tag, and by delivery tag. */
   readonly consumers: Map<string, string>;
   readonly deliveries: Map<number, string>;
+  /** The queues that it reads with `no-ack`. */
+  readonly automatic: Set<string>;
   readonly unconfirmed: Map<number, Operation>;
   /** Undefined until confirms are turned on. */
   publishes?: number;
@@ -127,7 +131,13 @@ export class AmqpDecoder implements Decoder {
 
   #channel(id: number): Channel {
     if (!this.#channels.has(id))
-      this.#channels.set(id, { pending: [], consumers: new Map(), deliveries: new Map(), unconfirmed: new Map() });
+      this.#channels.set(id, {
+        pending: [],
+        consumers: new Map(),
+        deliveries: new Map(),
+        automatic: new Set(),
+        unconfirmed: new Map(),
+      });
     return this.#channels.get(id) as Channel;
   }
 
@@ -138,15 +148,22 @@ export class AmqpDecoder implements Decoder {
     if (name === "basic.publish") return publishOf(method, channel);
     if (SETTLING.test(name)) {
       const [tag, flags] = [args.unsigned(8), args.unsigned(1)];
+      const open = [...channel.deliveries.keys()];
       const [queue = ""] = settle(channel.deliveries, tag, name !== "basic.reject" && (flags & 1) !== 0);
       const requeues = name !== "basic.ack" && (flags & (name === "basic.nack" ? 2 : 1)) !== 0;
       const text = `${name} ${queue} #${tag}${requeues ? " requeue" : ""}`;
-      return message("amqp", text, `${name} ${masked(queue)}`, { isOneWay: true, receipt: `${method.channel} ${tag}` });
+      const settled = requeues ? [] : open.filter((one) => !channel.deliveries.has(one));
+      const acks = settled.map((one) => ({ receipt: `${method.channel} ${one}` }));
+      const facts = { isOneWay: true, receipt: `${method.channel} ${tag}`, acks };
+      return message("amqp", text, `${name} ${masked(queue)}`, facts);
     }
     if (name === "confirm.select") channel.publishes ??= 0;
     const queue = NAMING.test(name) && args.take(2) !== "" ? shortText(args) : "";
     // A consumer that has chosen its tag need not wait for the reply.
     if (name === "basic.consume") channel.consumers.set(shortText(args), queue);
+    if (Object.hasOwn(NO_ACK, name) && (args.unsigned(1) & (NO_ACK[name] as number)) !== 0)
+      channel.automatic.add(queue);
+    else if (Object.hasOwn(NO_ACK, name)) channel.automatic.delete(queue);
     const operation = message("amqp", `${name} ${queue}`, OF_DATA.test(name) ? `${name} ${masked(queue)}` : undefined, {
       accesses: name === "basic.get" ? queueAccess(queue, "take") : [],
       isSetup: /^(connection|channel)\./.test(name),
@@ -181,7 +198,7 @@ export class AmqpDecoder implements Decoder {
     const request = channel.pending.splice(0, channel.pending.findIndex(repliesTo) + 1).at(-1);
     if (request === undefined) return [];
     if (request.method.name === "basic.consume") channel.consumers.set(shortText(args), request.queue);
-    if (name === "basic.get-ok") channel.deliveries.set(args.unsigned(8), request.queue);
+    if (name === "basic.get-ok") request.operation.deliveries = [deliveryOf(method, channel, request.queue).delivery];
     const value = name === "basic.get-ok" ? printable(method.body) : null;
     return [answer(request.operation, name.startsWith("basic.get-") ? { type: "value", value } : { type: "done" }, at)];
   }
@@ -195,29 +212,41 @@ function publishOf({ name, args, body }: Method, channel: Channel): Operation {
     accesses: queueAccess(key || exchange, "insert"),
     values: [text],
     isOneWay: channel.publishes === undefined,
+    publications: [{ queue: exchange === "" ? key : target.join("/"), body: text }],
   });
   if (channel.publishes !== undefined) channel.unconfirmed.set((channel.publishes += 1), operation);
   return operation;
 }
 
-function pushOf({ name, args, body, channel }: Method, { consumers, deliveries }: Channel): Operation {
+/** Reads the tag and the flag that come next in its arguments. */
+function deliveryOf({ args, body, channel }: Method, { deliveries, automatic }: Channel, queue: string) {
+  const tag = args.unsigned(8);
+  const isRedelivered = (args.unsigned(1) & 1) !== 0;
+  deliveries.set(tag, queue);
+  const receipt = automatic.has(queue) ? undefined : `${channel} ${tag}`;
+  return { tag, delivery: { queue, group: queue, body: printable(body), receipt, isRedelivered } };
+}
+
+function pushOf(method: Method, state: Channel): Operation {
+  const { name, args, body, channel } = method;
   const text = printable(body);
   if (name === "basic.return")
     return message("amqp", `${name} ${args.unsigned(2)} ${shortText(args)}: ${text}`, name, {
       values: [text],
       isPushed: true,
     });
-  const [queue = "", tag, isAgain] = [consumers.get(shortText(args)), args.unsigned(8), (args.unsigned(1) & 1) !== 0];
-  deliveries.set(tag, queue);
+  const queue = state.consumers.get(shortText(args)) ?? "";
+  const { tag, delivery } = deliveryOf(method, state, queue);
   return message(
     "amqp",
-    `${name} ${queue} #${tag}${isAgain ? " (redelivered)" : ""} ${text}`,
+    `${name} ${queue} #${tag}${delivery.isRedelivered ? " (redelivered)" : ""} ${text}`,
     `${name} ${masked(queue)}`,
     {
       accesses: queueAccess(queue, "take"),
       values: [text],
       isPushed: true,
       receipt: `${channel} ${tag}`,
+      deliveries: [delivery],
     },
   );
 }

@@ -2,6 +2,7 @@
 import { systemAt } from "./describe.ts";
 import { HttpDecoder } from "./http.ts";
 import type { TopicNames } from "./kafka/decoder.ts";
+import { MessageLedger, type Link } from "./ledger.ts";
 import type { Decoder, Moment, Operation } from "./operation.ts";
 import { isTls } from "./plain.ts";
 import { protocols, recognize, type DecoderContext, type ProtocolName } from "./protocols.ts";
@@ -135,7 +136,10 @@ export class Conversations<End extends string | number> {
   readonly #serviceOf: (server: End) => string;
   readonly #all = new Map<string, Conversation<End>>();
   readonly #topics: TopicNames = new Map();
-
+  readonly #links = new WeakMap<Conversation<End>, Link>();
+  #opened = 0;
+  /** The messages that have passed through brokers. */
+  readonly messages = new MessageLedger();
   readonly #isDecoded: (client: End, server: End) => boolean;
 
   constructor(serviceOf: (server: End) => string, isDecoded: (client: End, server: End) => boolean) {
@@ -168,6 +172,11 @@ export class Conversations<End extends string | number> {
     const context = { service: this.#serviceOf(server), port: serverPort, topics: this.#topics };
     const conversation = new Conversation(client, server, clientPort, context);
     this.#all.set(`${client} ${id} ${clientPort}`, conversation);
+    this.#links.set(conversation, {
+      broker: context.service,
+      client: this.#serviceOf(client),
+      id: (this.#opened += 1),
+    });
     return [conversation, isRequest];
   }
 
@@ -187,9 +196,18 @@ export class Conversations<End extends string | number> {
     if (seq >= out.nextSent) {
       out.onSent(seq);
       const bytes = text ?? atob(base64 ?? "");
-      if (bytes !== "") out.carried.set(seq, conversation.decode(bytes, isRequest, at));
+      if (bytes !== "") out.carried.set(seq, this.#decode(conversation, bytes, isRequest, at));
     }
     return { conversation, isRequest, isRepeated, transmission: out.carried.get(seq) };
+  }
+
+  #decode(conversation: Conversation<End>, bytes: string, isRequest: boolean, at: Moment): Transmission<End> {
+    const transmission = conversation.decode(bytes, isRequest, at);
+    const { started, answered } = transmission;
+    for (const one of started) this.messages.onSent(one, at);
+    if (isRequest) return transmission;
+    for (const one of [...answered, ...started]) this.messages.onReply(one, this.#links.get(conversation) as Link, at);
+    return transmission;
   }
 
   /** What the receiver can read now, in order. */
@@ -199,6 +217,9 @@ export class Conversations<End extends string | number> {
     if (conversation === undefined || !this.#isDecoded(conversation.client, conversation.server)) return [];
     const stream = isRequest === true ? conversation.requests : conversation.replies;
     if ((stream.incarnation ?? seen.incarnation) !== seen.incarnation) return [];
-    return stream.onDelivered(seen.segment.seq ?? 0);
+    const readable = stream.onDelivered(seen.segment.seq ?? 0);
+    for (const { started } of isRequest === true ? readable : [])
+      for (const one of started) this.messages.onArrival(one, this.#links.get(conversation) as Link);
+    return readable;
   }
 }

@@ -1,20 +1,28 @@
 /** Pairs the requests of an HTTP/1 connection with their responses. */
-import { abridge, MAX_STATEMENT, printable, withoutIds } from "./bytes.ts";
+import { awsActionOf, isSqs, sqsRequest, sqsResponse, verbOfAction } from "./aws.ts";
+import { abridge, MAX_STATEMENT, printable, utf8, withoutIds } from "./bytes.ts";
 import type { Access, Decoder, Moment, Operation } from "./operation.ts";
 
 const MAX_BODY = 4_000;
+/** A body of SQS is parsed, so all of it is kept: up to ten messages of 1 MiB. */
+const MAX_SQS_BODY = 12 << 20;
 
 interface Message {
   readonly head: string;
   /** What has arrived of its body. */
   readonly body: string;
   readonly isNew: boolean;
+  /** More of its body is due. */
+  readonly isPartial: boolean;
+  /** The body's bytes, as far as they are kept. */
+  readonly bytes: string;
 }
 
 const isUpgrade = (head: string): boolean => head.startsWith("HTTP/1.1 101") && /^upgrade: *websocket/im.test(head);
 
 /** One direction of a connection. */
 class MessageReader {
+  maxBody = MAX_BODY;
   #rest = "";
   #head: string | undefined;
   #body = "";
@@ -29,9 +37,11 @@ class MessageReader {
       const isNew = this.#head === undefined;
       if (isNew && !this.#readHead(lengthOf)) break;
       // A stream, such as etcd's between its members, goes on long after the part that is kept.
-      const isKept = isNew || this.#body.length < MAX_BODY;
+      const isKept = isNew || this.#body.length < this.maxBody;
       const isComplete = this.#readBody();
-      if (isKept) messages.push({ head: this.#head as string, body: printable(this.#body), isNew });
+      const isPartial = !isComplete && this.#left !== Infinity;
+      const bytes = this.#body;
+      if (isKept) messages.push({ head: this.#head as string, body: printable(bytes), isNew, isPartial, bytes });
       if (!isComplete) break;
       const isLast = isUpgrade(this.#head as string);
       this.#head = undefined;
@@ -50,6 +60,7 @@ class MessageReader {
     const head = (this.#head = this.#rest.slice(0, end).trimStart());
     const stated = /^content-length: *(\d+)/im.exec(head)?.[1];
     const known = lengthOf(head);
+    if (isSqs(head)) this.maxBody = MAX_SQS_BODY;
     this.#isChunked = known === undefined && /^transfer-encoding: *chunked/im.test(head);
     [this.#rest, this.#body] = [this.#rest.slice(end + 4), ""];
     this.#left = known ?? Number(stated ?? (this.#isChunked ? 0 : this.#unstatedLength(head)));
@@ -65,7 +76,7 @@ class MessageReader {
   #readBody(): boolean {
     for (;;) {
       const part = this.#rest.slice(0, this.#left);
-      if (this.#body.length < MAX_BODY) this.#body += part;
+      if (this.#body.length < this.maxBody) this.#body += part;
       [this.#rest, this.#left] = [this.#rest.slice(part.length), this.#left - part.length];
       if (this.#left > 0 || !this.#isChunked) return this.#left === 0;
       const [line, size] = /^(?:\r\n)?(?:0\r\n\r\n|0*([1-9a-f][\da-f]*)[^\r]*\r\n)/i.exec(this.#rest) ?? [];
@@ -105,6 +116,8 @@ export class HttpDecoder implements Decoder {
   readonly #pending: Operation[] = [];
   #sending: Operation | undefined;
   #answering: Operation | undefined;
+  /** The bodies of the requests to SQS. */
+  readonly #inputs = new WeakMap<Operation, string>();
 
   constructor(service: string) {
     this.#service = service;
@@ -113,38 +126,55 @@ export class HttpDecoder implements Decoder {
   onRequest(bytes: string): Operation[] {
     return this.#requests
       .read(bytes, () => undefined)
-      .flatMap(({ head, body, isNew }) => {
-        const [method = "", target = ""] = head.split(" ", 2);
-        const path = target.replace(/\?.*/, "");
-        const verb = verbOf(method, path);
-        const access: Access = {
-          store: "service",
-          name: this.#service,
-          verb,
-          where: { path },
-          values: { value: body },
-        };
-        const key = /^(?:x-)?idempotency-key: *([^\r]*)/im.exec(head)?.[1];
-        const text = `${method} ${target} ${abridge(body, 200)}`.trim();
-        const facts = { text, accesses: [access], values: [target, body] };
-        if (!isNew) return (Object.assign(this.#sending ?? {}, facts), []);
-        const route = /^\/(?:(?:api|v\d+)\/)*[a-z_-]*(?=\/|$)/i.exec(path)?.[0] ?? "";
-        this.#sending = {
-          protocol: "http",
-          shape: `${method} ${this.#service}${route}`,
-          statement: abridge(`${method} ${withoutIds(path)}`, MAX_STATEMENT),
-          ...facts,
-          ...(key && { idempotencyKey: key }),
-        };
-        this.#pending.push(this.#sending);
-        return [this.#sending];
+      .flatMap((message) => {
+        if (message.isNew) this.#pending.push((this.#sending = this.#operationOf(message)));
+        const request = this.#sending as Operation;
+        Object.assign(request, this.#contentOf(message));
+        const action = awsActionOf(message.head, message.body);
+        if (action !== undefined && isSqs(message.head) && !message.isPartial) {
+          this.#responses.maxBody = MAX_SQS_BODY;
+          this.#inputs.set(request, utf8(message.bytes));
+          Object.assign(request, sqsRequest(action, this.#inputs.get(request) as string));
+        }
+        return message.isNew ? [request] : [];
       });
+  }
+
+  /** A fault may wait for the request's first segment, so its statement depends on nothing later. */
+  #operationOf({ head, body }: Message): Operation {
+    const [method = "", target = ""] = head.split(" ", 2);
+    const path = target.replace(/\?.*/, "");
+    const route = /^\/(?:(?:api|v\d+)\/)*[a-z_-]*(?=\/|$)/i.exec(path)?.[0] ?? "";
+    const statement = abridge(`${method} ${withoutIds(path)}`, MAX_STATEMENT);
+    const key = /^(?:x-)?idempotency-key: *([^\r]*)/im.exec(head)?.[1];
+    const action = awsActionOf(head, body);
+    return {
+      protocol: "http",
+      shape: `${action ?? method} ${this.#service}${route}`,
+      statement: action ?? statement,
+      text: "",
+      accesses: [],
+      values: [],
+      ...(action && { formerStatement: statement }),
+      ...(action === "ReceiveMessage" && { isPoll: true }),
+      ...(key && { idempotencyKey: key }),
+    };
+  }
+
+  #contentOf({ head, body }: Message): Pick<Operation, "text" | "accesses" | "values"> {
+    const [method = "", target = ""] = head.split(" ", 2);
+    const path = target.replace(/\?.*/, "");
+    const action = awsActionOf(head, body);
+    const verb = action === undefined ? verbOf(method, path) : verbOfAction(action);
+    const name = action === undefined ? `${method} ${target}` : target === "/" ? action : `${action} ${target}`;
+    const access: Access = { store: "service", name: this.#service, verb, where: { path }, values: { value: body } };
+    return { text: `${name} ${abridge(body, 200)}`.trim(), accesses: [access], values: [target, body] };
   }
 
   onReply(bytes: string, at: Moment): Operation[] {
     const lengthOf = (head: string): number | undefined =>
       /^\S+ (1..|204|304)/.test(head) || this.#pending[0]?.shape.startsWith("HEAD ") ? 0 : undefined;
-    return this.#responses.read(bytes, lengthOf).flatMap(({ head, body, isNew }) => {
+    return this.#responses.read(bytes, lengthOf).flatMap(({ head, body, isNew, isPartial, bytes: content }) => {
       const status = Number(head.split(" ", 2)[1]);
       if (isUpgrade(head)) this.afterUpgrade = this.#responses.unread;
       else if (!(status >= 200)) return [];
@@ -153,8 +183,13 @@ export class HttpDecoder implements Decoder {
       if (request === undefined) return [];
       request.reply = { type: "status", status, body };
       request.replySummary = abridge(`${/ ([^\r]*)/.exec(head)?.[1]} ${body}`, 200);
-      if (!isNew) return [];
-      if (status < 400 && request.accesses[0]?.verb !== "read") request.applied = at;
+      // Only the whole response of SQS says which messages it has.
+      const input = status === 200 ? this.#inputs.get(request) : undefined;
+      if (input !== undefined && isPartial) return [];
+      if (input !== undefined) Object.assign(request, sqsResponse(request, input, utf8(content)));
+      if (request.replied !== undefined) return [];
+      if (status < 400 && request.accesses[0]?.verb !== "read" && request.deliveries?.length !== 0)
+        request.applied = at;
       return [Object.assign(request, { replied: at })];
     });
   }

@@ -1,6 +1,6 @@
 /** The protocol of NATS: publishes, their replies, and the messages of subscriptions, with those of JetStream. */
 import { printable, utf8, withoutDottedIds } from "./bytes.ts";
-import { answer, message, type Access, type Decoder, type Moment, type Operation } from "./operation.ts";
+import { answer, message, type Access, type Decoder, type Delivery, type Moment, type Operation } from "./operation.ts";
 
 export const isNats = (bytes: string): boolean => /^(INFO|CONNECT) ?\{/.test(bytes);
 
@@ -54,6 +54,28 @@ const accessOf = (name: string, verb: Access["verb"]): Access[] =>
 /** JetStream gives each delivery a subject for its acknowledgement. */
 const receiptOf = (subject = ""): string | undefined => (subject.startsWith("$JS.ACK.") ? subject : undefined);
 
+/** `$JS.ACK.stream.consumer.deliveries.sequence.…`. The longer form has a domain and an account before the stream. */
+function deliveryOf(queue: string, body: string, receipt: string): Delivery {
+  const tokens = receipt.split(".");
+  const [stream, group, , sequence] = tokens.slice(tokens.length > 9 ? 4 : 2);
+  return { queue, body, group, receipt, id: `${stream} ${sequence}` };
+}
+
+/** `-NAK` asks for a redelivery, and `+WPI` for more time. */
+const SETTLING = /^($|\+(ACK|NXT|TERM))/;
+
+function messagesOf(subject: string, body: string): Pick<Operation, "publications" | "acks"> {
+  if (receiptOf(subject) !== undefined) return { acks: SETTLING.test(body) ? [{ receipt: subject }] : [] };
+  return /^[$_]/.test(subject) ? {} : { publications: [{ queue: subject, body }] };
+}
+
+/** JetStream confirms a publish with its stream and its sequence number. */
+function identify({ publications: [publication] = [] }: Operation, reply: string): void {
+  const stream = /"stream": *"([^"]+)"/.exec(reply)?.[1];
+  const sequence = /"seq": *(\d+)/.exec(reply)?.[1];
+  if (publication !== undefined && stream && sequence) publication.id = `${stream} ${sequence}`;
+}
+
 export class NatsDecoder implements Decoder {
   readonly #requests = new LineReader();
   readonly #replies = new LineReader();
@@ -74,6 +96,7 @@ export class NatsDecoder implements Decoder {
         isOneWay,
         isPoll,
         receipt: receiptOf(subject),
+        ...messagesOf(subject, payload),
       };
       const operation = message("nats", `PUB ${subject} ${payload}`, `PUB ${masked(subject)}`, facts);
       if (!isOneWay) this.#pending.set(replyTo, operation);
@@ -90,16 +113,19 @@ export class NatsDecoder implements Decoder {
       const request = this.#pending.get(subject);
       this.#pending.delete(subject);
       if (request === undefined) {
+        const receipt = receiptOf(args[2]);
         const facts = {
           accesses: accessOf(subject, "take"),
           values: [subject, payload],
           isPushed: true,
-          receipt: receiptOf(args[2]),
+          receipt,
+          ...(receipt && { deliveries: [deliveryOf(subject, payload, receipt)] }),
         };
         return status === undefined
           ? message("nats", `MSG ${subject} ${payload}`, `MSG ${masked(subject)}`, facts)
           : [];
       }
+      identify(request, payload);
       const ofJetStream = /"error":\{[^{}]*"description":"([^"]*)"/.exec(payload)?.[1];
       const error = (status === "503" ? "503 no responders" : status) ?? ofJetStream;
       return answer(

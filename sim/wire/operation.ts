@@ -34,6 +34,33 @@ export type Reply =
   | { readonly type: "status"; readonly status: number; readonly body: string }
   | { readonly type: "error"; readonly message: string };
 
+/** A message that a request hands to a broker. */
+export interface Publication {
+  readonly queue: string;
+  /** Empty in a protocol whose messages always have an id. */
+  readonly body: string;
+  /** Set once the broker has confirmed it, if the protocol has ids. */
+  id?: string | undefined;
+}
+
+/** A message that a broker hands to a consumer. */
+export interface Delivery extends Publication {
+  /** Each consumer group gets every message. */
+  readonly group?: string | undefined;
+  /** Unset if it needs no acknowledgement. */
+  readonly receipt?: string | undefined;
+  /** For a log, whose acknowledgements cover all earlier records with that receipt. */
+  readonly offset?: number;
+  /** Only for a protocol without ids. */
+  readonly isRedelivered?: boolean;
+}
+
+/** A message that its consumer discards for good counts as acknowledged. */
+export interface Acknowledgement {
+  readonly receipt: string;
+  readonly below?: number;
+}
+
 /** What a protocol's decoder knows about a statement, command or request. */
 export interface Operation {
   readonly protocol:
@@ -54,6 +81,8 @@ export interface Operation {
   readonly shape: string;
   /** How a fault's `when` names it, such as `UPDATE accounts SET balance = ?`. Housekeeping has none. */
   readonly statement?: string | undefined;
+  /** The statement of earlier releases, by which a fault's `when` may still name it. */
+  readonly formerStatement?: string;
   /** How lists show it, where that differs from `text`: `UPDATE accounts SET balance = $1 [70]`. */
   summary?: string;
   /** Lists leave it out. */
@@ -66,6 +95,9 @@ export interface Operation {
   readonly isPoll?: boolean;
   /** The same for a delivered message and for its acknowledgement. */
   readonly receipt?: string | undefined;
+  publications?: readonly Publication[];
+  deliveries?: readonly Delivery[];
+  acks?: readonly Acknowledgement[];
   accesses: readonly Access[];
   /** The data in it, without its syntax. */
   values: readonly string[];
@@ -99,10 +131,18 @@ export const isWrite = ({ verb }: Access): boolean => verb !== "read";
 export const writesOf = ({ accesses }: Operation): Access[] => accesses.filter(isWrite);
 export const readsOf = ({ accesses }: Operation): Access[] => accesses.filter((one) => !isWrite(one));
 
+/** Whether it gets messages or jobs, or asks for them. That may hide them from other consumers, but stores no data. */
+export const isReceive = ({ isPoll, isPushed, accesses }: Operation): boolean =>
+  isPoll === true || isPushed === true || (accesses.length > 0 && accesses.every(({ verb }) => verb === "take"));
+
+export const isAcknowledgement = ({ acks, receipt, isPushed }: Operation): boolean =>
+  acks !== undefined || (receipt !== undefined && isPushed !== true);
+
 const MAX_TEXT = 400;
 
 type Facts = Partial<
-  Pick<Operation, "accesses" | "values" | "isSetup" | "isOneWay" | "isPushed" | "isPoll" | "receipt">
+  Pick<Operation, "accesses" | "values" | "isSetup" | "isOneWay" | "isPushed" | "isPoll" | "receipt"> &
+    Pick<Operation, "publications" | "deliveries" | "acks">
 >;
 
 export function message(

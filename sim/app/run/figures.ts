@@ -114,6 +114,14 @@ export function clusterRows(result: Figures): string[][] {
   return [
     ...row("per operation", [...each("messages.perOperation", "message"), ...part("bytes.perOperation", "sent"), ...each("syncs.perOperation", "disk sync"), ...part("bytes.written.perOperation", "written")]),
     ...row("messages", [...part("messages.sent", "sent"), ...part("messages.dropped", "dropped")]),
+    ...row("brokers", [
+      ...counted("brokered.messages", "message"),
+      ...counted("brokered.redeliveries", "redelivery", "redeliveries"),
+      ...when(isShown("brokered.messages"), `backlog up to ${text("brokered.backlog.max")}`),
+      ...part("brokered.backlog.last", "unacknowledged at the end"),
+    ]),
+    ...row("publish to ack", when(isShown("brokered.messages"),
+      ["p50", "p99", "max"].map((one) => `${one} ${text(`brokered.ackTime.${one}`)}`).join(", "))),
     ...row("elections", [...part("elections.started", "started"), ...part("leader.changes", "won"), ...leaderless]),
     ...row("twins", when(typeof result.metrics["twins.equivocations"] === "number", countOf(number("twins.equivocations"), "equivocation"))),
     ...row("cross-zone", part("bytes.crossZone.perOperation", "per operation")),

@@ -94,7 +94,7 @@ export interface Work {
   /** For a request to a real program: the id of the thread that serves only it. */
   thread?: number;
   /** For a job that a broker's message started. */
-  readonly delivery?: Pick<Operation, "text" | "values" | "receipt">;
+  readonly delivery?: Pick<Operation, "text" | "values" | "receipt" | "deliveries">;
   /** For a round: the whole loop, which lasts as long as its process. */
   readonly loop?: Work;
   readonly exchanges: Exchange[];

@@ -63,6 +63,14 @@ function partialText({ write, failed, missing, end }: Partial<Roles>): string {
   return `One of two writes: ${who(second)} ${first}, but its next ${rest}`;
 }
 
+function earlyAckText({ end, failed, missing }: Pick<Roles, "end"> & Partial<Roles>): string {
+  const start = `Acknowledged before the write: ${who(end)} acknowledged its message${siteOf(end) ? ` ${at(end)}` : ""}`;
+  const result = "so the broker never delivered the message again.";
+  const place = missing && (siteOf(missing) ? ` ${at(missing)}` : `, such as “${shorten(missing.text, 56)}”,`);
+  const outcome = failed ? `${at(failed)} did not take effect` : "never ran";
+  return `${start} first, ${result} Its write${place ?? ""} ${outcome}.`;
+}
+
 /** The two writes of a retry or a duplicate differ only in values that their senders made up. */
 function noveltyText({ write, otherWrite }: Roles): string {
   if (write.idempotencyKey !== otherWrite.idempotencyKey) return " with a new Idempotency-Key";
@@ -110,6 +118,10 @@ const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = 
     `Cursor skipped a row: ${who(read)} read ${itemOf(read)} ${at(read)} before the row that ${who(otherWrite)} had inserted ${at(otherWrite)} was committed. Later reads began further on, and never returned it.`,
   retry: retryText,
   duplicate: duplicateText,
+  "stale-message": ({ write, otherWrite }) =>
+    `Older message overwrites a newer one: ${who(write)}'s message was published before ${who(otherWrite)}'s, but ` +
+    `${who(write)} wrote ${itemOf(write)} last${siteOf(write) ? `, ${at(write)}` : ""}.`,
+  "early-ack": earlyAckText,
   "partial-write": partialText,
   "unsynced-write": ({ write, sync }) =>
     sync === undefined
@@ -166,6 +178,8 @@ const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: st
   },
   retry: { any: IDEMPOTENT },
   duplicate: { any: `work can be repeated, so ${IDEMPOTENT}` },
+  "stale-message": { any: "put a version in each message, and write only if it is newer than the stored one" },
+  "early-ack": { any: "acknowledge a message only after its write has succeeded, and make that write safe to repeat" },
   "partial-write": {
     none: "await the write and check its result before you respond",
     any: "commit both together, in a transaction or through an outbox, or keep the job and make it safe to repeat",

@@ -11,6 +11,8 @@ export interface Lane {
   readonly spanNs?: readonly [number, number];
   /** Without a pattern: it is one of the two that the story's experiment ran in sequence. */
   readonly isRacing?: boolean;
+  /** For a redelivered message, and for two that are out of order. `attempt` counts its deliveries from 1. */
+  readonly published?: { readonly by: string; readonly atNs: number; readonly attempt: number };
 }
 
 export interface StepBase extends Moment {
@@ -141,7 +143,9 @@ export type PatternName =
   | "check-then-act"
   | "write-skew"
   | "stale-cache"
+  | "stale-message"
   | "duplicate"
+  | "early-ack"
   | "partial-write"
   | "unsynced-write"
   | "overwrite"

@@ -3,12 +3,20 @@ import { describeLostFiles } from "../disks.ts";
 import { describeFault } from "../fault.ts";
 import { shorten } from "../../text/shorten.ts";
 import { countOf, formatDuration } from "../../text/units.ts";
+import { formatInstant } from "../times.ts";
 import type { Reply } from "./exchange.ts";
 import type { DataStep, ExchangeStep, Lane } from "./story.ts";
 
 export const laneLetter = (lane: number): string => String.fromCharCode(65 + lane);
 
-export function laneText({ kind, node, request }: Lane): string {
+export function laneText(lane: Lane): string {
+  if (lane.published === undefined) return workText(lane);
+  const { by, atNs, attempt } = lane.published;
+  const what = attempt === 1 ? "published" : `delivery ${attempt} of a message published`;
+  return `${workText(lane)} (${what} by ${by} at ${formatInstant(atNs)})`;
+}
+
+function workText({ kind, node, request }: Lane): string {
   if (request !== undefined) return `${request} on ${node}`;
   if (kind === "check" || kind === "setup") return `the test's ${kind}`;
   return kind === "call" ? `a call of the test on ${node}` : `background work on ${node}`;

@@ -10,7 +10,8 @@ import {
   describeServerMessage,
   type Description,
 } from "./conventions.ts";
-import { consumedBy, producedBy, QueueLinks } from "./queues.ts";
+import { consumedBy, MOST_LINKS, producedBy, QueueLinks } from "./queues.ts";
+import { ServiceSpans, type Handover } from "./services.ts";
 import { attributeOf, attributesOf, markFailed, type Attributes, type Span } from "./span.ts";
 import { WorkflowSpans } from "./workflows.ts";
 
@@ -54,6 +55,9 @@ export class SpanBuilder {
   readonly #flights = new InFlight<Flight>();
   readonly #links = new QueueLinks();
   readonly #workflows = new WorkflowSpans((span) => this.#output(span));
+  readonly #services: ServiceSpans;
+  /** The deliveries of brokers that have a trace of their own, by its key. */
+  readonly #handovers = new Map<string, Handover>();
   /** The latest handler that ran after its operation had completed. */
   #late: Context | undefined;
   #nowNs = 0;
@@ -61,11 +65,14 @@ export class SpanBuilder {
   constructor(header: TraceHeader, output: (span: Span) => void) {
     this.#header = header;
     this.#output = output;
+    this.#services = new ServiceSpans(header);
   }
 
   /** Returns the span that the event belongs to, if any. */
   event(event: TraceEvent): Context | undefined {
+    this.#endHandovers();
     this.#nowNs = event.time;
+    this.#services.event(event);
     switch (event.kind) {
       case "invoke":
         return this.#invoke(event);
@@ -96,6 +103,7 @@ export class SpanBuilder {
 
   /** Ends what is still open. */
   finish(): void {
+    this.#endHandovers();
     this.#open.clear();
     this.#workflows.finish(this.#nowNs);
     this.#setLate(undefined);
@@ -189,7 +197,8 @@ export class SpanBuilder {
     if (context === undefined) return undefined;
     // A send waits for the disk, so the handler's work ends here.
     context.span.endNs = event.time;
-    const description = describeServerMessage(event);
+    this.#services.sentIn(context.span.root);
+    const description = this.#services.describe() ?? describeServerMessage(event);
     this.#flights.sent(event, { ...context, isRequest, reply: isReply ? event.data : undefined, description });
     return context;
   }
@@ -213,9 +222,11 @@ export class SpanBuilder {
 
   #deliver(event: TraceEvent): Context | undefined {
     const flight = this.#flights.take(event.message);
+    const handover = this.#services.handover(event);
+    if (handover !== undefined && !followsPublish(handover, flight)) return this.#process(event, handover);
     if (flight === undefined) return undefined;
     if (flight.reply !== undefined && isClient(event.node, this.#header)) return this.#onReply(event, flight);
-    const description = flight.description ?? describeCall("server", event.name);
+    const description = handover?.description ?? flight.description ?? describeCall("server", event.name);
     const context = this.#child(event, flight, description, flight.arrivedNs);
     if (context === undefined) return undefined;
     const { span, trace } = context;
@@ -223,6 +234,25 @@ export class SpanBuilder {
     if (event.time > span.startNs) span.attributes["splitbrain.inbox_wait_ns"] = event.time - span.startNs;
     if (flight.isRequest && trace.isOpen) trace.waiting.set(requestKey(event), span);
     return context;
+  }
+
+  /** It lasts until its messages are acknowledged, and is linked to the traces that published them. */
+  #process(event: TraceEvent, handover: Handover): Context {
+    const key = `delivery ${event.id}`;
+    this.#jobs.set(event.node, (this.#jobs.get(event.node) ?? new Set<string>()).add(key));
+    this.#handovers.set(key, handover);
+    const begun = this.#begin(key, event, handover.description);
+    begun.span.links.push(...handover.publishers.slice(0, MOST_LINKS));
+    return begun;
+  }
+
+  #endHandovers(): void {
+    for (const [key, handover] of this.#handovers) {
+      const trace = this.#open.get(key);
+      const outcome = trace && handover.outcome();
+      if (outcome !== undefined) this.#abandon(this.#open.take(key), outcome);
+      if (trace === undefined || outcome !== undefined) this.#handovers.delete(key);
+    }
   }
 
   #onReply(event: TraceEvent, { trace, reply }: Flight): Context | undefined {
@@ -280,6 +310,10 @@ export class SpanBuilder {
     return this.#remember(event.cause, begun);
   }
 }
+
+/** A message that its broker pushes at once stays in the trace that published it. */
+const followsPublish = ({ isRedelivery, publishers }: Handover, flight: Flight | undefined): boolean =>
+  !isRedelivery && flight?.trace.isOpen === true && publishers.every((root) => root === flight.span.root);
 
 const requestKey = ({ node, peer, operation, attempt }: TraceEvent): string =>
   `${node} ${peer} ${operation} ${attempt}`;

@@ -6,7 +6,7 @@ import { Recent } from "../recent.ts";
 type Message = readonly [queue: string, value: unknown];
 
 /** The default limit of OpenTelemetry's SDKs. */
-const MOST_LINKS = 128;
+export const MOST_LINKS = 128;
 
 export class QueueLinks {
   readonly #producers = new Recent<number, number>();

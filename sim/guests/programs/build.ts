@@ -5,6 +5,7 @@ import { ProgramError } from "./errors.ts";
 import { findIn } from "./search-path.ts";
 
 const INSTALL_COMPILER = "Install one with `sudo apt-get install gcc libc6-dev`, or set CC to its path.";
+const COMPILING = "progress: compiling the loader for real programs; this happens once, and can take a minute\n";
 const CONTAINER = "Run Splitbrain in a Linux container. `splitbrain new devcontainer` writes the settings for one.";
 
 const COMMON = ["-std=gnu11", "-O1", "-D_GNU_SOURCE", "-U_FORTIFY_SOURCE", "-fno-strict-aliasing"];
@@ -90,6 +91,10 @@ export function buildFolder(): string {
   const files = filesIn(".");
   version ??= shortHash(files.map((file) => builtin("fs").readFileSync(`${sourceFolder()}/${file}`, "utf8")).join(""));
   const folder = `${cacheFolder()}/${process.arch}-${version}`;
-  ensureEntry(folder, compile);
+  ensureEntry(folder, (draft) => {
+    // The compiler blocks this thread, so the notice cannot wait for the event loop.
+    builtin("fs").writeSync(2, COMPILING);
+    compile(draft);
+  });
   return folder;
 }

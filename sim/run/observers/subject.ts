@@ -18,9 +18,9 @@ export function observeSubject(run: Run): Observer & { readonly judge: Judge } {
       if (!run.skipsRoutine) watchLeaders(run.observer(observeMetrics).fold.elections, run.world, judge.voters);
     },
     end() {
-      const own = judge.finish?.(run.isOver && !run.isStopped);
-      for (const name of ["process.crashes", "process.defects"])
-        run.observer(observeMetrics).fold.set(name, own?.[name] ?? null);
+      const { values = {}, lowerBounds = {} } = judge.finish?.(run.isOver && !run.isStopped) ?? {};
+      for (const [name, value] of Object.entries({ "process.crashes": null, "process.defects": null, ...values }))
+        run.observer(observeMetrics).fold.set(name, value, lowerBounds[name]);
     },
     control: (judgement) => judge.control?.(judgement) ?? judgement,
     report: ({ expectations }) => judge.report?.({ expectations, counterexample, endNs: run.world.now }) ?? {},

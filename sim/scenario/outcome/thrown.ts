@@ -10,6 +10,8 @@ import {
   programErrorLines,
   RELATED_LOGS,
   relatedLines,
+  PRINTED,
+  printedLines,
   storyFor,
   DOWN,
   downLines,
@@ -81,6 +83,7 @@ export function describeFailure(result: RunResult, command: string, folder: stri
     ...section("Errors inside programs", services === undefined ? [] : programErrorLines(services)),
     ...section(RELATED_LOGS, relatedLines(failure)),
     ...section("Last log lines", failure === undefined ? [] : lastLines(failure)),
+    ...section(PRINTED, services === undefined ? [] : printedLines(services)),
     ...section("Process exits", services === undefined ? [] : exitLines(services)),
     ...section(
       "Warnings",

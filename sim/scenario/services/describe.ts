@@ -69,6 +69,14 @@ export function lastLines({ logs, relatedLogs = [], story }: TestFailure): strin
   return logLines({ logs: logs.filter((line, at) => line.atNs >= fromNs && !isShown(line) && !isRepeated(line, at)) });
 }
 
+export const PRINTED = "Logged while the calls failed";
+
+/** A failure has its own lines, and an error or an exit that was recognized says more. */
+export function printedLines({ logs = [], failures, programErrors = [], exits }: ServicesResult): string[] {
+  const isExplained = programErrors.length > 0 || exits.some(({ isCrash }) => isCrash);
+  return isExplained || failures.some((one) => one.logs.length > 0) ? [] : logLines({ logs });
+}
+
 /** Exits with the same cause share one stack. */
 export function exitLines({ exits }: ServicesResult): string[] {
   const groups = new Map<string, ProcessExitResult[]>();
@@ -119,6 +127,7 @@ export function servicesSections(result: ServicesResult | undefined): [title: st
     ["Errors inside programs", programErrorLines(result)],
     [RELATED_LOGS, relatedLines(failures[0])],
     ["Last log lines", failures.slice(0, 1).flatMap(lastLines)],
+    [PRINTED, printedLines(result)],
     ["Process exits", exitLines(result)],
     ["Failed calls", errors.slice(0, MAX_ERRORS).map(({ message, count }) => `  ${formatCount(count)} × ${message}`)],
   ];

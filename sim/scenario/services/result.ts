@@ -25,6 +25,8 @@ export interface ServicesResult {
   readonly failures: readonly TestFailure[];
   /** For a failure of `operations`, or of calls in a protocol that is not decoded. Its failures then have no story. */
   readonly account?: ClusterAccount;
+  /** If all calls failed, or most of those that met no fault: the first lines that the programs printed meanwhile. */
+  readonly logs?: readonly LogLine[];
   /** The calls of `client` that never returned. */
   readonly pendingCalls?: number;
   /** The requests that hang or keep failing, and the expectation that they affect. Only a run that `explains` has it. */

@@ -49,12 +49,14 @@ export class CheckSchedule {
     }
     if (!this.#isRunning) this.#after(POLL_NS);
     else [this.attempts, this.#isStale] = [this.attempts + 1, false];
+    if (this.#isRunning) this.#run.requests.lateWrites.onAttempt();
     return this.#isRunning;
   }
 
   /** `isFinal`: a retry could only hide the error, as one in the test's own code. */
   onAttemptEnd(error: UserError | undefined, isFinal = false): void {
     this.#isRunning = false;
+    if (error === undefined) this.#run.requests.lateWrites.onPass(this.#run.orchestrator.now);
     if (isFinal) this.#mayRetry = false;
     else if (error !== undefined || this.#isStale) this.#after(this.#retryDelayNs(error));
     else if (this.#callsInFlight().length === 0) this.conclude();

@@ -17,6 +17,7 @@ import { isRead, type Operation } from "../../wire/operation.ts";
 import { protocols } from "../../wire/protocols.ts";
 import { isSegment, type Segment } from "../../wire/segments.ts";
 import { Answers } from "./answers.ts";
+import { LateWrites } from "./late-writes.ts";
 import type { StepWatch } from "./steps.ts";
 
 /** A request or reply that takes this long was retransmitted, or its receiver was paused. */
@@ -34,6 +35,7 @@ type Request = { -readonly [Key in keyof RequestRecord]: RequestRecord[Key] } & 
 interface Watched {
   readonly request: Request;
   readonly segment: Segment & { readonly type: string };
+  readonly operations: readonly Operation[];
 }
 
 export class RequestWatch {
@@ -58,6 +60,7 @@ export class RequestWatch {
   /** By operation of the workload: the lowest HTTP status that its client has received. */
   readonly #bestStatuses = new Map<number, number>();
   readonly answers = new Answers();
+  readonly lateWrites = new LateWrites();
 
   constructor(orchestrator: Orchestrator, services: readonly ServiceConfig[], steps: StepWatch) {
     this.#steps = steps;
@@ -150,13 +153,17 @@ export class RequestWatch {
     const type = protocols[conversation.protocol].requestType;
     const request: Request = { type, statements, from, to, operation: serving.operation, sentNs: now };
     for (const operation of started) this.#byOperation.set(operation, request);
+    const sender = this.#services.get(from);
+    // What the instances of one service send each other is replication.
+    if (isRequest && sender !== this.#services.get(to))
+      for (const operation of started) this.lateWrites.onRequest(operation, sender && from, now);
     const recovery = this.#recoveries.get(from);
     const writes = started.flatMap((one) => (one.isPushed === true || isRead(one) ? [] : (one.statement ?? [])));
     const write = writes.find((one) => recovery?.includes(one) === false);
     if (write !== undefined && recovery !== undefined && recovery.length < RECOVERY_WRITES)
       request.recoveryRank = recovery.push(write);
     this.#requests.push(request);
-    const watched = { request, segment };
+    const watched = { request, segment, operations: started };
     this.#trigger("sending", watched, from);
     if (this.#killed.has(from)) return false;
     this.#inFlight.set(transmission, watched);
@@ -199,7 +206,8 @@ export class RequestWatch {
     const encrypted = [...this.#conversations].filter(({ protocol }) => protocol === "tls");
     for (const [node, port] of new Map(encrypted.map(({ server, serverPort }) => [server, serverPort])))
       this.#orchestrator.note({ type: "encrypted", node, port });
-    this.#orchestrator.note({ type: "requests", node: "", requests });
+    const messages = this.#conversations.messages.consumptions();
+    this.#orchestrator.note({ type: "requests", node: "", requests, messages, lateWrite: this.lateWrites.first() });
   }
 }
 
@@ -208,11 +216,13 @@ const namesPort = ({ type, statement }: RequestTrigger, segment: Watched["segmen
   type === "TCP" && segment.type === "TCP" && statement === `port ${segment.port}`;
 
 /** The statement at which the trigger occurs. A request has its protocol's type, and that of its segment. */
-function matchOf(trigger: RequestTrigger, { request, segment }: Watched): string | undefined {
+function matchOf(trigger: RequestTrigger, { request, segment, operations }: Watched): string | undefined {
   const { step, type, statement: start } = trigger;
   if (namesPort(trigger, segment)) return start;
   if (type !== request.type && type !== segment.type) return undefined;
-  if (start !== undefined) return request.statements.find((one) => startsStatement(start, one));
+  const isNamed = ({ statement, formerStatement }: Operation): boolean =>
+    [statement, formerStatement].some((one) => one !== undefined && startsStatement(start ?? "", one));
+  if (start !== undefined) return operations.find(isNamed)?.statement;
   // The network itself starts the faults that wait for a type of segment.
   return step !== "sending" && type === segment.type ? undefined : request.statements[0];
 }

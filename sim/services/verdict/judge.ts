@@ -2,7 +2,7 @@
 import { ClusterRecorder } from "../../explain/cluster/recorder.ts";
 import { formatDuration } from "../../explain/index.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
-import type { MetricValues } from "../../metrics/index.ts";
+import { measureBrokered, type Measured } from "../../metrics/brokered.ts";
 import { judgeAnswers } from "../../run/answers.ts";
 import type { FaultLog } from "../../run/logs.ts";
 import type { Run, RunOptions } from "../../run/run.ts";
@@ -38,7 +38,7 @@ import { defectsIn } from "./program-errors.ts";
 import { RecoveryOvertime } from "./recovery/overtime.ts";
 import { judgeRecovery } from "./recovery/verdict.ts";
 import { statementsOf } from "./statements.ts";
-import { commonErrors } from "./test-calls.ts";
+import { commonErrors, type Call } from "./test-calls.ts";
 import { judgeServices } from "./test.ts";
 import { warningsOf, FUTURE_DATE } from "./warnings.ts";
 import { abandonedServices, brokenSpares } from "./idle-parts.ts";
@@ -59,6 +59,8 @@ export function checksOnlyHistory({ expect, sometimes = [], stop, monitoring, wo
   const others = expect.filter((one) => !(isRaft && one.type === "metric" && one.metric === DEFECTS));
   return !hasOthers && others.every(({ type }) => type === "invariants" || type === "consistency");
 }
+
+const isServed = ({ outcome }: Call): boolean => outcome === "ok";
 
 export class ServicesJudge implements Judge, TraceSink {
   readonly takesAnnotations = "lines";
@@ -108,6 +110,7 @@ export class ServicesJudge implements Judge, TraceSink {
     const { logs, notes, lifetimes, traffic } = this.facts;
     if (event.time > this.#nowNs) logs.keepBefore(notes);
     this.#nowNs = event.time;
+    if (event.kind === "invoke") logs.onCall();
     lifetimes.event(event);
     traffic.event(event);
     this.#finalReads?.event(event);
@@ -124,12 +127,14 @@ export class ServicesJudge implements Judge, TraceSink {
     if (!this.facts.isCluster && MISCONFIGURED.test(line.text)) this.facts.complaints.push(line);
   }
 
-  finish(isComplete: boolean): MetricValues {
+  finish(isComplete: boolean): Measured {
     const [facts, faults] = [this.facts, this.#faults.results()];
     facts.finish(faults, isComplete, this.#overtime?.added[0]?.fromNs);
     facts.logs.keepBefore(facts.notes);
     const crashes = facts.exits.filter(({ isCrash }) => isCrash);
-    return { "process.crashes": crashes.length, "process.defects": defectsIn(facts.errors) };
+    const { values, lowerBounds } = measureBrokered(facts.notesOf("requests")[0]?.messages ?? [], this.#run.world.now);
+    const ofProcesses = { "process.crashes": crashes.length, "process.defects": defectsIn(facts.errors) };
+    return { values: { ...values, ...ofProcesses }, lowerBounds };
   }
 
   judge(given: RunFacts): Judgement {
@@ -200,6 +205,7 @@ export class ServicesJudge implements Judge, TraceSink {
     );
     const actions = facts.notesOf("action").map(({ name, failure }) => ({ name, hasSucceeded: !failure }));
     const pendingCalls = calls.all.filter(({ outcome }) => outcome === "pending").length;
+    const isUnserved = calls.failMostlyWithoutFault || (calls.all.length > 0 && !calls.all.some(isServed));
     const hangAtNs = hangOf({ ...verdicts, notes, calls, traffic, failures, failedRestarts });
     return {
       folder: scenario.deployment?.folder ?? ".",
@@ -211,6 +217,7 @@ export class ServicesJudge implements Judge, TraceSink {
       ...(failedRestarts.length > 0 && { failedRestarts }),
       ...(errors.length > 0 && { programErrors: errors }),
       failures,
+      ...(isUnserved && facts.logs.duringCalls.length > 0 && { logs: facts.logs.duringCalls }),
       ...(account && { account }),
       ...(isLeaderPolled(facts) && { isLeaderPolled: true }),
       ...(pendingCalls > 0 && { pendingCalls }),

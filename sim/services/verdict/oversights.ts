@@ -59,6 +59,15 @@ function oversights(run: ServicesFacts): UncheckedHarm[] {
   ];
 }
 
+/** A second `check` could itself change data, so the run only says that the first came too early. */
+function lateWrites(run: ServicesFacts): UncheckedHarm[] {
+  const { lateWrite } = run.notesOf("requests")[0] ?? {};
+  if (lateWrite === undefined) return [];
+  const { node, text, atNs, passedNs } = lateWrite;
+  const when = `after \`check\` had passed at ${formatInstant(passedNs)}`;
+  return named("late write", `${node} changed data ${when} (${text}, at ${formatInstant(atNs)})`);
+}
+
 const stuckText = ({ instance, count, fromNs, untilNs }: StuckInstance): string =>
   `${instance} served none of its last ${countOf(count, "call")}, from ${formatInstant(fromNs)} to ${formatInstant(untilNs)}`;
 
@@ -102,5 +111,6 @@ export function harmToServices(test: ServicesFacts, run: Aftermath, idle: readon
   const failed = [...hidden, ...failedCalls(test)].filter(({ name }) => !isCovered && !expects(run, name));
   const defects = expects(run, DEFECTS) ? [] : uncheckedDefects(test.errors);
   const crashed = expects(run, "process.crashes") ? [] : [...crashes(test), ...exitsDuringTest(test)];
-  return [...defects, ...oversights(test), ...untestedIn(test), ...crashed, ...failed, ...unsettledClusters(test)];
+  const ofTest = [...oversights(test), ...untestedIn(test)];
+  return [...defects, ...ofTest, ...crashed, ...failed, ...lateWrites(test), ...unsettledClusters(test)];
 }

@@ -3,6 +3,7 @@ import { hexOf, withoutDottedIds } from "../bytes.ts";
 import { Cursor, Framer } from "../cursor.ts";
 import { answer, message, type Access, type Decoder, type Moment, type Operation, type Reply } from "../operation.ts";
 import { Fields, recordsIn, type KafkaRecord } from "./fields.ts";
+import { committed, fetched, produced } from "./messages.ts";
 
 /** A request's size, key, version, correlation id, and the start of a client's name, which ApiVersions may lack. */
 export const isKafka = (bytes: string): boolean =>
@@ -95,6 +96,9 @@ function partitionText({ topic, index, offset, records = [] }: Partition): strin
   return `${topic}[${index}]${offset === undefined ? "" : `@${offset}`} ${texts}`.trim();
 }
 
+/** The partitions of each request, until its response says what became of their records. */
+const requested = new WeakMap<Operation, readonly Partition[]>();
+
 function operationOf(
   name: string,
   partitions: readonly Partition[],
@@ -107,12 +111,14 @@ function operationOf(
       ? { store: "key", name: `offsets of ${topic}`, verb, where: {} }
       : { store: "queue", name: topic, verb, where: {} };
   const statement = `${name.split(" ")[0]} ${withoutDottedIds(topics[0] ?? "")}`;
-  return message("kafka", `${name} ${partitions.map(partitionText).join("; ")}`, statement, {
+  const operation = message("kafka", `${name} ${partitions.map(partitionText).join("; ")}`, statement, {
     accesses: topics.map(accessOf),
     values: partitions.flatMap(({ records = [] }) => records.map(({ text }) => text)),
     isOneWay,
     isPoll: verb === "read",
   });
+  requested.set(operation, partitions);
+  return operation;
 }
 
 function produceRequest(fields: Fields, names: TopicNames): Operation {
@@ -225,6 +231,12 @@ const responses: Read<Partition[]> = {
   [OFFSET_COMMIT]: commitResponse,
 };
 
+const messages = new Map([
+  [PRODUCE, produced],
+  [FETCH, fetched],
+  [OFFSET_COMMIT, committed],
+]);
+
 function bodyOf(cursor: Cursor, key: number, version: number): Fields {
   const fields = new Fields(cursor.take(), version, version >= (VERSIONS[key]?.flexible ?? Infinity));
   fields.skipTags();
@@ -275,11 +287,9 @@ export class KafkaDecoder implements Decoder {
       if (request === undefined) return [];
       this.#pending.delete(id);
       const { key, version, operation } = request;
-      return answer(
-        operation,
-        replyOf(key, responses[key]?.(bodyOf(cursor, key, version), this.#names, this.#session)),
-        at,
-      );
+      const partitions = responses[key]?.(bodyOf(cursor, key, version), this.#names, this.#session);
+      Object.assign(operation, messages.get(key)?.(requested.get(operation) ?? [], partitions ?? []));
+      return answer(operation, replyOf(key, partitions), at);
     });
   }
 }

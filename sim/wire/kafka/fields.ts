@@ -53,6 +53,8 @@ export interface KafkaRecord {
   readonly text: string;
   /** The value as it was sent. */
   readonly bytes?: string;
+  /** Set if it stands for several: a compressed batch, or the rest of a long one. */
+  readonly count?: number;
 }
 
 const MAX_RECORDS = 200;
@@ -75,14 +77,17 @@ export function recordsIn(bytes: string): KafkaRecord[] {
     if (magic !== 2) return [{ offset: base, text: "(a message in an old format)" }];
     const [, count] = [batch.take(34), batch.signed(4)];
     if ((attributes & ATTRIBUTE.control) !== 0) return [];
-    if ((attributes & ATTRIBUTE.compression) !== 0) return [{ offset: base, text: `(a compressed batch of ${count})` }];
-    return batch.repeat(Math.min(count, MAX_RECORDS), () => {
+    if ((attributes & ATTRIBUTE.compression) !== 0)
+      return [{ offset: base, text: `(a compressed batch of ${count})`, count }];
+    const records = batch.repeat(Math.min(count, MAX_RECORDS), (): KafkaRecord => {
       const record = new Cursor(batch.take(zigzag(batch)));
       const [, , delta] = [record.take(1), zigzag(record), zigzag(record)];
       const [key, bytes] = [printable(record.take(zigzag(record))), record.take(zigzag(record))];
       const value = printable(bytes);
       return { offset: base + delta, text: key === "" ? value : `${key}=${value}`, bytes };
     });
+    const last = records[MAX_RECORDS - 1];
+    return last === undefined ? records : records.with(-1, { ...last, count: count - MAX_RECORDS + 1 });
   };
   return batches.repeat(MAX_RECORDS, readBatch).flat();
 }

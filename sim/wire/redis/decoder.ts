@@ -1,5 +1,6 @@
 /** Pairs the commands of a Redis connection with their replies, and finds the keys that they read and write. */
 import { abridge, isBinary, MAX_STATEMENT, utf8, withoutIds } from "../bytes.ts";
+import { streamFacts } from "./streams.ts";
 import { Subscriptions } from "./subscriptions.ts";
 import { describeCommand, readValues, type RedisValue } from "./values.ts";
 import type { Access, Decoder, Moment, Operation, Reply } from "../operation.ts";
@@ -111,6 +112,7 @@ function complete(command: Operation, value: RedisValue, at: Moment): Operation 
   const name = nameOf(command);
   const isIdle = (isNil && !SCRIPT.test(name) && name !== "GETSET") || (value.content === "0" && COUNTING.test(name));
   if (reply.type === "value" && !isIdle && command.accesses.some(({ verb }) => verb !== "read")) command.applied = at;
+  if (reply.type === "value" && name.startsWith("X")) Object.assign(command, streamFacts(name, command.values, value));
   return Object.assign(command, { reply, replied: at });
 }
 

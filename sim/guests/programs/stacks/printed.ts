@@ -92,11 +92,16 @@ export function goroutinesIn(text: string): Goroutine[] {
 
 /**
  * `net/http` and other clients write from a goroutine of the connection. The caller then waits in a method of the same
- * object. Undefined unless exactly one goroutine that `isUser` accepts does.
+ * object. Undefined unless exactly one goroutine does, in a call from the user's code. `calleesOf` returns the frames
+ * inside the user's innermost one. A handler that the connection has called is no caller, and nor is its read loop.
  */
-export function callerOf(all: readonly Goroutine[], isUser: (one: Goroutine) => boolean): Goroutine | undefined {
+export function callerOf(
+  all: readonly Goroutine[],
+  calleesOf: (one: Goroutine) => Goroutine["frames"],
+): Goroutine | undefined {
   const receiver = all[0]?.frames.findLast((frame) => frame.receiver !== undefined)?.receiver;
-  const waiting = all.slice(1).filter(({ frames }) => frames.some((frame) => frame.receiver === receiver));
-  const callers = receiver === undefined ? [] : waiting.filter(isUser);
+  const usesObject = (frames: Goroutine["frames"]): boolean => frames.some((frame) => frame.receiver === receiver);
+  const waiting = all.slice(1).filter(({ state, frames }) => !/^(IO wait|sleep)/.test(state) && usesObject(frames));
+  const callers = receiver === undefined ? [] : waiting.filter((one) => usesObject(calleesOf(one)));
   return callers.length === 1 ? callers[0] : undefined;
 }

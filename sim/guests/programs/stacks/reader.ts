@@ -60,9 +60,16 @@ export class StackReader {
       return { ...stack, frames: atMonitor(stack) };
     }
     const all = goroutinesIn(dump.text);
-    const [own, isUser] = [all[0]?.frames ?? [], (one: Goroutine) => !this.located(one.frames, "go").noLine];
-    const stack = this.located(own, "go");
-    const caller = stack.noLine === undefined ? undefined : callerOf(all, isUser);
+    const calleesOf = ({ frames }: Goroutine): Goroutine["frames"] =>
+      frames.slice(
+        0,
+        Math.max(
+          0,
+          this.located(frames, "go").frames.findIndex(({ isOwn }) => isOwn),
+        ),
+      );
+    const stack = this.located(all[0]?.frames ?? [], "go");
+    const caller = stack.noLine === undefined ? undefined : callerOf(all, calleesOf);
     return caller === undefined ? stack : this.located(caller.frames, "go");
   }
 

@@ -28,11 +28,19 @@ export class Deliveries {
     return this.#waiting.length > 0;
   }
 
+  /** Whether the job is acknowledged and has taken such a step, which is then the next message's. */
+  isPast(work: Work, { shape }: Operation): boolean {
+    const receipt = work.delivery?.receipt;
+    const isAcknowledged = receipt !== undefined && this.#unacknowledged.get(receipt) !== work;
+    return isAcknowledged && this.hasWaiting && work.exchanges.some((one) => one.shape === shape);
+  }
+
   acknowledgedBy({ receipt }: Operation): Work | undefined {
     return receipt === undefined ? undefined : this.#unacknowledged.get(receipt);
   }
 
-  onStep(work: Work, { receipt }: Operation): void {
+  onStep(work: Work, { receipt, acks = [] }: Operation): void {
+    for (const one of acks) this.#unacknowledged.delete(one.receipt);
     if (receipt !== undefined) this.#unacknowledged.delete(receipt);
     if (this.#waiting.includes(work)) this.#waiting.splice(this.#waiting.indexOf(work), 1);
     this.#current = work;

@@ -4,6 +4,7 @@ import { endpointName } from "../../../explain/names.ts";
 import { itemOf, overlaps, writesOf, type Exchange, type Work, type Fault } from "../../../explain/data/exchange.ts";
 import { ancestryOf, treeOf, type Focus } from "./focus.ts";
 import type { Match } from "./patterns/match.ts";
+import { sourceOf } from "./sources.ts";
 import { faultsOn, spanOf } from "./suspects.ts";
 
 /** From this event on, what one machine sends another arrives no earlier than `untilNs`. */
@@ -84,12 +85,28 @@ function withLaterFaults({ name, works, roles }: Match, focus: Focus): Trial[] {
   const isRepeat = name === "retry" || name === "duplicate";
   const lastNs = isRepeat ? (roles.write as Exchange).sent.timeNs : (work.interruption?.timeNs ?? endOf(work));
   const faults = faultsOn(works, focus).filter(({ fault, from }) => fault >= 0 && from.timeNs <= lastNs);
+  return postponing(faults, work, focus);
+}
+
+function postponing(faults: readonly Fault[], work: Work, focus: Focus): Trial[] {
   if (faults.length === 0) return [];
   const firstNs = Math.min(...faults.map(({ from }) => from.timeNs));
   const soonNs = Math.max(0, work.start.timeNs - firstNs) + usualLengthOf(work, focus);
   const lateNs = focus.writers.reduce((last, one) => Math.max(last, one.start.timeNs), 0) - firstNs + USUAL_LENGTH_NS;
   const postponed = faults.map(({ fault }) => fault);
   return [soonNs, ...(lateNs > soonNs ? [lateNs] : [])].map((delayNs) => ({ type: "postponed", delayNs, postponed }));
+}
+
+/** Any fault between the older message's publish and its write may have held it back, even if no job got it first. */
+function withoutOvertaking(match: Match, focus: Focus): Trial[] {
+  const [older, newer] = match.works as [Work, Work];
+  const fromNs = sourceOf(older, focus)?.publish.sent.timeNs ?? 0;
+  const untilNs = (match.roles.write as Exchange).sent.timeNs;
+  const faults = focus.recording.faults.filter(
+    ({ fault, from, until }) => fault >= 0 && from.timeNs <= untilNs && (until?.timeNs ?? Infinity) >= fromNs,
+  );
+  const inOrder = older.start.event < newer.start.event ? inSequence({ works: [older, newer] }) : [];
+  return [...postponing(faults, newer, focus), ...inOrder];
 }
 
 function withLosslessCrashes({ works }: Match, focus: Focus): Trial[] {
@@ -132,6 +149,8 @@ const DESIGNS: { readonly [name in PatternName]: Design } = {
   "outside-transaction": withLaterFaults,
   retry: withLaterFaults,
   "partial-write": withLaterFaults,
+  "early-ack": withLaterFaults,
+  "stale-message": withoutOvertaking,
   duplicate: (match, focus) => [...withLaterFaults(match, focus), ...inSequence(match)],
   overwrite: withLosslessCrashes,
   "unsynced-write": withLosslessCrashes,
@@ -186,7 +205,7 @@ function touchesAssertion({ name, works }: Match, focus: Focus): boolean {
   const steps = works
     .flatMap(treeOf)
     .flatMap(({ exchanges, request }) => [...exchanges, ...(request ? [request] : [])]);
-  return name === "partial-write" || steps.some((one) => focus.touches(one));
+  return name === "partial-write" || name === "early-ack" || steps.some((one) => focus.touches(one));
 }
 
 /** For two requests that fit no pattern: whether the failure needs them to overlap. */

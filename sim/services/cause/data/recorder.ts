@@ -20,10 +20,12 @@ import {
   type Work,
   type Fault,
 } from "../../../explain/data/exchange.ts";
+import type { MessageLedger } from "../../../wire/ledger.ts";
 import { PostgresDecoder } from "../../../wire/postgres/decoder.ts";
 import { Attempts } from "./attempts.ts";
 import { fileOperation, MarkedFiles } from "./files.ts";
 import { roundsOf } from "./rounds.ts";
+import { markReceives } from "./sources.ts";
 import { dropFilesOfServers } from "./stock-servers.ts";
 import { Works, type Output } from "./works.ts";
 
@@ -46,6 +48,7 @@ export interface Recording {
   readonly links: ReadonlySet<string>;
   /** By node: each time that it refused or reset a connection. */
   readonly resets?: ReadonlyMap<number, readonly number[]>;
+  readonly messages?: MessageLedger;
   /** The id of the last event up to that time. */
   lastEventAt(timeNs: number): number;
 }
@@ -56,6 +59,19 @@ const isShown = ({ isSetup }: Operation): boolean => isSetup !== true;
 
 /** Each request that is shown became an exchange when it was sent. */
 const exchangesIn = (operations: readonly Operation[]): Exchange[] => operations.filter(isShown) as Exchange[];
+
+/** Each message of SQS starts a job. A batch of Kafka, which is acknowledged as a whole, starts one. */
+function polledBy({ isPoll, reply, text, deliveries = [] }: Exchange): NonNullable<Work["delivery"]>[] {
+  if (isPoll !== true) return [];
+  if (reply?.type === "value")
+    return reply.value ? [{ text: `${text.split(" ")[0]} ${reply.value}`, values: [reply.value], deliveries }] : [];
+  return deliveries.map((one) => ({
+    text: `${text} ${one.body}`,
+    values: [one.body],
+    receipt: one.receipt,
+    deliveries: [one],
+  }));
+}
 
 export class DataRecorder implements TraceSink {
   readonly takesAnnotations = false;
@@ -195,12 +211,16 @@ export class DataRecorder implements TraceSink {
   }
 
   finish(): Recording {
+    if (this.#recording !== undefined) return this.#recording;
     this.#takeMarks();
     this.#works.threads.assign();
     dropFilesOfServers(this.#works.all, this.#stockNodes);
-    return (this.#recording ??= {
+    const works = this.#works.all.flatMap(roundsOf);
+    markReceives(works);
+    return (this.#recording = {
       names: this.#names,
-      works: this.#works.all.flatMap(roundsOf),
+      works,
+      messages: this.#traffic.conversations.messages,
       faults: this.#faults,
       elections: this.#elections,
       errors: this.#errors,
@@ -331,6 +351,7 @@ export class DataRecorder implements TraceSink {
   #onReply(exchange: Exchange, replyOrigin: Origin | undefined, replyMark: MarkId | undefined): void {
     const { handler, replied } = Object.assign(exchange, { replyOrigin, replyMark });
     if (handler === undefined) return;
+    if (exchange.acks !== undefined) this.#works.settle(exchange);
     if (replyMark !== undefined) this.#works.threads.onResponse(replyMark, handler);
     this.#works.end(handler, replied as Moment);
   }
@@ -350,10 +371,10 @@ export class DataRecorder implements TraceSink {
     }
     for (const exchange of replies) {
       exchange.received = momentOf(event);
-      const { isPoll, reply, text, client } = exchange;
-      if (isPoll !== true || reply?.type !== "value" || !reply.value || client >= this.#names.nodes.length) continue;
-      jobs.push(this.#works.deliver({ text: `${text.split(" ")[0]} ${reply.value}`, values: [reply.value] }, event));
-      this.#works.move(exchange, jobs.at(-1) as Work);
+      if (exchange.client >= this.#names.nodes.length) continue;
+      const started = polledBy(exchange).map((one) => this.#works.deliver(one, event));
+      if (started[0] !== undefined) this.#works.move(exchange, started[0]);
+      jobs.push(...started);
     }
     if (seen.isRequest) return;
     this.#works.continues(event.id, jobs[0] ?? replies.at(-1)?.work ?? seen.work);

@@ -16,6 +16,7 @@ import type { Hang } from "./hangs.ts";
 import { helpersIn } from "./helpers.ts";
 import type { LoggedError, Recording } from "./recorder.ts";
 import { scriptOf } from "./scripts.ts";
+import { sourceOf } from "./sources.ts";
 import {
   ESSENTIAL,
   ROUTINE,
@@ -104,7 +105,15 @@ export class Teller {
       node: this.name(work.node),
       ...(text && { request: abridge(text, 80) }),
       spanNs: [Math.min(...times), Math.max(...times)],
+      ...this.#published(work),
     };
+  }
+
+  #published(work: Work): Pick<Lane, "published"> {
+    const source = sourceOf(work, this.#focus);
+    if (source === undefined || (source.attempt === 1 && this.pattern !== "stale-message")) return {};
+    const { publish, attempt } = source;
+    return { published: { by: this.name(publish.client), atNs: publish.sent.timeNs, attempt } };
   }
 
   name(node: number): string {
@@ -152,7 +161,8 @@ export class Teller {
     if (this.#suspects.landmarks.has(exchange) || this.#isTelling(exchange)) return WEIGHT.fault;
     if (focus.writes(exchange) && (focus.names(exchange) || hasGoneWrong(exchange))) return WEIGHT.fault;
     // When a message is acknowledged decides whether it is lost or repeated.
-    if (receipt !== undefined || exchange.shape.startsWith("OffsetCommit")) return WEIGHT.fault;
+    const isDelivery = protocol === "http" && exchange.deliveries?.[0] !== undefined;
+    if (receipt !== undefined || isDelivery || exchange.shape.startsWith("OffsetCommit")) return WEIGHT.fault;
     if (this.#isPastSubject(exchange)) return WEIGHT.routine;
     if (accesses.length === 0 && (protocol !== "sql" || work.exchanges.length === 1)) return 0;
     if (hasGoneWrong(exchange) && isPoll !== true) return WEIGHT.related;

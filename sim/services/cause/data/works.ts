@@ -229,6 +229,8 @@ export class Works {
     const identifiers = tokensIn(operation.values).filter(isIdentifier);
     if (identifiers.length === 0) return undefined;
     const cause = this.causeOf(event);
+    if (cause !== undefined && this.#deliveries.get(event.node)?.isPast(cause, operation) === true)
+      return soleOwner(identifiers, this.#deliveries.get(event.node)?.recent.slice(0, MAX_RIVALS) ?? []);
     const isActive = cause !== undefined && cause.end === undefined && (!isBackground || cause.delivery !== undefined);
     const own = isActive ? inputOf(cause).filter(isIdentifier) : undefined;
     if (own?.length === 0) return undefined;
@@ -254,6 +256,15 @@ export class Works {
     const rivals = idle.filter(({ node }) => node === idle[0]?.node);
     if (rivals.length > 1) this.guessed.add(operation);
     return nextToStep(rivals, operation, event.time) ?? [...open][0];
+  }
+
+  /** For an acknowledgement whose receipt came in a later segment than its start. */
+  settle(exchange: Exchange): void {
+    const deliveries = this.#deliveries.get(exchange.client);
+    const work = deliveries?.acknowledgedBy(exchange);
+    if (work === undefined) return;
+    this.move(exchange, work);
+    deliveries?.onStep(work, exchange);
   }
 
   move(exchange: Exchange, work: Work): void {

@@ -5,6 +5,7 @@ import type { LogLine, ProgramErrorResult } from "../../../scenario/services/res
 import type { TimedNote } from "../../../world/node/supervisor.ts";
 
 const LAST_LINES = 10;
+const FIRST_LINES = 12;
 const MAX_RELATED_LINES = 8;
 const MAX_KEPT_LINES = 100_000;
 /** A part of a traceback, which the report shows in its own form. */
@@ -29,13 +30,28 @@ export class LogLines {
   readonly #all: LogLine[] | undefined;
   readonly #before = new Map<TimedNote, readonly LogLine[]>();
   #seenNotes = 0;
+  /** By their text without numbers. Undefined until the first call. */
+  #first: Map<string, LogLine> | undefined;
 
   /** `keepsAll`: a failure is to be explained. */
   constructor(keepsAll: boolean) {
     this.#all = keepsAll ? [] : undefined;
   }
 
+  onCall(): void {
+    this.#first ??= new Map();
+  }
+
+  /** The first distinct lines since the test's first call. If there are none, the last ones before it. */
+  get duringCalls(): LogLine[] {
+    return this.#first?.size ? [...this.#first.values()] : this.#last.slice(-LAST_LINES);
+  }
+
   add(line: LogLine): void {
+    if (this.#first !== undefined && this.#first.size < FIRST_LINES && !OF_SUCCESS.test(line.text)) {
+      const key = line.text.replace(/\d+/g, "");
+      if (!this.#first.has(key)) this.#first.set(key, line);
+    }
     if (!OF_SUCCESS.test(line.text)) this.#last.push(line);
     if (this.#last.length > 2 * LAST_LINES) this.#last = this.#last.slice(-LAST_LINES);
     if (this.#all !== undefined && this.#all.length < MAX_KEPT_LINES) this.#all.push(line);

@@ -2,6 +2,7 @@
 import type { Exchange, Work } from "../../../../explain/data/exchange.ts";
 import type { PatternName } from "../../../../explain/data/story.ts";
 import { ancestryOf, type Focus } from "../focus.ts";
+import { earlyAcks, staleMessages } from "./consumers.ts";
 import { memoryOnly, missedWrites, unsyncedResponses, unsyncedWrites } from "./losses.ts";
 import { applied, appliedAt, type Match } from "./match.ts";
 import { partialWrites } from "./partial.ts";
@@ -23,6 +24,7 @@ const PRECEDENCE: readonly PatternName[] = [
   "lost-update",
   "write-skew",
   "check-then-act",
+  "stale-message",
   "duplicate",
   "overwrite",
   "unsynced-write",
@@ -30,6 +32,7 @@ const PRECEDENCE: readonly PatternName[] = [
   "lost-write",
   "failover-loss",
   "replica-lag",
+  "early-ack",
   "partial-write",
   "memory-only",
   "unsynced-response",
@@ -63,11 +66,13 @@ export function matchesIn(focus: Focus): Match[] {
     ...ranked(family).flatMap((work) => [...retries(work, focus)]),
     ...ranked(family).flatMap((work) => [...sharedTransactions(work, focus), ...outsideTransactions(work, focus)]),
     ...skippedRows(focus),
+    ...staleMessages(writers, focus),
     ...duplicates(writers, focus),
     ...writers.flatMap((work) => [...missedWrites(work, focus)]),
     ...ranked(
       focus.works.filter(({ kind, exchanges, request }) => kind !== "call" && (exchanges.length > 0 || request)),
     ).flatMap((work) => [
+      ...earlyAcks(work, focus),
       ...partialWrites(work, focus),
       ...unsyncedWrites(work, focus),
       ...unsyncedResponses(work, focus),

@@ -25,7 +25,7 @@ const isLost = (one: Exchange): boolean =>
   one.applied === undefined &&
   (one.reply?.type === "status" ? one.reply.status >= 500 : one.reply?.type === "done" && (one.reply.count ?? 0) > 0);
 
-const hasFailed = (one: Exchange): boolean =>
+export const hasFailed = (one: Exchange): boolean =>
   writesOf(one).length > 0 &&
   one.applied === undefined &&
   (!one.replied || one.reply?.type === "error" || isLost(one)) &&

@@ -3,6 +3,7 @@ import { writesOf, type Exchange, type Work } from "../../../../explain/data/exc
 import { shortPath } from "../files.ts";
 import { ancestryOf, treeOf, type Focus } from "../focus.ts";
 import { tokensIn } from "../tokens.ts";
+import { isReceive } from "../../../../wire/operation.ts";
 import { hasChanged } from "../../../../wire/sql/transaction.ts";
 import { applied, isBefore, meet, type Match } from "./match.ts";
 import { missingStep } from "./partial.ts";
@@ -127,7 +128,7 @@ const ignoredGuard = (write: Exchange, other: Work): Exchange | undefined =>
 
 /** The same write from two jobs or requests that share an identifier which few others have. */
 export function* duplicates(works: readonly Work[], focus: Focus): Generator<Match> {
-  const writes = works.flatMap(applied).filter((one) => focus.writes(one));
+  const writes = works.flatMap(applied).filter((one) => focus.writes(one) && !isReceive(one));
   writes.sort((a, b) => (isBefore(a, b) ? -1 : 1));
   const groups = new Map<string, Exchange[]>();
   for (const write of writes)

@@ -1,0 +1,85 @@
+/** The actions of AWS's APIs, which all share one path, and the messages of SQS in its JSON protocol. */
+import { abridge } from "./bytes.ts";
+import type { Access, Delivery, Operation, Publication } from "./operation.ts";
+
+const MAX_TEXT = 200;
+const MAX_BODY = 4_000;
+const READING = /^(Batch|Transact)?(Get|List|Describe|Query|Scan)/;
+
+/** The JSON protocol names the action in a header, and the Query protocol in a parameter beside the API's version. */
+export function awsActionOf(head: string, body: string): string | undefined {
+  const target = /^x-amz-target: *[\w.-]*\.(\w+)/im.exec(head)?.[1];
+  if (target !== undefined) return target;
+  const parameters = `&${/^\S+ [^\s?]*\?(\S*)/.exec(head)?.[1] ?? ""}&${body.slice(0, MAX_BODY)}&`;
+  const isQuery = /&Version=\d{4}-\d\d-\d\d&/.test(parameters) || /^authorization: *AWS4-/im.test(head);
+  return isQuery ? /&Action=([A-Z]\w+)&/.exec(parameters)?.[1] : undefined;
+}
+
+export const isSqs = (head: string): boolean => /^x-amz-target: *AmazonSQS\./im.test(head);
+
+export const verbOfAction = (action: string): Access["verb"] => (READING.test(action) ? "read" : "change");
+
+type Fields = { readonly [name: string]: unknown };
+
+function parsed(json: string): Fields | undefined {
+  try {
+    return Object(JSON.parse(json));
+  } catch {
+    return undefined;
+  }
+}
+
+const listIn = (value: unknown): Fields[] => (Array.isArray(value) ? value.map((one) => Object(one)) : []);
+const textIn = (value: unknown): string => (typeof value === "string" ? value.slice(0, MAX_BODY) : "");
+const entriesIn = (input: Fields): Fields[] => ("Entries" in input ? listIn(input["Entries"]) : [input]);
+const queueIn = (input: Fields): string => textIn(input["QueueUrl"] ?? input["QueueName"]).replace(/.*\//, "");
+
+/** What a request to SQS adds to its operation. Nothing until all of its body has arrived. */
+export function sqsRequest(action: string, json: string): Partial<Operation> {
+  const input = parsed(json);
+  if (input === undefined) return {};
+  const queue = queueIn(input);
+  const described = (verb: Access["verb"], values: string[], shown = values) => ({
+    text: `${action} ${queue} ${abridge(shown.join(", "), MAX_TEXT)}`.trim(),
+    accesses: [{ store: "queue", name: queue, verb, where: {} } as const],
+    values,
+  });
+  if (action === "ReceiveMessage") return described("take", []);
+  if (action.startsWith("SendMessage")) {
+    const bodies = entriesIn(input).map((entry) => textIn(entry["MessageBody"]));
+    return { ...described("insert", bodies), publications: bodies.map((body) => ({ queue, body })) };
+  }
+  if (!action.startsWith("DeleteMessage")) return verbOfAction(action) === "read" ? described("read", []) : {};
+  const receipts = entriesIn(input).map((entry) => textIn(entry["ReceiptHandle"]));
+  const shown = receipts.map((one) => abridge(one, 20));
+  return { ...described("delete", [], shown), receipt: receipts[0], acks: receipts.map((receipt) => ({ receipt })) };
+}
+
+/** The same for a successful response. A batch may have failed in part. */
+export function sqsResponse(request: Operation, requestJson: string, json: string): Partial<Operation> {
+  const [input, output] = [parsed(requestJson) ?? {}, parsed(json) ?? {}];
+  const resultOf = (at: number): Fields | undefined =>
+    "Entries" in input
+      ? listIn(output["Successful"]).find((one) => one["Id"] === entriesIn(input)[at]?.["Id"])
+      : output;
+  if (request.acks !== undefined) return { acks: request.acks.filter((_, at) => resultOf(at) !== undefined) };
+  const confirmed = (one: Publication, at: number): Publication[] => {
+    const result = resultOf(at);
+    return result === undefined ? [] : [Object.assign(one, { id: textIn(result["MessageId"]) || undefined })];
+  };
+  if (request.publications !== undefined) return { publications: request.publications.flatMap(confirmed) };
+  if (request.isPoll !== true) return {};
+  const deliveries = listIn(output["Messages"]).map((one): Delivery => ({
+    queue: queueIn(input),
+    body: textIn(one["Body"]),
+    id: textIn(one["MessageId"]) || undefined,
+    receipt: textIn(one["ReceiptHandle"]),
+  }));
+  // The receipts and checksums would hide the bodies.
+  const body = deliveries.map((one) => one.body).join(", ");
+  return {
+    deliveries,
+    reply: { type: "status", status: 200, body },
+    replySummary: abridge(`200 OK ${body}`, MAX_TEXT),
+  };
+}

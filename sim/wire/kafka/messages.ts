@@ -1,0 +1,47 @@
+/** The records that a request to Kafka publishes, delivers or acknowledges. Their offsets identify them. */
+import type { Operation } from "../operation.ts";
+import type { KafkaRecord } from "./fields.ts";
+
+interface Records {
+  readonly topic: string;
+  readonly index: number;
+  readonly offset?: number;
+  readonly error?: number;
+  readonly records?: readonly KafkaRecord[];
+}
+
+/** A damaged batch may state any count. */
+const MAX_COUNT = 100_000;
+
+const nameOf = ({ topic, index }: Records): string => `${topic}[${index}]`;
+const offsetsIn = ({ records = [] }: Records): number[] =>
+  records.flatMap(({ offset, count = 1 }) =>
+    Array.from({ length: Math.min(count, MAX_COUNT) }, (_, at) => offset + at),
+  );
+const identify = (one: Records, offset: number) => ({ queue: one.topic, body: "", id: `${nameOf(one)}@${offset}` });
+
+/** Each partition of the response that has no error, with that of the request. */
+const paired = (asked: readonly Records[], answered: readonly Records[]): (readonly [Records, Records])[] =>
+  answered.flatMap((answer) => {
+    const request = asked.find((one) => nameOf(one) === nameOf(answer));
+    return request === undefined || answer.error || answer.topic.startsWith("__") ? [] : [[request, answer] as const];
+  });
+
+export const produced = (asked: readonly Records[], answered: readonly Records[]): Partial<Operation> => ({
+  publications: paired(asked, answered).flatMap(([request, { offset = 0 }]) =>
+    offsetsIn(request).map((_, at) => identify(request, offset + at)),
+  ),
+});
+
+/** A response has whole batches, whose first records may precede the offset that was asked for. */
+export const fetched = (asked: readonly Records[], answered: readonly Records[]): Partial<Operation> => ({
+  deliveries: paired(asked, answered).flatMap(([{ offset: from = 0 }, answer]) =>
+    offsetsIn(answer)
+      .filter((offset) => offset >= from)
+      .map((offset) => ({ ...identify(answer, offset), receipt: nameOf(answer), offset })),
+  ),
+});
+
+export const committed = (asked: readonly Records[]): Partial<Operation> => ({
+  acks: asked.map((one) => ({ receipt: nameOf(one), below: one.offset ?? 0 })),
+});

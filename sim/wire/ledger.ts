@@ -1,0 +1,178 @@
+/** Follows each message through its broker, from its publish over its deliveries to its acknowledgement. */
+import type { Acknowledgement, Delivery, Moment, Operation, Publication } from "./operation.ts";
+
+/** What one consumer group has done with a message. */
+export interface Consumption {
+  deliveries: number;
+  acknowledgedNs?: number;
+}
+
+export interface TrackedMessage {
+  /** Its broker, and the queue, subject or topic to which it was published. */
+  readonly source: string;
+  id: string | undefined;
+  /** Unset if it came by a way that is not decoded. */
+  publish?: { readonly operation: Operation; readonly sent: Moment };
+  readonly firstSeenNs: number;
+  /** `unconfirmed`: the broker has it, but keeps it only if it belongs to a stream. */
+  state: "queued" | "unconfirmed" | "refused";
+  readonly groups: Map<string, Consumption>;
+}
+
+export interface DeliveryHistory {
+  readonly message: TrackedMessage;
+  readonly consumption: Readonly<Consumption>;
+  /** It counts from 1. */
+  readonly attempt: number;
+}
+
+/** The ends of a connection, as services. */
+export interface Link {
+  readonly broker: string;
+  readonly client: string;
+  /** Tells it from other connections. */
+  readonly id: number;
+}
+
+function entryOf<Value>(map: Map<string, Value[]>, key: string): Value[] {
+  if (!map.has(key)) map.set(key, []);
+  return map.get(key) as Value[];
+}
+
+const hasFailed = ({ reply, isRolledBack }: Operation): boolean =>
+  isRolledBack === true || reply?.type === "error" || (reply?.type === "status" && reply.status >= 400);
+
+/** An AMQP tag means something only on its connection, and a Kafka offset only to its consumer group. */
+function receiptKey({ protocol }: Operation, receipt: string, link: Link): string {
+  return `${protocol === "amqp" ? link.id : protocol === "kafka" ? link.client : link.broker} ${receipt}`;
+}
+
+export class MessageLedger {
+  readonly #all: TrackedMessage[] = [];
+  readonly #byId = new Map<string, TrackedMessage>();
+  /** Only those that had no id when they were first seen. */
+  readonly #byBody = new Map<string, TrackedMessage[]>();
+  readonly #published = new WeakMap<Publication, TrackedMessage>();
+  readonly #sent = new WeakMap<Operation, Moment>();
+  readonly #histories = new WeakMap<Delivery, DeliveryHistory>();
+  readonly #unacknowledged = new Map<string, { readonly offset: number; readonly consumption: Consumption }[]>();
+
+  historyOf(delivery: Delivery): DeliveryHistory | undefined {
+    return this.#histories.get(delivery);
+  }
+
+  /** Each message, once for every group that reads from its source, whether or not that group has got it yet. */
+  consumptions(): (Consumption & { readonly publishedNs: number })[] {
+    const readers = new Map<string, Set<string>>();
+    for (const { source, groups } of this.#all)
+      for (const group of groups.keys()) readers.set(source, (readers.get(source) ?? new Set<string>()).add(group));
+    return this.#all.flatMap(({ source, state, groups, publish, firstSeenNs }) => {
+      const names = state === "refused" ? [] : [...(readers.get(source) ?? (state === "queued" ? [""] : []))];
+      const publishedNs = publish?.sent.timeNs ?? firstSeenNs;
+      return names.map((name) => ({ publishedNs, deliveries: 0, ...groups.get(name) }));
+    });
+  }
+
+  onSent(operation: Operation, at: Moment): void {
+    this.#sent.set(operation, at);
+  }
+
+  /** A request has reached the broker, which may deliver its messages before it confirms them. */
+  onArrival(operation: Operation, link: Link): void {
+    const { protocol, publications = [], acks = [], isOneWay } = operation;
+    if (protocol !== "nats" && protocol !== "amqp") return;
+    for (const one of publications) this.#publish(one, operation, link, protocol === "amqp" ? "queued" : "unconfirmed");
+    if (isOneWay === true) for (const one of acks) this.#acknowledge(one, operation, link);
+  }
+
+  /** The broker has sent its reply, or has pushed a message. */
+  onReply(operation: Operation, link: Link, at: Moment): void {
+    const { publications = [], deliveries = [], acks = [] } = operation;
+    if (hasFailed(operation)) {
+      for (const message of publications.flatMap((one) => this.#published.get(one) ?? [])) message.state = "refused";
+      return;
+    }
+    for (const one of publications) this.#confirm(one, operation, link);
+    for (const one of acks) this.#acknowledge(one, operation, link);
+    // Kafka's brokers replicate by fetching.
+    if (link.client !== link.broker) for (const one of deliveries) this.#deliver(one, operation, link, at);
+  }
+
+  #add({ queue, body, id }: Publication, { broker }: Link, atNs: number): TrackedMessage {
+    const source = `${broker} ${queue}`;
+    const message: TrackedMessage = { source, id, firstSeenNs: atNs, state: "queued", groups: new Map() };
+    this.#all.push(message);
+    if (id === undefined) entryOf(this.#byBody, `${broker} ${body}`).push(message);
+    return message;
+  }
+
+  #publish(publication: Publication, operation: Operation, link: Link, state: TrackedMessage["state"]): TrackedMessage {
+    const sent = this.#sent.get(operation) as Moment;
+    const message = Object.assign(this.#add(publication, link, sent.timeNs), { state, publish: { operation, sent } });
+    this.#published.set(publication, message);
+    return message;
+  }
+
+  #confirm(publication: Publication, operation: Operation, link: Link): void {
+    const own = this.#published.get(publication);
+    const known = publication.id === undefined ? undefined : this.#byId.get(idKey(publication, link));
+    if (known !== undefined) {
+      known.publish ??= { operation, sent: this.#sent.get(operation) as Moment };
+      // The broker has recognized a repeated publish.
+      if (own !== undefined && own !== known) own.state = "refused";
+      return;
+    }
+    const message = own ?? this.#publish(publication, operation, link, "queued");
+    if (publication.id !== undefined) this.#identify(message, publication, link);
+  }
+
+  #identify(message: TrackedMessage, seen: Publication, link: Link): void {
+    message.state = "queued";
+    message.id = seen.id;
+    if (seen.id !== undefined) this.#byId.set(idKey(seen, link), message);
+  }
+
+  /** Without an id, equal messages are taken to leave in the order in which they came. */
+  #find(delivery: Delivery, group: string, link: Link): TrackedMessage | undefined {
+    const alike = (this.#byBody.get(`${link.broker} ${delivery.body}`) ?? []).filter((one) => one.state !== "refused");
+    const source = `${link.broker} ${delivery.queue}`;
+    if (delivery.id !== undefined)
+      return (
+        this.#byId.get(idKey(delivery, link)) ?? alike.find((one) => one.id === undefined && one.source === source)
+      );
+    const fresh = alike.find(({ groups }) => !groups.has(group));
+    const open = alike.find(({ groups }) => groups.has(group) && groups.get(group)?.acknowledgedNs === undefined);
+    return delivery.isRedelivered === true
+      ? (open ?? fresh)
+      : delivery.isRedelivered === false
+        ? fresh
+        : (fresh ?? open);
+  }
+
+  #deliver(delivery: Delivery, operation: Operation, link: Link, { timeNs }: Moment): void {
+    const group = delivery.group ?? (operation.protocol === "kafka" ? link.client : "");
+    const message = this.#find(delivery, group, link) ?? this.#add(delivery, link, timeNs);
+    this.#identify(message, delivery, link);
+    const consumption = message.groups.get(group) ?? { deliveries: 0 };
+    message.groups.set(group, consumption);
+    this.#histories.set(delivery, { message, consumption, attempt: (consumption.deliveries += 1) });
+    // A broker that delivers it again has not kept an earlier acknowledgement.
+    delete consumption.acknowledgedNs;
+    const { receipt, offset = 0 } = delivery;
+    if (receipt === undefined) consumption.acknowledgedNs = timeNs;
+    else entryOf(this.#unacknowledged, receiptKey(operation, receipt, link)).push({ offset, consumption });
+  }
+
+  #acknowledge({ receipt, below = Infinity }: Acknowledgement, operation: Operation, link: Link): void {
+    const key = receiptKey(operation, receipt, link);
+    const open = this.#unacknowledged.get(key) ?? [];
+    const { timeNs } = this.#sent.get(operation) as Moment;
+    for (const { offset, consumption } of open) if (offset < below) consumption.acknowledgedNs ??= timeNs;
+    const rest = open.filter(({ offset }) => offset >= below);
+    if (rest.length > 0) this.#unacknowledged.set(key, rest);
+    else this.#unacknowledged.delete(key);
+  }
+}
+
+/** A broker that has lost data gives an id to a second message. */
+const idKey = ({ id, body }: Publication, { broker }: Link): string => `${broker} ${id} ${body}`;
