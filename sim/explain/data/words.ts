@@ -3,7 +3,7 @@ import { describeLostFiles } from "../disks.ts";
 import { describeFault } from "../fault.ts";
 import { shorten } from "../../text/shorten.ts";
 import { countOf, formatDuration } from "../../text/units.ts";
-import { formatInstant } from "../times.ts";
+import { formatInstant } from "../../text/times.ts";
 import type { Reply } from "./exchange.ts";
 import type { DataStep, ExchangeStep, Lane } from "./story.ts";
 
