@@ -139,3 +139,20 @@ test.each(["cd web && yarn test", "pnpm -r test", "npm test --workspace=web"])(
     expect(scenario.notes).toContain("Suites left out: `npm run test` (a front end's tests)");
   },
 );
+
+test.each([
+  ["@(cd tests/e2e && python -m pytest -q)", "python -m pytest -q tests/e2e"],
+  ["pytest -k (a tests/e2e", "pytest tests/e2e"],
+  ["export A=1; URL=http://localhost:8001 pytest tests/e2e", "A=1 URL=http://localhost:8001 pytest tests/e2e"],
+])("the recipe `%s` gives a valid command with its variables", (recipe, client) => {
+  expect(imported({ ...E2E, Makefile: `e2e:\n\t${recipe}` }).test.client).toBe(client);
+});
+
+test("--test takes a folder or a command, and a suite that starts containers is named", () => {
+  const folder = folderWith({ ...BUILT, ...E2E, "tests/db/test_c.py": "from testcontainers.redis import X" });
+  const chosen = (choice: string) => importCompose(join(folder, "compose.yaml"), "s", folder, true, choice);
+  const clientOf = (choice: string) => parse(chosen(choice).files.at(-1)!.text).test.client;
+  expect(["tests/db", "make check"].map(clientOf)).toEqual(["pytest tests/db", "make check"]);
+  expect(chosen("tests/db").notes.join()).toContain("starts its own containers (tests/db/test_c.py)");
+  expect(() => chosen("pytest (")).toThrow("neither a folder nor a valid shell command");
+});

@@ -26,6 +26,7 @@ export const newCommand: Command = {
   options: {
     from: { type: "string", requiresArg: true, describe: "With services: map this Docker Compose file to a scenario" },
     images: { type: "boolean", describe: "With --from: run the project's images, and not installed programs" },
+    test: { type: "string", requiresArg: true, describe: "With --images: the folder or command of the suite to run" },
     out: { ...options.out, describe: "Folder for the new files", defaultDescription: "the current folder" },
     json: options.json,
     quiet: { ...options.quiet, describe: "Do not list the new files and the next steps" },
@@ -37,6 +38,8 @@ export const newCommand: Command = {
 
   async run(args, terminal) {
     const kind = args.text("kind") as Kind;
+    if (args.isGiven("test") && !args.flag("images"))
+      throw new UsageError("--test needs --from and --images", "Add `--from compose.yaml --images`.");
     if (args.isGiven("from")) return fromCompose(kind, args, terminal);
     if (args.flag("images")) throw new UsageError("--images needs --from", "Add `--from compose.yaml`.");
     const name = checkedName(args.text("name") ?? usualNames[kind]);
@@ -59,7 +62,7 @@ async function fromCompose(kind: Kind, args: Args, terminal: Terminal): Promise<
   if (kind !== "services") throw new UsageError(`new ${kind} has no option --from`, "Use `new services --from FILE`.");
   const { importCompose, importSteps } = await import("../../services/compose/import/import.node.ts");
   const [name, folder] = [checkedName(args.text("name") ?? "services"), args.text("out") ?? "."];
-  const imported = importCompose(args.text("from") as string, name, folder, args.flag("images"));
+  const imported = importCompose(args.text("from") as string, name, folder, args.flag("images"), args.text("test"));
   const { files, notes } = imported;
   const paths = await writeNewFiles(folder, files);
   if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, files: paths, notes }, null, 2));

@@ -71,9 +71,9 @@ export function lastLines({ logs, relatedLogs = [], story }: TestFailure): strin
 
 export const PRINTED = "Logged while the calls failed";
 
-/** A failure has its own lines, and an error or an exit that was recognized says more. */
-export function printedLines({ logs = [], failures, programErrors = [], exits }: ServicesResult): string[] {
-  const isExplained = programErrors.length > 0 || exits.some(({ isCrash }) => isCrash);
+/** A failure has its own lines, and so has a crash. */
+export function printedLines({ logs = [], failures, exits }: ServicesResult): string[] {
+  const isExplained = exits.some(({ isCrash }) => isCrash);
   return isExplained || failures.some((one) => one.logs.length > 0) ? [] : logLines({ logs });
 }
 

@@ -269,13 +269,16 @@ export class Teller {
 
   /** It follows all that its lane did, and the crash that kept it from happening. */
   missingSteps(steps: readonly DataStep[]): DataStep[] {
-    const { missing, works: [work] = [] } = this.#suspects.match ?? {};
+    const { missing, roles, works: [work] = [] } = this.#suspects.match ?? {};
     if (missing === undefined || work === undefined) return [];
     if (this.pattern === undefined && work.exchanges.some(({ shape }) => shape === missing.shape)) return [];
     const lane = this.works.indexOf(work);
     const last = steps
       .filter((step) => step.lane === lane)
-      .reduce((a: Moment, b) => (b.timeNs > a.timeNs ? b : a), work.start);
+      .reduce(
+        (a: Moment, b) => (b.timeNs > a.timeNs ? b : a),
+        this.pattern === "early-ack" ? (roles?.end?.sent ?? work.start) : work.start,
+      );
     const { event, timeNs } =
       work.interruption !== undefined && (work.kind === "job" || !work.end || work.exchanges.length === 0)
         ? work.interruption

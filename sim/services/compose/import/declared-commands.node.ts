@@ -3,6 +3,7 @@ import { join, relative } from "node:path";
 import { parse } from "yaml";
 import { fieldsOf, textOf } from "../values.ts";
 import { namesIn, textIn } from "./project-files.node.ts";
+import { outsideSubshell } from "./shell-syntax.node.ts";
 
 export interface DeclaredCommand {
   /** The file that has it, from the project's root. */
@@ -15,6 +16,8 @@ export interface DeclaredCommand {
   readonly usesCompose: boolean;
   /** The shell's words, with their quotes. */
   readonly variables: readonly string[];
+  /** Those that are left out, because they have an address outside the project or need the project's shell. */
+  readonly dropped?: readonly string[];
   readonly args: readonly string[];
 }
 
@@ -37,33 +40,38 @@ const ONLY_MENTIONS = /^(echo|printf|which|command)\b| (install|add|require) |--
 /** Coverage only slows a run. */
 const COVERAGE = / --(cov|cov-(report|config|fail-under)|coverage-\w+)(=\S*| [^\s-]\S*)?(?!\S)| --cov\S*/g;
 const FORWARDED = / "?\$([@*]|\{[@*]\}|\(\w*(args|opts|flags)\))"?/gi;
+const ASSIGNMENT = /^[A-Z_][A-Z\d_]*=/;
 const WORD = /(?:"[^"]*"|'[^']*'|[^\s"'])+/g;
 
 export const unquoted = (word: string): string => word.replace(/["']/g, "");
 
 function commandsIn(script: string, source: string, start: string): DeclaredCommand[] {
   let workdir = start;
+  const exported: string[] = [];
   return script.split(/\n|&&|[;|]/).flatMap((part) => {
-    const line = part
-      .replace(/(^|\s)(#|\d?>).*/, "")
+    const line = outsideSubshell(part.replace(/(^|\s)(#|\d?>).*/, ""))
       .replace(COVERAGE, "")
       .replace(FORWARDED, "")
       .trim();
+    if (line.startsWith("export ")) exported.push(...(line.match(WORD) ?? []));
     if (/^cd [^$]+$/.test(line)) workdir = join(workdir, unquoted(line.slice("cd ".length)));
     const [pattern, language, runner] = RUNNERS.find(([one]) => one.test(line)) ?? [];
     const found = pattern?.exec(line);
     if (!found || language === undefined || ONLY_MENTIONS.test(line)) return [];
     const rest = line.slice(found.index + found[0].length);
     if (/[$`]/.test(rest)) return [];
-    const before = line.slice(0, found.index).match(WORD) ?? [];
+    const before = [...exported, ...(line.slice(0, found.index).match(WORD) ?? [])];
     const usesCompose = IN_SERVICE.test(line);
     // An address in a variable is that of the developer's machine or of CI, unless it is passed into a service.
+    // The test reaches the published ports on localhost.
     const variables = before.filter((word, at) => {
       const isPassed = usesCompose && /^(-e|--env)$/.test(before[at - 1] ?? "");
-      return (isPassed ? /^[A-Z_]+=[\w./:@-]+$/ : /^[A-Z_]+=[\w./-]+$/).test(word) && !/localhost|127\.0/.test(word);
+      const isKept = isPassed || /localhost|127\.0/.test(word) || !/[:@]/.test(word);
+      return ASSIGNMENT.test(word) && !/[$`]|^DOCKER_/.test(word) && isKept;
     });
+    const dropped = before.filter((word) => ASSIGNMENT.test(word) && !variables.includes(word));
     const args = rest.match(WORD) ?? [];
-    return { source, workdir, language, runner: runner ?? found[0], usesCompose, variables, args };
+    return { source, workdir, language, runner: runner ?? found[0], usesCompose, variables, dropped, args };
   });
 }
 

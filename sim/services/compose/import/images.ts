@@ -15,11 +15,17 @@ const WHY_WAITS =
   "Remove it to test the Compose file's own order.";
 
 /** `hasChosen`: the importer has chosen the project's profiles, so the scenario must name them. */
-export function imagesPlan(project: Project, hasChosen: boolean): Plan {
+export function imagesPlan(project: Project, hasChosen: boolean, choice?: string): Plan {
   const root = project.folder;
   const files = project.files.map(pathsFrom(root).written);
   const containers = (all: ReadonlyMap<string, Service>) => [...all.values()].map((one) => containerOf(one, project));
-  const suite = ownSuite(suitesIn(root), containers(project.services), containers(project.inactive), root);
+  const suite = ownSuite(
+    suitesIn(root, choice),
+    containers(project.services),
+    containers(project.inactive),
+    root,
+    choice !== undefined,
+  );
   const needed = suite?.service === undefined ? [] : profilesNeededBy(suite.service, project);
   const chosen = (hasChosen || needed.length > 0) && { profiles: [...new Set([...project.profiles, ...needed])] };
   const whole = translate({ files, ...chosen }, root);

@@ -38,23 +38,23 @@ function filesOf(path: string, hasImages: boolean): string[] {
   return usual[0] === absolute ? usual : [absolute];
 }
 
-export function importCompose(path: string, name: string, out: string, hasImages = false): Imported {
+export function importCompose(path: string, name: string, out: string, hasImages = false, choice?: string): Imported {
   const paths = filesOf(path, hasImages);
   const profiles = firstProfiles(readProject({ paths }));
   const project = readProject({ paths, profiles });
-  const plan = hasImages ? imagesPlan(project, profiles !== undefined) : installedPlan(project, path);
+  const plan = hasImages ? imagesPlan(project, profiles !== undefined, choice) : installedPlan(project, path);
   const { endpoints, unused } = endpointsOf(plan);
   const first = pathsFrom(plan.root).written(resolve(out, `${name}.sim.ts`));
   const ofFirstTest = [
     ...(endpoints.size === 0 ? [`No service has a port, so ${name}.sim.ts checks nothing until you add to it.`] : []),
-    ...suitesIn(plan.root).flatMap((suite) => {
+    ...suitesIn(plan.root, choice).flatMap((suite) => {
       const command = JSON.stringify(commandFrom(plan.root, suite));
       return [
         `To run the project's own tests, write \`test: { client: ${command} }\`.`,
         ...preparationOf(suite, plan.root),
       ];
     }),
-    ...notesOnSuites(plan.root, suitesIn(plan.root)),
+    ...notesOnSuites(plan.root, suitesIn(plan.root, choice)),
   ];
   const notes = [
     ...(profiles ?? []).map((profile) => `Every service has a profile, so the scenario uses \`${profile}\`.`),

@@ -102,13 +102,14 @@ export function ownSuite(
   active: readonly Container[],
   inactive: readonly Container[],
   root: string,
+  isChosen = false,
 ): OwnSuite | undefined {
   const wordsOf = ({ entrypoint, command }: Container): string[] => [...entrypoint, ...command];
   const runsTests = (one: Container): boolean =>
     RUNNER.test(wordsOf(one).join(" ")) ||
     (RUNNER_NAME.test(one.service.name) && /test|e2e/.test(wordsOf(one).join(" ")));
   const runner = [...active, ...inactive].find((one) => runsTests(one) && !hasPorts(one));
-  if (runner !== undefined && active.some((one) => one !== runner)) {
+  if (runner !== undefined && !isChosen && active.some((one) => one !== runner)) {
     const { service, command, entrypoint } = runner;
     const ofGo = /\bgo test\b/.test(wordsOf(runner).join(" ")) && suites.find(({ language }) => language === "go");
     const words = command.length > 0 ? { client: command } : { entrypoint: [], client: entrypoint };
@@ -121,7 +122,7 @@ export function ownSuite(
   const doubts = suite.isEndToEnd ? [] : [NOT_END_TO_END];
   if (container === undefined) {
     // Such a suite can have reached the services only through their published ports.
-    if (!active.some(hasPorts)) return undefined;
+    if (!isChosen && !active.some(hasPorts)) return undefined;
     const notes = suite.language === "go" ? preparationOf(suite, root) : [ON_MACHINE];
     return {
       suite,

@@ -4,6 +4,7 @@ import { dirname, join, posix, relative, resolve, sep } from "node:path";
 import { posixQuoted } from "../../../platform/program.ts";
 import { declaredCommands, DJANGO, unquoted, type DeclaredCommand } from "./declared-commands.node.ts";
 import { namesIn, textIn } from "./project-files.node.ts";
+import { isValidShell } from "./shell-syntax.node.ts";
 import type { Suite } from "./suites.node.ts";
 
 export const END_TO_END = /(^|[:_-])(e2e|end[_-]?to[_-]?end|integration|acceptance|smoke|system|functional)($|[:_-])/i;
@@ -66,11 +67,12 @@ function withCommand(suite: Suite, declared: DeclaredCommand, home: string): Sui
   // After an interrupted call, Django would ask whether to delete the test database.
   const quiet = runner === DJANGO && !args.some((word) => /^--no-?input$/.test(word)) ? ["--noinput"] : [];
   const line = [...variables, runner, ...(isNarrowed ? narrowed : args), ...quiet].join(" ");
+  if (!isValidShell(line)) return undefined;
   const command = (path: string): string => {
     const start = posix.join(path, pathTo(suite.folder, workdir));
     return start === "." ? line : `cd ${posixQuoted(start)} && ${line}`;
   };
-  return { ...suite, command, source, declared: textOf(declared) };
+  return { ...suite, command, source, declared: textOf(declared), dropped: declared.dropped ?? [] };
 }
 
 export function withProjectCommand(suite: Suite, root: string): Suite {

@@ -1,12 +1,15 @@
 /** Finds a project's own tests, by the usual names of their folders and scripts. */
-import { join, relative, sep } from "node:path";
+import { join, posix, relative, resolve, sep } from "node:path";
+import { UsageError } from "../../../input/usage-error.ts";
 import { isFolder } from "../files.ts";
 import { posixQuoted } from "../../../platform/program.ts";
 import { needsBrowser, scriptsIn } from "./browser-scripts.node.ts";
 import { declaredCommands } from "./declared-commands.node.ts";
 import { GO_PROGRAM, goTags } from "./go-suite.node.ts";
 import { namesIn } from "./project-files.node.ts";
+import { isValidShell } from "./shell-syntax.node.ts";
 import { END_TO_END, withProjectCommand } from "./suite-command.node.ts";
+import { notesOnNeeds } from "./suite-needs.node.ts";
 
 export const TEST_FOLDER = /^(tests?|__tests?__|spec|e2e)$/;
 /** That of `npm init`. */
@@ -29,6 +32,8 @@ export interface Suite {
   /** That command, and all that the project has for this language, as the project wrote them. */
   readonly declared?: string;
   readonly allDeclared?: readonly string[];
+  /** The variables of that command which the scenario's lacks. */
+  readonly dropped?: readonly string[];
   /** Go's build tags. */
   readonly tags?: readonly string[];
   /** Takes the path of `folder` from the working folder, which is empty if they are the same. */
@@ -69,7 +74,12 @@ function scriptSuites(root: string, folder: string, names: readonly string[]): S
     }));
 }
 
-function suiteOfFiles(root: string, path: readonly string[], names: readonly string[]): Suite | undefined {
+function suiteOfFiles(
+  root: string,
+  path: readonly string[],
+  names: readonly string[],
+  isChosen = false,
+): Suite | undefined {
   // Django's `startapp` creates this file.
   if (names.includes("tests.py") && names.includes("apps.py")) {
     const command = (app: string): string => `pytest ${posixQuoted(`${app || "."}/tests.py`)}`;
@@ -81,7 +91,8 @@ function suiteOfFiles(root: string, path: readonly string[], names: readonly str
   const tags = goTags(folder, names);
   // Go keeps such tests beside the code, as in api_integration_test.go.
   const labels = [...path, ...tags, ...names.filter((name) => name.endsWith("_test.go"))];
-  if (labels.some((name) => END_TO_END.test(name))) return { language, folder, command, tags, isEndToEnd: true };
+  if (isChosen || labels.some((name) => END_TO_END.test(name)))
+    return { language, folder, command, tags, isEndToEnd: true };
   const top = path.findIndex((name) => TEST_FOLDER.test(name));
   if (top < 0 || path.includes("unit") || language === "node") return undefined;
   const whole = language === "go" ? folder : join(root, ...path.slice(0, top + 1));
@@ -115,25 +126,63 @@ function distinctSuites(root: string): Suite[] {
   });
 }
 
+const folderOf = (root: string, { folder }: Suite): string => relative(root, folder).replaceAll(sep, "/") || ".";
+const sourceOf = ({ source, folder, language }: Suite): string =>
+  source ??
+  (language === "node" && namesIn(folder).includes("package.json") ? "package.json" : "the names of its files");
+
+/** What `--test` selects: the suite in a folder, or a command that runs in the project's folder. */
+function chosenSuite(root: string, choice: string): Suite {
+  const all = distinctSuites(root);
+  const folder = resolve(root, choice);
+  const known = all.find((one) => resolve(one.folder) === folder || commandFrom(root, one) === choice);
+  if (known !== undefined) return { ...known, isEndToEnd: true };
+  if (isFolder(folder)) {
+    const own = suiteOfFiles(root, relative(root, folder).split(sep), namesIn(folder), true);
+    if (own !== undefined) return withProjectCommand(own, root);
+    const hint = `Suites found: ${all.map((one) => folderOf(root, one)).join(", ") || "none"}. A command works too.`;
+    throw new UsageError(`--test found no tests in the folder '${choice}'`, hint);
+  }
+  if (!isValidShell(choice)) throw new UsageError(`--test is neither a folder nor a valid shell command: ${choice}`);
+  const named = all.find((one) => one.language !== "go" && choice.split(" ").includes(folderOf(root, one)));
+  const command = (path: string): string => {
+    const start = posix.join(path, relative(named?.folder ?? root, root).replaceAll(sep, "/"));
+    return start === "." ? choice : `cd ${posixQuoted(start)} && ${choice}`;
+  };
+  const language = named?.language ?? all.find((one) => one.language !== "go")?.language ?? "python";
+  return { language, folder: named?.folder ?? root, isEndToEnd: true, source: "--test", command };
+}
+
 /** Says where the commands of the `chosen` suites come from, and lists the project's other suites. */
 export function notesOnSuites(root: string, chosen: readonly Suite[]): string[] {
   const commands = chosen.map((suite) => commandFrom(root, suite));
   const others = distinctSuites(root)
     .filter((suite) => !commands.includes(commandFrom(root, suite)))
     .map((suite) => `\`${commandFrom(root, suite)}\`${suite.needsBrowser ? " (a front end's tests)" : ""}`);
+  const found = distinctSuites(root).map((suite) => `${folderOf(root, suite)} (from ${sourceOf(suite)})`);
   const unused = [...new Set(chosen.flatMap(({ allDeclared = [] }) => allDeclared))]
     .filter((text) => !chosen.some(({ declared }) => declared === text) && !others.includes(`\`${text}\``))
     .map((text) => `\`${text}\``);
   return [
     ...chosen.flatMap(({ source }, at) => (source ? `The command \`${commands[at]}\` comes from ${source}.` : [])),
+    ...chosen.flatMap(({ dropped = [] }) => (dropped.length > 0 ? `It leaves out ${dropped.join(" ")}.` : [])),
+    ...chosen.flatMap((suite, at) => notesOnNeeds(root, suite.folder, commands[at] as string)),
     ...(others.length > 0 ? [`Suites left out: ${others.join(", ")}.`] : []),
+    ...(found.length > 0
+      ? [`Suites found: ${found.join(", ")}. To choose, pass a folder or a command to --test.`]
+      : []),
     ...(unused.length > 0 ? [`The project's other test commands, which are not used: ${unused.join(", ")}.`] : []),
   ];
 }
 
 /** The end-to-end suites, or else the others. Tests in a browser are left out. */
-export function suitesIn(root: string): Suite[] {
+export function suitesIn(root: string, choice?: string): Suite[] {
+  if (choice !== undefined) return [chosenSuite(root, choice)];
   const all = distinctSuites(root).filter((suite) => !suite.needsBrowser);
   const endToEnd = all.filter(({ isEndToEnd }) => isEndToEnd);
+  // An integration test may cover only one adapter.
+  const isWhole = (one: Suite): number =>
+    Number(/e2e|end[_-]?to[_-]?end/i.test([commandFrom(root, one), folderOf(root, one), one.tags].join(" ")));
+  endToEnd.sort((a, b) => isWhole(b) - isWhole(a));
   return (endToEnd.length > 0 ? endToEnd : all).slice(0, MAX_SUITES);
 }

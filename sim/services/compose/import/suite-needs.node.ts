@@ -1,0 +1,35 @@
+/** What a suite's own files say that it needs: a container engine, and variables. */
+import { join, relative } from "node:path";
+import { isFolder } from "../files.ts";
+import { namesIn, textIn } from "./project-files.node.ts";
+
+const SOURCE = /\.(py|go|rb|php|[cm]?[jt]s)$/;
+const SKIPPED = /^(\.|node_modules$|vendor$|venv$|site-packages$)/;
+const MAX_FILES = 500;
+const STARTS_CONTAINERS =
+  /^.*(\b(import|from|require|use)\b|^\s*(\w+ )?").*\b(testcontainers|dockertest|dockerode)\b/im;
+const READS_VARIABLE =
+  /(?:environ(?:\.get)?|[Gg]etenv|LookupEnv|ENV(?:\.fetch)?)[[(]["']([A-Z][A-Z\d_]+)|process\.env\.([A-Z][A-Z\d_]+)/g;
+
+function sourcesOf(folder: string): string[] {
+  const paths = [folder];
+  for (const path of paths)
+    if (paths.length < MAX_FILES && isFolder(path))
+      paths.push(...namesIn(path).flatMap((name) => (SKIPPED.test(name) ? [] : join(path, name))));
+  // pytest loads this file from the folder above, too.
+  return [...paths.filter((path) => SOURCE.test(path)), join(folder, "..", "conftest.py")];
+}
+
+/** `command` is what the scenario runs. A package's folder has the application too, so its variables say nothing. */
+export function notesOnNeeds(root: string, folder: string, command: string): string[] {
+  const files = sourcesOf(folder).map((path) => ({ path, text: textIn(path) }));
+  const starter = files.find(({ text }) => STARTS_CONTAINERS.test(text));
+  const own = namesIn(folder).includes("package.json") ? [] : files;
+  const read = own.flatMap(({ text }) => [...text.matchAll(READS_VARIABLE)].map(([, one, other]) => one ?? other));
+  const unset = [...new Set(read)].filter((name) => !command.includes(`${name}=`)).slice(0, 10);
+  const containers = (path: string): string =>
+    `The suite starts its own containers (${relative(root, path).replaceAll("\\", "/")}). A run has no Docker ` +
+    "engine, so point the tests at the scenario's services, or choose other tests with --test.";
+  const variables = `The suite reads ${unset.join(", ")}, which its command does not set. Add what it needs to \`test.env\`.`;
+  return [...(starter ? [containers(starter.path)] : []), ...(unset.length > 0 ? [variables] : [])];
+}
