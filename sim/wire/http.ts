@@ -187,7 +187,7 @@ export class HttpDecoder implements Decoder {
       const input = status === 200 ? this.#inputs.get(request) : undefined;
       if (input !== undefined && isPartial) return [];
       if (input !== undefined) Object.assign(request, sqsResponse(request, input, utf8(content)));
-      if (request.replied !== undefined) return [];
+      if (!isNew && (input === undefined || request.replied !== undefined)) return [];
       if (status < 400 && request.accesses[0]?.verb !== "read" && request.deliveries?.length !== 0)
         request.applied = at;
       return [Object.assign(request, { replied: at })];

@@ -5,6 +5,7 @@ import type { Access, Moment, Operation } from "../../wire/operation.ts";
 import type { FaultData } from "../fault.ts";
 
 export { isWrite, readsOf, writesOf } from "../../wire/operation.ts";
+export { overlaps } from "../../wire/overlap.ts";
 export type { Access, Moment, Operation, Reply } from "../../wire/operation.ts";
 
 /** The user's code behind an output, in a run that was traced. */
@@ -105,26 +106,6 @@ export interface Work {
 }
 
 export const itemOf = ({ store, name }: Pick<Access, "store" | "name">): string => `${store} ${name}`;
-
-const lastSegment = (path: string): string => path.slice(path.lastIndexOf("/"));
-
-/** Whether a row is outside the range that a read selects. */
-const excludes = ({ bounds = [] }: Access, { where }: Access): boolean =>
-  bounds.some(([column, sign, limit]) => {
-    const excess = (Number(where[column]) - limit) * (sign.startsWith("<") ? 1 : -1);
-    return excess > 0 || (excess === 0 && !sign.endsWith("="));
-  });
-
-/** Whether two accesses may mean the same row, field or resource. */
-export function overlaps(a: Access, b: Access): boolean {
-  if (a.store !== b.store || a.name !== b.name || excludes(a, b) || excludes(b, a)) return false;
-  const [one, other] = [a.where["path"], b.where["path"]];
-  if (a.store === "service" && one !== undefined && other !== undefined)
-    return `${one}/`.startsWith(`${other}/`) || other.startsWith(`${one}/`) || lastSegment(one) === lastSegment(other);
-  return Object.entries(a.where).every(
-    ([column, value]) => !Object.hasOwn(b.where, column) || b.where[column] === value,
-  );
-}
 
 export interface Fault {
   /** Its position in the result's `faults`; -1 for a process that crashed by itself. */

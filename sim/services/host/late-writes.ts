@@ -1,8 +1,8 @@
 /** Finds the writes with which services change what `check` has read, after it has passed. */
-import { overlaps } from "../../explain/data/exchange.ts";
 import type { LateWrite } from "../../runtime/process.ts";
 import { abridge } from "../../wire/bytes.ts";
 import { isAcknowledgement, isReceive, readsOf, writesOf, type Access, type Operation } from "../../wire/operation.ts";
+import { overlaps } from "../../wire/overlap.ts";
 import { isIdentifier, tokensIn } from "../cause/data/tokens.ts";
 
 const MAX_TEXT = 60;

@@ -25,7 +25,7 @@ import { PostgresDecoder } from "../../../wire/postgres/decoder.ts";
 import { Attempts } from "./attempts.ts";
 import { fileOperation, MarkedFiles } from "./files.ts";
 import { roundsOf } from "./rounds.ts";
-import { markReceives } from "./sources.ts";
+import { markReceives } from "./receives.ts";
 import { dropFilesOfServers } from "./stock-servers.ts";
 import { Works, type Output } from "./works.ts";
 

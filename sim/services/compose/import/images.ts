@@ -19,13 +19,8 @@ export function imagesPlan(project: Project, hasChosen: boolean, choice?: string
   const root = project.folder;
   const files = project.files.map(pathsFrom(root).written);
   const containers = (all: ReadonlyMap<string, Service>) => [...all.values()].map((one) => containerOf(one, project));
-  const suite = ownSuite(
-    suitesIn(root, choice),
-    containers(project.services),
-    containers(project.inactive),
-    root,
-    choice !== undefined,
-  );
+  const suites = suitesIn(root, choice);
+  const suite = ownSuite(suites, containers(project.services), containers(project.inactive), root, Boolean(choice));
   const needed = suite?.service === undefined ? [] : profilesNeededBy(suite.service, project);
   const chosen = (hasChosen || needed.length > 0) && { profiles: [...new Set([...project.profiles, ...needed])] };
   const whole = translate({ files, ...chosen }, root);
