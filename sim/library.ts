@@ -44,6 +44,8 @@ export type { ExploreResult } from "./explore/result.ts";
 export { defineCrdt } from "../protocols/crdt/custom/define.ts";
 export type { CrdtDefinition, EncodedCrdtDefinition } from "../protocols/crdt/custom/definition.ts";
 export type { CrdtUpdate, CrdtUpdateContext } from "../protocols/crdt/custom/definition.ts";
+export { defineArchitecture } from "./architecture/define.ts";
+export type * from "./architecture/types.ts";
 export { defineNode } from "./guests/async/define.ts";
 export type { AsyncNode, NodeDeclaration, NodeOutcome, NodeRequest } from "./guests/async/node.ts";
 export * from "./protocol.ts";

@@ -64,7 +64,7 @@ function reportProcessed({ job, since }: Attempt, ctx: Client): void {
   ctx.emit("job.processed", { name: job.name, took: Math.max(0, ctx.now - since) });
 }
 
-function settle(state: ClientState, worker: string, outcome: "done" | "failed", ctx: Client): void {
+export function settle(state: ClientState, worker: string, outcome: "done" | "failed", ctx: Client): void {
   const attempt = state.attempts[worker]!;
   const { name, token } = attempt.job;
   reportProcessed(attempt, ctx);

@@ -3,6 +3,7 @@ import { formatInstant } from "../text/times.ts";
 import { formatTime } from "../text/units.ts";
 import { seconds } from "../kernel/time.ts";
 import type { AnyProtocol } from "../protocol.ts";
+import { settlingTimeOf } from "../protocol/settling.ts";
 import type { WorkloadConfig } from "../world/config.ts";
 import type { NotAsked } from "../scenario/outcome/result.ts";
 
@@ -30,16 +31,17 @@ export interface Ending {
 }
 
 /** The invariants that look at the end and could not be asked, each with the reason; none where the run ended in calm. */
-export function notAskedAtEnd({ invariants = [] }: AnyProtocol, ending: Ending): NotAsked[] {
-  const reason = restlessness(ending);
+export function notAskedAtEnd(protocol: AnyProtocol, options: unknown, ending: Ending): NotAsked[] {
+  const { invariants = [] } = protocol;
+  const reason = restlessness(ending, Math.max(CALM, settlingTimeOf(protocol, options)));
   return reason === undefined
     ? []
     : invariants.filter(({ onEnd }) => onEnd !== undefined).map(({ name }) => ({ name, reason }));
 }
 
-function restlessness({ lasting, settledNs, endNs, isCutShort }: Ending): string | undefined {
+function restlessness({ lasting, settledNs, endNs, isCutShort }: Ending, calmNs: number): string | undefined {
   if (isCutShort) return "the run ended early";
   if (lasting.length > 0) return `a fault is still active at the end of the run: ${lasting.join(", ")}`;
-  if (endNs - settledNs >= CALM) return undefined;
-  return `it needs ${formatTime(CALM)} without operations or faults, but they continue until ${formatInstant(settledNs)} and the run ends at ${formatInstant(endNs)}`;
+  if (endNs - settledNs >= calmNs) return undefined;
+  return `it needs ${formatTime(calmNs)} without operations or faults, but they continue until ${formatInstant(settledNs)} and the run ends at ${formatInstant(endNs)}`;
 }

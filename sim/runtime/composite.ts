@@ -11,6 +11,7 @@ import type {
   Value,
 } from "../protocol.ts";
 import { optionsOfPart } from "../protocol/instances.ts";
+import { ownerOf } from "../protocol/nesting.ts";
 import { fieldsOf, insideOf, outside } from "../protocol/parts.ts";
 import { Actor, placeOf, type Acting, type Environment, type Place } from "./actor.ts";
 import type { Capture } from "./durability/capture.ts";
@@ -65,6 +66,7 @@ export class Composite implements Acting {
         prefix: outside(part, ""),
         choices: environment.host.choices(`node/${topology.nameOf(index)}/${part}`),
         latest: latest(part),
+        ...(Object.values(parts).some((one) => ownerOf(one) === part) && { siblings: parts, view }),
       };
       this.#parts.set(part, create(code, place, original && original.#parts.get(part)));
     }
@@ -118,8 +120,14 @@ export class Composite implements Acting {
     for (const [part, effects] of ended)
       for (const effect of effects)
         if (effect.type === "emit")
-          atOnce(this.#main.onPartEvent({ part, event: effect.event, fields: effect.fields ?? {} }));
+          atOnce(this.#ownerOf(part).onPartEvent({ part, event: effect.event, fields: effect.fields ?? {} }));
     return result;
+  }
+
+  /** The actor that gets a part's events and answers. */
+  #ownerOf(part: string): Actor {
+    const owner = ownerOf(this.protocol.parts?.[part]);
+    return owner === undefined ? this.#main : this.#part(owner);
   }
 
   part(part: string): Observable | undefined {
@@ -227,7 +235,7 @@ export class Composite implements Acting {
   }
 
   onAnswer(answer: Answer): unknown {
-    return this.#main.onAnswer(answer);
+    return this.#ownerOf(answer.part).onAnswer(answer);
   }
 
   seal(): void {
@@ -268,6 +276,7 @@ const listOf = (asked: Asked): readonly Effect[] => (asked === undefined ? [] : 
 function outward(effect: Effect, part: string): Effect {
   switch (effect.type) {
     case "message": {
+      if (effect.isNamed) return effect;
       const { to, message, session } = effect;
       const name = outside(part, effect.name ?? message.type);
       return session === undefined ? { type: "message", to, message, name } : { ...effect, name };

@@ -17,7 +17,7 @@ export function contextFor(
   place: Place,
 ): NodeContext {
   const Context = environment.topology.isClient(environment.index) ? ClientContext : NodeContext;
-  const lookups = new Lookups(environment, servedBy(parts), capture, place);
+  const lookups = new Lookups(environment, servedBy(place.siblings ?? parts), capture, place);
   return new Context(lookups, place.nodes, place.options, rules, place.choices);
 }
 
@@ -57,6 +57,10 @@ class Lookups implements ContextHost {
   get clockNow(): number {
     if (this.#host.usage !== undefined) this.#host.usage.clock = true;
     return this.#host.clockNow;
+  }
+
+  get incarnation(): number {
+    return this.#host.incarnation;
   }
 
   get machine(): Machine {

@@ -10,7 +10,9 @@ import { freeze } from "../data/freeze.ts";
 /** What a handler asked for, applied in order when it has returned. */
 export type Effect =
   /** A send. The message's way goes on with this very object as its body. `session`: of the client that sends or gets it, where it is a program. `name`: where it is not its type. */
-  | { readonly type: "message"; readonly to: number; readonly message: AnyMessage; readonly session?: number; readonly name?: string }
+  | { readonly type: "message"; readonly to: number; readonly message: AnyMessage; readonly session?: number; readonly name?: string;
+      /** Set by `sendAs`: a part does not prefix the name. */
+      readonly isNamed?: true; readonly answered?: Answered | undefined }
   | { readonly type: "reply"; readonly to: number; readonly request: Request; readonly reply: Reply }
   | { readonly type: "ask"; readonly part: string; readonly question: Question; readonly about: Value }
   | { readonly type: "forward"; readonly part: string; readonly request: Request }
@@ -28,6 +30,12 @@ export type Effect =
   | { readonly type: "sometimes"; readonly name: string }
   | { readonly type: "log"; readonly level: LogLevel; readonly text: string; readonly fields: { readonly [key: string]: Value } | null };
 
+/** The reply that a message carries. Invariants see it when the message leaves. */
+export interface Answered {
+  readonly request: Request;
+  readonly reply: Reply;
+}
+
 /** Nothing, one effect, or several in order. */
 export type Asked = Effect | Effect[] | undefined;
 
@@ -44,6 +52,7 @@ export interface ContextHost {
   /** Whether messages and replies are frozen. */
   readonly isStrict: boolean;
   readonly clockNow: number;
+  readonly incarnation: number;
   readonly machine: Machine;
   /** What `persist()` would save now; undefined where it is what was saved last: `last`, or what the disk was given before. */
   capture(last: Capture | undefined): Capture | undefined;
@@ -132,6 +141,17 @@ export class NodeContext implements SystemCtx<AnyMessage, string, unknown, unkno
     const session = this.#host.sessionFor?.(to);
     if (session === undefined) this.#ask({ type: "message", to: this.#host.nodeNamed(to), message: sent });
     else this.#ask({ type: "message", to: session.endpoint, message: sent, session: session.session });
+  }
+
+  /** For architectures: counts this node's boots. */
+  get incarnation(): number {
+    return this.#host.incarnation;
+  }
+
+  /** For architectures: a send under a full name, which selects the receiving part. */
+  sendAs(name: string, to: NodeId, message: AnyMessage, answered?: Answered): void {
+    const sent = this.#isStrict ? freeze(message) : message;
+    this.#ask({ type: "message", to: this.#host.nodeNamed(to), message: sent, name, isNamed: true, answered });
   }
 
   setTimer(name: string, after: DurationRange, key = ""): void {

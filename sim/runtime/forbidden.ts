@@ -32,6 +32,16 @@ export class InternalError extends ForbiddenError {
   }
 }
 
+/** A mistake in the user's code that shows only during a run. `what` is a whole clause. */
+export class MisuseError extends ForbiddenError {
+  constructor(problem: string, hint: string) {
+    super(problem, hint);
+    this.name = "MisuseError";
+    this.message = `${problem}. ${hint}`;
+    this.handler = "";
+  }
+}
+
 export function isForbidden(error: unknown): error is ForbiddenError {
   return error instanceof ForbiddenError;
 }

@@ -203,7 +203,8 @@ export class Runtime {
   #release(outgoing: Outgoing, origin: Origin): void {
     if (outgoing.type === "message") {
       const name = outgoing.name ?? outgoing.message.type;
-      this.#host.send(outgoing.to, name, outgoing, origin.event, origin.operation, origin.attempt);
+      const sent = this.#host.send(outgoing.to, name, outgoing, origin.event, origin.operation, origin.attempt);
+      if (outgoing.answered) this.#host.onReplied(outgoing.answered.request, outgoing.answered.reply, sent);
     } else if (outgoing.type === "reply") this.#reply(outgoing.to, outgoing.request, outgoing.reply, origin.event);
     else if (outgoing.type === "ask") this.#parts.ask(outgoing, origin.event);
     else if (outgoing.type === "forward") this.#forwarder.forward(outgoing.part, outgoing.request, origin.event);

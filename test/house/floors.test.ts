@@ -25,6 +25,11 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
     is: /^sim\/scenario\//,
     may: ["sim/kernel", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/version.ts"],
   },
+  {
+    floor: "sim/architecture",
+    is: /^sim\/architecture\//,
+    may: ["sim/data", "sim/protocol.ts", "sim/runtime", "sim/scenario", "protocols"],
+  },
   { floor: "sim/guests/maelstrom", is: /^sim\/guests\/maelstrom\//, may: ["sim/protocol.ts"] },
   { floor: "sim/real", is: /^sim\/real\//, may: ["sim/guests/maelstrom", "sim/kernel", "sim/data", "sim/protocol.ts", "sim/runtime", "sim/world", "sim/explain"] },
   {

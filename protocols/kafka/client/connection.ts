@@ -7,7 +7,9 @@ import type { Call, Client, Connection, Slot } from "./state.ts";
 /** `retry.backoff.max.ms` is ten times `retry.backoff.ms` by default. */
 const MAX_BACKOFF = 10;
 
-export const brokersOf = (ctx: Client): NodeId[] => ctx.nodes.filter((node) => node.startsWith("broker-"));
+/** In an architecture, the nodes have other names, and the context lists the brokers. */
+export const brokersOf = (ctx: Client & { readonly brokers?: readonly NodeId[] }): readonly NodeId[] =>
+  ctx.brokers ?? ctx.nodes.filter((node) => node.startsWith("broker-"));
 
 export const leaderOf = (state: Connection, partition: string): NodeId => state.leaders[partition]?.leader ?? NO_LEADER;
 

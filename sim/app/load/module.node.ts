@@ -14,7 +14,7 @@ import { didYouMean, InputError, type Diagnostic } from "../../scenario/reading/
 import { withoutMachine } from "../../platform/guard.ts";
 import { withSuspectRules } from "../../run/suspect-rules.ts";
 import { checkParts, type PartMistake } from "../../scenario/protocol/protocol-parts.ts";
-import { isForbidden, PROMISE, type ForbiddenError } from "../../runtime/forbidden.ts";
+import { isForbidden, MisuseError, PROMISE, type ForbiddenError } from "../../runtime/forbidden.ts";
 import { tellPlacesBy } from "../../runtime/thrown.ts";
 import { moduleExtensions } from "../../input/module-name.ts";
 import { bundleNode, encodingProblem, isNodeBundle } from "../../guests/async/bundle.ts";
@@ -194,6 +194,7 @@ export function describeError(error: unknown): string {
 }
 
 export function forbidden(error: ForbiddenError, bundle: Bundle, kind: ModuleKind = "protocol"): Diagnostic {
+  if (error instanceof MisuseError) return diagnosticAt(frameOf(error, bundle), bundle, error.what, error.cure);
   const who = error.handler === undefined ? `a ${kind}` : `\`${error.handler}\``;
   const what = error.what === PROMISE ? `${who} creates ${PROMISE}, but handlers must be synchronous` : error.what.startsWith("ctx.") ? `${who} calls ${error.what}` : `a ${kind} cannot call \`${error.what}\``;
   return diagnosticAt(frameOf(error, bundle), bundle, what, kind === "module of invariants" ? undefined : error.cure);

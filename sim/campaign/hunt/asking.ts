@@ -2,6 +2,7 @@
 import { isMap, type YAMLMap } from "yaml";
 import { hasEffect } from "../../faults/kinds.ts";
 import type { AnyProtocol } from "../../protocol.ts";
+import { settlingTimeOf } from "../../protocol/settling.ts";
 import { lastOperationNs, notAskedAtEnd } from "../../run/calm.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
@@ -34,7 +35,8 @@ export function askingForPromises(plan: CampaignPlan, scenario: Scenario, regist
     ([name]) => expected === undefined || (name === "progress" && !expected.includes(name)),
   );
   const whyNot = stop !== undefined ? `runs stop at the event ${stop.event}` : lastingFault(document, protocol);
-  let asking = plan;
+  const settling = whyNot === undefined ? withTimeToSettle(plan, scenario) : plan;
+  let asking = settling;
   const asked: { [name: string]: unknown } = {};
   const notAsked: NotAsked[] = [];
   for (const [name, value] of wanted) {
@@ -43,7 +45,7 @@ export function askingForPromises(plan: CampaignPlan, scenario: Scenario, regist
         ? { path: "expect", value: JSON.stringify({ ...asked, [name]: value }) }
         : { path: `expect.${name}`, value: JSON.stringify(value) };
     const isOfTheEnd = name === "progress" || name === "converged";
-    const tried = (isOfTheEnd ? whyNot : undefined) ?? withOverride(plan, override, world.seed, registry);
+    const tried = (isOfTheEnd ? whyNot : undefined) ?? withOverride(settling, override, world.seed, registry);
     if (typeof tried === "string") notAsked.push({ name, reason: tried });
     else {
       asking = tried;
@@ -54,11 +56,24 @@ export function askingForPromises(plan: CampaignPlan, scenario: Scenario, regist
   return { plan: asking, notAsked: [...notAsked, ...notAskedOfEnd(hunted, document)] };
 }
 
+/** Lengthens the runs of a protocol that needs more time after the workload than the scenario leaves it. */
+function withTimeToSettle(plan: CampaignPlan, { protocol, world }: Scenario): CampaignPlan {
+  const needed = settlingTimeOf(protocol, world.options);
+  const { until, script } = world.workload;
+  if (needed === 0 || until + needed <= world.duration) return plan;
+  const document = new ScenarioDocument(plan.text, plan.file);
+  applyOverrides(document, [
+    ...(script === undefined ? [{ path: "workload.until", value: formatDuration(until) }] : []),
+    { path: "duration", value: formatDuration(until + needed) },
+  ]);
+  return { ...plan, text: document.text };
+}
+
 /** Invariants that look at the end, where it is known beforehand that no run ends in calm. */
 function notAskedOfEnd({ protocol, world, stop, invariants }: Scenario, document: ScenarioDocument): NotAsked[] {
   if (invariants !== "on") return [];
   const settledNs = isStormFree(document) ? world.workload.until : lastOperationNs(world.workload);
-  return notAskedAtEnd(protocol, {
+  return notAskedAtEnd(protocol, world.options, {
     lasting: withoutEnd(document, protocol).filter(stays),
     settledNs,
     endNs: world.duration,

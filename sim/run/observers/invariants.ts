@@ -23,7 +23,7 @@ export function observeInvariants(run: Run): Observer {
       if (scenario.invariants !== "on") return;
       const { world } = run;
       const settledNs = Math.max(lastOperationNs(scenario.world.workload), run.faults.lastEndNs);
-      skipped = notAskedAtEnd(scenario.protocol, { ...run.ending, settledNs });
+      skipped = notAskedAtEnd(scenario.protocol, scenario.world.options, { ...run.ending, settledNs });
       if (skipped.length === 0) withoutMachine(() => world.watch.onEnd(world.events - 1, world.now));
     },
     report({ expectations, notAsked }) {

@@ -1,0 +1,144 @@
+/**
+ * A cache like Memcached: each key lives in the memory of one node, until it expires or is evicted. Only architectures
+ * use it. Leases follow Nishtala et al., “Scaling Memcache at Facebook”, NSDI 2013, §3.2.1.
+ */
+import { defineProtocol, ms, SortedMap } from "../../sim/protocol.ts";
+import type { Ctx, NodeId, Request, Value } from "../../sim/protocol.ts";
+import { decideUpdate, type Update } from "../../sim/protocol/conditional-write.ts";
+
+interface Entry {
+  /** Null after a delete that had conditions to remember. */
+  readonly value: Value;
+  readonly newest: number | null;
+  readonly applied: readonly string[];
+}
+
+interface Options {
+  readonly ttl: number | undefined;
+  readonly capacity: number | undefined;
+}
+
+export interface CacheShown {
+  readonly entries: SortedMap<string, Entry>;
+}
+
+interface State {
+  entries: SortedMap<string, Entry>;
+  /** Counts uses and leases. */
+  clock: number;
+  /** The order of use, in both directions. */
+  usedAt: SortedMap<string, number>;
+  byUse: SortedMap<number, string>;
+  leases: SortedMap<string, number>;
+}
+
+type Context = Ctx<never, "expire", Options>;
+
+export function ownerOfKey(key: string, nodes: readonly NodeId[]): NodeId {
+  let hash = 0;
+  for (let at = 0; at < key.length; at += 1) hash = (hash * 31 + key.charCodeAt(at)) % 1_000_003;
+  return nodes[hash % nodes.length]!;
+}
+
+function touch(state: State, key: string): void {
+  state.byUse = state.byUse.delete(state.usedAt.get(key) ?? 0).set((state.clock += 1), key);
+  state.usedAt = state.usedAt.set(key, state.clock);
+}
+
+function remove(state: State, key: string, ctx: Context): void {
+  state.entries = state.entries.delete(key);
+  state.byUse = state.byUse.delete(state.usedAt.get(key) ?? 0);
+  state.usedAt = state.usedAt.delete(key);
+  if (ctx.options.ttl !== undefined) ctx.cancelTimer("expire", key);
+}
+
+function put(state: State, key: string, entry: Entry, ctx: Context): void {
+  const { ttl, capacity = Infinity } = ctx.options;
+  state.entries = state.entries.set(key, entry);
+  touch(state, key);
+  if (ttl !== undefined) ctx.setTimer("expire", ttl, key);
+  if (state.entries.size <= capacity) return;
+  const [, oldest] = state.byUse.first()!;
+  remove(state, oldest, ctx);
+  ctx.emit("entry.evicted", { key: oldest });
+}
+
+function onRead(state: State, request: Request, ctx: Context): void {
+  const value = state.entries.get(request.key)?.value ?? null;
+  if (value !== null) touch(state, request.key);
+  ctx.emit(value === null ? "read.missed" : "read.hit");
+  ctx.reply(request, { type: "ok", value });
+}
+
+/** The operation's number is unique in the run, so a lease from before a restart stays invalid. */
+function onLease(state: State, request: Request, ctx: Context): void {
+  state.leases = state.leases.set(request.key, request.operation);
+  ctx.reply(request, { type: "ok", value: request.operation });
+}
+
+function onUpdate(state: State, request: Request, ctx: Context): void {
+  const { key } = request;
+  const update = request.value as Update;
+  if (update.lease !== undefined && update.lease !== state.leases.get(key))
+    return ctx.reply(request, { type: "fail", error: "stale" });
+  const held = state.entries.get(key);
+  const decision = decideUpdate(update, {
+    value: held?.value ?? null,
+    newest: () => held?.newest ?? undefined,
+    hasApplied: (once) => held?.applied.includes(once) === true,
+  });
+  if (decision.type === "fail") return ctx.reply(request, decision);
+  state.leases = state.leases.delete(key);
+  const newest = update.ifNewer ?? held?.newest ?? null;
+  const applied = [...(held?.applied ?? []), ...(update.once === undefined ? [] : [update.once])];
+  if (decision.value === null && newest === null && applied.length === 0) remove(state, key, ctx);
+  else put(state, key, { value: decision.value, newest, applied }, ctx);
+  ctx.reply(request, { type: "ok" });
+}
+
+function onExpire(state: State, ctx: Context, key: string): void {
+  remove(state, key, ctx);
+  ctx.emit("entry.expired", { key });
+}
+
+export const cache = defineProtocol<State, never, "expire", Options, {}, CacheShown>({
+  name: "cache",
+  summary: "An in-memory cache like Memcached, with expiry, LRU eviction and leases.",
+  options: {
+    ttl: {
+      type: "duration",
+      min: ms(1),
+      retention: true,
+      summary: "An entry expires this long after its last write. If unset, entries do not expire.",
+    },
+    capacity: {
+      type: "integer",
+      min: 1,
+      summary: "The entries that each node holds. It evicts the least recently used one. If unset, there is no limit.",
+    },
+  },
+  boot: () => ({
+    entries: SortedMap.of(),
+    clock: 0,
+    usedAt: SortedMap.of(),
+    byUse: SortedMap.of(),
+    leases: SortedMap.of(),
+  }),
+  onMessage: {},
+  onTimer: { expire: onExpire },
+  onRequest: { read: onRead, lease: onLease, update: onUpdate },
+  recovery: "discard",
+  inspect: ({ entries }) => ({ entries }),
+  events: {
+    "read.hit": "A read finds a value.",
+    "read.missed": "A read finds no value.",
+    "entry.expired": "An entry expires. key: its key.",
+    "entry.evicted": "A full node evicts an entry. key: its key.",
+  },
+  metrics: {
+    hits: { event: "read.hit", summary: "Reads that found a value." },
+    misses: { event: "read.missed", summary: "Reads that found no value." },
+    expirations: { event: "entry.expired", summary: "Entries that expired." },
+    evictions: { event: "entry.evicted", summary: "Entries that were evicted." },
+  },
+});

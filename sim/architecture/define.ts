@@ -1,0 +1,56 @@
+/** `defineArchitecture`: a system whose parts are the models, and whose own protocol runs the services. */
+import { defineSystem, seconds, type AnyProtocol, type Role, type Shape } from "../protocol.ts";
+import { withSettlingTime } from "../protocol/settling.ts";
+import { copyConverges, everyChangeArrives } from "./follows/invariants.ts";
+import { copyMetrics, copyWork } from "./follows/metrics.ts";
+import { partsOf, rolesOf } from "./hosting.ts";
+import { mapTable, type Table } from "./messages.ts";
+import { serviceEvents, serviceMetrics, serviceProtocol } from "./service/index.ts";
+import { longestInput, serviceOptions } from "./service/options.ts";
+import type { ArchitectureDefinition, ArchitectureUses } from "./types.ts";
+import { wire, type Use, type Wiring } from "./wiring.ts";
+
+const merged = <Item>(tables: readonly Table<Item>[]): Table<Item> => Object.assign({}, ...tables);
+
+/** For the backlog that a fault leaves. */
+const MARGIN = seconds(2);
+
+/** The models recover side by side, but a message may wait first for the slowest store and then for the slowest broker. */
+function settlingTime({ uses, services }: Wiring, options: any): number {
+  const slowest = (kind: "store" | "broker"): number =>
+    Math.max(0, ...Object.values(uses).map(({ name, model }) => (model[kind] ? model.recoveryTime(options[name]) : 0)));
+  const input = Math.max(...Object.keys(services).map((name) => longestInput(options[name])));
+  return Math.ceil((slowest("store") + slowest("broker") + input + MARGIN) / seconds(1)) * seconds(1);
+}
+
+/** Joins bundled models with your own handlers. The result is a protocol. Throws a TypeError if the definition is wrong. */
+export function defineArchitecture<const Uses extends ArchitectureUses = {}, Service extends string = string>(
+  definition: ArchitectureDefinition<Uses, Service>,
+): AnyProtocol {
+  const wiring = wire(definition as ArchitectureDefinition<any, string>);
+  const { uses, services, entry, sources } = wiring;
+  const pairs = Object.entries(sources).map(([copy, source]): [Use, Use] => [uses[source]!, uses[copy]!]);
+  // A cache need not hear of a change if it does not have the key.
+  const complete = pairs.filter(([, copy]) => !copy.model.store!.isCache);
+  const settling = (options: unknown): number => settlingTime(wiring, options);
+  const system: AnyProtocol = defineSystem<any, any, any, any, any>({
+    ...serviceProtocol(wiring),
+    name: definition.name,
+    summary: definition.summary ?? `An architecture of the services ${Object.keys(services).join(", ")}.`,
+    ...(entry.methods.every((f) => f === "read" || f === "write") && { model: "kv" }),
+    client: { target: "any", retries: false },
+    parts: merged(Object.values(uses).map((use) => partsOf(use, pairs.flat().includes(use)))),
+    roles: {
+      ...mapTable(services, (service): Role => ({ summary: `An instance of ${service.name}.`, serves: service === entry })),
+      ...merged(Object.values(uses).map(rolesOf)),
+    },
+    options: mapTable(services, (_, name): Shape => ({ type: "fields", fields: serviceOptions, summary: `The options of the service ${name}.` })),
+    events: serviceEvents,
+    metrics: merged([...pairs.map(([source, copy]) => copyMetrics(source.name, copy.name)), serviceMetrics]),
+    work: Object.fromEntries(complete.map(([source, copy]) => [copy.name, copyWork(source.name, copy.name, settling)])),
+  });
+  if (pairs.length === 0) return system;
+  // These watch the parts' replies, which `defineSystem` hides from a system's own invariants.
+  const guarantees = [...complete.map((pair) => everyChangeArrives(...pair)), ...pairs.map((pair) => copyConverges(...pair))];
+  return withSettlingTime({ ...system, invariants: [...guarantees, ...system.invariants!] }, settling);
+}

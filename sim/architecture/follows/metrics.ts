@@ -1,0 +1,114 @@
+/** What `follows` measures for each copy: the lag of changes, repeated and late effects, and the changes still open. */
+import { equal, type EventMetric, type Observation, type Observer, type Value, type Work } from "../../protocol.ts";
+import { outside } from "../../protocol/parts.ts";
+import type { Table } from "../messages.ts";
+import { changeOf } from "./invariants.ts";
+
+interface Written {
+  readonly key: string;
+  readonly cause: number;
+  /** Absent for an `add`. */
+  readonly value?: Value;
+}
+
+interface Change {
+  readonly order: number;
+  readonly timeNs: number;
+  readonly value: Value | undefined;
+}
+
+interface Memory {
+  readonly changes: Map<string, Change>;
+  readonly arrived: Set<string>;
+  readonly applied: Set<string>;
+  /** By key: the newest change that the copy has applied. */
+  readonly newest: Map<string, Change>;
+}
+
+function observerOf(source: string, copy: string): Observer<Memory> {
+  function onArrived({ changes, arrived }: Memory, call: Written, at: Observation): void {
+    const id = changeOf(call);
+    const change = changes.get(id);
+    if (change !== undefined && !arrived.has(id)) at.emit(`${copy}.arrived`, { lag: at.timeNs - change.timeNs });
+    arrived.add(id);
+  }
+  function onApplied(memory: Memory, call: Written, at: Observation): void {
+    onArrived(memory, call, at);
+    const change = memory.changes.get(changeOf(call));
+    if (change === undefined) return;
+    if (memory.applied.has(changeOf(call))) at.emit(`${copy}.repeated`);
+    memory.applied.add(changeOf(call));
+    const newest = memory.newest.get(call.key);
+    if (newest === undefined || newest.order <= change.order) memory.newest.set(call.key, change);
+    // A handler that writes the source's current value for an old change does no harm, and nor does an invalidation.
+    else if ((call.value ?? null) !== null && equal(call.value!, change.value!) && !equal(call.value!, newest.value!))
+      at.emit(`${copy}.late`);
+  }
+  function onChange({ changes, arrived }: Memory, call: Written, at: Observation): void {
+    const id = changeOf(call);
+    if (changes.has(id)) return;
+    changes.set(id, { order: changes.size, timeNs: at.timeNs, value: call.value });
+    if (arrived.has(id)) at.emit(`${copy}.arrived`, { lag: 0 });
+  }
+  return {
+    begin: () => ({ changes: new Map(), arrived: new Set(), applied: new Set(), newest: new Map() }),
+    onEvent: {
+      [outside(source, "call.written")]: onChange,
+      [outside(copy, "call.written")]: onApplied,
+      [outside(copy, "call.rejected")]: onArrived,
+    },
+  };
+}
+
+export function copyMetrics(source: string, copy: string): Table<EventMetric> {
+  const derivedBy = observerOf(source, copy);
+  return {
+    [`${copy}.lag`]: {
+      kind: "interval",
+      event: `${copy}.arrived`,
+      field: "lag",
+      unit: "duration",
+      harm: "values",
+      derivedBy,
+      summary: `The time from a write in ${source} to the first write for it in ${copy}.`,
+    },
+    [`${copy}.repeated`]: {
+      event: `${copy}.repeated`,
+      harm: "tolerated",
+      derivedBy,
+      summary: `Writes that applied a change to ${copy} again.`,
+    },
+    [`${copy}.late`]: {
+      event: `${copy}.late`,
+      harm: true,
+      derivedBy,
+      summary: `Writes that put an old value of ${source} over a newer one in ${copy}.`,
+    },
+  };
+}
+
+export function copyWork(source: string, copy: string, within: (options: any) => number): Work {
+  const reach = (seen: Set<string>, call: Written, emit: (event: string, key: string) => void): void => {
+    seen.add(changeOf(call));
+    emit("change.arrived", changeOf(call));
+  };
+  return {
+    noun: "change",
+    key: "change",
+    accepted: "change.made",
+    completed: "change.arrived",
+    verb: `reached ${copy}`,
+    within,
+    derivedBy: {
+      begin: () => new Set<string>(),
+      onEvent: {
+        [outside(source, "call.written")](seen: Set<string>, call: Written, at) {
+          at.emit("change.made", changeOf(call));
+          if (seen.has(changeOf(call))) at.emit("change.arrived", changeOf(call));
+        },
+        [outside(copy, "call.written")]: (seen, call, at) => reach(seen, call, (event, key) => at.emit(event, key)),
+        [outside(copy, "call.rejected")]: (seen, call, at) => reach(seen, call, (event, key) => at.emit(event, key)),
+      },
+    },
+  };
+}

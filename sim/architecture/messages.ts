@@ -1,0 +1,70 @@
+/** What services send to each other and to the models' nodes. */
+import type { AnyMessage, NodeId, Reply, Request, SystemCtx, Value } from "../protocol.ts";
+import type { NodeContext } from "../runtime/context.ts";
+
+export type Table<Item> = { readonly [name: string]: Item };
+
+export type HostCtx = SystemCtx<any, string, any> & Pick<NodeContext, "sendAs" | "incarnation">;
+
+/** What a handler receives. */
+export type Delivery = {
+  readonly key: string;
+  readonly value: Value;
+  readonly version: number;
+  readonly id: string;
+  /** Identifies the client's request that led to it. Handlers do not see it. */
+  readonly cause: number;
+};
+
+/** One attempt of a call. `operation` is unique in the run, and `attempt` counts the redirects that it has followed. */
+export interface CallRequest extends Request {
+  readonly caller: NodeId;
+  /** The calling handler: `indexer.retries`. */
+  readonly by: string;
+  readonly cause: number;
+  /** For a service. */
+  readonly headers?: { readonly version: number; readonly id: string };
+}
+
+export type Call = { readonly type: "(call)"; readonly request: CallRequest };
+export type Return = { readonly type: "(return)"; readonly operation: number; readonly reply: Reply };
+
+/** From a broker or queue to the client program that runs in a service. */
+export type ForClient = {
+  readonly type: "(client)";
+  readonly use: string;
+  readonly session: string;
+  readonly body: AnyMessage;
+};
+
+/** In the other direction, this field of the model's own message names the session. */
+export const SESSION = "(session)";
+
+/** `indexer-1:consumer.2` is the consumer in the second boot of `indexer-1`. */
+export const sessionOn = (node: NodeId, kind: string, boot: number): string => `${node}:${kind}.${boot}`;
+
+/** Undefined if the name is not a session's. */
+export function nodeOfSession(name: string): NodeId | undefined {
+  const colon = name.indexOf(":");
+  return colon < 0 ? undefined : name.slice(0, colon);
+}
+
+/** Asks a database for its next committed changes. It responds as soon as it has some. */
+export type Tail = { readonly type: "(tail)"; readonly use: string; readonly cursor: number };
+
+export type Changes = {
+  readonly type: "(changes)";
+  readonly use: string;
+  readonly cursor: number;
+  /** `next` is the cursor after the change. */
+  readonly changes: readonly { readonly next: number; readonly delivery: Delivery }[];
+};
+
+/** Calls use connections, which deliver a packet once even if the network duplicates it. */
+export const packetOf = ({ operation, attempt }: CallRequest): string => `${operation}/${attempt}`;
+
+export const mapTable = <From, To>(table: Table<From> | undefined, change: (item: From, name: string) => To): Table<To> =>
+  Object.fromEntries(Object.entries(table ?? {}).map(([name, item]) => [name, change(item, name)]));
+
+export const filterTable = <Item>(table: Table<Item> | undefined, keeps: (name: string, item: Item) => boolean): Table<Item> =>
+  Object.fromEntries(Object.entries(table ?? {}).filter(([name, item]) => keeps(name, item)));

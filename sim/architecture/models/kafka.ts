@@ -1,0 +1,68 @@
+/** A Kafka topic. Each service that consumes it is a consumer group. */
+import { onMetadataAge } from "../../../protocols/kafka/client/connection.ts";
+import { consumer } from "../../../protocols/kafka/client/consumer.ts";
+import { producer } from "../../../protocols/kafka/client/producer.ts";
+import { newConsumer, type Client, type Consumer } from "../../../protocols/kafka/client/state.ts";
+import { kafka } from "../../../protocols/kafka/index.ts";
+import { exclusiveAssignment } from "../../../protocols/kafka/invariants/consumers.ts";
+import type { Options } from "../../../protocols/kafka/options.ts";
+import { seconds, type Shape } from "../../protocol.ts";
+import { filterTable } from "../messages.ts";
+import { deliveryIn, type Model } from "./model.ts";
+
+/** Transactions, windows and schemas belong to the model's own application, which the handlers replace. */
+const REPLACED = /^(transaction|sharedTransactionalId|abortRate|isolationLevel|groups$|initialOffsets|processingTime)/;
+const OF_WINDOWS = ["window", "outOfOrderness", "allowedLateness", "idleTimeout", "watermarkInterval", "eventDelay"];
+const isReplaced = (option: string): boolean =>
+  REPLACED.test(option) || OF_WINDOWS.includes(option) || option === "compatibility";
+
+const shapes = kafka.options as { readonly [option: string]: Shape & { readonly default?: unknown } };
+
+/** The controllers' longest election timeout. */
+const ELECTION = seconds(3);
+
+function bootConsumer(group: string, ctx: Client): Consumer {
+  const state = newConsumer(group);
+  onMetadataAge(state, ctx);
+  if (ctx.options.commit === "auto") ctx.setTimer("autoCommit", ctx.options.autoCommitInterval);
+  return state;
+}
+
+export const kafkaModel: Model = {
+  name: "kafka",
+  protocol: {
+    ...kafka,
+    options: {
+      ...shapes,
+      commit: {
+        type: "choice",
+        of: ["auto", "after", "before"],
+        default: "auto",
+        weakens: true,
+        summary: "When offsets are committed: periodically, or after or before handling each poll's records.",
+      },
+    },
+    validate: (options, cluster, setup) => kafka.validate!(options, cluster, { ...setup, clients: ["consumer-1"] }),
+    // These read the state of consumers, which only a service sees here.
+    invariants: kafka.invariants!.filter((one) => one.name !== exclusiveAssignment.name && !one.onClientChange),
+    metrics: filterTable(kafka.metrics, (_, { event }) => !/^(window|transaction|lateness|record\.(late|und))/.test(event)),
+  },
+  methods: ["send"],
+  fixed: Object.fromEntries(Object.keys(shapes).filter(isReplaced).map((option) => [option, shapes[option]!.default])),
+  // A dead member's session expires only after a new coordinator has taken over. Then the group rebalances.
+  recoveryTime: (options: Options) =>
+    Math.max(ELECTION, options.brokerSessionTimeout) +
+    Math.max(options.sessionTimeout, options.requestTimeout) +
+    options.heartbeatInterval +
+    options.groupInitialRebalanceDelay,
+  broker: {
+    producer,
+    send: "send",
+    consumer: (service) => ({ ...consumer, boot: (ctx) => bootConsumer(service, ctx) }),
+    workTimer: "processed",
+    working: ({ polled: [item] }: Consumer) =>
+      item?.record ? { delivery: deliveryIn(item.record.value), receipt: item.next } : undefined,
+    // The consumer sets one timer for several quick records, and one for each slow record.
+    clientOptions: { producer: {}, consumer: { processingTime: [seconds(1), seconds(1)] } },
+  },
+};

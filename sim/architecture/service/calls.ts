@@ -1,0 +1,182 @@
+/**
+ * A handler's call: its attempts, redirects, timeout, backoff, retry budget and circuit breaker. Each attempt is a new
+ * request to the target, as an application's retry is, so a store may apply more than one of them.
+ */
+import { ms, type NodeId, type Reply } from "../../protocol.ts";
+import { outside } from "../../protocol/parts.ts";
+import type { Call, CallRequest, Return } from "../messages.ts";
+import { produce } from "./clients.ts";
+import { backoffAfter } from "./options.ts";
+import { isSettled, SLEEP, type Intent } from "./ports.ts";
+import { serversOf, type Instance, type OpenCall, type Peer } from "./state.ts";
+
+/** The pause after a redirect that names no node, or that follows another. The store is probably electing a leader. */
+const REDIRECT_PAUSE = ms(20);
+const RETRY = 1000;
+const MAX_CREDIT = 10 * RETRY;
+
+function peerOf({ state, wiring }: Instance, target: string): Peer {
+  const token = wiring.uses[target]?.model.protocol.client?.token ?? null;
+  return state.peers[target] ?? { node: null, suspect: null, token, failures: 0, openUntil: 0, credit: RETRY };
+}
+
+function updatePeer(instance: Instance, target: string, change: Partial<Peer>): void {
+  instance.state.peers[target] = { ...peerOf(instance, target), ...change };
+}
+
+export function startCall(instance: Instance, task: number, intent: Intent): void {
+  const { state, ctx, options } = instance;
+  const id = (state.last += 1);
+  const call: OpenCall = { task, intent, first: id, attempts: 0, node: null, hops: 0 };
+  if (intent.target === SLEEP) {
+    state.calls = state.calls.set(id, call);
+    return ctx.setTimer("sleep", intent.value as number, String(id));
+  }
+  if (options.budget !== undefined) {
+    const credit = Math.min(MAX_CREDIT, peerOf(instance, intent.target).credit + Math.round(options.budget * RETRY));
+    updatePeer(instance, intent.target, { credit });
+  }
+  attempt(instance, id, call);
+}
+
+function attempt(instance: Instance, id: number, before: OpenCall): void {
+  const { state, ctx, options, service, wiring } = instance;
+  const { target } = before.intent;
+  const about = { service: service.name, target };
+  if (!passesBreaker(instance, target)) {
+    ctx.emit("call.refused", about);
+    return finish(instance, id, before, { type: "fail", error: "circuit open" });
+  }
+  const call = { ...before, attempts: before.attempts + 1, hops: 0 };
+  state.calls = state.calls.set(id, call);
+  if (call.attempts > 1) ctx.emit("call.retried", about);
+  ctx.setTimer("timeout", options.timeout, String(id));
+  if (wiring.uses[target]?.model.broker === undefined) return send(instance, id, call, firstNode(instance, call));
+  const { key, value } = call.intent;
+  produce(instance, target, id, { key, value, ...headersOf(call), cause: state.running.get(call.task)!.delivery.cause });
+}
+
+const headersOf = ({ intent: { headers }, first }: OpenCall): { version: number; id: string } => ({
+  version: headers.version ?? 0,
+  id: headers.id ?? `call/${first}`,
+});
+
+/** An open breaker lets one probe through in each `breakerReset`. */
+function passesBreaker(instance: Instance, target: string): boolean {
+  const { breaker, breakerReset } = instance.options;
+  if (breaker === 0) return true;
+  const { failures, openUntil } = peerOf(instance, target);
+  if (failures < breaker) return true;
+  if (instance.ctx.now < openUntil) return false;
+  updatePeer(instance, target, { openUntil: instance.ctx.now + breakerReset });
+  return true;
+}
+
+/** A service's calls are balanced at random. A store's client stays with the node that responded last. */
+function firstNode(instance: Instance, { intent: { target, key } }: OpenCall): NodeId {
+  const nodes = serversOf(instance, target);
+  const store = instance.wiring.uses[target]?.model.store;
+  if (store === undefined) return instance.ctx.pick(nodes);
+  const { node, suspect } = peerOf(instance, target);
+  return store.nodeFor?.(key, nodes) ?? node ?? otherThan(suspect, nodes, instance);
+}
+
+const otherThan = (node: NodeId | null, nodes: readonly NodeId[], { ctx }: Instance): NodeId =>
+  nodes.length === 1 ? nodes[0]! : ctx.pick(nodes.filter((other) => other !== node));
+
+function requestOf(instance: Instance, id: number, call: OpenCall): CallRequest {
+  const { state, ctx, service, wiring } = instance;
+  const { target, f, key, value } = call.intent;
+  const { handler, delivery } = state.running.get(call.task)!;
+  const base = state.last - (state.last % 1e9);
+  return {
+    operation: id,
+    attempt: call.hops,
+    client: `${ctx.self}.${ctx.incarnation}`,
+    sequence: id - base,
+    firstOpen: (state.calls.first()?.[0] ?? id) - base,
+    f,
+    key,
+    value,
+    token: peerOf(instance, target).token,
+    caller: ctx.self,
+    by: `${service.name}.${handler}`,
+    cause: delivery.cause,
+    ...(target in wiring.services && { headers: headersOf(call) }),
+  };
+}
+
+function send(instance: Instance, id: number, before: OpenCall, node: NodeId): void {
+  const { state, ctx, wiring } = instance;
+  const call = { ...before, node, hops: before.hops + 1 };
+  state.calls = state.calls.set(id, call);
+  const { target, method } = call.intent;
+  const message: Call = { type: "(call)", request: requestOf(instance, id, call) };
+  ctx.sendAs(target in wiring.uses ? outside(target, method) : `${target}.${method}`, node, message);
+}
+
+export function onReturn(instance: Instance, { operation: id, reply }: Return, from: NodeId): void {
+  const call = instance.state.calls.get(id);
+  if (call === undefined) return;
+  const { target } = call.intent;
+  if (reply.type === "redirect") {
+    if (from !== call.node) return;
+    if (reply.to !== undefined && call.hops < 3) return send(instance, id, call, reply.to);
+    const node = reply.to ?? otherThan(from, serversOf(instance, target), instance);
+    instance.state.calls = instance.state.calls.set(id, { ...call, node });
+    return instance.ctx.setTimer("redirect", REDIRECT_PAUSE, String(id));
+  }
+  const use = instance.wiring.uses[target];
+  if (use !== undefined) {
+    const { token } = peerOf(instance, target);
+    const next = use.model.protocol.client?.onReply?.(token, requestOf(instance, id, call), reply) ?? token;
+    updatePeer(instance, target, { node: from, token: next });
+  }
+  endAttempt(instance, id, reply);
+}
+
+export function onRedirectTimer(instance: Instance, id: number): void {
+  const call = instance.state.calls.get(id);
+  if (call?.node) send(instance, id, call, call.node);
+}
+
+export function onTimeout(instance: Instance, id: number): void {
+  const { intent, node } = instance.state.calls.get(id)!;
+  instance.ctx.emit("call.timed-out", { service: instance.service.name, target: intent.target });
+  updatePeer(instance, intent.target, { node: null, suspect: node });
+  endAttempt(instance, id, { type: "fail", error: "timeout" });
+}
+
+export function endAttempt(instance: Instance, id: number, reply: Reply): void {
+  const { state, ctx, options } = instance;
+  const call = state.calls.get(id);
+  if (call === undefined) return;
+  const { target } = call.intent;
+  ctx.cancelTimer("timeout", String(id));
+  const hasSettled = isSettled(call.intent, reply);
+  const peer = peerOf(instance, target);
+  if (options.breaker > 0) {
+    const failures = hasSettled ? 0 : peer.failures + 1;
+    updatePeer(instance, target, { failures, openUntil: failures === options.breaker ? ctx.now + options.breakerReset : peer.openUntil });
+  }
+  const hasBudget = options.budget === undefined || peer.credit >= RETRY;
+  if (hasSettled || call.attempts === options.attempts || !hasBudget) return finish(instance, id, call, reply);
+  if (options.budget !== undefined) updatePeer(instance, target, { credit: peer.credit - RETRY });
+  // The new number makes it ignore a late response to this attempt.
+  const next = (state.last += 1);
+  state.calls = state.calls.delete(id).set(next, call);
+  ctx.setTimer("backoff", [0, backoffAfter(call.attempts, options)], String(next));
+}
+
+export function onBackoffTimer(instance: Instance, id: number): void {
+  attempt(instance, id, instance.state.calls.get(id)!);
+}
+
+export function onSleepTimer(instance: Instance, id: number): void {
+  finish(instance, id, instance.state.calls.get(id)!, { type: "ok" });
+}
+
+function finish({ state, agenda }: Instance, id: number, { task, intent }: OpenCall, reply: Reply): void {
+  state.calls = state.calls.delete(id);
+  agenda.push({ type: "result", task, call: { intent, reply } });
+}

@@ -1,0 +1,97 @@
+/** The architecture's own protocol, which runs the services. On a model's node it does nothing. */
+import type { AnyProtocol, NodeId, Request } from "../../protocol.ts";
+import { packetOf, type Call, type HostCtx } from "../messages.ts";
+import type { Wiring } from "../wiring.ts";
+import { onBackoffTimer, onRedirectTimer, onReturn, onSleepTimer, onTimeout } from "./calls.ts";
+import { onClientMessage, onClientTimer, startConsumer } from "./clients.ts";
+import { onChanges, tail } from "./feed.ts";
+import { Replayer } from "./replay.ts";
+import { boot, type Instance, type State } from "./state.ts";
+import { accept, onRedeliverTimer, onWorkTimer, runAgenda } from "./tasks.ts";
+
+export const serviceEvents = {
+  "handler.received": "A service receives an input. service, handler: its handler; key: its key.",
+  "handler.failed": "A handler throws. error: the message. The other fields are those of handler.received.",
+  "call.retried": "A service retries a call. service: the caller; target: what it calls.",
+  "call.timed-out": "An attempt of a call times out. The fields are those of call.retried.",
+  "call.refused": "An open circuit breaker fails a call. The fields are those of call.retried.",
+};
+
+const ofCalls = ["service", "target"];
+
+export const serviceMetrics: NonNullable<AnyProtocol["metrics"]> = {
+  "handlers.inputs": { event: "handler.received", by: ["service"], summary: "Inputs that services received, including retries and redeliveries." },
+  "handlers.failures": { event: "handler.failed", by: ["service"], harm: "tolerated", summary: "Handlers that threw." },
+  "calls.retries": { event: "call.retried", by: ofCalls, summary: "Attempts of a call after its first." },
+  "calls.timeouts": { event: "call.timed-out", by: ofCalls, harm: "tolerated", summary: "Attempts that timed out." },
+  "calls.refused": { event: "call.refused", by: ofCalls, harm: "tolerated", summary: "Calls that an open breaker failed." },
+};
+
+function onStart(instance: Instance): void {
+  const { service, wiring, ctx } = instance;
+  for (const use of service.consumes) {
+    if (wiring.uses[use]!.model.broker !== undefined) startConsumer(instance, use);
+    else if (ctx.self === ctx.nodesOf(service.name)[0]) tail(instance, use);
+  }
+}
+
+function onRequest(instance: Instance, request: Request): void {
+  const { operation, f, key, value } = request;
+  const delivery = { key, value, version: 0, id: `operation/${operation}`, cause: instance.state.last + 1 };
+  accept(instance, f, delivery, { type: "client", request });
+}
+
+function onCall(instance: Instance, { request }: Call): void {
+  const { state } = instance;
+  if (state.received.has(packetOf(request))) return;
+  state.received = state.received.set(packetOf(request), true);
+  const { f, key, value, headers, cause } = request;
+  accept(instance, f, { key, value, ...headers!, cause }, { type: "service", request });
+}
+
+export function serviceProtocol(wiring: Wiring): Omit<AnyProtocol, "name"> {
+  const replayer = new Replayer(wiring);
+  for (const service of Object.values(wiring.services)) replayer.checkParameters(service);
+
+  function step(state: State, ctx: HostCtx, act: (instance: Instance) => void): void {
+    const service = wiring.services[ctx.role!];
+    if (service === undefined) return;
+    const instance = { wiring, replayer, service, options: ctx.options[service.name], state, ctx, agenda: [] };
+    act(instance);
+    runAgenda(instance);
+  }
+  const message =
+    <Message>(handler: (instance: Instance, message: Message, from: NodeId) => void) =>
+    (state: State, body: Message, from: NodeId, ctx: HostCtx) =>
+      step(state, ctx, (instance) => handler(instance, body, from));
+  const timer = (handler: (instance: Instance, key: string) => void) => (state: State, ctx: HostCtx, key: string) =>
+    step(state, ctx, (instance) => handler(instance, key));
+  const numbered = (handler: (instance: Instance, id: number) => void) => timer((instance, key) => handler(instance, Number(key)));
+  const request = (state: State, given: Request, ctx: HostCtx) => step(state, ctx, (instance) => onRequest(instance, given));
+
+  return {
+    boot,
+    durable: ["cursors"],
+    onStart: (state, ctx) => step(state, ctx, onStart),
+    onRequest: Object.fromEntries(wiring.entry.methods.map((f) => [f, request])),
+    onMessage: {
+      "(call)": message(onCall),
+      "(return)": message(onReturn),
+      "(client)": message(onClientMessage),
+      "(changes)": message(onChanges),
+    },
+    onTimer: {
+      work: numbered(onWorkTimer),
+      sleep: numbered(onSleepTimer),
+      timeout: numbered(onTimeout),
+      backoff: numbered(onBackoffTimer),
+      redirect: numbered(onRedirectTimer),
+      redeliver: numbered(onRedeliverTimer),
+      client: timer(onClientTimer),
+      tail: timer(tail),
+    },
+    // The runtime passes on the events of parts only if this handler exists, and the models need their own parts' events.
+    onPartEvent() {},
+    inspect: ({ running, queued }: State) => ({ running: running.size, queued: queued.size }),
+  };
+}

@@ -1,0 +1,106 @@
+/** Turns a handler's call of a port, such as `db.write(key, value, { once })`, into plain data. */
+import { freeze } from "../../data/freeze.ts";
+import type { Reply, Value } from "../../protocol.ts";
+import { MisuseError } from "../../runtime/forbidden.ts";
+import { didYouMean } from "../../scenario/reading/diagnostics.ts";
+import { isRejection } from "../hosted-context.ts";
+import type { Table } from "../messages.ts";
+import type { MessageHeaders } from "../types.ts";
+import type { Use, Wiring } from "../wiring.ts";
+
+export const SLEEP = "sleep";
+
+export interface Intent {
+  /** A use, a service, or `SLEEP`. */
+  readonly target: string;
+  /** What the handler called, and the operation that the target gets. */
+  readonly method: string;
+  readonly f: string;
+  readonly key: string;
+  readonly value: Value;
+  readonly headers: MessageHeaders;
+}
+
+export const nameOfCall = ({ target, method }: Intent): string => (target === SLEEP ? SLEEP : `${target}.${method}`);
+
+const WRITES = ["write", "delete", "add"];
+const NONE = Object.freeze({});
+const TYPES: Table<string> = { ifNewer: "number", once: "string", lease: "number", version: "number", id: "string" };
+
+const show = (value: unknown): string => (typeof value === "string" ? JSON.stringify(value) : String(value));
+
+export function sleepIntent(time: unknown): Intent {
+  if (!Number.isSafeInteger(time) || (time as number) < 0)
+    throw new MisuseError(`\`sleep\` needs a whole number of nanoseconds, not ${show(time)}`, "For example: yield* sleep(ms(50))");
+  return { target: SLEEP, method: SLEEP, f: SLEEP, key: "", value: time as number, headers: NONE };
+}
+
+/** The caller keeps its value, so the call gets a frozen copy. */
+export function plainCopy(value: unknown, what: string): Value {
+  if (typeof value !== "object" && typeof value !== "function" && typeof value !== "bigint" && typeof value !== "symbol")
+    return (value ?? null) as Value;
+  try {
+    return freeze(copyOf(value)) as Value;
+  } catch (error) {
+    if (!(error instanceof TypeError || error instanceof RangeError)) throw error;
+    throw new MisuseError(`${what} is not plain data`, "Use numbers, strings, booleans, null, arrays and plain objects.");
+  }
+}
+
+function copyOf(value: unknown): unknown {
+  if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value ?? null;
+  if (Array.isArray(value)) return value.map(copyOf);
+  if (Object.getPrototypeOf(value) !== Object.prototype) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, copyOf(item)]));
+}
+
+function settingsOf(given: unknown, allowed: readonly string[], call: string): Table<Value> {
+  if (given === undefined) return NONE;
+  const hint =
+    allowed.length > 0 ? `It takes { ${allowed.join(", ")} }.` : "primary-backup-kv, raft and cache have conditional writes.";
+  if (typeof given !== "object" || given === null || allowed.length === 0)
+    throw new MisuseError(`\`${call}\` cannot take this last argument`, hint);
+  for (const [name, value] of Object.entries(given)) {
+    if (!allowed.includes(name)) throw new MisuseError(`\`${call}\` has no option \`${name}\`${didYouMean(name, allowed)}`, hint);
+    if (name in TYPES ? typeof value !== TYPES[name] || Number.isNaN(value) : value === undefined)
+      throw new MisuseError(`\`${name}\` of \`${call}\` must be a ${TYPES[name] ?? "value"}, not ${show(value)}`, hint);
+  }
+  return plainCopy(given, `the last argument of \`${call}\``) as Table<Value>;
+}
+
+export function intentOf({ uses }: Wiring, target: string, method: string, args: readonly unknown[]): Intent {
+  const call = `${target}.${method}`;
+  const [key, second, third] = args;
+  if (typeof key !== "string")
+    throw new MisuseError(`the key of \`${call}\` must be a string, not ${show(key)}`, "The key is the first argument.");
+  const use: Use | undefined = uses[target];
+  const store = use?.model.store;
+  const isBundled = store?.contents !== undefined;
+  const deletes = isBundled && method === "delete";
+  const value = deletes ? null : plainCopy(second, `the value of \`${call}\``);
+  if (store === undefined)
+    return { target, method, f: method, key, value, headers: settingsOf(third, ["version", "id"], call) };
+  const isWrite = isBundled && WRITES.includes(method);
+  const conditions = settingsOf(deletes ? second : third, (isWrite && store.conditions) || [], call);
+  if (isWrite && method === "add" && !Number.isFinite(value))
+    throw new MisuseError(`the amount of \`${call}\` must be a number, not ${show(second)}`, "The amount is the second argument.");
+  if (isWrite && store.conditions !== undefined)
+    return { target, method, f: "update", key, value: { [method === "add" ? "add" : "value"]: value, ...conditions }, headers: NONE };
+  const isNative = method in use!.model.protocol.onRequest;
+  return { target, method, f: isNative ? method : isWrite ? "write" : "read", key, value, headers: NONE };
+}
+
+/** Whether the target has decided. A call is retried only if it has not. */
+export const isSettled = (intent: Intent, reply: Reply): boolean =>
+  reply.type === "ok" || (intent.f === "update" && isRejection(reply));
+
+/** What `yield*` returns or throws. */
+export function resultOf({ uses }: Wiring, intent: Intent, reply: Reply): unknown {
+  if (!isSettled(intent, reply)) throw new Error(`${nameOfCall(intent)}: ${(reply as { error: string }).error}`);
+  if (reply.type !== "ok") return (reply as { error: string }).error;
+  const model = uses[intent.target]?.model;
+  if (model?.broker !== undefined || intent.target === SLEEP) return undefined;
+  if (model?.store?.contents === undefined) return reply.value ?? null;
+  if (intent.method === "readWithVersion") return { value: reply.value ?? null, version: reply.version ?? 0 };
+  return WRITES.includes(intent.method) ? "written" : (reply.value ?? null);
+}

@@ -1,0 +1,104 @@
+/** The state of a service's instance. Only the feed cursors survive a crash. */
+import { SortedMap, type NodeId, type Reply, type Request, type Value } from "../../protocol.ts";
+import type { CallRequest, Changes, Delivery, HostCtx } from "../messages.ts";
+import type { Service, Wiring } from "../wiring.ts";
+import type { ServiceOptions } from "./options.ts";
+import type { Intent } from "./ports.ts";
+import type { FinishedCall, Replayer } from "./replay.ts";
+
+/** Where an input came from, and so where its outcome goes. */
+export type Source =
+  | { readonly type: "client"; readonly request: Request }
+  | { readonly type: "service"; readonly request: CallRequest }
+  /** `worker` is the key of the consumer's work timer. */
+  | { readonly type: "broker"; readonly use: string; readonly worker: string; readonly receipt: number }
+  | { readonly type: "feed"; readonly use: string };
+
+/** A handler and its input. */
+export interface Task {
+  readonly handler: string;
+  readonly delivery: Delivery;
+  readonly source: Source;
+  readonly finished: readonly FinishedCall[];
+}
+
+export interface OpenCall {
+  readonly task: number;
+  readonly intent: Intent;
+  /** The number of its first attempt. */
+  readonly first: number;
+  readonly attempts: number;
+  /** The node that the attempt was last sent to, and how often it has been sent. */
+  readonly node: NodeId | null;
+  readonly hops: number;
+}
+
+/** What an instance knows about a target of its calls. */
+export interface Peer {
+  /** The store's node that responded last. */
+  readonly node: NodeId | null;
+  /** The node that timed out last. */
+  readonly suspect: NodeId | null;
+  /** The store's session token. */
+  readonly token: Value;
+  /** Failed attempts in a row. */
+  readonly failures: number;
+  readonly openUntil: number;
+  /** The retry budget, in thousandths of a retry. */
+  readonly credit: number;
+}
+
+export interface State {
+  /** The last number of a task or attempt. Numbers are unique in the run. */
+  last: number;
+  running: SortedMap<number, Task>;
+  queued: SortedMap<number, Task>;
+  /** Records and changes that wait for `redeliveryDelay`. */
+  failed: SortedMap<number, Task>;
+  /** By the number of the current attempt. */
+  calls: SortedMap<number, OpenCall>;
+  peers: Record<string, Peer>;
+  received: SortedMap<string, true>;
+  /** The states of the brokers' client programs, by use and kind. */
+  clients: Record<string, object>;
+  /** By database: the changes that have been fetched and not handled, and the position of the first. */
+  changes: Record<string, Changes["changes"]>;
+  cursors: Record<string, number>;
+}
+
+/** Room for a billion numbers in each of a thousand boots of each node. */
+const firstNumber = (ctx: HostCtx): number => (ctx.nodes.indexOf(ctx.self) * 1000 + (ctx.incarnation % 1000)) * 1e9;
+
+export const boot = (ctx: HostCtx): State => ({
+  last: firstNumber(ctx),
+  running: SortedMap.of(),
+  queued: SortedMap.of(),
+  failed: SortedMap.of(),
+  calls: SortedMap.of(),
+  peers: {},
+  received: SortedMap.of(),
+  clients: {},
+  changes: {},
+  cursors: {},
+});
+
+/** What one step of the instance leads to. It is handled after that step, so that no client program is re-entered. */
+export type FollowUp =
+  | { readonly type: "input"; readonly handler: string; readonly delivery: Delivery; readonly source: Source }
+  | { readonly type: "sent"; readonly attempt: number; readonly reply: Reply }
+  | { readonly type: "result"; readonly task: number; readonly call: FinishedCall };
+
+/** An instance, during one handler of the runtime. */
+export interface Instance {
+  readonly wiring: Wiring;
+  readonly replayer: Replayer;
+  readonly service: Service;
+  readonly options: ServiceOptions;
+  readonly state: State;
+  readonly ctx: HostCtx;
+  readonly agenda: FollowUp[];
+}
+
+export function serversOf({ wiring, ctx }: Instance, target: string): readonly NodeId[] {
+  return (wiring.uses[target]?.serving ?? [target]).flatMap((role) => ctx.nodesOf(role));
+}

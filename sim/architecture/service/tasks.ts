@@ -1,0 +1,97 @@
+/** A handler's life: it waits for a free slot, works, makes its calls, and reports its outcome to its input's source. */
+import type { Reply } from "../../protocol.ts";
+import type { Delivery, Return } from "../messages.ts";
+import { endAttempt, startCall } from "./calls.ts";
+import { settleMessage } from "./clients.ts";
+import { onChangeHandled } from "./feed.ts";
+import { SLEEP } from "./ports.ts";
+import type { FinishedCall } from "./replay.ts";
+import type { Instance, Source, Task } from "./state.ts";
+
+/** Handles everything that follows from one step. */
+export function runAgenda(instance: Instance): void {
+  for (const next of instance.agenda) {
+    if (next.type === "input") accept(instance, next.handler, next.delivery, next.source);
+    else if (next.type === "sent") endAttempt(instance, next.attempt, next.reply);
+    else resume(instance, next.task, next.call);
+  }
+}
+
+export function accept(instance: Instance, handler: string, delivery: Delivery, source: Source): void {
+  const { state, ctx, service } = instance;
+  ctx.emit("handler.received", { service: service.name, handler, key: delivery.key });
+  state.queued = state.queued.set((state.last += 1), { handler, delivery, source, finished: [] });
+  admit(instance);
+}
+
+function admit(instance: Instance): void {
+  const { state, ctx, options } = instance;
+  while (state.queued.size > 0 && state.running.size < (options.concurrency ?? Infinity)) {
+    const [id, task] = state.queued.first()!;
+    state.queued = state.queued.delete(id);
+    state.running = state.running.set(id, task);
+    if (options.work[1] > 0) ctx.setTimer("work", options.work, String(id));
+    else advance(instance, id);
+  }
+}
+
+export function onWorkTimer(instance: Instance, id: number): void {
+  advance(instance, id);
+  admit(instance);
+}
+
+function resume(instance: Instance, id: number, call: FinishedCall): void {
+  const { state } = instance;
+  const task = state.running.get(id)!;
+  state.running = state.running.set(id, { ...task, finished: [...task.finished, call] });
+  advance(instance, id);
+  admit(instance);
+}
+
+function advance(instance: Instance, id: number): void {
+  const { state, ctx, service, replayer } = instance;
+  const task = state.running.get(id)!;
+  const { handler, delivery, finished } = task;
+  const progress = replayer.advance(service, handler, delivery, finished);
+  if (progress.type === "call") return startCall(instance, id, progress.intent);
+  state.running = state.running.delete(id);
+  if (progress.type === "returned") return report(instance, id, task, { type: "ok", value: progress.value });
+  ctx.emit("handler.failed", { service: service.name, handler, key: delivery.key, error: progress.error });
+  report(instance, id, task, { type: "fail", error: progress.error });
+}
+
+function report(instance: Instance, id: number, task: Task, reply: Reply): void {
+  const { ctx, service } = instance;
+  const { source } = task;
+  const hasSucceeded = reply.type === "ok";
+  switch (source.type) {
+    case "client":
+      // `fail` would tell the checkers that nothing happened. Without a response, the outcome is unknown.
+      if (hasSucceeded) ctx.reply(source.request, reply);
+      else if (!mayHaveEffects(task)) ctx.reply(source.request, { ...reply, attemptOnly: true } as Reply);
+      return;
+    case "service": {
+      const message: Return = { type: "(return)", operation: source.request.operation, reply };
+      return ctx.sendAs(`${service.name}.reply`, source.request.caller, message);
+    }
+    case "broker":
+      return settleMessage(instance, source, hasSucceeded) ? undefined : redeliver(instance, id, task);
+    case "feed":
+      return hasSucceeded ? onChangeHandled(instance, source.use) : redeliver(instance, id, task);
+  }
+}
+
+const mayHaveEffects = ({ handler, finished }: Task): boolean =>
+  handler !== "read" && finished.some(({ intent }) => intent.target !== SLEEP && intent.f !== "read");
+
+/** The partition or feed waits meanwhile. */
+function redeliver({ state, ctx, options }: Instance, id: number, task: Task): void {
+  state.failed = state.failed.set(id, { ...task, finished: [] });
+  ctx.setTimer("redeliver", options.redeliveryDelay, String(id));
+}
+
+export function onRedeliverTimer(instance: Instance, id: number): void {
+  const { handler, delivery, source } = instance.state.failed.get(id)!;
+  instance.state.failed = instance.state.failed.delete(id);
+  accept(instance, handler, delivery, source);
+}

@@ -1,0 +1,148 @@
+/** Checks a definition, and works out who calls and consumes what. */
+import type { AnyProtocol } from "../protocol.ts";
+import { isProgram } from "../runtime/program.ts";
+import { closest, didYouMean } from "../scenario/reading/diagnostics.ts";
+import { mapTable, type Table } from "./messages.ts";
+import { customModel, models } from "./models/index.ts";
+import type { Model } from "./models/model.ts";
+import type { ArchitectureDefinition, ArchitectureHandler } from "./types.ts";
+
+export interface Use {
+  readonly name: string;
+  readonly model: Model;
+  /** The model's role, by the role's name in the architecture. It is undefined if the model has none. */
+  readonly roles: Table<string | undefined>;
+  /** The roles whose nodes take calls. */
+  readonly serving: readonly string[];
+}
+
+export interface Service {
+  readonly name: string;
+  readonly handlers: Table<ArchitectureHandler<any>>;
+  /** The handlers that serve calls. */
+  readonly methods: readonly string[];
+  /** The topics, queues and databases that it consumes. */
+  readonly consumes: readonly string[];
+}
+
+export interface Wiring {
+  readonly uses: Table<Use>;
+  readonly services: Table<Service>;
+  /** The service that clients call. */
+  readonly entry: Service;
+  /** By copy: its source. */
+  readonly sources: Table<string>;
+}
+
+type Definition = ArchitectureDefinition<any, string>;
+
+const KEYS = ["name", "summary", "uses", "services", "follows"];
+/** A port, a key of a scenario's `options`, and the prefixes of built-in metrics that a model's could replace. */
+const RESERVED = ["sleep", "mutant", "work", "latency", "calls", "handlers"];
+
+function fail(problem: string): never {
+  throw new TypeError(`defineArchitecture: ${problem}`);
+}
+
+const isRecord = (value: unknown): value is Table<unknown> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
+export function wire(definition: Definition): Wiring {
+  if (!isRecord(definition)) fail("it takes { name, uses, services, follows }");
+  const unknown = Object.keys(definition).find((key) => !KEYS.includes(key));
+  if (unknown !== undefined) fail(`unknown key \`${unknown}\`${didYouMean(unknown, KEYS)}`);
+  if (typeof definition.name !== "string" || definition.name === "") fail("`name` must be a string");
+  for (const key of ["uses", "services", "follows"] as const)
+    if (!isRecord(definition[key] ?? {})) fail(`\`${key}\` must be an object`);
+  const uses = mapTable<unknown, Use>(definition.uses, useOf);
+  const services = mapTable(definition.services, (handlers, name) => serviceOf(name, handlers, uses));
+  const [entry] = Object.values(services);
+  if (entry === undefined) fail("`services` needs at least one service");
+  if (entry.methods.length === 0)
+    fail(`clients call the first service, but \`${entry.name}\` has no handler that serves calls`);
+  for (const service of Object.values(services)) checkConsumers(service, uses, services);
+  return { uses, services, entry, sources: sourcesOf(definition.follows ?? {}, uses) };
+}
+
+function checkName(name: string): void {
+  if (!/^[A-Za-z][A-Za-z0-9_]*$/.test(name))
+    fail(`\`${name}\` is not a valid name: start with a letter, then use letters, digits and _`);
+  if (RESERVED.includes(name)) fail(`the name \`${name}\` is reserved`);
+}
+
+function modelOf(given: unknown, name: string): Model {
+  const known = Object.keys(models);
+  if (typeof given === "string") {
+    if (known.includes(given)) return models[given as keyof typeof models];
+    fail(`\`uses.${name}\` cannot be \`${given}\`${didYouMean(given, known)} (the models are ${known.join(", ")})`);
+  }
+  if (!isRecord(given) || typeof given["boot"] !== "function" || !isRecord(given["onRequest"]))
+    fail(`\`uses.${name}\` must be the name of a model, or the result of defineProtocol`);
+  const protocol = given as unknown as AnyProtocol;
+  if (isProgram(protocol.client)) fail(`\`uses.${name}\` has a client program, but a store must serve \`onRequest\``);
+  if (protocol.instances !== undefined) fail(`\`uses.${name}\` has \`instances\`, which an architecture cannot run`);
+  return customModel(protocol);
+}
+
+function useOf(given: unknown, name: string): Use {
+  checkName(name);
+  const model = modelOf(given, name);
+  const own = Object.entries(model.protocol.roles ?? {});
+  if (own.length === 0) return { name, model, roles: { [name]: undefined }, serving: [name] };
+  const serving = own.some(([, { serves }]) => serves) ? own.filter(([, { serves }]) => serves) : own;
+  return {
+    name,
+    model,
+    roles: Object.fromEntries(own.map(([role]) => [`${name}-${role}`, role])),
+    serving: serving.map(([role]) => `${name}-${role}`),
+  };
+}
+
+const isConsumable = ({ model }: Use): boolean => model.broker !== undefined || model.store?.hasFeed === true;
+
+function serviceOf(name: string, handlers: Service["handlers"], uses: Table<Use>): Service {
+  checkName(name);
+  if (Object.hasOwn(uses, name)) fail(`\`${name}\` is in both \`uses\` and \`services\``);
+  if (!isRecord(handlers)) fail(`\`services.${name}\` must be an object of handlers`);
+  const names = Object.keys(handlers);
+  for (const one of names)
+    if (Object.prototype.toString.call(handlers[one]) !== "[object GeneratorFunction]")
+      fail(`\`${name}.${one}\` must be a generator, and not async: *${one}({ key, value }, ports) { … }`);
+  const consumes = names.filter((one) => Object.hasOwn(uses, one));
+  for (const one of consumes)
+    if (!isConsumable(uses[one]!))
+      fail(`\`${name}.${one}\` cannot consume \`${one}\`: of the stores, only primary-backup-kv has a change feed`);
+  return { name, handlers, consumes, methods: names.filter((one) => !consumes.includes(one)) };
+}
+
+/** A misspelt consumer would wait for calls that never come. */
+function checkConsumers({ name, methods }: Service, uses: Table<Use>, services: Table<Service>): void {
+  if (name === Object.keys(services)[0]) return;
+  const consumed = Object.values(services).flatMap(({ consumes }) => consumes);
+  const unread = Object.values(uses).filter((use) => use.model.broker !== undefined && !consumed.includes(use.name));
+  const names = unread.map((use) => use.name);
+  for (const method of methods) {
+    const meant = closest(method, names);
+    if (meant !== undefined) fail(`no service consumes \`${meant}\`; should \`${name}.${method}\` be named \`${meant}\`?`);
+  }
+}
+
+function sourcesOf(follows: Table<unknown>, uses: Table<Use>): Table<string> {
+  const stores = Object.keys(uses).filter((name) => uses[name]!.model.store !== undefined);
+  const sources: { [copy: string]: string } = {};
+  for (const [source, copies] of Object.entries(follows)) {
+    if (!Array.isArray(copies)) fail(`\`follows.${source}\` must be a list of stores`);
+    for (const name of [source, ...copies]) {
+      if (!stores.includes(name))
+        fail(`\`follows\` names \`${name}\`, which is not a store in \`uses\`${didYouMean(String(name), stores)}`);
+      if (!uses[name]!.model.methods.includes("write")) fail(`\`follows\` names \`${name}\`, which has no \`write\``);
+    }
+    if (uses[source]!.model.store!.isCache) fail(`\`${source}\` cannot be a source in \`follows\`: a cache drops values`);
+    for (const copy of copies as readonly string[]) {
+      if (copy === source) fail(`\`${copy}\` cannot follow itself`);
+      if (Object.hasOwn(sources, copy)) fail(`\`${copy}\` can follow only one store`);
+      sources[copy] = source;
+    }
+  }
+  return sources;
+}
