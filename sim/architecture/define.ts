@@ -46,7 +46,7 @@ export function defineArchitecture<const Uses extends ArchitectureUses = {}, Ser
     },
     options: mapTable(services, (_, name): Shape => ({ type: "fields", fields: serviceOptions, summary: `The options of the service ${name}.` })),
     events: serviceEvents,
-    metrics: merged([...pairs.map(([source, copy]) => copyMetrics(source.name, copy.name)), serviceMetrics]),
+    metrics: merged([...pairs.map(([source, copy]) => copyMetrics(source.name, copy.name, copy.model.store!.isCache === true)), serviceMetrics]),
     work: Object.fromEntries(complete.map(([source, copy]) => [copy.name, copyWork(source.name, copy.name, settling)])),
   });
   if (pairs.length === 0) return system;

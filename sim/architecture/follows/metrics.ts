@@ -1,5 +1,5 @@
 /** What `follows` measures for each copy: the lag of changes, repeated and late effects, and the changes still open. */
-import { equal, type EventMetric, type Observation, type Observer, type Value, type Work } from "../../protocol.ts";
+import { equal, type EventMetric, type Observation, type Observer, type Value, type Work, type WorkObservation } from "../../protocol.ts";
 import { outside } from "../../protocol/parts.ts";
 import type { Table } from "../messages.ts";
 import { changeOf } from "./invariants.ts";
@@ -25,7 +25,7 @@ interface Memory {
   readonly newest: Map<string, Change>;
 }
 
-function observerOf(source: string, copy: string): Observer<Memory> {
+function observerOf(source: string, copy: string, isCache: boolean): Observer<Memory> {
   function onArrived({ changes, arrived }: Memory, call: Written, at: Observation): void {
     const id = changeOf(call);
     const change = changes.get(id);
@@ -57,16 +57,22 @@ function observerOf(source: string, copy: string): Observer<Memory> {
       [outside(copy, "call.written")]: onApplied,
       [outside(copy, "call.rejected")]: onArrived,
     },
+    onEnd({ changes, arrived }, at) {
+      if (isCache) return;
+      for (const [id, { timeNs }] of changes)
+        if (!arrived.has(id)) at.emit(`${copy}.arrived`, { lag: at.timeNs - timeNs, isOpen: true });
+    },
   };
 }
 
-export function copyMetrics(source: string, copy: string): Table<EventMetric> {
-  const derivedBy = observerOf(source, copy);
+export function copyMetrics(source: string, copy: string, isCache: boolean): Table<EventMetric> {
+  const derivedBy = observerOf(source, copy, isCache);
   return {
     [`${copy}.lag`]: {
       kind: "interval",
       event: `${copy}.arrived`,
       field: "lag",
+      lowerBoundIf: "isOpen",
       unit: "duration",
       harm: "values",
       derivedBy,
@@ -88,10 +94,10 @@ export function copyMetrics(source: string, copy: string): Table<EventMetric> {
 }
 
 export function copyWork(source: string, copy: string, within: (options: any) => number): Work {
-  const reach = (seen: Set<string>, call: Written, emit: (event: string, key: string) => void): void => {
+  function onArrived(seen: Set<string>, call: Written, at: WorkObservation): void {
     seen.add(changeOf(call));
-    emit("change.arrived", changeOf(call));
-  };
+    at.emit("change.arrived", changeOf(call));
+  }
   return {
     noun: "change",
     key: "change",
@@ -106,8 +112,8 @@ export function copyWork(source: string, copy: string, within: (options: any) =>
           at.emit("change.made", changeOf(call));
           if (seen.has(changeOf(call))) at.emit("change.arrived", changeOf(call));
         },
-        [outside(copy, "call.written")]: (seen, call, at) => reach(seen, call, (event, key) => at.emit(event, key)),
-        [outside(copy, "call.rejected")]: (seen, call, at) => reach(seen, call, (event, key) => at.emit(event, key)),
+        [outside(copy, "call.written")]: onArrived,
+        [outside(copy, "call.rejected")]: onArrived,
       },
     },
   };

@@ -5,7 +5,7 @@ import { exitCodes, UsageError } from "../exit.ts";
 import { paragraph, type Terminal } from "../output/terminal.ts";
 import { programName, shellQuoted } from "../../platform/program.ts";
 
-const kinds = ["services", "example", "node", "protocol", "system", "crdt", "scenario", "ci", "devcontainer"] as const;
+const kinds = ["services", "example", "node", "protocol", "system", "architecture", "crdt", "scenario", "ci", "devcontainer"] as const;
 type Kind = (typeof kinds)[number];
 
 const currentName = (kind: string): string => (kind === "workflow" ? "ci" : kind);
@@ -52,6 +52,7 @@ export const newCommand: Command = {
       terminal.print([`Wrote ${paths[0]}.`, ...workflow.notes].map((one) => paragraph(one, terminal.columns)).join("\n"));
     else if (kind === "devcontainer" && !args.flag("quiet"))
       terminal.print((await import("../../scaffold/devcontainer.ts")).devcontainerSteps(paths[0] as string, folder).map((one) => (one.startsWith(" ") ? one : paragraph(one, terminal.columns))).join("\n\n"));
+    else if (kind === "architecture" && !args.flag("quiet")) terminal.print(await architectureSteps(paths, terminal.columns));
     else if (kind === "example" && !args.flag("quiet")) terminal.print((await import("../../scaffold/example.node.ts")).exampleSteps(paths));
     else if (!args.flag("quiet")) terminal.print(kind === "services" ? servicesSteps(paths, await missingPackages(folder, ["vitest"])) : nextSteps(kind, paths, hasTest(kind) ? await missingPackages(folder, kind === "node" ? ["vitest"] : ["vitest", "fast-check"]) : []));
     return exitCodes.pass;
@@ -74,7 +75,7 @@ async function fromCompose(kind: Kind, args: Args, terminal: Terminal): Promise<
 const hasTest = (kind: Kind): boolean => kind === "node" || kind === "protocol" || kind === "system";
 
 const usualNames: { readonly [K in Kind]: string } = { services: "shop", example: "lost-update", node: "my-node", protocol: "my-protocol", system: "my-system", scenario: "my-scenario", ci: "hunt",
-  crdt: "my-crdt", devcontainer: "devcontainer" };
+  architecture: "dual-write", crdt: "my-crdt", devcontainer: "devcontainer" };
 
 async function filesOf(kind: Kind, name: string, folder: string): Promise<NewFile[]> {
   const fill = (template: string): string => template.replaceAll("NAME", name);
@@ -84,6 +85,7 @@ async function filesOf(kind: Kind, name: string, folder: string): Promise<NewFil
   }
   if (kind === "devcontainer") return [(await import("../../scaffold/devcontainer.ts")).devcontainerFile(folder)];
   if (kind === "example") return (await import("../../scaffold/example.node.ts")).exampleFiles(name);
+  if (kind === "architecture") return (await import("../../scaffold/architectures.ts")).architectureFiles(name);
   if (kind === "services") {
     const { servicesTemplates } = await import("../../scaffold/services.node.ts");
     return Object.entries(servicesTemplates).map(([path, template]) => ({ name: fill(path), text: fill(template) }));
@@ -147,6 +149,18 @@ function servicesSteps(paths: readonly string[], missing: readonly string[]): st
     ...["Without faults the test passes. A hunt finds the worker's bug:", "", `  ${program} run ${scenario}`, `  ${program} hunt ${scenario}`, ""],
     ...["The same hunt as an ordinary test:", "", ...install, `  npx vitest run ${test}`],
   ].join("\n");
+}
+
+async function architectureSteps(paths: readonly string[], columns: number): Promise<string> {
+  const names = Object.keys((await import("../../scaffold/architectures.ts")).architectureExamples);
+  const [broken, fixed] = paths.slice(-2).map(shellQuoted);
+  const program = programName();
+  return [
+    ["Wrote:", "", ...paths.map((path) => `  ${path}`)].join("\n"),
+    `The first design fails, and the second passes:\n\n  ${program} run ${broken}\n  ${program} run ${fixed}`,
+    `Try the fixed design under random faults:\n\n  ${program} hunt ${fixed}`,
+    paragraph(`These names select other examples: ${names.join(", ")}.`, columns),
+  ].join("\n\n");
 }
 
 function nextSteps(kind: Kind, paths: readonly string[], missing: readonly string[]): string {
