@@ -41,16 +41,29 @@ export function defineArchitecture<const Uses extends ArchitectureUses = {}, Ser
     client: { target: "any", retries: false },
     parts: merged(Object.values(uses).map((use) => partsOf(use, pairs.flat().includes(use)))),
     roles: {
-      ...mapTable(services, (service): Role => ({ summary: `An instance of ${service.name}.`, serves: service === entry })),
+      ...mapTable(services, (service): Role => ({
+        summary: `An instance of ${service.name}.`,
+        serves: service === entry,
+      })),
       ...merged(Object.values(uses).map(rolesOf)),
     },
-    options: mapTable(services, (_, name): Shape => ({ type: "fields", fields: serviceOptions, summary: `The options of the service ${name}.` })),
+    options: mapTable(services, (_, name): Shape => ({
+      type: "fields",
+      fields: serviceOptions,
+      summary: `The options of the service ${name}.`,
+    })),
     events: serviceEvents,
-    metrics: merged([...pairs.map(([source, copy]) => copyMetrics(source.name, copy.name, copy.model.store!.isCache === true)), serviceMetrics]),
+    metrics: merged([
+      ...pairs.map(([source, copy]) => copyMetrics(source.name, copy.name, copy.model.store!.isCache === true)),
+      serviceMetrics,
+    ]),
     work: Object.fromEntries(complete.map(([source, copy]) => [copy.name, copyWork(source.name, copy.name, settling)])),
   });
   if (pairs.length === 0) return system;
   // These watch the parts' replies, which `defineSystem` hides from a system's own invariants.
-  const guarantees = [...complete.map((pair) => everyChangeArrives(...pair)), ...pairs.map((pair) => copyConverges(...pair))];
+  const guarantees = [
+    ...complete.map((pair) => everyChangeArrives(...pair)),
+    ...pairs.map((pair) => copyConverges(...pair)),
+  ];
   return withSettlingTime({ ...system, invariants: [...guarantees, ...system.invariants!] }, settling);
 }

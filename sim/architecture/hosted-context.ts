@@ -1,5 +1,16 @@
 /** The context that a model's handlers get in an architecture. It has the model's own names for roles and parts. */
-import type { AnyMessage, Disk, DurationRange, LogLevel, NodeId, PartView, Question, Reply, Request, Value } from "../protocol.ts";
+import type {
+  AnyMessage,
+  Disk,
+  DurationRange,
+  LogLevel,
+  NodeId,
+  PartView,
+  Question,
+  Reply,
+  Request,
+  Value,
+} from "../protocol.ts";
 import { REJECTIONS, type Rejection, type Update } from "../protocol/conditional-write.ts";
 import { OPERATOR } from "../runtime/topology.ts";
 import { nodeOfSession, type CallRequest, type ForClient, type HostCtx, type Return, type Table } from "./messages.ts";

@@ -1,5 +1,17 @@
 /** Turns a model into parts of the architecture: one for the model, and one for each of its own parts. */
-import { SortedMap, type AnyProtocol, type Cluster, type ClusterNode, type EventMetric, type Invariant, type NodeId, type Observation, type Observer, type Role, type View } from "../protocol.ts";
+import {
+  SortedMap,
+  type AnyProtocol,
+  type Cluster,
+  type ClusterNode,
+  type EventMetric,
+  type Invariant,
+  type NodeId,
+  type Observation,
+  type Observer,
+  type Role,
+  type View,
+} from "../protocol.ts";
 import { ownedBy } from "../protocol/nesting.ts";
 import { fieldsOf, insideOf, outside } from "../protocol/parts.ts";
 import { HostedContext, isWriteCall, nestedName } from "./hosted-context.ts";
@@ -21,7 +33,10 @@ export function partsOf(use: Use, isFollowed: boolean): Table<AnyProtocol> {
     ownedBy(use.name, one),
   ]);
   // A part boots before its owner, which may ask it.
-  return { ...Object.fromEntries(nested), [use.name]: { ...declarationsOf(use, isFollowed), ...handlersOf(use, isFollowed) } };
+  return {
+    ...Object.fromEntries(nested),
+    [use.name]: { ...declarationsOf(use, isFollowed), ...handlersOf(use, isFollowed) },
+  };
 }
 
 export function rolesOf({ name, model, roles }: Use): Table<Role> {
@@ -64,8 +79,14 @@ function handlersOf(use: Use, isFollowed: boolean): Pick<AnyProtocol, "boot" | "
       handler(state, message, message[SESSION] ?? from, inner(ctx)),
   );
   const handlers: Partial<AnyProtocol> = {
-    onTimer: mapTable<any, any>(protocol.onTimer, (handler) => (state: any, ctx: HostCtx, key: string) => handler(state, inner(ctx), key)),
-    onCommand: mapTable<any, any>(fieldsOf(protocol.onCommand ?? {}, protocol.parts ?? {}), (handler) => (state: any, request: any, ctx: HostCtx) => handler(state, request, inner(ctx))),
+    onTimer: mapTable<any, any>(
+      protocol.onTimer,
+      (handler) => (state: any, ctx: HostCtx, key: string) => handler(state, inner(ctx), key),
+    ),
+    onCommand: mapTable<any, any>(
+      fieldsOf(protocol.onCommand ?? {}, protocol.parts ?? {}),
+      (handler) => (state: any, request: any, ctx: HostCtx) => handler(state, request, inner(ctx)),
+    ),
     ...(onStart && { onStart: (state, ctx) => onStart(state, inner(ctx)) }),
     ...(onSynced && { onSynced: (state, token, ctx) => onSynced(state, token, inner(ctx)) }),
     ...(onAnswer && { onAnswer: (state, answer, ctx) => onAnswer(state, own(answer), inner(ctx)) }),
@@ -81,12 +102,18 @@ function handlersOf(use: Use, isFollowed: boolean): Pick<AnyProtocol, "boot" | "
   };
 }
 
-function declarationsOf({ name, model, roles }: Use, isFollowed: boolean): Omit<AnyProtocol, "boot" | "onMessage" | "onRequest"> {
+function declarationsOf(
+  { name, model, roles }: Use,
+  isFollowed: boolean,
+): Omit<AnyProtocol, "boot" | "onMessage" | "onRequest"> {
   const { protocol, fixed = {} } = model;
   const { parts = {}, rules, durable, recovery, validate, invariants = [] } = protocol;
   const own = <Item>(table: Table<Item> = {}): Table<Item> => fieldsOf(table, parts);
   const inside = (node: ClusterNode): ClusterNode => ({ ...node, role: roles[node.role!] });
-  const clusterOf = ({ nodes, joining }: Cluster): Cluster => ({ nodes: nodes.map(inside), joining: joining.map(inside) });
+  const clusterOf = ({ nodes, joining }: Cluster): Cluster => ({
+    nodes: nodes.map(inside),
+    joining: joining.map(inside),
+  });
   const metrics = filterTable(protocol.metrics, (_, { event }) => insideOf(parts, event) === undefined);
   return {
     name: model.name,
@@ -128,9 +155,11 @@ function withObserversOutside(use: string, metrics: Table<EventMetric>): Table<E
     onEnd: (memory, at) => observer.onEnd?.(memory, within(at)),
   });
   const observers = new Map(Object.values(metrics).map(({ derivedBy }) => [derivedBy, derivedBy && hosted(derivedBy)]));
-  return mapTable(metrics, (metric) =>
-    ({ ...metric, work: undefined, ...(metric.derivedBy && { derivedBy: observers.get(metric.derivedBy)! }) }),
-  );
+  return mapTable(metrics, (metric) => ({
+    ...metric,
+    work: undefined,
+    ...(metric.derivedBy && { derivedBy: observers.get(metric.derivedBy)! }),
+  }));
 }
 
 const narrowed = new WeakMap<View<any>, View<any>>();
@@ -150,11 +179,17 @@ function amongOwnNodes(invariant: Invariant): Invariant {
     ...invariant,
     ...(onChange && { onChange: (memory, node, view) => onChange.call(invariant, memory, node, narrow(view)) }),
     ...(onReply && {
-      onReply: (memory, node, request, reply, view) => onReply.call(invariant, memory, node, request, reply, narrow(view)),
+      onReply: (memory, node, request, reply, view) =>
+        onReply.call(invariant, memory, node, request, reply, narrow(view)),
     }),
     ...(onEnd && { onEnd: (memory, view) => onEnd.call(invariant, memory, narrow(view)) }),
     ...(onEvent && {
-      onEvent: mapTable(onEvent, (check): typeof check => (memory, source, fields, view) => check(memory, source, fields, narrow(view))),
+      onEvent: mapTable(
+        onEvent,
+        (check): typeof check =>
+          (memory, source, fields, view) =>
+            check(memory, source, fields, narrow(view)),
+      ),
     }),
   };
 }

@@ -63,8 +63,12 @@ export type Changes = {
 /** Calls use connections, which deliver a packet once even if the network duplicates it. */
 export const packetOf = ({ operation, attempt }: CallRequest): string => `${operation}/${attempt}`;
 
-export const mapTable = <From, To>(table: Table<From> | undefined, change: (item: From, name: string) => To): Table<To> =>
-  Object.fromEntries(Object.entries(table ?? {}).map(([name, item]) => [name, change(item, name)]));
+export const mapTable = <From, To>(
+  table: Table<From> | undefined,
+  change: (item: From, name: string) => To,
+): Table<To> => Object.fromEntries(Object.entries(table ?? {}).map(([name, item]) => [name, change(item, name)]));
 
-export const filterTable = <Item>(table: Table<Item> | undefined, keeps: (name: string, item: Item) => boolean): Table<Item> =>
-  Object.fromEntries(Object.entries(table ?? {}).filter(([name, item]) => keeps(name, item)));
+export const filterTable = <Item>(
+  table: Table<Item> | undefined,
+  keeps: (name: string, item: Item) => boolean,
+): Table<Item> => Object.fromEntries(Object.entries(table ?? {}).filter(([name, item]) => keeps(name, item)));

@@ -123,7 +123,8 @@ function checkConsumers({ name, methods }: Service, uses: Table<Use>, services: 
   const names = unread.map((use) => use.name);
   for (const method of methods) {
     const meant = closest(method, names);
-    if (meant !== undefined) fail(`no service consumes \`${meant}\`; should \`${name}.${method}\` be named \`${meant}\`?`);
+    if (meant !== undefined)
+      fail(`no service consumes \`${meant}\`; should \`${name}.${method}\` be named \`${meant}\`?`);
   }
 }
 
@@ -137,7 +138,8 @@ function sourcesOf(follows: Table<unknown>, uses: Table<Use>): Table<string> {
         fail(`\`follows\` names \`${name}\`, which is not a store in \`uses\`${didYouMean(String(name), stores)}`);
       if (!uses[name]!.model.methods.includes("write")) fail(`\`follows\` names \`${name}\`, which has no \`write\``);
     }
-    if (uses[source]!.model.store!.isCache) fail(`\`${source}\` cannot be a source in \`follows\`: a cache drops values`);
+    if (uses[source]!.model.store!.isCache)
+      fail(`\`${source}\` cannot be a source in \`follows\`: a cache drops values`);
     for (const copy of copies as readonly string[]) {
       if (copy === source) fail(`\`${copy}\` cannot follow itself`);
       if (Object.hasOwn(sources, copy)) fail(`\`${copy}\` can follow only one store`);

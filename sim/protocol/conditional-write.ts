@@ -25,7 +25,10 @@ export const REJECTIONS: readonly string[] = ["duplicate", "stale", "mismatch"];
 export type Rejection = Extract<Reply, { readonly type: "fail" }>;
 
 /** A repeated write is a duplicate even if its other conditions no longer hold, because it has already taken effect. */
-export function decideUpdate(update: Update, held: KeyRecord): Rejection | { readonly type: "write"; readonly value: Value } {
+export function decideUpdate(
+  update: Update,
+  held: KeyRecord,
+): Rejection | { readonly type: "write"; readonly value: Value } {
   const { value = null, add, ifValue, ifNewer, once } = update;
   if (once !== undefined && held.hasApplied(once)) return { type: "fail", error: "duplicate" };
   if (ifNewer !== undefined && ifNewer <= (held.newest() ?? -Infinity)) return { type: "fail", error: "stale" };

@@ -40,7 +40,7 @@ export const architectureExamples: { readonly [name: string]: Example } = {
     scenario: () => `roles: { db-controller: 1, events-controller: 1, search: 1 }
 options:
   events: { ${KAFKA},
-    minInsyncReplicas: 2, groupInitialRebalanceDelay: 0s }
+    minInsyncReplicas: 2, flushMessages: 1, groupInitialRebalanceDelay: 0s }
 duration: 25s
 workload: { rate: 20/s, keys: 20, from: 1s, until: 5s }
 faults:
@@ -217,7 +217,9 @@ expect: { invariants: true }`,
 
 /** Any name that is not an example's gets the first example. The scenarios come last, the broken one first. */
 export function architectureFiles(name: string): { readonly name: string; readonly text: string }[] {
-  const example = Object.hasOwn(architectureExamples, name) ? architectureExamples[name]! : architectureExamples["dual-write"]!;
+  const example = Object.hasOwn(architectureExamples, name)
+    ? architectureExamples[name]!
+    : architectureExamples["dual-write"]!;
   const versions = [
     { file: name, comment: example.problem, fixed: (broken: string) => broken },
     { file: `${name}-fixed`, comment: example.fix, fixed: (_: string, right: string) => right },
@@ -226,7 +228,10 @@ export function architectureFiles(name: string): { readonly name: string; readon
     const body = example.module(fixed);
     const imports = body.includes("ms(") ? "defineArchitecture, ms" : "defineArchitecture";
     const head = `// ${comment}\nimport { ${imports} } from "splitbrain";`;
-    return { name: `${file}.ts`, text: `${head}\n\nexport default defineArchitecture({\n  name: "${file}",\n${body}\n});\n` };
+    return {
+      name: `${file}.ts`,
+      text: `${head}\n\nexport default defineArchitecture({\n  name: "${file}",\n${body}\n});\n`,
+    };
   });
   const scenarios = versions.map(({ file, comment, fixed }) => ({
     name: `${file}.yaml`,

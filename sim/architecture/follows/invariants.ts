@@ -1,5 +1,14 @@
 /** The guarantees of `follows`. They are checked at the end of a run, when the architecture has had time to settle. */
-import { equal, type Invariant, type NodeId, type Reply, type Request, type Value, type Version, type View } from "../../protocol.ts";
+import {
+  equal,
+  type Invariant,
+  type NodeId,
+  type Reply,
+  type Request,
+  type Value,
+  type Version,
+  type View,
+} from "../../protocol.ts";
 import { fieldsOf, outside } from "../../protocol/parts.ts";
 import { isRejection, isWriteCall, writtenValue } from "../hosted-context.ts";
 import type { CallRequest } from "../messages.ts";
@@ -101,7 +110,8 @@ export const copyConverges = (source: Use, copy: Use): Invariant<any, { source: 
   summary: `In the end, each key has the same value in ${copy.name} as in ${source.name}${copy.model.store!.isCache ? ", or none" : ""}.`,
   begin: () => ({ source: noWrites(), copy: noWrites() }),
   onEvent: {
-    [outside(source.name, "call.received")]: (memory, _, { operation, key }) => void memory.source.open.set(operation, key),
+    [outside(source.name, "call.received")]: (memory, _, { operation, key }) =>
+      void memory.source.open.set(operation, key),
     [outside(copy.name, "call.received")]: (memory, _, { operation, key }) => void memory.copy.open.set(operation, key),
   },
   onReply(memory, node, request, reply) {

@@ -1,5 +1,13 @@
 /** What `follows` measures for each copy: the lag of changes, repeated and late effects, and the changes still open. */
-import { equal, type EventMetric, type Observation, type Observer, type Value, type Work, type WorkObservation } from "../../protocol.ts";
+import {
+  equal,
+  type EventMetric,
+  type Observation,
+  type Observer,
+  type Value,
+  type Work,
+  type WorkObservation,
+} from "../../protocol.ts";
 import { outside } from "../../protocol/parts.ts";
 import type { Table } from "../messages.ts";
 import { changeOf } from "./invariants.ts";

@@ -3,7 +3,14 @@ import { primaryBackupKv } from "../../../protocols/primary-backup/index.ts";
 import { append, rowCount } from "../../../protocols/primary-backup/log.ts";
 import type { Options } from "../../../protocols/primary-backup/options.ts";
 import { backupsOf, commitAndReply, onRequest, sendEntries } from "../../../protocols/primary-backup/primary.ts";
-import { isPrimary, isWrite, type Context, type Shown, type State, type Write } from "../../../protocols/primary-backup/state.ts";
+import {
+  isPrimary,
+  isWrite,
+  type Context,
+  type Shown,
+  type State,
+  type Write,
+} from "../../../protocols/primary-backup/state.ts";
 import { seconds, type AnyProtocol, type NodeId } from "../../protocol.ts";
 import { decideUpdate, type Update } from "../../protocol/conditional-write.ts";
 import { mapTable, type CallRequest, type Changes, type HostCtx, type Tail } from "../messages.ts";

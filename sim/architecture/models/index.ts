@@ -24,7 +24,9 @@ const cacheModel: Model = {
     isCache: true,
     nodeFor: ownerOfKey,
     contents: (nodes: readonly CacheShown[]) =>
-      nodes.flatMap(({ entries }) => [...entries.entries()].map(([key, { value }]) => [key, { value, version: 0 }] as const)),
+      nodes.flatMap(({ entries }) =>
+        [...entries.entries()].map(([key, { value }]) => [key, { value, version: 0 }] as const),
+      ),
   },
 };
 

@@ -45,10 +45,17 @@ export const kafkaModel: Model = {
     validate: (options, cluster, setup) => kafka.validate!(options, cluster, { ...setup, clients: ["consumer-1"] }),
     // These read the state of consumers, which only a service sees here.
     invariants: kafka.invariants!.filter((one) => one.name !== exclusiveAssignment.name && !one.onClientChange),
-    metrics: filterTable(kafka.metrics, (_, { event }) => !/^(window|transaction|lateness|record\.(late|und))/.test(event)),
+    metrics: filterTable(
+      kafka.metrics,
+      (_, { event }) => !/^(window|transaction|lateness|record\.(late|und))/.test(event),
+    ),
   },
   methods: ["send"],
-  fixed: Object.fromEntries(Object.keys(shapes).filter(isReplaced).map((option) => [option, shapes[option]!.default])),
+  fixed: Object.fromEntries(
+    Object.keys(shapes)
+      .filter(isReplaced)
+      .map((option) => [option, shapes[option]!.default]),
+  ),
   // A dead member's session expires only after a new coordinator has taken over. Then the group rebalances.
   recoveryTime: (options: Options) =>
     Math.max(ELECTION, options.brokerSessionTimeout) +

@@ -53,7 +53,12 @@ function attempt(instance: Instance, id: number, before: OpenCall): void {
   ctx.setTimer("timeout", options.timeout, String(id));
   if (wiring.uses[target]?.model.broker === undefined) return send(instance, id, call, firstNode(instance, call));
   const { key, value } = call.intent;
-  produce(instance, target, id, { key, value, ...headersOf(call), cause: state.running.get(call.task)!.delivery.cause });
+  produce(instance, target, id, {
+    key,
+    value,
+    ...headersOf(call),
+    cause: state.running.get(call.task)!.delivery.cause,
+  });
 }
 
 const headersOf = ({ intent: { headers }, first }: OpenCall): { version: number; id: string } => ({
@@ -157,7 +162,10 @@ export function endAttempt(instance: Instance, id: number, reply: Reply): void {
   const peer = peerOf(instance, target);
   if (options.breaker > 0) {
     const failures = hasSettled ? 0 : peer.failures + 1;
-    updatePeer(instance, target, { failures, openUntil: failures === options.breaker ? ctx.now + options.breakerReset : peer.openUntil });
+    updatePeer(instance, target, {
+      failures,
+      openUntil: failures === options.breaker ? ctx.now + options.breakerReset : peer.openUntil,
+    });
   }
   const hasBudget = options.budget === undefined || peer.credit >= RETRY;
   if (hasSettled || call.attempts === options.attempts || !hasBudget) return finish(instance, id, call, reply);

@@ -1,5 +1,16 @@
 /** Runs the client programs of Kafka and the work queue inside a service. */
-import { copyState, type AnyMessage, type ClientCtx, type ClientProgram, type Completion, type DurationRange, type LogLevel, type NodeId, type Operation, type Value } from "../../protocol.ts";
+import {
+  copyState,
+  type AnyMessage,
+  type ClientCtx,
+  type ClientProgram,
+  type Completion,
+  type DurationRange,
+  type LogLevel,
+  type NodeId,
+  type Operation,
+  type Value,
+} from "../../protocol.ts";
 import { outside } from "../../protocol/parts.ts";
 import { SESSION, sessionOn, type Delivery, type ForClient, type HostCtx, type Table } from "../messages.ts";
 import type { Use } from "../wiring.ts";
@@ -92,7 +103,8 @@ class ProgramContext implements ClientCtx<any, string, any, any> {
 
   complete({ operation }: Operation, completion: Completion): void {
     if (operation === UNRECORDED) return;
-    const reply = completion.type === "ok" ? { type: "ok" as const } : { type: "fail" as const, error: completion.error };
+    const reply =
+      completion.type === "ok" ? { type: "ok" as const } : { type: "fail" as const, error: completion.error };
     this.#instance.agenda.push({ type: "sent", attempt: operation, reply });
   }
 
@@ -157,13 +169,18 @@ export function onClientTimer(instance: Instance, timer: string): void {
 }
 
 /** Tells the consumer how a handler ended. Returns false if the service must retry the message itself. */
-export function settleMessage(instance: Instance, source: Extract<Source, { type: "broker" }>, hasSucceeded: boolean): boolean {
+export function settleMessage(
+  instance: Instance,
+  source: Extract<Source, { type: "broker" }>,
+  hasSucceeded: boolean,
+): boolean {
   const { use, worker, receipt } = source;
   const session = sessionOf(instance, use, "consumer");
   const broker = session.use.model.broker!;
   // A worker that has lost its lease has moved on, but nothing stops the handler that it had started.
   if (broker.working(instance.state.clients[session.slot], worker)?.receipt !== receipt) return true;
-  if (hasSucceeded) drive(instance, session, (state, ctx) => session.program.onTimer![broker.workTimer]!(state, ctx, worker));
+  if (hasSucceeded)
+    drive(instance, session, (state, ctx) => session.program.onTimer![broker.workTimer]!(state, ctx, worker));
   else if (broker.reject === undefined) return false;
   else drive(instance, session, (state, ctx) => broker.reject!(state, ctx, worker));
   return true;

@@ -24,7 +24,12 @@ export function onChanges(instance: Instance, { use, cursor, changes }: Changes)
 }
 
 function handleFirst({ state, agenda }: Instance, use: string): void {
-  agenda.push({ type: "input", handler: use, delivery: state.changes[use]![0]!.delivery, source: { type: "feed", use } });
+  agenda.push({
+    type: "input",
+    handler: use,
+    delivery: state.changes[use]![0]!.delivery,
+    source: { type: "feed", use },
+  });
 }
 
 /** The cursor is saved after the handler has returned, so a crash in between repeats the change. */

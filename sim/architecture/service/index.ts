@@ -20,11 +20,20 @@ export const serviceEvents = {
 const ofCalls = ["service", "target"];
 
 export const serviceMetrics: NonNullable<AnyProtocol["metrics"]> = {
-  "handlers.inputs": { event: "handler.received", by: ["service"], summary: "Inputs that services received, including retries and redeliveries." },
+  "handlers.inputs": {
+    event: "handler.received",
+    by: ["service"],
+    summary: "Inputs that services received, including retries and redeliveries.",
+  },
   "handlers.failures": { event: "handler.failed", by: ["service"], harm: "tolerated", summary: "Handlers that threw." },
   "calls.retries": { event: "call.retried", by: ofCalls, summary: "Attempts of a call after its first." },
   "calls.timeouts": { event: "call.timed-out", by: ofCalls, harm: "tolerated", summary: "Attempts that timed out." },
-  "calls.refused": { event: "call.refused", by: ofCalls, harm: "tolerated", summary: "Calls that an open breaker failed." },
+  "calls.refused": {
+    event: "call.refused",
+    by: ofCalls,
+    harm: "tolerated",
+    summary: "Calls that an open breaker failed.",
+  },
 };
 
 function onStart(instance: Instance): void {
@@ -66,8 +75,10 @@ export function serviceProtocol(wiring: Wiring): Omit<AnyProtocol, "name"> {
       step(state, ctx, (instance) => handler(instance, body, from));
   const timer = (handler: (instance: Instance, key: string) => void) => (state: State, ctx: HostCtx, key: string) =>
     step(state, ctx, (instance) => handler(instance, key));
-  const numbered = (handler: (instance: Instance, id: number) => void) => timer((instance, key) => handler(instance, Number(key)));
-  const request = (state: State, given: Request, ctx: HostCtx) => step(state, ctx, (instance) => onRequest(instance, given));
+  const numbered = (handler: (instance: Instance, id: number) => void) =>
+    timer((instance, key) => handler(instance, Number(key)));
+  const request = (state: State, given: Request, ctx: HostCtx) =>
+    step(state, ctx, (instance) => onRequest(instance, given));
 
   return {
     boot,

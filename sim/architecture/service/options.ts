@@ -15,27 +15,60 @@ export interface ServiceOptions {
 }
 
 export const serviceOptions: OptionShapes<ServiceOptions> = {
-  work: { type: "durationRange", default: [0, 0], summary: "How long the service works on each input before its handler starts." },
+  work: {
+    type: "durationRange",
+    default: [0, 0],
+    summary: "How long the service works on each input before its handler starts.",
+  },
   concurrency: {
     type: "integer",
     min: 1,
-    summary: "How many handlers each instance runs at a time. Other inputs wait in a queue. If unset, there is no limit.",
+    summary:
+      "How many handlers each instance runs at a time. Other inputs wait in a queue. If unset, there is no limit.",
   },
-  timeout: { type: "duration", min: ms(1), default: seconds(1), tolerance: true, summary: "How long each attempt of a call waits for its response." },
-  attempts: { type: "integer", min: 1, max: 100, default: 1, summary: "How often a call is tried before it throws, including the first attempt." },
-  backoff: { type: "duration", default: ms(50), summary: "The longest delay before the first retry. It doubles with each retry, and has full jitter." },
+  timeout: {
+    type: "duration",
+    min: ms(1),
+    default: seconds(1),
+    tolerance: true,
+    summary: "How long each attempt of a call waits for its response.",
+  },
+  attempts: {
+    type: "integer",
+    min: 1,
+    max: 100,
+    default: 1,
+    summary: "How often a call is tried before it throws, including the first attempt.",
+  },
+  backoff: {
+    type: "duration",
+    default: ms(50),
+    summary: "The longest delay before the first retry. It doubles with each retry, and has full jitter.",
+  },
   budget: {
     type: "ratio",
-    summary: "Retries as a share of an instance's calls to one target. It can save up ten retries. If unset, there is no limit.",
+    summary:
+      "Retries as a share of an instance's calls to one target. It can save up ten retries. If unset, there is no limit.",
   },
   breaker: {
     type: "integer",
     min: 0,
     default: 0,
-    summary: "After this many failed attempts in a row, an instance's calls to that target fail at once. 0 turns the breaker off.",
+    summary:
+      "After this many failed attempts in a row, an instance's calls to that target fail at once. 0 turns the breaker off.",
   },
-  breakerReset: { type: "duration", min: ms(1), default: seconds(1), summary: "An open breaker lets one attempt through this often, and closes if it succeeds." },
-  redeliveryDelay: { type: "duration", min: ms(1), default: ms(100), summary: "The delay before a record or change whose handler threw is handled again." },
+  breakerReset: {
+    type: "duration",
+    min: ms(1),
+    default: seconds(1),
+    summary: "An open breaker lets one attempt through this often, and closes if it succeeds.",
+  },
+  redeliveryDelay: {
+    type: "duration",
+    min: ms(1),
+    default: ms(100),
+    summary: "The delay before a record or change whose handler threw is handled again.",
+  },
 };
 
 /** The longest backoff before a call's next attempt, after so many attempts. */

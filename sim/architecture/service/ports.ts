@@ -31,19 +31,30 @@ const show = (value: unknown): string => (typeof value === "string" ? JSON.strin
 
 export function sleepIntent(time: unknown): Intent {
   if (!Number.isSafeInteger(time) || (time as number) < 0)
-    throw new MisuseError(`\`sleep\` needs a whole number of nanoseconds, not ${show(time)}`, "For example: yield* sleep(ms(50))");
+    throw new MisuseError(
+      `\`sleep\` needs a whole number of nanoseconds, not ${show(time)}`,
+      "For example: yield* sleep(ms(50))",
+    );
   return { target: SLEEP, method: SLEEP, f: SLEEP, key: "", value: time as number, headers: NONE };
 }
 
 /** The caller keeps its value, so the call gets a frozen copy. */
 export function plainCopy(value: unknown, what: string): Value {
-  if (typeof value !== "object" && typeof value !== "function" && typeof value !== "bigint" && typeof value !== "symbol")
+  if (
+    typeof value !== "object" &&
+    typeof value !== "function" &&
+    typeof value !== "bigint" &&
+    typeof value !== "symbol"
+  )
     return (value ?? null) as Value;
   try {
     return freeze(copyOf(value)) as Value;
   } catch (error) {
     if (!(error instanceof TypeError || error instanceof RangeError)) throw error;
-    throw new MisuseError(`${what} is not plain data`, "Use numbers, strings, booleans, null, arrays and plain objects.");
+    throw new MisuseError(
+      `${what} is not plain data`,
+      "Use numbers, strings, booleans, null, arrays and plain objects.",
+    );
   }
 }
 
@@ -57,11 +68,14 @@ function copyOf(value: unknown): unknown {
 function settingsOf(given: unknown, allowed: readonly string[], call: string): Table<Value> {
   if (given === undefined) return NONE;
   const hint =
-    allowed.length > 0 ? `It takes { ${allowed.join(", ")} }.` : "primary-backup-kv, raft and cache have conditional writes.";
+    allowed.length > 0
+      ? `It takes { ${allowed.join(", ")} }.`
+      : "primary-backup-kv, raft and cache have conditional writes.";
   if (typeof given !== "object" || given === null || allowed.length === 0)
     throw new MisuseError(`\`${call}\` cannot take this last argument`, hint);
   for (const [name, value] of Object.entries(given)) {
-    if (!allowed.includes(name)) throw new MisuseError(`\`${call}\` has no option \`${name}\`${didYouMean(name, allowed)}`, hint);
+    if (!allowed.includes(name))
+      throw new MisuseError(`\`${call}\` has no option \`${name}\`${didYouMean(name, allowed)}`, hint);
     if (name in TYPES ? typeof value !== TYPES[name] || Number.isNaN(value) : value === undefined)
       throw new MisuseError(`\`${name}\` of \`${call}\` must be a ${TYPES[name] ?? "value"}, not ${show(value)}`, hint);
   }
@@ -72,7 +86,10 @@ export function intentOf({ uses }: Wiring, target: string, method: string, args:
   const call = `${target}.${method}`;
   const [key, second, third] = args;
   if (typeof key !== "string")
-    throw new MisuseError(`the key of \`${call}\` must be a string, not ${show(key)}`, "The key is the first argument.");
+    throw new MisuseError(
+      `the key of \`${call}\` must be a string, not ${show(key)}`,
+      "The key is the first argument.",
+    );
   const use: Use | undefined = uses[target];
   const store = use?.model.store;
   const isBundled = store?.contents !== undefined;
@@ -83,9 +100,19 @@ export function intentOf({ uses }: Wiring, target: string, method: string, args:
   const isWrite = isBundled && WRITES.includes(method);
   const conditions = settingsOf(deletes ? second : third, (isWrite && store.conditions) || [], call);
   if (isWrite && method === "add" && !Number.isFinite(value))
-    throw new MisuseError(`the amount of \`${call}\` must be a number, not ${show(second)}`, "The amount is the second argument.");
+    throw new MisuseError(
+      `the amount of \`${call}\` must be a number, not ${show(second)}`,
+      "The amount is the second argument.",
+    );
   if (isWrite && store.conditions !== undefined)
-    return { target, method, f: "update", key, value: { [method === "add" ? "add" : "value"]: value, ...conditions }, headers: NONE };
+    return {
+      target,
+      method,
+      f: "update",
+      key,
+      value: { [method === "add" ? "add" : "value"]: value, ...conditions },
+      headers: NONE,
+    };
   const isNative = method in use!.model.protocol.onRequest;
   return { target, method, f: isNative ? method : isWrite ? "write" : "read", key, value, headers: NONE };
 }

@@ -69,7 +69,10 @@ export class Replayer {
       ...Object.values(wiring.services).map(({ name, methods: own }) => [name, own] as const),
     ];
     const ports = methods.map(([target, names]) => {
-      const port = names.map((method) => [method, (...args: unknown[]) => this.#create(() => intentOf(wiring, target, method, args))]);
+      const port = names.map((method) => [
+        method,
+        (...args: unknown[]) => this.#create(() => intentOf(wiring, target, method, args)),
+      ]);
       return [target, this.#closed(Object.fromEntries(port), (name) => `\`${target}\` has no method \`${name}\``)];
     });
     const sleep = (time: unknown): PortCall => this.#create(() => sleepIntent(time));
@@ -118,10 +121,18 @@ export class Replayer {
     const located = this.#replay(service, handler, delivery, finished, true);
     const error = new MisuseError(`\`${service.name}.${handler}\` ${progress.problem}`, progress.hint);
     const stack = ((located.type === "flaw" ? located.call : undefined) ?? this.#created.at(-1))?.place?.stack;
-    throw stack === undefined ? error : Object.assign(error, { stack: stack.replace(/^Error/, `Error: ${error.message}`) });
+    throw stack === undefined
+      ? error
+      : Object.assign(error, { stack: stack.replace(/^Error/, `Error: ${error.message}`) });
   }
 
-  #replay(service: Service, handler: string, delivery: Delivery, finished: readonly FinishedCall[], isLocating: boolean): Progress | Flaw {
+  #replay(
+    service: Service,
+    handler: string,
+    delivery: Delivery,
+    finished: readonly FinishedCall[],
+    isLocating: boolean,
+  ): Progress | Flaw {
     this.#created = [];
     this.#misuse = undefined;
     this.#isLocating = isLocating;
@@ -132,14 +143,19 @@ export class Replayer {
     try {
       progress = this.#follow(service.handlers[handler]!(input, this.#ports), finished, position);
     } catch (error) {
-      if (isForbidden(error) || BUGS.some((kind) => error instanceof kind)) throw this.#misuse ?? this.#unstarted() ?? error;
+      if (isForbidden(error) || BUGS.some((kind) => error instanceof kind))
+        throw this.#misuse ?? this.#unstarted() ?? error;
       progress = { type: "threw", error: error instanceof Error ? error.message : String(error) };
     }
     if (this.#misuse !== undefined) throw this.#misuse;
     if (progress.type === "flaw") return progress;
     const skipped = finished[position.calls];
     if (skipped !== undefined)
-      return flaw(`is not deterministic: it called \`${nameOfCall(skipped.intent)}\`, but ended without that call on a replay`, PURE, this.#created.at(-1));
+      return flaw(
+        `is not deterministic: it called \`${nameOfCall(skipped.intent)}\`, but ended without that call on a replay`,
+        PURE,
+        this.#created.at(-1),
+      );
     const forgotten = progress.type === "call" ? undefined : this.#created.find(({ isStarted }) => !isStarted);
     return forgotten === undefined ? progress : withoutYield(forgotten);
   }
@@ -150,27 +166,52 @@ export class Replayer {
     return call && new MisuseError(`a handler ${withoutYield(call).problem}`, withoutYield(call).hint);
   }
 
-  #follow(running: Generator<unknown, unknown, Reply>, finished: readonly FinishedCall[], position: { calls: number }): Progress | Flaw {
+  #follow(
+    running: Generator<unknown, unknown, Reply>,
+    finished: readonly FinishedCall[],
+    position: { calls: number },
+  ): Progress | Flaw {
     for (let step = running.next(); ; step = running.next(finished[position.calls++]!.reply)) {
       const call = step.value;
       if (call instanceof PortCall && (step.done || !call.isStarted)) return withoutYield(call);
       if (step.done) return { type: "returned", value: plainCopy(call, "a handler's result") };
       if (!(call instanceof PortCall))
-        return flaw("yields something that is not a call", "Use yield* for calls and for other generators.", this.#created.at(-1));
+        return flaw(
+          "yields something that is not a call",
+          "Use yield* for calls and for other generators.",
+          this.#created.at(-1),
+        );
       if (position.calls === MAX_CALLS)
-        return flaw(`has made ${MAX_CALLS} calls for one input`, "Give the loop a limit, or throw so that the input is redelivered.", call);
+        return flaw(
+          `has made ${MAX_CALLS} calls for one input`,
+          "Give the loop a limit, or throw so that the input is redelivered.",
+          call,
+        );
       const before = finished[position.calls]?.intent;
       if (before === undefined) return { type: "call", intent: call.intent };
       if (!equal(before as never, call.intent as never))
-        return flaw(`is not deterministic: it called ${spelled(before)}, but ${spelled(call.intent)} on a replay`, PURE, call);
+        return flaw(
+          `is not deterministic: it called ${spelled(before)}, but ${spelled(call.intent)} on a replay`,
+          PURE,
+          call,
+        );
     }
   }
 }
 
-const flaw = (problem: string, hint: string, call: PortCall | undefined): Flaw => ({ type: "flaw", problem, hint, call });
+const flaw = (problem: string, hint: string, call: PortCall | undefined): Flaw => ({
+  type: "flaw",
+  problem,
+  hint,
+  call,
+});
 
 const withoutYield = (call: PortCall): Flaw =>
-  flaw(`calls \`${nameOfCall(call.intent)}\` without \`yield*\`, so the call is never made`, `Write yield* ${nameOfCall(call.intent)}(…).`, call);
+  flaw(
+    `calls \`${nameOfCall(call.intent)}\` without \`yield*\`, so the call is never made`,
+    `Write yield* ${nameOfCall(call.intent)}(…).`,
+    call,
+  );
 
 const spelled = (intent: Intent): string =>
   `\`${nameOfCall(intent)}\` with ${JSON.stringify(intent.key)} and ${JSON.stringify(intent.value)}`;
