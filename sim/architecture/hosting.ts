@@ -162,6 +162,8 @@ function withObserversOutside(use: string, metrics: Table<EventMetric>): Table<E
   }));
 }
 
+type EventCheck = NonNullable<Invariant["onEvent"]>[string];
+
 const narrowed = new WeakMap<View<any>, View<any>>();
 
 /** A model's invariants take every node for one of the model's. Those are the nodes that show its state. */
@@ -186,7 +188,7 @@ function amongOwnNodes(invariant: Invariant): Invariant {
     ...(onEvent && {
       onEvent: mapTable(
         onEvent,
-        (check): typeof check =>
+        (check): EventCheck =>
           (memory, source, fields, view) =>
             check(memory, source, fields, narrow(view)),
       ),

@@ -7,7 +7,7 @@ const runOf = (protocol: AnyProtocol, settings: string) =>
 /** Runs one handler once, at 1 s, and returns its result. */
 function resultOf(store: any, handler: any, settings = ""): unknown {
   const protocol = defineArchitecture({ name: "x", uses: { store }, services: { api: { go: handler } } });
-  const once = "duration: 3s, workload: { clients: 1, timeout: 2s, script: [{ at: 1s, client: c1, f: go, key: k1 }] }";
+  const once = "duration: 3s, workload: { clients: 1, timeout: 2s, script: [{ at: 1s, client: c1, go: k1 }] }";
   const { history, violations } = runOf(protocol, `${once}, ${settings}`);
   expect(violations).toEqual([]);
   return history.find(({ type }) => type === "ok")?.value;
@@ -106,10 +106,7 @@ const chain = defineArchitecture({
 
 /** How many calls the last service gets from so many requests, 100 ms apart. */
 function amplified(policy: string, requests: number): unknown {
-  const script = Array.from(
-    { length: requests },
-    (_, at) => `{ at: ${100 * (at + 1)}ms, client: c1, f: read, key: k1 }`,
-  );
+  const script = Array.from({ length: requests }, (_, at) => `{ at: ${100 * (at + 1)}ms, client: c1, read: k1 }`);
   const options = `options: { a: ${policy}, b: ${policy}, c: ${policy} }`;
   const { metrics } = runOf(chain, `${options}, duration: 3s, workload: { clients: 1, script: [${script.join()}] }`);
   return metrics["handlers.inputs(d).count"];
@@ -130,9 +127,9 @@ test("an open breaker fails calls at once, and lets one probe through after its 
 
 test("two handlers at a time, of 100 ms each, finish five requests in three rounds", () => {
   const protocol = defineArchitecture({ name: "x", services: { api: { *ping() {} } } });
-  const script = [1, 2, 3, 4, 5].map((client) => `{ at: 0s, client: c${client}, f: ping, key: k1 }`).join();
+  const script = [1, 2, 3, 4, 5].map((client) => `{ at: 0s, client: c${client}, ping: k1 }`).join();
   const settings = `options: { api: { work: 100ms, concurrency: 2 } }, workload: { clients: 5, script: [${script}] }`;
-  expect(Math.floor(runOf(protocol, `${settings}, duration: 1s`).metrics["latency.max"]! / ms(100))).toBe(3);
+  expect(Math.floor(runOf(protocol, `${settings}, duration: 1s`).metrics["latency.ping.max"]! / ms(100))).toBe(3);
 });
 
 test("follows works with a user's store, and catches one that is never written", () => {

@@ -30,8 +30,11 @@ test.each([
 
 test("a hunt lengthens runs that are too short for follows, and a forgotten yield* is reported at its line", async () => {
   const cwd = await created("lagging-replica");
-  const hunt = ["hunt", "lagging-replica.yaml", "--set", "duration=4s", "--runs", "1", "--workers", "1", "--no-shrink"];
-  expect((await splitbrain(hunt, { cwd })).stdout).toContain("✗ search ends with the values of db");
+  const short = ["lagging-replica-fixed.yaml", "--set", "duration=5s"];
+  expect((await splitbrain(["run", ...short, "--no-trace"], { cwd })).stdout).toContain("search receives every change");
+  const { stdout } = await splitbrain(["hunt", ...short, "--runs", "1", "--workers", "1", "--json"], { cwd });
+  expect(JSON.parse(stdout)).toMatchObject({ verdict: "pass" });
+  expect(stdout).not.toContain("search receives every change");
 
   const path = join(cwd, "lagging-replica.ts");
   const source = readFileSync(path, "utf8").replace("yield* search.write", "search.write");
