@@ -1,3 +1,4 @@
+/* oxlint-disable require-yield -- A handler is a generator even if it makes no call. */
 import { expect, test } from "vitest";
 import { defineArchitecture, defineProtocol, ms, run, type AnyProtocol } from "../../sim/library.ts";
 
@@ -129,7 +130,8 @@ test("two handlers at a time, of 100 ms each, finish five requests in three roun
   const protocol = defineArchitecture({ name: "x", services: { api: { *ping() {} } } });
   const script = [1, 2, 3, 4, 5].map((client) => `{ at: 0s, client: c${client}, ping: k1 }`).join();
   const settings = `options: { api: { work: 100ms, concurrency: 2 } }, workload: { clients: 5, script: [${script}] }`;
-  expect(Math.floor(runOf(protocol, `${settings}, duration: 1s`).metrics["latency.ping.max"]! / ms(100))).toBe(3);
+  const ends = runOf(protocol, `${settings}, duration: 1s`).history.filter(({ type }) => type === "ok");
+  expect(ends.map(({ time }) => Math.floor(time! / ms(100)))).toEqual([1, 1, 2, 2, 3]);
 });
 
 test("follows works with a user's store, and catches one that is never written", () => {
