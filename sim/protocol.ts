@@ -381,6 +381,13 @@ export interface Protocol<
    */
   isTombstone?(value: any): boolean;
   /**
+   * If the last write wins: the timestamp of the write that this node holds for a key. It enables `writes.discarded`. If replies
+   * have a `version`, it must be that timestamp, or a list that starts with it.
+   */
+  timestampOf?(state: State, key: string): number | undefined;
+  /** The special roles of the first and the last node, such as `{ first: "primary" }`. `place` tries each region for them. */
+  positions?(options: Options): { readonly first?: string; readonly last?: string };
+  /**
    * Operations that speak of what their client has seen, each with the operation that showed it: `{ ack: "dequeue" }` acknowledges a job that was
    * received, `{ remove: "read" }` removes an element that was read. A client that has seen nothing asks for that first. All others take a new
    * value, or none.

@@ -341,6 +341,7 @@ export const chain = defineSystem<State, Message, "tick", Options, typeof rules>
   summary:
     "Chain replication: writes enter at the head and are acknowledged by the tail, which also serves reads. Controllers remove failed servers.",
   parts: { config: raft },
+  positions: () => ({ first: "head", last: "tail" }),
   roles: {
     controller: {
       atLeast: 3,

@@ -124,8 +124,11 @@ function metricsOf(figure: Figure<unknown>): NonNullable<AnyProtocol["metrics"]>
 }
 
 /** The protocol fields that only some types have. */
-function optionalFieldsOf({ name, resembles, model, isOfElements, refuse, figure }: DataType) {
+function optionalFieldsOf({ name, resembles, model, isOfElements, refuse, figure, timestampOf }: DataType) {
   return {
+    ...(timestampOf !== undefined && {
+      timestampOf: ({ objects }: State, key: string) => timestampOf(objects.get(key)),
+    }),
     ...(resembles !== undefined && { resembles }),
     ...(model !== undefined && { model }),
     ...(isOfElements === true && { takes: { remove: "read" as const } }),

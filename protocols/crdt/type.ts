@@ -57,6 +57,8 @@ export interface DataType<Payload = any, Effect = any> {
   readonly initial: Payload;
   /** What a read returns. */
   value(payload: Payload): Value;
+  /** If the last writer wins: the time of the update that a payload holds. */
+  readonly timestampOf?: (payload: Payload) => number | undefined;
   /** Measured at each read. */
   readonly figure?: Figure<Payload>;
   /** What an update is given as its value, where the client leaves something to the node, such as the place at which it writes. */

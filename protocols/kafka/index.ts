@@ -71,6 +71,7 @@ export const kafka = defineSystem<State, Message, Timer, Options, Rules, Shown>(
   limits,
   rules,
   parts: { [METADATA]: quorum },
+  positions: () => ({ first: "first broker" }),
   roles: {
     controller: {
       count: 3,

@@ -34,6 +34,7 @@ export const lwwRegister = defineProtocol<State, Gossip, "gossip", Options, Rule
   inspect: ({ registers }) => ({ registers }),
   drawn: { replicas: { field: "registers", value: "value", version: "stamp" } },
   replicated: ({ registers }) => registers,
+  timestampOf: ({ registers }, key) => registers.get(key)?.stamp,
   model: "kv",
   promises: { converged: { within: "3s" }, progress: { within: "3s" } },
   client: { target: "any" },

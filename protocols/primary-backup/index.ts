@@ -39,6 +39,7 @@ const definition: Parameters<typeof define>[0] = {
       summary: "Stores the rows. One database is the primary; the rest are backups.",
     },
   },
+  positions: () => ({ first: "primary" }),
   options,
   aliases,
   resembles: ["MySQL", "PostgreSQL", "Patroni", "Redis", "Redis Sentinel"],

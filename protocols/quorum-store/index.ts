@@ -57,6 +57,7 @@ export const quorumStore = defineProtocol<State, Message, Timer, Options, StampR
   onRequest: { read: onRead, write: onWrite, delete: onWrite, cas: onRead },
   model: "kv",
   isTombstone,
+  timestampOf: ({ items }, key) => items.get(key)?.stamp,
   swarm: lastWriterSwarm,
   promisesWith: ({ antiEntropy, readYourWrites, monotonicReads, monotonicWrites, writesFollowReads }) => ({
     // Without anti-entropy, replicas may never converge: hints can be lost, and not every key is read.

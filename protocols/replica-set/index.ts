@@ -75,6 +75,8 @@ export const replicaSet = defineProtocol<State, Message, Timer, Options, Rules, 
   onRequest: {},
   client: driver,
   inspect,
+  // Priorities may elect another member.
+  positions: ({ priorities }) => ({ first: Object.keys(priorities ?? {}).length === 0 ? "primary" : "first member" }),
   drawn: { log: { field: "oplog", safe: "committed" }, roleNames: { leader: "primary", follower: "secondary" } },
   words: {
     Oplog: ({ term, from, entries, committed }) =>

@@ -45,6 +45,6 @@ experiment:
     raft: { protocol: raft, options: { electionTimeout: 1s..2s, heartbeat: 100ms, preVote: true } }
     quorum: { protocol: quorum-store, options: { N: 5, R: "3", W: "3" } }
     gossip: { protocol: lww-register }
-  measure: [linearizable, availability, latency.p50, staleness.share, staleness.time.max]
+  measure: [linearizable, availability, latency.p50, staleness.share, staleness.time.max, writes.discarded]
   slices: [before, during, during.eu, during.asia, after]
   percentiles: pooled

@@ -18,7 +18,7 @@ workload:
   from: 1s
   until: 12s
 faults:
-  - { name: n1's clock falls 2 s behind, at: 4s, skew: { nodes: n1, by: -2s } }
+  - { name: n3's clock falls 2 s behind, at: 4s, skew: { nodes: n3, by: -2s } }
   - { name: n2's clock falls 2 s behind, at: 6s, skew: { nodes: n2, by: -2s } }
 expect:
   invariants: true

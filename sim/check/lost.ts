@@ -121,6 +121,9 @@ function countKey(
   return known.length < part.length && found !== undefined && found !== 0 ? "unknown" : found;
 }
 
+export const isRegister = (named: string | Model | undefined): boolean =>
+  (typeof named === "string" ? modelNamed(named) : named)?.access !== undefined;
+
 function modelNamed(name: string): Kind | undefined {
   return Object.hasOwn(models, name) ? models[name] : Object.hasOwn(containers, name) ? { name } : undefined;
 }

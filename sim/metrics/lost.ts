@@ -10,4 +10,12 @@ export const lostMetrics = {
     summary:
       "Acknowledged writes that are gone at the end of the run: no running node has them and no final read returns them. In a set, log or queue each element counts. For a register, each write that is missing from the nodes' logs counts, even if it was overwritten later. If the nodes keep no complete logs, only each register's last write can be checked, which happens at the end and after each loss of a disk. Not measured if the protocol declares no `replicated` state and there are no final reads.",
   },
+  "writes.discarded": {
+    unit: "count",
+    isHarmful: true,
+    counted: { things: "acknowledged writes", that: "lost a conflict" },
+    ifUnmeasured: "It needs a last-write-wins protocol that declares `timestampOf`, and an acknowledged write.",
+    summary:
+      "Acknowledged writes that lose a conflict: their key has a write with a later timestamp, and no later write had seen them. A write has seen the version that it replaced on the first replica that stored it. In a quorum store it has also seen a version that was acknowledged before it began, and that it replaced on any replica before its own acknowledgement. Measured if the protocol declares `timestampOf`.",
+  },
 } as const satisfies Record<string, MetricInfo>;

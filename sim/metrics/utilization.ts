@@ -10,7 +10,13 @@ export interface Utilization {
   readonly of: string;
   /** From 0 to 1. */
   readonly share: number;
+  /** When it was saturated, if ever, in steps of `SATURATION_STEP_NS`. */
+  readonly saturated?: readonly { readonly fromNs: number; readonly untilNs: number }[];
 }
+
+/** A resource is saturated in a step of this length if it is busy for this share of it. */
+export const SATURATION_STEP_NS = 1_000_000_000;
+export const SATURATED_SHARE = 0.95;
 
 const info = (summary: string): MetricInfo => ({ unit: "ratio", summary });
 

@@ -21,6 +21,17 @@ export class LastWrite implements TraceSink {
     this.#outside = nodes.length + workload.clients;
   }
 
+  get pending(): number {
+    return this.#pending;
+  }
+
+  /** For a copy of the world. */
+  copy(config: WorldConfig): LastWrite {
+    const copy = new LastWrite(config);
+    copy.#pending = this.#pending;
+    return copy;
+  }
+
   event({ kind, node, name, time }: TraceEvent): void {
     if (kind !== "invoke" && kind !== "ok" && kind !== "fail" && kind !== "info") return;
     if (node >= this.#outside || isReadOnly(name)) return;

@@ -28,6 +28,8 @@ export interface RunOptions {
   readonly poolsEvidence?: boolean | undefined;
   /** True: `convergence.time` is measured whatever it costs, as it is when the scenario expects convergence. */
   readonly measuresConvergence?: boolean | undefined;
+  /** True: the caller compares availability, so a run in which no guarantee can be checked is not unknown. */
+  readonly testsSurvival?: boolean | undefined;
   /** True: the outcome says whether a backlog grew. */
   readonly measuresBacklog?: boolean | undefined;
   /** Unless the verdict reads metrics: counts only operations, writes no trace, and has a checksum for a digest, except with `services`. */

@@ -3,10 +3,10 @@ import { byCount, listOf } from "../explain/index.ts";
 import { remark, type Remark } from "../explain/remarks/remark.ts";
 import type { ExpectationResult } from "../scenario/outcome/result.ts";
 import { judgePromises } from "../scenario/protocol/promises.ts";
-import type { Scenario } from "../scenario/scenario.ts";
 import type { TimedNote } from "../world/node/supervisor.ts";
 import { judgeAnswers } from "./answers.ts";
 import { watchRetries } from "./early-retries.ts";
+import type { Run } from "./run.ts";
 import type { Judgement, RunFacts, Running } from "./subject.ts";
 import { harmToProtocol } from "./unchecked.ts";
 import { judgeWork } from "./work.ts";
@@ -24,10 +24,13 @@ function missingHandlers(notes: readonly TimedNote[]): Remark[] {
 }
 
 /** What the scenario expects, or its protocol guarantees; and whether any client was served, without which little can fail. */
-function judgeProtocol(scenario: Scenario, { own, facts, work, ending, end, tallies, stoppedBy }: RunFacts): Judgement {
+function judgeProtocol(run: Run, { own, facts, work, ending, end, tallies, stoppedBy }: RunFacts): Judgement {
+  const { scenario, faults, options } = run;
   const { expect, promised, world } = scenario;
   const { clients } = world.workload;
-  const { results, notAsked } = judgePromises(promised ?? [], facts, { ...ending, clients, stoppedBy });
+  const quietNs = Math.max(end.workloadEndNs, faults.lastEndNs);
+  const room = { ...ending, quietNs, clients, stoppedBy, isJudgedByCaller: options.testsSurvival };
+  const { results, notAsked } = judgePromises(promised ?? [], facts, room);
   const isWhole = world.schedule === undefined && stoppedBy === undefined;
   const isAsked = isWhole && clients > 0 && ![...own, ...results].some(({ verdict }) => verdict === "fail");
   const judged = expect.map((one, index) => [one, own[index] as ExpectationResult] as const);
@@ -43,7 +46,7 @@ export const protocolRunning: Running = {
     const retries = lean || isGenerated ? undefined : watchRetries(run.scenario);
     return {
       sinks: retries === undefined ? [] : [retries],
-      judge: (facts) => judgeProtocol(run.scenario, facts),
+      judge: (facts) => judgeProtocol(run, facts),
       remarks: () => [...missingHandlers(run.world.supervisor.notes), ...(retries?.remarks() ?? [])],
       harm: harmToProtocol,
     };

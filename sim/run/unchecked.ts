@@ -30,6 +30,8 @@ export interface Aftermath {
   readonly work: WorkDone;
   readonly ending: Ending;
   readonly isEveryNodeDown: boolean;
+  /** The lasting partitions only drop what nodes that are down have sent, as in the losses of `survive`. */
+  readonly blocksOnlyDownNodes: boolean;
   readonly wipes: readonly Wipe[];
   readonly faults: readonly FaultResult[];
 }
@@ -184,7 +186,7 @@ function divergence(run: Aftermath, guarantee: unknown): UncheckedHarm[] {
   if (settledNs + withinNs <= endNs)
     return harmIf(differsAfter(withinNs), "converged", () => "the replicas did not converge");
   const { "messages.dropped.loss": lost, "messages.sent": sent } = run.facts.metrics;
-  const isPartitioned = lasting.some((kind) => hasEffect(kind, "partition"));
+  const isPartitioned = lasting.some((kind) => hasEffect(kind, "partition")) && !run.blocksOnlyDownNodes;
   const isSplit = (isPartitioned || (Boolean(sent) && (lost ?? 0) > MOST * (sent ?? 0))) && differsAfter(0);
   const cause = isPartitioned ? "behind a partition" : "over a network that lost most messages";
   return harmIf(isSplit, "converged", () => `the replicas still differed at the end, ${cause}`);

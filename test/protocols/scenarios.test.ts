@@ -26,6 +26,7 @@ describe("the bundled scenarios", () => {
   it.each(names)("%s passes", (name) => {
     const { verdict, expectations } = resultOf(name);
     expect([verdict, expectations.filter((one) => one.verdict !== "pass")]).toEqual(["pass", []]);
+    expect(resultOf(name).remarks?.filter(({ kind }) => kind.startsWith("fault.")) ?? []).toEqual([]);
   });
 
   it("show every kind of fault, each striking somebody", () => {

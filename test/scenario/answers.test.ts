@@ -64,6 +64,7 @@ describe("a run in which nobody was served", () => {
 
 describe("what a protocol promises", () => {
   const promises = { linearizable: true, converged: { within: "1s" }, progress: { within: "1s" } };
+  const diverging = { boot: ({ self }) => ({ count: 0, self }), replicated: ({ self }) => self };
 
   it("decides where the scenario expects nothing, as far as the run has room for it", () => {
     const wrong: Handler = (state, request: Request, ctx) =>
@@ -72,8 +73,8 @@ describe("what a protocol promises", () => {
       "pass",
       "invariants pass",
       "linearizable pass",
+      "converged pass",
       "progress pass",
-      "converged not asked",
     ]);
     expect(verdictOf(serving(wrong, { promises }), { workload: { until: "500ms" } })).toEqual([
       "fail",
@@ -89,12 +90,9 @@ describe("what a protocol promises", () => {
   });
 
   it("leaves the verdict open where none of it could be asked", () => {
-    expect(verdictOf(serving(answer, { promises: { converged: { within: "3s" } } }))).toEqual([
-      "unknown",
-      "invariants pass",
-      "promises unknown",
-      "converged not asked",
-    ]);
+    expect(
+      verdictOf(serving(answer, { ...diverging, promises: { converged: { within: "3s" } } }), { nodes: 2 }),
+    ).toEqual(["unknown", "invariants pass", "promises unknown", "converged not asked"]);
     const cut = { faults: [{ at: "1s", isolate: "n1" }], nodes: 2 };
     expect(verdictOf(serving(answer, { promises: { progress: true } }), cut)).toEqual([
       "unknown",
@@ -106,9 +104,9 @@ describe("what a protocol promises", () => {
 
   it("has as much more time as the protocol's own times are longer", () => {
     const options = { patience: { type: "duration", default: 1_000_000_000 } } as const;
-    const promised = serving(answer, { options, promises: { converged: { within: "400ms" } } });
-    expect(verdictOf(promised, { workload: { until: "1s" } })).toContain("converged pass");
-    expect(verdictOf(promised, { workload: { until: "1s" }, options: { patience: "3s" } })).toContain(
+    const promised = serving(answer, { ...diverging, options, promises: { converged: { within: "400ms" } } });
+    expect(verdictOf(promised, { nodes: 2, workload: { until: "1s" } })).toContain("converged fail");
+    expect(verdictOf(promised, { nodes: 2, workload: { until: "1s" }, options: { patience: "3s" } })).toContain(
       "converged not asked",
     );
   });

@@ -23,6 +23,7 @@ export const lwwRegister: DataType<Register, Written> = {
   updates: ["write"],
   initial: null,
   value: (register) => register?.value ?? null,
+  timestampOf: (register) => register?.time,
   mutate: (_, update) => ({ payload: writtenBy(update) }),
   join: later,
   prepare: (_, update) => writtenBy(update),

@@ -1,7 +1,7 @@
 /** The parts of a run's report about figures: of the clients, and of the cluster. A metric that stayed at zero is left out unless it is expected. */
 import { countOf, formatCount, formatDuration } from "../../explain/index.ts";
 import { outageSymptom } from "../../explain/outages.ts";
-import { utilizationText } from "../../explain/utilization.ts";
+import { bottleneckText } from "../../explain/utilization.ts";
 import { formatMeasured, metricInfo } from "../../metrics/index.ts";
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import type { Span } from "../../metrics/window.ts";
@@ -11,7 +11,7 @@ import { ratio } from "../../metrics/metric.ts";
 
 export type Figures = Pick<RunResult, "metrics"> &
   Partial<Pick<RunResult, "pending" | "expectations" | "outages" | "lowerBounds" | "atLeast" | "window">> &
-  Pick<RunResult, "utilization">;
+  Pick<RunResult, "utilization" | "checksLastWrites">;
 
 /** Metrics by the names that they have in expectations. */
 interface Figure {
@@ -74,6 +74,8 @@ export function clientRows(result: Figures): string[][] {
   const completed = number("operations.ok") + number("operations.mismatch") + number("operations.refused");
   const ofAll = ratio(completed + late, number("operations.invoked") - leftOut);
   const isOfAll = window === undefined || result.metrics["availability"] === ofAll;
+  const scope = result.checksLastWrites ? " (checks only each key's last write)" : "";
+  const discarded = countOf(number("writes.discarded"), "acknowledged write");
   const why = (name: string): string => (lowerBounds[name] === undefined ? "" : ` (${lowerBounds[name]})`);
   return [
     ...row("operations", breakdown(text("operations.invoked"), outcomes.length === 1 && number("operations.ok") > 1 ? ["all ok"] : outcomes)),
@@ -81,7 +83,8 @@ export function clientRows(result: Figures): string[][] {
     ...row("availability", [`${text("availability")}${isOfAll ? "" : " after the warm-up"}`]),
     ...row("throughput", window === undefined ? [] : part("operations.perSecond", `per second ${windowText(window)}`)),
     ...row("outages", outageParts(result)),
-    ...row("durability", when(isShown("writes.lost"), `acknowledged writes lost: ${text("writes.lost")}`)),
+    ...row("durability", when(isShown("writes.lost"), `acknowledged writes lost: ${text("writes.lost")}${scope}`)),
+    ...row("conflicts", when(isShown("writes.discarded"), `${discarded} discarded by last write wins`)),
     ...row("stale reads", when(number("staleness.share") > 0, `${text("staleness.share")} of reads, up to ${text("staleness.time.max")} and ${versions} behind${why("staleness.share")}`)),
     ...row("latency", when(withBounds(result)["latency.p50Ns"] != null, `p50 ${text("latency.p50")}, p99 ${text("latency.p99")}, max ${text("latency.max")}${why("latency.max")}`)),
   ];
@@ -126,7 +129,7 @@ export function clusterRows(result: Figures): string[][] {
     ...row("twins", when(typeof result.metrics["twins.equivocations"] === "number", countOf(number("twins.equivocations"), "equivocation"))),
     ...row("cross-zone", part("bytes.crossZone.perOperation", "per operation")),
     ...row("cross-region", part("bytes.crossRegion.perOperation", "per operation")),
-    ...row("bottleneck", (result.utilization ?? []).map((one, at) => `${at > 0 ? "then " : ""}${utilizationText(one)}`)),
+    ...row("bottleneck", (result.utilization ?? []).map((one, at) => `${at > 0 ? "then " : ""}${bottleneckText(one)}`)),
     ...row("link queues", [...queued("link.queue"), ...when(isShown("link.wait.max"), `longest wait ${text("link.wait.max")}`), ...part("messages.dropped.queue", "dropped")]),
     ...row("versions", counted("messages.dropped.unknown", "message").map((messages) => `${messages} dropped as unknown to the receiver's version`)),
     ...row("inboxes", [...queued("inbox"), ...part("messages.shed", "shed")]),

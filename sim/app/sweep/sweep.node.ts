@@ -23,17 +23,19 @@ import type { Terminal } from "../../cli/output/terminal.ts";
 import { limitFlags } from "../hunt/undecided.ts";
 import { isDesignSweep } from "../../campaign/design/design.ts";
 import { designJson } from "../../campaign/design/json.ts";
+import { resumedSweep } from "./resume.node.ts";
 import { writeWinner } from "./winner.node.ts";
 
 /** Throws before anything is written where the input is wrong. */
 export async function sweepScenario(name: string, args: Args, terminal: Terminal): Promise<SweepJson> {
   const settings = huntSettings(args);
-  const planned = await planSweep(name, {
+  const given = await planSweep(name, {
     ...loadOptionsOf(args),
     runs: args.whole("runs", 1, 10_000_000),
     budget: settings.budget,
     mostEvents: settings.mostEvents,
   });
+  const planned = resumedSweep(given, settings);
   const removeFolder = prepareFolder(settings.folder);
   try {
     const campaign = await runSweep(planned, { ...settings, quiet: settings.quiet || args.flag("json") }, terminal);

@@ -16,7 +16,12 @@ export interface Criterion {
   /** With `percentiles: pooled`. */
   readonly pooled?: { readonly sample: string; readonly perMille: number } | undefined;
   /** If `metric` is the path of a varied setting: its value in each cell. */
-  readonly setting?: Quantities | undefined;
+  readonly setting?: Setting | undefined;
+}
+
+export interface Setting extends Quantities {
+  /** If some values are ranges, which count as their midpoints: each cell's value as written. */
+  readonly texts?: readonly string[];
 }
 
 /** The loss of one region, zone or node. */
@@ -37,8 +42,16 @@ export interface DesignPlan extends Pick<DesignKeys, "asks" | "survive"> {
   readonly against: Criterion;
   readonly tolerance: number;
   readonly failoverNs: number;
-  /** The healthy cluster, plus the most losses that a cell has. */
+  /** The healthy cluster, plus the most losses that a cell has, plus `huntRuns`. */
   readonly variants: number;
+  /** The last variants are the runs of the winner's hunt. They exist only in the first round. */
+  readonly huntRuns?: number | undefined;
+  /** The special roles for which `place` did not try each region, because of the limit on cells. */
+  readonly fixedRoles?: readonly string[] | undefined;
+  /** `place` ordered the nodes of a user's protocol, which does not say whether their order matters. */
+  readonly isOrderUndeclared?: true | undefined;
+  /** Journals of Splitbrain 0.10 and earlier lack it. Their losses only crash, and their nodes follow `among`. */
+  readonly revision?: 2 | undefined;
   readonly impossible: readonly ImpossibleCell[];
 }
 
@@ -67,7 +80,11 @@ export function lossAt({ cells, design }: SweepPlan, index: number): Loss | unde
 /** Also for an ordinary sweep, which has one variant. */
 export function jobAt(plan: SweepPlan, index: number): Job {
   const { cells, design, firstSeed } = plan;
-  const round = Math.floor(index / (cells.length * (design?.variants ?? 1)));
-  const overrides = [...cells[index % cells.length]!.overrides, ...(lossAt(plan, index)?.overrides ?? [])];
-  return { index, seed: seedAt(firstSeed, round), overrides };
+  const { variants = 1, huntRuns = 0 } = design ?? {};
+  const round = Math.floor(index / (cells.length * variants));
+  const { overrides, hunt = [] } = cells[index % cells.length]!;
+  const huntRun = (Math.floor(index / cells.length) % variants) - (variants - huntRuns);
+  if (huntRun >= 0) return { index, seed: seedAt(firstSeed, huntRun), overrides: [...overrides, ...hunt] };
+  const loss = lossAt(plan, index)?.overrides ?? [];
+  return { index, seed: seedAt(firstSeed, round), overrides: [...overrides, ...loss] };
 }

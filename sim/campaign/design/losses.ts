@@ -1,11 +1,11 @@
-/** The runs of `survive`: each crashes the nodes of one region, zone or node, and measures after the failover. */
-import { isSeq } from "yaml";
+/** The runs of `survive`: each loses one region, zone or node with its messages, and measures after the failover. */
 import { regionOf } from "../../metrics/traffic.ts";
 import type { DesignKeys } from "../../scenario/experiment/design.ts";
 import type { ScenarioDocument } from "../../scenario/reading/document.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatDuration } from "../../scenario/values/quantities.ts";
 import type { Loss } from "./design.ts";
+import { faultCount } from "./zero-limits.ts";
 
 /** So that the cluster has a leader and some data to lose. */
 const LEAST_HEALTHY_NS = 1_000_000_000;
@@ -32,13 +32,17 @@ export function lossesOf(
     }),
   };
   const longer = Object.entries(times).map(([path, ns]) => ({ path, value: formatDuration(ns) }));
-  const faults = written.resolve(written.yaml.get("faults", true));
-  const path = `faults.${isSeq(faults) ? faults.items.length : 0}`;
+  const first = faultCount(written);
+  const clients = Array.from({ length: world.workload.clients }, (_, client) => `c${client + 1}`);
   const at = formatDuration(world.workload.from + healthyNs);
   return [...new Set(domains)]
     .filter((name) => name !== "")
     .map((name) => {
-      const crash = world.nodes.filter((_, node) => domains[node] === name);
-      return { name, overrides: [...longer, { path, value: JSON.stringify({ at, crash }) }] };
+      const crash = world.nodes.filter((_, node) => domains[node] === name).sort();
+      const to = [...world.nodes.filter((node) => !crash.includes(node)).sort(), ...clients];
+      // After a crash alone, the messages in flight arrive, and asynchronous replication loses nothing.
+      const faults = [...(to.length > 0 ? [{ at, block: { from: crash, to } }] : []), { at, crash }];
+      const added = faults.map((fault, nth) => ({ path: `faults.${first + nth}`, value: JSON.stringify(fault) }));
+      return { name, overrides: [...longer, ...added] };
     });
 }

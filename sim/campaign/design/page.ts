@@ -7,7 +7,7 @@ import type { SweepReport } from "../sweep/sweep.ts";
 import { isDesignSweep, runCriterion } from "./design.ts";
 import type { RankedCell } from "./ranking.ts";
 import { medianRun, runOverrides, winnerText } from "./winner.ts";
-import { answerOf, factsOf, methodOf, reasonOf, warningsOf, worstText } from "./words.ts";
+import { answerOf, designNotes, factsOf, methodOf, reasonOf, worstText } from "./words.ts";
 
 export interface DesignData {
   readonly asks: string | undefined;
@@ -66,7 +66,7 @@ export function withDesign(page: SweepPage, planned: PlannedSweep, { ranking, ce
     facts: page.facts.with(1, factsOf(plan)),
     verdict: ranking.verdict,
     outcomes: ranking.verdict,
-    notes: warningsOf(plan, ranking, cells, Infinity),
+    notes: designNotes(plan, ranking, cells, Infinity).map(({ text }) => text),
     cells: page.cells.map((cell, at) => ({ ...cell, label: plan.cells[at]!.label })),
     comparedWith: [],
     plots: experiment.plots.length > 0 ? page.plots : [],

@@ -18,7 +18,9 @@ import { percentileOf, resultName, THROUGHPUT, unitOf } from "../sweep/names.ts"
 import { isWelcome } from "../sweep/summary.ts";
 import { runCriterion, type Criterion, type DesignPlan, type ImpossibleCell } from "./design.ts";
 import { lossesOf } from "./losses.ts";
+import { orderCount, orderedCells, placedAxes, placedPath, positionsOf, type Positions } from "./positions.ts";
 import { settingValues } from "./setting.ts";
+import { HUNT_RUNS, zeroLimitsOf } from "./zero-limits.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import { implies } from "../../check/lattice.ts";
 import { guaranteedLevels } from "../sweep/held.ts";
@@ -41,6 +43,8 @@ export interface PlannedDesign {
 interface PossibleCell {
   readonly cell: SweepCell;
   readonly leaders: readonly string[];
+  readonly positions: Positions;
+  readonly isOrderUndeclared: boolean;
   readonly constrained: readonly string[];
 }
 
@@ -60,26 +64,35 @@ export function planDesign(first: Scenario, plan: CampaignPlan, registry: Regist
     }
   });
   const hasLeaders = possible.some(({ leaders }) => leaders.length > 0);
-  const cells = possible.flatMap((one) => (hasLeaders ? withLeaders(one) : one.cell));
+  const { ordered, fixedRoles } = withOrders(possible, keys);
+  const cells = ordered.flatMap((one) => (hasLeaders ? withLeaders(one) : one.cell));
+  const axes = keys.place && cells.length > 0 ? placedAxes(experiment.axes, cells, keys.place) : experiment.axes;
   if (cells.length > MOST_CELLS) throw refusal(plan, ...tooLarge(cells.length));
   const constrained = [...new Set(possible.flatMap((one) => one.constrained))];
   const { objective: named, against } = criteriaOf(first, experiment, constrained);
   const objective = withSetting(named, experiment, cells, plan);
+  const chooses = objectiveOf(keys) !== undefined;
+  // With `capacity`, each run of a hunt would be a search of its own.
+  const huntRuns = chooses && !keys.capacity && cells.some(({ hunt }) => hunt) ? HUNT_RUNS : 0;
   const design: DesignPlan = {
+    revision: 2,
     asks: keys.asks,
-    chooses: objectiveOf(keys) !== undefined,
+    chooses,
     objective,
     against,
     tolerance: keys.tolerance ?? (objective.setting ? 0 : keys.capacity ? PRECISION : TOLERANCE),
     survive: keys.survive,
     failoverNs: keys.failover ?? FAILOVER_NS,
-    variants: 1 + Math.max(...cells.map(({ losses = [] }) => losses.length)),
+    variants: 1 + Math.max(...cells.map(({ losses = [] }) => losses.length)) + huntRuns,
+    huntRuns,
+    fixedRoles,
+    isOrderUndeclared: possible.some((one) => one.isOrderUndeclared) || undefined,
     impossible,
   };
   return {
     design,
     cells: cells.map((cell) => ({ ...cell, label: labelOf(cell, keys) })),
-    axes: hasLeaders ? [...experiment.axes, leaderAxis(cells)] : experiment.axes,
+    axes: hasLeaders ? [...axes, leaderAxis(cells)] : axes,
     measure: [
       runCriterion(design).metric,
       against.metric,
@@ -88,6 +101,21 @@ export function planDesign(first: Scenario, plan: CampaignPlan, registry: Regist
       "availability",
     ],
   };
+}
+
+function withOrders(
+  possible: readonly PossibleCell[],
+  { place }: DesignKeys,
+): { readonly ordered: readonly PossibleCell[]; readonly fixedRoles?: string[] } {
+  if (place === undefined) return { ordered: possible };
+  const sizeOf = ({ cell, positions, leaders }: PossibleCell): number =>
+    orderCount(cell, place, positions) * Math.max(1, leaders.length);
+  const triesAll = possible.reduce((sum, one) => sum + sizeOf(one), 0) <= MOST_CELLS;
+  const ordered = possible.flatMap((one) =>
+    orderedCells(one.cell, place, one.positions, triesAll).map((cell) => ({ ...one, cell })),
+  );
+  const roles = new Set(possible.flatMap(({ positions: { first, last } }) => [first ?? [], last ?? []].flat()));
+  return triesAll ? { ordered } : { ordered, fixedRoles: [...roles] };
 }
 
 const refusal = ({ file }: CampaignPlan, message: string, hint: string): InputError =>
@@ -103,7 +131,7 @@ function withSetting(
   if (metricInfo(metric) !== undefined || !axes.some(({ path }) => path === metric)) return objective;
   const setting = settingValues(metric, cells);
   if (setting !== undefined) return { ...objective, setting, pooled: undefined };
-  const hint = "give it single quantities of one kind, such as [3, 5] or [1s, 2s], or choose a metric";
+  const hint = "give it quantities of one kind, such as [3, 5], or ranges of which none lies inside another";
   throw refusal(plan, `\`${metric}\` cannot be the objective, because its values have no order`, hint);
 }
 
@@ -115,21 +143,28 @@ export function documentWith({ text, file }: CampaignPlan, overrides: readonly O
 
 function possibleCell(cell: SweepCell, scenario: Scenario, plan: CampaignPlan, keys: DesignKeys): PossibleCell {
   const { survive, place, failover = FAILOVER_NS } = keys;
-  const { world, expect } = scenario;
+  const { world, expect, protocol } = scenario;
   const problem = keys.capacity && capacityProblem(scenario);
   if (problem) throw refusal(plan, ...problem);
   const target = keys.capacity?.target;
   const shard = target !== undefined && { target, nodes: world.nodes.length, keys: world.workload.keys };
   const written = documentWith(plan, cell.overrides);
   const losses = survive && lossesOf(scenario, written, survive, failover);
+  // The first loss that misses a constraint is the one reported, so their order must not follow `among`.
+  if (place) losses?.sort((a, b) => (a.name < b.name ? -1 : 1));
   if (losses?.length === 0) {
     const hint = "use `place`, or `nodes: { eu: 1, us: 1, asia: 1 }`, or `survive: node`";
     throw refusal(plan, `\`survive: ${survive}\` requires nodes in ${survive}s`, hint);
   }
   const isOpen =
     (world.options as Record<string, unknown>)[LEADER_OPTION] === "" && !written.yaml.hasIn(LEADER.split("."));
+  const hasLeaderOption = LEADER_OPTION in (protocol.options ?? {});
+  const positions = positionsOf(scenario);
+  const limits = { unguaranteed: unguaranteedLevels(scenario), ...zeroLimitsOf(scenario, written) };
   return {
-    cell: { ...cell, ...(losses && { losses }), ...(shard && { shard }), unguaranteed: unguaranteedLevels(scenario) },
+    cell: { ...cell, ...(losses && { losses }), ...(shard && { shard }), ...limits },
+    positions: positions ?? {},
+    isOrderUndeclared: !!place && !positions && !hasLeaderOption && scenario.protocolName === plan.module?.name,
     leaders:
       place && !place.roles && isOpen ? [...new Set(world.zones.slice(0, world.nodes.length))].filter(Boolean) : [],
     constrained: expect.flatMap((one) => (one.type === "metric" ? one.metric : [])),
@@ -160,7 +195,7 @@ function leaderAxis(cells: readonly SweepCell[]): Axis {
 /** `us + eu + asia, leader eu`, or `R 1, W 3`. */
 function labelOf({ settings }: SweepCell, { place }: DesignKeys): string {
   const lastPart = (path: string): string => path.slice(path.lastIndexOf(".") + 1);
-  const bare = [CELL, "protocol", place && (place.roles ? "roles" : "nodes")];
+  const bare = [CELL, "protocol", place && placedPath(place)];
   const parts = Object.entries(settings).flatMap(([path, value]) => {
     if (path === LEADER) return value === ANY_LEADER ? [] : `leader ${value}`;
     const isAmbiguous = Object.keys(settings).some((other) => other !== path && lastPart(other) === lastPart(path));

@@ -8,6 +8,8 @@ import type { Outcome } from "../jobs/job.ts";
 import { Candidate, scoreOf } from "./candidate.ts";
 import { frontierOf, isClearlyBehind } from "./compare.ts";
 import { freshSeeds, indexOf, jobAt, type DesignSweep } from "./design.ts";
+import { rankingOf } from "./ranking.ts";
+import { breakingRun, HUNT_BATCHES } from "./zero-limits.ts";
 
 /** Up to this many cells, each starts with several seeds and runs its losses. */
 const SMALL_SEARCH = 50;
@@ -27,6 +29,8 @@ interface Wanted {
 export interface Race {
   readonly candidates: readonly Candidate[];
   readonly isComplete: boolean;
+  /** The winner's runs under random faults. */
+  readonly hunt?: readonly Outcome[];
 }
 
 export type RaceOptions = Pick<HuntOptions, "isOver" | "done" | "onOutcome">;
@@ -79,7 +83,7 @@ function* batches(plan: DesignSweep, outcomes: ReadonlyMap<number, Outcome>): Ge
   const candidates = plan.cells.map(({ losses = [] }, cell) => new Candidate(cell, losses.length, plan.design));
   for (;;) {
     const batch = nextBatch(plan, candidates);
-    if (batch.length === 0) return { candidates, isComplete: true };
+    if (batch.length === 0) return yield* huntBatches(plan, candidates, outcomes);
     const indexes = batch.map(({ candidate, variant, round }) => indexOf(plan, candidate.cell, variant, round));
     yield indexes;
     for (const [at, { candidate, variant, round }] of batch.entries()) {
@@ -88,6 +92,28 @@ function* batches(plan: DesignSweep, outcomes: ReadonlyMap<number, Outcome>): Ge
     }
     if (!indexes.every((index) => outcomes.has(index))) return { candidates, isComplete: false };
   }
+}
+
+function* huntBatches(
+  plan: DesignSweep,
+  candidates: readonly Candidate[],
+  outcomes: ReadonlyMap<number, Outcome>,
+): Generator<number[], Race> {
+  const { variants, huntRuns = 0 } = plan.design;
+  const cell = huntRuns > 0 ? rankingOf(plan, { candidates, isComplete: true }).best?.cell : undefined;
+  const { zeroLimits = [] } = plan.cells[cell ?? -1] ?? {};
+  const hunt: Outcome[] = [];
+  for (const size of HUNT_BATCHES) {
+    if (zeroLimits.every((metric) => breakingRun(metric, hunt))) break;
+    const first = variants - huntRuns + hunt.length;
+    const indexes = Array.from({ length: size }, (_, at) => indexOf(plan, cell!, first + at, 0));
+    yield indexes;
+    hunt.push(...indexes.flatMap((index) => outcomes.get(index) ?? []));
+    // The scenario may have no room for random faults.
+    if (hunt.some(({ diagnostics }) => diagnostics !== undefined)) break;
+    if (!indexes.every((index) => outcomes.has(index))) return { candidates, isComplete: false };
+  }
+  return { candidates, isComplete: true, hunt };
 }
 
 function nextBatch(plan: DesignSweep, candidates: readonly Candidate[]): Wanted[] {

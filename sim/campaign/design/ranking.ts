@@ -16,6 +16,8 @@ export interface RankedCell extends TradeOff {
   readonly standing: Standing;
   /** The healthy runs behind its figures. If it is confirmed, only those on fresh seeds. */
   readonly runs: readonly Outcome[];
+  /** All its runs, including its losses. */
+  readonly runCount: number;
   readonly isConfirmed: boolean;
   readonly exclusion: Exclusion | undefined;
   /** Those that ran, the worst first. */
@@ -36,9 +38,11 @@ export interface Ranking {
   readonly tied: readonly RankedCell[];
   readonly isComplete: boolean;
   readonly verdict: VerdictKind;
+  /** The winner's runs under random faults. They decide nothing. */
+  readonly hunt: readonly Outcome[];
 }
 
-export function rankingOf(plan: DesignSweep, { candidates, isComplete }: Race): Ranking {
+export function rankingOf(plan: DesignSweep, { candidates, isComplete, hunt = [] }: Race): Ranking {
   const { design } = plan;
   const score = (row: RankedCell): number => scoreOf(design.objective, row.objective);
   const second = (row: RankedCell): number => (design.objective.setting ? scoreOf(design.against, row.against) : 0);
@@ -64,7 +68,8 @@ export function rankingOf(plan: DesignSweep, { candidates, isComplete }: Race): 
     .map((row) => ({ ...row, standing: standingOf(row), isOnFrontier: frontier.has(row) }))
     .sort((a, b) => STANDINGS.indexOf(a.standing) - STANDINGS.indexOf(b.standing));
   const tied = rows.filter(({ standing }) => standing === "tied");
-  return { rows, best: winner && rows[0], tied, isComplete, verdict: verdictOf(rows, design.chooses, isComplete) };
+  const verdict = verdictOf(rows, design.chooses, isComplete);
+  return { rows, best: winner && rows[0], tied, isComplete, verdict, hunt };
 }
 
 function verdictOf(rows: readonly RankedCell[], chooses: boolean, isComplete: boolean): VerdictKind {
@@ -94,6 +99,7 @@ function rowOf(plan: DesignSweep, { cell, healthy, runs: all, exclusion }: Candi
     objective: estimateOf(objective, runs),
     against: estimateOf(against, runs),
     runs,
+    runCount: all.flat().length,
     isConfirmed,
     exclusion,
     losses,

@@ -8,52 +8,57 @@ import { capacityAnswer, capacityOf } from "../capacity/answer.ts";
 import { capacitySentences, rateText, shardSentences } from "../capacity/words.ts";
 import type { Outcome } from "../jobs/job.ts";
 import { resultName, shownUnitOf } from "../sweep/names.ts";
-import { noteTexts } from "../sweep/notes.ts";
+import { sweepNotes, type NoteText } from "../sweep/notes.ts";
 import type { SweptCell } from "../sweep/sweep.ts";
-import { RunTally } from "../tally/tally.ts";
+import { RunTally, type RemarkOfRuns } from "../tally/tally.ts";
 import type { Estimate, Exclusion } from "./candidate.ts";
+import { assumptionsOf, huntFindings, recommendedIn, reservationOf } from "./certainty.ts";
 import { freshSeeds, lossAt, runCriterion, type Criterion, type DesignSweep } from "./design.ts";
 import type { RankedCell, Ranking } from "./ranking.ts";
-import { remarkKey } from "../../explain/remarks/remark.ts";
+import { remarkKey, type Remark } from "../../explain/remarks/remark.ts";
 
 export const estimateText = ({ metric, setting }: Criterion, estimate: Estimate | undefined): string =>
   metric === CAPACITY && estimate
     ? `${estimate.isLowerBound ? "≥" : ""}${rateText(estimate.value)}`
-    : figure(estimate?.value ?? null, setting?.unit ?? shownUnitOf(metric), estimate?.isLowerBound);
+    : (setting?.texts?.[setting.numbers.indexOf(estimate?.value ?? NaN)] ??
+      figure(estimate?.value ?? null, setting?.unit ?? shownUnitOf(metric), estimate?.isLowerBound));
 
 /** The answer in one sentence, and then its details. */
 export function answerOf(plan: DesignSweep, ranking: Ranking): string[] {
   const broken = ranking.rows.filter(({ exclusion }) => exclusion?.kind === "invariant");
   const failure = `The sweep fails, because ${countOf(broken.length, "design")} violated an invariant.`;
   const capacity = ranking.best && capacityAnswer(plan, ranking.best);
+  const vouched = ranking.best ? [ranking.best] : recommendedIn(ranking);
   return [
     ...(capacity ? shardSentences(capacity) : []),
-    headline(plan, ranking),
+    `${headline(plan, ranking)}${ranking.isComplete ? reservationOf(plan, vouched) : ""}.`,
     ...(broken.length > 0 ? [failure] : []),
     ...(capacity ? capacitySentences(capacity) : []),
     ...details(plan, ranking),
+    ...assumptionsOf(plan, vouched),
   ];
 }
 
 function headline({ design }: DesignSweep, { rows, best, tied, isComplete }: Ranking): string {
   const { objective, chooses } = design;
   const count = (standing: string): number => rows.filter((row) => row.standing === standing).length;
-  if (!isComplete) return "The search did not finish, so it has no answer yet.";
-  if (!chooses) return `${formatCount(count("qualified"))} of ${countOf(rows.length, "design")} met the constraints.`;
-  if (best === undefined && count("unknown") === 0) return "No design meets the constraints.";
+  if (!isComplete) return "The search did not finish, so it has no answer yet";
+  if (!chooses) return `${formatCount(count("qualified"))} of ${countOf(rows.length, "design")} met the constraints`;
+  if (best === undefined && count("unknown") === 0) return "No design meets the constraints";
   if (best === undefined)
-    return `No design qualifies: the result is unknown for ${countOf(count("unknown"), "design")}.`;
+    return `No design qualifies: the result is unknown for ${countOf(count("unknown"), "design")}`;
   const value = `${objective.metric} ${estimateText(objective, best.objective)}`;
-  if (rows.length === 1) return `The only design meets the constraints, with ${value}.`;
+  if (rows.length === 1) return `The only design meets the constraints, with ${value}`;
   if (tied.length === 0 && objective.setting) {
     const extreme = objective.sign > 0 ? "lowest" : "highest";
-    return `The best design is ${best.label}: it has the ${extreme} ${objective.metric} that met the constraints.`;
+    return `The best design is ${best.label}: it has the ${extreme} ${objective.metric} that met the constraints`;
   }
-  if (tied.length === 0) return `The best design is ${best.label}, with ${value}.`;
-  return `${formatCount(tied.length + 1)} designs tie for best, with ${value}, among them ${best.label}.`;
+  if (tied.length === 0) return `The best design is ${best.label}, with ${value}`;
+  return `${formatCount(tied.length + 1)} designs tie for best, with ${value}, among them ${best.label}`;
 }
 
-function details(plan: DesignSweep, { best, rows }: Ranking): string[] {
+function details(plan: DesignSweep, ranking: Ranking): string[] {
+  const { best, rows } = ranking;
   const { objective, survive } = plan.design;
   if (best === undefined) return [];
   const sentences: string[] = [];
@@ -61,9 +66,8 @@ function details(plan: DesignSweep, { best, rows }: Ranking): string[] {
   const subject = best.runs[0]?.capacity ? "The design" : "It";
   if (survive)
     sentences.push(`${subject} survives the loss of any ${survive}; the worst case is ${worstText(plan, best)}.`);
-  for (const level of plan.cells[best.cell]!.unguaranteed ?? [])
-    sentences.push(`It passed \`${level}\` in these runs, but does not guarantee it.`);
-  if (best.runs[0]?.checked?.includes("writes.lost"))
+  sentences.push(...huntFindings(plan, ranking).map(({ text }) => text));
+  if (ranking.hunt.length === 0 && best.runs[0]?.checked?.includes("writes.lost"))
     sentences.push("A few seeds can miss a lost write, so hunt this design before you rely on `writes.lost`.");
   const [farthest] = rows
     .filter(
@@ -109,6 +113,7 @@ function standingText(plan: DesignSweep, { best, tied, isComplete }: Ranking, ro
   if (row.standing === "unknown") return `${objective.metric} is only a lower bound`;
   if (row.standing !== "behind") return tied.length === 0 ? "best" : "tied for best";
   const gap = row.objective!.value - best.objective!.value;
+  if (objective.setting?.texts) return gap > 0 ? "higher" : "lower";
   return `${estimateText(objective, { value: Math.abs(gap), isLowerBound: false })} ${gap > 0 ? "higher" : "lower"}`;
 }
 
@@ -165,25 +170,43 @@ export function factsOf({ cells, firstSeed }: DesignSweep): string {
   return `${countOf(cells.length, "design")}, starting at seed ${firstSeed}`;
 }
 
-/** The warnings of the recommended cells, or of all if there is none. */
-export function warningsOf(
+/** What qualifies the recommended cells, or all if there is none. */
+export function designNotes(
   plan: DesignSweep,
-  { best, tied }: Ranking,
+  ranking: Ranking,
   cells: readonly SweptCell[],
   most?: number,
-): string[] {
-  if (best === undefined) return noteTexts(plan, cells, most);
-  const recommended = [best, ...tied].map(({ cell }) => cells[cell]!);
-  const { tally, notes } = recommended[0]!.samples;
-  // A sweep gives no warning for harm that it measures, but the ranking does not show every metric.
-  const unshown = tally.remarks
-    .filter((one) => !notes.has(remarkKey(one)) && one.subject !== "faults")
-    .map(({ text, seed }) => `No constraint covers this in the best design: ${text} (seed ${seed}).`);
-  const known = new Set(tally.remarks.map(remarkKey));
-  const ofLosses = best.losses.flatMap(({ name, runs }) =>
-    new RunTally(runs).remarks
-      .filter((one) => !known.has(remarkKey(one)) && known.add(remarkKey(one)))
-      .map(({ text, seed }) => `Without ${name}: ${text} (seed ${seed}).`),
-  );
-  return [...noteTexts(plan, recommended, most), ...unshown, ...ofLosses];
+): NoteText[] {
+  const { best, rows } = ranking;
+  const constrained = new Set(rows.flatMap(({ runs }) => runs[0]?.checked ?? []));
+  const asked = { ...plan, optional: plan.optional?.filter((metric) => !constrained.has(metric)) ?? [] };
+  const shown = best ? recommendedIn(ranking).map(({ cell }) => cells[cell]!) : cells;
+  const repeat = "To repeat it, add `random: {}` to the `faults` of the best design, and run that seed.";
+  const hunted = huntFindings(plan, ranking).flatMap(({ text, isWarning }) => (isWarning ? `${text} ${repeat}` : []));
+  return [
+    ...hunted.map((text) => ({ text, isRoutine: false })),
+    ...sweepNotes(asked, shown, most),
+    ...hiddenRemarks(best ? [best] : recommendedIn(ranking), cells),
+  ];
+}
+
+/** The remarks of the losses, and the harm that a sweep measures but the ranking does not show. Each appears once. */
+function hiddenRemarks(rows: readonly RankedCell[], cells: readonly SweptCell[]): NoteText[] {
+  const known = new Set<string>();
+  const isNew = (one: Remark): boolean => known.size < known.add(remarkKey(one)).size;
+  const noteOf = (prefix: string, { text, seed, severity }: RemarkOfRuns): NoteText => ({
+    text: `${prefix}: ${text} (seed ${seed}).`,
+    isRoutine: severity === "note",
+  });
+  return rows.flatMap(({ cell, label, losses }) => {
+    const { tally, notes } = cells[cell]!.samples;
+    const where = cells.length > 1 ? ` in \`${label}\`` : "";
+    const unshown = tally.remarks
+      .filter((one) => isNew(one) && !notes.has(remarkKey(one)) && one.subject !== "faults")
+      .map((one) => noteOf(`No constraint covers this${where}`, one));
+    const ofLosses = losses.flatMap(({ name, runs }) =>
+      new RunTally(runs).remarks.filter(isNew).map((one) => noteOf(`Without ${name}${where}`, one)),
+    );
+    return [...unshown, ...ofLosses];
+  });
 }

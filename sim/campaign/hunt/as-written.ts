@@ -8,7 +8,7 @@ import { workMetric } from "../../metrics/work/balance.ts";
 import { formatCompared } from "../../scenario/outcome/expectations.ts";
 import { demandsHarm } from "../../scenario/outcome/harm.ts";
 import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
-import type { Scenario } from "../../scenario/scenario.ts";
+import type { Expectation, Scenario } from "../../scenario/scenario.ts";
 import type { CampaignPlan, Failure, Job, Outcome } from "../jobs/job.ts";
 import { huntingOf } from "../subject.ts";
 import type { HuntReport } from "./tally.ts";
@@ -22,13 +22,17 @@ export interface WrittenPlan {
 }
 
 export function writtenPlan(text: string, { expect }: Scenario, skipped: readonly string[]): WrittenPlan {
-  const zero = expect.flatMap((one) => {
-    if (one.type !== "metric" || !skipped.includes(one.metric) || demandsHarm(one)) return [];
-    const isZero = one.value === 0 && (one.comparison === "==" || one.comparison === "<=");
-    const isBelowOne = one.value === 1 && one.comparison === "<" && metricInfo(one.metric)?.unit === "count";
-    return isZero || isBelowOne ? one.metric : [];
-  });
+  const zero = expect.flatMap((one) =>
+    one.type === "metric" && skipped.includes(one.metric) && isZeroLimit(one) ? one.metric : [],
+  );
   return { text, skipped, zero };
+}
+
+export function isZeroLimit(limit: Extract<Expectation, { readonly type: "metric" }>): boolean {
+  const { metric, comparison, value } = limit;
+  const isZero = value === 0 && (comparison === "==" || comparison === "<=");
+  const isBelowOne = value === 1 && comparison === "<" && metricInfo(metric)?.unit === "count";
+  return (isZero || isBelowOne) && !demandsHarm(limit);
 }
 
 /** It is outside the hunt's count of runs. */

@@ -45,6 +45,8 @@ export interface CampaignPlan {
   readonly capacity?: readonly [number, number] | undefined;
   /** Set if outcomes list the constraints that they did not meet. */
   readonly ranks?: true | undefined;
+  /** Set if a search compares the availability of its runs, for `survive`. */
+  readonly testsSurvival?: true | undefined;
   /** Where the scenario's protocol is a module of the user's own. */
   readonly module?: PlannedModule | undefined;
   /** Where the scenario has a model of the user's own. */

@@ -137,7 +137,8 @@ export function withoutResult({ index, seed }: Job,
 function outcomeOf(plan: CampaignPlan, job: Job, scenario: Scenario, means: Means, options: RunOptions): Omit<Outcome, "index" | "seed"> {
   const coverage = new Coverage(scenario.world.nodes.length, isProgram(scenario.protocol.client));
   const [poolsEvidence, isGenerated] = [plan.measure === undefined, planFor(plan, job).swarm !== undefined];
-  const { finished, isEndless, busiest } = runGuarded(plan, { ...scenario, protocol: watchedProtocol(scenario, means.protocols, coverage) }, means, { ...options, sinks: [coverage], poolsEvidence, isGenerated });
+  const { finished, isEndless, busiest } = runGuarded(plan, { ...scenario, protocol: watchedProtocol(scenario, means.protocols, coverage) }, means, { ...options, sinks: [coverage], poolsEvidence, isGenerated,
+    testsSurvival: plan.testsSurvival });
   const [{ result }, hunting] = [finished, huntingOf(scenario.protocol)];
   // Of a run that was cut off, what broke in it is known, and nothing that is asked of its end.
   const failures = failuresOf(result, scenario.protocol).filter(({ name }) => !isEndless || result.violations.some(({ invariant }) => invariant === name));

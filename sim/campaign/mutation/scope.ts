@@ -12,7 +12,9 @@ export interface ParsedFile {
 /** The keys of a protocol that describe or check it. */
 const OBSERVERS = new Set(
   `inspect replicated holds isTombstone signature validate options aliases properties limits promises promisesWith swarm model
-  events metrics sometimes refusals commands roles drawn words live sentences logged`.split(/\s+/),
+  events metrics sometimes refusals commands roles drawn words live sentences logged timestampOf positions`.split(
+    /\s+/,
+  ),
 );
 
 /** These keys are excluded in any object, such as a state machine for Raft or the result of a helper. */

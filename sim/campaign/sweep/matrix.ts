@@ -15,6 +15,9 @@ export interface SweepCell {
   readonly label?: string;
   /** The consistency levels in `expect` that its protocol does not guarantee. */
   readonly unguaranteed?: readonly string[];
+  /** The metrics that `expect` limits to zero, and what puts the cell under random faults to test those. */
+  readonly zeroLimits?: readonly string[];
+  readonly hunt?: readonly Override[];
   readonly shard?: ShardPlan | undefined;
   readonly losses?: readonly Loss[] | undefined;
 }

@@ -75,12 +75,21 @@ function subjectOf(metrics: readonly string[]): string {
   return metrics.includes(metric) ? `${metric} or its slices` : `some slices of ${metric}`;
 }
 
+export interface NoteText {
+  readonly text: string;
+  /** It is no warning: it is background, or a caveat for a metric that the user did not ask for. */
+  readonly isRoutine: boolean;
+}
+
+export const noteTexts = (...given: Parameters<typeof sweepNotes>): string[] =>
+  sweepNotes(...given).map(({ text }) => text);
+
 /** One sentence for each kind of note in any cell, and for each requested metric without a value. */
-export function noteTexts(
+export function sweepNotes(
   { measure, optional = [], cells: planned }: SweepPlan,
   cells: readonly SweptCell[],
   mostRemarks = MOST_REMARKS,
-): string[] {
+): NoteText[] {
   const all = new Map<string, Note & { readonly key: string }>();
   for (const { samples } of cells) for (const [key, note] of samples.notes) addNote(all, key, { ...note, key });
   const ranked = cells.flatMap(({ samples }) => samples.tally.remarks).sort(bySeriousness);
@@ -90,10 +99,20 @@ export function noteTexts(
     planned.find((one) => one.settings === settings)?.label ?? Object.values(settings).join(", ");
   const omitted = remarks.length - mostRemarks;
   const unmeasured = measure.filter((name) => !optional.includes(name) && cells.every(({ metrics }) => !metrics[name]));
+  const background = new Set(ranked.filter(({ severity }) => severity === "note").map(remarkKey));
+  const isRoutine = ({ kind, key, metrics }: Note & { readonly key: string }): boolean =>
+    kind === "caveat" ? metrics.every((metric) => optional.includes(metric)) : background.has(key);
+  const rest = `The JSON result lists ${countOf(omitted, "more warning")}.`;
   return [
-    ...unmeasured.map((name) => `${name} has no value in any run. ${metricInfo(name)?.ifUnmeasured ?? ""}`.trim()),
-    ...[...remarks.slice(0, mostRemarks), ...ofFigures].map((note) => noteText(note, note.key, cells, labelOf)),
-    ...(omitted > 0 ? [`The JSON result lists ${countOf(omitted, "more warning")}.`] : []),
+    ...unmeasured.map((name) => ({
+      text: `${name} has no value in any run. ${metricInfo(name)?.ifUnmeasured ?? ""}`.trim(),
+      isRoutine: false,
+    })),
+    ...[...remarks.slice(0, mostRemarks), ...ofFigures].map((note) => ({
+      text: noteText(note, note.key, cells, labelOf),
+      isRoutine: isRoutine(note),
+    })),
+    ...(omitted > 0 ? [{ text: rest, isRoutine: remarks.slice(mostRemarks).every(isRoutine) }] : []),
   ];
 }
 

@@ -109,7 +109,8 @@ function designPlanOf(
   const { runs, reference, published } = settings;
   const { design, cells, axes, measure: decisive } = planDesign(scenario, common, registry);
   const experiment = { ...scenario.experiment!, axes };
-  const asked = [...(design.objective.setting ? [] : [design.objective.metric]), ...experiment.measure];
+  const isMetricChosen = design.chooses && !design.objective.setting;
+  const asked = [...(isMetricChosen ? [design.objective.metric] : []), ...experiment.measure];
   // The usual metrics are left out: the table would not show them, and harm that is measured gets no warning.
   const compared = [reference?.metric ?? [], published?.metrics ?? []].flat();
   const measure = [...new Set([...decisive, ...withSlices(asked, experiment.slices), ...compared])];
@@ -117,7 +118,8 @@ function designPlanOf(
   const repeat = runs ?? experiment.repeat ?? (capacity ? CAPACITY_REPEAT : DESIGN_REPEAT);
   const optional = measure.filter((metric) => !asked.includes(metric));
   const sweep: SweepPlan = { cells, repeat, firstSeed: scenario.world.seed, measure, optional, design };
-  const plan = { ...common, measure: measure.map(resultName), ...(capacity && { capacity }) };
+  const survival = design.survive && { testsSurvival: true as const };
+  const plan = { ...common, measure: measure.map(resultName), ...(capacity && { capacity }), ...survival };
   const protocol = protocolsIn(experiment).join(", ") || scenario.protocolName;
   return { plan, sweep, scenario, experiment, protocol, registry, reference, published, guarantees: [] };
 }

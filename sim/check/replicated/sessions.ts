@@ -49,9 +49,14 @@ export function judgeReplicatedSessions(
     }
   }
   if (reads === 0) return { ...base, verdict: "unknown", detail: "no read succeeded, so there is nothing to check" };
-  const limit = isCounter ? "; a sum does not identify its updates, so only its bounds are checked" : "";
-  const detail = `no violation in ${count(reads, "read")}${limit}`;
+  const detail = `no violation in ${count(reads, "read")}${limitOf(model)}`;
   return { ...base, verdict: "pass", detail, evidence: { count: reads, noun: "read" } };
+}
+
+function limitOf({ collection }: Model): string {
+  if (collection === undefined) return "; a sum does not identify its updates, so only its bounds are checked";
+  if (collection !== "siblings") return "";
+  return "; siblings do not show which replaced writes a read saw, so violations that involve those can be missed";
 }
 
 /** Each read is compared with the operations on its key, which costs far less than a step of a search. */

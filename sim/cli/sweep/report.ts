@@ -10,7 +10,7 @@ import { percentileOf, shownUnitOf } from "../../campaign/sweep/names.ts";
 import type { SweptCell } from "../../campaign/sweep/sweep.ts";
 import { countOf, formatCount, formatDuration, NOTHING } from "../../explain/index.ts";
 import { coverage, figure, interval, percentileKinds, signed } from "../../explain/estimates.ts";
-import { noteTexts } from "../../campaign/sweep/notes.ts";
+import { sweepNotes, type NoteText } from "../../campaign/sweep/notes.ts";
 import { CELL } from "../../scenario/experiment/cells.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import type { ShownUnit } from "../../metrics/index.ts";
@@ -19,7 +19,7 @@ import type { PlannedSweep } from "../../campaign/sweep/plan.ts";
 import { alignRows, fitRows, wrap, type Paint } from "../output/terminal.ts";
 import { isDesignSweep } from "../../campaign/design/design.ts";
 import { runOverrides } from "../../campaign/design/winner.ts";
-import { factsOf, warningsOf } from "../../campaign/design/words.ts";
+import { designNotes, factsOf } from "../../campaign/design/words.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import { answerSection, rankingSection, standingsText } from "./design.ts";
 
@@ -125,8 +125,8 @@ function legendOf(measure: readonly string[], cells: readonly SweptCell[], hasIn
 const isPooled = (metric: string, cells: readonly SweptCell[]): boolean =>
   cells.some(({ metrics }) => metrics[metric]?.pooled !== undefined);
 
-function warningTexts({ sweep }: SweepSubject, { cells, ranking }: SweepCampaign["report"], most?: number): string[] {
-  return ranking && isDesignSweep(sweep) ? warningsOf(sweep, ranking, cells, most) : noteTexts(sweep, cells, most);
+function notesOf({ sweep }: SweepSubject, { cells, ranking }: SweepCampaign["report"], most?: number): NoteText[] {
+  return ranking && isDesignSweep(sweep) ? designNotes(sweep, ranking, cells, most) : sweepNotes(sweep, cells, most);
 }
 
 /** Of a search for a design. */
@@ -142,9 +142,15 @@ function violations({ planned, campaign: { report }, rerun }: SweepReportInput, 
 }
 
 function notes({ planned, campaign }: SweepReportInput, { paint, columns }: Style): string {
-  const texts = warningTexts(planned, campaign.report);
-  const lines = texts.map((text) => `  ${paint.yellow("!")} ${wrap(text, columns - 4, "    ")}`);
-  return lines.length === 0 ? "" : [paint.bold(paint.cyan("Warnings")), ...lines].join("\n");
+  const all = notesOf(planned, campaign.report);
+  const section = (title: string, mark: string, some: readonly NoteText[]): string[] => {
+    const lines = some.map(({ text }) => `  ${mark} ${wrap(text, columns - 4, "    ")}`);
+    return lines.length === 0 ? [] : [[paint.bold(paint.cyan(title)), ...lines].join("\n")];
+  };
+  return [
+    ...section("Warnings", paint.yellow("!"), all.filter(({ isRoutine }) => !isRoutine)),
+    ...section("Notes", paint.dim("·"), all.filter(({ isRoutine }) => isRoutine)),
+  ].join("\n\n");
 }
 
 /** A line for each cell; empty if no consistency level was measured. */
@@ -308,7 +314,7 @@ function verdictLine({ json, planned, campaign: { report, isInterrupted } }: Swe
   const colour = { pass: paint.green, fail: paint.red, unknown: paint.yellow }[json.verdict];
   const word = isInterrupted ? `INTERRUPTED, ${json.verdict}` : json.verdict.toUpperCase();
   const what = (Object.keys(kindWords) as OutcomeKind[]).filter((kind) => kinds[kind] > 0).map((kind) => `${formatCount(kinds[kind])} ${kindWords[kind]}`);
-  const { length } = warningTexts(planned, report, Infinity);
+  const { length } = notesOf(planned, report, Infinity).filter(({ isRoutine }) => !isRoutine);
   const warnings = length === 0 ? "" : `, with ${countOf(length, "warning")}`;
   if (report.ranking) return paint.bold(colour(`${word}: ${standingsText(report.ranking)}${warnings}`));
   return paint.bold(colour(`${word}: ${runs === 0 ? "no run finished" : `${countOf(runs, "run")} (${what.join(", ")})${warnings}`}`));

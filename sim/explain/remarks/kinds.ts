@@ -65,6 +65,19 @@ export const remarkKinds = {
   },
   "invariant.gap": { ...row("warning", "written", quoted), needsEveryRun: true },
 
+  "converged.differed": row(
+    "warning",
+    "written",
+    (_, { afterNs }: { afterNs: number }) =>
+      `the replicas still differed ${formatDuration(afterNs)} after the end of the run, without new operations; ` +
+      "to make that a failure, add `converged: true` to `expect`",
+  ),
+  "converged.thrown": row(
+    "warning",
+    "written",
+    () => "`converged` was skipped, because a handler threw after the end of the run; raise `duration` to see it",
+  ),
+
   "scenario.input": { ...row("warning", "written", (text) => text), priority: -1 },
   "schedule.skipped": row("warning", "random", (_, { step, later }: { step: number; later: number }) => {
     const skipped = later === 0 ? "it was skipped" : `it and ${countOf(later, "later step")} were skipped`;

@@ -52,6 +52,7 @@ function factsOf(run: Run, metrics: MetricValues): Facts {
     violations: watch.violations,
     check: (level) => run.observer(observeHistory).levels.of(level),
     convergence: (withinNs) => run.observer(observeSubject).judge.convergence?.() ?? replicas.verdict(withinNs),
+    lateConvergence: () => replicas.lateVerdict(),
     progress: (withinNs) => run.observer(observeProgress).verdict(withinNs),
     metrics,
     lowerBounds: bounds,

@@ -1,5 +1,6 @@
 /** The harm that no expectation covers, in a run that passed. */
 import { harmRemark } from "../../explain/remarks/remark.ts";
+import { hasEffect } from "../../faults/kinds.ts";
 import type { Run } from "../run.ts";
 import { lostWrites, uncheckedHarm, type Aftermath } from "../unchecked.ts";
 import { observeExpectations } from "./expectations.ts";
@@ -17,6 +18,7 @@ export function observeHarm(run: Run): Observer | undefined {
       const facts = run.observer(observeExpectations).facts();
       // A lean run counts its lost writes if a check needs the history anyway.
       if (!run.seesHarm) return lostWrites({ facts, expectations }).map(harmRemark);
+      const { world } = run;
       const aftermath: Aftermath = {
         scenario: run.scenario,
         expectations,
@@ -27,6 +29,9 @@ export function observeHarm(run: Run): Observer | undefined {
         wipes: run.observer(observeHistory).wipes,
         ending: run.ending,
         isEveryNodeDown: run.world.nodes.every(({ isUp }) => !isUp),
+        blocksOnlyDownNodes: faults
+          .filter(({ fault, untilNs }) => untilNs === null && hasEffect(fault, "partition"))
+          .every(({ fault, nodes }) => fault === "block" && nodes.every((id) => !world.isUp(world.endpoint(id)))),
       };
       return uncheckedHarm(aftermath, run.observer(observeSubject).judge).map(harmRemark);
     },

@@ -1,9 +1,10 @@
 /** What the clients saw: its consistency, and the acknowledged writes that were lost. */
 import { isEventual } from "../../check/eventual.ts";
 import type { HistoryEvent, Operation } from "../../check/history.ts";
-import { snapshotOf, type Wipe } from "../../check/lost.ts";
+import { isRegister, snapshotOf, type Wipe } from "../../check/lost.ts";
 import { transactionModels } from "../../check/transactional.ts";
 import type { Verdict } from "../../check/verdict.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { TraceSink } from "../../trace/event.ts";
 import { outsiders } from "../../world/endpoints.ts";
 import { invocationsOf } from "../counterexample.ts";
@@ -12,6 +13,7 @@ import { LevelVerdicts } from "../implied.ts";
 import { LateFinalReads } from "../late-final-reads.ts";
 import { expectationsOf } from "../lean.ts";
 import { HistoryLog } from "../logs.ts";
+import { logsOf } from "../node-logs.ts";
 import { heldBy } from "../node-views.ts";
 import { routesFor } from "../request-routes.ts";
 import type { Run, RunOutcome } from "../run.ts";
@@ -31,6 +33,7 @@ class HistoryObserver implements Observer {
   readonly #wipes: WipeWatch | undefined;
   /** Cached while the run is judged. */
   #operations: readonly Operation[] | undefined;
+  #checksLastWrites = false;
 
   constructor(run: Run) {
     this.#run = run;
@@ -61,7 +64,14 @@ class HistoryObserver implements Observer {
   }
 
   end(): void {
-    this.#run.observer(observeMetrics).fold.set("writes.lost", this.#writesLost());
+    const { scenario, world } = this.#run;
+    const lost = this.#writesLost();
+    this.#checksLastWrites = lost !== null && isRegister(scenario.model) && logsOf(world) === undefined;
+    this.#run.observer(observeMetrics).fold.set("writes.lost", lost);
+  }
+
+  report(): Partial<RunResult> {
+    return this.#checksLastWrites ? { checksLastWrites: true } : {};
   }
 
   /** The events that invoked the operations of a violated level's counterexample. */

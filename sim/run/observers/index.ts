@@ -1,5 +1,6 @@
 /** The observers of a run. Their order is that of the figures, of the checks, and of equally serious remarks. */
 import { observeBacklog } from "./backlog.ts";
+import { observeConflicts } from "./conflicts.ts";
 import { observeExpectations } from "./expectations.ts";
 import { observeFaults } from "./faults.ts";
 import { observeGeography } from "./geography.ts";
@@ -34,6 +35,7 @@ export const OBSERVERS: readonly Observe[] = [
   observeGeography,
   observeSubject,
   observeHistory,
+  observeConflicts,
   observeProgress,
   observeReplicas,
   observeMonitoring,

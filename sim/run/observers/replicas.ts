@@ -1,13 +1,16 @@
 /** How far the replicas lag, and when they converge. */
 import type { Verdict } from "../../check/verdict.ts";
 import { formatInstant, formatTime } from "../../explain/index.ts";
+import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { MetricValues } from "../../metrics/index.ts";
 import { ReplicationSampler } from "../../metrics/replication.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { TraceSink } from "../../trace/event.ts";
 import type { WorldOptions } from "../../world/world.ts";
 import { convergenceOf, convergenceTime, type ConvergenceCheck } from "../convergence.ts";
 import { differenceFinder } from "../divergence.ts";
 import { comparedFromNs, LastWrite } from "../last-write.ts";
+import { LateConvergence } from "../late-convergence.ts";
 import { expectationsOf } from "../lean.ts";
 import { expectsConvergence } from "../measured.ts";
 import { shownByName } from "../node-views.ts";
@@ -27,6 +30,7 @@ class ReplicaObserver implements Observer {
   readonly #convergence: ConvergenceCheck;
   /** From here on a client drains the queue, so the replicas differ again. */
   readonly #drainedNs: number;
+  #late: LateConvergence | undefined;
 
   constructor(run: Run) {
     this.#run = run;
@@ -50,6 +54,44 @@ class ReplicaObserver implements Observer {
   /** When the last write or fault ended. */
   get #settledNs(): number {
     return Math.max(this.#lastWrite.endedNs(this.#run.world.now), this.#run.faults.lastChangeNs);
+  }
+
+  /** Whether `converged` is checked by default, and lacks only the quiet time that its protocol asks for. */
+  get #lacksTime(): boolean {
+    const { scenario, options, ending } = this.#run;
+    const { expectation, without } = scenario.promised?.find((one) => one.expectation.type === "converged") ?? {};
+    if (expectation?.type !== "converged" || !expectation.holds || without !== undefined) return false;
+    if (ending.isCutShort || ending.lasting.length > 0 || scenario.world.workload.clients === 0) return false;
+    if (options.host !== undefined || this.#drainedNs < Infinity) return false;
+    return ending.settledNs + expectation.within > ending.endNs;
+  }
+
+  followUp(maxSteps: number): boolean {
+    const { world } = this.#run;
+    if (this.#late === undefined) {
+      if (!this.#lacksTime || (this.#lastWrite.pending === 0 && this.#convergence.convergedAt !== null)) return false;
+      this.#late = new LateConvergence(world, this.#lastWrite.copy(world.config));
+    }
+    return this.#late.advance(maxSteps);
+  }
+
+  /** A pass, if the default check lacks time but the replicas agreed at the end or soon after it. */
+  lateVerdict(): Verdict | undefined {
+    if (!this.#lacksTime) return undefined;
+    const { world, scenario } = this.#run;
+    const { check = this.#convergence, now = world.now, hasThrown } = this.#late ?? {};
+    if (hasThrown === true || check.convergedAt === null) return undefined;
+    const verdict = check.verdict(this.#settledNs, Infinity, now, scenario.world.nodes, formatInstant);
+    if (check.convergedAt <= world.now) return verdict;
+    const after = formatTime(check.convergedAt - world.now);
+    return { ...verdict, detail: `the replicas agreed ${after} after the end of the run, without new operations` };
+  }
+
+  remarks({ notAsked = [] }: RunResult): Remark[] {
+    const late = this.#late;
+    if (late === undefined || !notAsked.some(({ name }) => name === "converged")) return [];
+    if (late.hasThrown) return [remark("converged.thrown", "")];
+    return late.check.isDiverged ? [remark("converged.differed", "", { afterNs: late.waitedNs })] : [];
   }
 
   end(): void {

@@ -1,5 +1,11 @@
 /** Attaches meters to the resources that the scenario limits. Other runs have none, and pay nothing. */
-import { RESOURCES, type Resource, type Utilization } from "../../metrics/utilization.ts";
+import {
+  RESOURCES,
+  SATURATED_SHARE,
+  SATURATION_STEP_NS,
+  type Resource,
+  type Utilization,
+} from "../../metrics/utilization.ts";
 import type { WorldConfig } from "../../world/config.ts";
 import { takesTime } from "../../world/node/cpu.ts";
 import { BusyTime } from "../../world/observe/busy-time.ts";
@@ -29,9 +35,8 @@ export function observeUtilization(run: Run): Observer | undefined {
   };
   const meterOf = (resource: Resource, name: string): BusyTime => {
     const own = meters[resource];
-    return (
-      own.get(name) ?? own.set(name, new BusyTime(config.workload.from + warmupNs, config.workload.until)).get(name)!
-    );
+    const { from, until } = config.workload;
+    return own.get(name) ?? own.set(name, new BusyTime(from + warmupNs, until, SATURATION_STEP_NS)).get(name)!;
   };
   let busiest: Utilization[] = [];
   return {
@@ -40,11 +45,20 @@ export function observeUtilization(run: Run): Observer | undefined {
       const sharesOf = (resource: Resource): Utilization[] =>
         [...meters[resource]].flatMap(([of, meter]) => {
           const share = meter.share(run.world.now);
-          return share === undefined ? [] : { resource, of, share };
+          const saturated = meter.periodsAbove(SATURATED_SHARE, run.world.now);
+          return share === undefined ? [] : { resource, of, share, ...(saturated.length > 0 && { saturated }) };
         });
       busiest = limited.flatMap((resource) => sharesOf(resource).sort(byShare).slice(0, 1)).sort(byShare);
       for (const { resource, share } of busiest)
         run.observer(observeMetrics).fold.set(`utilization.${resource}`, share);
+      // After a failover, the saturated node need not be the busiest on average.
+      for (const { resource, saturated } of busiest.slice())
+        if (saturated === undefined)
+          busiest.push(
+            ...sharesOf(resource)
+              .filter((one) => one.saturated)
+              .slice(0, 1),
+          );
     },
     report: () => (busiest.length > 0 ? { utilization: busiest } : {}),
   };

@@ -6,8 +6,8 @@ const place: FieldsShape = {
   optional: true,
   required: ["nodes", "among"],
   summary:
-    "Makes a cell for each set of regions, with one node in each, and for each leader if the protocol has " +
-    "`preferredLeader` and the scenario does not set it.",
+    "Makes a cell for each set of regions, with one node in each, and for each position of a special role: a " +
+    "primary, or a leader if the protocol has `preferredLeader` and the scenario does not set it.",
   fields: {
     nodes: {
       type: "oneOrMany",

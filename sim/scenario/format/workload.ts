@@ -150,7 +150,7 @@ export function workload(protocol: AnyProtocol | undefined): FieldsShape {
       inTurn: { type: "boolean", default: false, summary: "Makes each client cycle through `operations` in order, repeating each according to its weight, instead of choosing at random." },
       from: { type: "duration", default: 0, summary: "When clients start invoking operations." },
       warmup,
-      until: { type: "duration", summary: "When clients stop invoking operations. Default: `duration`, less the time that `converged` and `final` need." },
+      until: { type: "duration", summary: "When clients stop invoking operations. Default: `duration`, less the time that `final` and an expected `converged` need." },
       final,
       timeout: { type: "duration", min: 1, default: seconds(1), summary: "How long a client waits for an operation, including retries. After that, the outcome is recorded as unknown." },
       retry: { type: "either", scalar: { type: "boolean" }, map: retry, summary: "The retry policy, or false to disable retries." },

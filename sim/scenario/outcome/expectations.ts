@@ -23,6 +23,8 @@ export interface Facts {
   check(level: string): Verdict;
   /** Whether the replicas agreed in time. */
   convergence(withinNs: number): Verdict;
+  /** For a default check that lacks time: a pass, if they agreed at the end or soon after it. */
+  lateConvergence?(): Verdict | undefined;
   /** Whether the clients got on in time after the last fault. */
   progress(withinNs: number): Verdict;
   readonly metrics: MetricValues;

@@ -85,6 +85,8 @@ export interface RunResult {
   readonly leaderless?: readonly Leaderless[] | undefined;
   /** What rates and costs cover: the workload, without its warm-up. Results of earlier versions lack it. */
   readonly window?: Span | undefined;
+  /** Set if `writes.lost` could check only the last write of each key. */
+  readonly checksLastWrites?: true | undefined;
   /** The busiest CPU, disk and link, if the scenario limits them. The bottleneck comes first. */
   readonly utilization?: readonly Utilization[] | undefined;
   /** Set if operations were pending at the end. */

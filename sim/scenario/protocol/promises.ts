@@ -9,7 +9,7 @@ import type { AnyProtocol, Shape, Value } from "../../protocol.ts";
 import { defaultOf } from "../reading/collections.ts";
 import { ScenarioDocument } from "../reading/document.ts";
 import { checkExpect, expectations } from "../outcome/expect.ts";
-import { judge, type Facts } from "../outcome/expectations.ts";
+import { judge, judgeVerdict, type Facts } from "../outcome/expectations.ts";
 import type { ScenarioFile } from "../file.ts";
 import { CONVERGED_WITHIN, expect, PROGRESS_WITHIN } from "../format/expect.ts";
 import { formatDuration, parseDuration } from "../values/quantities.ts";
@@ -122,6 +122,10 @@ export interface Room {
   /** When the workload and the last temporary fault had ended, and when the run had. */
   readonly settledNs: number;
   readonly endNs: number;
+  /** Like `settledNs`, but a script ends with its last step. */
+  readonly quietNs?: number | undefined;
+  /** The caller judges the run by its availability, so it needs no guarantee. */
+  readonly isJudgedByCaller?: boolean | undefined;
   /** The event at which the run was ended early. */
   readonly stoppedBy?: string | undefined;
 }
@@ -137,24 +141,33 @@ export function judgePromises(
   for (const { expectation, without } of promised) {
     const name = nameOf(expectation);
     const reason = without ?? lackOf(expectation, room);
-    const [result] = reason === undefined ? judge([expectation], facts) : [];
+    const [result] = reason === undefined ? judge([expectation], facts) : latePass(expectation, facts);
     // A run that is too short for progress, or to drain a queue, says so itself. What the checkers could not decide is another matter.
     const isOpen = result?.verdict === "unknown" && (name === "progress" || name === "delivered");
     if (result === undefined || isOpen) notAsked.push({ name, reason: reason ?? (result as ExpectationResult).detail });
     else results.push(result);
   }
-  if (promised.length > 0 && results.length === 0 && room.clients > 0 && room.stoppedBy === undefined)
-    results.push(nothingAsked(notAsked));
+  const needsCheck = room.clients > 0 && room.stoppedBy === undefined && room.isJudgedByCaller !== true;
+  if (promised.length > 0 && results.length === 0 && needsCheck) results.push(nothingAsked(notAsked));
   return { results, notAsked };
 }
 
-function lackOf(expectation: Expectation, { clients, lasting, settledNs, endNs, stoppedBy }: Room): string | undefined {
+/** Without the time that the protocol asks for, replicas that differ prove nothing. Replicas that agree do. */
+function latePass({ type }: Expectation, facts: Facts): ExpectationResult[] {
+  const found = type === "converged" ? facts.lateConvergence?.() : undefined;
+  return found === undefined ? [] : [judgeVerdict(type, true, found)].filter(({ verdict }) => verdict === "pass");
+}
+
+function lackOf(expectation: Expectation, room: Room): string | undefined {
+  const { clients, lasting, settledNs, quietNs = settledNs, endNs, stoppedBy } = room;
   if (clients === 0) return "there are no clients";
   if (expectation.type !== "converged" && expectation.type !== "progress") return undefined;
   if (stoppedBy !== undefined) return `the run stops at the event ${stoppedBy}`;
   if (lasting.length > 0) return `a fault is still active at the end of the run: ${lasting.join(", ")}`;
   if (expectation.type === "progress" || settledNs + expectation.within <= endNs) return undefined;
-  return `it needs ${formatTime(expectation.within)} after the workload and the last fault end (${formatInstant(settledNs)}), but the run ends at ${formatInstant(endNs)}`;
+  // A script may end long before `workload.until`.
+  if (quietNs + expectation.within <= endNs) return "the replicas did not agree, or only one was left";
+  return `it needs ${formatTime(expectation.within)} after the workload and the last fault end (${formatInstant(quietNs)}), but the run ends at ${formatInstant(endNs)}`;
 }
 
 function nothingAsked(notAsked: readonly NotAsked[]): ExpectationResult {

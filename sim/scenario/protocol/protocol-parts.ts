@@ -132,6 +132,11 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
   logged: ofState,
   holds: { check: isFunction, must: "a function of the state and a key that returns whether this node stores the key" },
   isTombstone: { check: isFunction, must: "a function of a replicated value that returns whether it records a delete" },
+  timestampOf: {
+    check: isFunction,
+    must: "a function of the state and a key that returns the stored write's timestamp",
+  },
+  positions: { check: isFunction, must: 'a function of the options that returns roles such as { first: "primary" }' },
   shardOf: { check: isFunction, must: "a function of a key and the options that returns the key's shard" },
   signature: ofState,
   durable: { check: isTextList, must: "a list of the state's field names" },

@@ -6,8 +6,12 @@ export class BusyTime {
   /** The bookings that may not have ended, in case the run ends before the window does. */
   #open: (readonly [fromNs: number, untilNs: number, weight: number])[] = [];
   #pruneAt = 64;
+  readonly #stepNs: number;
+  /** The busy time in each step of the window. */
+  readonly #steps = new Map<number, number>();
 
-  constructor(fromNs: number, untilNs: number) {
+  constructor(fromNs: number, untilNs: number, stepNs = Number.MAX_SAFE_INTEGER) {
+    this.#stepNs = stepNs;
     this.#fromNs = fromNs;
     this.#untilNs = untilNs;
   }
@@ -15,6 +19,11 @@ export class BusyTime {
   /** `weight` is the share of the resource that the work takes. A negative one cancels a booking. */
   book(nowNs: number, untilNs: number, weight: number, fromNs = nowNs): void {
     this.#totalNs += weight * this.#overlap(fromNs, untilNs);
+    const first = Math.max(0, Math.floor((fromNs - this.#fromNs) / this.#stepNs));
+    for (let step = first; this.#startOf(step) < Math.min(untilNs, this.#untilNs); step += 1) {
+      const busyNs = this.#overlap(Math.max(fromNs, this.#startOf(step)), Math.min(untilNs, this.#startOf(step + 1)));
+      this.#steps.set(step, (this.#steps.get(step) ?? 0) + weight * busyNs);
+    }
     if (this.#open.push([fromNs, untilNs, weight]) < this.#pruneAt) return;
     this.#open = this.#open.filter((booking) => booking[1] > nowNs);
     this.#pruneAt = 64 + 2 * this.#open.length;
@@ -28,6 +37,23 @@ export class BusyTime {
     for (const [fromNs, untilNs, weight] of this.#open)
       busyNs -= weight * this.#overlap(Math.max(fromNs, nowNs), untilNs);
     return Math.min(1, Math.max(0, busyNs / lengthNs));
+  }
+
+  /** The periods, of whole steps, in which it was busy for at least this share of the time. */
+  periodsAbove(share: number, nowNs: number): { fromNs: number; untilNs: number }[] {
+    const periods: { fromNs: number; untilNs: number }[] = [];
+    for (const [step, busyNs] of [...this.#steps].sort(([a], [b]) => a - b)) {
+      const period = { fromNs: this.#startOf(step), untilNs: this.#startOf(step + 1) };
+      if (busyNs < share * this.#stepNs || period.untilNs > nowNs) continue;
+      const last = periods.at(-1);
+      if (last?.untilNs === period.fromNs) last.untilNs = period.untilNs;
+      else periods.push(period);
+    }
+    return periods;
+  }
+
+  #startOf(step: number): number {
+    return this.#fromNs + step * this.#stepNs;
   }
 
   #overlap(fromNs: number, untilNs: number): number {

@@ -23,8 +23,8 @@ test("a winner that lost no write is not presented as durable", async () => {
   const file = { ...abd, duration: "3s", workload: { rate: "5/s", until: "1s", final: { after: "500ms" } } };
   const experiment = { repeat: 1, minimize: "nodes", vary: { nodes: [3] } };
   const { answer } = await search(planned({ ...file, expect: { "writes.lost": "== 0" }, experiment }));
-  expect(answer).toContain("A few seeds can miss a lost write");
-  expect((await search(planned({ ...file, experiment }))).answer).not.toContain("lost write");
+  expect(answer).toContain("0 for `writes.lost` is not guaranteed");
+  expect((await search(planned({ ...file, experiment }))).answer).not.toContain("writes.lost");
 });
 
 test("`nodes` is the size of a placement", () => {

@@ -1,7 +1,16 @@
 /** What the nodes did, as scenarios/manual/reference/scenario.md defines it. */
 import { ms } from "../../../sim/protocol.ts";
 import { newerWrites } from "./clients.ts";
-import { emitted, ofKind, statistic, statistics, type Figures, type NodeState, type Recording } from "./recording.ts";
+import {
+  emitted,
+  ofKind,
+  statistic,
+  statistics,
+  type Figure,
+  type Figures,
+  type NodeState,
+  type Recording,
+} from "./recording.ts";
 
 const isRunning = ({ isUp, isPaused }: NodeState): boolean => isUp && !isPaused;
 
@@ -100,6 +109,27 @@ export function replication(recording: Recording): Figures {
   };
 }
 
+/** It identifies a write by its value, so it covers only runs without faults, retries or repeated values. */
+function discardedWrites({ given, events, states, operations }: Recording, keys: readonly string[]): Figure {
+  const writes = operations.filter(({ f }) => f !== "read");
+  const isUnique = new Set(writes.map(({ start }) => start.data)).size === writes.length;
+  const isPlain = isUnique && writes.every(({ f, outcome }) => f === "write" && outcome === "ok");
+  if (!isPlain || writes.length === 0 || given.faults.length > 0 || events.some(({ attempt }) => attempt > 1))
+    return undefined;
+  const kept = new Set<unknown>();
+  for (const { id, node, operation, name, kind } of events) {
+    const key = kind === "deliver" && name === "write" && writes.find(({ start }) => start.operation === operation);
+    if (!key) continue;
+    const [before, after] = [id - 1, id].map((at) => states[at]![node]!.shown.registers[key.start.key]?.value);
+    if (before !== after) kept.add(before);
+  }
+  for (const key of keys) {
+    const copies = states.at(-1)!.flatMap(({ shown }) => shown?.registers[key] ?? []);
+    kept.add(copies.toSorted((a, b) => a.stamp - b.stamp).at(-1)?.value);
+  }
+  return writes.filter(({ start }) => !kept.has(start.data)).length;
+}
+
 /** The register shows all of its data, so the trace is enough to compare its replicas. */
 export function replicas(recording: Recording): Figures {
   const { given, events, states, operations } = recording;
@@ -121,6 +151,7 @@ export function replicas(recording: Recording): Figures {
   return {
     "convergence.time": agreedNs === undefined ? open : Math.max(0, agreedNs - settledNs),
     "writes.lost": keys.filter(isLost).length,
+    "writes.discarded": discardedWrites(recording, keys),
   };
 }
 

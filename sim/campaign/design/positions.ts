@@ -1,0 +1,69 @@
+/** Orders the nodes of a placement, so that the order of `among` never decides which region gets a special role. */
+import type { AnyProtocol } from "../../protocol.ts";
+import type { Placement } from "../../scenario/experiment/design.ts";
+import type { Axis, Scenario } from "../../scenario/scenario.ts";
+import type { SweepCell } from "../sweep/matrix.ts";
+
+export type Positions = ReturnType<NonNullable<AnyProtocol["positions"]>>;
+type Regions = { readonly [region: string]: unknown };
+
+export const placedPath = ({ roles }: Pick<Placement, "roles">): string => (roles ? "roles" : "nodes");
+
+/** Undefined if the protocol does not say. */
+export function positionsOf({ protocol, world }: Scenario): Positions | undefined {
+  const { first, last } = protocol.positions?.(world.options) ?? protocol.drawn?.roles ?? {};
+  return (protocol.positions ?? first ?? last) === undefined ? undefined : { first, last };
+}
+
+function placedIn({ overrides }: SweepCell, place: Placement): Regions {
+  return JSON.parse(overrides.findLast(({ path }) => path === placedPath(place))!.value) as Regions;
+}
+
+function regionsOf(cell: SweepCell, place: Placement): string[] {
+  const placed = placedIn(cell, place);
+  return Object.keys(place.roles ? (placed[place.roles[0]!] as Regions) : placed).sort();
+}
+
+/** One order for each choice of regions for the special roles. The other regions follow their names. */
+function ordersOf(regions: readonly string[], { first, last }: Positions): string[][] {
+  const heads = first === undefined ? [[]] : regions.map((region) => [region]);
+  return heads.flatMap((head: string[]) => {
+    const rest = regions.filter((region) => !head.includes(region));
+    if (last === undefined || rest.length === 0) return [[...head, ...rest]];
+    return rest.map((tail) => [...head, ...rest.filter((region) => region !== tail), tail]);
+  });
+}
+
+function inOrder(cell: SweepCell, place: Placement, order: readonly string[], positions: Positions): SweepCell {
+  const path = placedPath(place);
+  const nodes = Object.fromEntries(order.map((region) => [region, 1]));
+  const roles = Object.fromEntries((place.roles ?? []).map((role) => [role, nodes]));
+  const value = JSON.stringify(place.roles ? { ...placedIn(cell, place), ...roles } : nodes);
+  const label = [
+    cell.settings[path],
+    positions.first && `${positions.first} ${order[0]}`,
+    positions.last && `${positions.last} ${order.at(-1)}`,
+  ];
+  return {
+    ...cell,
+    settings: { ...cell.settings, [path]: label.filter(Boolean).join(", ") },
+    overrides: cell.overrides.map((one) => (one.path === path ? { path, value } : one)),
+  };
+}
+
+export const orderCount = (cell: SweepCell, place: Placement, positions: Positions): number =>
+  ordersOf(regionsOf(cell, place), positions).length;
+
+/** Without `triesAll`, the only order is that of the regions' names. */
+export function orderedCells(cell: SweepCell, place: Placement, positions: Positions, triesAll: boolean): SweepCell[] {
+  const regions = regionsOf(cell, place);
+  return (triesAll ? ordersOf(regions, positions) : [regions]).map((order) => inOrder(cell, place, order, positions));
+}
+
+/** With the placements that these cells have. */
+export function placedAxes(axes: readonly Axis[], cells: readonly SweepCell[], place: Placement): Axis[] {
+  const path = placedPath(place);
+  const texts = new Map(cells.map((cell) => [cell.settings[path]!, JSON.stringify(placedIn(cell, place))]));
+  const values = [...texts].map(([label, text]) => ({ label, text }));
+  return axes.map((axis) => (axis.path === path ? { ...axis, values } : axis));
+}

@@ -1,0 +1,31 @@
+/** Separates an outage that a fault caused from an overload that surrounds it. */
+import { overlapOf, type Outage } from "../metrics/outages/outage.ts";
+import { SATURATION_STEP_NS, type Utilization } from "../metrics/utilization.ts";
+import { formatDuration } from "../text/units.ts";
+
+interface FaultOutage {
+  readonly fromNs: number;
+  readonly untilNs: number | null;
+  readonly unavailableNs: number | null;
+}
+
+/** `500ms, then 6.5s under overload`. Undefined if no resource was saturated before the fault or after it. */
+export function overloadText(
+  { fromNs, untilNs, unavailableNs }: FaultOutage,
+  outages: readonly Outage[],
+  resources: readonly Utilization[],
+): string | undefined {
+  if (!unavailableNs) return undefined;
+  const saturated = resources.flatMap((resource) => resource.saturated ?? []);
+  const wasOverloaded = saturated.some((one) => one.fromNs + SATURATION_STEP_NS <= fromNs && fromNs <= one.untilNs);
+  const endNs = untilNs ?? Infinity;
+  const lasting = outages.find((one) => one.fromNs <= endNs && endNs < one.untilNs);
+  const after = { fromNs: endNs, untilNs: lasting?.untilNs ?? endNs };
+  const afterNs = lasting ? Math.min(unavailableNs, after.untilNs - endNs) : 0;
+  const saturatedNs = saturated.reduce((sum, one) => sum + overlapOf(one, after), 0);
+  if (afterNs >= SATURATION_STEP_NS && 2 * saturatedNs >= afterNs) {
+    const during = formatDuration(unavailableNs - afterNs);
+    return `${during}, then ${formatDuration(afterNs)} under ${wasOverloaded ? "an earlier " : ""}overload`;
+  }
+  return wasOverloaded ? `${formatDuration(unavailableNs)}, under an earlier overload` : undefined;
+}

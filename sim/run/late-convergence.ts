@@ -1,0 +1,76 @@
+/**
+ * Gives the default check of `converged` the time that a run lacks. A copy of the world continues without new
+ * operations or faults, so the trace, the figures and the other checks still end at `duration`.
+ */
+import { seconds } from "../kernel/time.ts";
+import { isForbidden } from "../runtime/forbidden.ts";
+import type { TraceSink } from "../trace/event.ts";
+import type { World } from "../world/world.ts";
+import { convergenceOf, type ConvergenceCheck } from "./convergence.ts";
+import { withoutMachine } from "../platform/guard.ts";
+
+const OVERTIME_NS = seconds(10);
+/** An exchange of messages may never end, so the copy gets ten steps for each of the run's events, or this many. */
+const LEAST_STEPS = 200_000;
+
+export class LateConvergence {
+  readonly check: ConvergenceCheck;
+  readonly #original: World;
+  readonly #world: World;
+  readonly #isWriting: () => boolean;
+  #stepsLeft: number;
+  #isForbidden = false;
+
+  /** `writes` follows the writes in flight, which may change replicas that agree now. */
+  constructor(original: World, writes: TraceSink & { readonly pending: number }) {
+    const { convergence, told } = convergenceOf(original.protocol, original.nodes.length, Infinity);
+    const options = { ...told, sinks: [writes], watches: false, strict: original.isStrict };
+    this.check = convergence;
+    this.#original = original;
+    this.#isWriting = () => writes.pending > 0;
+    this.#stepsLeft = Math.max(LEAST_STEPS, 10 * original.events);
+    this.#world = withoutMachine(() => original.copy(options));
+    this.#world.supervisor.holdsBack = ({ type }) => type === "arrival" || type === "fault" || type === "lastLook";
+    this.#world.schedule(0, { type: "settle" });
+  }
+
+  get now(): number {
+    return this.#world.now;
+  }
+
+  /** How long after the end of the run the replicas were last compared, if they never agreed. */
+  get waitedNs(): number {
+    return this.#stepsLeft > 0 ? OVERTIME_NS : this.now - this.#original.now;
+  }
+
+  /** If a handler threw, its node is down, and the agreement of the others means nothing. */
+  get hasThrown(): boolean {
+    return this.#isForbidden || this.#world.watch.violations.length > this.#original.watch.violations.length;
+  }
+
+  /** True while there is more. */
+  advance(maxSteps: number): boolean {
+    try {
+      return withoutMachine(() => this.#advance(maxSteps));
+    } catch (error) {
+      // The run itself never reached this handler.
+      if (!isForbidden(error)) throw error;
+      this.#isForbidden = true;
+      return false;
+    }
+  }
+
+  #advance(maxSteps: number): boolean {
+    for (let steps = 0; !this.#isOver; steps += 1) {
+      if (steps >= maxSteps) return true;
+      this.#stepsLeft = this.#world.step() ? this.#stepsLeft - 1 : 0;
+    }
+    return false;
+  }
+
+  get #isOver(): boolean {
+    const { now, nextEventAt } = this.#world;
+    if (this.#isForbidden || this.#stepsLeft <= 0 || nextEventAt > this.#original.now + OVERTIME_NS) return true;
+    return nextEventAt > now && !this.#isWriting() && this.check.convergedAt !== null;
+  }
+}

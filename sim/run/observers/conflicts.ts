@@ -1,0 +1,139 @@
+/** Counts the acknowledged writes that lose a conflict, in a protocol that resolves conflicts by timestamp. */
+import { isReadOnly } from "../../metrics/operations.ts";
+import { VERSION, type Annotation, type TraceEvent, type TraceSink } from "../../trace/event.ts";
+import type { World } from "../../world/world.ts";
+import type { Run } from "../run.ts";
+import { observeMetrics } from "./metrics.ts";
+import type { Observer } from "./observer.ts";
+
+interface Write {
+  readonly key: string;
+  readonly client: number;
+  readonly invokeEvent: number;
+  /** A node has stored it. */
+  isStored: boolean;
+  isAnswered: boolean;
+  /** Another copy of its request may still arrive. */
+  isRepeated: boolean;
+  /** What the node that last received its request held afterwards. */
+  timestamp?: number | undefined;
+}
+
+/** The writes to one key that have one timestamp. At most one of them can win. */
+interface Version {
+  acknowledged: number;
+  ackEvent: number;
+  /** A write that had seen it replaced it. */
+  isOverwritten: boolean;
+}
+
+interface Delivery {
+  readonly write: Write;
+  readonly node: number;
+  readonly isRequest: boolean;
+  readonly before: number | undefined;
+}
+
+type TimestampAt = (node: number, key: string) => number | undefined;
+
+class Conflicts implements TraceSink {
+  readonly takesAnnotations = "lines";
+  readonly #timestampAt: TimestampAt;
+  readonly #writes = new Map<number, Write>();
+  readonly #versions = new Map<string, Map<number, Version>>();
+  /** The previous event, if its handler is still to run, or its version still to be reported. */
+  #delivery: Delivery | undefined;
+  #ack: { readonly key: string; readonly event: number; timestamp: number | undefined } | undefined;
+
+  constructor(timestampAt: TimestampAt) {
+    this.#timestampAt = timestampAt;
+  }
+
+  event({ id, kind, operation, node, peer, name, key, attempt, data }: TraceEvent): void {
+    this.#completePrevious();
+    if (kind === "invoke" && !isReadOnly(name)) {
+      const write = { key, client: node, invokeEvent: id, isStored: false, isAnswered: false, isRepeated: false };
+      this.#writes.set(operation, write);
+    }
+    const write = operation < 0 ? undefined : this.#writes.get(operation);
+    if (write === undefined) return;
+    write.isRepeated ||= kind === "duplicate" || attempt > 1;
+    if (kind === "deliver" && node !== write.client)
+      this.#delivery = { write, node, isRequest: peer === write.client, before: this.#timestampAt(node, write.key) };
+    if (kind === "send" && peer === write.client) write.isAnswered ||= Object(data).type === "ok";
+    if (kind === "ok") this.#ack = { key: write.key, event: id, timestamp: write.timestamp };
+    if ((kind === "ok" || kind === "fail") && !write.isRepeated) this.#writes.delete(operation);
+  }
+
+  annotation(annotation: Annotation): void {
+    if (annotation.type !== "log" || annotation.level !== VERSION || annotation.event !== this.#ack?.event) return;
+    const [first] = [annotation.fields as unknown].flat();
+    if (typeof first === "number") this.#ack.timestamp = first;
+  }
+
+  /** Null if no write with a timestamp was acknowledged. */
+  count(): number | null {
+    this.#completePrevious();
+    let lost: number | null = null;
+    for (const versions of this.#versions.values()) {
+      const latest = [...versions.keys()].reduce((most, timestamp) => Math.max(most, timestamp));
+      for (const [timestamp, { acknowledged, isOverwritten }] of versions)
+        if (acknowledged > 0) lost = (lost ?? 0) + acknowledged - Number(isOverwritten || timestamp === latest);
+    }
+    return lost;
+  }
+
+  #completePrevious(): void {
+    if (this.#delivery !== undefined) this.#onHandled(this.#delivery);
+    if (this.#ack?.timestamp !== undefined) {
+      const version = this.#versionOf(this.#ack.key, this.#ack.timestamp);
+      version.acknowledged += 1;
+      version.ackEvent = Math.min(version.ackEvent, this.#ack.event);
+    }
+    this.#delivery = undefined;
+    this.#ack = undefined;
+  }
+
+  #onHandled({ write, node, isRequest, before }: Delivery): void {
+    const after = this.#timestampAt(node, write.key);
+    if (isRequest) write.timestamp = after;
+    if (after === undefined || after <= (before ?? -Infinity)) return;
+    this.#versionOf(write.key, after);
+    if (before !== undefined) {
+      const replaced = this.#versionOf(write.key, before);
+      // Overlapping quorums order two writes that are not concurrent, even if the coordinator's own replica lags.
+      const isOrderedByQuorum = !write.isAnswered && replaced.ackEvent < write.invokeEvent;
+      replaced.isOverwritten ||= isRequest || !write.isStored || isOrderedByQuorum;
+    }
+    write.isStored = true;
+  }
+
+  #versionOf(key: string, timestamp: number): Version {
+    const versions = this.#versions.get(key) ?? new Map<number, Version>();
+    const version = versions.get(timestamp) ?? { acknowledged: 0, ackEvent: Infinity, isOverwritten: false };
+    this.#versions.set(key, versions.set(timestamp, version));
+    return version;
+  }
+}
+
+export function observeConflicts(run: Run): Observer | undefined {
+  if (run.scenario.protocol.timestampOf === undefined || run.skipsRoutine || run.options.host) return undefined;
+  let hasThrown = false;
+  const conflicts = new Conflicts((node, key) => {
+    const acting = (run.world as World | undefined)?.nodes[node]?.acting;
+    try {
+      return acting?.protocol.timestampOf?.(acting.state, key);
+    } catch {
+      // A variant may inherit the function, and have another state.
+      hasThrown = true;
+      return undefined;
+    }
+  });
+  return {
+    sinks: [conflicts],
+    end() {
+      const count = conflicts.count();
+      run.observer(observeMetrics).fold.set("writes.discarded", hasThrown ? null : count);
+    },
+  };
+}

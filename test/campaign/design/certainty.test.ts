@@ -1,0 +1,128 @@
+/** An answer does not depend on the order of a list, and says what it rests on. */
+import { expect, test } from "vitest";
+import { jobAt } from "../../../sim/campaign/design/design.ts";
+import { asJournalled } from "../../../sim/campaign/design/resume.ts";
+import { journalHeader, MATRIX } from "../../../sim/campaign/journal/journal.ts";
+import { scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
+import { slow } from "../../cases.ts";
+import { AWS, planned, registry, search } from "./search.ts";
+
+const network = { regions: "aws" };
+const among = ["us-east-1", "eu-west-1", "eu-west-2"];
+const minimize = "latency.p50";
+
+// Runs are deterministic, so equal worlds give equal figures.
+test.each(Object.entries(registry))("%s gets the same runs in any order of the lists", (protocol, { roles }) => {
+  const runsIn = (order: <One>(list: One[]) => One[]) => {
+    const place = { nodes: 3, among: order(among), roles: roles && Object.keys(roles) };
+    const cells = Object.fromEntries(order(["1ms", "2ms"]).map((sync) => [sync, { disk: { sync } }]));
+    const experiment = { minimize, place, cells, vary: { duration: order(["1s", "2s"]) }, survive: "region" };
+    const { plan, sweep } = planned({ protocol, network, experiment });
+    const textOf = (index: number) =>
+      jobAt(sweep, index)
+        .overrides!.map(({ path, value }) => `${path}=${value}`)
+        .sort()
+        .join(" ");
+    const indexes = Array.from({ length: sweep.cells.length * 4 }, (_, index) => index);
+    const [first] = indexes.toSorted((a, b) => textOf(a).localeCompare(textOf(b)));
+    return [indexes.map(textOf).sort(), scenarioOf(plan, jobAt(sweep, first!), registry).world];
+  };
+  expect(runsIn((list) => list.toReversed())).toEqual(runsIn((list) => list));
+});
+
+test.each([
+  ["primary-backup", 3, "primary eu-west-1"],
+  ["chain", 6, "head eu-west-1, tail eu-west-2"],
+  ["two-phase-commit", 3, "coordinator eu-west-1"],
+])("`place` tries each special role of %s", (protocol, count, label) => {
+  const { roles } = registry[protocol]!;
+  const place = { nodes: 3, among, roles: roles && Object.keys(roles) };
+  const { cells } = planned({ protocol, network, experiment: { place } }).sweep;
+  expect([cells.length, cells[0]!.label]).toEqual([count, `${among.join(" + ")}, ${label}`]);
+});
+
+test("beyond the limit on cells, the regions' names place the roles", () => {
+  const place = { nodes: 9, among: AWS.slice(0, 12), roles: ["controller", "server"] };
+  const { cells, design } = planned({ protocol: "chain", network, experiment: { place } }).sweep;
+  expect([cells.length, design!.fixedRoles]).toEqual([220, ["head", "tail"]]);
+  expect(cells[0]!.label).toContain(`head ${AWS.slice(0, 9).sort()[0]}`);
+});
+
+test("a search that an earlier release began keeps its cells, unless the question has changed", () => {
+  const file = { protocol: "replica-set", network, experiment: { minimize, place: { nodes: 3, among } } };
+  const now = planned(file);
+  const nodes = JSON.stringify(Object.fromEntries(among.map((region) => [region, 1])));
+  const cells = [{ settings: { nodes: among.join(" + ") }, overrides: [{ path: "nodes", value: nodes }] }];
+  const steering = MATRIX + JSON.stringify({ cells, design: { ...now.sweep.design, revision: undefined } });
+  const header = journalHeader("0.9.0", now.plan, 1, steering);
+  expect(asJournalled(now, header).sweep.cells).toEqual(cells);
+  const other = planned({ ...file, experiment: { ...file.experiment, minimize: "latency.p99" } });
+  expect(asJournalled(other, header)).toBe(other);
+});
+
+test.each([
+  ["1", /without eu, writes.lost is [3-5],/],
+  ["majority", /meets the constraints/],
+])("a lost region takes its messages with it: w %s", async (w, reason) => {
+  // One write every 10 ms, and 40 ms to each secondary.
+  const { ranking } = await search(
+    planned({
+      protocol: "replica-set",
+      nodes: { eu: 1, us: 1, sa: 1 },
+      network: { zones: { "eu-us": "40ms", "eu-sa": "40ms", "us-sa": "40ms" } },
+      options: { w, electionTimeout: "500ms", heartbeatInterval: "200ms" },
+      duration: "1200ms",
+      workload: { clients: 1, at: { eu: 1 }, rate: "100/s", arrivals: "regular", operations: ["write"], warmup: "1s" },
+      expect: { "writes.lost": "== 0", availability: ">= 0%" },
+      experiment: { repeat: 1, survive: "region", failover: "1500ms" },
+    }),
+  );
+  expect(ranking[0]!.reason).toMatch(reason);
+});
+
+const surviving = (protocol: string, more: object) =>
+  search(planned({ protocol, experiment: { repeat: 1, survive: "node", failover: "1s" }, ...more }));
+const light = { duration: "1s", workload: { rate: "20/s", keys: 50, retry: { rotate: true } } };
+
+test.each([
+  [{}, "pass"],
+  [{ W: "ALL" }, "fail"],
+])("without `expect`, a quorum store with %j gets a verdict", async (options, verdict) => {
+  expect((await surviving("quorum-store", { ...light, options })).verdict).toBe(verdict);
+});
+
+test.each(Object.keys(registry))("without `expect`, %s gets a verdict on surviving", slow, async (protocol) => {
+  const experiment = { repeat: 1, survive: "node" };
+  const { verdict, ranking } = await surviving(protocol, { duration: "3s", workload: { rate: "10/s" }, experiment });
+  expect(verdict, ranking[0]!.reason).not.toBe("unknown");
+});
+
+test("lost writes are in the first sentence, even without an objective or a constraint on them", async () => {
+  const more = { ...light, options: { N: 1, antiEntropy: "0s" }, expect: { availability: "> 10%" } };
+  expect((await surviving("quorum-store", more)).answer).toMatch(/^[^.]*, but \d+ acknowledged writes? w\w+ lost/);
+});
+
+test.each([
+  ["ONE", /Under random faults, it had `staleness.share` \d/],
+  ["QUORUM", /also stayed at 0 in a short hunt of 20 runs/],
+])("a limit of zero is named and hunted: %s", async (level, finding) => {
+  const { answer, verdict } = await search(
+    planned({
+      protocol: "quorum-store",
+      duration: "2s",
+      options: { R: level, W: level, antiEntropy: "0s" },
+      workload: { rate: "15/s", keys: 2, arrivals: "regular" },
+      expect: { "staleness.share": "== 0%" },
+      experiment: { repeat: 1, minimize },
+    }),
+  );
+  expect([verdict, answer]).toEqual(["pass", expect.stringMatching(finding)]);
+  expect(answer).toContain("but 0 for `staleness.share` is not guaranteed");
+});
+
+test("ranges are an objective, unless one lies inside another", () => {
+  const over = (...ranges: string[]) =>
+    planned({ experiment: { minimize: "options.electionTimeout", vary: { "options.electionTimeout": ranges } } });
+  expect(over("1s..2s", "200ms..400ms").sweep.design!.objective.setting!.numbers).toEqual([1500e6, 300e6]);
+  expect(() => over("200ms..2s", "500ms..1s")).toThrow("have no order");
+});
