@@ -78,14 +78,21 @@ export class HostedContext {
   }
 
   /** A store that delays a rejection keeps it in the request, and later replies as it does to a write. */
-  reply(request: CallRequest & { readonly rejection?: Rejection }, given: Reply): void {
+  reply(request: CallRequest & { readonly rejection?: Rejection; readonly position?: number }, given: Reply): void {
     if (request.client === OPERATOR) return this.#ctx.reply(request, given);
     const reply = given.type === "ok" ? (request.rejection ?? given) : given;
     const { operation, caller, key, cause, by } = request;
     if (this.#isFollowed && isWriteCall(request) && (reply.type === "ok" || isRejection(reply))) {
       const value = writtenValue(request);
+      const order = request.position ?? (reply.type === "ok" ? reply.version : undefined);
       const event = reply.type === "ok" ? "call.written" : "call.rejected";
-      this.#ctx.emit(event, { key, cause, by, ...(value !== undefined && { value }) });
+      this.#ctx.emit(event, {
+        key,
+        cause,
+        by,
+        ...(typeof order === "number" && { order }),
+        ...(value !== undefined && { value }),
+      });
     }
     const message: Return = { type: "(return)", operation, reply };
     const answered = { request: { ...request, f: `${this.#use}/${request.f}` }, reply };

@@ -15,6 +15,8 @@ import { changeOf } from "./invariants.ts";
 interface Written {
   readonly key: string;
   readonly cause: number;
+  /** Its place in the store's log, if that has one. A retried write can be acknowledged after a later one. */
+  readonly order?: number;
   /** Absent for an `add`. */
   readonly value?: Value;
 }
@@ -55,7 +57,7 @@ function observerOf(source: string, copy: string, isCache: boolean): Observer<Me
   function onChange({ changes, arrived }: Memory, call: Written, at: Observation): void {
     const id = changeOf(call);
     if (changes.has(id)) return;
-    changes.set(id, { order: changes.size, timeNs: at.timeNs, value: call.value });
+    changes.set(id, { order: call.order ?? changes.size, timeNs: at.timeNs, value: call.value });
     if (arrived.has(id)) at.emit(`${copy}.arrived`, { lag: 0 });
   }
   return {

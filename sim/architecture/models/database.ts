@@ -39,8 +39,9 @@ function lastWrite({ log }: State, key: string, matches: (write: MarkedWrite) =>
 function onUpdate(state: State, request: CallRequest, ctx: Context): void {
   const { operation: id, key, cause } = request;
   const serves = isPrimary(state) && ctx.rules.mayServe(ctx.now, state.leaseUntil, ctx.options);
+  const placed = { ...request, position: state.positions.get(id) ?? state.log.length };
   // The plain write redirects, or finds the entry of a request that a deposed primary had redirected.
-  if (!serves || state.positions.has(id)) return onRequest(state, request, ctx);
+  if (!serves || state.positions.has(id)) return onRequest(state, placed, ctx);
   const update = request.value as Update;
   const rows = state.rows.get(key);
   const decision = decideUpdate(update, {
@@ -56,7 +57,7 @@ function onUpdate(state: State, request: CallRequest, ctx: Context): void {
     sendEntries(state, backupsOf(ctx), state.log.length - 1, state.log.length, ctx);
   }
   // A rejection rests on entries that a failover could still discard, so it waits for them too.
-  const waiting = decision.type === "write" ? request : { ...request, rejection: decision };
+  const waiting = decision.type === "write" ? placed : { ...request, rejection: decision };
   state.waiting = [...state.waiting, { request: waiting, length: state.log.length }];
   commitAndReply(state, ctx);
 }
