@@ -15,6 +15,7 @@ import {
 import { contextBlock, definitionBlock, propertyTestBlock } from "./interface-blocks.node.ts";
 import { code, codeList, prose, table } from "./markdown.ts";
 import { containerFields, imageFields } from "../scenario/format/container.ts";
+import { countOf } from "../text/units.ts";
 import { metricFamilies, withoutRepeatedKeys, withoutRepeatedTitles } from "./repeated-rows.ts";
 import { systemCallsBlock } from "./system-calls.node.ts";
 import { PROTOCOL_GROUPS } from "../explain/families.ts";
@@ -128,10 +129,13 @@ function describeCommand(context: BlockContext, section: string): string {
 
 const namesOf = (rows: readonly Listed[]): string => codeList([...new Set(rows.map(({ name }) => name))]);
 
+const distinctCount = (rows: readonly Listed[], noun: string): string =>
+  countOf(new Set(rows.map(({ name }) => name)).size, noun);
+
 function mutantsBlock(context: BlockContext): string {
   const mutants = fromProtocols(context, (protocol) => protocol.mutants);
   if (mutants.length === 0) return "There are no mutants.";
-  return prose(`${describeCommand(context, "mutants")} explains ${namesOf(mutants)}.`);
+  return prose(`${describeCommand(context, "mutants")} explains ${distinctCount(mutants, "mutant")}.`);
 }
 
 function invariantsBlock(context: BlockContext): string {
@@ -151,7 +155,7 @@ function invariantsBlock(context: BlockContext): string {
       : prose(`Guaranteed with default options: ${guarantees.map(({ summary }) => summary).join(", ")}.`),
     invariants.length === 0
       ? "There are no invariants."
-      : prose(`${describeCommand(context, "invariants")} defines the invariants: ${namesOf(invariants)}.`),
+      : prose(`${describeCommand(context, "invariants")} defines ${distinctCount(invariants, "invariant")}.`),
     raftSentence(context, inherited, raft),
   ]
     .join("\n\n")

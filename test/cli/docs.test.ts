@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { commands } from "../../sim/cli/commands/index.ts";
 import { collectEntries } from "../../sim/reference/collect.node.ts";
+import { ofKind } from "../../sim/reference/entry.ts";
 import { table } from "../../sim/reference/markdown.ts";
 import { commandBlocks, staleManualPages } from "../../sim/cli/docs/command-blocks.ts";
 import { filled } from "../../sim/reference/pages.node.ts";
@@ -15,6 +16,7 @@ const entries = collectEntries();
 const block = (marker: string, content = ""): string =>
   `<!-- generated: ${marker} -->\n${content}<!-- end generated -->`;
 const fill = (text: string): string => filled(text, "protocols/README.md", entries, commandBlocks);
+const invariantsOf = (protocol: string) => ofKind(entries, "protocol").find(({ name }) => name === protocol)!.invariants;
 
 it("the generated parts of the manual are up to date: run `npm run docs`", () => {
   expect(staleManualPages().map(({ page }) => page)).toEqual([]);
@@ -43,12 +45,15 @@ describe("a generated block", () => {
     expect(Object.keys(protocols).filter((name) => !text.includes(`\`${name}\``))).toEqual([]);
   });
 
-  it("links to Raft's invariants from a system that runs Raft, and lists the system's own", () => {
+  it("links to Raft's invariants from a system that runs Raft, and counts only the system's own", () => {
     const text = fill(block("invariants sharded-transactions"));
     expect(text).toContain("[Raft's invariants](raft/README.md#guarantees)");
-    expect(text).not.toContain("election safety");
-    expect(text.replaceAll("\n", " ")).toContain("`shard-N/write locks are exclusive`");
-    expect(fill(block("invariants raft"))).toContain("`election safety`");
+    const namesIn = (protocol: string) => invariantsOf(protocol).map(({ name }) => name.replace("shard-N/", ""));
+    const own = namesIn("sharded-transactions").filter((name) => !namesIn("raft").includes(name));
+    expect(own).toContain("write locks are exclusive");
+    expect(text).toContain(`defines ${own.length} invariants.`);
+
+
   });
 
   it("names keys that repeat another map's, and keeps those that differ", () => {

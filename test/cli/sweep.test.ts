@@ -202,7 +202,7 @@ describe("an experiment for other commands", () => {
     expect(code).toBe(0);
     const words = stdout.replace(/\s+/g, " ");
     expect(words).toContain("stopping at election.won.");
-    expect(words).toContain("This run uses the first of 3 combinations of settings (faults=5 of 5 up)");
+    expect(words).toContain("This run uses one of 3 combinations of settings (faults=5 of 5 up)");
   });
 });
 

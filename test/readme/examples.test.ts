@@ -34,9 +34,7 @@ test("the README's property test is the one in the guide to invariants", () => {
 });
 
 const exampleWith = (text: string): string =>
-  ["scenarios/manual/protocols/writing.md", "scenarios/manual/reference/library.md"]
-    .flatMap((page) => textsOf(page, "ts"))
-    .find((block) => block.includes(text)) ?? "";
+  textsOf("scenarios/manual/protocols/writing.md", "ts").find((block) => block.includes(text)) ?? "";
 
 /** Runs the authoring guide's protocol with extra fields in its definition, and returns the JSON result. */
 async function runExample(fields: string, settings: string): Promise<unknown> {

@@ -166,7 +166,7 @@ function experimentText({ axes }: Experiment, program: string): string {
   const count = axes.reduce((product, { values }) => product * values.length, 1);
   if (count === 1) return `This is one run of an experiment. \`${program} sweep\` runs all of its seeds.`;
   const settings = axes.map(({ path, values }) => `${path}=${values[0]?.label ?? ""}`).join(", ");
-  return `This run uses the first of ${formatCount(count)} combinations of settings (${settings}). \`${program} sweep\` runs them all.`;
+  return `This run uses one of ${formatCount(count)} combinations of settings (${settings}). \`${program} sweep\` runs them all.`;
 }
 
 /** `13 random faults: 4 ring, 3 pause, …` */
