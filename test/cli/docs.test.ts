@@ -16,7 +16,8 @@ const entries = collectEntries();
 const block = (marker: string, content = ""): string =>
   `<!-- generated: ${marker} -->\n${content}<!-- end generated -->`;
 const fill = (text: string): string => filled(text, "protocols/README.md", entries, commandBlocks);
-const invariantsOf = (protocol: string) => ofKind(entries, "protocol").find(({ name }) => name === protocol)!.invariants;
+const invariantsOf = (protocol: string) =>
+  ofKind(entries, "protocol").find(({ name }) => name === protocol)!.invariants;
 
 it("the generated parts of the manual are up to date: run `npm run docs`", () => {
   expect(staleManualPages().map(({ page }) => page)).toEqual([]);
@@ -52,8 +53,6 @@ describe("a generated block", () => {
     const own = namesIn("sharded-transactions").filter((name) => !namesIn("raft").includes(name));
     expect(own).toContain("write locks are exclusive");
     expect(text).toContain(`defines ${own.length} invariants.`);
-
-
   });
 
   it("names keys that repeat another map's, and keeps those that differ", () => {

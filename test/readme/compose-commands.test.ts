@@ -1,4 +1,4 @@
-/** The README's commands for a Compose project, as written. A script stands in for Podman, and has one tiny image. */
+/** The manual's commands for a Compose project, as written. A script stands in for Podman, and has one tiny image. */
 import { execFileSync } from "node:child_process";
 import { chmodSync, readdirSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
@@ -11,6 +11,7 @@ import { configurationOf, dockerArchive, folder, sha256, tarOf } from "../guests
 import { programTest } from "../guests/programs/support.ts";
 import { textsOf } from "./pages.ts";
 
+const PAGE = "scenarios/manual/programs/compose.md";
 const PROGRAMS = ["sh", "redis-server", "redis-cli"];
 /** Its Redis saves nothing, so any restart loses the order. */
 const PROJECT = {
@@ -50,7 +51,7 @@ async function installPodman(): Promise<string> {
   return bin;
 }
 
-async function followReadme(): Promise<void> {
+async function followPage(): Promise<void> {
   const [cwd, bin] = [folderWith(PROJECT), await installPodman()];
   const env = {
     PATH: `${bin}${delimiter}${process.env["PATH"]}`,
@@ -58,7 +59,7 @@ async function followReadme(): Promise<void> {
     SPLITBRAIN_NATIVE_BUILD: buildFolder(),
     XDG_CACHE_HOME: folderWith({}),
   };
-  const block = textsOf("README.md", "console").find((text) => text.includes("--from compose.yaml")) ?? "";
+  const block = textsOf(PAGE, "console").find((text) => text.includes("debug FAILURE.yaml")) ?? "";
   const outputs = new Map<string | undefined, string>();
   for (const line of block.trim().split("\n")) {
     const failure = /\S+\.failure\.yaml/.exec(outputs.get("hunt") ?? "")?.[0] ?? "";
@@ -78,4 +79,4 @@ async function followReadme(): Promise<void> {
   expect(readFileSync(join(cwd, ".github/workflows/hunt.yaml"), "utf8")).toContain("regressions --pull --build");
 }
 
-programTest("the README's commands take a Compose project to a kept failure and a workflow", followReadme, PROGRAMS);
+programTest("the manual's commands take a Compose project to a kept failure and a workflow", followPage, PROGRAMS);

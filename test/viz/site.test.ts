@@ -35,7 +35,7 @@ test("the home page has a card for each of the README's three routes", () => {
   const { features } = JSON.parse(homePage(read("README.md")).split("\n")[1] ?? "") as {
     features: { link: string; details: string }[];
   };
-  const routes = ["run-and-compare-scenarios", "property-test-an-invariant", "watch-in-the-browser"];
+  const routes = ["run-a-scenario", "compare-designs", "test-a-protocol"];
   expect(features.map(({ link }) => link.slice(1))).toEqual(routes);
   expect(anchorsOf("README.md")).toEqual(expect.arrayContaining(routes));
   for (const { details } of features) expect(details).toMatch(/^[^[`]+\.$/);
