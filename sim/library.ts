@@ -9,19 +9,17 @@ import { confirmed, type ExploreResult } from "./explore/result.ts";
 import type { AnyProtocol, Invariant } from "./protocol.ts";
 import { bundledScenarios } from "./scenario/bundled.ts";
 import { closest, inputError } from "./scenario/reading/diagnostics.ts";
-import { asModel, withModel } from "./scenario/protocol/own-model.ts";
+import { asModel } from "./scenario/protocol/own-model.ts";
 import { textOfObject, type ScenarioObject } from "./scenario/object.ts";
 import type { Override } from "./scenario/reading/overrides.ts";
-import { parseScenario } from "./scenario/parse.ts";
 import type { Scenario } from "./scenario/scenario.ts";
 import type { RunResult } from "./scenario/outcome/result.ts";
-import { withCure } from "./scenario/outcome/incident.ts";
-import { withAnswer } from "./scenario/outcome/question.ts";
 import { unrepeatable } from "./run/repeatable.ts";
-import { runWithTimeLimit as runScenario } from "./guests/async/time-limit.ts";
 import { printWarnings } from "./campaign/property/printed-warnings.ts";
 import { withSuspectRules } from "./run/suspect-rules.ts";
-import { attachInvariants, invariantsProblem } from "./scenario/protocol/own-invariants.ts";
+import { invariantsProblem } from "./scenario/protocol/own-invariants.ts";
+import { loadText, registryWith } from "./app/load/loaded.ts";
+import { completeRun, runAlone } from "./app/run/run.ts";
 
 export { protocols } from "../protocols/index.ts";
 export { keyValueStore, raftWith } from "../protocols/raft/index.ts";
@@ -86,17 +84,14 @@ export interface RunValue extends Omit<RunResult, "files" | "wallTimeMs"> {
  */
 export function run(scenario: string | ScenarioObject, options: RunOptions = {}): RunValue {
   const parsed = parserFor(scenario, options)();
-  const { result, history } = runScenario(parsed);
+  const { result, history } = runAlone(parsed);
   if (parsed.model !== undefined) noteModel(history, parsed.model);
   const given = typeof scenario === "string" || typeof scenario.protocol === "string" ? undefined : scenario.protocol;
   const warning = given && !bundled.includes(given) ? unrepeatable(parsed, given, result.digest) : undefined;
   // In a test nobody reads the result's warnings.
   if (warning !== undefined) console.warn(`splitbrain: ${warning}`);
   printWarnings(scenario, result);
-  const { incident, question } = parsed;
-  const compared = incident === undefined ? result : withCure(result, incident, runScenario(incident.cured, { history: false }).result);
-  const whole = question === undefined ? compared : withAnswer(compared, question, question.changed && runScenario(question.changed).result);
-  const { files: _files, wallTimeMs: _wallTimeMs, ...value } = whole;
+  const { files: _files, wallTimeMs: _wallTimeMs, ...value } = completeRun(parsed, result).result;
   return { ...withRemarks(value, warning === undefined ? [] : [remark("run.unrepeatable", "", warning)]), history };
 }
 
@@ -112,7 +107,7 @@ export function explore(scenario: string | ScenarioObject, options: ExploreOptio
   while (exploration.advance(Infinity));
   const result = exploration.result();
   const { counterexample } = result;
-  return counterexample === undefined ? result : confirmed(result, counterexample, runScenario(parse(counterexample.scenario)).result);
+  return counterexample === undefined ? result : confirmed(result, counterexample, runAlone(parse(counterexample.scenario)).result);
 }
 
 /** Parses the scenario with the options, or another text with the same protocols and model. */
@@ -127,16 +122,10 @@ function parserFor(scenario: string | ScenarioObject, options: RunOptions): (oth
     overrides.push({ path: "invariants", value: JSON.stringify(options.invariants.map(({ name }) => name)) });
   const given = Object.entries<AnyProtocol>({ ...options.protocols, ...named });
   const marked = Object.fromEntries(given.map(([name, one]) => [name, one && withSuspectRules(one, bundled)]));
-  const known = attachInvariants(withModel({ ...protocols, ...marked }, own), invariants, Object.values(protocols));
-  return (other) =>
-    parseScenario(other ?? text, {
-      file: "scenario",
-      protocols: (name) => (Object.hasOwn(known, name) ? known[name] : undefined),
-      protocolNames: Object.keys(known),
-      bundled,
-      files: (name) => options.files?.[name],
-      ...(other === undefined && { overrides, seed: options.seed, mutant: options.mutant }),
-    });
+  const files = (name: string) => options.files?.[name];
+  const source = { text, file: "scenario", protocols: registryWith(marked, own, invariants), files };
+  const changes = { overrides, seed: options.seed, mutant: options.mutant };
+  return (other) => (other === undefined ? loadText(source, changes) : loadText({ ...source, text: other }));
 }
 
 /** A name is what no scenario is: one line without a colon. */

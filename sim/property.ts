@@ -9,6 +9,7 @@ import { withSuspectRules } from "./run/suspect-rules.ts";
 import { attachInvariants } from "./scenario/protocol/own-invariants.ts";
 import { didYouMean } from "./scenario/reading/diagnostics.ts";
 import { ScenarioError, type Verified } from "./verify.ts";
+import type { Remark } from "./explain/remarks/remark.ts";
 
 export interface PropertyOptions extends ScenariosOptions {
   /** The number of scenarios. Default: 100. */
@@ -44,12 +45,15 @@ export async function assertProperty(protocol: AnyProtocol | string, options: Pr
   checkOptions(options);
   const { runs = 100, seed = 1 } = options;
   const property = propertyOf(protocolFrom(protocol), options);
-  const { found, gaps, warnings } = search(property, seed, runs);
-  for (const warning of warnings) console.warn(`splitbrain: ${warning}`);
+  const { found, gaps, remarks } = search(property, seed, runs);
+  for (const { text } of remarks) console.warn(`splitbrain: ${text}`);
   if (gaps.length > 0) throw new ScenarioError(`No run failed, but ${gaps.join("; ")}.`);
-  if (found === undefined) return { runs, warnings };
+  // A test may require that there are no warnings, so one about what it asked for is only printed.
+  const hasNoFaults = options.faults?.length === 0 || options.mostFaults === 0;
+  const isAskedFor = ({ kind, subject }: Remark) => hasNoFaults && kind === "property.gap" && subject === "faults";
+  if (found === undefined) return { runs, warnings: remarks.filter((one) => !isAskedFor(one)).map(({ text }) => text) };
   const { reportFailure } = await import("./app/property/counterexample.ts");
-  throw new ScenarioError(await reportFailure(property, found));
+  throw new ScenarioError(await reportFailure(property, found, remarks));
 }
 
 /** Throws a RangeError if no bundled protocol has that name. */
@@ -93,6 +97,7 @@ function propertyOf(protocol: AnyProtocol, options: PropertyOptions): Property {
     recipes: new Recipes(protocol, options),
     registry: attachInvariants({ [protocol.name]: withSuspectRules(protocol, bundled) }, invariants, bundled),
     out,
+    expect: options.expect,
     fileText: (data) => (isModified ? modifiedText(protocol)({ ...data, protocol }) : writeData(data)),
   };
 }

@@ -11,10 +11,11 @@ import type { AnyProtocol } from "../sim/protocol.ts";
 import { formatDiagnostics, InputError } from "../sim/scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../sim/scenario/reading/document.ts";
 import { embedTables } from "../sim/scenario/values/tables.ts";
-import { parseScenario, protocolsOf } from "../sim/scenario/parse.ts";
+import { protocolsOf } from "../sim/scenario/parse.ts";
 import type { BringAsk, Brought, Problem } from "./start/brought.ts";
 import { registryWith } from "./workerModules.ts";
 import { shellQuoted } from "../sim/text/shell.ts";
+import { loadText } from "../sim/app/load/loaded.ts";
 
 const CHUNK_BYTES = 1 << 20;
 /** So much of a file tells what it is. */
@@ -85,13 +86,7 @@ function scenarioIn(blob: Blob, { file, beside, modules }: Omit<BringAsk, "type"
     return wholeText([...chunksIn(found)], found.name);
   };
   try {
-    const scenario = parseScenario(source, {
-      file: file.name,
-      protocols: (name) => (Object.hasOwn(known, name) ? known[name] : undefined),
-      protocolNames: Object.keys(known),
-      bundled: Object.values(protocols),
-      files: lookUp,
-    });
+    const scenario = loadText({ text: source, file: file.name, protocols: known, files: lookUp });
     // The parsed source has only the first cell of an experiment.
     const whole = scenario.experiment && new ScenarioDocument(source, file.name);
     if (whole !== undefined) embedTables(whole, lookUp);

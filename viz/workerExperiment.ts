@@ -8,11 +8,11 @@ import { isPublishedTable, readPublished } from "../sim/campaign/sweep/published
 import { readReference } from "../sim/campaign/sweep/reference.ts";
 import { sweep } from "../sim/campaign/sweep/sweep.ts";
 import { tableOf } from "../sim/campaign/sweep/table.ts";
-import { parseScenario } from "../sim/scenario/parse.ts";
 import type { TaskAnswer, TaskAsk } from "./edit/tasks.ts";
 import { complaintOf } from "./workerRun.ts";
 import { doTask, MOST_EVENTS, registryFor } from "./workerTasks.ts";
 import type { ExperimentDone, ExperimentSource, ExperimentTask } from "./experiment/wire.ts";
+import { loadText } from "../sim/app/load/loaded.ts";
 
 const references = import.meta.glob<string>("../scenarios/experiments/reference/*.csv", {
   query: "?raw",
@@ -52,12 +52,7 @@ function plannedOf(
   registry: Registry,
   runs?: number,
 ): PlannedSweep {
-  const scenario = parseScenario(source, {
-    file: name,
-    protocols: (protocol) => (Object.hasOwn(registry, protocol) ? registry[protocol] : undefined),
-    protocolNames: Object.keys(registry),
-    seed,
-  });
+  const scenario = loadText({ text: source, file: name, protocols: registry }, { seed });
   if (scenario.experiment === undefined) throw new Error("This scenario has no `experiment` key.");
   return planOf(scenario, registry, {
     ...referenceOf(scenario.experiment.reference),

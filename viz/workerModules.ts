@@ -1,11 +1,10 @@
 /** Protocols and models of the user's own that came with the page. Only the worker imports this. */
-import { protocols } from "../protocols/index.ts";
 import * as library from "../sim/library.ts";
 import type { AnyProtocol, Invariant } from "../sim/protocol.ts";
 import { withoutMachine } from "../sim/platform/guard.ts";
 import { withOwnNames } from "../sim/protocol/added-names.ts";
-import { attachInvariants } from "../sim/scenario/protocol/own-invariants.ts";
-import { asModel, isOwnModel, withModel } from "../sim/scenario/protocol/own-model.ts";
+import { asModel, isOwnModel } from "../sim/scenario/protocol/own-model.ts";
+import { registryWith as registryWithOwn } from "../sim/app/load/loaded.ts";
 import { MODULE_END, MODULES, type CarriedModule } from "./model/navigation/carried.ts";
 import { noteModule } from "./workerSources.ts";
 
@@ -20,8 +19,8 @@ export function registryWith(modules: readonly CarriedModule[]): { readonly [nam
   const model = modules.find(({ kind }) => kind === "model");
   const invariants = modules.find(({ kind }) => kind === "invariants");
   const list = invariants && (exported(invariants, Array.isArray) as Invariant[]);
-  const known = attachInvariants({ ...protocols, ...Object.fromEntries(own) }, list, Object.values(protocols));
-  return withModel(known, model && asModel(exported(model, isModel) as Parameters<typeof asModel>[0]));
+  const ownModel = model && asModel(exported(model, isModel) as Parameters<typeof asModel>[0]);
+  return registryWithOwn(Object.fromEntries(own), ownModel, list);
 }
 
 /** What the module itself is, its default export, or the only one that will do. */

@@ -4,14 +4,11 @@ import type { AnyProtocol } from "../sim/protocol.ts";
 import type { Words } from "../sim/explain/event.ts";
 import { formatDiagnostics, InputError } from "../sim/scenario/reading/diagnostics.ts";
 import type { Override } from "../sim/scenario/reading/overrides.ts";
-import { parseScenario } from "../sim/scenario/parse.ts";
-import { review, Run } from "../sim/run/run.ts";
 import type { Scenario } from "../sim/scenario/scenario.ts";
 import type { Ask } from "./model/wire.ts";
 import { registryWith } from "./workerModules.ts";
-
-/** Steps between two looks at the clock. */
-const STEPS = 2_000;
+import { loadText } from "../sim/app/load/loaded.ts";
+import { runAlone } from "../sim/app/run/run.ts";
 
 /** Those that the run may name: a worker has one run. */
 let known: { readonly [name: string]: AnyProtocol } = protocols;
@@ -37,7 +34,7 @@ export const protocolOf = (name: string): AnyProtocol | undefined => (isKnown(na
 
 /** Reads a scenario that names one of the known protocols. */
 export function scenarioFrom(source: string, { name, seed, overrides }: { readonly name: string; readonly seed: number | undefined; readonly overrides?: readonly Override[] }): Scenario {
-  return parseScenario(source, { file: `${name}.yaml`, protocols: (protocol) => known[protocol], protocolNames: Object.keys(known), bundled: Object.values(protocols), seed, overrides });
+  return loadText({ text: source, file: `${name}.yaml`, protocols: known }, { seed, overrides });
 }
 
 /** Runs a scenario to its end and gives its trace, the same that the command line writes. */
@@ -45,9 +42,8 @@ export function traceOf({ scenario: name, source, seed, modules = [] }: Extract<
   if (modules.length > 0) known = registryWith(modules);
   const chunks: Uint8Array<ArrayBuffer>[] = [];
   const scenario = scenarioFrom(source, { name, seed });
-  const run = new Run(scenario, { write: (bytes) => void chunks.push(bytes as Uint8Array<ArrayBuffer>) });
-  while (run.advance(STEPS)) onProgress(run.events, run.virtualTimeNs / run.durationNs);
-  review(run);
+  const write = (bytes: Uint8Array): void => void chunks.push(bytes as Uint8Array<ArrayBuffer>);
+  runAlone(scenario, { write }, { onProgress: (run) => onProgress(run.events, run.virtualTimeNs / run.durationNs) });
   return new Blob(chunks);
 }
 

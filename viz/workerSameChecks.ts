@@ -14,21 +14,12 @@ import { mappingOf, plainData } from "./workerOutcome.ts";
 import { scenarioFrom } from "./workerRun.ts";
 import type { CommonGround } from "./compare/data.ts";
 import type { SettingDifference } from "./compare/settings.ts";
+import { keysDroppedBy } from "../sim/scenario/derived.ts";
 
 /** A longer run gets no further checks, because the comparison waits for them. */
 const MOST_EVENTS = 1_000_000;
 /** These keys do not change what happens in a run. */
-const DESCRIPTIVE = [
-  "version",
-  "name",
-  "description",
-  "catches",
-  "expect",
-  "sometimes",
-  "experiment",
-  "question",
-  "incident",
-];
+const DESCRIPTIVE = keysDroppedBy("compared");
 
 export function commonGround(a: Trace, b: Trace): CommonGround {
   // Two seeds of one random schedule differ only in the seed. What if keeps the generated faults, so those are compared.

@@ -5,7 +5,6 @@ import { plain, stateChanges, type StateChange } from "../sim/run/handlers/chang
 import type { HandlerCall } from "../sim/run/handlers/recorder.ts";
 import { HandlerRerun } from "../sim/run/handlers/rerun.ts";
 import { effectTexts, grantOf, handledOf, sentenceOf } from "../sim/run/handlers/wording.ts";
-import { parseScenario } from "../sim/scenario/parse.ts";
 import type { TraceEvent, TraceHeader } from "../sim/trace/event.ts";
 import { plainText } from "./model/layout/plainText.ts";
 import type { CarriedModule } from "./model/navigation/carried.ts";
@@ -13,6 +12,7 @@ import type { ExplainedStep, StepAnswer } from "./step/wire.ts";
 import { registryWith } from "./workerModules.ts";
 import { protocolOf } from "./workerRun.ts";
 import { sourceOf } from "./workerSources.ts";
+import { loadText } from "../sim/app/load/loaded.ts";
 
 const MOST_LINES = 40;
 const LONGEST_VALUE = 300;
@@ -92,18 +92,16 @@ export class TraceSteps {
   }
 
   #start(modules: readonly CarriedModule[]) {
-    const { source, seed, host, scenario: file } = this.#header;
+    const { source, seed, host, protocol, scenario: file } = this.#header;
     if (host === "real") return null;
     try {
       const served = modules.length === 0 ? undefined : registryWith(modules);
-      const find = (name: string) => served?.[name] ?? protocolOf(name);
-      const scenario = parseScenario(source, {
-        file,
-        seed,
-        protocols: find,
-        protocolNames: [],
-        bundled: Object.values(protocols),
-      });
+      const known = served?.[protocol] ?? protocolOf(protocol);
+      if (known === undefined) return null;
+      const scenario = loadText(
+        { text: source, file, protocols: { ...protocols, [protocol]: known, ...served } },
+        { seed },
+      );
       return { rerun: new HandlerRerun(scenario), protocol: scenario.protocol };
     } catch {
       return null;

@@ -1,19 +1,13 @@
 /** Reads and runs scenarios for the editor, the hunt and the chances: no trace is kept. Only the worker imports this. */
 import { protocols } from "../protocols/index.ts";
-import { askingForPromises } from "../sim/campaign/hunt/asking.ts";
 import type { CampaignPlan, Outcome } from "../sim/campaign/jobs/job.ts";
 import { runJob } from "../sim/campaign/jobs/run-job.ts";
-import { putUnderRandomFaults } from "../sim/campaign/hunt/storm.ts";
 import { askingFor, cameAgain, remainsIn, troubleOf } from "../sim/campaign/hunt/trouble.ts";
 import { readThrough, turnsBefore } from "../sim/explain/reading.ts";
-import { formatCount } from "../sim/text/units.ts";
-import { ScenarioDocument } from "../sim/scenario/reading/document.ts";
 import { InputError } from "../sim/scenario/reading/diagnostics.ts";
 import { showsProblem } from "../sim/scenario/outcome/harm.ts";
 import { withLuck } from "../sim/scenario/cluster/luck.ts";
-import { parseScenario } from "../sim/scenario/parse.ts";
-import { withAnswer } from "../sim/scenario/outcome/question.ts";
-import { review, Run, type RunOptions, type RunOutcome } from "../sim/run/run.ts";
+import type { RunOptions, RunOutcome } from "../sim/run/run.ts";
 import type { Scenario } from "../sim/scenario/scenario.ts";
 import { readTrace } from "../sim/trace/decode.ts";
 import type { Done, Failed, Read, ScenarioTask, Task, TaskAnswer, TaskAsk } from "./edit/tasks.ts";
@@ -23,11 +17,14 @@ import type { ScenarioText } from "./model/wire.ts";
 import { completionsAt } from "./workerComplete.ts";
 import { registryWith } from "./workerModules.ts";
 import { outcomeOf as outcomeOfResult } from "./workerOutcome.ts";
+import { planScenarioHunt } from "../sim/app/hunt/scenario-plan.ts";
+import { loadText } from "../sim/app/load/loaded.ts";
+import { completeRun, runAlone } from "../sim/app/run/run.ts";
+import { UsageError } from "../sim/input/usage-error.ts";
 
 /** A run that takes more is none that people wait for. */
 export const MOST_EVENTS = 20_000_000;
-/** Steps between two looks at how many there were. */
-const STEPS = 100_000;
+const LIMITS = { mostEvents: MOST_EVENTS };
 
 /** Whoever asks has the same modules each time. */
 let known: { readonly key: string; readonly registry: typeof protocols } = { key: "", registry: protocols };
@@ -76,11 +73,7 @@ function done(task: ScenarioTask, registry: typeof protocols): Done[Task["type"]
 }
 
 const parse = (name: string, source: string, registry: typeof protocols): Scenario =>
-  parseScenario(source, {
-    file: `${name}.yaml`,
-    protocols: (protocol) => (Object.hasOwn(registry, protocol) ? registry[protocol] : undefined),
-    protocolNames: Object.keys(registry),
-  });
+  loadText({ text: source, file: `${name}.yaml`, protocols: registry });
 
 function read({ name, source }: ScenarioText, registry: typeof protocols): Read {
   try {
@@ -102,14 +95,14 @@ const planOf = ({ name, source }: ScenarioText): CampaignPlan => ({
 function storm(given: ScenarioText, registry: typeof protocols): ScenarioText | string {
   const scenario = scenarioOf(given, registry);
   if (scenario.random !== undefined) return given;
-  const document = new ScenarioDocument(given.source, scenario.file);
-  putUnderRandomFaults(document, scenario);
-  const { plan } = askingForPromises(planOf({ ...given, source: document.text }), scenario, registry);
+  const loaded = { scenario, registry, module: undefined, slug: undefined, folder: "" };
+  const target = { seed: undefined, mutant: undefined, overrides: [], budget: undefined, ...LIMITS };
   try {
-    return { name: parse(given.name, plan.text, registry).name, source: plan.text };
+    const planned = planScenarioHunt({ text: given.source, file: scenario.file }, loaded, target);
+    return { name: planned.scenario.name, source: planned.plan.text };
   } catch (error) {
-    if (!(error instanceof InputError)) throw error;
-    return `Cannot add random faults: ${error.diagnostics[0]?.message}.`;
+    if (!(error instanceof UsageError)) throw error;
+    return `${error.message.replace(/^./, (first) => first.toUpperCase())}.`;
   }
 }
 
@@ -126,13 +119,11 @@ function withFix(scenario: Scenario, { result, verify }: Extract<Task, { type: "
   if (fixed === undefined) return "";
   if (verify && runToEnd({ ...scenario, expect: [] }, { history: false }).result.digest !== result.digest)
     return "Not run, because this version of Splitbrain does not reproduce the trace.";
-  const second = runToEnd(fixed, { history: false }).result;
-  const changed =
-    incident !== undefined && question?.changed !== undefined ? runToEnd(question.changed, {}).result : second;
-  return {
-    ...outcomeOfResult(fixed, second),
-    answer: question && withAnswer(result, question, changed).question?.changed,
-  };
+  // A trace holds only the scenario's own run.
+  const { result: whole, changed } = completeRun(scenario, result, LIMITS);
+  const second = whole.cured ?? changed;
+  if (second === undefined) return "Not run, because the scenario's own run did not end.";
+  return { ...outcomeOfResult(fixed, second), answer: whole.question?.changed };
 }
 
 function searchTexts(registry: typeof protocols): Done["protocols"] {
@@ -171,9 +162,4 @@ function again(
   return cameAgain(remainsIn(runToEnd(asked.scenario, asked.options), trouble, before));
 }
 
-function runToEnd(scenario: Scenario, options: RunOptions): RunOutcome {
-  const run = new Run(scenario, options);
-  while (run.advance(STEPS))
-    if (run.events > MOST_EVENTS) run.giveUp(`it exceeded the limit of ${formatCount(MOST_EVENTS)} events`);
-  return review(run);
-}
+const runToEnd = (scenario: Scenario, options: RunOptions): RunOutcome => runAlone(scenario, options, LIMITS);

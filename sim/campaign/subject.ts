@@ -10,8 +10,6 @@ import type { Shrinking } from "./shrink/shrink.ts";
 export interface Hunting {
   /** How many seeds are tried to see whether a failure needs its faults. */
   readonly faultFreeSeeds: number;
-  /** The steps before the first look at the wall clock. */
-  readonly firstSteps?: number;
   /** The metrics whose limits hold under any faults. */
   readonly keptMetrics?: readonly string[];
   /** What replaces the scenario's `random` item for a seed. */

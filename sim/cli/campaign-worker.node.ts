@@ -3,8 +3,8 @@ import { protocols } from "../../protocols/index.ts";
 import { makeWorker } from "../campaign/workers/worker.ts";
 import { InternalError } from "../runtime/forbidden.ts";
 import { endSupervisors, hasSupervisors } from "../guests/programs/supervisor.ts";
-import { located, registryOf } from "../app/load/load-scenario.node.ts";
 import { openModules } from "../app/load/open-modules.ts";
+import { located, registryOf } from "../app/load/loaded.ts";
 
 const work = makeWorker({ protocols }, async (modules, cpuLimitMs) => {
   const opened = await openModules(modules);

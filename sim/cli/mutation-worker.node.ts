@@ -5,8 +5,8 @@ import type { MutationJob, MutationOutcome } from "../campaign/mutation/analysis
 import { Switchboard, SWITCHBOARD } from "../campaign/mutation/switchboard.ts";
 import { makeWorker, type Task } from "../campaign/workers/worker.ts";
 import { InputError } from "../scenario/reading/diagnostics.ts";
-import { registryOf } from "../app/load/load-scenario.node.ts";
 import { openModules } from "../app/load/open-modules.ts";
+import { registryOf } from "../app/load/loaded.ts";
 
 const switchboard = new Switchboard();
 Object.assign(globalThis, { [SWITCHBOARD]: switchboard });

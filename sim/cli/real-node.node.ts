@@ -1,14 +1,7 @@
 /** The program that each node runs under `run --host real`. */
-import type { PlannedModule } from "../campaign/jobs/job.ts";
 import { withMutant, type AnyProtocol } from "../protocol.ts";
 import { serveNode } from "../real/node/serve.ts";
-
-/** A bundled protocol's name, or the user's module as the driver bundled it. */
-export interface NodeCode {
-  readonly name: string;
-  readonly module: PlannedModule | undefined;
-  readonly mutant: string | undefined;
-}
+import type { NodeCode } from "../app/run/real.ts";
 
 async function load({ name, module }: NodeCode): Promise<AnyProtocol> {
   if (module === undefined) return (await import("../../protocols/index.ts")).protocols[name] as AnyProtocol;

@@ -11,6 +11,8 @@ const withinTime = (time: number): number =>
 export class Kernel<T> {
   /** Virtual time in nanoseconds. */
   now = 0;
+  /** How many events it has run. */
+  steps = 0;
   readonly #handle: (payload: T) => void;
   #queue = new EventQueue<T>();
   #running = false;
@@ -130,6 +132,7 @@ export class Kernel<T> {
   #runNext(): void {
     const payload = this.#queue.pop() as T;
     this.now = this.#queue.poppedTime;
+    this.steps += 1;
     this.#handle(payload);
   }
 }

@@ -57,9 +57,8 @@ function outcomeOf(result: RunResult, scenario: Scenario): Partial<Outcome> {
 export const servicesSubject: Subject = {
   running: { keepsDigest: true, isNative: hasRealPrograms, judge: (...given) => new ServicesJudge(...given) },
   hunting: {
-    // Real programs take far longer for each event, and one step of a boot can take a second.
+    // Real programs take far longer for each event.
     faultFreeSeeds: 3,
-    firstSteps: 16,
     keptMetrics: ["writes.lost", DEFECTS],
     faultsFor: ({ search, cluster }, seed) => searchFaults(search, cluster, seed),
     isSameWhenLean: (scenario) => !checksOnlyTest(scenario) && !checksOnlyHistory(scenario),

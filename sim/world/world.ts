@@ -167,7 +167,7 @@ export class World {
   }
 
   // Time
-
+  readonly steps = (): number => this.#kernel.steps;
   get now(): number {
     return this.#kernel.now;
   }

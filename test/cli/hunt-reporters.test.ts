@@ -5,10 +5,11 @@ import { formatJunit } from "../../sim/cli/hunt/junit.ts";
 import { huntSettings } from "../../sim/cli/hunt/options.ts";
 import { withPipedProgress } from "../../sim/cli/hunt/piped-progress.ts";
 import { formatHunt, summaryLine } from "../../sim/cli/hunt/report.ts";
-import { huntExitCode, type HuntFailure, type HuntResult } from "../../sim/app/hunt/result.ts";
+import type { HuntFailure, HuntResult } from "../../sim/app/hunt/result.ts";
 import { paintFor, type Terminal } from "../../sim/cli/output/terminal.ts";
 import { remark } from "../../sim/explain/remarks/remark.ts";
 import { isWindows } from "../platform.ts";
+import { huntExitCode } from "../../sim/cli/hunt/exit-code.ts";
 
 /** PowerShell would split the word at its comma. */
 const quote = isWindows ? '"' : "";

@@ -1,14 +1,13 @@
 import { getHeapStatistics } from "node:v8";
 import { expect, it } from "vitest";
-import { Whereabouts } from "../../sim/run/driving/whereabouts.ts";
-import { Progress } from "../../sim/app/run/progress.ts";
 import { Spending } from "../../sim/app/run/budget.node.ts";
-import { advance } from "../../sim/app/run/run.node.ts";
+import { simulate } from "../../sim/app/run/simulate.node.ts";
 import { defineProtocol } from "../../sim/protocol.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { Run } from "../../sim/run/run.ts";
 import { withLongerLimits } from "../time-limits.ts";
 import { slow } from "../cases.ts";
+
+const caller = { progress() {}, onInterrupt: () => () => {} };
 
 it("a run whose protocol does not come back ends with the handler's name, and the machine's clock is there again", () => withLongerLimits(async (scale) => {
   const waiting = defineProtocol<{ isDone: boolean }>({
@@ -22,13 +21,11 @@ it("a run whose protocol does not come back ends with the handler's name, and th
     },
   });
   const scenario = parseScenario("{ version: 1, protocol: waiting, nodes: 1, duration: 1s, workload: { operations: { read: 1 } } }", { file: "-", protocols: () => waiting, protocolNames: ["waiting"] });
-  const whereabouts = new Whereabouts(scenario.world.nodes);
-  const run = new Run(scenario, { sinks: [whereabouts] });
-  await expect(advance(run, new Progress(run, undefined), whereabouts, { mostEvents: Infinity, memoryMiB: Infinity, stallMs: 200 * scale })).rejects.toThrow(new RegExp(`^a handler did not return within ${0.2 * scale}s: n1's onRequest\\.read, after \\d+ events, at `));
+  await expect(simulate({ scenario }, {}, { mostEvents: Infinity, memoryMiB: Infinity, stallMs: 200 * scale }, caller)).rejects.toThrow(new RegExp(`^a handler did not return within ${0.2 * scale}s: n1's onRequest\\.read, after \\d+ events, at `));
   expect(Date.now()).toBeGreaterThan(0);
 }));
 
-it("a run that is slow is called slow, and no handler of it is blamed", () => withLongerLimits(async (scale) => {
+it("the limit is on one handler, so a run of many slow ones ends", () => withLongerLimits(async (scale) => {
   const slow = defineProtocol<{ sum: number }>({
     name: "slow",
     boot: () => ({ sum: 0 }),
@@ -40,10 +37,8 @@ it("a run that is slow is called slow, and no handler of it is blamed", () => wi
       },
     },
   });
-  const scenario = parseScenario("{ version: 1, protocol: slow, nodes: 1, duration: 10s, workload: { rate: 1000/s, operations: { read: 1 } } }", { file: "-", protocols: () => slow, protocolNames: ["slow"] });
-  const whereabouts = new Whereabouts(scenario.world.nodes);
-  const run = new Run(scenario, { sinks: [whereabouts] });
-  await expect(advance(run, new Progress(run, undefined), whereabouts, { mostEvents: Infinity, memoryMiB: Infinity, stallMs: 400 * scale })).rejects.toThrow(`the run is too slow: 1,000 steps took more than ${0.4 * scale}s; it reached `);
+  const scenario = parseScenario("{ version: 1, protocol: slow, nodes: 1, duration: 100ms, workload: { rate: 1000/s, operations: { read: 1 } } }", { file: "-", protocols: () => slow, protocolNames: ["slow"] });
+  await expect(simulate({ scenario }, {}, { mostEvents: Infinity, memoryMiB: Infinity, stallMs: 400 * scale }, caller)).resolves.toMatchObject({ result: { virtualTimeNs: 100e6 } });
 }));
 
 it("memory that nobody holds any more is not counted against a run", slow, () => {

@@ -77,7 +77,7 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   },
   { floor: "sim/scaffold", is: /^sim\/scaffold\//, may: ["sim", "protocols/index.ts"] },
   { floor: "sim/reference", is: /^sim\/reference\//, may: ["sim", "protocols", "protocols/index.ts"] },
-  { floor: "sim/app", is: /^sim\/app\//, may: ["sim", "protocols/index.ts", "viz"] },
+  { floor: "sim/app", is: /^sim\/app\//, may: ["sim", "protocols/index.ts"] },
   { floor: "sim/cli", is: /^sim\/cli\//, may: ["sim", "protocols", "protocols/index.ts", "viz", "viz/worker.ts"] },
   { floor: "sim/index.ts", is: /^sim\/(index|library|property|verify|summary)\.ts$/, may: ["sim", "protocols", "protocols/index.ts"] },
   { floor: "viz/worker.ts", is: /^viz\/(worker|live\/worker|history\/judged)/, may: ["viz", "sim", "protocols", "protocols/index.ts"] },
@@ -103,7 +103,7 @@ function isAllowed({ from, to, typesOnly }: Import): boolean {
   if (other.floor === "sim/platform") return own.floor === "viz/worker.ts" || /^sim\/(?!kernel|data|text|protocol|trace|runtime|faults|world|wire|check|metrics|explain|scenario)/.test(from);
   if (other.floor === "sim/usage-error") return /^sim\/(platform|input|app|services|scaffold|reference|cli)\b/.test(from) || own.may.includes("sim");
   if (other.floor === "sim/wire") return /^(viz|sim\/(explain|scenario|run|guests|services|export|campaign|app|cli))\b/.test(from);
-  if (from.startsWith("viz/") && to === "sim/campaign/tally/tally.ts") return true;
+  if (from.startsWith("viz/") && ["sim/campaign/tally/tally.ts", "sim/scenario/derived.ts"].includes(to)) return true;
   // The page hands out the jobs of a search. These two files only schedule, and load no simulator.
   if (from === "viz/experiment/runner.ts" && /^sim\/campaign\/design\/(design|race)\.ts/.test(to)) return true;
   if (from.startsWith("viz/") && other.floor === "sim/cli") return false;

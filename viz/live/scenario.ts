@@ -1,9 +1,10 @@
 /** Starts a live session from an ordinary scenario. */
 import { parse } from "yaml";
 import type { Setup } from "./wire.ts";
+import { keysDroppedBy } from "../../sim/scenario/derived.ts";
 
 /** They do not affect the run, and would only lengthen a link. */
-const UNUSED = ["description", "catches", "question", "incident"];
+const UNUSED = keysDroppedBy("live");
 
 /** The user takes over at `takeoverNs`, by default at the scenario's end. */
 export function setupOfScenario(source: string, takeoverNs = Number.MAX_SAFE_INTEGER): Setup {

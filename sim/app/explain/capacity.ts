@@ -6,8 +6,9 @@ import { kindOf, kindsOf } from "../../runtime/program.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { loadSource, type LoadedScenario } from "../load/load-scenario.node.ts";
+import { loadSource } from "../load/load-scenario.node.ts";
 import type { Scaling } from "./scaling.ts";
+import type { LoadedScenario } from "../load/loaded.ts";
 
 /** The settings that multiply one kind of capacity by a factor. */
 type Resource = (factor: number) => readonly (Override & { readonly label?: string })[];

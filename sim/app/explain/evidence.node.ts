@@ -1,6 +1,5 @@
 /** The run that is explained: of a trace what it holds; a scenario is run first, into a trace. */
 import { join } from "node:path";
-import { EXPLAINING } from "../../run/snapshots.ts";
 import { upgradedResult } from "../../scenario/outcome/stored-result.ts";
 import { readThrough, type Reading } from "../../explain/reading.ts";
 import { Statements } from "../../explain/services/statements.ts";
@@ -8,14 +7,13 @@ import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { openTraceFile, TraceFile } from "../../trace/file.node.ts";
-import type { Args } from "../../cli/command.ts";
-import { UsageError } from "../../cli/exit.ts";
-import type { LoadedScenario } from "../load/load-scenario.node.ts";
-import { DEFAULT_FOLDER, prepareFolder } from "../files/output.node.ts";
-import { fileName } from "../run/run.node.ts";
-import { requireWithinBudget, runOnce, subjectOf } from "../load/subject.node.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
+import { UsageError } from "../../input/usage-error.ts";
+import { prepareFolder } from "../files/output.node.ts";
 import { isTraceFile } from "../load/trace-file.node.ts";
+import type { Simulate } from "./trial.ts";
+import { fileName } from "../files/scenario-file.node.ts";
+import type { LoadedScenario } from "../load/loaded.ts";
+import { requireWithinBudget } from "../run/aborted.ts";
 
 export interface Evidence extends Reading {
   readonly path: string;
@@ -27,20 +25,19 @@ export interface Evidence extends Reading {
 }
 
 /** Throws an error for the user where there is nothing to explain. */
-export async function evidenceOf(args: Args, terminal: Terminal): Promise<Evidence | "interrupted"> {
-  const what = args.text("what") as string;
-  if (isTraceFile(what)) return read(what, await scenarioOfTrace(args));
-  const loaded = await subjectOf(args);
-  const folder = args.text("out") ?? DEFAULT_FOLDER;
+export async function evidenceOf(
+  what: string,
+  load: () => Promise<LoadedScenario>,
+  folder: string,
+  simulate: Simulate,
+): Promise<Evidence | "interrupted"> {
+  if (isTraceFile(what)) return read(what, await scenarioOfTrace(load));
+  const loaded = await load();
   const removeFolder = prepareFolder(folder);
   const path = join(folder, `${fileName(loaded)}.trace`);
   const file = new TraceFile(path);
   try {
-    const { result } = await runOnce(loaded, args, terminal, {
-      write: file.write,
-      explains: true,
-      programs: EXPLAINING,
-    });
+    const { result } = await simulate(loaded, { write: file.write, explains: true });
     if (result.interrupted === true) return (file.abort(), removeFolder(), "interrupted");
     requireWithinBudget(result);
     file.finish();
@@ -53,9 +50,9 @@ export async function evidenceOf(args: Args, terminal: Terminal): Promise<Eviden
 }
 
 /** A trace says what happened without its protocol's module, which may be elsewhere. */
-async function scenarioOfTrace(args: Args): Promise<LoadedScenario | string> {
+async function scenarioOfTrace(load: () => Promise<LoadedScenario>): Promise<LoadedScenario | string> {
   try {
-    return await subjectOf(args);
+    return await load();
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     return cannotRerun(error);

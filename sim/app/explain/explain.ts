@@ -1,16 +1,11 @@
-/** From what is named on the command line to its post-mortem. */
+/** `explain`: from a scenario or a trace to its post-mortem. */
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { Chance } from "../../explain/chances.ts";
 import { turnsBefore } from "../../explain/reading.ts";
 import { EXPLAINING } from "../../run/snapshots.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
-import type { Args } from "../../cli/command.ts";
-import { debugOfferOf, type DebugOffer } from "../../cli/debug/offer.ts";
 import { repeatIfDivergedAsync } from "../load/snapshots.ts";
-import { mustBeRunOf, requireWithinBudget, runOnce } from "../load/subject.node.ts";
-import type { LoadedScenario } from "../load/load-scenario.node.ts";
-import { withPipedProgress } from "../../cli/hunt/piped-progress.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
+import { mustBeRunOf, loadSubject } from "../load/subject.node.ts";
 import { isTraceFile } from "../load/trace-file.node.ts";
 import { findChances } from "./chances.ts";
 import { cannotRerun, evidenceOf, type Evidence } from "./evidence.node.ts";
@@ -18,7 +13,14 @@ import { postMortemOf, type PostMortem } from "./postmortem.ts";
 import { remediesFor, type Remedies } from "./remedies.ts";
 import { Rerun } from "./rerun.ts";
 import { troubleOf, type Trouble } from "../../campaign/hunt/trouble.ts";
-import type { Trials } from "./trial.ts";
+import type { Trials, Simulate } from "./trial.ts";
+import type { Caller } from "../caller.ts";
+import type { LoadOptions } from "../load/load-scenario.node.ts";
+import type { LoadedScenario } from "../load/loaded.ts";
+import { requireWithinBudget } from "../run/aborted.ts";
+import type { Budget } from "../run/budget.node.ts";
+import { simulate } from "../run/simulate.node.ts";
+import { debugOfferOf, type DebugOffer } from "../../services/debug/offer.ts";
 
 export interface Explained {
   readonly postMortem: PostMortem;
@@ -33,6 +35,16 @@ export interface Effort {
   readonly chances: number | undefined;
 }
 
+export interface ExplainSettings extends Effort {
+  /** For the trace, if a scenario is run. */
+  readonly folder: string;
+  readonly budget: Budget;
+  /** Whether the `command`s in a trace's scenario may be run. */
+  readonly mayHaveCommands: boolean;
+  /** Called with the number of each run that tries a change, and with undefined after the last. */
+  readonly onTrial?: (count: number | undefined) => void;
+}
+
 interface Tried {
   readonly remedies: Remedies;
   readonly chances: readonly Chance[];
@@ -41,22 +53,30 @@ interface Tried {
 /** Throws an error for the user where there is nothing to explain. Only its first run boots real programs. */
 export const explain: typeof explainOnce = (...given) => repeatIfDivergedAsync(() => explainOnce(...given));
 
-async function explainOnce(args: Args, effort: Effort, terminal: Terminal): Promise<Explained | "interrupted"> {
-  const read = await evidenceOf(args, terminal);
+async function explainOnce(
+  what: string,
+  options: LoadOptions,
+  settings: ExplainSettings,
+  caller: Caller,
+): Promise<Explained | "interrupted"> {
+  const run: Simulate = (loaded, own) => simulate(loaded, { ...own, programs: EXPLAINING }, settings.budget, caller);
+  const load = () => loadSubject(what, options, settings.mayHaveCommands);
+  const read = await evidenceOf(what, load, settings.folder, run);
   if (read === "interrupted") return read;
   try {
     const { result, waits } = read;
     const trouble = troubleOf(result, waits);
-    const repeated = typeof read.scenario !== "string" && (await repeats(read.scenario, read, args, terminal));
+    const repeated =
+      typeof read.scenario !== "string" && (!isTraceFile(what) || (await repeats(read.scenario, read, run)));
     if (repeated === "interrupted") return repeated;
     const evidence = repeated instanceof InputError ? { ...read, scenario: cannotRerun(repeated) } : read;
     const [loaded, isRepeatable] = [evidence.scenario, repeated === true];
     const tried =
       trouble === undefined
         ? { remedies: { tried: [] }, chances: [] }
-        : await tryOthers(trouble, evidence, effort, args, terminal, isRepeatable);
+        : await tryOthers(what, trouble, evidence, settings, run, isRepeatable);
     if (tried === "interrupted") return tried;
-    const rerun = isRepeatable && typeof loaded !== "string" ? new Rerun(loaded, args, terminal) : undefined;
+    const rerun = isRepeatable && typeof loaded !== "string" ? new Rerun(loaded, run) : undefined;
     const postMortem = await postMortemOf(evidence, trouble, tried.remedies, tried.chances, rerun);
     const debug = debugOfferOf(typeof loaded === "string" ? undefined : loaded.scenario.deployment, result);
     return rerun?.isInterrupted === true ? "interrupted" : { postMortem, verdict: result.verdict, debug };
@@ -69,12 +89,10 @@ async function explainOnce(args: Args, effort: Effort, terminal: Terminal): Prom
 async function repeats(
   loaded: LoadedScenario,
   { result }: Evidence,
-  args: Args,
-  terminal: Terminal,
+  run: Simulate,
 ): Promise<boolean | "interrupted" | InputError> {
-  if (!isTraceFile(args.text("what") as string)) return true;
   try {
-    const again = (await runOnce(loaded, args, terminal, { history: false, programs: EXPLAINING })).result;
+    const again = (await run(loaded, { history: false })).result;
     if (again.interrupted === true) return "interrupted";
     requireWithinBudget(again);
     return again.digest === result.digest;
@@ -85,24 +103,23 @@ async function repeats(
 }
 
 async function tryOthers(
+  what: string,
   trouble: Trouble,
   evidence: Evidence,
-  { runs, chances = 0 }: Effort,
-  args: Args,
-  terminal: Terminal,
+  { runs, chances = 0, onTrial }: ExplainSettings,
+  run: Simulate,
   isRepeatable: boolean,
 ): Promise<Tried | "interrupted"> {
   const { scenario: loaded, result: before } = evidence;
   if (typeof loaded === "string") return { remedies: { tried: [], note: loaded }, chances: [] };
   // What is changed is compared with the trace: so without a change it has to be the same run.
-  if (!isRepeatable && (runs !== 0 || chances > 0)) mustBeRunOf(args.text("what") as string, "");
-  const watched = args.flag("quiet") ? undefined : withPipedProgress(terminal);
+  if (!isRepeatable && (runs !== 0 || chances > 0)) mustBeRunOf(what, "");
   let count = 0;
-  const onRun = (): void => watched?.progress(`  trying changes: run ${(count += 1)}; --runs sets the limit`);
+  const onRun = (): void => onTrial?.((count += 1));
   try {
-    return await tryChanges({ trouble, before, loaded, args, terminal, onRun }, evidence, { runs, chances });
+    return await tryChanges({ trouble, before, loaded, simulate: run, onRun }, evidence, { runs, chances });
   } finally {
-    if (count > 0) watched?.progress("");
+    if (count > 0) onTrial?.(undefined);
   }
 }
 

@@ -4,12 +4,12 @@ import type { Trouble } from "../../campaign/hunt/trouble.ts";
 import { endpointName, formatCount } from "../../explain/index.ts";
 import { describeStep, type Told } from "../../explain/way.ts";
 import type { TraceEvent } from "../../trace/event.ts";
-import type { LoadedScenario } from "../load/load-scenario.node.ts";
 import { displayPath } from "../load/scenario-source.node.ts";
 import type { Evidence } from "./evidence.node.ts";
 import { GuestProbe, type Undone } from "./guest-probe.ts";
 import type { Rerun } from "./rerun.ts";
 import type { SourceLine } from "./source-lines.node.ts";
+import type { LoadedScenario } from "../load/loaded.ts";
 
 export type GuestStep = Told & Partial<SourceLine> & { readonly stack?: readonly SourceLine[] };
 

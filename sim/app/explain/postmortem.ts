@@ -12,7 +12,6 @@ import type { Step, Summary } from "../../explain/steps/index.ts";
 import type { Told } from "../../explain/way.ts";
 import { summaryOf } from "../../summary.ts";
 import type { FaultResult, RunResult } from "../../scenario/outcome/result.ts";
-import { alertRows, alertSummary, mostImportant, sloRows } from "../../cli/run/alerts.ts";
 import { clientRows } from "../run/figures.ts";
 import { blameFor, type Blame } from "./blame.ts";
 import { counterexampleOf } from "./counterexample.ts";
@@ -23,6 +22,7 @@ import { pathTo, type PathStep } from "./path.ts";
 import { phasesOf, type Phase, symptomOf } from "./phases.ts";
 import type { Remedies } from "./remedies.ts";
 import type { Rerun } from "./rerun.ts";
+import { alertRows, alertSummary, mostImportant, sloRows } from "../run/alert-rows.ts";
 
 export interface PostMortem {
   readonly version: 1;

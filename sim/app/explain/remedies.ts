@@ -4,13 +4,13 @@ import type { AnyProtocol, Shape } from "../../protocol.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { hasValidOptions } from "../../scenario/protocol/validate.ts";
 import type { FaultConfig } from "../../world/config.ts";
-import type { LoadedScenario } from "../load/load-scenario.node.ts";
 import { capacityScalings } from "./capacity.ts";
 import { scaledCandidates, type Change } from "./scaling.ts";
 import { toleranceScalings } from "./tolerance.ts";
 import { tryRemedy, type Trials } from "./trial.ts";
 import { confirm, CONFIRMATION, type Candidate, type Remedy } from "./confirm.ts";
 import type { Trouble } from "../../campaign/hunt/trouble.ts";
+import type { LoadedScenario } from "../load/loaded.ts";
 
 export interface Remedies {
   readonly tried: readonly Remedy[];

@@ -4,16 +4,13 @@ import { failsAlike } from "../../campaign/hunt/fault-free.ts";
 import { askingFor, cameAgain, remainsIn, type Remains, type Trouble } from "../../campaign/hunt/trouble.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { RunOptions, RunOutcome } from "../../run/run.ts";
-import { EXPLAINING } from "../../run/snapshots.ts";
 import type { CodeTracer } from "../../runtime/process.ts";
 import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
 import type { TraceSink } from "../../trace/event.ts";
 import type { FaultConfig } from "../../world/config.ts";
-import type { Args } from "../../cli/command.ts";
-import type { LoadedScenario } from "../load/load-scenario.node.ts";
-import { runOnce } from "../load/subject.node.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
+import type { Simulate } from "./trial.ts";
+import type { LoadedScenario } from "../load/loaded.ts";
 
 /** Follows a run's events, and changes the protocol so that it can look inside. The run must stay the same. */
 export interface Probe extends TraceSink {
@@ -25,14 +22,12 @@ export class Rerun {
   /** Set once a run was interrupted. Later ones are skipped. */
   isInterrupted = false;
   readonly #loaded: LoadedScenario;
-  readonly #args: Args;
-  readonly #terminal: Terminal;
+  readonly #simulate: Simulate;
 
-  constructor(loaded: LoadedScenario, args: Args, terminal: Terminal) {
+  constructor(loaded: LoadedScenario, simulate: Simulate) {
     this.scenario = loaded.scenario;
     this.#loaded = loaded;
-    this.#args = args;
-    this.#terminal = terminal;
+    this.#simulate = simulate;
   }
 
   probed(probes: readonly Probe[], untilNs: number): Promise<void> {
@@ -85,7 +80,7 @@ export class Rerun {
   async #run(scenario: Scenario, options: RunOptions): Promise<RunOutcome | undefined> {
     if (this.isInterrupted) return undefined;
     const loaded = { ...this.#loaded, scenario };
-    const outcome = await runOnce(loaded, this.#args, this.#terminal, { ...options, programs: EXPLAINING });
+    const outcome = await this.#simulate(loaded, options);
     this.isInterrupted = outcome.result.interrupted === true;
     return outcome;
   }

@@ -1,14 +1,14 @@
 /** One more run, to see whether it has the same trouble. */
 import type { RunOutcome } from "../../run/run.ts";
-import { EXPLAINING } from "../../run/snapshots.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import type { Args } from "../../cli/command.ts";
-import type { LoadedScenario } from "../load/load-scenario.node.ts";
-import { runOnce } from "../load/subject.node.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
 import { askingFor, remainsIn, type Remains, type Trouble } from "../../campaign/hunt/trouble.ts";
 import { shiftOf, shiftText } from "./shifted.ts";
+import type { LoadedScenario } from "../load/loaded.ts";
+import type { RunOptions } from "../../run/options.ts";
+
+/** One run within the budget of a post-mortem. */
+export type Simulate = (loaded: LoadedScenario, options: RunOptions) => Promise<RunOutcome>;
 
 /** What all trials of a post-mortem share. */
 export interface Trials {
@@ -16,8 +16,7 @@ export interface Trials {
   /** The run that is explained. */
   readonly before: RunResult;
   readonly loaded: LoadedScenario;
-  readonly args: Args;
-  readonly terminal: Terminal;
+  readonly simulate: Simulate;
   /** Called before each trial. */
   readonly onRun?: () => void;
 }
@@ -40,8 +39,8 @@ export async function tryRemedy(scenario: Scenario, trials: Trials): Promise<Eff
   return shift ? { outcome: "shifted", detail: shiftText(shift) } : remains;
 }
 
-function outcomeOf(scenario: Scenario, { trouble, loaded, args, terminal, onRun }: Trials): Promise<RunOutcome> {
+function outcomeOf(scenario: Scenario, { trouble, loaded, simulate, onRun }: Trials): Promise<RunOutcome> {
   onRun?.();
   const asked = askingFor(trouble, scenario);
-  return runOnce({ ...loaded, scenario: asked.scenario }, args, terminal, { ...asked.options, programs: EXPLAINING });
+  return simulate({ ...loaded, scenario: asked.scenario }, asked.options);
 }

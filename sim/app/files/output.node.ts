@@ -5,7 +5,7 @@ import { getSystemErrorMap } from "node:util";
 import type { HistoryEvent } from "../../check/history.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { TraceFile } from "../../trace/file.node.ts";
-import { UsageError } from "../../cli/exit.ts";
+import { UsageError } from "../../input/usage-error.ts";
 
 export const DEFAULT_FOLDER = ".splitbrain";
 

@@ -15,18 +15,31 @@ import { countOf, formatCount } from "../../explain/index.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import { VERSION } from "../../version.ts";
-import { exitCodes } from "../../cli/exit.ts";
-import type { HuntSettings } from "../../cli/hunt/options.ts";
-import type { MissingPart } from "../../cli/hunt/missing.ts";
 import type { PlannedHunt } from "./plan.ts";
 import { HuntProgress } from "./progress.ts";
 import { isChecksum } from "../../run/lean.ts";
-import { onInterrupt } from "../../cli/interrupt.ts";
 import { programState } from "../../platform/program-state.node.ts";
 import { checkQueue, openExecutor, type ShrinkWorkers } from "./executor.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
 import { startCpuClock } from "../../platform/cpu-time.node.ts";
 import { OverdueRuns } from "../../campaign/workers/overdue.ts";
+import type { Caller } from "../caller.ts";
+import { withFixRemarks } from "./fix.node.ts";
+import type { CampaignSettings } from "./settings.ts";
+
+export interface MissingPart {
+  /** `3/64`. */
+  readonly shard: string;
+  /** How many runs; null where nobody knows how many there were to be. */
+  readonly runs: number | null;
+  /** The first of them. */
+  readonly seed: number;
+  /** Journals of the shard that are there, and do not hold them. */
+  readonly journals: readonly string[];
+  /** Lines of these that are not as they were written: `file:line`. */
+  readonly damaged: readonly string[];
+  /** What does them, in the folder that the campaign was started in. */
+  readonly command: string;
+}
 
 export interface HuntCampaign {
   readonly report: HuntReport;
@@ -46,31 +59,31 @@ export interface HuntCampaign {
 const SEARCH_SHARE = 0.75;
 
 /** Throws a JournalError where its journal cannot be written, or is not the one to carry on. */
-export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, terminal: Terminal, heir?: ShrinkWorkers): Promise<HuntCampaign> {
-  await checkQueue(settings, terminal);
+export async function runCampaign(planned: PlannedHunt, settings: CampaignSettings, caller: Caller, heir?: ShrinkWorkers): Promise<HuntCampaign> {
+  await checkQueue(settings, caller);
   const shard = settings.shard ?? WHOLE;
-  const { path, journal, found: inJournal } = openJournal(journalPath(planned, settings), headerOf(planned, settings), settings, terminal);
+  const { path, journal, found: inJournal } = openJournal(journalPath(planned, settings), headerOf(planned, settings), settings, caller);
   // The journal knows a run by its place in the whole campaign, and the hunt by its place in what is done here.
   const found = inJournal === undefined ? undefined : { ...inJournal, outcomes: inShard(shard, inJournal.outcomes) };
   const runs = runsOf(shard, settings.runs);
   const [clock, cpuClock] = [new Clock(found?.elapsedMs ?? 0, settings.timeMs), found ? undefined : cpuClockFor(planned, settings)];
   let hasFailed = [...(found?.outcomes.values() ?? [])].some(({ kind }) => kind === "fail");
   const isOutOfTime = (): boolean => clock.isOver || (hasFailed && settings.isTimeGiven === true && clock.elapsedMs >= SEARCH_SHARE * settings.timeMs);
-  const executor = await openExecutor({ plan: planned.plan, name: `${planned.slug}-seed${planned.firstSeed}`, runs, isOver: () => clock.isOver }, settings, terminal).catch((error: unknown) => {
+  const executor = await openExecutor({ plan: planned.plan, name: `${planned.slug}-seed${planned.firstSeed}`, runs, isOver: () => clock.isOver }, settings, caller).catch((error: unknown) => {
     journal.close();
     throw error;
   });
-  const progress = new HuntProgress({ runs, timeMs: settings.timeMs, elapsedMs: clock.elapsedMs }, found?.outcomes.values() ?? [], settings.quiet ? undefined : terminal, planned.scenario.deployment && executor);
+  const progress = new HuntProgress({ runs, timeMs: settings.timeMs, elapsedMs: clock.elapsedMs }, found?.outcomes.values() ?? [], caller, planned.scenario.deployment && executor);
   let [isInterrupted, isHandedOver] = [false, false];
-  const release = onInterrupt(() => {
-    if (isInterrupted) process.exit(exitCodes.interrupted);
+  const release = caller.onInterrupt(() => {
     isInterrupted = true;
     abandon(executor, cpuClock);
   });
   const watchdog = abandonLateRuns(() => abandon(executor, cpuClock), clock);
   try {
     if (found !== undefined) await checkSame(found, executor, path);
-    const asWritten = await runAsWritten(planned, executor, clock);
+    const asWritten = await runAsWritten(planned, executor, clock, (outcome) =>
+      withFixRemarks(outcome, planned, settings, () => isInterrupted));
     const timed = settings.queue === undefined ? new OverdueRuns(executor, found !== undefined) : undefined;
     const report = await hunt(leanExecutor(timed ?? executor), {
       firstSeed: planned.firstSeed, runs: asWritten?.endsHunt ? 0 : runs, keepGoing: settings.keepGoing,
@@ -98,19 +111,19 @@ export async function runCampaign(planned: PlannedHunt, settings: HuntSettings, 
 }
 
 /** It does not use up the time for the search. */
-async function runAsWritten({ plan, firstSeed }: PlannedHunt, executor: Executor, clock: Clock) {
-  if (plan.written === undefined) return undefined;
+async function runAsWritten({ plan, firstSeed }: PlannedHunt, executor: Executor, clock: Clock,
+  withFix: (outcome: Outcome | undefined) => Promise<Outcome | undefined>) {
   const beforeMs = clock.elapsedMs;
-  const outcome = await executor.run(writtenJob(firstSeed));
-  clock.limitMs += outcome === undefined ? 0 : clock.elapsedMs - beforeMs;
-  return notableOf(outcome);
+  const outcome = await withFix(notableOf(plan.written && (await executor.run(writtenJob(firstSeed)))));
+  clock.limitMs += clock.elapsedMs - beforeMs;
+  return outcome;
 }
 
 /**
  * The plan of a campaign that is carried on. One that version 0.1.0 began asked its runs for less, and had them all alike: it goes
  * on by the text that it was begun by, under which they come to the same again.
  */
-export function asItBegan(given: PlannedHunt, settings: HuntSettings): PlannedHunt {
+export function asItBegan(given: PlannedHunt, settings: CampaignSettings): PlannedHunt {
   const path = journalPath(given, settings);
   const begun = settings.resume && existsSync(path) ? readJournalFile(path)?.header.plan : undefined;
   // A hunt of services that began without the ordinary faults keeps the order of its turns.
@@ -143,12 +156,12 @@ function abandonLateRuns(close: () => void, clock: Clock): NodeJS.Timeout {
 }
 
 /** Where a campaign's journal lies, or a shard's. */
-function journalPath({ slug, firstSeed }: PlannedHunt, { folder, shard }: HuntSettings): string {
+function journalPath({ slug, firstSeed }: PlannedHunt, { folder, shard }: CampaignSettings): string {
   return join(folder, `${slug}-seed${firstSeed}${shard === undefined ? "" : `.${shardName(shard)}`}.hunt.jsonl`);
 }
 
 /** The journal of a guided hunt keeps its runs, and continues with consecutive seeds. */
-function headerOf(planned: PlannedHunt, settings: HuntSettings): JournalHeader {
+function headerOf(planned: PlannedHunt, settings: CampaignSettings): JournalHeader {
   const path = journalPath(planned, settings);
   const wasGuided = settings.resume && existsSync(path) && readJournalFile(path)?.header.steering === GUIDED;
   const header = journalHeader(VERSION, planned.plan, planned.firstSeed, wasGuided ? GUIDED : undefined);
@@ -158,19 +171,19 @@ function headerOf(planned: PlannedHunt, settings: HuntSettings): JournalHeader {
 }
 
 /** What whoever merges the shards needs to report as this machine would. */
-function shardHeaderOf(shard: Shard, { plan, slug, leftOut, notAsked, loaded }: PlannedHunt, { runs, keepGoing, command }: HuntSettings): ShardHeader {
+function shardHeaderOf(shard: Shard, { plan, slug, leftOut, notAsked, loaded }: PlannedHunt, { runs, keepGoing, command }: CampaignSettings): ShardHeader {
   const folder = relative(process.cwd(), loaded.folder).replaceAll(sep, "/");
   return { ...shard, state: programState(), runs: runs === Infinity ? null : runs, keepGoing, slug, leftOut, ...(notAsked.length > 0 && { notAsked }), folder: folder === "" ? "." : folder, command, module: plan.module, ...(plan.model !== undefined && { model: plan.model }),
     ...(plan.invariants !== undefined && { invariants: plan.invariants }) };
 }
 
-function endOf(report: HuntReport, runs: number, { keepGoing }: HuntSettings): HuntCampaign["ended"] {
+function endOf(report: HuntReport, runs: number, { keepGoing }: CampaignSettings): HuntCampaign["ended"] {
   if (report.asWritten?.endsHunt || (report.failures.length > 0 && !keepGoing)) return "failure";
   return report.runs >= runs ? "runs" : cannotStart(report) ? "startup" : "time";
 }
 
 /** A queue's workers are not our processes. */
-const cpuClockFor = ({ scenario }: PlannedHunt, { queue }: HuntSettings): (() => number) | undefined =>
+const cpuClockFor = ({ scenario }: PlannedHunt, { queue }: CampaignSettings): (() => number) | undefined =>
   hasRealPrograms(scenario) && queue === undefined ? startCpuClock() : undefined;
 
 /** The campaign's wall time, over all of its parts. */
@@ -201,10 +214,10 @@ export interface OpenedJournal {
 }
 
 /** Begins a campaign's journal, or goes on with the one that is there. Throws a JournalError. */
-export function openJournal(path: string, header: JournalHeader, { resume, quiet }: HuntSettings, terminal: Terminal): OpenedJournal {
+export function openJournal(path: string, header: JournalHeader, { resume }: CampaignSettings, caller: Caller): OpenedJournal {
   if (!resume) return { path, journal: JournalFile.begin(path, header), found: undefined };
   const found = findJournal(path, header);
-  if (!quiet) terminal.say(resumption(path, found));
+  caller.note(resumption(path, found));
   return { path, journal: found === undefined ? JournalFile.begin(path, header) : JournalFile.goOn(path, found.wholeBytes), found };
 }
 

@@ -5,11 +5,11 @@ import { checkNamespaces } from "../../guests/programs/sandbox.ts";
 import { startsServers } from "../../scenario/services/real-programs.ts";
 import { poolExecutor } from "../../campaign/workers/pool.ts";
 import { forQueue, isDeployment } from "../../services/host/module.ts";
-import type { HuntSettings } from "../../cli/hunt/options.ts";
 import { packagePath } from "../../platform/package.node.ts";
 import { programState } from "../../platform/program-state.node.ts";
 import { PATIENCE_MS } from "./patience.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
+import type { Caller } from "../caller.ts";
+import type { CampaignSettings } from "./settings.ts";
 
 export interface CampaignRuns {
   readonly plan: CampaignPlan;
@@ -24,14 +24,14 @@ export interface CampaignRuns {
 let checked: string | undefined;
 
 /** Throws an ExecutorError where the redis that is asked for takes no campaigns: to be known before anything is written or put aside. */
-export async function checkQueue({ queue, quiet }: HuntSettings, terminal: Terminal): Promise<void> {
+export async function checkQueue({ queue }: CampaignSettings, caller: Caller): Promise<void> {
   if (queue === undefined || queue === checked) return;
   const { checkRedis } = await import("../../campaign/workers/check-redis.ts");
-  await checkRedis(queue, (text) => (quiet ? undefined : terminal.say(text)));
+  await checkRedis(queue, caller.note);
   checked = queue;
 }
 
-const localPool = (plan: CampaignPlan, { workers, memoryMiB, stallMs }: HuntSettings): Executor =>
+const localPool = (plan: CampaignPlan, { workers, memoryMiB, stallMs }: CampaignSettings): Executor =>
   poolExecutor(plan, { worker: packagePath(".dist/worker.js"), workers, memoryMiB, stallMs });
 
 /** The workers that shrink a failure of services. A hunt hands over its own, whose code and servers are warm. */
@@ -39,7 +39,7 @@ export class ShrinkWorkers {
   readonly #open: () => Executor;
   #executor: Executor | undefined;
 
-  constructor(plan: CampaignPlan, settings: HuntSettings) {
+  constructor(plan: CampaignPlan, settings: CampaignSettings) {
     this.#open = () => localPool(plan, settings);
   }
 
@@ -54,14 +54,14 @@ export class ShrinkWorkers {
   }
 }
 
-export async function openExecutor({ plan, name, runs, isOver }: CampaignRuns, settings: HuntSettings, terminal: Terminal): Promise<Executor> {
-  const { memoryMiB, stallMs, queue, workers, quiet } = settings;
+export async function openExecutor({ plan, name, runs, isOver }: CampaignRuns, settings: CampaignSettings, caller: Caller): Promise<Executor> {
+  const { memoryMiB, stallMs, queue, workers } = settings;
   if (queue === undefined && startsServers(plan, ["command"])) checkNamespaces();
   if (queue === undefined) return localPool(plan, { ...settings, workers: Math.min(workers, runs) });
   const { queueExecutor } = await import("../../campaign/workers/queue.ts");
-  const say = (text: string): void => (quiet ? undefined : terminal.say(text));
+  const say = caller.note;
   if (startsServers(plan)) say("this scenario starts real programs, so only workers started with --allow-servers run it");
   const { module, warnings } = plan.module !== undefined && isDeployment(plan.module) ? forQueue(plan.module) : { module: plan.module, warnings: [] };
-  for (const warning of warnings) terminal.say(`warning: ${warning}`);
+  for (const warning of warnings) caller.warn(`warning: ${warning}`);
   return queueExecutor({ url: queue, name, version: programState(), plan: { ...plan, module }, memoryMiB, stallMs, patienceMs: PATIENCE_MS, isOver, say });
 }

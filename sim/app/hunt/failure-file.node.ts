@@ -3,9 +3,9 @@ import { basename, join, resolve } from "node:path";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { withDigests } from "../../services/host/images/digests.ts";
 import { discard, writeWhole } from "../files/output.node.ts";
-import { explicitText } from "../run/run.node.ts";
 import { failureName } from "./failure-name.node.ts";
 import type { PlannedHunt } from "./plan.ts";
+import { explicitText } from "../files/scenario-file.node.ts";
 
 type Source = Pick<PlannedHunt, "plan" | "loaded" | "slug">;
 

@@ -1,8 +1,8 @@
 /** Keeps two scenario files of the same name from overwriting each other's failures. */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
-import { slugOf } from "../load/scenario-source.node.ts";
 import { packagePath } from "../../platform/package.node.ts";
+import { slugOf } from "../../text/slug.ts";
 
 const SOURCE = /^# source: .*\n/m;
 

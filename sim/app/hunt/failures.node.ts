@@ -1,6 +1,5 @@
 /** What a hunt leaves of each failure: a scenario that fails the same way, its trace, and its history. */
 import { existsSync } from "node:fs";
-import { failuresOf } from "../../campaign/hunt/failures.ts";
 import { reseededRuns, simultaneousRuns, type FaultFree, type FaultFreeRun } from "../../campaign/hunt/fault-free.ts";
 import type { Failure } from "../../campaign/jobs/job.ts";
 import { scenarioOf } from "../../campaign/jobs/run-job.ts";
@@ -16,23 +15,25 @@ import type { FoundFailure } from "../../campaign/hunt/tally.ts";
 import { RepeatedRequests } from "../../explain/repeated-requests.ts";
 import { WebSocketLog } from "../../explain/services/websockets.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
-import { review, Run } from "../../run/run.ts";
+import { review } from "../../run/run.ts";
 import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import type { Rerun } from "../../services/cause/reruns/servers.ts";
 import { detailLines } from "../../scenario/outcome/thrown.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceSink } from "../../trace/event.ts";
 import { outsiders } from "../../world/endpoints.ts";
-import { debugOfferOf } from "../../cli/debug/offer.ts";
 import { FailureFile, type GivenFile } from "./failure-file.node.ts";
-import type { HuntSettings } from "../../cli/hunt/options.ts";
 import type { PlannedHunt } from "./plan.ts";
-import { confirm, faultFreeIn, runThrough } from "./reruns.ts";
+import { confirm, faultFreeIn } from "./reruns.ts";
 import { retryAdvice } from "./retry-advice.ts";
 import type { ShrinkStop } from "./shrinker.ts";
 import { loadSource } from "../load/load-scenario.node.ts";
 import { RunFiles } from "../files/output.node.ts";
 import { mismatchText } from "../run/mismatch.node.ts";
+import type { CampaignSettings } from "./settings.ts";
+import { driveInTurns } from "../run/simulate.node.ts";
+import { judgeRun } from "../../campaign/jobs/verdict.ts";
+import { debugOfferOf } from "../../services/debug/offer.ts";
 
 /** A failure with what was written of it. */
 export interface WrittenFailure extends FoundFailure {
@@ -83,7 +84,7 @@ export interface ShrinkResult {
 export type Shrink = (scenario: Scenario, failure: FoundFailure, onSmaller?: (text: string) => void) => Promise<ShrinkResult>;
 
 /** Of a hunt's settings, what its failures are written by. */
-export type FailureSettings = Pick<HuntSettings, "folder" | "mostEvents" | "quiet"> & {
+export type FailureSettings = Pick<CampaignSettings, "folder" | "mostEvents"> & {
   /** Takes notes for standard error. */
   readonly say?: ((text: string) => void) | undefined;
   readonly isInterrupted?: (() => boolean) | undefined;
@@ -168,7 +169,7 @@ async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun 
     return { ...known, trace: "", history: "", operations: shrunk.operations ?? 0, isReproduced: true, shrinkingStopped: "interrupted", unconfirmed: true };
   }
   const { result, trace, history } = traced;
-  const all = failuresOf(result, scenario.protocol);
+  const all = judgeRun(result, scenario.protocol).failures;
   const again = all.find((one) => isSameFailure(one, failure)) ?? all.find((one) => one.name === failure.name);
   const options = undeclaredOptions(plan, scenario);
   const isBeyond = plan.swarm !== undefined && exceedsGuarantees(found.protocol, readData(found.source), failure.name);
@@ -209,9 +210,10 @@ async function writeTrace(scenario: Scenario, { file, settings, isAbandoned }: W
   sinks: TraceSink[]): Promise<{ result: RunResult; trace: string; history: string } | undefined> {
   const files = new RunFiles(settings.folder, file.name);
   try {
-    const run = new Run(scenario, { write: files.write, explains: true, sinks });
-    if (!(await runThrough(run, settings.mostEvents, isAbandoned))) return void files.abort();
-    const { result, events } = review(run);
+    const options = { write: files.write, explains: true, sinks };
+    const driven = await driveInTurns(scenario, options, { mostSteps: settings.mostEvents, isAbandoned });
+    if (driven.isAbandoned) return void files.abort();
+    const { result, events } = review(driven.run);
     files.finish(events);
     return { result, trace: files.trace, history: files.history };
   } catch (error) {

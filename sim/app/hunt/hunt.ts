@@ -1,43 +1,38 @@
-/** A hunt from the command line's words to its report and exit code. */
+/** `hunt`: the search, and then the shrinking of each failure. */
 import { planFor } from "../../campaign/hunt/as-written.ts";
 import { ExecutorError, type Executor } from "../../campaign/jobs/executor.ts";
 import { JournalError } from "../../campaign/journal/journal.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
-import type { Args } from "../../cli/command.ts";
-import { exitCodes, UsageError } from "../../cli/exit.ts";
+import { UsageError } from "../../input/usage-error.ts";
 import { asItBegan, runCampaign, type HuntCampaign } from "./campaign.node.ts";
 import { ShrinkWorkers } from "./executor.ts";
 import { writeFailure, type FailureSettings, type WrittenFailure } from "./failures.node.ts";
-import type { HuntSettings } from "../../cli/hunt/options.ts";
 import { auditMutants } from "./mutants.ts";
 import { planHunt, type HuntTarget, type PlannedHunt } from "./plan.ts";
 import { failsAgain, recordedFailure } from "./recorded.ts";
-import { withPage } from "../../cli/hunt/page/write.ts";
-import { report } from "../../cli/hunt/reporters.ts";
-import { huntExitCode, huntResult, type HuntResult } from "./result.ts";
+import { huntResult, type HuntResult } from "./result.ts";
 import { shrinker } from "./shrinker.ts";
-import { deferInterrupts, onInterrupt } from "../../cli/interrupt.ts";
 import { prepareFolder } from "../files/output.node.ts";
-import { loadOptionsOf } from "../run/run.node.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
 import { withUndecidedFiles } from "./undecided.ts";
+import type { Caller } from "../caller.ts";
+import type { CampaignSettings } from "./settings.ts";
 
-/** Throws before anything is written where the input is wrong. */
-export async function huntScenario(name: string, args: Args, settings: HuntSettings, terminal: Terminal): Promise<number> {
+/** `name` is that of a scenario or a protocol. Throws before anything is written if the input is wrong. */
+export async function hunt(name: string, target: HuntTarget, settings: CampaignSettings,
+  caller: Caller): Promise<HuntResult> {
   const startMs = performance.now();
-  const planned = asItBegan(await planHunt(name, targetOf(args, settings)), settings);
+  const planned = asItBegan(await planHunt(name, target), settings);
   const removeFolder = prepareFolder(settings.folder);
-  const release = deferInterrupts();
+  const release = caller.deferInterrupts();
   const workers = planned.scenario.deployment && new ShrinkWorkers(planned.plan, settings);
   try {
-    const campaign = await runCampaign(planned, settings, terminal, workers);
+    const campaign = await runCampaign(planned, settings, caller, workers);
     refuseWrongInput(campaign);
-    const { failures, isInterrupted } = await writeFailures(campaign, planned, settings, terminal, shrinkDeadline(startMs, settings, planned), workers?.get);
+    const deadlineMs = shrinkDeadline(startMs, settings, planned);
+    const { failures, isInterrupted } = await writeFailures(campaign, planned, settings, caller, deadlineMs, workers?.get);
     const own = huntResult(planned, isInterrupted ? { ...campaign, ended: "interrupted" } : campaign, failures, settings.shard);
-    const result = settings.audit ? await withAudit(own, planned, settings, terminal) : own;
-    report(withPage(withUndecidedFiles(result, planned, settings), settings.folder), settings, terminal);
-    return huntExitCode(result);
+    return withUndecidedFiles(settings.audit ? await withAudit(own, planned, settings, caller) : own, planned, settings);
   } catch (error) {
     removeFolder();
     if (error instanceof JournalError || error instanceof ExecutorError) throw new UsageError(error.message, error.hint);
@@ -53,21 +48,15 @@ const GRACE_SHARE = 0.05;
 /** The same without --time. Only real programs have a limit then, because the usual budget does not count their CPU time. */
 const DEFAULT_GRACE_SHARE = 0.5;
 
-function shrinkDeadline(startMs: number, { isTimeGiven, timeMs }: HuntSettings, { scenario }: PlannedHunt): number {
+function shrinkDeadline(startMs: number, { isTimeGiven, timeMs }: CampaignSettings, { scenario }: PlannedHunt): number {
   if (isTimeGiven !== true && (scenario.deployment === undefined || !hasRealPrograms(scenario))) return Infinity;
   return Math.max(startMs + timeMs, performance.now() + (isTimeGiven === true ? GRACE_SHARE : DEFAULT_GRACE_SHARE) * timeMs);
 }
 
-/** What the command line asks for beside the scenario's name. */
-export function targetOf(args: Args, { budget, mostEvents, quiet, runs }: HuntSettings): HuntTarget {
-  return { ...loadOptionsOf(args), budget, mostEvents, runs, rounds: args.whole("rounds", 1, 1_000),
-    vary: args.flag("vary"), defaultOptions: args.flag("default-options"), ...(quiet && { say: () => undefined }) };
-}
-
 /** The same runs of every mutant, where the protocol itself passed them: of a campaign that failed, that is not asked. */
-async function withAudit(result: HuntResult, planned: PlannedHunt, settings: HuntSettings, terminal: Terminal): Promise<HuntResult> {
+async function withAudit(result: HuntResult, planned: PlannedHunt, settings: CampaignSettings, caller: Caller): Promise<HuntResult> {
   if (result.failures.length > 0 || result.ended === "interrupted" || result.runs === 0) return result;
-  const { mutants, isInterrupted } = await auditMutants(planned, { ...settings, runs: result.runs, timeMs: Infinity }, "as they are", terminal);
+  const { mutants, isInterrupted } = await auditMutants(planned, { ...settings, runs: result.runs, timeMs: Infinity }, "as they are", caller);
   return { ...result, audit: mutants, ...(isInterrupted && { ended: "interrupted", interrupted: true }) };
 }
 
@@ -79,15 +68,12 @@ export function refuseWrongInput({ report: { failures, withoutVerdict } }: HuntC
 }
 
 /** Ctrl-C ends the search for a smaller scenario, and what there is then is written; a second one does not wait for that. */
-export async function writeFailures({ report: { failures }, ended, hasForeignRuns }: HuntCampaign, planned: PlannedHunt, settings: FailureSettings, terminal: Terminal, deadlineMs = Infinity, workers?: () => Executor): Promise<{ readonly failures: WrittenFailure[]; readonly isInterrupted: boolean }> {
+export async function writeFailures({ report: { failures }, ended, hasForeignRuns }: HuntCampaign, planned: PlannedHunt, settings: FailureSettings, caller: Caller, deadlineMs = Infinity, workers?: () => Executor): Promise<{ readonly failures: WrittenFailure[]; readonly isInterrupted: boolean }> {
   let isInterrupted = ended === "interrupted";
-  const release = onInterrupt(() => {
-    if (isInterrupted) process.exit(exitCodes.interrupted);
-    isInterrupted = true;
-  });
+  const release = caller.onInterrupt(() => (isInterrupted = true), isInterrupted);
   let ownDeadlineMs = deadlineMs;
-  const shrink = shrinker(planned, settings.quiet ? undefined : terminal, () => (isInterrupted ? "interrupted" : performance.now() >= ownDeadlineMs ? "time" : undefined), true, workers);
-  const writing = { ...settings, isInterrupted: () => isInterrupted, say: settings.quiet ? undefined : (text: string) => terminal.say(text) };
+  const shrink = shrinker(planned, caller, () => (isInterrupted ? "interrupted" : performance.now() >= ownDeadlineMs ? "time" : undefined), true, workers);
+  const writing = { ...settings, isInterrupted: () => isInterrupted, say: caller.note };
   const written: WrittenFailure[] = [];
   try {
     for (const failure of failures) {
@@ -97,7 +83,7 @@ export async function writeFailures({ report: { failures }, ended, hasForeignRun
       written.push(hasForeignRuns === true && !failsAgain(planned, failure) ? recordedFailure(failure) : await writeFailure(failure, own, writing, shrink));
     }
   } finally {
-    terminal.progress("");
+    caller.progress("");
     release();
   }
   return { failures: written, isInterrupted };

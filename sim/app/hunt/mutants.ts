@@ -5,10 +5,10 @@ import { sharingWorkers } from "../../campaign/workers/pool.ts";
 import type { Mutant } from "../../protocol.ts";
 import { ownMutants } from "../../protocol/parts.ts";
 import { runCampaign } from "./campaign.node.ts";
-import type { HuntSettings } from "../../cli/hunt/options.ts";
 import type { PlannedHunt } from "./plan.ts";
-import { slugOf } from "../load/scenario-source.node.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
+import type { Caller } from "../caller.ts";
+import type { CampaignSettings } from "./settings.ts";
+import { slugOf } from "../../text/slug.ts";
 
 export interface Audit {
   readonly mutants: readonly AuditedMutant[];
@@ -27,11 +27,11 @@ export function mutantsOf({ scenario, registry }: PlannedHunt): NamedMutant[] {
  * Hunts each of them to its first failure, within the settings. `options`: `as needed` gives each what it needs to show;
  * `as they are` leaves those out that the scenario's own options leave nothing of. Ctrl-C ends it with what there is.
  */
-export function auditMutants(planned: PlannedHunt, settings: HuntSettings, options: "as needed" | "as they are", terminal: Terminal, mutants = mutantsOf(planned)): Promise<Audit> {
-  return sharingWorkers(() => oneAfterTheOther(planned, settings, options, terminal, mutants));
+export function auditMutants(planned: PlannedHunt, settings: CampaignSettings, options: "as needed" | "as they are", caller: Caller, mutants = mutantsOf(planned)): Promise<Audit> {
+  return sharingWorkers(() => oneAfterTheOther(planned, settings, options, caller, mutants));
 }
 
-async function oneAfterTheOther(planned: PlannedHunt, settings: HuntSettings, options: "as needed" | "as they are", terminal: Terminal, all: readonly NamedMutant[]): Promise<Audit> {
+async function oneAfterTheOther(planned: PlannedHunt, settings: CampaignSettings, options: "as needed" | "as they are", caller: Caller, all: readonly NamedMutant[]): Promise<Audit> {
   const rows: AuditedMutant[] = [];
   for (const [index, [bare, mutant]] of all.entries()) {
     const name = `${planned.scenario.protocolName}/${bare}`;
@@ -42,7 +42,7 @@ async function oneAfterTheOther(planned: PlannedHunt, settings: HuntSettings, op
       continue;
     }
     const own = planOf(planned, bare, unmet);
-    const { report, elapsedMs, ended } = await runCampaign(own, { ...settings, keepGoing: false }, labelled(terminal, `${index + 1} of ${all.length} (${bare})`));
+    const { report, elapsedMs, ended } = await runCampaign(own, { ...settings, keepGoing: false }, labelled(caller, `${index + 1} of ${all.length} (${bare})`));
     if (ended === "interrupted") return { mutants: rows, isInterrupted: true };
     rows.push(audited(name, mutant, own.scenario.expect, report, elapsedMs));
   }
@@ -55,10 +55,10 @@ function planOf(planned: PlannedHunt, mutant: string, unmet: Unmet): PlannedHunt
   const plan = { ...planned.plan, mutant, overrides, written: undefined };
   const scenario = commonScenario(plan, planned.firstSeed, planned.registry);
   const slug = `${planned.loaded.slug ?? slugOf(planned.scenario.name)}-${slugOf(mutant)}`;
-  return { ...planned, plan, scenario, slug };
+  return { ...planned, plan, scenario, slug, fix: undefined };
 }
 
 /** Whose runs they are stands before how they are going. */
-function labelled(terminal: Terminal, label: string): Terminal {
-  return { ...terminal, progress: (text) => terminal.progress(text === "" ? "" : `  mutant ${label}, ${text.trim()}`) };
+function labelled(caller: Caller, label: string): Caller {
+  return { ...caller, progress: (text) => caller.progress(text === "" ? "" : `  mutant ${label}, ${text.trim()}`) };
 }

@@ -2,7 +2,7 @@
 import type { Executor } from "../../campaign/jobs/executor.ts";
 import type { Outcome } from "../../campaign/jobs/job.ts";
 import { countOf, formatCount, formatDuration } from "../../explain/index.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
+import type { Caller } from "../caller.ts";
 
 const EVERY_MS = 200;
 const NS_PER_MS = 1_000_000;
@@ -15,7 +15,7 @@ export interface HuntLimits {
 }
 
 export class HuntProgress {
-  readonly #terminal: Terminal | undefined;
+  readonly #caller: Pick<Caller, "progress"> | undefined;
   readonly #limits: HuntLimits;
   readonly #begun = performance.now();
   readonly #timer: NodeJS.Timeout | undefined;
@@ -29,13 +29,13 @@ export class HuntProgress {
 
   readonly #services: Pick<Executor, "progress"> | undefined;
 
-  /** Without a terminal it shows nothing. `services` is set for a hunt of services, whose first run can take long. */
-  constructor(limits: HuntLimits, done: Iterable<Outcome>, terminal: Terminal | undefined, services?: Pick<Executor, "progress">) {
+  /** Without a caller it shows nothing. `services` is set for a hunt of services, whose first run can take long. */
+  constructor(limits: HuntLimits, done: Iterable<Outcome>, caller: Pick<Caller, "progress"> | undefined, services?: Pick<Executor, "progress">) {
     this.#services = services;
-    this.#terminal = terminal;
+    this.#caller = caller;
     this.#limits = limits;
     for (const outcome of done) this.#count(outcome);
-    if (terminal !== undefined) this.#timer = setInterval(() => this.#show(), EVERY_MS).unref();
+    if (caller !== undefined) this.#timer = setInterval(() => this.#show(), EVERY_MS).unref();
   }
 
   add(outcome: Outcome): void {
@@ -46,7 +46,7 @@ export class HuntProgress {
 
   clear(): void {
     clearInterval(this.#timer);
-    this.#terminal?.progress("");
+    this.#caller?.progress("");
   }
 
   #count(outcome: Outcome): void {
@@ -65,7 +65,7 @@ export class HuntProgress {
       ...(this.#missing > 0 ? [`${formatCount(this.#missing)} without a verdict`] : []),
       ...this.#left(elapsedMs),
     ];
-    this.#terminal?.progress(`  ${parts.join(", ")}`);
+    this.#caller?.progress(`  ${parts.join(", ")}`);
   }
 
   #firstRun(elapsedMs: number): string[] {

@@ -5,27 +5,11 @@ import type { Failure, Outcome } from "../../campaign/jobs/job.ts";
 import { readData, scriptOf, timeOf, timeText, without, withScript } from "../../campaign/shrink/data.ts";
 import type { ScenarioData } from "../../campaign/shrink/data.ts";
 import type { Trials } from "../../campaign/shrink/trial.ts";
-import type { Run } from "../../run/run.ts";
 import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import { startRerun, type Rerun } from "../../services/cause/reruns/servers.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { nextTurn } from "../../cli/interrupt.ts";
-
-/** Steps between two turns of the event loop. */
-const SLICE = { usual: 20_000, ofPrograms: 20 };
-
-/** Runs to the end, or for `mostSteps`. False if it was abandoned, and must not be finished. */
-export async function runThrough(run: Run, mostSteps: number, isAbandoned = (): boolean => false): Promise<boolean> {
-  const slice = hasRealPrograms(run.scenario) ? SLICE.ofPrograms : SLICE.usual;
-  for (let left = mostSteps; left > 0 && !isAbandoned(); left -= slice) {
-    if (!run.advance(Math.min(left, slice))) return true;
-    await nextTurn();
-  }
-  if (!isAbandoned()) return true;
-  // Ends its programs.
-  run.world.supervisor.finish();
-  return false;
-}
+import { nextTurn } from "../../platform/next-turn.ts";
+import { driveInTurns } from "../run/simulate.node.ts";
 
 /** Repeats a failure of real programs from nothing. Undefined for any other, and if it is abandoned. */
 export async function confirm(
@@ -36,8 +20,9 @@ export async function confirm(
   // The workers get their first attempt before this thread is busy.
   await nextTurn();
   if (!hasRealPrograms(found) || isAbandoned()) return undefined;
-  const { run, finish } = startRerun(found, failure);
-  return (await runThrough(run, Infinity, isAbandoned)) ? finish() : undefined;
+  const { options, finish } = startRerun(found, failure);
+  const driven = await driveInTurns(found, options, { isAbandoned });
+  return driven.isAbandoned ? undefined : finish(driven.run);
 }
 
 function dataOf({ scenario, how: { seed, simultaneous } }: FaultFreeRun): ScenarioData {

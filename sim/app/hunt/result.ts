@@ -23,10 +23,8 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { transactionsOf } from "../../scenario/workload/transactions.ts";
 import { TXN } from "../../world/clients/steps.ts";
-import { exitCodeOf, exitCodes } from "../../cli/exit.ts";
-import type { HuntCampaign } from "./campaign.node.ts";
+import type { HuntCampaign, MissingPart } from "./campaign.node.ts";
 import type { WrittenFailure } from "./failures.node.ts";
-import type { MissingPart } from "../../cli/hunt/missing.ts";
 import type { PlannedHunt } from "./plan.ts";
 import { huntRemarkFields } from "./remarks.ts";
 import { undecidedRuns, type UndecidedRuns } from "./undecided.ts";
@@ -249,10 +247,4 @@ export function failureJson({ job, name, message, also, runs, scenario, faults, 
   return { seed: job.seed, name, message, ...(originalScenario && { originalScenario }),
     ...(inheritsTolerates && { inheritsTolerates }),
     ...others, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), ...(debugOn && { debugOn }), ...(hangs && { hangs }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }), ...(unconfirmed && { unconfirmed }) };
-}
-
-export function huntExitCode({ verdict, ended, outcomes }: HuntResult): number {
-  if (ended === "interrupted") return exitCodes.interrupted;
-  if (verdict !== "fail" && outcomes.error > 0) return exitCodes.internal;
-  return exitCodeOf(verdict);
 }

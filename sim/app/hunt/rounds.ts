@@ -2,7 +2,7 @@
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatDuration } from "../../scenario/values/quantities.ts";
-import { UsageError } from "../../cli/exit.ts";
+import { UsageError } from "../../input/usage-error.ts";
 
 /** The time after the workload stays as long as it was. */
 export function overridesForRounds(

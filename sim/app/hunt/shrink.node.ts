@@ -1,35 +1,38 @@
-/** `splitbrain shrink`, from its arguments to its report and exit code. */
+/** `shrink`: a failing scenario file, shrunk and written as a hunt's failure is. */
 import { basename, dirname } from "node:path";
 import type { CampaignPlan, Failure } from "../../campaign/jobs/job.ts";
 import { runJob } from "../../campaign/jobs/run-job.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
-import { countOf } from "../../explain/index.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
-import type { Args } from "../../cli/command.ts";
-import { exitCodes, UsageError } from "../../cli/exit.ts";
-import { onInterrupt } from "../../cli/interrupt.ts";
-import { plannedModules, loadScenario, type LoadedScenario } from "../load/load-scenario.node.ts";
-import { slugOf } from "../load/scenario-source.node.ts";
+import { UsageError } from "../../input/usage-error.ts";
+import { loadScenario, type LoadOptions } from "../load/load-scenario.node.ts";
 import { DEFAULT_FOLDER, prepareFolder } from "../files/output.node.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
-import { programName } from "../../platform/program.ts";
 import { expectManyRuns } from "../run/engine.node.ts";
 import { ShrinkWorkers } from "./executor.ts";
 import { writeFailure } from "./failures.node.ts";
-import { huntSettings, type HuntSettings } from "../../cli/hunt/options.ts";
-import { failureLines } from "../../cli/hunt/report.ts";
 import { failureJson, type HuntFailure } from "./result.ts";
-import { targetOf } from "./hunt.ts";
 import { shrinker, type ShrinkStop } from "./shrinker.ts";
+import type { CampaignSettings } from "./settings.ts";
+import { plannedModules, type LoadedScenario } from "../load/loaded.ts";
+import { slugOf } from "../../text/slug.ts";
 
 const FAILURE_FILE = /\.failure\.yaml$/;
 
-/** Exits like `run` on the result. Throws a UsageError if the scenario does not fail. */
-export async function shrinkScenario(args: Args, terminal: Terminal): Promise<number> {
-  const path = args.text("scenario") as string;
-  const settings = huntSettings(args);
+export interface Shrunk {
+  readonly before: Size;
+  readonly failure: HuntFailure;
+  readonly isInterrupted: boolean;
+}
+
+/** `out`: the folder, by default that of a failure's file. Throws a UsageError if the scenario does not fail. */
+export async function shrink(
+  path: string,
+  options: LoadOptions,
+  settings: CampaignSettings & { readonly out: string | undefined },
+  caller: Caller,
+): Promise<Shrunk> {
   const deadlineMs = settings.isTimeGiven === true ? performance.now() + settings.timeMs : Infinity;
-  const loaded = await loadScenario(path, targetOf(args, settings));
+  const loaded = await loadScenario(path, options);
   if (loaded.scenario.world.schedule !== undefined)
     throw new UsageError(
       `cannot shrink ${loaded.scenario.file}: it has an explicit \`schedule\``,
@@ -37,34 +40,25 @@ export async function shrinkScenario(args: Args, terminal: Terminal): Promise<nu
     );
   const { plan, failure, before } = failureOf(loaded, settings);
   const isFailureFile = FAILURE_FILE.test(path);
-  const folder = args.text("out") ?? (isFailureFile ? dirname(path) : DEFAULT_FOLDER);
+  const folder = settings.out ?? (isFailureFile ? dirname(path) : DEFAULT_FOLDER);
   const slug = loaded.slug ?? slugOf(loaded.scenario.name);
   const name = isFailureFile ? basename(path, ".yaml") : `${slug}-shrunk.failure`;
   prepareFolder(folder);
   let isInterrupted = false;
-  const release = onInterrupt(() => {
-    if (isInterrupted) process.exit(exitCodes.interrupted);
-    isInterrupted = true;
-  });
+  const release = caller.onInterrupt(() => (isInterrupted = true));
   const stop = (): ShrinkStop | undefined =>
     isInterrupted ? "interrupted" : performance.now() >= deadlineMs ? "time" : undefined;
   const workers = new ShrinkWorkers({ ...plan, ...plannedModules(loaded) }, settings);
   try {
     expectManyRuns();
     const planned = { plan, registry: loaded.registry, loaded, slug };
-    const shrink = shrinker(planned, settings.quiet ? undefined : terminal, stop, false, workers.get);
+    const smaller = shrinker(planned, caller, stop, false, workers.get);
     const file = { name, origin: "Written by `splitbrain shrink`", isContinued: isFailureFile };
-    print(
-      failureJson(
-        await writeFailure(failure, planned, { ...settings, folder, isInterrupted: () => isInterrupted }, shrink, file),
-      ),
-      before,
-      args,
-      terminal,
-    );
-    return isInterrupted ? exitCodes.interrupted : exitCodes.fail;
+    const writing = { ...settings, folder, isInterrupted: () => isInterrupted };
+    const written = await writeFailure(failure, planned, writing, smaller, file);
+    return { before, failure: failureJson(written), isInterrupted };
   } finally {
-    terminal.progress("");
+    caller.progress("");
     await workers.close();
     release();
   }
@@ -72,7 +66,7 @@ export async function shrinkScenario(args: Args, terminal: Terminal): Promise<nu
 
 type Size = Pick<HuntFailure, "faults" | "operations">;
 
-function failureOf({ scenario, registry }: LoadedScenario, { mostEvents, stallMs }: HuntSettings) {
+function failureOf({ scenario, registry }: LoadedScenario, { mostEvents, stallMs }: CampaignSettings) {
   const plan: CampaignPlan = { text: scenario.source, file: scenario.file, overrides: [], mostEvents };
   const job = { index: 0, seed: scenario.world.seed };
   const guard = watchdog(stallMs, (place) => {
@@ -97,11 +91,4 @@ function failureOf({ scenario, registry }: LoadedScenario, { mostEvents, stallMs
     operations: (operations?.invoked ?? 0) - (operations?.recoveryCalls ?? 0),
   };
   return { plan, before, failure: { ...target, job, digest, also, runs: 1 } };
-}
-
-function print(failure: HuntFailure, before: Size, args: Args, terminal: Terminal): void {
-  if (args.flag("json")) return terminal.print(JSON.stringify({ version: 1, before, ...failure }, null, 2));
-  const style = { paint: terminal.paint, columns: terminal.columns, program: programName() };
-  const size = `${countOf(before.faults, "fault")} and ${countOf(before.operations, "operation")}`;
-  terminal.print([`The scenario had ${size}.`, ...failureLines(failure, "", style)].join("\n"));
 }

@@ -8,10 +8,10 @@ import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { countOf } from "../../explain/index.ts";
 import { restoreMachine } from "../../platform/guard.ts";
 import { commandOf } from "../../runtime/process.ts";
-import { nextTurn } from "../../cli/interrupt.ts";
+import { nextTurn } from "../../platform/next-turn.ts";
 import type { Shrink } from "./failures.node.ts";
 import type { PlannedHunt } from "./plan.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
+import type { Caller } from "../caller.ts";
 
 /** Runs that shrinking may take; the limit on their events comes first where runs are long. */
 const MOST_ATTEMPTS = 3000;
@@ -26,7 +26,7 @@ const SAVE_EVERY_MS = 2_000;
 export type ShrinkStop = "time" | "budget" | "interrupted";
 
 /** Runs in this thread, or for services in `workers`. Once `stop` gives a reason, what it has is the result. Without a budget, nothing else ends it early. */
-export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registry">, terminal: Terminal | undefined, stop: () => ShrinkStop | undefined, hasBudget = true, workers?: () => Executor): Shrink {
+export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registry">, caller: Pick<Caller, "progress">, stop: () => ShrinkStop | undefined, hasBudget = true, workers?: () => Executor): Shrink {
   const attemptsUnder = (guard?: Guard): Attempt => {
     const run = attempter(plan, { protocols: registry, guard });
     return async (candidate, cutoff) => {
@@ -40,7 +40,7 @@ export function shrinker({ plan, registry }: Pick<PlannedHunt, "plan" | "registr
     const begun = performance.now();
     const isStopped = (workersCpuMs: number): boolean =>
       stop() !== undefined || (hasBudget && workersCpuMs + process.cpuUsage(cpuBefore).user / 1000 > MOST_CPU_MS);
-    const onProgress = (progress: ShrinkProgress): void => terminal?.progress(`  shrinking: ${progressText(progress)}`);
+    const onProgress = (progress: ShrinkProgress): void => caller.progress(`  shrinking: ${progressText(progress)}`);
     let savedMs = begun;
     const onSmaller = (text: () => string): void => {
       if (deployment === undefined && performance.now() - savedMs < SAVE_EVERY_MS) return;

@@ -20,10 +20,13 @@ import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { limitsMonitoring } from "../../campaign/hunt/storm.ts";
 import { embedTables } from "../../scenario/values/tables.ts";
-import { UsageError } from "../../cli/exit.ts";
-import { plannedModules, loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.node.ts";
-import { readBeside, readScenario, slugOf, type ScenarioSource } from "../load/scenario-source.node.ts";
+import { UsageError } from "../../input/usage-error.ts";
+import { loadSource, type LoadOptions } from "../load/load-scenario.node.ts";
+import { readBeside, readScenario, type ScenarioSource } from "../load/scenario-source.node.ts";
 import type { HuntTarget, PlannedHunt } from "./plan.ts";
+import { plannedModules, type LoadedScenario } from "../load/loaded.ts";
+import { keysDroppedBy } from "../../scenario/derived.ts";
+import { slugOf } from "../../text/slug.ts";
 
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 const isModule = (name: string): boolean => moduleExtensions.includes(extname(name));
@@ -50,7 +53,7 @@ export async function planSwarm(name: string, target: HuntTarget): Promise<Plann
   applyOverrides(document, target.overrides);
   embedTables(document, (file) => readBeside(source, file));
   embedProperties(document, protocol, (file) => readBeside(source, file));
-  for (const key of ["incident", "question"]) document.yaml.delete(key);
+  for (const key of keysDroppedBy("varied")) document.yaml.delete(key);
   const asWritten = document.yaml.toString({ lineWidth: 0 });
   const leftOut = namesProtocol(name) ? [] : removeMetricLimits(document, scenario, protocol);
   const unmet = { needs: (protocol.mutants?.[scenario.mutant ?? ""] as Mutant | undefined)?.needs ?? {}, asks: [] };
@@ -73,7 +76,18 @@ export async function planSwarm(name: string, target: HuntTarget): Promise<Plann
     ...(namesProtocol(name) ? [] : ["varied"]),
     ...(scenario.mutant === undefined ? [] : [slugOf(scenario.mutant)]),
   ].join("-");
-  return { plan, firstSeed, scenario: first, loaded, registry, leftOut, notAsked: [], unmet, slug };
+  return {
+    plan,
+    firstSeed,
+    scenario: first,
+    loaded,
+    registry,
+    leftOut,
+    notAsked: [],
+    unmet,
+    slug,
+    fix: scenario.incident?.cured,
+  };
 }
 
 export function protocolSource(name: string): ScenarioSource {

@@ -4,28 +4,23 @@ import { isMap, visit, type Node } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import type { Registry } from "../../campaign/jobs/run-job.ts";
 import type { ImageOptions } from "../../services/images/find.ts";
-import type { AnyProtocol } from "../../protocol.ts";
 import { InputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { applyOverrides, type Override } from "../../scenario/reading/overrides.ts";
-import { withModel } from "../../scenario/protocol/own-model.ts";
-import { parseScenario, protocolsOf, type ParseContext } from "../../scenario/parse.ts";
+import { protocolsOf } from "../../scenario/parse.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import type { ModelModule } from "./model-module.node.ts";
-import { UsageError } from "../../cli/exit.ts";
-import type { Digests } from "../../services/host/images/digests.ts";
+import { UsageError } from "../../input/usage-error.ts";
 import type { ModuleReference, ProtocolModule } from "./module.node.ts";
 import { notAScenario } from "../../input/kinds.ts";
 import { isModuleName } from "../../input/module-name.ts";
 import { readBeside, readScenario, type ScenarioSource } from "./scenario-source.node.ts";
-import { isForbidden } from "../../runtime/forbidden.ts";
-import { attachInvariants } from "../../scenario/protocol/own-invariants.ts";
 import { modulePathIn } from "../../scenario/services/state.ts";
-import type { CampaignPlan } from "../../campaign/jobs/job.ts";
-import type { InvariantsModule } from "./invariants-module.node.ts";
 import { noteInput } from "./inputs.node.ts";
-import { CPU_LIMIT, type ProgramSettings } from "../../runtime/program-settings.ts";
+import type { ProgramSettings } from "../../runtime/program-settings.ts";
+import { loadText, located, registryOf, type LoadedScenario } from "./loaded.ts";
+import type { Changes } from "../../scenario/load.ts";
 
 type Limit = Pick<ProgramSettings, "cpuLimitMs">;
 
@@ -38,38 +33,6 @@ export interface LoadOptions extends Limit {
   /** Without it, an image is looked for only when it first boots, so a stored scenario loads without its images. */
   readonly images?: ImageOptions | undefined;
 }
-
-export interface LoadedScenario extends Limit {
-  readonly scenario: Scenario;
-  /** Where the protocol is a module of the user's own. */
-  readonly module: ProtocolModule | undefined;
-  /** Where it has a model of the user's own. */
-  readonly model?: ModelModule | undefined;
-  readonly invariants?: InvariantsModule | undefined;
-  readonly registry: Registry;
-  /** The same scenario with its protocol's module evaluated again; undefined for a bundled protocol. */
-  readonly renew?: (() => Scenario) | undefined;
-  readonly slug: string | undefined;
-  /** Where what the scenario names is looked for. */
-  readonly folder: string;
-  /** Set if it has images, and `images` was given. */
-  readonly digests?: Digests | undefined;
-  /** The settings that a first run of its suite has added. */
-  readonly measured?: readonly Override[] | undefined;
-}
-
-export type OwnModules = Pick<LoadedScenario, "module" | "model" | "invariants">;
-
-/** The user's modules as a plan carries them to its workers. */
-export const plannedModules = ({ module, model, invariants }: OwnModules): Pick<CampaignPlan, keyof OwnModules> => ({
-  module: module?.bundled,
-  ...(model !== undefined && { model: model.bundled }),
-  ...(invariants !== undefined && { invariants: invariants.bundled }),
-});
-
-/** A forbidden call, such as `Date.now()`, as an input error at its line. Undefined for any other error. */
-export const located = (error: unknown, { module, invariants }: OwnModules): InputError | undefined =>
-  isForbidden(error) ? (invariants?.locate(error) ?? module?.locate(error)) : undefined;
 
 /** Throws an InputError with every mistake, the module's among them, or a UsageError where there is no such scenario. */
 export async function loadScenario(name: string, options: LoadOptions): Promise<LoadedScenario> {
@@ -86,23 +49,26 @@ export async function loadSource(source: ScenarioSource, options: LoadOptions): 
 }
 
 async function load(source: ScenarioSource, { seed, mutant, overrides, say, images, cpuLimitMs }: LoadOptions): Promise<LoadedScenario> {
-  const context: ParseContext = { file: source.file, protocols: lookup(protocols), protocolNames: Object.keys(protocols), bundled: Object.values(protocols), overrides, seed, mutant, files: (name) => readBeside(source, name) };
+  const files = (name: string) => readBeside(source, name);
+  const parse = (known: Registry, changes?: Changes): Scenario =>
+    loadText({ text: source.text, file: source.file, protocols: known, files }, { overrides, seed, mutant, ...changes });
   const named = protocolsOf(source.text, overrides);
   const [protocolName, modelName] = [named.find(isModuleName), moduleIn("model", source, overrides)];
   const ofProtocol = protocolName === undefined ? undefined : referenceTo(protocolName, source, overrides);
-  const module = named.includes(SERVICES) ? await loadServices(source) : ofProtocol && (await loadModule(ofProtocol, source, context));
+  const module = named.includes(SERVICES) ? await loadServices(source) : ofProtocol && (await loadModule(ofProtocol, () => parse(protocols)));
   const model = modelName === undefined ? undefined : await loadModel(referenceTo(modelName, source, overrides));
   const invariants = await loadInvariants(source, overrides);
   const registry = registryOf({ module, model, invariants, cpuLimitMs });
-  const parsed = parseScenario(source.text, { ...context, protocols: lookup(registry) });
+  const parsed = parse(registry);
   const scenario = withWarnings(parsed, invariants?.warnings ?? []);
-  const renew = module && (() => parseScenario(source.text, { ...context, protocols: lookup(registryOf({ module: { ...module, protocol: module.renew() }, model, invariants, cpuLimitMs })) }));
+  const renew = module && (() =>
+    parse(registryOf({ module: { ...module, protocol: module.renew() }, model, invariants, cpuLimitMs })));
   const loaded = { module, model, invariants, registry, renew, cpuLimitMs, slug: source.slug, folder: source.folder };
   if (scenario.deployment !== undefined && images !== undefined) {
-    const parse = (more: readonly Override[], own: number | undefined): Scenario =>
-      parseScenario(source.text, { ...context, protocols: lookup(registry), overrides: [...overrides, ...more], seed: own });
+    const parseWith = (more: readonly Override[], own: number | undefined): Scenario =>
+      parse(registry, { overrides: [...overrides, ...more], seed: own });
     try {
-      return { ...loaded, ...(await import("./deployment.ts")).prepareDeployment(scenario, parse, seed, images) };
+      return { ...loaded, ...(await import("./deployment.ts")).prepareDeployment(scenario, parseWith, seed, images) };
     } catch (error) {
       throw located(error, loaded) ?? error;
     }
@@ -126,15 +92,6 @@ async function loadServices({ folder }: ScenarioSource): Promise<ProtocolModule>
   return openServices(new Loader(folder));
 }
 
-const lookup = (known: Registry) => (name: string): AnyProtocol | undefined => (Object.hasOwn(known, name) ? known[name] : undefined);
-
-/** The protocols that a scenario may name: those that are built in, and its own module's; all with its own model, if it has one. */
-export function registryOf({ module, model, invariants, cpuLimitMs }: OwnModules & Limit): Registry {
-  const own = module && { [module.bundled.name]: { ...module.protocol, [CPU_LIMIT]: cpuLimitMs } };
-  const known = own === undefined ? protocols : { ...protocols, ...own };
-  return attachInvariants(withModel(known, model?.model), invariants?.list, Object.values(protocols));
-}
-
 /** The module that a key of the scenario names, after overrides; undefined where it names none. */
 function moduleIn(key: string, source: ScenarioSource, overrides: readonly Override[]): string | undefined {
   if (!source.text.includes(key) && !overrides.some(({ path }) => path === key)) return undefined;
@@ -154,21 +111,21 @@ async function loadModel({ name, folder, complain }: ModuleReference): Promise<M
   }
 }
 
-async function loadModule(reference: ModuleReference, source: ScenarioSource, context: ParseContext): Promise<ProtocolModule> {
+async function loadModule(reference: ModuleReference, parse: () => Scenario): Promise<ProtocolModule> {
   const { loadProtocolModule } = await import("./module.node.ts");
   try {
     return await loadProtocolModule(reference);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    throw new InputError([...error.diagnostics, ...otherMistakes(reference, source, context)]);
+    throw new InputError([...error.diagnostics, ...otherMistakes(reference, parse)]);
   }
 }
 
 /** What else is wrong in the scenario: all mistakes are told in one go, but that the protocol is unknown is no news. */
-function otherMistakes({ complain }: ModuleReference, source: ScenarioSource, context: ParseContext): readonly Diagnostic[] {
+function otherMistakes({ complain }: ModuleReference, parse: () => Scenario): readonly Diagnostic[] {
   const { line, column } = complain("");
   try {
-    parseScenario(source.text, context);
+    parse();
     return [];
   } catch (error) {
     if (!(error instanceof InputError)) throw error;

@@ -4,7 +4,7 @@ import { dirname, extname, resolve } from "node:path";
 import type { PlannedModule } from "../../campaign/jobs/job.ts";
 import { defineModel, type Model, type ModelDefinition } from "../../check/index.ts";
 import { didYouMean, InputError } from "../../scenario/reading/diagnostics.ts";
-import { UsageError } from "../../cli/exit.ts";
+import { UsageError } from "../../input/usage-error.ts";
 import { moduleExtensions } from "../../input/module-name.ts";
 import { type Bundle, bundleModule, describeError, diagnosticAt, type Exports, frameOf, loadBundle } from "./module.node.ts";
 

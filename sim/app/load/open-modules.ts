@@ -2,8 +2,8 @@
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import { openModelModule } from "./model-module.node.ts";
 import { openInvariantsModule } from "./invariants-module.node.ts";
-import type { OwnModules } from "./load-scenario.node.ts";
 import { openProtocolModule } from "./module.node.ts";
+import type { OwnModules } from "./loaded.ts";
 
 export async function openModules({
   module,

@@ -10,9 +10,9 @@ import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { restoreMachine } from "../../platform/guard.ts";
 import { textOfObject } from "../../scenario/object.ts";
 import { operationsOf } from "../../scenario/workload/operations.ts";
-import { parseScenario } from "../../scenario/parse.ts";
-import { Run } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { rerun } from "../../run/run.ts";
+import { load } from "../../scenario/load.ts";
 
 /** A file of the module, as its author wrote it. */
 export interface SourceFile {
@@ -92,15 +92,16 @@ function underFaults(scenario: Scenario, protocol: AnyProtocol): Scenario {
     faults: FAULTS,
     expect: { invariants: "off" },
   });
-  return parseScenario(text, { file: "-", protocols: (name) => named[name], protocolNames: Object.keys(named) });
+  return load({ text, file: "-", protocols: named });
 }
 
 function digestOf(scenario: Scenario): string {
   // Only the digest matters, so nothing is checked.
-  const run = new Run({ ...scenario, expect: [], promised: undefined, invariants: "off" }, { history: false });
-  run.advance(STEPS);
-  run.interrupt();
-  return run.finish().result.digest;
+  const unchecked = { ...scenario, expect: [], promised: undefined, invariants: "off" } as const;
+  return rerun(unchecked, {}, (run) => {
+    run.advance(STEPS);
+    run.interrupt();
+  }).result.digest;
 }
 
 /** The protocol with a module of its own for each boot of a node. */

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { moduleExtensions } from "../../input/module-name.ts";
-import { UsageError } from "../../cli/exit.ts";
+import { UsageError } from "../../input/usage-error.ts";
 
 const MAX_FILES = 500;
 const DEFINITION = /\b(?:define(?:Protocol|System|Node)|(?:raft|multiPaxos|viewstamped|epaxos|hotStuff)With)\s*[<(]/g;

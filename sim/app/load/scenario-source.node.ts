@@ -4,11 +4,12 @@ import { basename, dirname, relative, resolve, sep } from "node:path";
 import { protocols } from "../../../protocols/index.ts";
 import { closest } from "../../scenario/reading/diagnostics.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
-import { UsageError } from "../../cli/exit.ts";
+import { UsageError } from "../../input/usage-error.ts";
 import { packagePath } from "../../platform/package.node.ts";
 import { moduleDefining } from "./protocol-by-name.node.ts";
 import { readText } from "./text-file.node.ts";
 import { noteInput } from "./inputs.node.ts";
+import { slugOf } from "../../text/slug.ts";
 
 export interface ScenarioSource {
   readonly text: string;
@@ -87,10 +88,4 @@ function suggest(name: string, bundled: readonly string[]): string {
 export function displayPath(path: string): string {
   const short = relative(process.cwd(), path);
   return short !== "" && !short.startsWith("..") ? short : path;
-}
-
-/** A text as a part of a file's name. */
-export function slugOf(text: string): string {
-  const slug = text.toLowerCase().replace(/[^a-z0-9]+/g, "-").replace(/^-+|-+$/g, "").slice(0, 60);
-  return slug === "" ? "scenario" : slug;
 }

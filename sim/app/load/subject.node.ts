@@ -4,39 +4,25 @@ import { basename, dirname, posix, resolve } from "node:path";
 import { readData } from "../../campaign/shrink/data.ts";
 import { inputError } from "../../scenario/reading/diagnostics.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
-import type { RunOptions, RunOutcome } from "../../run/run.ts";
 import type { TraceHeader } from "../../trace/event.ts";
 import { openTraceFile } from "../../trace/file.node.ts";
-import type { Args } from "../../cli/command.ts";
-import { AbortedError, UsageError } from "../../cli/exit.ts";
-import { located, loadScenario, loadSource, type LoadedScenario } from "./load-scenario.node.ts";
+import { UsageError } from "../../input/usage-error.ts";
+import { loadScenario, loadSource, type LoadOptions } from "./load-scenario.node.ts";
 import { isModuleName } from "../../input/module-name.ts";
-import { budgetOf } from "../run/budget.node.ts";
-import { loadOptionsOf, loadSettings, simulate } from "../run/run.node.ts";
-import { abortedText } from "../../cli/run/verdict.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
 import { refuseStoredCommands } from "./stored-commands.ts";
 import { checkTrace, isTraceFile } from "./trace-file.node.ts";
+import type { LoadedScenario } from "./loaded.ts";
 
 /** Finds and checks it. Throws an error for the user where there is none, or where it is wrong. */
-export async function subjectOf(args: Args, mayHaveCommands = args.flag("allow-commands")): Promise<LoadedScenario> {
-  const what = args.text("what") as string;
-  if (isTraceFile(what)) return scenarioIn(what, args, mayHaveCommands);
-  return loadScenario(what, loadOptionsOf(args));
+export function loadSubject(what: string, options: LoadOptions, mayHaveCommands: boolean): Promise<LoadedScenario> {
+  return isTraceFile(what) ? scenarioIn(what, options, mayHaveCommands) : loadScenario(what, options);
 }
 
-export function refuseChanges(args: Args): void {
-  const given = ["seed", "mutant", "set"].find((option) => args.isGiven(option));
-  if (given !== undefined)
-    throw new UsageError(
-      `--${given} cannot be used with a trace`,
-      "A trace records a finished run. Pass a scenario to run it with other options.",
-    );
-}
-
-async function scenarioIn(path: string, args: Args, mayHaveCommands: boolean): Promise<LoadedScenario> {
-  refuseChanges(args);
+async function scenarioIn(
+  path: string,
+  { say, cpuLimitMs }: LoadOptions,
+  mayHaveCommands: boolean,
+): Promise<LoadedScenario> {
   checkTrace(path);
   const header = headerOf(path);
   const { source, seed, scenario: name, host } = header;
@@ -53,7 +39,7 @@ async function scenarioIn(path: string, args: Args, mayHaveCommands: boolean): P
       folder: folderOfTrace(header, path),
       slug,
     },
-    { seed, mutant: undefined, overrides: [], ...loadSettings(args) },
+    { seed, mutant: undefined, overrides: [], say, cpuLimitMs },
   );
   refuseStoredCommands(loaded.scenario, path, mayHaveCommands);
   return { ...loaded, scenario: { ...loaded.scenario, name } };
@@ -127,24 +113,4 @@ export function mustBeRunOf(what: string, digest: string): void {
     `rerunning the scenario in ${what} does not reproduce the trace`,
     `Splitbrain or the protocol module has changed since version ${header.program} wrote it. Run the scenario again and use the new trace.`,
   );
-}
-
-/** Throws an AbortedError if the run exceeded its budget: nothing can be concluded from the part that ran. */
-export function requireWithinBudget(result: RunResult, run = "the run"): void {
-  if (result.givenUp !== undefined) throw new AbortedError(`${run} was ${abortedText(result)}`);
-}
-
-/** Runs it to its end, with progress and within the budget, and writes no files. A run that was interrupted or given up says so in its result. */
-export async function runOnce(
-  { scenario, ...loaded }: LoadedScenario,
-  args: Args,
-  terminal: Terminal,
-  options: RunOptions = {},
-): Promise<RunOutcome> {
-  try {
-    const progressOn = args.flag("quiet") || args.flag("json") ? undefined : terminal;
-    return await simulate(scenario, options, budgetOf(args), progressOn);
-  } catch (error) {
-    throw located(error, loaded) ?? error;
-  }
 }

@@ -3,7 +3,7 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { LOOKED_AT } from "../../check/index.ts";
 import { byCharacters, textDecoder, wholeText, type Decode } from "../../input/decode.ts";
-import { UsageError } from "../../cli/exit.ts";
+import { UsageError } from "../../input/usage-error.ts";
 
 const CHUNK_BYTES = 1 << 20;
 

@@ -2,7 +2,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { openTraceFile } from "../../trace/file.node.ts";
-import { UsageError } from "../../cli/exit.ts";
+import { UsageError } from "../../input/usage-error.ts";
 
 /** True where a name means a trace rather than a scenario: also one that a killed run left unfinished. */
 export function isTraceFile(name: string): boolean {

@@ -2,8 +2,6 @@
 import { countOf } from "../../explain/index.ts";
 import { shellQuoted } from "../../text/shell.ts";
 import { builtin } from "../../platform/machine.ts";
-import { rerun } from "../../run/run.ts";
-import { advanceToEnd } from "../../run/rerun.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Failure } from "../../campaign/jobs/job.ts";
 import { scenarioFrom } from "../../campaign/shrink/candidate.ts";
@@ -11,12 +9,19 @@ import { readData, without } from "../../campaign/shrink/data.ts";
 import { attempter, isSameFailure, NotReproducedError, shrink } from "../../campaign/shrink/shrink.ts";
 import { DEFAULT_BUDGET } from "../../campaign/swarm/plan.ts";
 import { MAX_STEPS, timeLimit, type Found, type Property } from "./search.ts";
+import { runAlone } from "../run/run.ts";
+import type { CountedRemark } from "../../explain/remarks/remark.ts";
+import { remarkLines } from "../../explain/remarks/words.ts";
 
 /** A handler may loop for ever in a smaller cluster, for example while it looks for another node. */
 const SLICE_LIMIT_MS = 5_000;
 
-/** The message of the test's error. */
-export async function reportFailure(property: Property, { scenario, failure, seed }: Found): Promise<string> {
+/** The message of the test's error. A remark may explain the failure, such as a misspelt field in an invariant. */
+export async function reportFailure(
+  property: Property,
+  { scenario, failure, seed }: Found,
+  remarks: readonly CountedRemark[],
+): Promise<string> {
   const { registry: protocols } = property;
   const plan = { text: scenario.source, file: "-", overrides: [], mostEvents: MAX_STEPS, budget: DEFAULT_BUDGET };
   const attempt = attempter(plan, { protocols, guard: timeLimit(SLICE_LIMIT_MS) });
@@ -36,6 +41,7 @@ export async function reportFailure(property: Property, { scenario, failure, see
   const path = builtin("path").join(property.out, `${name}-${shrunk.outcome.digest.slice(0, 6)}.failure`);
   return [
     headline(final),
+    ...remarkLines(remarks).map(({ label, text: line }) => `${label}: ${line}`),
     `Found with seed ${seed}, and shrunk to ${size}:`,
     text.trimEnd().replace(/^/gm, "  "),
     save(path, text, scenarioFrom(shrunk.text, protocols), final),
@@ -48,7 +54,7 @@ const headline = ({ name, message }: Failure): string => `“${name}” was viol
 function save(path: string, text: string, scenario: Scenario, { event }: Failure): string {
   const { mkdirSync, writeFileSync } = builtin("fs");
   const chunks: Uint8Array[] = [];
-  rerun(scenario, { write: (bytes) => void chunks.push(bytes.slice()) }, (run) => advanceToEnd(run, MAX_STEPS));
+  runAlone(scenario, { write: (bytes) => void chunks.push(bytes.slice()), history: false }, { mostEvents: MAX_STEPS });
   try {
     mkdirSync(builtin("path").dirname(path), { recursive: true });
     writeFileSync(`${path}.yaml`, text);

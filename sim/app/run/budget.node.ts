@@ -2,10 +2,6 @@
 import { setFlagsFromString, getHeapStatistics } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { countOf, formatCount } from "../../explain/index.ts";
-import type { Args } from "../../cli/command.ts";
-import { withMemory } from "../../cli/check/room.ts";
-import { UsageError } from "../../cli/exit.ts";
-import { duration, memory } from "../../cli/hunt/options.ts";
 import { expectLargeHeap } from "./engine.node.ts";
 
 export interface Budget {
@@ -16,33 +12,11 @@ export interface Budget {
 }
 
 const MIB = 2 ** 20;
-/** Many times what the largest bundled scenario takes. */
-const USUAL_EVENTS = 200_000_000;
 /** Of what Node.js gives this process: judging takes room, too. */
-const USUAL_SHARE = 0.8;
+export const USUAL_SHARE = 0.8;
 const LARGE_MIB = 200;
 
-/** Throws a UsageError where an option is wrong. */
-export function budgetOf(args: Args): Budget {
-  return {
-    mostEvents: args.whole("run-events", 1, Number.MAX_SAFE_INTEGER) ?? USUAL_EVENTS,
-    memoryMiB: memory(args) ?? usualMemoryMiB(),
-    stallMs: duration(args, "run-timeout") ?? 30_000,
-  };
-}
-
-/** The exit code of another process that did all there is to do, because it may have the memory that is asked for; undefined where this one may. */
-export function ranWithMemory(args: Args): number | undefined {
-  const asked = memory(args) ?? 0;
-  if (asked <= usualMemoryMiB() || process.execArgv.some((option) => /max.old.space.size/.test(option)))
-    return undefined;
-  const code = withMemory(Math.ceil(asked / USUAL_SHARE));
-  if (code === undefined)
-    throw new UsageError(`this machine cannot provide the ${formatCount(asked)} MiB that --run-memory asks for`);
-  return code;
-}
-
-function usualMemoryMiB(): number {
+export function usualMemoryMiB(): number {
   return Math.floor((getHeapStatistics().heap_size_limit * USUAL_SHARE) / MIB);
 }
 

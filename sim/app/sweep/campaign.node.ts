@@ -4,16 +4,14 @@ import { journalHeader, MATRIX } from "../../campaign/journal/journal.ts";
 import type { Outcome } from "../../campaign/jobs/job.ts";
 import { sweep, type SweepReport } from "../../campaign/sweep/sweep.ts";
 import { VERSION } from "../../version.ts";
-import { exitCodes } from "../../cli/exit.ts";
 import { checkSame, openJournal } from "../hunt/campaign.node.ts";
-import type { HuntSettings } from "../../cli/hunt/options.ts";
 import { HuntProgress } from "../hunt/progress.ts";
-import { onInterrupt } from "../../cli/interrupt.ts";
 import { checkQueue, openExecutor } from "../hunt/executor.ts";
 import type { NamedSweep } from "./plan.node.ts";
-import type { Terminal } from "../../cli/output/terminal.ts";
 import { violatesInvariant } from "../../campaign/design/candidate.ts";
 import { jobAt } from "../../campaign/design/design.ts";
+import type { Caller } from "../caller.ts";
+import type { CampaignSettings } from "../hunt/settings.ts";
 
 export interface SweepCampaign {
   readonly report: SweepReport;
@@ -23,17 +21,17 @@ export interface SweepCampaign {
 }
 
 /** Throws a JournalError where its journal cannot be written, or is not the one to carry on, and an ExecutorError where nobody can do the runs. */
-export async function runSweep({ plan, sweep: matrix, slug }: NamedSweep, settings: HuntSettings, terminal: Terminal): Promise<SweepCampaign> {
-  await checkQueue(settings, terminal);
+export async function runSweep({ plan, sweep: matrix, slug }: NamedSweep, settings: CampaignSettings, caller: Caller): Promise<SweepCampaign> {
+  await checkQueue(settings, caller);
   const { cells, firstSeed, repeat, design } = matrix;
   const name = `${slug}-seed${firstSeed}.sweep`;
   // How many seeds there are to be is not in it: more may be added, and the runs before them stay what they were.
   const steering = `${MATRIX}${JSON.stringify(design ? { cells, design } : cells)}`;
   const header = { ...journalHeader(VERSION, plan, firstSeed, steering), ...(design && { repeat }) };
-  const { path, journal, found } = openJournal(join(settings.folder, `${name}.jsonl`), header, settings, terminal);
+  const { path, journal, found } = openJournal(join(settings.folder, `${name}.jsonl`), header, settings, caller);
   const runs = design ? Infinity : cells.length * repeat;
   let isInterrupted = false;
-  const executor = await openExecutor({ plan, name, runs, isOver: () => isInterrupted }, settings, terminal).catch((error: unknown) => {
+  const executor = await openExecutor({ plan, name, runs, isOver: () => isInterrupted }, settings, caller).catch((error: unknown) => {
     journal.close();
     throw error;
   });
@@ -43,9 +41,8 @@ export async function runSweep({ plan, sweep: matrix, slug }: NamedSweep, settin
   const counted = (outcome: Outcome): Outcome =>
     design?.chooses && !violatesInvariant(outcome) ? { ...outcome, kind: "pass", failures: [] } : outcome;
   const progress = new HuntProgress({ runs, timeMs: Infinity, elapsedMs: before },
-    Array.from(found?.outcomes.values() ?? [], counted), settings.quiet ? undefined : terminal);
-  const release = onInterrupt(() => {
-    if (isInterrupted) process.exit(exitCodes.interrupted);
+    Array.from(found?.outcomes.values() ?? [], counted), caller);
+  const release = caller.onInterrupt(() => {
     isInterrupted = true;
     void executor.close();
   });

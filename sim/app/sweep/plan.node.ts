@@ -1,20 +1,19 @@
 /** From a scenario on the command line to the plan of a sweep. Whatever is wrong with it is found before anything is run. */
 import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
-import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
 import { planOf, USUAL_REPEAT, type PlannedSweep } from "../../campaign/sweep/plan.ts";
 import { isPublishedTable, readPublished, type PublishedTable } from "../../campaign/sweep/published.ts";
 import { readReference, type Reference } from "../../campaign/sweep/reference.ts";
-import { isAsyncNode } from "../../guests/common/guest.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Experiment } from "../../scenario/scenario.ts";
-import { UsageError } from "../../cli/exit.ts";
-import { carriedRun } from "../../cli/export/page.ts";
-import { plannedModules, loadSource, type LoadedScenario, type LoadOptions } from "../load/load-scenario.node.ts";
+import { UsageError } from "../../input/usage-error.ts";
+import { loadSource, type LoadOptions } from "../load/load-scenario.node.ts";
 import { packagePath } from "../../platform/package.node.ts";
-import { displayPath, readScenario, slugOf } from "../load/scenario-source.node.ts";
+import { displayPath, readScenario } from "../load/scenario-source.node.ts";
 import { readText } from "../load/text-file.node.ts";
+import { plannedModules, type LoadedScenario } from "../load/loaded.ts";
+import { slugOf } from "../../text/slug.ts";
 
 export interface SweepTarget extends LoadOptions {
   readonly runs: number | undefined;
@@ -27,8 +26,7 @@ export interface NamedSweep extends PlannedSweep {
   readonly slug: string;
   /** Where the scenario's paths start. */
   readonly folder: string;
-  /** What a browser needs to repeat the runs. Undefined for async nodes and services. */
-  readonly carried: CarriedRun | undefined;
+  readonly loaded: LoadedScenario;
 }
 
 /** Throws an InputError with every mistake in the scenario, or a UsageError. */
@@ -50,8 +48,7 @@ export async function planSweep(name: string, target: SweepTarget): Promise<Name
     budget: target.budget,
     ...plannedModules(loaded),
   });
-  const carried = isAsyncNode(scenario.protocol) ? undefined : carriedRun(loaded, "");
-  return { ...planned, slug: slugFor(loaded), folder: loaded.folder, carried };
+  return { ...planned, slug: slugFor(loaded), folder: loaded.folder, loaded };
 }
 
 function slugFor({ slug, scenario }: LoadedScenario): string {

@@ -4,8 +4,8 @@ import { dirname } from "node:path";
 import { winnerText } from "../../campaign/design/winner.ts";
 import type { SweepReport } from "../../campaign/sweep/sweep.ts";
 import { writeWhole } from "../files/output.node.ts";
-import { explicitText } from "../run/run.node.ts";
 import type { NamedSweep } from "./plan.node.ts";
+import { explicitText } from "../files/scenario-file.node.ts";
 
 /** Returns the path if there is a winner. Otherwise it removes an earlier search's, which would look like the answer. */
 export function writeWinner(planned: NamedSweep, { ranking }: SweepReport, file: string): string | undefined {

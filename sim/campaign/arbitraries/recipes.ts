@@ -5,7 +5,6 @@ import { NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { withOwnNames } from "../../protocol/added-names.ts";
 import { rolesFor } from "../../scenario/cluster/roles.ts";
-import { parseScenario } from "../../scenario/parse.ts";
 import { invariantsProblem } from "../../scenario/protocol/own-invariants.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import { drawable } from "../../scenario/random/kinds.ts";
@@ -19,6 +18,8 @@ import { firstValid } from "../swarm/plan.ts";
 import { profileOf, type Profile } from "../swarm/profile.ts";
 import { withinMs } from "../swarm/timeline.ts";
 import type { ScenariosOptions } from "./scenarios.ts";
+import { loadFor } from "../../scenario/load.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 
 /** A valid scenario, and what it was generated from. */
 export interface Recipe {
@@ -37,7 +38,7 @@ const ENVIRONMENT = ["network", "clocks", "disk", "cpu"];
 export class Recipes {
   readonly #protocol: AnyProtocol;
   readonly #options: ScenariosOptions;
-  readonly #profile: Profile;
+  readonly profile: Profile;
 
   /** Throws a RangeError if the options allow no scenario. */
   constructor(given: AnyProtocol, options: ScenariosOptions) {
@@ -49,7 +50,7 @@ export class Recipes {
     if (options.tolerated === true) checkTolerated(protocol, options);
     this.#protocol = protocol;
     this.#options = options;
-    this.#profile = profileOf(protocol);
+    this.profile = profileOf(protocol);
     this.first(0);
   }
 
@@ -86,7 +87,7 @@ export class Recipes {
 
   #plainerSettings({ stated, exact = [], defaultOptions }: Generation, data: SwarmData): Partial<Generation>[] {
     const { nodes: sizes = this.#protocol.swarm?.nodes ?? [1, 2, 3, 4] } = this.#options;
-    const least = this.#options.nodes === undefined ? this.#profile.leastNodes : 1;
+    const least = this.#options.nodes === undefined ? this.profile.leastNodes : 1;
     const smaller = [...new Set(sizes)].filter((size) => Number(size) >= least && Number(size) < Number(data["nodes"]));
     const clients = exact.includes("workload") ? 0 : Number(data.workload?.["clients"] ?? 0);
     return [
@@ -123,7 +124,7 @@ export class Recipes {
     const exact = Object.entries({ ...fixed, expect }).filter(([, section]) => section !== undefined);
     return {
       protocol: this.#protocol,
-      profile: this.#profile,
+      profile: this.profile,
       stated: { ...stated, ...Object.fromEntries(exact) },
       exact: exact.map(([section]) => section),
       kinds: faults,
@@ -132,9 +133,8 @@ export class Recipes {
     };
   }
 
-  #parse(data: SwarmData): ReturnType<typeof parseScenario> {
-    const context = { file: "-", protocols: () => this.#protocol, protocolNames: [this.#protocol.name] };
-    return parseScenario(JSON.stringify(data), context);
+  #parse(data: SwarmData): Scenario {
+    return loadFor(this.#protocol, JSON.stringify(data));
   }
 }
 

@@ -12,7 +12,6 @@ import type { AnyProtocol, Invariant } from "../../protocol.ts";
 import { withOwnNames } from "../../protocol/added-names.ts";
 import { rerun, run } from "../../run/run.ts";
 import { invariantNames, textOfObject, type ScenarioObject } from "../../scenario/object.ts";
-import { parseScenario } from "../../scenario/parse.ts";
 import { failuresOf } from "../hunt/failures.ts";
 import { failsAlike, faultFreeText, MAX_FAULT_FREE_EVENTS, reseededRuns } from "../hunt/fault-free.ts";
 import { PropertyTally, pools } from "../property/printed-warnings.ts";
@@ -20,6 +19,7 @@ import { writeData } from "../shrink/data.ts";
 import { Recipes, type Recipe } from "./recipes.ts";
 import { attachInvariants } from "../../scenario/protocol/own-invariants.ts";
 import { advanceToEnd } from "../../run/rerun.ts";
+import { load } from "../../scenario/load.ts";
 
 /** What scenarios are drawn from; what is left out is drawn freely. */
 export interface ScenariosOptions {
@@ -128,8 +128,8 @@ function reasonsIn(scenario: DrawnScenario): string {
   try {
     const { text, named } = textOfObject(scenario);
     const known = attachInvariants(named, scenario.invariants);
-    const parsed = parseScenario(text, { file: "-", protocols: (name) => known[name] && withOwnNames(known[name]),
-      protocolNames: Object.keys(named) });
+    const own = Object.fromEntries(Object.entries(known).map(([name, one]) => [name, withOwnNames(one)]));
+    const parsed = load({ text, file: "-", protocols: own });
     const { result } = run(parsed);
     const broken = result.expectations.filter(({ verdict }) => verdict !== "pass");
     const [failure] = failuresOf(result, parsed.protocol);

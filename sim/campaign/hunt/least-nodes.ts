@@ -1,8 +1,8 @@
 /** How small a cluster may be: below what a protocol needs, whatever goes wrong says nothing of it. */
 import type { AnyProtocol } from "../../protocol.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
-import { parseScenario } from "../../scenario/parse.ts";
 import { run } from "../../run/run.ts";
+import { loadFor } from "../../scenario/load.ts";
 
 /** A calm run of a protocol in a cluster of so many nodes. */
 export function calmText(protocol: string, nodes: number, options: object = {}): string {
@@ -41,11 +41,7 @@ function works(protocol: AnyProtocol, nodes: number): boolean {
 }
 
 function runsCalmly(protocol: AnyProtocol, nodes: number): boolean {
-  const scenario = parseScenario(calmText(protocol.name, nodes), {
-    file: "-",
-    protocols: () => protocol,
-    protocolNames: [protocol.name],
-  });
+  const scenario = loadFor(protocol, calmText(protocol.name, nodes));
   const { expectations, violations } = run(scenario, { history: false }).result;
   return (
     !expectations.some(({ verdict }) => verdict === "unknown") &&

@@ -2,7 +2,6 @@
 import { Stream } from "../../kernel/stream.ts";
 import { withoutMachine } from "../../platform/guard.ts";
 import { isBareSearch, type BareCounterexample, type BareResult, type BareSearch } from "../../protocol/bare-search.ts";
-import { parseScenario } from "../../scenario/parse.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { STEP_NS } from "../../world/schedule/step.ts";
@@ -10,6 +9,7 @@ import { timeText, writeData } from "../shrink/data.ts";
 import { statedIn } from "../swarm/plan.ts";
 import type { CampaignPlan, Job, Outcome } from "./job.ts";
 import type { Guard, Means } from "./run-job.ts";
+import { loadFor } from "../../scenario/load.ts";
 
 type RunOutcome = Omit<Outcome, "index" | "seed">;
 
@@ -33,8 +33,7 @@ export function afterBareSearch(
   const search = protocol.bareSearch(new Dice(new Stream(`${seed}/bare`)), nodes);
   const { updates, merges, counterexample } = finish(search, means.guard);
   const minimal = counterexample && { text: scenarioText(name, counterexample), steps: counterexample.steps };
-  const context = { file: plan.file, protocols: () => protocol, protocolNames: [name] };
-  const outcome = simulate(minimal && parseScenario(minimal.text, context));
+  const outcome = simulate(minimal && loadFor(protocol, minimal.text, plan.file));
   const operations = { invoked: 0, answered: 0, ...outcome.operations, bareUpdates: updates, bareMerges: merges };
   if (minimal === undefined) return { ...outcome, operations };
   const [failure] = outcome.failures;

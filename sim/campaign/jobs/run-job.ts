@@ -6,22 +6,19 @@ import { huntingOf } from "../subject.ts";
 import { gradedOutages, verdictInCampaign } from "./graded-outages.ts";
 import type { AnyProtocol, Mutant } from "../../protocol.ts";
 import { InputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
-import { parseScenario } from "../../scenario/parse.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { isLevel } from "../../scenario/format/index.ts";
-import { review, Run, type RunOptions, type RunOutcome } from "../../run/run.ts";
+import { review, type Run, type RunOptions } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isProgram } from "../../runtime/program.ts";
 import { Coverage } from "../guidance/coverage.ts";
 import { watchMutant } from "../audit/deeds.ts";
-import { failuresOf } from "../hunt/failures.ts";
 import { hadOnlyFixedFaults } from "../fixed-faults.ts";
 import type { RunProgress } from "./executor.ts";
 import { afterBareSearch } from "./bare-search.ts";
 import { bootOf, branchOrRepeat } from "./branches.ts";
 import type { CampaignPlan, Job, Operations, Outcome } from "./job.ts";
-import { Pace } from "../../run/driving/pace.ts";
-import { Patience, SlowRunError } from "../../run/driving/patience.ts";
+import { SlowRunError } from "../../run/driving/patience.ts";
 import { recall } from "./recall.ts";
 import { countedRemarks } from "./remarks.ts";
 import { restartsOf, withSavedBoots } from "./saved-boots.ts";
@@ -31,18 +28,12 @@ import { quickScenario, statedIn, swarmScenario } from "../swarm/plan.ts";
 import { usageOf } from "../swarm/untested.ts";
 import { collect } from "../sweep/collect.ts";
 import { metricOf } from "../sweep/names.ts";
-import { placeOf, Whereabouts } from "../../run/driving/whereabouts.ts";
-import { wallLimitMs } from "../../run/subject.ts";
+import { placeOf } from "../../run/driving/whereabouts.ts";
+import { isCutOff, judgeRun } from "./verdict.ts";
+import { driveNow, type Guard } from "../../run/drive.ts";
+import { load, type Registry } from "../../scenario/load.ts";
 
-/** The protocols that a plan's scenario may name. */
-export type Registry = Readonly<Record<string, AnyProtocol>>;
-
-/**
- * Does a part of a run, and sees to it that it comes back: a protocol's handler may loop for ever. It is told how far the
- * run is, for what it may have to say.
- */
-export type Guard = <Result>(part: () => Result, whereabouts: () => string, scenario?: Scenario,
-  input?: () => string) => Result;
+export type { Guard, Registry };
 
 /** What a run needs besides its plan. */
 export interface Means {
@@ -50,19 +41,18 @@ export interface Means {
   readonly guard?: Guard | undefined;
   /** Wall time that a hundred thousand steps of a run may take, in milliseconds; without it, a run may be as slow as it is. */
   readonly patienceMs?: number | undefined;
+  /** True: the outcome does not say which rules were called, which saves time. */
+  readonly skipsRules?: boolean;
   /** Called now and then during a run. */
   readonly onProgress?: ((progress: RunProgress) => void) | undefined;
   /** What is wrong in the user's module, where an error of the run tells that. */
   readonly locate?: ((error: unknown) => readonly Diagnostic[] | undefined) | undefined;
 }
 
-/** The guard starts a thread each time, so one call covers as many steps as fit into this wall time. */
-const SLICE_MS = 50;
 /** One seed in so many runs with every guard and metric, even if its job is lean. */
 const FULL_EVERY = 32;
 const FULL: RunOptions = {};
 
-const unguarded: Guard = (part) => part();
 const faultsOf = (plan: CampaignPlan, { seed }: Job, protocols: Registry) =>
   huntingOf(plan.module && protocols[plan.module.name]).faultsFor?.(plan, seed) ?? [];
 
@@ -71,10 +61,7 @@ export function scenarioOf(plan: CampaignPlan, job: Job, protocols: Registry, fa
   if (job.isAsWritten) return scenarioOf(planFor(plan, job), { ...job, isAsWritten: false }, protocols, []);
   if (plan.swarm !== undefined) return swarmScenario(plan, job, protocols);
   const boots = [...bootOf(plan, job.seed), ...restartsOf(plan, job.seed)];
-  return parseScenario(plan.text, {
-    file: plan.file,
-    protocols: (name) => (Object.hasOwn(protocols, name) ? protocols[name] : undefined),
-    protocolNames: Object.keys(protocols),
+  return load({ text: plan.text, file: plan.file, protocols }, {
     overrides: [...plan.overrides, ...boots, ...variedBy(plan, job.seed), ...faults, ...(job.overrides ?? [])],
     seed: job.seed,
     mutant: plan.mutant,
@@ -134,21 +121,26 @@ export function withoutResult({ index, seed }: Job,
   return { index, seed, digest: "", events: 0, virtualNs: 0, failures: [], faults: {}, covered: [], metrics: {}, ...known };
 }
 
-function outcomeOf(plan: CampaignPlan, job: Job, scenario: Scenario, means: Means, options: RunOptions): Omit<Outcome, "index" | "seed"> {
+/** Runs a job's scenario, and reduces its result to what a campaign counts. */
+export function outcomeOf(plan: CampaignPlan, job: Job, scenario: Scenario, means: Means,
+  options: RunOptions): Omit<Outcome, "index" | "seed"> {
   const coverage = new Coverage(scenario.world.nodes.length, isProgram(scenario.protocol.client));
   const [poolsEvidence, isGenerated] = [plan.measure === undefined, planFor(plan, job).swarm !== undefined];
-  const { finished, isEndless, busiest } = runGuarded(plan, { ...scenario, protocol: watchedProtocol(scenario, means.protocols, coverage) }, means, { ...options, sinks: [coverage], poolsEvidence, isGenerated,
-    testsSurvival: plan.testsSurvival });
+  const protocol = means.skipsRules ? scenario.protocol : watchedProtocol(scenario, means.protocols, coverage);
+  const { run, whereabouts: { busiest } } =
+    driveJob(plan, { ...scenario, protocol }, means, { ...options, sinks: [coverage], poolsEvidence, isGenerated,
+      testsSurvival: plan.testsSurvival });
+  const finished = review(run);
   const [{ result }, hunting] = [finished, huntingOf(scenario.protocol)];
-  // Of a run that was cut off, what broke in it is known, and nothing that is asked of its end.
-  const failures = failuresOf(result, scenario.protocol).filter(({ name }) => !isEndless || result.violations.some(({ invariant }) => invariant === name));
+  const { kind, failures } = judgeRun(result, scenario.protocol);
+  const isEndless = isCutOff(result);
   const [verdict, outages] = [verdictInCampaign(result), gradedOutages(result)];
   const unfinished = plan.swarm !== undefined && statedIn(plan).expect === undefined ? result.unfinished : undefined;
   const remarks = countedRemarks(plan, job, scenario, result);
   const checks = isGenerated ? scenario.expect.map(expectationName) : result.expectations.map(({ name }) => name);
   const { covered = [], ...own } = hunting.outcomeOf?.(result, scenario) ?? {};
   return {
-    kind: failures.length > 0 ? "fail" : isEndless ? "endless" : verdict,
+    kind,
     digest: result.digest,
     ...(failures.length > 0 && result.outputDigest !== undefined && { outputDigest: result.outputDigest }),
     events: result.events,
@@ -168,7 +160,8 @@ function outcomeOf(plan: CampaignPlan, job: Job, scenario: Scenario, means: Mean
     ...(outages !== undefined && { outages }),
     ...(scenario.mutant !== undefined && { acted: coverage.acted }),
     ...(verdict === "unknown" && !isEndless && { message: openText(result) }),
-    ...(isEndless && { message: `still running ${placeOf(result.events, result.virtualTimeNs)}${busiest.clause}` }),
+    ...(isEndless && { message: `still running ${placeOf(result.events, result.virtualTimeNs)}`
+      + busiest.clause((one) => run.world.nameOf(one)) }),
     ...(isEndless && { hang: busiest.names.join() }),
   };
 }
@@ -191,33 +184,19 @@ function watchedProtocol({ protocol, protocolName, mutant }: Scenario, registry:
   return watchRules(watched, (rule) => coverage.call(rule));
 }
 
-/** Runs to the end, or through as many steps of the queue as there may be, and judges what there is then. */
-function runGuarded({ measure, mostEvents, budget }: CampaignPlan, scenario: Scenario, { guard = unguarded, patienceMs, onProgress }: Means, { sinks = [], ...options }: RunOptions): { readonly finished: RunOutcome; readonly isEndless: boolean;
-  readonly busiest: { readonly clause: string; readonly names: readonly string[] } } {
-  const whereabouts = Whereabouts.of(scenario);
-  const [pace, patience] = [new Pace(huntingOf(scenario.protocol).firstSteps), new Patience(patienceMs === undefined ? Infinity : wallLimitMs(patienceMs, scenario))];
-  let run: Run | undefined;
-  let left = mostEvents;
-  let isGoingOn = true;
-  const slice = (): Run => {
-    const endMs = performance.now() + SLICE_MS;
-    run ??= new Run(scenario, { ...options, sinks: [...sinks, whereabouts], budget, measure: measure?.map(metricOf), history: measure?.includes("writes.lost") === true, levels: measure?.filter(isLevel), measuresConvergence: measure?.some((name) => name.startsWith("convergence.time")) });
-    for (let begunMs = performance.now(); isGoingOn && left > 0 && begunMs < endMs; begunMs = performance.now()) {
-      const steps = Math.min(pace.steps, left);
-      isGoingOn = run.advance(steps);
-      pace.took(performance.now() - begunMs);
-      left -= steps;
-      if (left > 0) patience.spend(steps);
-    }
-    return run;
+function driveJob({ measure, mostEvents, budget }: CampaignPlan, scenario: Scenario, means: Means, given: RunOptions) {
+  const { guard, patienceMs, onProgress } = means;
+  const options = {
+    ...given,
+    budget,
+    measure: measure?.map(metricOf),
+    history: measure?.includes("writes.lost") === true,
+    levels: measure?.filter(isLevel),
+    measuresConvergence: measure?.some((name) => name.startsWith("convergence.time")),
   };
-  for (;;) {
-    const current = guard(slice, () => String(whereabouts), scenario, () => whereabouts.input);
-    onProgress?.({ virtualNs: current.virtualTimeNs, hasStarted: current.world.supervisor.hasStarted });
-    // Whoever judges it is no handler, and has a budget of its own.
-    if (isGoingOn && left > 0) continue;
-    const isEndless = isGoingOn && !current.isOver;
-    const clause = isEndless ? whereabouts.busiest.clause((one) => current.world.nameOf(one)) : "";
-    return { finished: review(current), isEndless, busiest: { clause, names: isEndless ? whereabouts.busiest.names : [] } };
-  }
+  const report = ({ virtualTimeNs, world }: Run): void =>
+    onProgress?.({ virtualNs: virtualTimeNs, hasStarted: world.supervisor.hasStarted });
+  const driven = driveNow(scenario, options, { mostSteps: mostEvents, guard, patienceMs }, report);
+  report(driven.run);
+  return driven;
 }

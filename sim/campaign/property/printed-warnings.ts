@@ -1,5 +1,5 @@
 /** A test rarely reads a result's warnings, so the library prints those that mean that it may test nothing. */
-import { appliesTo, rowOf, type CountedRemark } from "../../explain/remarks/remark.ts";
+import { appliesTo, rowOf } from "../../explain/remarks/remark.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { EvidenceTally } from "../tally/evidence.ts";
 import { RunTally } from "../tally/tally.ts";
@@ -27,14 +27,10 @@ export class PropertyTally {
     return [...(this.#evidence.report().invariantGaps ?? [])];
   }
 
-  /** What a hunt of these runs would report. */
-  get remarks(): CountedRemark[] {
-    return [...(this.#evidence.report().invariantDoubts ?? []), ...this.#runs.remarks];
-  }
-
   /** Those about something that never happened. */
   get warnings(): string[] {
-    return this.remarks.filter((one) => rowOf(one).needsEveryRun).map(({ text }) => text);
+    const remarks = [...(this.#evidence.report().invariantDoubts ?? []), ...this.#runs.remarks];
+    return remarks.filter((one) => rowOf(one).needsEveryRun).map(({ text }) => text);
   }
 }
 

@@ -2,18 +2,20 @@
  * Reads and runs a candidate scenario. Parsing a thousand scripted operations or pins takes longer than running them, so
  * only the rest of a candidate is parsed, and only once for all its seeds.
  */
-import { review, Run } from "../../run/run.ts";
+import { review } from "../../run/run.ts";
 import { pinOf } from "../../scenario/cluster/timing.ts";
 import type { ScriptedFile } from "../../scenario/file.ts";
-import { parseScenario } from "../../scenario/parse.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { scriptConfig } from "../../scenario/workload/script.ts";
 import { outsiders } from "../../world/endpoints.ts";
-import { failuresOf } from "../hunt/failures.ts";
-import type { CampaignPlan, Outcome } from "../jobs/job.ts";
+import type { CampaignPlan, Outcome, Job } from "../jobs/job.ts";
 import { withoutResult, type Means, type Registry } from "../jobs/run-job.ts";
 import { pinsOf, scriptOf, timeOf, without, withScript, type Fields, type ScenarioData } from "./data.ts";
 import type { Cutoff } from "./search.ts";
+import { judgeRun } from "../jobs/verdict.ts";
+import { driveNow, type Driving } from "../../run/drive.ts";
+import { load } from "../../scenario/load.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
 
 const MOST_CACHED = 64;
 const parsed = new WeakMap<Registry, Map<string, Scenario>>();
@@ -49,13 +51,7 @@ function parse(data: ScenarioData, protocols: Registry): Scenario {
   return scenario;
 }
 
-function parseText(text: string, protocols: Registry): Scenario {
-  return parseScenario(text, {
-    file: "-",
-    protocols: (name) => (Object.hasOwn(protocols, name) ? protocols[name] : undefined),
-    protocolNames: Object.keys(protocols),
-  });
-}
+const parseText = (text: string, protocols: Registry): Scenario => load({ text, file: "-", protocols });
 
 /** The operations that validation and the final reads depend on: the earliest, the latest, and the first with each name. */
 function representatives(script: readonly Fields[]): Fields[] {
@@ -86,52 +82,36 @@ const readPin = once((pin) => {
   return pinOf({ ...pin, ...Object.fromEntries(times) });
 });
 
-/** How many steps run between two looks at the limit, and under one call of the guard. */
-const SLICE = 5_000;
-
 /** How many steps run between two looks at the violations. */
 const STRIDE = 50;
 
-/** Runs one slice. Returns whether there is more, and the cutoff has not come. */
-function advance(run: Run, steps: number, cutoff: Cutoff | undefined): "more" | "over" | "cut" {
-  for (let left = steps; left > 0; left -= STRIDE) {
-    if (!run.advance(Math.min(left, STRIDE))) return "over";
-    if (cutoff === undefined) continue;
-    const isViolated = run.world.watch.violations.some(({ invariant }) => invariant === cutoff.invariant);
-    if (isViolated || run.virtualTimeNs > (cutoff.untilNs ?? Infinity)) return "cut";
-  }
-  return "more";
+function stopAt({ invariant, untilNs = Infinity }: Cutoff): Driving["cutoff"] {
+  return {
+    everySteps: STRIDE,
+    isReached: ({ world }) => world.watch.violations.some((one) => one.invariant === invariant) || world.now > untilNs,
+  };
+}
+
+/** The outcome of an attempt, which has no coverage and no metrics. */
+export function attemptOutcome(job: Job, result: RunResult, { protocol }: Scenario): Outcome {
+  const { kind, failures } = judgeRun(result, protocol);
+  const { digest, events, virtualTimeNs: virtualNs } = result;
+  return { ...withoutResult(job, { kind }), digest, events, virtualNs, failures };
 }
 
 /** Attempts as runs in this thread. They measure no coverage, and with a cutoff they are lean. */
 export function attempter(
   { mostEvents, budget, module }: CampaignPlan,
-  { protocols, guard = (part) => part() }: Means,
+  { protocols, guard }: Means,
 ): (candidate: string | ScenarioData, cutoff?: Cutoff) => Outcome {
   return (candidate, cutoff) => {
     try {
       const scenario = scenarioFrom(candidate, protocols);
       // Only a modified message or state needs frozen objects to fail, and bundled protocols have none.
       const search = cutoff && { lean: true, strict: module !== undefined || cutoff.invariant === "handlers return" };
-      let started: Run | undefined;
-      const start = (): Run => (started ??= new Run(scenario, { history: false, budget, ...search }));
-      let state: ReturnType<typeof advance> = "more";
-      // Each call of the guard starts a thread, so the boot shares one with the first slice.
-      for (let left = mostEvents; state === "more" && left > 0; left -= SLICE)
-        state = guard(
-          () => advance(start(), Math.min(left, SLICE), cutoff),
-          () => "while shrinking",
-          scenario,
-        );
-      const [run, isGoingOn] = [start(), state !== "over"];
-      const { result } = review(run);
-      // Of a run that was cut off, only the violated invariants are known.
-      const failures = failuresOf(result, scenario.protocol).filter(
-        ({ name }) => !isGoingOn || result.violations.some(({ invariant }) => invariant === name),
-      );
-      const kind = failures.length > 0 ? "fail" : isGoingOn ? "endless" : result.verdict;
-      const { digest, events, virtualTimeNs: virtualNs, seed } = result;
-      return { ...withoutResult({ index: 0, seed }, { kind }), digest, events, virtualNs, failures };
+      const driving = { mostSteps: mostEvents, guard, cutoff: cutoff && stopAt(cutoff) };
+      const { result } = review(driveNow(scenario, { history: false, budget, ...search }, driving).run);
+      return attemptOutcome({ index: 0, seed: result.seed }, result, scenario);
     } catch (error) {
       return withoutResult({ index: 0, seed: 0 }, { kind: "error", message: String(error) });
     }

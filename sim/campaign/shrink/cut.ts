@@ -6,13 +6,14 @@ import { faultsOf, pinsOf, renamed, scriptOf, timeOf, timeText, without, withFau
 import type { Observation } from "./observe.ts";
 import type { Bench, Pass } from "./pass.ts";
 import type { Search } from "./search.ts";
+import { keysDroppedBy } from "../../scenario/derived.ts";
 
 const MS = 1_000_000;
 /** Of more operations than these none is tried by itself. */
 const MOST_TRIED = 60;
 
 /** What is said of the scenario as it was found, and not of a smaller one. */
-const BESIDE = ["cost", "experiment", "alerts", "monitoring", "slo", "sometimes", "incident", "question"];
+const BESIDE = keysDroppedBy("shrunkUnmonitored");
 
 /** Nothing is kept that has nothing to do with how it fails. */
 export const onlyWhatFails: Pass = async ({ search, observe, expectation }) => {

@@ -12,6 +12,7 @@ import { explicitFaults, fewerVictims, plainerLists, plainerWaits, singleStrikes
 import type { Observation } from "./observe.ts";
 import type { Bench } from "./pass.ts";
 import { inOrder, rounderTimes } from "./times.ts";
+import { keysDroppedBy } from "../../scenario/derived.ts";
 
 const MS = 1_000_000;
 const SECOND = 1_000 * MS;
@@ -29,7 +30,7 @@ export async function shrinkMonitored(bench: Bench, protocols: Registry): Promis
   const { search, expectation } = bench;
   const expect = (search.data["expect"] ?? {}) as Fields;
   const kept = { ...(expect["invariants"] === "off" && { invariants: "off" }), [expectation]: expect[expectation] };
-  const rest = without(search.data, "cost", "experiment", "sometimes", "incident", "question");
+  const rest = without(search.data, ...keysDroppedBy("shrunk"));
   const focused = { ...rest, expect: kept };
   if (expectation.startsWith("alerts.missed")) await aroundOutage(bench, focused, protocols);
   else await search.accepts(focused);

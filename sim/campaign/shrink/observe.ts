@@ -2,7 +2,7 @@
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
-import { review, Run, type RunOptions } from "../../run/run.ts";
+import { review, type Run, type RunOptions } from "../../run/run.ts";
 import { advanceToEnd } from "../../run/rerun.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { ELECTED } from "../../trace/service-names.ts";
@@ -18,6 +18,8 @@ import { faultsOf, readData, type ScenarioData } from "./data.ts";
 import { Recording } from "./record.ts";
 import { isSameFailure } from "./search.ts";
 import { failuresOf } from "../hunt/failures.ts";
+import { driveNow, type Driving } from "../../run/drive.ts";
+import { probe } from "../../run/probe.ts";
 
 export interface Observation {
   /** When the failure showed; the run's end where it has no moment of its own. Virtual nanoseconds. */
@@ -137,8 +139,7 @@ const MOST_STEPS = 5_000_000;
 
 /** Undefined where the run does not fail in this way. */
 export function observe(text: string | ScenarioData, target: Failure, protocols: Registry, onRun?: (events: number) => void): Observation | undefined {
-  const observed = observedRun(readData(text), protocols);
-  advanceToEnd(observed.run, MOST_STEPS);
+  const observed = observedRun(readData(text), protocols, {}, { mostSteps: MOST_STEPS });
   const { result } = review(observed.run);
   onRun?.(result.events);
   return observationOf(observed, result, target);
@@ -151,7 +152,8 @@ export interface ObservedRun {
   readonly own: { sinks: readonly TraceSink[]; finish(run: Run, result: RunResult, failed: string): object } | undefined;
 }
 
-export function observedRun(data: ScenarioData, protocols: Registry, options: RunOptions = {}): ObservedRun {
+export function observedRun(data: ScenarioData, protocols: Registry, options: RunOptions,
+  driving: Driving): ObservedRun {
   // Names change nothing of what happens, and tell whose each fault of the trace is.
   const read = scenarioFrom(data, protocols);
   const isNamedByHeal = ({ name }: { readonly name?: string | undefined }): boolean => name !== undefined && read.world.faults.some(({ kind, text }) => kind === "heal" && text.includes(JSON.stringify(name)));
@@ -160,7 +162,8 @@ export function observedRun(data: ScenarioData, protocols: Registry, options: Ru
   const observer = new Observer([...nodes, ...outsiders(scenario.world)], nodes.length + workload.clients, faultsOf(data).length);
   const own = subjectOf(scenario.protocol)?.shrinking.observer?.(scenario);
   const sinks = [observer, ...(own?.sinks ?? [])];
-  return { run: new Run(scenario, { ...options, sinks, history: false, lean: true, keepsAccount: true }), observer, own };
+  const { run } = driveNow(scenario, { ...options, sinks, history: false, lean: true, keepsAccount: true }, driving);
+  return { run, observer, own };
 }
 
 export function observationOf({ run, observer, own }: ObservedRun, result: RunResult, target: Failure): Observation | undefined {
@@ -186,8 +189,6 @@ export function observationOf({ run, observer, own }: ObservedRun, result: RunRe
 export function record(data: ScenarioData, protocols: Registry): Recording {
   const recording = new Recording();
   const scenario = { ...scenarioFrom(data, protocols), expect: [], promised: undefined, invariants: "off" } as const;
-  const run = new Run(scenario, { history: false, lean: true, onSample: recording.listener });
-  advanceToEnd(run, MOST_STEPS);
-  run.world.supervisor.finish(); // Ends its real programs.
+  probe(scenario, { history: false, lean: true, onSample: recording.listener }, (run) => advanceToEnd(run, MOST_STEPS));
   return recording;
 }

@@ -1,13 +1,13 @@
 /** An attempt to shrink a failure of services. Their runs are slow, so each also observes, and workers can do them. */
 import { repeatIfDiverged } from "../../run/snapshots.ts";
-import { failuresOf } from "../hunt/failures.ts";
 import type { CampaignPlan, Failure, Job, Outcome } from "../jobs/job.ts";
 import { withoutResult, type Means } from "../jobs/run-job.ts";
 import { readData, type ScenarioData } from "./data.ts";
 import { observationOf, observedRun, type Observation } from "./observe.ts";
 import type { Attempt } from "./search.ts";
-import { rerun, review, type Run } from "../../run/run.ts";
-import { scenarioFrom } from "./candidate.ts";
+import { review } from "../../run/run.ts";
+import { scenarioFrom, attemptOutcome } from "./candidate.ts";
+import { driveNow, type Driving } from "../../run/drive.ts";
 
 export interface Trial {
   readonly data: ScenarioData;
@@ -27,8 +27,8 @@ export interface Trials {
 type Limits = Partial<Pick<CampaignPlan, "mostEvents" | "budget">>;
 type Observed = Outcome & { readonly observation?: Observation | undefined };
 
-/** How many steps run under one call of the guard, and between two looks for a failure. */
-const [SLICE, STRIDE] = [2_000, 50];
+/** How many steps run between two looks for a failure. */
+const STRIDE = 50;
 const DEFAULT_STEPS = 5_000_000;
 
 export const observationIn = (outcome: Observed): Observation | undefined => outcome.observation;
@@ -45,42 +45,40 @@ export const localTrials = (means: Means, limits: Limits = {}): Trials => ({
 });
 
 /** The first failure in `client` or `always` is final. One in `check` is not, because it is retried. */
-function advance(run: Run, { target, isSearching }: Trial): boolean {
-  const { notes } = run.world.supervisor;
-  for (let steps = 0; steps < SLICE; steps += STRIDE) {
-    const seen = notes.length;
-    if (!run.advance(STRIDE)) return false;
-    if (!isSearching || target.name === "check") continue;
-    if (notes.slice(seen).some((note) => note.type === "failed" && note.stage === target.name)) run.conclude();
-  }
-  return true;
+function concludingAt({ target, isSearching }: Trial): Driving["cutoff"] {
+  if (!isSearching || target.name === "check") return undefined;
+  let seen = 0;
+  return {
+    everySteps: STRIDE,
+    // A concluded run is judged as a complete one, so it is never cut off.
+    isReached(run) {
+      const { notes } = run.world.supervisor;
+      if (notes.slice(seen).some((note) => note.type === "failed" && note.stage === target.name)) run.conclude();
+      seen = notes.length;
+      return false;
+    },
+  };
 }
 
 export const runTrial: typeof observeTrial = (...given) => repeatIfDiverged(() => observeTrial(...given));
 
 function observeTrial({ mostEvents = DEFAULT_STEPS, budget }: Limits, job: Job, means: Means): Observed {
-  const { protocols, guard = (part) => part() } = means;
+  const { protocols, guard } = means;
   const trial = job.trial as Trial;
   // An attempt that may decide what the user gets boots from nothing.
   const programs = trial.isSearching ? { snapshots: { keepsBranches: true } } : {};
   try {
-    const [scenario, options] = [
-      scenarioFrom(trial.data, protocols),
-      { budget, programs, isSearching: trial.isSearching },
-    ];
-    const guarded = <Result>(part: () => Result): Result => guard(part, () => "while shrinking", scenario);
-    let isGoingOn = true;
-    const toEnd = (run: Run): Run => {
-      for (let left = mostEvents; left > 0 && (isGoingOn = guarded(() => advance(run, trial)));) left -= SLICE;
-      return run;
-    };
-    const observed = trial.isControl ? undefined : guarded(() => observedRun(trial.data, protocols, options));
-    const { result } = observed ? review(toEnd(observed.run)) : rerun(scenario, { ...options, lean: true }, toEnd);
-    const failures = isGoingOn ? [] : failuresOf(result, scenario.protocol);
-    const kind = failures.length > 0 ? "fail" : isGoingOn ? "endless" : result.verdict;
-    const { digest, events, virtualTimeNs: virtualNs } = result;
-    const observation = observed && observationOf(observed, result, trial.target);
-    return { ...withoutResult(job, { kind }), digest, events, virtualNs, failures, observation };
+    const options = { budget, programs, isSearching: trial.isSearching };
+    const driving = { mostSteps: mostEvents, guard, cutoff: concludingAt(trial) };
+    if (trial.isControl) {
+      const scenario = scenarioFrom(trial.data, protocols);
+      const { run } = driveNow(scenario, { ...options, history: false, lean: true }, driving);
+      return attemptOutcome(job, run.finish().result, scenario);
+    }
+    const observed = observedRun(trial.data, protocols, options, driving);
+    const { result } = review(observed.run);
+    const observation = observationOf(observed, result, trial.target);
+    return { ...attemptOutcome(job, result, observed.run.scenario), observation };
   } catch (error) {
     return withoutResult(job, { kind: "error", message: String(error) });
   }

@@ -1,6 +1,5 @@
 /** Hunts whose runs are generated scenarios: their plan, and the scenario of each job. */
 import type { AnyProtocol } from "../../protocol.ts";
-import { parseScenario } from "../../scenario/parse.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
@@ -10,6 +9,7 @@ import type { SwarmData } from "./data.ts";
 import { DeclarationError } from "./declared.ts";
 import { generateScenario, type Generation } from "./generate.ts";
 import { profileOf, type Profile } from "./profile.ts";
+import { loadFor, type Registry } from "../../scenario/load.ts";
 
 /** With this in a plan, the plan's text holds only the settings that stay fixed. */
 export interface SwarmSettings {
@@ -19,8 +19,6 @@ export interface SwarmSettings {
   /** Multiplies the length of the period with faults. Default: 1. */
   readonly length?: number | undefined;
 }
-
-type Registry = Readonly<Record<string, AnyProtocol>>;
 
 const MAX_EVENTS = 20_000_000;
 /** States that a consistency check may explore. A run with a harder history costs more than hundreds of others. */
@@ -58,12 +56,10 @@ export function swarmScenario(plan: CampaignPlan, job: Job, registry: Registry, 
   const name = String(stated["protocol"]);
   const protocol = registry[name] as AnyProtocol;
   const mutant = plan.mutant?.replace(`${name}/`, "");
-  const context = { file: plan.file, protocols: () => protocol, protocolNames: [name], overrides: job.overrides };
-  const parse = (data: SwarmData): Scenario =>
-    parseScenario(
-      JSON.stringify(mutant === undefined ? data : { ...data, options: { ...data.options, mutant } }),
-      context,
-    );
+  const parse = (data: SwarmData): Scenario => {
+    const text = JSON.stringify(mutant === undefined ? data : { ...data, options: { ...data.options, mutant } });
+    return loadFor(protocol, text, plan.file, { overrides: job.overrides });
+  };
   return firstValid({ ...(plan.swarm as SwarmSettings), protocol, stated, isQuick }, job.seed, parse).scenario;
 }
 

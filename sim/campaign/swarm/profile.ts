@@ -2,13 +2,13 @@
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol, Ctx } from "../../protocol.ts";
 import { acceptsAnyMessage } from "../../runtime/any-message.ts";
-import { Run } from "../../run/run.ts";
-import { parseScenario } from "../../scenario/parse.ts";
 import { isForbidden } from "../../runtime/forbidden.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { leastNodes } from "../hunt/least-nodes.ts";
 import { longestDelay, readOptions, retentionsOf, timescaleOf } from "./options.ts";
 import { Traffic, type Route } from "./faults/traffic.ts";
+import { probe } from "../../run/probe.ts";
+import { loadFor } from "../../scenario/load.ts";
 
 export interface Profile {
   /** The smallest cluster that serves clients. */
@@ -66,12 +66,12 @@ function probe(protocol: AnyProtocol, nodes: number): { roles: string[]; routes:
     expect: { invariants: "off" },
   };
   try {
-    const context = { file: "-", protocols: () => protocol, protocolNames: [protocol.name] };
     const traffic = new Traffic();
-    const run = new Run(parseScenario(JSON.stringify(data), context), { sinks: [traffic] });
-    run.advance(MAX_STEPS);
-    const roles = run.world.nodes.flatMap((node) => (node.isUp ? [String(node.standing().role ?? "")] : []));
-    return { roles, routes: traffic.routes(run.world) };
+    return probe(loadFor(protocol, JSON.stringify(data)), { sinks: [traffic] }, (run) => {
+      run.advance(MAX_STEPS);
+      const roles = run.world.nodes.flatMap((node) => (node.isUp ? [String(node.standing().role ?? "")] : []));
+      return { roles, routes: traffic.routes(run.world) };
+    });
   } catch (error) {
     if (error instanceof InputError) return { roles: [], routes: [] }; // The protocol needs another cluster or other options.
     if (isForbidden(error)) return { roles: [], routes: [] }; // The first run reports it with its line.

@@ -56,8 +56,8 @@ export const explainCommand: Command = {
     const elsewhere = await ranWithLargerHeap(args);
     if (elsewhere !== undefined) return elsewhere;
     const effort = { runs: args.whole("runs", 0, 10_000), chances: args.whole("chances", 0, 10_000) };
-    const { explain } = await import("../../app/explain/explain.ts");
-    const told = await explain(args, effort, terminal);
+    const { explainSubject } = await import("../explain/subject.ts");
+    const told = await explainSubject(args, effort, terminal);
     if (told === "interrupted") return exitCodes.interrupted;
     const { postMortem, verdict, debug } = told;
     if (args.flag("json")) terminal.print(JSON.stringify(postMortem, null, 2));

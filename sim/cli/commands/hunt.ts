@@ -63,7 +63,7 @@ export const huntCommand: Command = {
     if (scenario === undefined && !isAll) throw new UsageError("hunt needs a scenario or a protocol", "`splitbrain list scenarios` and `splitbrain list protocols` list the bundled ones. Only --mutant all works without one.");
     if ((args.flag("guided") || args.text("search") === "guided") && !args.flag("quiet")) terminal.say("note: a hunt always tries consecutive seeds, because guided search found bugs no faster");
     const { huntSettings } = await import("../hunt/options.ts");
-    const { huntScenario } = await import("../../app/hunt/hunt.ts");
+    const { huntScenario } = await import("../hunt/scenario.ts");
     const once = async (): Promise<number> => {
       if (scenario !== undefined && !isAll) return huntScenario(scenario, args, huntSettings(args), terminal);
       const { huntMutants } = await import("../hunt/all.ts");

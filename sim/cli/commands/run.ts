@@ -41,7 +41,7 @@ export const runCommand: Command = {
 };
 
 async function runAndReport(args: Args, terminal: Terminal): Promise<number> {
-  const { runScenario } = await import("../../app/run/run.node.ts");
+  const { runScenario } = await import("../run/scenario.ts");
   const outcome = await runScenario(args.text("scenario") as string, args, terminal);
   const { result } = outcome;
   if (args.flag("json")) terminal.print(JSON.stringify(result, null, 2));

@@ -33,7 +33,7 @@ export const shrinkCommand: Command = {
   examples: [["$0 shrink .splitbrain/raft-seed7.failure.yaml", "Continue shrinking a hunt's failure"]],
 
   async run(args, terminal) {
-    const { shrinkScenario } = await import("../../app/hunt/shrink.node.ts");
+    const { shrinkScenario } = await import("../hunt/scenario.ts");
     return shrinkScenario(args, withPipedProgress(terminal));
   },
 };

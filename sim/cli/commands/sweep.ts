@@ -36,7 +36,7 @@ export const sweepCommand: Command = {
   ],
 
   async run(args, terminal) {
-    const { sweepExitCode, sweepScenario } = await import("../../app/sweep/sweep.node.ts");
+    const { sweepExitCode, sweepScenario } = await import("../sweep/scenario.ts");
     const once = async (): Promise<number> =>
       sweepExitCode(await sweepScenario(args.text("scenario") as string, args, withPipedProgress(terminal)));
     return args.flag("watch") ? (await import("../hunt/watch.ts")).watchCampaign(args, terminal, once) : once();

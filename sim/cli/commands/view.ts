@@ -152,7 +152,7 @@ async function traceOf(args: Args, terminal: Terminal): Promise<Found | "interru
   const what = args.text("what") ?? newestRun(args.text("out") ?? ".splitbrain");
   if (what === undefined) return undefined;
   if (!isTraceFile(what)) {
-    const { runScenario } = await import("../../app/run/run.node.ts");
+    const { runScenario } = await import("../run/scenario.ts");
     const { modulesOf } = await import("../view/modules.ts");
     let served: Served | undefined;
     const outcome = await runScenario(what, args, terminal, (one) => (served = { revision: 0, modules: modulesOf(one) }));

@@ -2,9 +2,7 @@
 import type { Args } from "../command.ts";
 import { exitCodes } from "../exit.ts";
 import { repeatIfDivergedAsync } from "../../app/load/snapshots.ts";
-import { subjectOf } from "../../app/load/subject.node.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { budgetOf } from "../../app/run/budget.node.ts";
 import type { Moment } from "../../trace/moment.ts";
 import type { DebugOptions } from "../../services/debug/session.ts";
 import { onInterrupt } from "../interrupt.ts";
@@ -18,7 +16,9 @@ import { debugServers } from "../../services/debug/servers.ts";
 import { printStacks } from "./stacks.ts";
 import { announce, findStop, programSettingsOf, type Stop } from "./stop.ts";
 import { Target } from "../../services/debug/target.node.ts";
-import { located } from "../../app/load/load-scenario.node.ts";
+import { located } from "../../app/load/loaded.ts";
+import { budgetOf } from "../load/options.ts";
+import { subjectOf } from "../load/subject.ts";
 
 /** It is opened before the run, so that a missing program or a port in use is reported at once. */
 interface Session {

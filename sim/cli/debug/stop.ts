@@ -6,13 +6,15 @@ import { RECOVERS } from "../../scenario/services/config.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
-import type { LoadedScenario } from "../../app/load/load-scenario.node.ts";
-import { mustBeRunOf, requireWithinBudget, runOnce } from "../../app/load/subject.node.ts";
+import { mustBeRunOf } from "../../app/load/subject.node.ts";
 import { isTraceFile } from "../../app/load/trace-file.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import type { Moment } from "../../trace/moment.ts";
 import type { DebugOptions, Tool } from "../../services/debug/session.ts";
 import { Checksums, type Rerun } from "../../services/debug/rerun.ts";
+import type { LoadedScenario } from "../../app/load/loaded.ts";
+import { requireWithinBudget } from "../../app/run/aborted.ts";
+import { runOnce } from "../load/subject.ts";
 
 export interface Stop {
   /** Undefined for the end of the run. For `ready` it is only the latest moment. */

@@ -2,23 +2,23 @@
 import { refuseStoredCommands } from "../../app/load/stored-commands.ts";
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { Whereabouts } from "../../run/driving/whereabouts.ts";
 import type { Words } from "../../explain/index.ts";
-import { review, Run } from "../../run/run.ts";
 import type { TraceHeader } from "../../trace/event.ts";
 import { openTraceFile, TraceFile, type OpenTraceFile } from "../../trace/file.node.ts";
 import { protocols } from "../../../protocols/index.ts";
 import type { Args } from "../command.ts";
 import type { ScenarioSide, Side, Sides } from "./sides.ts";
-import { located, loadScenario, loadSource, type LoadedScenario } from "../../app/load/load-scenario.node.ts";
+import { loadScenario, loadSource } from "../../app/load/load-scenario.node.ts";
 import { DEFAULT_FOLDER, prepareFolder } from "../../app/files/output.node.ts";
-import { Progress } from "../../app/run/progress.ts";
-import { advance, fileName, loadSettings } from "../../app/run/run.node.ts";
-import { budgetOf } from "../../app/run/budget.node.ts";
 import { readScenario, type ScenarioSource } from "../../app/load/scenario-source.node.ts";
-import { folderOfTrace, requireWithinBudget } from "../../app/load/subject.node.ts";
+import { folderOfTrace } from "../../app/load/subject.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { checkTrace } from "../../app/load/trace-file.node.ts";
+import { fileName } from "../../app/files/scenario-file.node.ts";
+import type { LoadedScenario } from "../../app/load/loaded.ts";
+import { requireWithinBudget } from "../../app/run/aborted.ts";
+import { loadSettings } from "../load/options.ts";
+import { runOnce } from "../load/subject.ts";
 
 /** A side that can be read. */
 export interface OpenSide {
@@ -145,13 +145,10 @@ function freeName(folder: string, side: "a" | "b", loaded: LoadedScenario, taken
 }
 
 /** Runs a scenario into a trace; false where it was interrupted, and nothing is left of it. */
-async function runTo(path: string, { scenario, ...loaded }: LoadedScenario, args: Args, terminal: Terminal): Promise<boolean> {
+async function runTo(path: string, loaded: LoadedScenario, args: Args, terminal: Terminal): Promise<boolean> {
   const file = new TraceFile(path);
   try {
-    const whereabouts = Whereabouts.of(scenario);
-    const run = new Run(scenario, { write: file.write, sinks: [whereabouts] });
-    await advance(run, new Progress(run, args.flag("quiet") || args.flag("json") ? undefined : terminal), whereabouts, budgetOf(args));
-    const { result } = review(run);
+    const { result } = await runOnce(loaded, args, terminal, { write: file.write });
     requireWithinBudget(result);
     const isInterrupted = result.interrupted === true;
     if (isInterrupted) file.abort();
@@ -159,6 +156,6 @@ async function runTo(path: string, { scenario, ...loaded }: LoadedScenario, args
     return !isInterrupted;
   } catch (error) {
     file.abort();
-    throw located(error, loaded) ?? error;
+    throw error;
   }
 }

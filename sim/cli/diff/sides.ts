@@ -2,8 +2,8 @@
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
-import { parseOverride } from "../../app/run/run.node.ts";
 import { isTraceFile } from "../../app/load/trace-file.node.ts";
+import { parseOverride } from "../load/options.ts";
 
 export interface ScenarioSide {
   readonly type: "scenario";

@@ -7,19 +7,23 @@ import { Exploration } from "../../explore/exploration.ts";
 import { ExploreError } from "../../explore/refusal.ts";
 import { confirmed, type ExploreResult } from "../../explore/result.ts";
 import type { Mutant } from "../../protocol.ts";
-import { review, Run } from "../../run/run.ts";
+import { Run } from "../../run/run.ts";
 import { MAX_BOUND } from "../../scenario/format/explore.ts";
 import type { Args } from "../command.ts";
 import { exitCodeOf, exitCodes, UsageError } from "../exit.ts";
 import { loadWithEnoughNodes, namesProtocol, protocolSource } from "../../app/hunt/swarm.node.ts";
-import { located, loadSource, type LoadedScenario } from "../../app/load/load-scenario.node.ts";
-import { readScenario, slugOf } from "../../app/load/scenario-source.node.ts";
+import { loadSource } from "../../app/load/load-scenario.node.ts";
+import { readScenario } from "../../app/load/scenario-source.node.ts";
 import { DEFAULT_FOLDER, prepareFolder, RunFiles, writeWhole } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { programName } from "../../platform/program.ts";
-import { explicitText, loadOptionsOf } from "../../app/run/run.node.ts";
 import { formatExploration, summaryLine, type ExploreReport } from "./report.ts";
 import { limitsOf, searchWithin } from "./search.ts";
+import { explicitText } from "../../app/files/scenario-file.node.ts";
+import { located, type LoadedScenario } from "../../app/load/loaded.ts";
+import { runAlone } from "../../app/run/run.ts";
+import { loadOptionsOf } from "../load/options.ts";
+import { slugOf } from "../../text/slug.ts";
 
 export async function explore(args: Args, terminal: Terminal): Promise<number> {
   const limits = limitsOf(args);
@@ -98,9 +102,7 @@ async function withFiles(
   );
   const files = new RunFiles(folder, name);
   try {
-    const run = new Run(scenario, { write: files.write });
-    while (run.advance(Infinity));
-    const outcome = review(run);
+    const outcome = runAlone(scenario, { write: files.write });
     files.finish(outcome.events);
     const checked = confirmed(result, { ...counterexample, scenario: text }, outcome.result);
     if (checked.counterexample === undefined) {

@@ -8,11 +8,11 @@ import { summaryOf } from "../../explore/result.ts";
 import { restoreMachine } from "../../platform/guard.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
-import { duration, memory } from "../hunt/options.ts";
 import { onInterrupt } from "../interrupt.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { expectLargeHeap } from "../../app/run/engine.node.ts";
 import type { ExploreReport } from "./report.ts";
+import { duration, memory } from "../load/quantities.ts";
 
 export interface Limits {
   readonly timeMs: number;

@@ -47,7 +47,7 @@ export async function exportData(to: string, format: Format, args: Args, termina
 }
 
 async function scenarioOfTrace(args: Args, terminal: Terminal): Promise<Scenario | undefined> {
-  const { subjectOf } = await import("../../app/load/subject.node.ts");
+  const { subjectOf } = await import("../load/subject.ts");
   try {
     return (await subjectOf(args)).scenario;
   } catch (error) {

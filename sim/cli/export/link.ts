@@ -3,7 +3,7 @@ import { deflateRawSync } from "node:zlib";
 import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
 import { addressOf } from "../../../viz/model/navigation/origin.ts";
 import { UsageError } from "../exit.ts";
-import type { LoadedScenario } from "../../app/load/load-scenario.node.ts";
+import type { LoadedScenario } from "../../app/load/loaded.ts";
 
 /** Where the viewer is; empty: nobody has said. Throws a UsageError where it is no address of a page. */
 export function baseOf(text: string | undefined): string {

@@ -5,11 +5,11 @@ import { deflateRawSync } from "node:zlib";
 import { carriedIds, type CarriedModule, type CarriedRun } from "../../../viz/model/navigation/carried.ts";
 import { formatBytes, formatCount } from "../../explain/index.ts";
 import { UsageError } from "../exit.ts";
-import type { LoadedScenario } from "../../app/load/load-scenario.node.ts";
 import { viewerFolder } from "../../platform/package.node.ts";
 import { hashOf, withPolicy } from "../../../viz/policy.node.ts";
 import { packedViewer } from "./packed-viewer.ts";
 import { workerWithSources } from "./protocol-sources.ts";
+import type { LoadedScenario } from "../../app/load/loaded.ts";
 
 /** What a mail takes along, and a chat shows. */
 const MOST_BYTES = 2_500_000;

@@ -7,11 +7,11 @@ import type { Trace } from "../../trace/decode.ts";
 import { openTraceFile, TraceFile } from "../../trace/file.node.ts";
 import type { Args } from "../command.ts";
 import { onInterrupt } from "../interrupt.ts";
-import type { LoadedScenario } from "../../app/load/load-scenario.node.ts";
 import { checkTrace, isTraceFile } from "../../app/load/trace-file.node.ts";
 import { discard } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { refuseChanges } from "../../app/load/subject.node.ts";
+import type { LoadedScenario } from "../../app/load/loaded.ts";
+import { refuseChanges } from "../load/subject.ts";
 
 export interface Recording {
   readonly trace: Trace;
@@ -36,8 +36,9 @@ export async function withRecording<Result>(args: Args, terminal: Terminal, use:
 }
 
 async function withNewRecording<Result>(args: Args, terminal: Terminal, use: Use<Result>, given?: LoadedScenario) {
-  const { requireWithinBudget, runOnce, subjectOf } = await import("../../app/load/subject.node.ts");
-  const { fileName } = await import("../../app/run/run.node.ts");
+  const { requireWithinBudget } = await import("../../app/run/aborted.ts");
+  const { runOnce, subjectOf } = await import("../load/subject.ts");
+  const { fileName } = await import("../../app/files/scenario-file.node.ts");
   const loaded = given ?? (await subjectOf(args));
   const folder = mkdtempSync(join(tmpdir(), "splitbrain-"));
   const file = new TraceFile(join(folder, "run.trace"));

@@ -10,7 +10,6 @@ import { selectMutants } from "./mutant-selection.ts";
 import { auditMutants } from "../../app/hunt/mutants.ts";
 import type { HuntSettings } from "./options.ts";
 import { planHunt, type PlannedHunt } from "../../app/hunt/plan.ts";
-import { targetOf } from "../../app/hunt/hunt.ts";
 import { writeStepSummary } from "./reporters.ts";
 import { formatMutants, mutantsGithub, mutantsJunit, mutantsLine, mutantsMarkdown } from "./mutants-report.ts";
 import { mutantsExitCode, mutantsResult, type MutantsResult } from "./mutants-result.ts";
@@ -18,6 +17,8 @@ import { prepareFolder } from "../../app/files/output.node.ts";
 import { programName } from "../../platform/program.ts";
 import { bundledScenarios } from "../../app/load/scenario-source.node.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { callerOf } from "../caller.ts";
+import { targetOf } from "./scenario.ts";
 
 /** Throws before anything is written where the input is wrong. */
 export async function huntMutants(scenario: string | undefined, args: Args, settings: HuntSettings, terminal: Terminal): Promise<number> {
@@ -33,7 +34,7 @@ export async function huntMutants(scenario: string | undefined, args: Args, sett
     let isInterrupted = false;
     for (const [index, plan] of plans.entries()) {
       if (isInterrupted) break;
-      const audit = await auditMutants(plan, settings, "as needed", terminal, selected[index]);
+      const audit = await auditMutants(plan, settings, "as needed", callerOf(terminal, settings.quiet), selected[index]);
       rows.push(...audit.mutants);
       isInterrupted = audit.isInterrupted;
     }

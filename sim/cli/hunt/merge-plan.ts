@@ -10,8 +10,8 @@ import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { modulePathIn } from "../../scenario/services/state.ts";
 import type { PlannedHunt } from "../../app/hunt/plan.ts";
-import { registryOf } from "../../app/load/load-scenario.node.ts";
 import { writeWhole } from "../../app/files/output.node.ts";
+import { registryOf } from "../../app/load/loaded.ts";
 
 type Checkout = Pick<MergedShards["campaign"], "module" | "folder">;
 

@@ -13,13 +13,16 @@ import { reporterOf } from "./options.ts";
 import { recordedFailure } from "../../app/hunt/recorded.ts";
 import { withPage } from "./page/write.ts";
 import { report } from "./reporters.ts";
-import { huntExitCode, huntResult, type HuntResult } from "../../app/hunt/result.ts";
+import { huntResult, type HuntResult } from "../../app/hunt/result.ts";
 import { refuseWrongInput, writeFailures } from "../../app/hunt/hunt.ts";
 import { planForFiles } from "./merge-plan.ts";
 import { openShards, openWholeHunt, resultAsRecorded, type StoredHunt } from "./stored.ts";
 import { DEFAULT_FOLDER, prepareFolder, systemReason } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { undecidedRuns, withUndecidedFiles } from "../../app/hunt/undecided.ts";
+import type { Caller } from "../../app/caller.ts";
+import { callerOf } from "../caller.ts";
+import { huntExitCode } from "./exit-code.ts";
 
 const SHARD = /\.shard\d+of\d+\.hunt\.jsonl$/;
 const JOURNAL = /\.(hunt|sweep)\.jsonl$/;
@@ -35,7 +38,7 @@ export async function mergeJournals(args: Args, terminal: Terminal): Promise<num
     const stored = await (whole === undefined
       ? openShards(found, settings.folder, allowsCommands)
       : openWholeHunt(whole, allowsCommands));
-    const result = await resultOf(stored, settings, terminal);
+    const result = await resultOf(stored, settings, callerOf(terminal, settings.quiet));
     report(withPage(result, settings.folder), settings, terminal);
     return huntExitCode(result);
   } catch (error) {
@@ -43,7 +46,7 @@ export async function mergeJournals(args: Args, terminal: Terminal): Promise<num
   }
 }
 
-async function resultOf(stored: StoredHunt, settings: Omit<FailureSettings, "mostEvents">, terminal: Terminal): Promise<HuntResult> {
+async function resultOf(stored: StoredHunt, settings: Omit<FailureSettings, "mostEvents">, caller: Caller): Promise<HuntResult> {
   const { campaign, planned, merged } = stored;
   const removeFolder = prepareFolder(settings.folder);
   try {
@@ -52,7 +55,7 @@ async function resultOf(stored: StoredHunt, settings: Omit<FailureSettings, "mos
     if (planned === undefined) return resultAsRecorded(stored, campaign.report.failures.map(recordedFailure));
     const hasFiles = campaign.report.failures.length + undecidedRuns(campaign.report).length > 0;
     const writing = hasFiles ? await planForFiles(planned, settings.folder) : planned;
-    const { failures, isInterrupted } = await writeFailures(campaign, writing, { ...settings, mostEvents: planned.plan.mostEvents }, terminal);
+    const { failures, isInterrupted } = await writeFailures(campaign, writing, { ...settings, mostEvents: planned.plan.mostEvents }, caller);
     const ended: HuntCampaign = isInterrupted ? { ...campaign, ended: "interrupted" } : campaign;
     if (stored.obstacle !== undefined) return resultAsRecorded({ ...stored, campaign: ended }, failures);
     return withUndecidedFiles(huntResult(planned, ended, failures), writing, settings);

@@ -5,21 +5,7 @@ import type { ShardHeader } from "../../campaign/journal/shard.ts";
 import { formatCount } from "../../explain/index.ts";
 import { DEFAULT_FOLDER } from "../../app/files/output.node.ts";
 import { programName, shellQuoted } from "../../platform/program.ts";
-
-export interface MissingPart {
-  /** `3/64`. */
-  readonly shard: string;
-  /** How many runs; null where nobody knows how many there were to be. */
-  readonly runs: number | null;
-  /** The first of them. */
-  readonly seed: number;
-  /** Journals of the shard that are there, and do not hold them. */
-  readonly journals: readonly string[];
-  /** Lines of these that are not as they were written: `file:line`. */
-  readonly damaged: readonly string[];
-  /** What does them, in the folder that the campaign was started in. */
-  readonly command: string;
-}
+import type { MissingPart } from "../../app/hunt/campaign.node.ts";
 
 export function missingPart({ shard, runs, seed, journals, damaged }: MissingShard, { of, command }: ShardHeader): MissingPart {
   const [first] = journals;

@@ -1,47 +1,23 @@
 /** What `splitbrain hunt` is asked for on the command line, checked. */
 import { availableParallelism } from "node:os";
-import { parseDuration, parseSize, QuantityError } from "../../scenario/values/quantities.ts";
 import type { Shard } from "../../campaign/journal/shard.ts";
 import { WORKER_MEMORY_MIB } from "../../campaign/workers/engine.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { isMutantSelection, type Reporter } from "./choices.ts";
 import { DEFAULT_FOLDER } from "../../app/files/output.node.ts";
+import type { CampaignSettings } from "../../app/hunt/settings.ts";
+import { duration, memory } from "../load/quantities.ts";
 
-export interface HuntSettings {
-  /** Infinity: until time is over. */
-  readonly runs: number;
-  /** Of wall time, interruptions left out, in milliseconds. Infinity: until all runs are done. */
-  readonly timeMs: number;
-  /** Whether --time was given. The default limit does not apply to shrinking. */
-  readonly isTimeGiven?: boolean;
-  readonly workers: number;
-  readonly keepGoing: boolean;
-  readonly resume: boolean;
-  /** After a campaign without a failure: the same one of every mutant. */
-  readonly audit: boolean;
-  /** Which part of the campaign is done here; undefined: all of it. */
-  readonly shard: Shard | undefined;
-  /** The redis whose workers do the runs; undefined: processes of this machine. */
-  readonly queue: string | undefined;
-  readonly budget: number | undefined;
-  readonly mostEvents: number;
-  readonly memoryMiB: number;
-  readonly stallMs: number;
+export interface HuntSettings extends CampaignSettings {
   readonly reporter: Reporter;
   readonly quiet: boolean;
   readonly verbose?: boolean;
-  readonly folder: string;
-  /** The words of the command, without what changes nothing in the campaign's report. */
-  readonly command: readonly string[];
 }
 
 /** Where neither --runs nor --time is given: as much as a person waits for. */
 const USUAL_RUNS = 1000;
 const USUAL_TIME_MS = 60_000;
-
-const NS_PER_MS = 1_000_000;
-const BYTES_PER_MIB = 1024 * 1024;
 
 /** Throws a UsageError where an option is wrong. */
 export function huntSettings(args: Args): HuntSettings {
@@ -122,33 +98,4 @@ function checkAudit(args: Args): void {
   const name = isAll ? `--mutant ${args.text("mutant")}` : "--audit";
   if (args.isGiven("shard")) throw new UsageError(`${name} and --shard cannot be used together`, "Each mutant gets a separate hunt. To spread those over several machines, use --queue.");
   if (isAll && args.flag("keep-going")) throw new UsageError(`${name} and --keep-going cannot be used together`, "Each mutant is hunted until its first failure. To see all failures of one mutant, use --mutant NAME --keep-going.");
-}
-
-/** A duration of wall time, in milliseconds. */
-export function duration(args: Args, name: string): number | undefined {
-  const ns = quantity(args, name, parseDuration);
-  if (ns === undefined) return undefined;
-  if (ns < NS_PER_MS) throw new UsageError(`--${name} must be at least 1ms, not '${args.text(name)}'`);
-  return Math.round(ns / NS_PER_MS);
-}
-
-/** Node itself does not start with less. */
-const LEAST_MIB = 32;
-
-export function memory(args: Args, name = "run-memory"): number | undefined {
-  const bytes = quantity(args, name, parseSize);
-  if (bytes === undefined) return undefined;
-  if (bytes < LEAST_MIB * BYTES_PER_MIB) throw new UsageError(`--${name} must be at least ${LEAST_MIB}MiB, not '${args.text(name)}'`);
-  return Math.floor(bytes / BYTES_PER_MIB);
-}
-
-function quantity(args: Args, name: string, parse: (text: string) => number): number | undefined {
-  const text = args.text(name);
-  if (text === undefined) return undefined;
-  try {
-    return parse(text);
-  } catch (error) {
-    if (!(error instanceof QuantityError)) throw error;
-    throw new UsageError(`--${name}: ${error.message}`, error.hint);
-  }
 }

@@ -4,14 +4,11 @@ import { basename, join } from "node:path";
 import { ms } from "../../kernel/time.ts";
 import { maelstromProtocol } from "../../guests/maelstrom/protocol.ts";
 import { ExecutableDriver } from "../../real/maelstrom/driver.ts";
-import { Run } from "../../run/run.ts";
-import { parseScenario } from "../../scenario/parse.ts";
+import type { Run } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Args } from "../command.ts";
 import { DEFAULT_FOLDER, RunFiles } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { budgetOf } from "../../app/run/budget.node.ts";
-import { driveRun } from "../../app/run/real.ts";
 import { runWith, type Execute } from "../../app/run/run.node.ts";
 import { messagePrinters } from "./message-printer.ts";
 import { binOf, programOf } from "./program.ts";
@@ -19,6 +16,10 @@ import type { TestRun } from "./report.ts";
 import { nemesisFaults, scenarioText } from "./scenario.ts";
 import { millisecondsOf, type Settings } from "./settings.ts";
 import { Statistics } from "./statistics.ts";
+import { runOnHost } from "../../app/run/real.ts";
+import { budgetOf, runCallerOf } from "../load/options.ts";
+import { logPrinters } from "../run/scenario.ts";
+import { loadFor } from "../../scenario/load.ts";
 
 /** Longer than the pause between two final reads of one client. */
 const QUIET_NS = ms(1);
@@ -32,7 +33,7 @@ function scenarioOf(settings: Settings, args: Args, seed: number): Scenario {
     seed,
     faults: nemesisFaults(settings, seed),
   });
-  return parseScenario(text, { file: "maelstrom test", protocols: () => protocol, protocolNames: [] });
+  return loadFor(protocol, text, "maelstrom test");
 }
 
 /** The scenario leaves time for the last requests to time out. The test ends as soon as none is pending. */
@@ -57,20 +58,16 @@ export async function testExecutables(
     : undefined;
   const driver = new ExecutableDriver({ ...settings, program, initTimeoutMs, logFolder, onStderr });
   const statistics = new Statistics(scenario);
-  const execute: Execute = async ({ write, sinks = [] }) => {
-    const printers = messagePrinters(scenario, args, terminal);
-    const run = new Run(scenario, { write, sinks: [...sinks, statistics, ...printers], host: driver });
-    const progressOn = args.flag("quiet") || args.flag("json") ? undefined : terminal;
-    await driveRun(driver, run, { limits: budgetOf(args), terminal: progressOn }, () => {
+  const execute: Execute = ({ write, sinks = [] }) => {
+    const options = { write, sinks: [...sinks, statistics, ...messagePrinters(scenario, args, terminal)] };
+    return runOnHost(driver, scenario, options, budgetOf(args), runCallerOf(args, terminal), (run) => {
       if (driver.hasFailed || isFinished(run, statistics)) run.conclude();
     });
-    await driver.stop();
-    return run.finish();
   };
   let files: RunFiles | undefined;
   try {
     files = new RunFiles(folder, name);
-    const run = await runWith(files, { scenario }, {}, execute, args, terminal);
+    const run = await runWith(files, scenario, {}, execute, logPrinters(scenario, args, terminal));
     return statistics.addTo(run, { workload: settings.name, logs: logFolder, failures: driver.failures });
   } catch (error) {
     files?.abort();

@@ -10,7 +10,7 @@ import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { loadSource } from "../../app/load/load-scenario.node.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { loadOptionsOf } from "../../app/run/run.node.ts";
+import { loadOptionsOf } from "../load/options.ts";
 
 const fits = (protocol: Scenario["protocol"]): boolean => Object.keys(handlersFor(protocol)).length > 0;
 

@@ -10,17 +10,19 @@ import { Args } from "../command.ts";
 import { huntCommand } from "../commands/hunt.ts";
 import { UsageError } from "../exit.ts";
 import { loadScenario } from "../../app/load/load-scenario.node.ts";
-import { slugOf } from "../../app/load/scenario-source.node.ts";
-import { runOnce } from "../../app/load/subject.node.ts";
 import { DEFAULT_FOLDER, prepareFolder, RunFiles, writeWhole } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { fileName, runWith, type Execute } from "../../app/run/run.node.ts";
+import { runWith, type Execute } from "../../app/run/run.node.ts";
 import { messagePrinters } from "./message-printer.ts";
 import { binOf, programOf } from "./program.ts";
 import type { TestRun } from "./report.ts";
 import { nemesisFaults, randomFaults, scenarioText } from "./scenario.ts";
 import { settingsOf, type Settings } from "./settings.ts";
 import { Statistics } from "./statistics.ts";
+import { fileName } from "../../app/files/scenario-file.node.ts";
+import { runOnce } from "../load/subject.ts";
+import { slugOf } from "../../text/slug.ts";
+import { logPrinters } from "../run/scenario.ts";
 
 const TAIL_LINES = 20;
 
@@ -114,7 +116,7 @@ export async function testVirtually(
   const logging = new Args({ "log-level": args.flag("log-stderr") ? "debug" : undefined });
   const files = new RunFiles(args.text("out") ?? DEFAULT_FOLDER, fileName(loaded));
   try {
-    const run = await runWith(files, loaded, {}, execute, logging, terminal);
+    const run = await runWith(files, loaded.scenario, {}, execute, logPrinters(loaded.scenario, logging, terminal));
     const failures = tails.failures(run.result, settings.nodes);
     return statistics.addTo(run, { workload: settings.name, scenario: path, failures });
   } catch (error) {

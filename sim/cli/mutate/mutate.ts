@@ -11,16 +11,16 @@ import { countOf, formatCount } from "../../explain/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
-import { duration, memory } from "../hunt/options.ts";
 import { planHunt } from "../../app/hunt/plan.ts";
 import { onInterrupt } from "../interrupt.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { packagePath } from "../../platform/package.node.ts";
-import { parseOverride } from "../../app/run/run.node.ts";
 import { formatMutate, mutantRows, mutateLine } from "./report.ts";
 import { inSourceOrder, listed, mutateExitCode, mutateResult, type MutateSubject } from "./result.ts";
 import { filtered, parseSample, sampled } from "./selection.ts";
 import { sourceOf } from "./source.ts";
+import { parseOverride } from "../load/options.ts";
+import { duration, memory } from "../load/quantities.ts";
 
 /** Every run of the original stays in memory, with a character for each mutant. */
 const MAX_RUNS = 100_000;

@@ -10,8 +10,8 @@ import { readScenario } from "../../app/load/scenario-source.node.ts";
 import { prepareFolder, systemReason, DEFAULT_FOLDER } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { programName, shellQuoted } from "../../platform/program.ts";
-import { explicitText } from "../../app/run/run.node.ts";
 import { KEPT_FOLDER } from "../../platform/folders.ts";
+import { explicitText } from "../../app/files/scenario-file.node.ts";
 
 /** Where the file's paths start. One that was downloaded from CI is no longer in the folder in which a hunt wrote it. */
 function homeOf({ text, file, folder }: ReturnType<typeof readScenario>): string {

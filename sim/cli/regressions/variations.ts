@@ -3,9 +3,9 @@ import type { Outcome } from "../../campaign/jobs/job.ts";
 import { ShrinkWorkers } from "../../app/hunt/executor.ts";
 import type { HuntSettings } from "../hunt/options.ts";
 import { onInterrupt } from "../interrupt.ts";
-import { plannedModules, type LoadedScenario } from "../../app/load/load-scenario.node.ts";
 import { variationOf } from "./nearby.ts";
 import { attemptRemarks, type Attempt } from "./report.ts";
+import { plannedModules, type LoadedScenario } from "../../app/load/loaded.ts";
 
 const PROGRESS_EVERY_MS = 1_000;
 

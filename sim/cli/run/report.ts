@@ -12,12 +12,14 @@ import { incidentLines } from "./incident.ts";
 import { clientRows, clusterRows } from "../../app/run/figures.ts";
 import { protocolMetricLines } from "./protocol-metrics.ts";
 import { sliceLines, slicesTitle } from "./slices.ts";
-import { abortedText, expectationLines, marksOf, paintVerdict, verdictSentence } from "./verdict.ts";
+import { expectationLines, marksOf, paintVerdict, verdictSentence } from "./verdict.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import { alignRows, fitRows, paragraph, type Paint } from "../output/terminal.ts";
-import { debugCommands, debugOfferOf } from "../debug/offer.ts";
+import { debugCommands } from "../debug/offer.ts";
 import { cpuText } from "../../platform/cpu-time.node.ts";
 import type { ScenarioRun } from "../../app/run/run.node.ts";
+import { abortedText } from "../../app/run/aborted.ts";
+import { debugOfferOf } from "../../services/debug/offer.ts";
 
 export interface ReportInput extends ScenarioRun {
   /** The scenario and the options that repeat this run. */

@@ -7,6 +7,7 @@ import { metricInfo } from "../../metrics/index.ts";
 import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
 import { fitRows, type Paint } from "../output/terminal.ts";
 import { figuresOf } from "../../app/run/figures.ts";
+import { abortedText } from "../../app/run/aborted.ts";
 
 const marks = { pass: "✓", fail: "✗", unknown: "?" } as const;
 const colours = { pass: "green", fail: "red", unknown: "yellow" } as const;
@@ -41,11 +42,6 @@ export function expectationLines(
   const checked = expectations.map((one) => [`${marksOf(one, paint)} ${one.name}`, one.detail]);
   const skipped = notAsked.map(({ name, reason }) => [paint.dim(`  – ${name}`), `Skipped: ${reason}`]);
   return fitRows([...checked, ...skipped], columns);
-}
-
-/** `aborted at 3.390s: it exceeded …`; undefined for a run that stayed within its budget. */
-export function abortedText({ givenUp, virtualTimeNs }: RunResult): string | undefined {
-  return givenUp === undefined ? undefined : `aborted at ${formatInstant(virtualTimeNs)}: ${givenUp}`;
 }
 
 /** `changed` is the second run of a question. An outage's second run is in the result itself. */

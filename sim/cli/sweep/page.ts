@@ -5,10 +5,11 @@ import { replayData } from "../../campaign/sweep/page.ts";
 import type { SweepPage } from "../../campaign/sweep/page-data.ts";
 import { withPolicy } from "../../../viz/policy.node.ts";
 import { UsageError } from "../exit.ts";
-import { pageOf as viewerOf } from "../export/page.ts";
+import { pageOf as viewerOf, carriedRun } from "../export/page.ts";
 import { writeWhole } from "../../app/files/output.node.ts";
 import { packagePath } from "../../platform/package.node.ts";
 import type { NamedSweep } from "../../app/sweep/plan.node.ts";
+import { isAsyncNode } from "../../runtime/async-node.ts";
 
 export function pageOf(page: SweepPage): string {
   const template = readFileSync(packagePath(".dist", "sweep.html"), "utf8");
@@ -18,9 +19,10 @@ export function pageOf(page: SweepPage): string {
 
 /** Writes the viewer in which the page's points open. It is a file of its own, because it is many times larger. */
 export function withReplay(page: SweepPage, planned: NamedSweep, file: string): SweepPage {
-  if (planned.carried === undefined) return page;
+  // A browser cannot repeat the runs of async nodes and services.
+  if (isAsyncNode(planned.scenario.protocol)) return page;
   try {
-    writeWhole(file, viewerOf(planned.carried), "the replay");
+    writeWhole(file, viewerOf(carriedRun(planned.loaded, "")), "the replay");
     return { ...page, replay: { ...replayData(planned), file: basename(file) } };
   } catch (error) {
     // The figures of a long sweep must not be lost over this.

@@ -15,19 +15,15 @@ import { CELL } from "../../scenario/experiment/cells.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import type { ShownUnit } from "../../metrics/index.ts";
 import type { SweepCampaign } from "../../app/sweep/campaign.node.ts";
-import type { PlannedSweep } from "../../campaign/sweep/plan.ts";
 import { alignRows, fitRows, wrap, type Paint } from "../output/terminal.ts";
 import { isDesignSweep } from "../../campaign/design/design.ts";
 import { runOverrides } from "../../campaign/design/winner.ts";
 import { designNotes, factsOf } from "../../campaign/design/words.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import { answerSection, rankingSection, standingsText } from "./design.ts";
+import type { SweepSubject } from "../../app/sweep/sweep.node.ts";
 
 /** What a report says about the experiment itself. A journal has enough for it. */
-export type SweepSubject = Pick<PlannedSweep, "sweep" | "protocol" | "reference" | "published" | "guarantees"> & {
-  readonly scenario: Pick<PlannedSweep["scenario"], "name" | "description" | "mutant">;
-};
-
 export interface SweepReportInput {
   readonly planned: SweepSubject;
   readonly campaign: SweepCampaign;

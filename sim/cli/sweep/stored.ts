@@ -14,10 +14,11 @@ import { UsageError } from "../exit.ts";
 import type { HuntSettings } from "../hunt/options.ts";
 import { prepareFolder, writeWhole } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { formatSweep, type SweepSubject } from "./report.ts";
-import { jsonOf, sweepExitCode } from "../../app/sweep/sweep.node.ts";
+import { formatSweep } from "./report.ts";
+import { jsonOf, type SweepSubject } from "../../app/sweep/sweep.node.ts";
 import { isDesignSweep, LEAST_FRESH_SEEDS } from "../../campaign/design/design.ts";
 import { recordedRace } from "../../campaign/design/race.ts";
+import { sweepExitCode } from "./scenario.ts";
 
 type Settings = Pick<HuntSettings, "reporter" | "quiet" | "folder">;
 

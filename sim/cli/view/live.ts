@@ -12,12 +12,13 @@ import { didYouMean, formatDiagnostics, InputError } from "../../scenario/readin
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { collectInputs, Inputs } from "../../app/load/inputs.node.ts";
-import { loadScenario, loadSource, type LoadedScenario } from "../../app/load/load-scenario.node.ts";
+import { loadScenario, loadSource } from "../../app/load/load-scenario.node.ts";
 import { isTraceFile } from "../../app/load/trace-file.node.ts";
-import { loadOptionsOf } from "../../app/run/run.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { nextChange } from "../run/watch.ts";
 import { modulesOf } from "./modules.ts";
+import type { LoadedScenario } from "../../app/load/loaded.ts";
+import { loadOptionsOf } from "../load/options.ts";
 
 export interface Live {
   readonly fragment: string;

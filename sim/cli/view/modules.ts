@@ -6,7 +6,7 @@ import type { CarriedModule } from "../../../viz/model/navigation/carried.ts";
 import { SERVED, type Served } from "../../../viz/step/served.ts";
 import { sourceIndexOf } from "../../../viz/step/sourceIndex.ts";
 import { isAsyncNode } from "../../guests/common/guest.ts";
-import type { LoadedScenario } from "../../app/load/load-scenario.node.ts";
+import type { LoadedScenario } from "../../app/load/loaded.ts";
 
 /** None if a browser cannot run them. */
 export function modulesOf({ scenario, module, model, invariants }: LoadedScenario): CarriedModule[] {

@@ -39,6 +39,13 @@ function allMissedText(part: string): string {
   return `no fault affected any node, so this run tested only the fault-free case${hint}`;
 }
 
+const PROPERTY_GAPS: { readonly [gap: string]: string } = {
+  responses: "no operation completed in any run, so the checks had little to examine",
+  work: "every run left its work unfinished",
+  checks: "no run checked anything",
+  faults: "no fault took effect in any run, so only the fault-free case was tested",
+};
+
 export const remarkKinds = {
   "written.limit": row(
     "unmet",
@@ -49,6 +56,13 @@ export const remarkKinds = {
   "written.unknown": row("unmet", "written", (name) => `${name} could not be decided`),
   "written.absent": row("unmet", "written", (name) => `the expected violation of ${name} did not occur`),
   "written.aborted": row("unmet", "written", (_, { reason }: { reason: string }) => `the run was aborted: ${reason}`),
+  "fix.failed": row("unmet", "written", (name) => `with the fix, ${name} did not hold`),
+  "fix.unknown": row("unmet", "written", (name) => `with the fix, ${name} could not be decided`),
+  "fix.aborted": row(
+    "unmet",
+    "written",
+    (_, { reason }: { reason: string }) => `with the fix, the run was aborted: ${reason}`,
+  ),
 
   // The subject of harm is the expectation or metric that would cover it.
   "harm.lostWrites": row("harm", "generated", quoted),
@@ -229,6 +243,13 @@ export const remarkKinds = {
     "generated",
     (_, { runs, of, first }: { runs: number; of: number; first: string }) =>
       `${runs} of ${countOf(of, "run")} left work unfinished. In the first: ${first}`,
+  ),
+  "property.gap": row("warning", "generated", (gap) => PROPERTY_GAPS[gap] ?? gap),
+  "property.undecided": row(
+    "warning",
+    "generated",
+    (_, { runs, of, seed, reason }: { runs: number; of: number; seed: number; reason: string }) =>
+      `${runs} of ${countOf(of, "run")} had no verdict (seed ${seed}: ${reason})`,
   ),
   "hunt.ignoredActions": row("warning", "generated", (text) => text),
   "hunt.otherBuild": row(

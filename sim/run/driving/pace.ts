@@ -4,11 +4,7 @@
  */
 export class Pace {
   /** Steps of the queue. */
-  steps: number;
-
-  constructor(firstSteps = FEW_STEPS) {
-    this.steps = firstSteps;
-  }
+  steps = FEW_STEPS;
 
   get isSlow(): boolean {
     return this.steps <= FEW_STEPS;

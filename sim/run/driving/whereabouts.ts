@@ -6,6 +6,13 @@ import { isProgram } from "../../runtime/program.ts";
 import { BusiestInputs } from "./busiest.ts";
 import { wallMs } from "../../platform/clock.ts";
 
+interface Alarm {
+  readonly atMs: number;
+  /** Reading the clock at every event would slow a fast run. */
+  readonly everyEvents: number;
+  ring(): void;
+}
+
 /** Where a run is, for what is to be said of one that does not come back: as a rule a handler of its protocol loops. */
 export class Whereabouts implements TraceSink {
   readonly takesAnnotations = false;
@@ -15,9 +22,7 @@ export class Whereabouts implements TraceSink {
   /** The recorder fills in one event again and again, so that this is always the last. */
   #last: TraceEvent | undefined;
   #events = 0;
-  #lastMs = wallMs();
-  /** Whether to note when each event was, which is not for nothing. */
-  isTimed = false;
+  #alarm: Alarm | undefined;
   readonly busiest = new BusiestInputs();
 
   constructor(nodes: readonly string[], programs: readonly string[] = []) {
@@ -33,12 +38,13 @@ export class Whereabouts implements TraceSink {
     this.#last = event;
     this.#events += 1;
     this.busiest.event(event);
-    if (this.isTimed) this.#lastMs = wallMs();
+    const alarm = this.#alarm;
+    if (alarm !== undefined && this.#events % alarm.everyEvents === 0 && wallMs() >= alarm.atMs) alarm.ring();
   }
 
-  /** How long nothing has happened, as far as that was noted; in milliseconds. */
-  get idleMs(): number {
-    return this.isTimed ? wallMs() - this.#lastMs : Infinity;
+  /** Undefined clears it. */
+  setAlarm(alarm: Alarm | undefined): void {
+    this.#alarm = alarm;
   }
 
   /** The input that is being handled, without its node: `timer tick`. */

@@ -16,6 +16,7 @@ import type { Override } from "../reading/overrides.ts";
 import type { Reader } from "../reading/reader.ts";
 import type { Scenario } from "../scenario.ts";
 import { found, type Spot } from "../reading/spot.ts";
+import { keysDroppedBy } from "../derived.ts";
 
 /** Reads a text with overrides. */
 export type Parse = (text: string, overrides: readonly Override[]) => Scenario;
@@ -42,7 +43,7 @@ export function readOtherwise(
   const { yaml } = document;
   const settings = settingsIn(yaml.getIn(path, true));
   const expected = expect(yaml);
-  for (const key of ["incident", "question", "experiment", "sometimes", "expect"]) yaml.delete(key);
+  for (const key of keysDroppedBy("secondRun")) yaml.delete(key);
   if (expected !== undefined) yaml.set("expect", expected);
   try {
     return { settings, scenario: parse(yaml.toString({ lineWidth: 0 }), settings) };

@@ -3,7 +3,7 @@ import { formatInstant } from "../../explain/index.ts";
 import { runningServicesOf } from "../host/protocol.ts";
 import { ms } from "../../protocol.ts";
 import { withoutMachine } from "../../platform/guard.ts";
-import { review, Run, type RunOptions } from "../../run/run.ts";
+import { review, type Run, type RunOptions } from "../../run/run.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
@@ -12,6 +12,7 @@ import type { World } from "../../world/world.ts";
 import { UsageError } from "../../input/usage-error.ts";
 import { nextTurn } from "../../platform/next-turn.ts";
 import type { Moment } from "../../trace/moment.ts";
+import { openRun } from "../../run/probe.ts";
 
 /** Between two slices, signals and input are heard. */
 export const SLICE_STEPS = 200;
@@ -56,7 +57,7 @@ export class Rerun {
 
   constructor(scenario: Scenario, programs?: RunOptions["programs"]) {
     const sinks = [this.checksums, { event: (one: TraceEvent) => this.#onEvent(one) }];
-    this.run = new Run(scenario, { history: false, programs, sinks });
+    this.run = openRun(scenario, { history: false, programs, sinks });
     this.world = this.run.world;
   }
 

@@ -4,10 +4,9 @@
  */
 import { seconds } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { Run } from "../../run/run.ts";
+import type { Run } from "../../run/run.ts";
 import { SIGTERM } from "../../runtime/process.ts";
 import { isSuccess } from "../../runtime/program-error.ts";
-import { parseScenario } from "../../scenario/parse.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Deployment, DeploymentOptions, ServiceConfig } from "../../scenario/services/config.ts";
 import { hostNamesOf } from "../../scenario/services/replication.ts";
@@ -21,6 +20,8 @@ import { findJobResult, storeJobResult, type JobResult } from "../../guests/prog
 import { isBelow } from "../../guests/programs/search-path.ts";
 import type { JobSetUp } from "./jobs.ts";
 import type { Member, RunningServices } from "./run.ts";
+import { probe } from "../../run/probe.ts";
+import { loadFor } from "../../scenario/load.ts";
 
 const LIMIT_NS = seconds(600);
 /** A server listens shortly before it is ready. */
@@ -30,7 +31,7 @@ const SETTLING_NS = seconds(1);
 function scenarioOf(service: ServiceConfig, { folder, date }: Deployment, protocol: AnyProtocol): Scenario {
   const file = { version: 1, name: "first boot", folder, duration: `${LIMIT_NS}ns`, clocks: { offset: "-1h" } };
   const text = JSON.stringify({ ...file, date, services: { [service.name]: { command: "true" } } });
-  const scenario = parseScenario(text, { file: "first boot", protocols: () => protocol, protocolNames: [] });
+  const scenario = loadFor(protocol, text, "first boot");
   const deployment = { ...(scenario.deployment as Deployment), services: [service] };
   const options = { ...(scenario.world.options as unknown as DeploymentOptions), deployment };
   return { ...scenario, deployment, world: { ...scenario.world, options } };
@@ -75,18 +76,15 @@ export function resultOfFirstBoot(
   const boot = (): JobResult => {
     const setUp: JobSetUp = { inputs: new Set(), hosts: new Set() };
     const alone = { ...service, after: [], conditions: {}, healthcheck: false } as const;
-    const run = new Run(scenarioOf(alone, deployment, protocolFor(setUp)), { history: false, lean: true });
-    const services = setUp.run as RunningServices;
-    try {
+    return probe(scenarioOf(alone, deployment, protocolFor(setUp)), { history: false, lean: true }, (run) => {
+      const services = setUp.run as RunningServices;
       const hasStopped = interruptibly(() => startAndStop(run, services, name));
       const isUsable = hasStopped && !others.some((host) => setUp.hosts.has(host.toLowerCase()));
       const inputs = [...setUp.inputs].filter((path) => mounts.some((mount) => isBelow(path, mount)));
       return storeJobResult(key, "/", inputs, {}, (folder) => {
         if (isUsable) saveFirstBoot((existingHost(services, name) as Host).sandbox, folder);
       });
-    } finally {
-      run.world.supervisor.finish();
-    }
+    });
   };
   return (findJobResult(key, "/") ?? boot()).folder;
 }

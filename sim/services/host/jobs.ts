@@ -4,9 +4,8 @@
  */
 import { seconds } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { Run } from "../../run/run.ts";
+import type { Run } from "../../run/run.ts";
 import { SIGTERM } from "../../runtime/process.ts";
-import { parseScenario } from "../../scenario/parse.ts";
 import type { Deployment, ServiceConfig } from "../../scenario/services/config.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
 import { hostNamesOf, startsFromOneCopy, withoutReplicas } from "../../scenario/services/replication.ts";
@@ -16,6 +15,8 @@ import { interruptibly } from "../../guests/programs/interrupts.ts";
 import { findJobResult, storeJobResult, type JobResult } from "../../guests/programs/job-cache.ts";
 import type { Loader } from "./loader.ts";
 import type { RunningServices } from "./run.ts";
+import { probe } from "../../run/probe.ts";
+import { loadFor } from "../../scenario/load.ts";
 
 /** What the simulation of the jobs reports back. */
 export interface JobSetUp {
@@ -72,16 +73,15 @@ function runJobs(
   setUp: JobSetUp,
   others: readonly string[],
 ): JobResult | undefined {
-  const scenario = parseScenario(text, { file: "jobs", protocols: () => protocol, protocolNames: [] });
+  const scenario = loadFor(protocol, text, "jobs");
   const output: { [instance: string]: string[] } = {};
   const annotation = (one: Annotation): void => {
     if (one.type === "log" && one.level !== "debug")
       (output[scenario.world.nodes[one.node] as string] ??= []).push(one.text);
   };
-  const run = new Run(scenario, { history: false, sinks: [{ event() {}, annotation }] });
-  const services = setUp.run as RunningServices;
-  const jobs = [...services.members].filter(([, { service }]) => service.isJob);
-  try {
+  return probe(scenario, { history: false, sinks: [{ event() {}, annotation }] }, (run) => {
+    const services = setUp.run as RunningServices;
+    const jobs = [...services.members].filter(([, { service }]) => service.isJob);
     const isOver = (): boolean =>
       jobs.every(([, { job }]) => job === "finished") || jobs.some(([, { job }]) => job === "failed");
     interruptibly(() => advanceUntil(run, STEPS, isOver));
@@ -92,9 +92,7 @@ function runJobs(
     return storeJobResult(key, services.workspace.folder, [...setUp.inputs], lines, (folder) =>
       copyServers(run, services, folder),
     );
-  } finally {
-    run.world.supervisor.finish();
-  }
+  });
 }
 
 /**

@@ -42,6 +42,7 @@ import {
   windowOf,
 } from "./service-times.ts";
 import { inOrder, rounderTimes, shorterPauses } from "../../campaign/shrink/times.ts";
+import { keysDroppedBy } from "../../scenario/derived.ts";
 
 /** The events of all attempts together. One run of a real cluster has tens of thousands. */
 const maxServicesEvents = ({ operations }: Observation): number =>
@@ -330,8 +331,7 @@ function withoutRecovery(data: ScenarioData): ScenarioData {
   return Object.keys(expect).length === 0 ? without(data, "expect") : { ...data, expect };
 }
 
-const withoutReports = (data: ScenarioData): ScenarioData =>
-  without(data, "sometimes", "question", "incident", "cost", "experiment");
+const withoutReports = (data: ScenarioData): ScenarioData => without(data, ...keysDroppedBy("shrunk"));
 
 /** Without what rarely matters to the failure of this name. */
 function withoutExtras(data: ScenarioData, failed: string): ScenarioData {

@@ -1,16 +1,15 @@
 /** From a setup to the scenario that a live cluster starts with. */
-import { protocols as bundledProtocols } from "../../../protocols/index.ts";
 import type { Registry } from "../../../sim/campaign/jobs/run-job.ts";
 import { faultsOf, readData, without, type ScenarioData } from "../../../sim/campaign/shrink/data.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
 import { isProgram } from "../../../sim/runtime/program.ts";
 import { rolesFor } from "../../../sim/scenario/cluster/roles.ts";
-import { parseScenario } from "../../../sim/scenario/parse.ts";
 import type { Scenario } from "../../../sim/scenario/scenario.ts";
 import { countedKinds } from "../../../sim/scenario/workload/client-kinds.ts";
 import { operationsOf } from "../../../sim/scenario/workload/operations.ts";
 import { singleOperations } from "../../../sim/scenario/workload/transactions.ts";
 import { ENVIRONMENT, MOST_NODES, type Setup } from "../wire.ts";
+import { loadText } from "../../../sim/app/load/loaded.ts";
 
 /** An input that a live session cannot take. */
 export class LiveError extends Error {}
@@ -48,17 +47,10 @@ type Parse = (data: object) => Scenario;
 
 /** `twins` are the slots that the user has given a twin. Throws an InputError or a LiveError. */
 export function prepare(setup: Setup, registry: Registry, twins: readonly number[] = []): Prepared {
-  const protocols = (name: string) => (Object.hasOwn(registry, name) ? registry[name] : undefined);
-  const bundled = Object.values(bundledProtocols);
   const parse = (data: object): Scenario =>
-    parseScenario(JSON.stringify(data, null, 1), {
-      file: "the cluster",
-      protocols,
-      bundled,
-      protocolNames: Object.keys(registry),
-    });
-  const prepared =
-    setup.takeover === undefined ? fromCluster(setup, protocols(setup.protocol), parse) : fromScenario(setup, parse);
+    loadText({ text: JSON.stringify(data, null, 1), file: "the cluster", protocols: registry });
+  const declared = Object.hasOwn(registry, setup.protocol) ? registry[setup.protocol] : undefined;
+  const prepared = setup.takeover === undefined ? fromCluster(setup, declared, parse) : fromScenario(setup, parse);
   return withTwins(prepared, twins);
 }
 

@@ -5,7 +5,8 @@ import { SERVER_STARTED } from "../../../scenario/services/servers.ts";
 import { hasRealPrograms } from "../../../scenario/services/real-programs.ts";
 import type { TraceEvent } from "../../../trace/event.ts";
 import { findDivergence, type Divergence } from "./divergence.ts";
-import { Run } from "../../../run/run.ts";
+import type { Run } from "../../../run/run.ts";
+import { driveNow } from "../../../run/drive.ts";
 
 export interface Mismatch {
   readonly digest: string;
@@ -22,26 +23,24 @@ export interface Rerun {
 
 type Digests = Pick<RunResult, "digest" | "outputDigest">;
 
-/** The caller advances `run` to its end, and then calls `finish`. An older journal has no `outputDigest` to compare. */
-export function startRerun(scenario: Scenario, { digest, outputDigest }: Digests): { run: Run; finish(): Rerun } {
+/** The caller drives a run with `options`, and passes it to `finish`. An older journal has no `outputDigest` to compare. */
+export function startRerun(scenario: Scenario, { digest, outputDigest }: Digests) {
   const versions = new Set<string>();
   const event = ({ kind, name, data }: TraceEvent): void => {
     if (kind === "emit" && name === SERVER_STARTED) versions.add((data as { version: string }).version);
   };
-  const run = new Run(scenario, { history: false, sinks: [{ event }] });
-  const finish = (): Rerun => {
+  const finish = (run: Run): Rerun => {
     const again = run.finish().result;
     const isSame = again.digest === digest && (outputDigest === undefined || again.outputDigest === outputDigest);
     const mismatch = isSame ? undefined : { digest, again: again.digest, divergence: findDivergence(scenario) };
     return { versions: [...versions], mismatch };
   };
-  return { run, finish };
+  return { options: { history: false, sinks: [{ event }] }, finish };
 }
 
 /** Undefined if the scenario has no server and no command. */
 export function rerunWithServers(scenario: Scenario, first: Digests): Rerun | undefined {
   if (!hasRealPrograms(scenario)) return undefined;
-  const { run, finish } = startRerun(scenario, first);
-  while (run.advance(Infinity));
-  return finish();
+  const { options, finish } = startRerun(scenario, first);
+  return finish(driveNow(scenario, options).run);
 }

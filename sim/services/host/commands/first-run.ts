@@ -3,7 +3,6 @@ import { shorten } from "../../../text/shorten.ts";
 import { interruptibly } from "../../../guests/programs/interrupts.ts";
 import { ms, seconds } from "../../../kernel/time.ts";
 import { withoutFaults } from "../../../run/rerun.ts";
-import { Run } from "../../../run/run.ts";
 import type { ProcessNote } from "../../../runtime/process.ts";
 import { inputError } from "../../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../../scenario/reading/document.ts";
@@ -14,6 +13,7 @@ import { commandsOf } from "../../../scenario/services/test-commands.ts";
 import { formatDuration } from "../../../scenario/values/quantities.ts";
 import type { Annotation, TraceSink } from "../../../trace/event.ts";
 import { realTimeOf } from "./calls.ts";
+import { probe } from "../../../run/probe.ts";
 
 const LIMIT_NS = seconds(600);
 const STEPS = 20;
@@ -42,9 +42,9 @@ function outputSink({ world }: Scenario, lines: string[]): TraceSink {
 /** 0 if the services never became ready, which the run itself then reports. */
 function timeOfFirstCall(scenario: Scenario): { callNs: number; realNs: number } {
   const lines: string[] = [];
-  const run = new Run(withoutFaults(scenario), { history: false, lean: true, sinks: [outputSink(scenario, lines)] });
-  const { supervisor } = run.world;
-  try {
+  const options = { history: false, lean: true, sinks: [outputSink(scenario, lines)] };
+  return probe(withoutFaults(scenario), options, (run) => {
+    const { supervisor } = run.world;
     interruptibly(() => {
       while (!supervisor.notes.some(isDecisive) && run.advance(STEPS));
     });
@@ -55,9 +55,7 @@ function timeOfFirstCall(scenario: Scenario): { callNs: number; realNs: number }
     const output = lines.length === 0 ? "" : `. Its last output was “${lines.join(" ")}”`;
     const message = `the test did not end within ${formatDuration(LIMIT_NS)} of virtual time, without faults${output}`;
     throw inputError(scenario.file, message, "set `duration`, and see what it waits for with `--log-level info`");
-  } finally {
-    supervisor.finish();
-  }
+  });
 }
 
 /** None if the scenario has a `duration`. `parse` reads it again with further settings. */

@@ -1,0 +1,43 @@
+/** A scenario as a file in the output folder, and the name of a run's files. */
+import { isAbsolute, relative, resolve, sep } from "node:path";
+import type { LoadedScenario } from "../load/loaded.ts";
+import { modulePath } from "../load/scenario-source.node.ts";
+import { isModuleName } from "../../input/module-name.ts";
+import { ScenarioDocument } from "../../scenario/reading/document.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { hasServices } from "../../scenario/services/compose.ts";
+import { modulePathIn } from "../../scenario/services/state.ts";
+import { slugOf } from "../../text/slug.ts";
+
+/** A scenario's text as a file in a folder: modules of the user's own, named from another, are named from there. */
+export function explicitText(
+  { source, file }: Pick<Scenario, "source" | "file">,
+  from: string,
+  folder: string,
+): string {
+  const document = new ScenarioDocument(source, file);
+  const modules = ["protocol", "model", "invariants"]
+    .map((key) => [key, document.yaml.getIn(modulePathIn(document, key))] as const)
+    .filter((entry): entry is [string, string] => typeof entry[1] === "string" && isModuleName(entry[1]));
+  if (hasServices(document.yaml)) modules.push(["folder", String(document.yaml.get("folder") ?? ".")]);
+  if (modules.length === 0) return source;
+  for (const [key, name] of modules) {
+    const path = (key === "invariants" || key === "protocol" ? modulePath : resolve)(from, name);
+    document.yaml.setIn(modulePathIn(document, key), relativeModule(path, folder));
+  }
+  return document.yaml.toString({ lineWidth: 0 });
+}
+
+/** A module's name from another folder, with the dot that tells it from a protocol that is built in. */
+function relativeModule(path: string, folder: string): string {
+  const name = relative(resolve(folder), path).split(sep).join("/");
+  return name.startsWith(".") || isAbsolute(name) ? name : `./${name}`;
+}
+
+/** What tells the files of this run from those of others: the scenario, the mutant, the seed. */
+export function fileName({ scenario, slug }: Pick<LoadedScenario, "scenario" | "slug">): string {
+  const mutant = scenario.mutant === undefined ? "" : `-${slugOf(scenario.mutant)}`;
+  const name = slug ?? slugOf(scenario.name);
+  const run = `${mutant}-seed${scenario.world.seed}`;
+  return name.endsWith(run) ? name : `${name}${run}`; // What a run without a trace has left has its name already.
+}

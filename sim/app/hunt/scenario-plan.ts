@@ -1,0 +1,141 @@
+/** The plan of a hunt: the same scenario under random faults. */
+import { writtenPlan } from "../../campaign/hunt/as-written.ts";
+import { askingForPromises } from "../../campaign/hunt/asking.ts";
+import { asOverrides, unmetBy, type Unmet } from "../../campaign/audit/audit.ts";
+import type { CampaignPlan } from "../../campaign/jobs/job.ts";
+import { clusterPlan } from "../../services/hunt/cluster.ts";
+import { putUnderRandomFaults } from "../../campaign/hunt/storm.ts";
+import { expectRecovery, assumeBootFilesSynced, savesBoots, sharesBoots } from "../../services/hunt/plan.ts";
+import { searchPlan, type SearchInput } from "../../services/hunt/search.ts";
+import { variationsOf } from "../../campaign/hunt/variation.ts";
+import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
+import type { Mutant } from "../../protocol.ts";
+import { InputError } from "../../scenario/reading/diagnostics.ts";
+import { ScenarioDocument } from "../../scenario/reading/document.ts";
+import { applyOverrides } from "../../scenario/reading/overrides.ts";
+import type { NotAsked } from "../../scenario/outcome/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { pinDate } from "../../scenario/services/date.ts";
+import { embedTables } from "../../scenario/values/tables.ts";
+import { UsageError } from "../../cli/exit.ts";
+import type { LoadOptions } from "../load/load-scenario.node.ts";
+import { overridesForRounds } from "./rounds.ts";
+import { plannedModules, type LoadedScenario } from "../load/loaded.ts";
+import type { Source } from "../../scenario/load.ts";
+import { slugOf } from "../../text/slug.ts";
+
+export interface PlannedHunt {
+  readonly plan: CampaignPlan;
+  readonly firstSeed: number;
+  /** The scenario under the first seed. */
+  readonly scenario: Scenario;
+  readonly loaded: LoadedScenario;
+  readonly registry: Registry;
+  /** Expectations of the scenario that are not asked under random faults. */
+  readonly leftOut: readonly string[];
+  /** What the protocol promises and these runs have no room for. */
+  readonly notAsked: readonly NotAsked[];
+  /** What is set because the mutant changes nothing without it. */
+  readonly unmet: Unmet;
+  /** The scenario with its outage's fix, if it has one. */
+  readonly fix?: Scenario | undefined;
+  /** For the names of files. */
+  readonly slug: string;
+}
+
+export interface HuntTarget extends LoadOptions {
+  readonly budget: number | undefined;
+  readonly mostEvents: number;
+  /** Varies whatever the scenario does not state. A hunt of a protocol always does. */
+  readonly vary?: boolean | undefined;
+  /** How many times each run repeats a test's workload. */
+  readonly rounds?: number | undefined;
+  /** A hunt of one run has none to spend without faults. */
+  readonly runs?: number | undefined;
+  readonly defaultOptions?: boolean | undefined;
+}
+
+/** Throws a UsageError if the scenario has no room for random faults. */
+export function planScenarioHunt(
+  source: Omit<Source, "protocols">,
+  loaded: LoadedScenario,
+  target: HuntTarget,
+): PlannedHunt {
+  const { scenario, registry } = loaded;
+  // Of an experiment, its first cell is hunted in.
+  const document = new ScenarioDocument(scenario.experiment?.text ?? source.text, source.file);
+  applyOverrides(document, [...target.overrides, ...(loaded.measured ?? [])]);
+  pinDate(document, () => scenario.protocol);
+  embedTables(document, source.files);
+  const asWritten = document.text;
+  assumeBootFilesSynced(document, scenario);
+  applyOverrides(document, overridesForRounds(scenario, document.yaml.hasIn(["workload", "script"]), target.rounds));
+  const input = searchInput(document, target);
+  const leftOut = scenario.random === undefined ? putUnderRandomFaults(document, scenario) : [];
+  expectRecovery(document, scenario);
+  const unmet = lackOf(scenario, registry);
+  // With its own `random`, every run is the scenario as written. A hunt of services starts without added faults anyway.
+  const isRunFirst = scenario.deployment === undefined ? scenario.random === undefined : leftOut.length > 0;
+  const given: CampaignPlan = {
+    text: document.text,
+    file: source.file,
+    mutant: target.mutant,
+    overrides: asOverrides(unmet, scenario),
+    mostEvents: target.mostEvents,
+    budget: target.budget,
+    ...plannedModules(loaded),
+    ...(isRunFirst && { written: writtenPlan(asWritten, scenario, leftOut) }),
+    ...(sharesBoots(scenario) && { sharesBoots: true }),
+    ...(savesBoots(document, scenario) && { savesBoots: true }),
+  };
+  const firstSeed = scenario.world.seed;
+  const { plan: asking, notAsked } = askingForPromises(given, scenario, registry);
+  // What the runs have in common is told of them all.
+  const first = firstScenario(asking, firstSeed, registry);
+  const cluster = scenario.random === undefined ? clusterPlan(scenario, first.world.workload) : undefined;
+  const search = scenario.random === undefined ? searchPlan(scenario, input, first.world.workload) : undefined;
+  const plan = {
+    ...asking,
+    ...(search && { search }),
+    ...(cluster === undefined ? { varied: variationsOf(asking, first) } : { cluster }),
+  };
+  const mutant = scenario.mutant === undefined ? "" : `-${slugOf(scenario.mutant)}`;
+  const slug = `${loaded.slug ?? slugOf(scenario.name)}${mutant}`;
+  return {
+    plan,
+    firstSeed,
+    scenario: first,
+    loaded,
+    registry,
+    leftOut,
+    notAsked,
+    unmet,
+    slug,
+    fix: scenario.incident?.cured,
+  };
+}
+
+/** The turns count from the file's seed and not from `--seed`, so that a seed is the same run in every hunt. */
+function searchInput(document: ScenarioDocument, { runs }: HuntTarget): SearchInput {
+  const { faults, seed } = document.yaml.toJS() as { readonly faults?: unknown[] | null; readonly seed?: unknown };
+  const calmSeed = typeof seed === "number" ? seed : 1;
+  return { ownFaults: faults ?? [], calmSeed, startsCalm: runs !== 1 };
+}
+
+/** What the scenario's mutant needs to change anything, and the scenario has not. */
+function lackOf(scenario: Scenario, registry: Registry): Unmet {
+  const { mutant, protocolName } = scenario;
+  const known = mutant === undefined ? undefined : (registry[protocolName]?.mutants?.[mutant] as Mutant | undefined);
+  return known === undefined ? { needs: {}, asks: [] } : unmetBy(scenario, known);
+}
+
+/** The user's file is right; if the plan's is not, then because of what was added to it. */
+function firstScenario(plan: CampaignPlan, seed: number, registry: Registry): Scenario {
+  try {
+    return commonScenario(plan, seed, registry);
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    const [first] = error.diagnostics;
+    throw new UsageError(`cannot add random faults to ${plan.file}: ${first?.message ?? ""}`, first?.hint);
+  }
+}

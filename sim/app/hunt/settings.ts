@@ -1,0 +1,27 @@
+/** The limits, the workers and the folder of a hunt or a sweep. */
+import type { Shard } from "../../campaign/journal/shard.ts";
+
+export interface CampaignSettings {
+  /** Infinity: until time is over. */
+  readonly runs: number;
+  /** Of wall time, interruptions left out, in milliseconds. Infinity: until all runs are done. */
+  readonly timeMs: number;
+  /** Whether --time was given. The default limit does not apply to shrinking. */
+  readonly isTimeGiven?: boolean;
+  readonly workers: number;
+  readonly keepGoing: boolean;
+  readonly resume: boolean;
+  /** After a campaign without a failure: the same one of every mutant. */
+  readonly audit: boolean;
+  /** Which part of the campaign is done here; undefined: all of it. */
+  readonly shard: Shard | undefined;
+  /** The redis whose workers do the runs; undefined: processes of this machine. */
+  readonly queue: string | undefined;
+  readonly budget: number | undefined;
+  readonly mostEvents: number;
+  readonly memoryMiB: number;
+  readonly stallMs: number;
+  readonly folder: string;
+  /** The words of the command, without what changes nothing in the campaign's report. */
+  readonly command: readonly string[];
+}

@@ -1,0 +1,66 @@
+/** A scenario with the user's modules. The command line, the library and the browser all load one through this. */
+import { protocols } from "../../../protocols/index.ts";
+import type { CampaignPlan } from "../../campaign/jobs/job.ts";
+import type { AnyProtocol, Invariant } from "../../protocol.ts";
+import { CPU_LIMIT, type ProgramSettings } from "../../runtime/program-settings.ts";
+import type { InvariantsModule } from "./invariants-module.node.ts";
+import type { ModelModule } from "./model-module.node.ts";
+import type { ProtocolModule } from "./module.node.ts";
+import type { Model } from "../../check/index.ts";
+import { isForbidden } from "../../runtime/forbidden.ts";
+import { load, type Changes, type Registry, type Source } from "../../scenario/load.ts";
+import { attachInvariants } from "../../scenario/protocol/own-invariants.ts";
+import { withModel } from "../../scenario/protocol/own-model.ts";
+import type { InputError } from "../../scenario/reading/diagnostics.ts";
+import type { Override } from "../../scenario/reading/overrides.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { Digests } from "../../services/host/images/digests.ts";
+
+type Limit = Pick<ProgramSettings, "cpuLimitMs">;
+
+export interface LoadedScenario extends Limit {
+  readonly scenario: Scenario;
+  /** Where the protocol is a module of the user's own. */
+  readonly module: ProtocolModule | undefined;
+  /** Where it has a model of the user's own. */
+  readonly model?: ModelModule | undefined;
+  readonly invariants?: InvariantsModule | undefined;
+  readonly registry: Registry;
+  /** The same scenario with its protocol's module evaluated again; undefined for a bundled protocol. */
+  readonly renew?: (() => Scenario) | undefined;
+  readonly slug: string | undefined;
+  /** Where what the scenario names is looked for. */
+  readonly folder: string;
+  /** Set if it has images, and `images` was given. */
+  readonly digests?: Digests | undefined;
+  /** The settings that a first run of its suite has added. */
+  readonly measured?: readonly Override[] | undefined;
+}
+
+export type OwnModules = Pick<LoadedScenario, "module" | "model" | "invariants">;
+
+/** The user's modules as a plan carries them to its workers. */
+export const plannedModules = ({ module, model, invariants }: OwnModules): Pick<CampaignPlan, keyof OwnModules> => ({
+  module: module?.bundled,
+  ...(model !== undefined && { model: model.bundled }),
+  ...(invariants !== undefined && { invariants: invariants.bundled }),
+});
+
+/** A forbidden call, such as `Date.now()`, as an input error at its line. Undefined for any other error. */
+export const located = (error: unknown, { module, invariants }: Partial<OwnModules>): InputError | undefined =>
+  isForbidden(error) ? (invariants?.locate(error) ?? module?.locate(error)) : undefined;
+
+const bundled = Object.values(protocols);
+
+/** The bundled protocols and `own`, each with the user's model and invariants. */
+export const registryWith = (own: Registry, model?: Model, invariants?: readonly Invariant[]): Registry =>
+  attachInvariants(withModel({ ...protocols, ...own }, model), invariants, bundled);
+
+export function registryOf({ module, model, invariants, cpuLimitMs }: OwnModules & Limit): Registry {
+  const own = module && { [module.bundled.name]: { ...module.protocol, [CPU_LIMIT]: cpuLimitMs } as AnyProtocol };
+  return registryWith(own ?? {}, model?.model, invariants?.list);
+}
+
+/** Loads a text that a user wrote, so that it is valid for every caller or for none. Throws an InputError. */
+export const loadText = (source: Omit<Source, "bundled">, changes?: Changes): Scenario =>
+  load({ ...source, bundled }, changes);

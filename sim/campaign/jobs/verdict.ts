@@ -1,0 +1,16 @@
+/** How one run counts in a hunt, a sweep, a property test or shrinking. */
+import type { RunResult } from "../../scenario/outcome/result.ts";
+import { failuresOf } from "../hunt/failures.ts";
+import { verdictInCampaign } from "./graded-outages.ts";
+import type { Outcome } from "./job.ts";
+
+export const isCutOff = ({ interrupted, givenUp }: RunResult): boolean => interrupted === true || givenUp !== undefined;
+
+/** Of a run that was cut off, only violated invariants count. Any other check needs the run's end. */
+export function judgeRun(result: RunResult, protocol: object): Pick<Outcome, "kind" | "failures"> {
+  const isCut = isCutOff(result);
+  const failures = failuresOf(result, protocol).filter(
+    ({ name }) => !isCut || result.violations.some(({ invariant }) => invariant === name),
+  );
+  return { kind: failures.length > 0 ? "fail" : isCut ? "endless" : verdictInCampaign(result), failures };
+}

@@ -1,0 +1,24 @@
+/** From the flags of `explain` to its post-mortem. */
+import { explain, type Effort, type Explained } from "../../app/explain/explain.ts";
+import { DEFAULT_FOLDER } from "../../app/files/output.node.ts";
+import { isTraceFile } from "../../app/load/trace-file.node.ts";
+import { Args } from "../command.ts";
+import { withPipedProgress } from "../hunt/piped-progress.ts";
+import { budgetOf, loadOptionsOf, runCallerOf } from "../load/options.ts";
+import { refuseChanges } from "../load/subject.ts";
+import type { Terminal } from "../output/terminal.ts";
+
+export function explainSubject(args: Args, effort: Effort, terminal: Terminal): Promise<Explained | "interrupted"> {
+  const what = args.text("what") as string;
+  if (isTraceFile(what)) refuseChanges(args);
+  const watched = args.flag("quiet") ? undefined : withPipedProgress(terminal);
+  const settings = {
+    ...effort,
+    folder: args.text("out") ?? DEFAULT_FOLDER,
+    budget: budgetOf(args),
+    mayHaveCommands: args.flag("allow-commands"),
+    onTrial: (count: number | undefined) =>
+      watched?.progress(count === undefined ? "" : `  trying changes: run ${count}; --runs sets the limit`),
+  };
+  return explain(what, loadOptionsOf(args), settings, runCallerOf(args, terminal));
+}

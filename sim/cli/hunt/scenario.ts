@@ -1,0 +1,57 @@
+/** From the flags of `hunt` and `shrink` to their reports and exit codes. */
+import { hunt } from "../../app/hunt/hunt.ts";
+import { shrink, type Shrunk } from "../../app/hunt/shrink.node.ts";
+import { report } from "./reporters.ts";
+import type { HuntTarget } from "../../app/hunt/scenario-plan.ts";
+import { callerOf } from "../caller.ts";
+import { Args } from "../command.ts";
+import { exitCodes } from "../exit.ts";
+import { huntExitCode } from "./exit-code.ts";
+import { huntSettings, type HuntSettings } from "./options.ts";
+import { withPage } from "./page/write.ts";
+import { failureLines } from "./report.ts";
+import { loadOptionsOf } from "../load/options.ts";
+import type { Terminal } from "../output/terminal.ts";
+import { countOf } from "../../explain/index.ts";
+import { programName } from "../../platform/program.ts";
+
+/** What the command line asks for beside the scenario's name. */
+export function targetOf(args: Args, { budget, mostEvents, quiet, runs }: HuntSettings): HuntTarget {
+  return {
+    ...loadOptionsOf(args),
+    budget,
+    mostEvents,
+    runs,
+    rounds: args.whole("rounds", 1, 1_000),
+    vary: args.flag("vary"),
+    defaultOptions: args.flag("default-options"),
+    ...(quiet && { say: () => undefined }),
+  };
+}
+
+export async function huntScenario(
+  name: string,
+  args: Args,
+  settings: HuntSettings,
+  terminal: Terminal,
+): Promise<number> {
+  const result = await hunt(name, targetOf(args, settings), settings, callerOf(terminal, settings.quiet));
+  report(withPage(result, settings.folder), settings, terminal);
+  return huntExitCode(result);
+}
+
+/** Exits like `run` on the result. */
+export async function shrinkScenario(args: Args, terminal: Terminal): Promise<number> {
+  const settings = { ...huntSettings(args), out: args.text("out") };
+  const caller = callerOf(terminal, settings.quiet);
+  const shrunk = await shrink(args.text("scenario") as string, targetOf(args, settings), settings, caller);
+  print(shrunk, args, terminal);
+  return shrunk.isInterrupted ? exitCodes.interrupted : exitCodes.fail;
+}
+
+function print({ before, failure }: Shrunk, args: Args, terminal: Terminal): void {
+  if (args.flag("json")) return terminal.print(JSON.stringify({ version: 1, before, ...failure }, null, 2));
+  const style = { paint: terminal.paint, columns: terminal.columns, program: programName() };
+  const size = `${countOf(before.faults, "fault")} and ${countOf(before.operations, "operation")}`;
+  terminal.print([`The scenario had ${size}.`, ...failureLines(failure, "", style)].join("\n"));
+}

@@ -1,0 +1,35 @@
+/** The scenario or the trace that a command is about, and one run of it. */
+import type { LoadedScenario } from "../../app/load/loaded.ts";
+import { loadSubject } from "../../app/load/subject.node.ts";
+import { isTraceFile } from "../../app/load/trace-file.node.ts";
+import { simulate } from "../../app/run/simulate.node.ts";
+import { Args } from "../command.ts";
+import { UsageError } from "../exit.ts";
+import { budgetOf, loadOptionsOf, runCallerOf } from "./options.ts";
+import type { Terminal } from "../output/terminal.ts";
+import type { RunOptions } from "../../run/options.ts";
+import type { RunOutcome } from "../../run/run.ts";
+
+/** Throws an error for the user if there is none, or if it is wrong. */
+export async function subjectOf(args: Args, mayHaveCommands = args.flag("allow-commands")): Promise<LoadedScenario> {
+  const what = args.text("what") as string;
+  if (isTraceFile(what)) refuseChanges(args);
+  return loadSubject(what, loadOptionsOf(args), mayHaveCommands);
+}
+
+export function refuseChanges(args: Args): void {
+  const given = ["seed", "mutant", "set"].find((option) => args.isGiven(option));
+  if (given !== undefined)
+    throw new UsageError(
+      `--${given} cannot be used with a trace`,
+      "A trace records a finished run. Pass a scenario to run it with other options.",
+    );
+}
+
+/** Writes no files. */
+export const runOnce = (
+  loaded: LoadedScenario,
+  args: Args,
+  terminal: Terminal,
+  options: RunOptions = {},
+): Promise<RunOutcome> => simulate(loaded, options, budgetOf(args), runCallerOf(args, terminal));

@@ -1,0 +1,39 @@
+/** From the flags of `run` and `view` to their run. */
+import { run, type ScenarioRun } from "../../app/run/run.node.ts";
+import { DEFAULT_FOLDER } from "../../app/files/output.node.ts";
+import { loadScenario } from "../../app/load/load-scenario.node.ts";
+import type { LoadedScenario } from "../../app/load/loaded.ts";
+import { expectShortRun } from "../../app/run/engine.node.ts";
+import { Args } from "../command.ts";
+import { budgetOf, loadOptionsOf, runCallerOf } from "../load/options.ts";
+import { LogPrinter } from "../output/log-printer.ts";
+import type { Terminal } from "../output/terminal.ts";
+import { withCallTrace } from "./calls.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { outsiders } from "../../world/endpoints.ts";
+
+export const logPrinters = ({ world }: Scenario, args: Args, terminal: Terminal): LogPrinter[] => [
+  new LogPrinter(args.text("log-level"), [...world.nodes, ...outsiders(world)], terminal),
+];
+
+/** Throws before anything is written if the input is wrong. */
+export async function runScenario(
+  name: string,
+  args: Args,
+  terminal: Terminal,
+  onLoaded?: (loaded: LoadedScenario) => void,
+): Promise<ScenarioRun> {
+  expectShortRun();
+  const settings = {
+    folder: args.text("out") ?? DEFAULT_FOLDER,
+    budget: budgetOf(args),
+    hasTrace: !args.flag("no-trace"),
+    isReal: args.text("host") === "real",
+    sinksFor: (scenario: Scenario) => logPrinters(scenario, args, terminal),
+  };
+  const loaded = await loadScenario(name, loadOptionsOf(args));
+  onLoaded?.(loaded);
+  return withCallTrace(args.text("trace-calls"), loaded.scenario, terminal, (programs) =>
+    run(loaded, { ...settings, programs }, runCallerOf(args, terminal)),
+  );
+}

@@ -1,0 +1,28 @@
+/** The one way from a scenario's text to a `Scenario`. */
+import type { AnyProtocol } from "../protocol.ts";
+import { parseScenario, type ParseContext } from "./parse.ts";
+import type { Scenario } from "./scenario.ts";
+
+/** The protocols that a scenario may name, with the user's model and invariants attached. */
+export type Registry = Readonly<Record<string, AnyProtocol>>;
+
+/** A scenario's text with all that it refers to. Only a text that a user wrote needs `bundled` and `files`. */
+export interface Source extends Pick<ParseContext, "file" | "bundled" | "files"> {
+  readonly text: string;
+  readonly protocols: Registry;
+}
+
+export type Changes = Pick<ParseContext, "overrides" | "seed" | "mutant">;
+
+/** Throws an InputError with every error in the text. */
+export function load({ text, file, protocols, bundled, files }: Source, changes: Changes = {}): Scenario {
+  const { overrides, seed, mutant } = changes;
+  const find = (name: string) => (Object.hasOwn(protocols, name) ? protocols[name] : undefined);
+  const protocolNames = Object.keys(protocols);
+  return parseScenario(text, { file, protocols: find, protocolNames, bundled, files, overrides, seed, mutant });
+}
+
+/** For a text that we generated for one protocol, whatever name it has there. */
+export function loadFor(protocol: AnyProtocol, text: string, file = "-", changes: Changes = {}): Scenario {
+  return parseScenario(text, { ...changes, file, protocols: () => protocol, protocolNames: [protocol.name] });
+}
