@@ -17,7 +17,7 @@ import type { NotAsked } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { pinDate } from "../../scenario/services/date.ts";
 import { embedTables } from "../../scenario/values/tables.ts";
-import { UsageError } from "../../cli/exit.ts";
+import { UsageError } from "../../input/usage-error.ts";
 import type { LoadOptions } from "../load/load-scenario.node.ts";
 import { overridesForRounds } from "./rounds.ts";
 import { plannedModules, type LoadedScenario } from "../load/loaded.ts";

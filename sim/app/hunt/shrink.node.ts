@@ -15,6 +15,7 @@ import { shrinker, type ShrinkStop } from "./shrinker.ts";
 import type { CampaignSettings } from "./settings.ts";
 import { plannedModules, type LoadedScenario } from "../load/loaded.ts";
 import { slugOf } from "../../text/slug.ts";
+import type { Caller } from "../caller.ts";
 
 const FAILURE_FILE = /\.failure\.yaml$/;
 

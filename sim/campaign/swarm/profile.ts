@@ -7,7 +7,7 @@ import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { leastNodes } from "../hunt/least-nodes.ts";
 import { longestDelay, readOptions, retentionsOf, timescaleOf } from "./options.ts";
 import { Traffic, type Route } from "./faults/traffic.ts";
-import { probe } from "../../run/probe.ts";
+import { probe as probeRun } from "../../run/probe.ts";
 import { loadFor } from "../../scenario/load.ts";
 
 export interface Profile {
@@ -67,7 +67,7 @@ function probe(protocol: AnyProtocol, nodes: number): { roles: string[]; routes:
   };
   try {
     const traffic = new Traffic();
-    return probe(loadFor(protocol, JSON.stringify(data)), { sinks: [traffic] }, (run) => {
+    return probeRun(loadFor(protocol, JSON.stringify(data)), { sinks: [traffic] }, (run) => {
       run.advance(MAX_STEPS);
       const roles = run.world.nodes.flatMap((node) => (node.isUp ? [String(node.standing().role ?? "")] : []));
       return { roles, routes: traffic.routes(run.world) };

@@ -161,7 +161,7 @@ async function traceOf(args: Args, terminal: Terminal): Promise<Found | "interru
       const { formatVerdictLine } = await import("../run/report.ts");
       terminal.print(formatVerdictLine(outcome, terminal.paint));
     } else if (result.givenUp !== undefined) {
-      const { abortedText } = await import("../run/verdict.ts");
+      const { abortedText } = await import("../../app/run/aborted.ts");
       terminal.say(`warning: the run was ${abortedText(result)}`);
     }
     if (result.interrupted === true) return "interrupted";

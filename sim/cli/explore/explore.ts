@@ -7,7 +7,6 @@ import { Exploration } from "../../explore/exploration.ts";
 import { ExploreError } from "../../explore/refusal.ts";
 import { confirmed, type ExploreResult } from "../../explore/result.ts";
 import type { Mutant } from "../../protocol.ts";
-import { Run } from "../../run/run.ts";
 import { MAX_BOUND } from "../../scenario/format/explore.ts";
 import type { Args } from "../command.ts";
 import { exitCodeOf, exitCodes, UsageError } from "../exit.ts";

@@ -1,0 +1,32 @@
+/** Each step of a command exists once. */
+import { expect, test } from "vitest";
+import { codeOf, importsOf, sourceFiles } from "./source.ts";
+
+const files = sourceFiles("sim", "viz");
+const code = new Map(files.map((file) => [file, codeOf(file)]));
+const using = (pattern: RegExp): string[] => files.filter((file) => pattern.test(code.get(file)!)).sort();
+const outside = (folder: string) => (file: string) => !file.startsWith(folder);
+
+test("only sim/scenario parses a scenario", () => {
+  expect(using(/\bparseScenario\(/)).toEqual(["sim/scenario/load.ts", "sim/scenario/parse.ts"]);
+});
+
+test("only sim/run constructs a run", () => {
+  // The viewer has another class of this name.
+  const own = using(/\bnew Run\(/).filter((file) => importsOf(file).some(({ to }) => to === "sim/run/run.ts"));
+  expect(own).toContain("sim/run/drive.ts");
+  expect(own.filter(outside("sim/run/"))).toEqual([]);
+});
+
+test("only the debugger and the real host advance a run that stays open", () => {
+  expect(using(/\bopenRun\(/)).toEqual(["sim/app/run/real.ts", "sim/services/debug/rerun.ts"]);
+});
+
+test("one function adds a fix and an answer to a result", () => {
+  expect(using(/\bwith(Cure|Answer)\(/).filter(outside("sim/scenario/"))).toEqual(["sim/app/run/second-runs.ts"]);
+});
+
+test("nothing imports the command line, not even its types", () => {
+  const imports = files.filter(outside("sim/cli/")).flatMap(importsOf);
+  expect(imports.filter(({ to }) => to.startsWith("sim/cli/"))).toEqual([]);
+});
