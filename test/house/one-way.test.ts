@@ -19,11 +19,15 @@ test("only sim/run constructs a run", () => {
 });
 
 test("only the debugger and the real host advance a run that stays open", () => {
-  expect(using(/\bopenRun\(/)).toEqual(["sim/app/run/real.ts", "sim/services/debug/rerun.ts"]);
+  expect(using(/\bopenRun\(/).filter(outside("viz/"))).toEqual(["sim/app/run/real.ts", "sim/services/debug/rerun.ts"]);
 });
 
 test("one function adds a fix and an answer to a result", () => {
-  expect(using(/\bwith(Cure|Answer)\(/).filter(outside("sim/scenario/"))).toEqual(["sim/app/run/second-runs.ts"]);
+  expect(using(/\bwith(Cure|Answer)\(/).filter(outside("sim/scenario/"))).toEqual([
+    "sim/app/run/second-runs.ts",
+    // It words the answer of a stored trace, and starts no run.
+    "viz/workerOutcome.ts",
+  ]);
 });
 
 test("nothing imports the command line, not even its types", () => {

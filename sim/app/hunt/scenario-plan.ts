@@ -62,11 +62,7 @@ export function planScenarioHunt(
   target: HuntTarget,
 ): PlannedHunt {
   const { scenario, registry } = loaded;
-  // Of an experiment, its first cell is hunted in.
-  const document = new ScenarioDocument(scenario.experiment?.text ?? source.text, source.file);
-  applyOverrides(document, [...target.overrides, ...(loaded.measured ?? [])]);
-  pinDate(document, () => scenario.protocol);
-  embedTables(document, source.files);
+  const document = documentOf(source, loaded, target);
   const asWritten = document.text;
   assumeBootFilesSynced(document, scenario);
   applyOverrides(document, overridesForRounds(scenario, document.yaml.hasIn(["workload", "script"]), target.rounds));
@@ -99,20 +95,9 @@ export function planScenarioHunt(
     ...(search && { search }),
     ...(cluster === undefined ? { varied: variationsOf(asking, first) } : { cluster }),
   };
-  const mutant = scenario.mutant === undefined ? "" : `-${slugOf(scenario.mutant)}`;
-  const slug = `${loaded.slug ?? slugOf(scenario.name)}${mutant}`;
-  return {
-    plan,
-    firstSeed,
-    scenario: first,
-    loaded,
-    registry,
-    leftOut,
-    notAsked,
-    unmet,
-    slug,
-    fix: scenario.incident?.cured,
-  };
+  const slug = slugFor(loaded);
+  const fix = scenario.incident?.cured;
+  return { plan, firstSeed, scenario: first, loaded, registry, leftOut, notAsked, unmet, slug, fix };
 }
 
 /** The turns count from the file's seed and not from `--seed`, so that a seed is the same run in every hunt. */
@@ -138,4 +123,19 @@ function firstScenario(plan: CampaignPlan, seed: number, registry: Registry): Sc
     const [first] = error.diagnostics;
     throw new UsageError(`cannot add random faults to ${plan.file}: ${first?.message ?? ""}`, first?.hint);
   }
+}
+
+function documentOf(source: Omit<Source, "protocols">, loaded: LoadedScenario, target: HuntTarget): ScenarioDocument {
+  const { scenario } = loaded;
+  // Of an experiment, its first cell is hunted in.
+  const document = new ScenarioDocument(scenario.experiment?.text ?? source.text, source.file);
+  applyOverrides(document, [...target.overrides, ...(loaded.measured ?? [])]);
+  pinDate(document, () => scenario.protocol);
+  embedTables(document, source.files);
+  return document;
+}
+
+function slugFor({ scenario, slug }: LoadedScenario): string {
+  const mutant = scenario.mutant === undefined ? "" : `-${slugOf(scenario.mutant)}`;
+  return `${slug ?? slugOf(scenario.name)}${mutant}`;
 }

@@ -76,18 +76,8 @@ export async function planSwarm(name: string, target: HuntTarget): Promise<Plann
     ...(namesProtocol(name) ? [] : ["varied"]),
     ...(scenario.mutant === undefined ? [] : [slugOf(scenario.mutant)]),
   ].join("-");
-  return {
-    plan,
-    firstSeed,
-    scenario: first,
-    loaded,
-    registry,
-    leftOut,
-    notAsked: [],
-    unmet,
-    slug,
-    fix: scenario.incident?.cured,
-  };
+  const fix = scenario.incident?.cured;
+  return { plan, firstSeed, scenario: first, loaded, registry, leftOut, notAsked: [], unmet, slug, fix };
 }
 
 export function protocolSource(name: string): ScenarioSource {
