@@ -2,7 +2,7 @@
 import { explain, type Effort, type Explained } from "../../app/explain/explain.ts";
 import { DEFAULT_FOLDER } from "../../app/files/output.node.ts";
 import { isTraceFile } from "../../app/load/trace-file.node.ts";
-import { Args } from "../command.ts";
+import type { Args } from "../command.ts";
 import { withPipedProgress } from "../hunt/piped-progress.ts";
 import { budgetOf, loadOptionsOf, runCallerOf } from "../load/options.ts";
 import { refuseChanges } from "../load/subject.ts";

@@ -4,7 +4,7 @@ import { shrink, type Shrunk } from "../../app/hunt/shrink.node.ts";
 import { report } from "./reporters.ts";
 import type { HuntTarget } from "../../app/hunt/scenario-plan.ts";
 import { callerOf } from "../caller.ts";
-import { Args } from "../command.ts";
+import type { Args } from "../command.ts";
 import { exitCodes } from "../exit.ts";
 import { huntExitCode } from "./exit-code.ts";
 import { huntSettings, type HuntSettings } from "./options.ts";

@@ -3,7 +3,7 @@ import type { Caller } from "../../app/caller.ts";
 import type { LoadOptions } from "../../app/load/load-scenario.node.ts";
 import { usualMemoryMiB, type Budget } from "../../app/run/budget.node.ts";
 import { callerOf } from "../caller.ts";
-import { Args } from "../command.ts";
+import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { imageOptionsOf } from "./image-options.ts";
 import { duration, memory } from "./quantities.ts";

@@ -1,5 +1,5 @@
 /** Flags that are durations or sizes. */
-import { Args } from "../command.ts";
+import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { parseDuration, parseSize, QuantityError } from "../../scenario/values/quantities.ts";
 

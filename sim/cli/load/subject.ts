@@ -3,7 +3,7 @@ import type { LoadedScenario } from "../../app/load/loaded.ts";
 import { loadSubject } from "../../app/load/subject.node.ts";
 import { isTraceFile } from "../../app/load/trace-file.node.ts";
 import { simulate } from "../../app/run/simulate.node.ts";
-import { Args } from "../command.ts";
+import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { budgetOf, loadOptionsOf, runCallerOf } from "./options.ts";
 import type { Terminal } from "../output/terminal.ts";

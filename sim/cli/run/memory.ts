@@ -1,7 +1,7 @@
 /** `--run-memory` may ask for more than this process can have. */
 import { USUAL_SHARE, usualMemoryMiB } from "../../app/run/budget.node.ts";
 import { withMemory } from "../check/room.ts";
-import { Args } from "../command.ts";
+import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { memory } from "../load/quantities.ts";
 import { formatCount } from "../../explain/index.ts";

@@ -4,7 +4,7 @@ import { DEFAULT_FOLDER } from "../../app/files/output.node.ts";
 import { loadScenario } from "../../app/load/load-scenario.node.ts";
 import type { LoadedScenario } from "../../app/load/loaded.ts";
 import { expectShortRun } from "../../app/run/engine.node.ts";
-import { Args } from "../command.ts";
+import type { Args } from "../command.ts";
 import { budgetOf, loadOptionsOf, runCallerOf } from "../load/options.ts";
 import { LogPrinter } from "../output/log-printer.ts";
 import type { Terminal } from "../output/terminal.ts";

@@ -5,7 +5,7 @@ import { pageOf, withReplay } from "./page.ts";
 import { writeWhole } from "../../app/files/output.node.ts";
 import { limitFlags } from "../../app/hunt/undecided.ts";
 import type { SweepJson } from "../../campaign/sweep/json.ts";
-import { Args } from "../command.ts";
+import type { Args } from "../command.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
 import { huntSettings } from "../hunt/options.ts";
 import { loadOptionsOf, runCallerOf } from "../load/options.ts";
