@@ -1,6 +1,6 @@
 /**
  * Progress: after the last fault has ended, every client that goes on gets an operation answered that it began after that
- * moment, and so does every kind of operation. Neither may stall again later.
+ * moment, and so does every kind of operation. Neither may have a lasting stall later.
  * Needs only the events of faults and operations.
  */
 import type { TraceEvent, TraceSink } from "../trace/event.ts";
@@ -44,6 +44,7 @@ interface ProgressOptions {
   readonly refusals?: { readonly [reason: string]: unknown } | undefined;
   readonly outside?: number;
   readonly isScripted?: boolean;
+  readonly isRead?: (f: string) => boolean;
 }
 
 /** How a client fared: it got on, or not in time, or nobody can say. */
@@ -65,8 +66,8 @@ export class Progress implements TraceSink {
   #operations = 0;
   readonly #clients = new Map<number, Waiting>();
   readonly #kinds = new ProgressByKind();
-  readonly #clientStalls = new Stalls<number>();
-  readonly #kindStalls = new Stalls<string>();
+  readonly #clientStalls: Stalls<number>;
+  readonly #kindStalls: Stalls<string>;
   readonly #isScripted: boolean;
   /** Faults that found nobody, or lie in wait: nobody has anything to recover from. */
   readonly #idle = new Set<number>();
@@ -78,7 +79,10 @@ export class Progress implements TraceSink {
   readonly #ownOperations: readonly string[];
 
   /** `refusals`: those that count as answers, by their reason. */
-  constructor({ refusals = {}, outside = Infinity, ownOperations = [], isScripted = false }: ProgressOptions = {}) {
+  constructor(options: ProgressOptions = {}) {
+    const { refusals = {}, outside = Infinity, ownOperations = [], isScripted = false, isRead = () => false } = options;
+    this.#clientStalls = new Stalls(isRead);
+    this.#kindStalls = new Stalls(isRead);
     this.#isScripted = isScripted;
     this.#refusals = refusals;
     this.#outside = outside;
@@ -182,7 +186,7 @@ export class Progress implements TraceSink {
     const idle = this.#clients.size - asked.length;
     const abandoned = this.#kinds.abandoned(this.#ownOperations);
     const gap = abandoned && `no \`${abandoned}\` was attempted after that, although they were common before`;
-    const evidence = { count: asked.length, noun: "client", gap };
+    const evidence = { count: asked.length, noun: "client", gap, warning: this.#declined(sentence) };
     return { ...base, verdict: "pass", evidence, detail: `every ${idle > 0 ? "active " : ""}client completed an operation within ${format(wholeMs)} of ${since}` };
   }
 
@@ -278,6 +282,16 @@ export class Progress implements TraceSink {
     const failed = failures === 0 ? "" : `, and ${count(failures, "attempt")} failed or timed out`;
     const detail = `${claim} ${period}${failed}; the limit is ${format(withinNs)}`;
     return { detail, failure: { key: "", symptom: isClient ? "client" : key, operations: [], event, time: fromNs } };
+  }
+
+  #declined({ withinNs, endNs, format }: Sentence): string | undefined {
+    const stall = this.#kindStalls.exceeding(withinNs, endNs, true);
+    if (stall === undefined) return undefined;
+    const period = `between ${format(stall.fromNs)} and ${format(stall.untilNs)}`;
+    return (
+      `no \`${stall.key}\` succeeded ${period}, and \`progress\` counts the error \`${stall.refusal}\` as a response; ` +
+      "list it in the protocol's `refusals` if it is one, or else expect `availability`"
+    );
   }
 
   /** The client that fared worst, in a sentence: one without an answer, else the one that waited longest. */

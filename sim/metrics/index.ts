@@ -23,7 +23,7 @@ import { LinkQueues } from "./link.ts";
 import { Messages } from "./messages.ts";
 import { type Invocation, type MetricMoment, type MetricValues } from "./metric.ts";
 import { isAnswer, Operations, type Tally } from "./operations.ts";
-import { availabilityValues, openWait, outageMoment } from "./outages/metrics.ts";
+import { valueWithWarmup, availabilityValues, openWait, outageMoment } from "./outages/metrics.ts";
 import { outagesFrom, type Outage } from "./outages/outage.ts";
 import { OutageTracker } from "./outages/tracker.ts";
 import { PartMetrics } from "./parts.ts";
@@ -246,6 +246,10 @@ export class Metrics implements TraceSink {
   /** After the warm-up, in order of time, including the one in progress. */
   outages(): readonly Outage[] {
     return outagesFrom(this.allOutages(), this.#clients.warmupEndNs);
+  }
+
+  withWarmup(metric: string): number | undefined {
+    return this.warmupEndNs === 0 ? undefined : valueWithWarmup(metric, this.#outages, this.allOutages(), this.#nowNs);
   }
 
   /** A fault in the warm-up still has its cost, and an alert on it is no false alarm. */

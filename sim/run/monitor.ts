@@ -49,6 +49,8 @@ export function seriesSourceOf({ world, protocol, monitoring }: Scenario): Serie
 export interface Monitored {
   readonly result: { readonly alerts?: AlertGrades; readonly slo?: SloResult };
   readonly values: MetricValues;
+  /** The alerts' metrics with the outages of the warm-up, if it had any. */
+  readonly withWarmup?: MetricValues | undefined;
   readonly remarks: readonly Remark[];
 }
 
@@ -99,6 +101,7 @@ export class Monitor {
     return {
       result: { alerts, ...(slo && { slo }) },
       values: { ...alertValues(alerts), ...(slo && sloValues(slo)) },
+      withWarmup: alerts.outages.length < grades.outages.length ? alertValues(grades) : undefined,
       remarks: [...failures, ...this.#unmatched(alerts)],
     };
   }

@@ -30,8 +30,8 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v6
         with: { node-version: 22, cache: npm }
       - run: npm ci
       - name: Run the scenario as written
@@ -41,11 +41,11 @@ jobs:
         run: npx splitbrain hunt "$SCENARIO" --seed "$FIRST_SEED" --runs "$RUNS" --shard \${{ matrix.shard }}/$SHARDS --reporter github --out hunt
       - name: Upload the failing scenario
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with: { name: "failure-\${{ matrix.shard }}", path: "hunt/*.failure.*\\nhunt/*.yaml", if-no-files-found: ignore }
       - name: Upload the journal for the merged report
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with: { name: "journal-\${{ matrix.shard }}", path: "hunt/*.hunt.jsonl", retention-days: 7 }
 
   report:
@@ -53,16 +53,16 @@ jobs:
     if: always()
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v6
         with: { node-version: 22, cache: npm }
       - run: npm ci
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with: { pattern: journal-*, path: journals, merge-multiple: true }
       - name: Merge the results of all shards
         run: npx splitbrain merge journals --reporter github --out report
       - name: Upload the first failure of each kind
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with: { name: failures, path: "report/*.failure.*\\nreport/*.yaml", if-no-files-found: ignore }
 `;

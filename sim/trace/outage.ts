@@ -48,6 +48,7 @@ export class OutageClock {
   #lastSuccessNs = 0;
   #lastFailureNs = -1;
   #longestNs = 0;
+  #longestWithWarmupNs = 0;
   #longestBegan: Start | undefined;
 
   invoke(event: number, timeNs: number): void {
@@ -79,6 +80,7 @@ export class OutageClock {
   /** Returns the length of the wait that this success ends. */
   succeed(event: number, timeNs: number): number {
     const waitedNs = this.elapsedNs(timeNs);
+    if (waitedNs > this.#longestWithWarmupNs) this.#longestWithWarmupNs = waitedNs;
     if (this.#measuredNs(waitedNs) > this.#longestNs) {
       this.#longestNs = this.#measuredNs(waitedNs);
       this.#longestBegan = this.began;
@@ -111,6 +113,10 @@ export class OutageClock {
     return Math.max(this.#longestNs, this.#measuredNs(this.unfinishedNs(nowNs)));
   }
 
+  longestWithWarmupNs(nowNs: number): number {
+    return Math.max(this.#longestWithWarmupNs, this.unfinishedNs(nowNs));
+  }
+
   longestBegan(nowNs: number): Start | undefined {
     return this.#measuredNs(this.unfinishedNs(nowNs)) > this.#longestNs ? this.began : this.#longestBegan;
   }
@@ -125,6 +131,7 @@ export class OutageClock {
     copy.#lastSuccessNs = this.#lastSuccessNs;
     copy.#lastFailureNs = this.#lastFailureNs;
     copy.#longestNs = this.#longestNs;
+    copy.#longestWithWarmupNs = this.#longestWithWarmupNs;
     copy.#longestBegan = this.#longestBegan;
     return copy;
   }

@@ -98,3 +98,15 @@ test("an outage that outlasts the warm-up counts from its end", () => {
   // The nodes resume at 1.5 s, and their first response takes 20 ms.
   expect(paused("1s").metrics).toMatchObject({ "unavailable.totalNs": 520e6, "unavailable.longestNs": 520e6 });
 });
+
+test.each(["longest", "total", "worstClient"])("expecting unavailable.%s finds an outage in the warm-up", (metric) => {
+  const verdictOf = (limit: string) =>
+    run({
+      ...register,
+      duration: "3s",
+      workload: { ...regular, warmup: "2s", timeout: "5s" },
+      faults: [{ at: "500ms", for: "1s", pause: ["n1", "n2", "n3"] }],
+      expect: { [`unavailable.${metric}`]: limit },
+    }).verdict;
+  expect(["> 900ms", "< 100ms", "> 1500ms"].map(verdictOf)).toEqual(["pass", "pass", "fail"]);
+});

@@ -94,10 +94,11 @@ describe("progress after the last fault", () => {
 
   const served = [invoke(10, C1, 0), ok(20, C1, 0)];
 
-  it("must last: a later wait of more than the limit fails, even if it ends", () => {
+  it("must last: one later wait fails only if it takes up most of the run and never ends", () => {
     expect(judged([...served, invoke(300, C1, 1), ok(400, C1, 1)])[0]).toBe("pass");
-    expect(judged([...served, invoke(300, C1, 1), ok(401, C1, 1)])[0]).toBe("fail");
-    expect(judged([...served, invoke(899, C1, 1)])[0]).toBe("fail");
+    expect(judged([...served, invoke(300, C1, 1), ok(401, C1, 1)])[0]).toBe("pass");
+    expect(judged([...served, invoke(899, C1, 1)])[0]).toBe("pass");
+    expect(judged([...served, invoke(300, C1, 1)])[0]).toBe("fail");
     expect(judged([...served, invoke(300, C1, 1), faultEnd(500), invoke(510, C1, 2), ok(520, C1, 2)])[0]).toBe("pass");
   });
 
@@ -194,5 +195,40 @@ describe("a run", () => {
 
   it("without a fault has nothing to recover from", () => {
     expect(runScenario(raft("", "progress: true")).metrics["recovery.timeNs"]).toBeNull();
+  });
+});
+
+describe("progress after a recovery", () => {
+  /** One client, which attempts one operation every 200, with 100 allowed. "." is a success and "x" a timeout. */
+  function verdictOf(outcomes: string) {
+    const progress = new Progress({ isRead: (f) => f === "read" });
+    [...outcomes].forEach((outcome, operation) => {
+      const name = outcome === "r" ? "read" : "buy";
+      const kind = outcome === "." ? "ok" : outcome === "x" ? "info" : "fail";
+      const time = 200 * operation;
+      progress.event(Object.assign(new TraceEvent(), invoke(time, C1, operation), { name }));
+      const end = { kind, name, node: C1, operation, reason: "sold out", time: time + (kind === "info" ? 190 : 10) };
+      progress.event(Object.assign(new TraceEvent(), end));
+    });
+    return progress.verdict(100, 200 * outcomes.length, clientOf);
+  }
+
+  it.each([
+    ["one timeout", "....x....", "pass"],
+    ["two timeouts at the end", "........xx", "pass"],
+    ["three timeouts, if every third attempt has one", "..x..x..xxx..x..x.", "pass"],
+    ["four timeouts after thirty successes", `${".".repeat(30)}xxxx`, "fail"],
+    ["ten timeouts that end", "..x.xxxxxxxxxx..", "fail"],
+    ["one refusal among timeouts", "..bxxxxxxxxxx", "fail"],
+    ["refused reads and updates", "..brbrbrbrbrbr", "fail"],
+  ])("%s", (_, outcomes, verdict) => {
+    expect(verdictOf(outcomes).verdict).toBe(verdict);
+  });
+
+  it("a store that sells out passes, with a warning that names the error", () => {
+    expect(verdictOf("..bbbbbbbbbbbb")).toMatchObject({
+      verdict: "pass",
+      evidence: { warning: expect.stringContaining("`sold out`") },
+    });
   });
 });

@@ -3,6 +3,7 @@ import type { Invariant, NodeId } from "../../../sim/protocol.ts";
 import type { Shown as Knowing } from "../item-invariants.ts";
 
 export interface Shown extends Knowing {
+  readonly lazy: Readonly<Record<string, true>>;
   readonly active: readonly NodeId[];
 }
 

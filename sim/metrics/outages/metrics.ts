@@ -44,6 +44,18 @@ export function availabilityValues(tracker: OutageTracker, outages: readonly Out
   return values;
 }
 
+/** One of these metrics over the whole run. `outages` includes those of the warm-up. */
+export function valueWithWarmup(
+  metric: string,
+  tracker: OutageTracker,
+  outages: readonly Outage[],
+  nowNs: number,
+): number | undefined {
+  if (metric === "unavailable.total") return outages.reduce((sum, outage) => sum + lengthOf(outage), 0);
+  const scope = SCOPES.get(metric);
+  return scope && tracker.longestWithWarmupNs(scope, nowNs);
+}
+
 /** Why a metric is a lower bound if its own wait never ended. That wait may be the end of a longer, partial outage. */
 export function openWait(metric: string, tracker: OutageTracker, nowNs: number): string | undefined {
   const scope = SCOPES.get(metric);

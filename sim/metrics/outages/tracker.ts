@@ -158,6 +158,12 @@ export class OutageTracker {
     return worst;
   }
 
+  longestWithWarmupNs(scope: "all" | "reads" | "writes" | "client", nowNs: number): number {
+    if (scope !== "client") return this.clockOf(scope, nowNs)?.longestWithWarmupNs(nowNs) ?? 0;
+    const clients = [...this.#groups].filter(([key]) => typeof key === "number");
+    return clients.reduce((worst, [, { clock }]) => Math.max(worst, clock.longestWithWarmupNs(nowNs)), 0);
+  }
+
   copy(): OutageTracker {
     const copy = new OutageTracker(this.#options);
     copy.invoked = this.invoked;

@@ -55,6 +55,7 @@ function factsOf(run: Run, metrics: MetricValues): Facts {
     lateConvergence: () => replicas.lateVerdict(),
     progress: (withinNs) => run.observer(observeProgress).verdict(withinNs),
     metrics,
+    withWarmup: (metric) => fold.withWarmup(metric) ?? run.observer(observeMonitoring)?.withWarmup()?.[metric],
     lowerBounds: bounds,
     evidenceOf: (claim) =>
       alertEvidence(claim.metric, alerts) ?? fold.evidence(claim, end, replicas.lag.evidence(claim, end)),

@@ -14,6 +14,7 @@ function hasBaseline(run: Run): boolean {
 
 interface MonitoringObserver extends Observer, Pick<Monitor, "useLateEndings"> {
   alerts(): Monitored["result"]["alerts"];
+  withWarmup(): Monitored["withWarmup"];
 }
 
 export function observeMonitoring(run: Run): MonitoringObserver | undefined {
@@ -34,6 +35,7 @@ export function observeMonitoring(run: Run): MonitoringObserver | undefined {
     },
     useLateEndings: (endings) => monitor.useLateEndings(endings),
     alerts: () => monitored.result.alerts,
+    withWarmup: () => monitored.withWarmup,
     report: () => monitored.result,
     remarks: () => monitored.remarks,
   };

@@ -2,6 +2,7 @@
 import { Progress } from "../../check/progress.ts";
 import type { Verdict } from "../../check/verdict.ts";
 import { formatInstant } from "../../explain/index.ts";
+import { isReadOnly } from "../../metrics/operations.ts";
 import { ownOperationsOf } from "../../runtime/program.ts";
 import type { Run } from "../run.ts";
 import { observeMetrics } from "./metrics.ts";
@@ -18,6 +19,7 @@ export function observeProgress(run: Run): ProgressObserver {
     refusals: protocol.refusals,
     ownOperations: ownOperationsOf(protocol),
     outside: config.nodes.length + config.workload.clients,
+    isRead: isReadOnly,
     isScripted: config.workload.script !== undefined,
   });
   return {

@@ -62,7 +62,7 @@ export function pythonOf(
   const manifest = ["pyproject.toml", "Pipfile"].find((name) => isFile(join(root, name)));
   return {
     steps: [
-      "- uses: actions/setup-python@v5",
+      "- uses: actions/setup-python@v6",
       `  with: { python-version: "${versionOf(root)}" }`,
       ...(venv === undefined ? [] : [step(`python -m venv ${venv}`)]),
       ...(wanted === "" ? [] : [step(pip)]),

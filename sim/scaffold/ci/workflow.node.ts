@@ -27,8 +27,8 @@ function setupSteps(root: string, needs: Needs, install: string): string {
   const apt = `sudo apt-get update && sudo apt-get install --yes --no-install-recommends ${debianPackages.join(" ")}`;
   const key = "splitbrain-${{ hashFiles('**/*compose*.y*ml', '**/Dockerfile*') }}";
   const lines = [
-    "- uses: actions/checkout@v4",
-    "- uses: actions/setup-node@v4",
+    "- uses: actions/checkout@v5",
+    "- uses: actions/setup-node@v6",
     "  with: { node-version: 22 }",
     ...(debianPackages.length > 0 ? [step(apt)] : []),
     ...(python?.steps ?? []),
@@ -36,7 +36,7 @@ function setupSteps(root: string, needs: Needs, install: string): string {
     ...nodeFolders.map((folder) => step(installationIn(root, folder))),
     ...builds.map(step),
     ...(example === undefined ? [] : [step(`test -e .env || cp ${example} .env`)]),
-    ...(hasImages ? ["- uses: actions/cache@v4", `  with: { path: ~/.cache/splitbrain, key: "${key}" }`] : []),
+    ...(hasImages ? ["- uses: actions/cache@v5", `  with: { path: ~/.cache/splitbrain, key: "${key}" }`] : []),
   ];
   return lines.map((line) => `      ${line}`).join("\n");
 }
@@ -83,7 +83,7 @@ ${setup}
       - run: ${run} splitbrain hunt "./$SCENARIO" --seed "$FIRST_SEED" --time "$TIME" --reporter github --out hunt${flags}
       # The pages show what your programs send and print. Remove the last path if that includes secrets.
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: hunt-\${{ strategy.job-index }}
           if-no-files-found: ignore

@@ -67,7 +67,10 @@ export function expect(protocol: AnyProtocol | undefined): FieldsShape {
     type: "either",
     scalar: { type: "boolean" },
     map: deadline({ type: "duration", min: 1, summary: "The deadline, counted from the end of the last temporary fault, or from the client's first operation after that." }),
-    summary: "Every client completes operations again after the last temporary fault. true means { within: 5s }; false expects a stall.",
+    summary:
+      "Every client and every kind of operation completes again after the last temporary fault, and has no lasting " +
+      "stall later. A few unlucky timeouts are no stall, nor are later refusals of updates. " +
+      "true means { within: 5s }; false expects a stall.",
   };
   fields["recovers"] = {
     type: "either",

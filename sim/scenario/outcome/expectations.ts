@@ -28,6 +28,8 @@ export interface Facts {
   /** Whether the clients got on in time after the last fault. */
   progress(withinNs: number): Verdict;
   readonly metrics: MetricValues;
+  /** A figure of outages over the whole run. Undefined for other metrics, and without a warm-up. */
+  withWarmup?(metric: string): number | null | undefined;
   readonly lowerBounds?: LowerBounds;
   /** What a metric examined, and what it could not see. */
   evidenceOf(claim: Claim): Evidence;
@@ -89,7 +91,8 @@ export function judgeVerdict(name: string, holds: boolean, found: Verdict): Expe
   const evidence = found.evidence ?? { count: found.operations, noun: "operation" };
   const { verdict, reason } = found.verdict === "unknown" ? { verdict: found.verdict } : weigh(found.verdict === "fail", evidence);
   const detail = reason === undefined ? found.detail : `${found.detail}, but ${reason}`;
-  return { ...expected(name, holds, { ...found, verdict, detail }), examined: examinedOf(evidence) };
+  const warning = holds && verdict === "pass" && evidence.warning !== undefined && { warning: evidence.warning };
+  return { ...expected(name, holds, { ...found, verdict, detail }), examined: examinedOf(evidence), ...warning };
 }
 
 const examinedOf = ({ count, noun }: Evidence): ExpectationResult["examined"] => ({ count, noun });
@@ -117,7 +120,24 @@ function factsOf({ failure, brief, model }: Verdict): Partial<ExpectationResult>
   };
 }
 
+/** A warm-up keeps an outage from failing a test. It does not hide one from a test that expects it. */
+export function foundInWarmup(
+  expectation: Pick<MetricExpectation, "metric" | "text" | "comparison" | "value">,
+  facts: Facts,
+): ExpectationResult | undefined {
+  const { metric: name, text, comparison, value: limit } = expectation;
+  const after = facts.metrics[name] ?? 0;
+  const whole = facts.withWarmup?.(name) ?? 0;
+  const wantsMore = comparison.startsWith(">") || comparison === "==" || comparison === "!=";
+  if (!wantsMore || whole <= after || compare(after, comparison, limit) || !compare(whole, comparison, limit))
+    return undefined;
+  const detail = `Measured ${formatCompared(name, whole, limit)} including the warm-up (expected ${text}).`;
+  return { name, verdict: "pass", limit: { comparison, value: limit, text }, detail };
+}
+
 function judgeMetric(expectation: MetricExpectation, facts: Facts): ExpectationResult {
+  const early = foundInWarmup(expectation, facts);
+  if (early !== undefined) return early;
   const name = expectation.metric;
   const value = facts.metrics[name] ?? null;
   if (value === null) {

@@ -1,7 +1,7 @@
 /** What a scenario's `sometimes` asks for, and whether a run came by it. */
 import { decides } from "../../metrics/bounds.ts";
 import { SOMETIMES, type Annotation, type TraceEvent, type TraceSink } from "../../trace/event.ts";
-import { compare, type Facts } from "./expectations.ts";
+import { foundInWarmup, compare, type Facts } from "./expectations.ts";
 import type { ScenarioFile } from "../file.ts";
 import type { Comparison } from "../reading/leaves.ts";
 import type { Reader } from "../reading/reader.ts";
@@ -45,6 +45,7 @@ export class SometimesWatch implements TraceSink {
 }
 
 function holds({ metric, comparison, value }: { readonly metric: string } & Comparison, facts: Facts): boolean {
+  if (foundInWarmup({ metric, comparison, value, text: "" }, facts) !== undefined) return true;
   const measured = facts.metrics[metric] ?? null;
   if (measured === null || !compare(measured, comparison, value)) return false;
   return facts.lowerBounds?.[metric] === undefined || decides(measured, comparison, value);
