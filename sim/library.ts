@@ -118,7 +118,7 @@ function parserFor(scenario: string | ScenarioObject, options: RunOptions): (oth
   const invariants = options.invariants ?? (typeof scenario === "string" ? undefined : scenario.invariants);
   const problem = invariants && invariantsProblem(invariants);
   if (problem !== undefined) throw inputError("invariants", problem);
-  if (options.invariants !== undefined)
+  if (options.invariants?.length)
     overrides.push({ path: "invariants", value: JSON.stringify(options.invariants.map(({ name }) => name)) });
   const given = Object.entries<AnyProtocol>({ ...options.protocols, ...named });
   const marked = Object.fromEntries(given.map(([name, one]) => [name, one && withSuspectRules(one, bundled)]));

@@ -84,6 +84,7 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
     const noticed = (file: string): string[] => [...readFileSync(file, "utf8").matchAll(/^-{80}\n\n(\S+) \d/gm)].map(([, name]) => name as string);
     const all = join(installed, ".dist/THIRD-PARTY-NOTICES");
     expect(noticed(all)).toEqual(expect.arrayContaining(["bullmq", "@babel/core", "yargs", "readable-stream", "d3-scale", "@lezer/lr"]));
+    expect(readFileSync(all, "utf8")).toMatch(/Fantoch[^]{0,200}Vitor Enes/);
     // seedrandom has no licence file, and its alea.js has another author.
     expect(readFileSync(all, "utf8")).toMatch(/Copyright 2019 David Bau[^]*Johannes Baag/);
     expect(splitbrain("export", "raft/steady", "--out", "pages").status).toBe(0);

@@ -160,3 +160,15 @@ test("indexing works with twins, in a protocol's own list, and in the explorer's
   const doubtful = defineInvariant<RaftShown>("last", ({ log }) => log.at(-1) === undefined);
   expect(explore(tiny, { invariants: [doubtful] }).warnings).toContainEqual(expect.stringContaining("`last()`"));
 });
+
+test("the entries that a predicate hands to a helper can be cloned after the run", () => {
+  const kept: unknown[] = [];
+  const keep = (entry: unknown) => void kept.push(entry);
+  const invariant = defineInvariant<RaftShown>("kept", ({ log }) => keep(log.last()) === undefined);
+  run("version: 1\nprotocol: raft\nduration: 500ms", { invariants: [invariant] });
+  expect(structuredClone(kept).at(-1)).toMatchObject({ term: 1 });
+});
+
+test("an empty list of invariants adds none", () => {
+  expect(run("version: 1\nprotocol: raft\nduration: 500ms", { invariants: [] }).verdict).toBe("pass");
+});

@@ -108,6 +108,8 @@ export interface Operations {
  * the memory and the time that a worker has.
  */
 export interface Outcome {
+  /** Set if it comes from a journal whose release may have defined its metrics differently. */
+  readonly hasOtherMetrics?: true | undefined;
   readonly index: number;
   readonly seed: number;
   readonly kind: OutcomeKind;

@@ -6,7 +6,7 @@
 import { Digest } from "../../data/digest.ts";
 import type { CampaignPlan, Outcome, PlannedModule } from "../jobs/job.ts";
 import type { ShardHeader } from "./shard.ts";
-import { earlierFields, upgraded } from "./stored-outcome.ts";
+import { earlierFields, upgraded, versionOfMetrics } from "./stored-outcome.ts";
 import { shellQuoted } from "../../text/shell.ts";
 
 /** Of the journal's format. */
@@ -80,7 +80,9 @@ export function journalHeader(program: string, plan: CampaignPlan, firstSeed: nu
 
 /** One line of a journal, its newline included. */
 export function journalLine(entry: JournalEntry): string {
-  const outcome = "outcome" in entry ? { ...entry.outcome, ...earlierFields(entry.outcome.remarks) } : undefined;
+  const outcome = "outcome" in entry
+    ? { ...entry.outcome, ...earlierFields(entry.outcome.remarks), ...versionOfMetrics(entry.outcome) }
+    : undefined;
   const text = JSON.stringify({ ...entry, outcome });
   return `{"sum":"${digestOf(text)}","entry":${text}}\n`;
 }

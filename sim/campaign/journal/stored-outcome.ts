@@ -5,7 +5,12 @@ import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
 import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
 import type { Finding, Outcome, Qualifiers } from "../jobs/job.ts";
 
+/** Raise it when a release changes how a metric is defined. Digests do not show such a change. */
+const METRICS_VERSION = 1;
+
 export interface StoredOutcome extends Outcome {
+  /** Absent in the journals of 0.10 and earlier. */
+  readonly metricsVersion?: number | undefined;
   readonly unchecked?: readonly UncheckedHarm[] | undefined;
   readonly findings?: readonly Finding[] | undefined;
   readonly qualifiers?: (Qualifiers & { readonly warnings?: readonly string[] }) | undefined;
@@ -22,9 +27,17 @@ export function earlierFields(remarks: readonly Remark[] = []): Pick<StoredOutco
   return { ...(unchecked.length > 0 && { unchecked }), ...(findings.length > 0 && { findings }) };
 }
 
+export const versionOfMetrics = ({ metrics, hasOtherMetrics }: Outcome): Pick<StoredOutcome, "metricsVersion"> =>
+  metrics === undefined || hasOtherMetrics ? {} : { metricsVersion: METRICS_VERSION };
+
 const HIDDEN = /^(finding|checked|action-called|action-succeeded|invariant) /;
 
-export function upgraded({ unchecked = [], findings = [], ...outcome }: StoredOutcome): Outcome {
+export function upgraded({ metricsVersion, ...stored }: StoredOutcome): Outcome {
+  const isCurrent = stored.metrics === undefined || metricsVersion === METRICS_VERSION;
+  return withRemarks(isCurrent ? stored : { ...stored, hasOtherMetrics: true });
+}
+
+function withRemarks({ unchecked = [], findings = [], ...outcome }: StoredOutcome): Outcome {
   if (outcome.remarks !== undefined || outcome.checked !== undefined) return outcome;
   const { covered, qualifiers, unconfirmed } = outcome;
   const after = (prefix: string): string[] =>

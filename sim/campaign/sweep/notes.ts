@@ -10,7 +10,7 @@ import type { RemarkOfRuns } from "../tally/tally.ts";
 import type { SweepPlan, SweptCell } from "./sweep.ts";
 
 export interface Note {
-  readonly kind: "warning" | "lowerBound" | "caveat" | "skipped" | "aborted" | "outdated";
+  readonly kind: "warning" | "lowerBound" | "caveat" | "skipped" | "aborted" | "outdated" | "redefined";
   /** The metrics or skipped checks that it is about, if any. */
   readonly metrics: readonly string[];
   readonly runs: number;
@@ -44,6 +44,7 @@ export function notesOf(outcome: Outcome): Notes {
   };
   if (isAborted(outcome)) add("aborted");
   else if (qualifiers === undefined) add("outdated");
+  if (outcome.hasOtherMetrics) add("redefined");
   const { lowerBounds = {}, caveats = {}, skipped = [] } = qualifiers ?? {};
   for (const [name, text] of Object.entries(lowerBounds)) add("lowerBound", splitSlice(name).metric, text, [name]);
   for (const [name, text] of Object.entries(caveats)) add("caveat", splitSlice(name).metric, text, [name]);
@@ -94,7 +95,9 @@ export function sweepNotes(
   for (const { samples } of cells) for (const [key, note] of samples.notes) addNote(all, key, { ...note, key });
   const ranked = cells.flatMap(({ samples }) => samples.tally.remarks).sort(bySeriousness);
   const remarks = [...new Set(ranked.map(remarkKey))].flatMap((key) => all.get(key) ?? []);
-  const ofFigures = [...all.values()].filter(({ kind }) => kind !== "warning");
+  const total = cells.reduce((sum, cell) => sum + cell.runs, 0);
+  const isUnmixed = ({ kind, runs }: Note): boolean => kind === "redefined" && runs === total;
+  const ofFigures = [...all.values()].filter((note) => note.kind !== "warning" && !isUnmixed(note));
   const labelOf = ({ settings }: SweptCell): string =>
     planned.find((one) => one.settings === settings)?.label ?? Object.values(settings).join(", ");
   const omitted = remarks.length - mostRemarks;
@@ -133,6 +136,11 @@ function noteText(
       return `The figures leave out ${share}, which did not reach the end.`;
     case "outdated":
       return `An earlier release recorded ${share}, without lower bounds or warnings. For those, start a new sweep.`;
+    case "redefined":
+      return (
+        `Another release recorded ${share}, and may have defined metrics such as availability differently. ` +
+        "The figures mix both definitions. To avoid that, repeat the sweep without --resume."
+      );
     case "warning":
       return `In ${share}: ${example}.`;
     case "skipped":

@@ -1,9 +1,10 @@
 /** The licence notices of the packages that a bundle contains, derived from the bundler's own list of its inputs. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 
 const PACKAGE_FOLDER = /^.*[/\\]node_modules[/\\](@[^/\\]+[/\\])?[^/\\]+/;
 const NOTICE_FILE = /^(licen[cs]e|copying|notice|third.?party)/i;
+const REGION_DATA = /[/\\]scenario[/\\]regions[/\\]clouds\.ts$/;
 const RULE = "-".repeat(80);
 
 /**
@@ -46,12 +47,13 @@ function fileNotices(path) {
 
 /**
  * Throws if a package states no licence.
- * @param {Iterable<string>} files absolute paths; those outside `node_modules` are ignored
+ * @param {Iterable<string>} files absolute paths; outside `node_modules`, only the region data has a notice
  */
 export function noticesOf(files) {
   /** @type {Map<string, string[]>} */
   const packages = new Map();
-  for (const file of new Set(files)) {
+  const paths = [...new Set(files)];
+  for (const file of paths) {
     const [folder] = PACKAGE_FOLDER.exec(file) ?? [];
     if (folder !== undefined && isFile(file)) packages.set(folder, [...(packages.get(folder) ?? []), file]);
   }
@@ -63,6 +65,11 @@ export function noticesOf(files) {
     if (texts.size === 0) texts.add(`The package has no licence file.${authorName ? ` Author: ${authorName}` : ""}`);
     return [`${name} ${version}${typeof license === "string" ? ` (${license})` : ""}`, ...texts].join("\n\n");
   });
+  const regions = paths.find((path) => REGION_DATA.test(path));
+  if (regions !== undefined) {
+    const title = "Fantoch (https://github.com/vitorenesduarte/fantoch): the round trips between aws and gcp regions";
+    entries.push(`${title}\n\n${textOf(join(dirname(regions), "LICENSE-fantoch"))}`);
+  }
   if (entries.length === 0) return "";
   const heading = "Splitbrain includes code from the following packages.";
   return `${[heading, ...new Set(entries.toSorted())].join(`\n\n${RULE}\n\n`)}\n`;

@@ -11,7 +11,7 @@ import { withCloning } from "./cloning.ts";
 import { dispatch, type Occasion } from "./dispatch.ts";
 import { Doubts, type DoubtfulRead } from "./doubts.ts";
 import { copyMemory } from "./memory.ts";
-import { outerNames, storesOutside } from "./outer-names.ts";
+import { callsOutside, outerNames, storesOutside } from "./outer-names.ts";
 import { looksCompared, recheck } from "./recheck.ts";
 
 export interface InvariantEvidence {
@@ -64,13 +64,14 @@ const hasOtherInputs = ({ onEvent, onReply }: Invariant): boolean => onEvent !==
 
 /**
  * A proxy is not `===` to its record. So records get no proxies if the invariant may also reach them in another way:
- * through a constant, a request, an event or an outer variable.
+ * through a constant, a request, an event or an outer variable. Nor do they if a helper may keep them, because
+ * `structuredClone` refuses a proxy.
  */
 function canProxyRecords(invariant: Invariant, sources: readonly string[]): boolean {
   if (hasOtherInputs(invariant)) return false;
   if (sources.every((source) => outerNames(source).length === 0)) return true;
   if (!predicates.has(invariant) || onCustomProtocol.has(invariant)) return false;
-  return !sources.some((source) => storesOutside(source) || NEEDS_ORIGINALS.test(source));
+  return !sources.some((source) => storesOutside(source) || callsOutside(source) || NEEDS_ORIGINALS.test(source));
 }
 
 export class Evidence {

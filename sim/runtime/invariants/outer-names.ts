@@ -38,3 +38,13 @@ export function storesOutside(source: string): boolean {
   const outer = outerNames(source);
   return [...codeOf(source).matchAll(STORE)].some(([, name]) => outer.includes(name!));
 }
+
+const CALL = /(?<![\w$.])([\w$]+)(?:\.[\w$]+)*?(?:\.([\w$]+))?\)?\s*\(/g;
+const KEEPS_NOTHING = new Set(["equal", "includes", "indexOf", "has", "get", "test", "some", "every"]);
+
+/** Whether it calls one of those, which may keep its arguments. */
+export function callsOutside(source: string): boolean {
+  const outer = outerNames(source);
+  const calls = [...codeOf(source).matchAll(CALL)];
+  return calls.some(([, name, method]) => outer.includes(name!) && !KEEPS_NOTHING.has(method ?? name!));
+}

@@ -7,7 +7,7 @@ import type { Reader } from "../reading/reader.ts";
 import { quote } from "../values/quantities.ts";
 import { CAPACITY, checkCapacity, type CapacityKeys } from "./capacity.ts";
 import { cellCount } from "./conflicts.ts";
-import { LEADER_OPTION, subsetCount } from "./place.ts";
+import { LEADER_OPTION, MOST_CANDIDATES, subsetCount } from "./place.ts";
 import { variedPaths } from "./vary.ts";
 import { hasLatency, pairsAmong, pairsText } from "../regions/pairs.ts";
 
@@ -68,6 +68,11 @@ export function checkDesign(file: ScenarioFile, protocol: AnyProtocol, reader: R
     if (keys[key]?.startsWith("cost.") && reader.keyAt("cost") === undefined)
       report(key, `${quote(keys[key])} requires prices`, "add them, such as `cost: { perNodeHour: 0.1 }`");
   if (isValid && keys.capacity) checkCapacity(keys.capacity, reader);
+  const candidates = keys.place?.among?.length ?? 0;
+  if (candidates > MOST_CANDIDATES) {
+    const message = `\`among\` has ${formatCount(candidates)} regions; the limit is ${formatCount(MOST_CANDIDATES)}`;
+    return void reader.report(reader.spotOf("experiment.place.among"), message);
+  }
   if (keys.place?.nodes && keys.place.among) checkPlace(keys.place, protocol, reader);
   if (keys.place?.among) checkLatencies(keys.place, file, reader);
 }
@@ -111,6 +116,6 @@ function checkPlace({ nodes, among, roles }: Placement, protocol: AnyProtocol, r
 }
 
 export const tooLarge = (cells: number): [message: string, hint: string] => [
-  `this search has ${formatCount(cells)} cells; the limit is ${formatCount(MOST_CELLS)}`,
+  `this search has ${cells > 1e12 ? "over a trillion" : formatCount(cells)} cells; the limit is ${formatCount(MOST_CELLS)}`,
   "list fewer regions in `among`, or vary fewer settings",
 ];

@@ -6,6 +6,9 @@ import type { VariedPath } from "./vary.ts";
 
 export const LEADER_OPTION = "preferredLeader";
 
+/** Latencies are checked for every pair of regions or zones. */
+export const MOST_CANDIDATES = 1000;
+
 /** The binomial coefficient. */
 export function subsetCount(candidates: number, size: number): number {
   if (size > candidates) return 0;
@@ -36,7 +39,7 @@ export function placements(document: ScenarioDocument, place: Node, source: Sour
   const sizes = scalarsAt(document, place, "nodes")
     .map(({ value }) => Number(value))
     .filter((size) => Number.isInteger(size) && size > 0 && size <= among.length);
-  if (sizes.length === 0) return [];
+  if (sizes.length === 0 || among.length > MOST_CANDIDATES) return [];
   const total = sizes.reduce((sum, size) => sum + subsetCount(among.length, size), 0);
   const sets = total > MOST_CELLS ? [among.slice(0, sizes[0])] : sizes.flatMap((size) => subsets(among, size));
 
