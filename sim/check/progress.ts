@@ -289,8 +289,8 @@ export class Progress implements TraceSink {
     if (stall === undefined) return undefined;
     const period = `between ${format(stall.fromNs)} and ${format(stall.untilNs)}`;
     return (
-      `no \`${stall.key}\` succeeded ${period}, and \`progress\` counts the error \`${stall.refusal}\` as a response; ` +
-      "list it in the protocol's `refusals` if it is one, or else expect `availability`"
+      `no \`${stall.key}\` succeeded ${period}, and \`progress\` counts the error \`${stall.refusal}\` ` +
+      "as a response; list it in the protocol's `refusals` if it is one, or else expect `availability`"
     );
   }
 

@@ -27,13 +27,15 @@ export function earlierFields(remarks: readonly Remark[] = []): Pick<StoredOutco
   return { ...(unchecked.length > 0 && { unchecked }), ...(findings.length > 0 && { findings }) };
 }
 
-export const versionOfMetrics = ({ metrics, hasOtherMetrics }: Outcome): Pick<StoredOutcome, "metricsVersion"> =>
-  metrics === undefined || hasOtherMetrics ? {} : { metricsVersion: METRICS_VERSION };
+const hasMetrics = ({ metrics = {} }: Outcome): boolean => Object.keys(metrics).length > 0;
+
+export const versionOfMetrics = (outcome: Outcome): Pick<StoredOutcome, "metricsVersion"> =>
+  !hasMetrics(outcome) || outcome.hasOtherMetrics ? {} : { metricsVersion: METRICS_VERSION };
 
 const HIDDEN = /^(finding|checked|action-called|action-succeeded|invariant) /;
 
 export function upgraded({ metricsVersion, ...stored }: StoredOutcome): Outcome {
-  const isCurrent = stored.metrics === undefined || metricsVersion === METRICS_VERSION;
+  const isCurrent = !hasMetrics(stored) || metricsVersion === METRICS_VERSION;
   return withRemarks(isCurrent ? stored : { ...stored, hasOtherMetrics: true });
 }
 

@@ -116,6 +116,7 @@ function checkPlace({ nodes, among, roles }: Placement, protocol: AnyProtocol, r
 }
 
 export const tooLarge = (cells: number): [message: string, hint: string] => [
-  `this search has ${cells > 1e12 ? "over a trillion" : formatCount(cells)} cells; the limit is ${formatCount(MOST_CELLS)}`,
+  `this search has ${cells > 1e12 ? "over a trillion" : formatCount(cells)} cells; ` +
+    `the limit is ${formatCount(MOST_CELLS)}`,
   "list fewer regions in `among`, or vary fewer settings",
 ];
