@@ -18,6 +18,9 @@ export function bundledFiles({ outputs }, workingFolder) {
 }
 
 /** @param {string} path */
+export const hasNotice = (path) => PACKAGE_FOLDER.test(path) || REGION_DATA.test(path);
+
+/** @param {string} path */
 const isFile = (path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 /** @param {string} path */
 const textOf = (path) => readFileSync(path, "utf8").replace(/\r\n?/g, "\n").trim();
