@@ -40,7 +40,7 @@ export { copyState } from "./protocol/copy-state.ts";
 export type { Drawn, DrawnLog, DrawnPartitions, DrawnQueue, DrawnReplicas } from "./protocol/drawn.ts";
 export { defineClientKinds, type ClientKindDefinition } from "./protocol/client-kinds.ts";
 export * from "./protocol/invariant.ts";
-export { sample, type Distribution } from "./protocol/sample.ts";
+export { chance, isBelow, sample, type Distribution } from "./protocol/sample.ts";
 export type { EventMetric, MetricKind, Observation, Observer } from "./protocol/metric.ts";
 export type { Bounds, Explorable, GoalView } from "./protocol/explore.ts";
 export type { Instances } from "./protocol/instances.ts";

@@ -1,6 +1,7 @@
 /** Where a run depends on something that the model leaves out, or on a Kafka default that outlasts the run. */
 import type { ModelLimit } from "../../sim/protocol.ts";
-import type { Options } from "./options.ts";
+import { MAX_PARTITIONS, type Options } from "./options.ts";
+import { inputPartitions } from "./topics.ts";
 import { keySpread } from "./validate.ts";
 
 type Limit = ModelLimit<Options>;
@@ -41,4 +42,30 @@ const newPartitions: Limit = ({ faults, options, keys, endNs }) => {
   return `clients find new partitions when they refresh their metadata, and metadataMaxAge (${inSeconds(options.metadataMaxAge)}) outlasts the run`;
 };
 
-export const limits: readonly Limit[] = [uncleanShutdown, timeouts, activeSegment, newPartitions];
+const windows = (count: number): string => (count === 1 ? "1 window" : `${count} windows`);
+
+const heldWatermark: Limit = ({ metrics, options }) => {
+  const overdue = metrics["windows.overdue.count"];
+  if (!overdue) return undefined;
+  const holders = inputPartitions(MAX_PARTITIONS).filter((one) => metrics[`windows.overdue(${one}).count`]);
+  const fix = options.idleTimeout === 0 ? "; set idleTimeout to ignore a partition that has no new records" : "";
+  const hold = holders.length === 1 ? "holds" : "hold";
+  return `${windows(overdue)} did not fire, because ${holders.join(", ")} ${hold} the watermark back${fix}`;
+};
+
+const lastWindows: Limit = ({ metrics }) => {
+  const waiting = metrics["windows.waiting.count"];
+  return waiting
+    ? `${windows(waiting)} still waited for later records at the end; windows.delay does not count that wait`
+    : undefined;
+};
+
+/** After a truncation, a consumer can be past offsets that new records then fill. No reset reveals that. */
+const reusedOffsets: Limit = ({ metrics, expected = [] }) =>
+  expected.some((name) => name.startsWith("records.skipped")) &&
+  (metrics["work.records.lost"] ?? 0) > (metrics["records.skipped.count"] ?? 0)
+    ? "records.skipped counts only offsets that a consumer jumped over; work.records.lost also counts the records " +
+      "that a log lost, and those written behind a consumer's position"
+    : undefined;
+
+export const limits: readonly Limit[] = [uncleanShutdown, timeouts, activeSegment, newPartitions, heldWatermark, lastWindows, reusedOffsets];

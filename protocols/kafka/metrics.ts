@@ -1,5 +1,6 @@
 import type { EventMetric } from "../../sim/protocol.ts";
 import { observer } from "./observer.ts";
+import { unfiredWindows } from "./unfired-windows.ts";
 
 export const events = {
   "broker.started": "A broker's process starts.",
@@ -32,10 +33,11 @@ export const events = {
   "offsets.expired": "The coordinator deletes the offsets of an empty group. group.",
   "consumer.failed": "A consumer without a valid offset stops, under `autoOffsetReset: none`. group, partition, error.",
   "commit.rejected": "The coordinator rejects an offset commit. group, consumer, error.",
-  "records.processed": "A consumer has processed records. group, partition, offsets; age: of the oldest.",
+  "records.processed": "A consumer has processed records. group, partition, offsets; ids: their sends; age: of the oldest.",
   "backlog.drained": "A consumer that was at least a second behind has caught up. group; time: how long it took.",
   "lag.measured": "A leader reports a group's lag. group, partition, records, time.",
   "watermark.checked": "A consumer updates its watermark. watermark; lag: how far it trails the clock.",
+  "window.opened": "A window gets its first record. start, length; endsIn: the time until its end.",
   "window.fired": "The watermark passes a window's end. start, count; delay: since the window ended.",
   "window.updated": "A record within the allowed lateness changes a window that has fired. start, count.",
   "record.late": "A record is dropped because its window has closed. partition, key, timestamp.",
@@ -187,7 +189,7 @@ const consumerMetrics: Metrics = {
     event: "record.consumed",
     ...byGroup,
     ...derived,
-    summary: "Records that a group processed for the first time.",
+    summary: "Records that a group processed for the first time. Those that it could not decode do not count.",
   },
   "records.duplicated": {
     work: "records",
@@ -195,7 +197,7 @@ const consumerMetrics: Metrics = {
     ...byGroup,
     ...derived,
     harm: true,
-    summary: "Records that were processed again by the same group. Aborted transactions do not count.",
+    summary: "Records that were processed again by the same group, at any offset. Aborted transactions do not count.",
   },
   "records.skipped": {
     work: "records",
@@ -271,7 +273,23 @@ const streamMetrics: Metrics = {
     event: "window.fired",
     field: "delay",
     unit: "duration",
-    summary: "How long after its end a window fired.",
+    start: "window.held",
+    elapsed: "delay",
+    key: "window",
+    derivedBy: unfiredWindows,
+    summary: "How long after its end a window fired. One that a partition still holds back counts with its delay so far.",
+  },
+  "windows.overdue": {
+    event: "window.overdue",
+    ...byPartition,
+    derivedBy: unfiredWindows,
+    harm: true,
+    summary: "Windows that had not fired long after another partition passed their end, by the partition that holds the watermark.",
+  },
+  "windows.waiting": {
+    event: "window.waiting",
+    derivedBy: unfiredWindows,
+    summary: "Last windows, which had not fired because their consumer got no later record.",
   },
   "windows.updated": {
     event: "window.updated",

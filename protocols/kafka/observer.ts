@@ -5,6 +5,8 @@ interface Processed {
   readonly group: string;
   readonly partition: string;
   readonly offsets: readonly number[];
+  /** The sends that wrote them. Traces of earlier releases have only offsets. */
+  readonly ids?: readonly number[];
   readonly next: number;
   readonly age?: number;
   readonly tentative?: true;
@@ -16,6 +18,7 @@ interface Processed {
 interface Progress {
   readonly group: string;
   readonly partition: string;
+  /** By send. A truncated log reuses offsets, and a producer's retry can store one send at two. */
   readonly processed: Set<number>;
   frontier: number;
   lag: number;
@@ -52,11 +55,11 @@ function progressOf(memory: Memory, group: string, partition: string): Progress 
   return fresh;
 }
 
-function count(memory: Memory, { group, partition, offsets }: Processed, at: Observation): void {
+function count(memory: Memory, { group, partition, offsets, ids = offsets }: Processed, at: Observation): void {
   const { processed } = progressOf(memory, group, partition);
-  for (const offset of offsets) {
-    at.emit(processed.has(offset) ? "record.duplicated" : "record.consumed", { group, partition });
-    processed.add(offset);
+  for (const id of ids) {
+    at.emit(processed.has(id) ? "record.duplicated" : "record.consumed", { group, partition });
+    processed.add(id);
   }
 }
 
@@ -111,7 +114,12 @@ export const observer: Observer<Memory> = {
     },
     "partition.resumed": (memory, { group, partition, offset }, at) =>
       skip(progressOf(memory, group, partition), offset, at),
-    "offset.reset": (memory, { group, partition, to }, at) => skip(progressOf(memory, group, partition), to, at),
+    "offset.reset"(memory, { group, partition, from, to }, at) {
+      const progress = progressOf(memory, group, partition);
+      // The log has lost its end, so the offsets after `to` will hold new records.
+      if (to < from) progress.frontier = to;
+      skip(progress, to, at);
+    },
     "partitions.revoked"(memory, { group, partitions }, at) {
       for (const partition of partitions) release(progressOf(memory, group, partition), at);
     },

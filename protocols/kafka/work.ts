@@ -8,6 +8,8 @@ interface Processed {
   readonly group: string;
   readonly partition: string;
   readonly offsets: readonly number[];
+  /** The offsets of records that the consumer could not decode. */
+  readonly skipped?: readonly number[];
   readonly next: number;
   readonly tentative?: true;
 }
@@ -24,6 +26,7 @@ interface Group {
   readonly pending: Map<string, Place | undefined>;
   /** A consumer may process a record before its producer has the acknowledgement. */
   readonly processed: Set<string>;
+  readonly undecodable: Set<string>;
   /** By partition: the highest position that a consumer has reached. */
   readonly frontier: Map<string, number>;
 }
@@ -52,6 +55,7 @@ function onSent(memory: Memory, { key, value, result }: SucceededOperation, at: 
   for (const [name, group] of memory.groups) {
     at.emit("record.acknowledged", `${name} ${record}`);
     if (group.processed.has(record)) at.emit("record.consumed", `${name} ${record}`);
+    else if (group.undecodable.has(record)) at.emit("record.undecodable", `${name} ${record}`);
     else group.pending.set(record, memory.hasOffsets ? placeOf(memory, key, result as number) : undefined);
   }
 }
@@ -70,15 +74,19 @@ function advance({ groups }: Memory, group: string, partition: string, offset: n
   frontier?.set(partition, Math.max(offset, frontier.get(partition) ?? 0));
 }
 
-function complete(memory: Memory, { group: name, partition, offsets, next }: Processed, at: WorkObservation): void {
+function complete(memory: Memory, work: Processed, at: WorkObservation): void {
+  const { group: name, partition, offsets, skipped = [], next } = work;
   advance(memory, name, partition, next);
   const group = memory.groups.get(name);
-  for (const offset of offsets) {
+  for (const offset of [...offsets, ...skipped]) {
     const record = memory.polled.get(`${at.source} ${partition} ${offset}`);
     memory.polled.delete(`${at.source} ${partition} ${offset}`);
-    if (record === undefined) continue;
-    group?.processed.add(record);
-    if (group?.pending.delete(record) === true) at.emit("record.consumed", `${name} ${record}`);
+    if (record === undefined || group === undefined || group.processed.has(record)) continue;
+    const isSkipped = skipped.includes(offset);
+    // An upgraded consumer may return to a record that an old one skipped.
+    if (group.pending.delete(record) || group.undecodable.has(record))
+      at.emit(isSkipped ? "record.undecodable" : "record.consumed", `${name} ${record}`);
+    (isSkipped ? group.undecodable : group.processed).add(record);
   }
 }
 
@@ -105,7 +113,7 @@ const observer: WorkObserver<Memory, Options> = {
     const names = clients.filter((client) => client.startsWith("consumer-")).map((one) => groupOf(one, options));
     if (names.length === 0) return undefined;
     const groups = new Map<string, Group>();
-    for (const name of names) groups.set(name, { pending: new Map(), processed: new Set(), frontier: new Map() });
+    for (const name of names) groups.set(name, { pending: new Map(), processed: new Set(), undecodable: new Set(), frontier: new Map() });
     const { partitions, acks } = options;
     return {
       partitions,
@@ -128,7 +136,13 @@ const observer: WorkObserver<Memory, Options> = {
     "leader.elected": ({ epochs }, { partition, leaderEpoch }) => void epochs.set(partition, leaderEpoch),
     "log.truncated": dropTruncated,
     "partition.resumed": (memory, { group, partition, offset }) => advance(memory, group, partition, offset),
-    "offset.reset": (memory, { group, partition, to }) => advance(memory, group, partition, to),
+    "offset.reset"(memory, { group, partition, from, to }, at) {
+      advance(memory, group, partition, to);
+      if (to >= from) return;
+      // The log has lost its end, so the offsets after `to` will hold new records.
+      dropPassed(memory, at);
+      memory.groups.get(group)?.frontier.set(partition, to);
+    },
   },
   onOperation(memory, operation, at) {
     if (operation.f === "send") onSent(memory, operation, at);
@@ -145,6 +159,7 @@ export const work: { readonly [name: string]: Work<Options> } = {
     accepted: "record.acknowledged",
     completed: "record.consumed",
     verb: "were processed",
+    failed: { "record.undecodable": "skipped as undecodable" },
     lost: { "records.skipped": "skipped", "log.truncated": "truncated" },
     derivedBy: observer,
   },

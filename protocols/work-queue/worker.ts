@@ -1,9 +1,8 @@
 /** What a worker does with a job: check the store, do the work, write the result, and delete the job from the queue. */
+import { chance } from "../../sim/protocol.ts";
 import { request, stopRetrying, type Attempt, type ClientState } from "./client-state.ts";
 import { fenceOf } from "./rules.ts";
 import { queueOf, storeOf, type Client, type Delivery, type Of, type Receipt } from "./state.ts";
-
-const PERMILLE = Array.from({ length: 1000 }, (_, index) => index);
 
 /** The worker that holds this receipt, if any still does. */
 export function holderOf({ attempts }: ClientState, { name, token }: Receipt): string | undefined {
@@ -45,7 +44,7 @@ export function onOpened(state: ClientState, message: Of<"Opened">, _: string, c
 function fails({ value, schema }: Delivery, ctx: Client): boolean {
   const { poison, failures } = ctx.options;
   if (schema > ctx.rules.reads() || (poison !== 0 && value === poison)) return true;
-  return failures > 0 && ctx.pick(PERMILLE) < failures * PERMILLE.length;
+  return failures > 0 && chance(ctx, failures);
 }
 
 export function onWorkDone(state: ClientState, ctx: Client, worker: string): void {

@@ -9,7 +9,7 @@ import {
   type Operation,
 } from "../../sim/protocol.ts";
 import type { Options } from "./options.ts";
-import { planOf, random, rolesOf, slower } from "./plan.ts";
+import { planOf, happens, rolesOf, slower } from "./plan.ts";
 import type { Rules } from "./rules.ts";
 import type { Message, Of } from "./state.ts";
 
@@ -70,9 +70,9 @@ function onResponse(client: Client, { operation: number, response }: Of<"Respons
 function planRequests(start: string, ctx: Context): void {
   const { steps, iterations, cancelRate, cancelAfter } = ctx.options;
   for (const [name, { signal }] of Object.entries(steps))
-    if (signal !== undefined && random(ctx) < signal.sentRate)
+    if (signal !== undefined && happens(ctx, signal.sentRate))
       ctx.setTimer("signal", sample(ctx, signal.sentAfter), `${start} ${name} ${iterations}`);
-  if (cancelRate > 0 && random(ctx) < cancelRate)
+  if (cancelRate > 0 && happens(ctx, cancelRate))
     ctx.setTimer("cancel", cancelAfter === undefined ? seconds(1) : sample(ctx, cancelAfter), start);
 }
 

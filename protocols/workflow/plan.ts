@@ -1,5 +1,5 @@
 /** The user's workflow with its defaults filled in, and the part that each node plays. */
-import { ms, seconds, type NodeId } from "../../sim/protocol.ts";
+import { isBelow, ms, seconds, type NodeId } from "../../sim/protocol.ts";
 import type { ActivityOptions, FailurePolicy, Options, RetryPolicy, StepOptions } from "./options.ts";
 
 export type ActivityPlan = Omit<ActivityOptions, "retry"> & { readonly retry: RetryPolicy };
@@ -86,8 +86,20 @@ interface Picker {
 
 const THOUSAND = Array.from({ length: 1000 }, (_, index) => index);
 
-/** A random number from 0 to just below 1, in steps of a millionth. */
-export const random = (ctx: Picker): number => (ctx.pick(THOUSAND) * 1000 + ctx.pick(THOUSAND)) / 1_000_000;
+/** The position of the event that happens, of several that exclude each other; -1 for none. */
+export function whichHappens(ctx: Picker, ...probabilities: number[]): number {
+  const millionths = ctx.pick(THOUSAND) * 1000 + ctx.pick(THOUSAND);
+  let from = 0;
+  return probabilities.findIndex((probability) => {
+    const until = from + probability * 1_000_000;
+    // An earlier event may have ruled out the start of this millionth.
+    const excluded = Math.max(0, from - millionths);
+    from = until;
+    return isBelow(ctx, millionths, millionths + (until - millionths - excluded) / (1 - excluded));
+  });
+}
+
+export const happens = (ctx: Picker, probability: number): boolean => whichHappens(ctx, probability) === 0;
 
 /** Resending slows down by a tenth each time, so that an outage of days costs few messages. */
 export const slower = (delay: number): number => Math.min(seconds(60), Math.ceil(delay * 1.1));

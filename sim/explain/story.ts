@@ -23,6 +23,14 @@ const MOST_GROUPED = 3;
 export const momentKinds = ["violation", "fault", "outage", "leader", "node"] as const;
 export type MomentKind = (typeof momentKinds)[number];
 
+/** Decisions, such as rebalances, share the kind `leader` with elections, and are counted apart. */
+type LeftOut = Record<MomentKind, number> & { decision?: number };
+
+function leaveOut(leftOut: LeftOut, kind: MomentKind, effect: Moment["effect"]): void {
+  const counted = effect === "decision" ? effect : kind;
+  leftOut[counted] = (leftOut[counted] ?? 0) + 1;
+}
+
 export interface Moment {
   /** Virtual time in nanoseconds. */
   readonly timeNs: number;
@@ -52,7 +60,7 @@ export class Story implements TraceSink {
   readonly #names: Names;
   readonly #atMost: number;
   readonly #moments: Record<MomentKind, Moment[]> = { violation: [], fault: [], outage: [], leader: [], node: [] };
-  readonly #leftOut: Record<MomentKind, number> = { violation: 0, fault: 0, outage: 0, leader: 0, node: 0 };
+  readonly #leftOut: LeftOut = { violation: 0, fault: 0, outage: 0, leader: 0, node: 0 };
   readonly #waits: Waits;
   readonly #timeline: Timeline;
   /** By their sentence without the values of `groupBy`: the last moment that such events share. */
@@ -104,7 +112,7 @@ export class Story implements TraceSink {
   }
 
   /** What is told, in order of time, and how many moments of each kind are not. */
-  tell(outages: readonly Outage[] = this.#waits.outages): { readonly moments: readonly Moment[]; readonly leftOut: Readonly<Record<MomentKind, number>> } {
+  tell(outages: readonly Outage[] = this.#waits.outages): { readonly moments: readonly Moment[]; readonly leftOut: Readonly<LeftOut> } {
     const moments: Moment[] = [];
     const leftOut = { ...this.#leftOut, outage: Math.max(0, outages.length - this.#atMost) };
     // The longest first, so that those left out are the short ones.
@@ -116,7 +124,7 @@ export class Story implements TraceSink {
         const moment = this.#moments[kind][turn];
         if (moment === undefined) continue;
         if (moments.length < this.#atMost) moments.push(moment);
-        else leftOut[kind] += 1;
+        else leaveOut(leftOut, kind, moment.effect);
       }
     }
     return { moments: moments.sort((a, b) => a.timeNs - b.timeNs || a.event - b.event), leftOut };
@@ -208,7 +216,7 @@ export class Story implements TraceSink {
   #tell(kind: MomentKind, timeNs: number, event: number, text: string, facts?: Facts): void {
     const told = this.#moments[kind];
     if (told.length < this.#atMost) told.push({ timeNs, event, kind, text, ...facts });
-    else this.#leftOut[kind] += 1;
+    else leaveOut(this.#leftOut, kind, facts?.effect);
   }
 }
 
@@ -221,8 +229,9 @@ export function electionText(who: string, term: number | undefined, names: Names
 }
 
 /** `not shown: 3 leader changes`, or nothing where everything is. */
-export function describeLeftOut(leftOut: Readonly<Record<MomentKind, number>>): string {
+export function describeLeftOut(leftOut: Readonly<LeftOut>): string {
   const words: Readonly<Record<MomentKind, string>> = { violation: "violation", fault: "fault event", outage: "outage", leader: "leader change", node: "node event" };
   const parts = momentKinds.filter((kind) => leftOut[kind] > 0).map((kind) => countOf(leftOut[kind], words[kind]));
+  if (leftOut.decision !== undefined) parts.push(countOf(leftOut.decision, "protocol decision"));
   return parts.length === 0 ? "" : `not shown: ${parts.join(", ")}`;
 }

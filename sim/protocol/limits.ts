@@ -18,6 +18,8 @@ export interface FinishedRun<Options> {
   readonly faults: readonly InjectedFault[];
   /** As in `run --json`. */
   readonly metrics: { readonly [name: string]: number | null };
+  /** The metrics that the scenario's `expect` names. */
+  readonly expected?: readonly string[];
   readonly endNs: number;
   /** The number of the workload's keys. */
   readonly keys: number;

@@ -23,6 +23,8 @@ export interface EventMetric {
   readonly field?: string;
   /** For an interval: the event that starts it. `event` ends it, and needs no `field`. */
   readonly start?: string;
+  /** For an interval: the field of its `start` event that says how long it had lasted by then. */
+  readonly elapsed?: string;
   /** For an interval: an event that discards it. */
   readonly cancel?: string;
   /**

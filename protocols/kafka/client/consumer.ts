@@ -161,25 +161,33 @@ function onProcessed(state: Consumer, ctx: Client): void {
 function process(state: Consumer, partition: string, items: readonly Item[], ctx: Client): void {
   const { window, commit } = ctx.options;
   const offsets: number[] = [];
+  const ids: number[] = [];
+  const skipped: number[] = [];
   const { late: lateBefore, watermark } = state;
   let behind = 0;
   let age = 0;
   for (const { record, next, appendedAt } of items) {
     if (record === null) continue;
-    offsets.push(next - 1);
-    age = Math.max(age, ctx.now - appendedAt);
     if (commit === "transaction")
       enqueue(state, RESULTS, { ...record, value: [state.group, partition, next - 1], id: -1 }, ctx);
-    if (!decode(partition, next - 1, record.schema, ctx) || window === 0) continue;
+    if (!decode(partition, next - 1, record.schema, ctx)) {
+      skipped.push(next - 1);
+      continue;
+    }
+    offsets.push(next - 1);
+    ids.push(record.id);
+    age = Math.max(age, ctx.now - appendedAt);
+    if (window === 0) continue;
     if (record.timestamp < watermark) behind += 1;
     addToWindow(state, partition, record, ctx);
   }
   const next = (state.positions[partition] = items.at(-1)!.next);
   const extra = {
+    ...(skipped.length > 0 && { skipped }),
     ...(window > 0 && { behind, late: state.late - lateBefore }),
     ...(commit === "transaction" && { tentative: true }),
   };
-  ctx.emit("records.processed", { group: state.group, partition, offsets, next, age, ...extra });
+  ctx.emit("records.processed", { group: state.group, partition, offsets, ids, next, age, ...extra });
 }
 
 /** Closing commits what was processed, then leaves the group. One request cannot overtake the other on a connection. */

@@ -1,4 +1,5 @@
 /** The producer's side of transactions. */
+import { chance } from "../../../sim/protocol.ts";
 import type { Of } from "../messages.ts";
 import { OFFSETS } from "../topics.ts";
 import { answered, call } from "./connection.ts";
@@ -29,8 +30,6 @@ const queued = (state: Sender): string[] => Object.keys(state.queues).filter((na
 
 export const hasWrites = (state: Sender): boolean => state.written.length > 0 || queued(state).length > 0;
 
-const THOUSANDTHS = Array.from({ length: 1000 }, (_, at) => at / 1000);
-
 /** The application commits, or at `abortRate` aborts, once the brokers have acknowledged all its records. */
 export function finishTransaction(state: Sender, ctx: Client): void {
   state.phase = "flushing";
@@ -48,7 +47,7 @@ export function advanceTransaction(state: Sender, ctx: Client): void {
   if (state.phase === "open" || writing.length > 0 || state.calls.commit !== undefined) return;
   if (offsets !== null) return ctx.rules.commitInTransaction(state, ctx);
   const { abortRate } = ctx.options;
-  endTransaction(state, abortRate > 0 && ctx.pick(THOUSANDTHS) < abortRate ? "abort" : "commit", ctx);
+  endTransaction(state, abortRate > 0 && chance(ctx, abortRate) ? "abort" : "commit", ctx);
 }
 
 /** The offsets then take effect together with the output, and only if the consumer is still a member (KIP-447). */

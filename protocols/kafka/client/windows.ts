@@ -13,6 +13,7 @@ export function addToWindow(state: Consumer, partition: string, record: KafkaRec
   if (start + window + allowedLateness <= state.watermark) return ctx.rules.dropLate(state, partition, record, ctx);
   const count = (state.windows[start] = (state.windows[start] ?? 0) + 1);
   if (start + window <= state.watermark) ctx.emit("window.updated", { start, count });
+  else if (count === 1) ctx.emit("window.opened", { start, length: window, endsIn: start + window - ctx.now });
 }
 
 export function dropLate(state: Windows, partition: string, { key, timestamp }: KafkaRecord, ctx: Client): void {

@@ -44,7 +44,13 @@ export const generationFencing: Invariant<Shown, Committed & { readonly groups: 
     const current = groups[entry.group];
     if (current?.generation === entry.generation && entry.member in current.members) return undefined;
     const consumer = entry.member.split("/")[0];
-    return `${entry.group} accepted a commit of generation ${entry.generation} from ${consumer}, although it has moved on to generation ${current?.generation}`;
+    const reason =
+      current === undefined
+        ? "it has no members"
+        : current.generation === entry.generation
+          ? "that consumer is not a member of this generation"
+          : `its current generation is ${current.generation}`;
+    return `${entry.group} accepted a commit of generation ${entry.generation} from ${consumer}, although ${reason}`;
   }),
 };
 

@@ -1,14 +1,13 @@
 /** A service that executes one step of each order, and compensates it on request. */
-import { ms } from "../../../sim/protocol.ts";
+import { chance, ms } from "../../../sim/protocol.ts";
 import type { Node, Of, State } from "./state.ts";
 
-const PERMILLE = Array.from({ length: 1000 }, (_, index) => index);
 const RECONCILE_INTERVAL = ms(250);
 
 export function onDo(state: State, { saga }: Of<"Do">, from: string, ctx: Node): void {
   const before = state.steps.get(saga);
   if (before === undefined) {
-    const refuses = ctx.pick(PERMILLE) < ctx.options.refusals * PERMILLE.length;
+    const refuses = chance(ctx, ctx.options.refusals);
     state.steps = state.steps.set(saga, refuses ? "refused" : "done");
   } else if (before === "undone" && !ctx.rules.isCancelled(before, ctx.options)) executeLate(state, saga, ctx);
   ctx.persist();

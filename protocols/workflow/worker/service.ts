@@ -1,6 +1,6 @@
 /** A service does an activity's work. It goes on when the attempt times out, unless its caller aborts it. */
 import { sample, type NodeId } from "../../../sim/protocol.ts";
-import { DEFAULT_DURATION, random, undoOf } from "../plan.ts";
+import { DEFAULT_DURATION, whichHappens, undoOf } from "../plan.ts";
 import { keyOf, type ActivityTask, type Context, type Of, type State } from "../state.ts";
 
 function fieldsOf({ plan }: State, { execution, workflow, iteration, step, attempt }: ActivityTask) {
@@ -24,8 +24,8 @@ export function beginWork(state: State, task: ActivityTask, caller: NodeId, ctx:
 export function endWork(state: State, key: string, ctx: Context): { caller: NodeId; reply: Of<"Returned"> } {
   const { task, caller } = state.calls.get(key) as { readonly task: ActivityTask; readonly caller: NodeId };
   const { failureRate = 0, nonRetryableRate = 0 } = state.plan.activities[task.step] ?? {};
-  const chance = failureRate + nonRetryableRate > 0 ? random(ctx) : 1;
-  const error = chance < failureRate ? "error" : chance < failureRate + nonRetryableRate ? "non-retryable" : null;
+  const failure = failureRate + nonRetryableRate > 0 ? whichHappens(ctx, failureRate, nonRetryableRate) : -1;
+  const error = (["error", "non-retryable"] as const)[failure] ?? null;
   state.calls = state.calls.set(key, null);
   ctx.emit(error === null ? "work.took-effect" : "work.failed", fieldsOf(state, task));
   return { caller, reply: { type: "Returned", key, error } };

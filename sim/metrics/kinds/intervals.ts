@@ -30,7 +30,8 @@ export class StartedIntervals {
   /** A repeated start does not restart the interval. Events are reused by their source, so it keeps a copy. */
   start(event: Emitted): void {
     const [key, { name, data, node, time, id }] = [this.#keyOf(event), event];
-    if (!this.#starts.has(key)) this.#starts.set(key, { name, data, node, time, id });
+    const elapsed = this.#metric.elapsed === undefined ? 0 : Number(fieldOf(event, this.#metric.elapsed) ?? 0);
+    if (!this.#starts.has(key)) this.#starts.set(key, { name, data, node, time: time - elapsed, id });
   }
 
   /** Returns the interval's length; undefined if none was open. */

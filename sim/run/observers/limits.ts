@@ -10,11 +10,12 @@ import type { Observer } from "./observer.ts";
 export const observeLimits = ({ scenario }: Run): Observer | undefined =>
   scenario.protocol.limits && { remarks: (result) => limitsOf(result, scenario) };
 
-function limitsOf(result: RunResult, { protocol, world }: Scenario): Remark[] {
+function limitsOf(result: RunResult, { protocol, world, expect }: Scenario): Remark[] {
   const run: FinishedRun<unknown> = {
     options: world.options,
     faults: result.faults.filter(({ did }) => did),
     metrics: result.metrics,
+    expected: expect.flatMap((one) => (one.type === "metric" ? one.metric : [])),
     endNs: result.virtualTimeNs,
     keys: world.workload.keys.count,
     hasClientConnections: world.workload.network.fifo,

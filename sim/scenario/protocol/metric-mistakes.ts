@@ -30,7 +30,7 @@ function wrongFields(metric: EventMetric): Problem | undefined {
   if (typeof metric !== "object" || metric === null) return ["is not an object", EXAMPLE];
   for (const field of ["event", "summary"] as const)
     if (typeof metric[field] !== "string") return [`needs \`${field}\`, a string`, EXAMPLE];
-  for (const field of ["field", "start", "cancel", "key"] as const)
+  for (const field of ["field", "start", "elapsed", "cancel", "key"] as const)
     if (typeof (metric[field] ?? "") !== "string") return [`has a \`${field}\` that is not a string`, EXAMPLE];
   const { by = [], unit = "number", kind = "count" } = metric;
   if (!Array.isArray(by) || by.some((label) => typeof label !== "string"))

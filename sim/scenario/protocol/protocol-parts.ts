@@ -479,7 +479,7 @@ function wrongSystem({ parts = {}, roles = {} }: AnyProtocol): PartMistake[] {
       : [
           {
             message: `the part \`${part}\` has parts of its own`,
-            hint: "Parts cannot be nested. List them all in the top-level protocol.",
+            hint: "Parts cannot be nested. Use a protocol without parts here, such as raft, or run this one in its own scenario.",
             about: part,
           },
         ]),
