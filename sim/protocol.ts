@@ -50,7 +50,7 @@ export type { Settings, Swarm, SwarmAction, SwarmFeature, SwarmPlan, SwarmRandom
 export type { FinishedRun, InjectedFault, ModelLimit } from "./protocol/limits.ts";
 export type { Handled, Sentence, Sentences } from "./protocol/sentences.ts";
 export type { Shutdown } from "./protocol/shutdown.ts";
-export type { Properties, Property, PropertyReading } from "./protocol/properties.ts";
+export type { Properties, Property, PropertyContext, PropertyReading } from "./protocol/properties.ts";
 export type { Cluster, ClusterNode, OptionProblem, Setup } from "./protocol/validate.ts";
 export type { ClientSide, Twins };
 export type { Upgrade } from "./protocol/version.ts";
@@ -207,6 +207,8 @@ export type Shape =
   | { readonly type: "distribution"; readonly summary?: string }
   /** `weakens`: another value than the default gives up what the protocol promises, and drawn scenarios leave it alone. */
   | { readonly type: "choice"; readonly of: readonly string[]; readonly default?: string; readonly weakens?: boolean;
+      /** A preset: for a value, the defaults that it gives other options. The scenario's own values override them. */
+      readonly presets?: { readonly [value: string]: (options: any, isSet: (option: string) => boolean) => object };
       readonly optIn?: boolean; readonly summary?: string }
   | { readonly type: "text"; readonly default?: string;
       readonly optIn?: boolean; readonly summary?: string }

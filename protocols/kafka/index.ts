@@ -3,6 +3,7 @@
  * partitions, and holds the group and transaction coordinators. `client/` has the producers and consumers.
  */
 import { defineClientKinds, defineSystem } from "../../sim/protocol.ts";
+import { withAddedNames } from "../../sim/protocol/added-names.ts";
 import { onCreatePartitions } from "./broker/admin.ts";
 import { onHeartbeatTimer, onMetadata, onMetadataUpdate, startBroker } from "./broker/broker.ts";
 import { completeFetch, completeFetches, onFetch, onReplicaFetch } from "./broker/fetch.ts";
@@ -26,7 +27,7 @@ import { logged } from "./logged.ts";
 import { words, type Message } from "./messages.ts";
 import { events, metrics, sometimes } from "./metrics.ts";
 import { mutants } from "./mutants.ts";
-import { isIdempotent, MAX_PARTITIONS, options, type Options } from "./options.ts";
+import { addedOptions, isIdempotent, MAX_PARTITIONS, options, type Options } from "./options.ts";
 import { aliases, properties } from "./properties.ts";
 import { rules, type Rules } from "./rules.ts";
 import { boot, inspect, type Shown, type State, type Timer } from "./state.ts";
@@ -59,7 +60,7 @@ const writingTimers = {
   expireOffsets: onExpireOffsetsTimer,
 };
 
-export const kafka = defineSystem<State, Message, Timer, Options, Rules, Shown>({
+const system = defineSystem<State, Message, Timer, Options, Rules, Shown>({
   name: "kafka",
   summary:
     "A partitioned, replicated log like Apache Kafka, with idempotent and transactional producers, consumer groups and event-time windows.",
@@ -165,7 +166,7 @@ export const kafka = defineSystem<State, Message, Timer, Options, Rules, Shown>(
   },
   swarm,
   events,
-  optionalEvents: ["segment.deleted", "transaction.hanging", "offsets.expired", "consumer.failed"],
+  optionalEvents: ["segment.deleted", "transaction.hanging", "offsets.expired", "consumer.failed", "consumer.stalled"],
   metrics,
   work,
   sometimes,
@@ -174,3 +175,5 @@ export const kafka = defineSystem<State, Message, Timer, Options, Rules, Shown>(
   invariants,
   mutants,
 });
+
+export const kafka = withAddedNames(system, { options: addedOptions });

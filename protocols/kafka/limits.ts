@@ -1,6 +1,6 @@
 /** Where a run depends on something that the model leaves out, or on a Kafka default that outlasts the run. */
 import type { ModelLimit } from "../../sim/protocol.ts";
-import { MAX_PARTITIONS, type Options } from "./options.ts";
+import { MAX_PARTITIONS, settingOf, type Options } from "./options.ts";
 import { inputPartitions } from "./topics.ts";
 import { keySpread } from "./validate.ts";
 
@@ -38,8 +38,9 @@ const activeSegment: Limit = ({ options: { retention, retentionCheckInterval, se
 const newPartitions: Limit = ({ faults, options, keys, endNs }) => {
   const last = faults.findLast(({ fault, answer }) => fault === "createPartitions" && answer?.type === "ok");
   if (last === undefined) return undefined;
-  if (options.metadataMaxAge < endNs) return keySpread(keys, last.command as number, options);
-  return `clients find new partitions when they refresh their metadata, and metadataMaxAge (${inSeconds(options.metadataMaxAge)}) outlasts the run`;
+  const maxAge = Math.max(options.metadataMaxAge, settingOf({ kind: "consumer", options }, "metadataMaxAge"));
+  if (maxAge < endNs) return keySpread(keys, last.command as number, options);
+  return `clients find new partitions when they refresh their metadata, and metadataMaxAge (${inSeconds(maxAge)}) outlasts the run`;
 };
 
 const windows = (count: number): string => (count === 1 ? "1 window" : `${count} windows`);
@@ -60,6 +61,12 @@ const lastWindows: Limit = ({ metrics }) => {
     : undefined;
 };
 
+const skipsUndecodable: Limit = ({ metrics }) =>
+  metrics["work.records.failed"]
+    ? "consumers skipped the records that they could not decode; Kafka's consumer fails on such a record until the " +
+      "application seeks past it, which `onUndecodable: block` models"
+    : undefined;
+
 /** After a truncation, a consumer can be past offsets that new records then fill. No reset reveals that. */
 const reusedOffsets: Limit = ({ metrics, expected = [] }) =>
   expected.some((name) => name.startsWith("records.skipped")) &&
@@ -68,4 +75,13 @@ const reusedOffsets: Limit = ({ metrics, expected = [] }) =>
       "that a log lost, and those written behind a consumer's position"
     : undefined;
 
-export const limits: readonly Limit[] = [uncleanShutdown, timeouts, activeSegment, newPartitions, heldWatermark, lastWindows, reusedOffsets];
+export const limits: readonly Limit[] = [
+  uncleanShutdown,
+  timeouts,
+  activeSegment,
+  newPartitions,
+  heldWatermark,
+  lastWindows,
+  skipsUndecodable,
+  reusedOffsets,
+];

@@ -32,8 +32,10 @@ export const events = {
   "offset.reset": "A consumer has no valid offset and applies autoOffsetReset. group, partition, from, to.",
   "offsets.expired": "The coordinator deletes the offsets of an empty group. group.",
   "consumer.failed": "A consumer without a valid offset stops, under `autoOffsetReset: none`. group, partition, error.",
+  "consumer.stalled": "A consumer blocks on a record that it cannot decode. group, partition, offset.",
   "commit.rejected": "The coordinator rejects an offset commit. group, consumer, error.",
-  "records.processed": "A consumer has processed records. group, partition, offsets; ids: their sends; age: of the oldest.",
+  "records.processed":
+    "A consumer has processed records. group, partition, offsets; ids: their sends; age: of the oldest.",
   "backlog.drained": "A consumer that was at least a second behind has caught up. group; time: how long it took.",
   "lag.measured": "A leader reports a group's lag. group, partition, records, time.",
   "watermark.checked": "A consumer updates its watermark. watermark; lag: how far it trails the clock.",
@@ -276,15 +278,16 @@ const streamMetrics: Metrics = {
     start: "window.held",
     elapsed: "delay",
     key: "window",
-    derivedBy: unfiredWindows,
-    summary: "How long after its end a window fired. One that a partition still holds back counts with its delay so far.",
+    summary:
+      "How long after its end a window fired. One that a partition still holds back counts with its delay so far.",
   },
   "windows.overdue": {
     event: "window.overdue",
     ...byPartition,
     derivedBy: unfiredWindows,
     harm: true,
-    summary: "Windows that had not fired long after another partition passed their end, by the partition that holds the watermark.",
+    summary:
+      "Windows that had not fired long after another partition passed their end, by the partition that holds the watermark.",
   },
   "windows.waiting": {
     event: "window.waiting",

@@ -1,5 +1,6 @@
 /** Kafka's settings in camel case, without the unit: `max.poll.interval.ms` is `maxPollInterval`. */
 import { ms, seconds } from "../../sim/protocol.ts";
+import { added } from "../../sim/protocol/added-names.ts";
 import type { Distribution, OptionShapes, Shape } from "../../sim/protocol.ts";
 
 export const compatibilities = [
@@ -32,7 +33,9 @@ export interface Options {
   readonly segment: number;
   readonly segmentRecords: number;
   readonly fetchMaxWait: number;
+  readonly replicaFetchWaitMax: number;
 
+  readonly clientLibrary: "java" | "librdkafka";
   readonly acks: "0" | "1" | "all";
   readonly enableIdempotence: boolean;
   readonly maxInFlightRequestsPerConnection: number;
@@ -71,6 +74,11 @@ export interface Options {
   readonly isolationLevel: "read_uncommitted" | "read_committed";
   readonly processingTime: readonly [number, number];
   readonly lagInterval: number;
+  readonly enableAutoOffsetStore: boolean;
+  readonly onUndecodable: "skip" | "block";
+  readonly consumerRequestTimeout: number;
+  readonly consumerRetryBackoff: number;
+  readonly consumerMetadataMaxAge: number;
 
   readonly window: number;
   readonly outOfOrderness: number;
@@ -85,6 +93,7 @@ export interface Options {
 export const DEDUPLICATED_BATCHES = 5;
 export const MAX_INT = 2_147_483_647;
 export const MAX_PARTITIONS = 256;
+const MAX_IN_FLIGHT = 1_000_000;
 const WEEK = seconds(7 * 24 * 3600);
 
 const period = (usual: number, summary: string): Shape => ({ type: "duration", min: ms(1), default: usual, summary });
@@ -110,6 +119,19 @@ const choice = (of: readonly [string, ...string[]], summary: string): Shape => (
   default: of[0],
   summary,
 });
+
+/** Where librdkafka's defaults differ from Java's. Its poll returns one record. */
+function librdkafkaDefaults(chosen: Options, isSet: (option: string) => boolean): Partial<Options> {
+  const enableIdempotence = isSet("enableIdempotence") ? chosen.enableIdempotence : usesTransactions(chosen);
+  return {
+    enableIdempotence,
+    maxInFlightRequestsPerConnection: enableIdempotence ? DEDUPLICATED_BATCHES : MAX_IN_FLIGHT,
+    batchRecords: 10_000,
+    deliveryTimeout: seconds(300),
+    maxPollRecords: 1,
+    isolationLevel: "read_committed",
+  };
+}
 
 const brokerOptions = {
   partitions: count(
@@ -163,9 +185,19 @@ const brokerOptions = {
   segment: keptFor("A record starts a new segment if the current one's first record is older than this."),
   segmentRecords: count(1_000_000, 1, MAX_INT, "The records in a full segment. Kafka's limit is 1 GiB."),
   fetchMaxWait: period(ms(500), "How long a fetch by a consumer or follower waits for new records."),
+  replicaFetchWaitMax: delay(0, "The same for followers only. 0 means `fetchMaxWait`."),
 } satisfies Partial<OptionShapes<Options>>;
 
 const producerOptions = {
+  clientLibrary: {
+    type: "choice",
+    of: ["java", "librdkafka"],
+    default: "java",
+    weakens: true,
+    presets: { librdkafka: librdkafkaDefaults },
+    summary:
+      "The library of producers and consumers. librdkafka changes the defaults of other options, and commits offsets in the background.",
+  },
   acks: unsafe(
     choice(
       ["all", "1", "0"],
@@ -181,7 +213,7 @@ const producerOptions = {
   maxInFlightRequestsPerConnection: count(
     5,
     1,
-    100,
+    MAX_IN_FLIGHT,
     "The maximum number of produce requests in flight from a producer to each broker.",
   ),
   linger: delay(ms(5), "How long a producer waits to fill a batch."),
@@ -260,6 +292,19 @@ const consumerOptions = {
   ),
   processingTime: { type: "durationRange", default: [0, 0], summary: "How long a consumer takes for one record." },
   lagInterval: period(seconds(1), "How often consumer lag is measured."),
+  enableAutoOffsetStore: flag(
+    true,
+    "With librdkafka, `commit: auto` commits records that were polled but not yet processed. With false, the application stores each offset after processing.",
+  ),
+  onUndecodable: unsafe(
+    choice(
+      ["skip", "block"],
+      "A consumer skips a record that it cannot decode, or fails on it at every poll, as Kafka's consumer does until the application seeks past it.",
+    ),
+  ),
+  consumerRequestTimeout: delay(0, "`requestTimeout` for consumers only. 0 means the same value."),
+  consumerRetryBackoff: delay(0, "`retryBackoff` for consumers only. 0 means the same value."),
+  consumerMetadataMaxAge: delay(0, "`metadataMaxAge` for consumers only. 0 means the same value."),
 } satisfies Partial<OptionShapes<Options>>;
 
 const streamOptions = {
@@ -293,6 +338,31 @@ export const isIdempotent = (chosen: Options): boolean =>
 
 export const usesTransactions = (chosen: Options): boolean => chosen.transactional || chosen.commit === "transaction";
 
-/** Kafka's producer raises its default delivery timeout to fit one attempt. */
-export const deliveryTimeoutOf = ({ deliveryTimeout, linger, requestTimeout }: Options): number =>
-  Math.max(deliveryTimeout, linger + requestTimeout);
+/** Java's producer raises its default delivery timeout to fit one attempt. */
+export const deliveryTimeoutOf = (chosen: Options): number =>
+  Math.max(chosen.deliveryTimeout, isLibrdkafka(chosen) ? 0 : chosen.linger + chosen.requestTimeout);
+
+export const isLibrdkafka = (chosen: Options): boolean => added(chosen, "clientLibrary") === "librdkafka";
+
+export const replicaFetchWait = (chosen: Options): number =>
+  added(chosen, "replicaFetchWaitMax") || chosen.fetchMaxWait;
+
+const OF_CONSUMERS = {
+  requestTimeout: "consumerRequestTimeout",
+  retryBackoff: "consumerRetryBackoff",
+  metadataMaxAge: "consumerMetadataMaxAge",
+} as const;
+
+/** A setting that each kind of client has its own value of. */
+export const settingOf = (
+  { kind, options: chosen }: { readonly kind?: string | undefined; readonly options: Options },
+  name: keyof typeof OF_CONSUMERS,
+): number => (kind === "consumer" ? added(chosen, OF_CONSUMERS[name]) : 0) || chosen[name];
+
+export const addedOptions = [
+  "clientLibrary",
+  "enableAutoOffsetStore",
+  "onUndecodable",
+  "replicaFetchWaitMax",
+  ...Object.values(OF_CONSUMERS),
+];

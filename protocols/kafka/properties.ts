@@ -1,6 +1,7 @@
 /** Kafka's own property names and values, as in server.properties, producer.properties and consumer.properties. */
 import type { Properties, Property, PropertyReading } from "../../sim/protocol.ts";
 import { MAX_INT, type Options } from "./options.ts";
+import { LIBRDKAFKA_NAMES, nameOf } from "./property-names.ts";
 
 type Read = Property["read"];
 type Table = { readonly [name: string]: Property & { readonly option: keyof Options } };
@@ -66,7 +67,30 @@ const assignors: Read = (text) => {
   return { value: "range", note: `is simulated as range, because eager rebalances with ${names[0]} are not modelled` };
 };
 
-const sessionTimeout: Read = (text) => ({ ...millis(text), implies: { groupMinSessionTimeout: "6s" } });
+const implying =
+  (read: Read, implies: { readonly [Option in keyof Options]?: string }): Read =>
+  (text) => ({ ...read(text), implies });
+
+const sessionTimeout = implying(millis, { groupMinSessionTimeout: "6s" });
+
+const resetPolicy = oneOf({
+  earliest: { value: "earliest" },
+  latest: { value: "latest" },
+  none: { value: "none" },
+  // librdkafka's other spellings.
+  smallest: { value: "earliest" },
+  beginning: { value: "earliest" },
+  largest: { value: "latest" },
+  end: { value: "latest" },
+  error: { value: "none" },
+});
+
+const offsetReset: Read = (text) => {
+  if (!text.startsWith("by_duration")) return resetPolicy(text);
+  return /^by_duration:P(?=.*\d)(\d+D)?(T(\d+H)?(\d+M)?(\d+(\.\d+)?S)?)?$/i.test(text)
+    ? { value: "earliest", note: "is simulated as earliest, which is the same while no record is older than that" }
+    : { expected: "by_duration with an ISO 8601 duration, such as by_duration:PT1H" };
+};
 
 /** A topic's setting overrides the broker's, and a finer unit overrides a coarser one. */
 const broker: Table = {
@@ -83,7 +107,7 @@ const broker: Table = {
     read: oneOf({ 0: { value: false }, 1: { value: true } }),
   },
   "replica.lag.time.max.ms": { option: "replicaLagTimeMax", read: millis },
-  "replica.fetch.wait.max.ms": { option: "fetchMaxWait", read: atLeastOneMs },
+  "replica.fetch.wait.max.ms": { option: "replicaFetchWaitMax", read: atLeastOneMs },
   "broker.heartbeat.interval.ms": { option: "brokerHeartbeatInterval", read: millis },
   "broker.session.timeout.ms": { option: "brokerSessionTimeout", read: millis },
   "leader.imbalance.check.interval.seconds": { option: "leaderImbalanceCheckInterval", read: time("seconds") },
@@ -120,7 +144,7 @@ const client: Table = {
   "metadata.max.age.ms": { option: "metadataMaxAge", read: atLeastOneMs },
   "transactional.id": { option: "transactional", read: identifier },
   "transaction.timeout.ms": { option: "transactionTimeout", read: millis },
-  "fetch.max.wait.ms": { option: "fetchMaxWait", read: atLeastOneMs },
+  "fetch.max.wait.ms": { option: "fetchMaxWait", read: implying(atLeastOneMs, { replicaFetchWaitMax: "500ms" }) },
   "partition.assignment.strategy": { option: "partitionAssignmentStrategy", read: assignors },
   "group.instance.id": { option: "staticMembership", read: identifier },
   "heartbeat.interval.ms": { option: "heartbeatInterval", read: millis },
@@ -129,8 +153,28 @@ const client: Table = {
   "max.poll.records": { option: "maxPollRecords", read: integer },
   "enable.auto.commit": { option: "commit", read: autoCommit, rank: -1 },
   "auto.commit.interval.ms": { option: "autoCommitInterval", read: atLeastOneMs },
-  "auto.offset.reset": { option: "autoOffsetReset", read: choice("earliest", "latest", "none") },
+  "auto.offset.reset": { option: "autoOffsetReset", read: offsetReset },
+  "enable.auto.offset.store": { option: "enableAutoOffsetStore", read: boolean },
   "isolation.level": { option: "isolationLevel", read: choice("read_uncommitted", "read_committed") },
+};
+
+/** A producer's value leaves consumers at Kafka's default. */
+const ofOneClient: Table = {
+  "producer.request.timeout.ms": {
+    option: "requestTimeout",
+    read: implying(millis, { consumerRequestTimeout: "30s" }),
+  },
+  "producer.retry.backoff.ms": {
+    option: "retryBackoff",
+    read: implying(atLeastOneMs, { consumerRetryBackoff: "100ms" }),
+  },
+  "producer.metadata.max.age.ms": {
+    option: "metadataMaxAge",
+    read: implying(atLeastOneMs, { consumerMetadataMaxAge: "300s" }),
+  },
+  "consumer.request.timeout.ms": { option: "consumerRequestTimeout", read: millis },
+  "consumer.retry.backoff.ms": { option: "consumerRetryBackoff", read: atLeastOneMs },
+  "consumer.metadata.max.age.ms": { option: "consumerMetadataMaxAge", read: atLeastOneMs },
 };
 
 const IN_RECORDS = "sizes are counted in records, so set `segmentRecords`";
@@ -149,17 +193,21 @@ function otherDefaults(names: ReadonlySet<string>, isSet: (option: string) => bo
 }
 
 export const properties: Properties = {
-  modelled: { ...broker, ...client },
+  modelled: { ...broker, ...client, ...ofOneClient },
   alternatives: {
+    ...Object.fromEntries(
+      [...LIBRDKAFKA_NAMES.keys()].map((name) => [
+        name,
+        "Java's clients ignore it; for librdkafka, set `clientLibrary: librdkafka`",
+      ]),
+    ),
     "batch.size": "sizes are counted in records, so set `batchRecords`",
     "segment.bytes": IN_RECORDS,
     "log.segment.bytes": IN_RECORDS,
     "group.protocol": "consumers use the classic protocol",
     "processing.guarantee": "for exactly-once, set `commit: transaction` and `isolationLevel: read_committed`",
   },
-  // Kafka Streams, Connect and Spring Boot put a prefix before a client's properties.
-  nameOf: (written) =>
-    written.replace(/^(spring\.kafka\.)?(producer\.|consumer\.)?(properties\.)?/, "").replaceAll("-", "."),
+  nameOf,
   warnings: otherDefaults,
 };
 

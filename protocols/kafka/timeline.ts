@@ -47,5 +47,8 @@ export const timeline: { readonly [event: string]: TimelineEntry } = {
   "consumer.failed": byPartition(
     decision(({ error, partition }, { source }) => `${source} stops with ${error} on ${partition}`),
   ),
+  "consumer.stalled": decision(
+    ({ partition, offset }, { source }) => `${source} cannot decode offset ${offset} of ${partition}, and blocks on it`,
+  ),
   "transaction.expired": { text: ({ id }) => `the transaction of ${id} times out and is aborted` },
 };

@@ -1,6 +1,14 @@
 /** Refuses the settings that Kafka refuses, and warns about those that do not do what they seem to. */
 import { seconds, type Cluster, type OptionProblem, type Setup } from "../../sim/protocol.ts";
-import { DEDUPLICATED_BATCHES, isIdempotent, usesTransactions, type Options } from "./options.ts";
+import { added } from "../../sim/protocol/added-names.ts";
+import {
+  DEDUPLICATED_BATCHES,
+  isIdempotent,
+  isLibrdkafka,
+  replicaFetchWait,
+  usesTransactions,
+  type Options,
+} from "./options.ts";
 
 type Problems = Iterable<OptionProblem>;
 
@@ -37,16 +45,23 @@ function* brokerProblems(chosen: Options, { nodes, joining }: Cluster): Problems
   if (joining.length > 0) yield warning("partitions", "partitions are not reassigned, so nodes that join stay idle");
   if (chosen.brokerHeartbeatInterval >= chosen.brokerSessionTimeout)
     yield error("brokerSessionTimeout", "brokerSessionTimeout must be longer than brokerHeartbeatInterval");
-  if (chosen.fetchMaxWait > chosen.replicaLagTimeMax)
-    yield error(
+  if (replicaFetchWait(chosen) > chosen.replicaLagTimeMax)
+    yield (chosen.fetchMaxWait > chosen.replicaLagTimeMax ? error : warning)(
       "replicaLagTimeMax",
-      "replicaLagTimeMax must be at least fetchMaxWait, or followers would leave the ISR while they wait",
+      "replicaLagTimeMax must be at least the followers' fetch wait, or they would leave the ISR while they wait",
+      "raise it, or lower replicaFetchWaitMax, which defaults to fetchMaxWait",
     );
 }
 
 /** ProducerConfig refuses a conflict with an explicit `enable.idempotence=true`. It turns the default off instead. */
 function* producerProblems(chosen: Options, { isSet }: Setup): Problems {
-  if (isSet("deliveryTimeout") && chosen.deliveryTimeout < chosen.linger + chosen.requestTimeout)
+  if (isLibrdkafka(chosen) && chosen.deliveryTimeout <= chosen.linger)
+    yield error("deliveryTimeout", "librdkafka refuses a deliveryTimeout that is not longer than linger");
+  if (
+    !isLibrdkafka(chosen) &&
+    isSet("deliveryTimeout") &&
+    chosen.deliveryTimeout < chosen.linger + chosen.requestTimeout
+  )
     yield error(
       "deliveryTimeout",
       "deliveryTimeout is shorter than linger + requestTimeout, which Kafka's producer refuses",
@@ -67,6 +82,12 @@ function* producerProblems(chosen: Options, { isSet }: Setup): Problems {
     const hint = `${fix}, or set enableIdempotence: false`;
     if (isSet("enableIdempotence"))
       yield error(option, `Kafka's producer refuses enableIdempotence: true with ${what}`, hint);
+    else if (option === "maxInFlightRequestsPerConnection" && chosen.retries > 0 && chosen.acks === "all")
+      yield warning(
+        option,
+        `Kafka 4's producer refuses to start with ${what}; here, as in Kafka 3, idempotence is off, so retries can duplicate and reorder records`,
+        hint,
+      );
     else if (chosen.retries > 0 && chosen.acks !== "0")
       yield warning(option, `with ${what}, idempotence is off, so retries can duplicate and reorder records`, hint);
   }
@@ -96,6 +117,12 @@ function* consumerProblems(chosen: Options, { clients }: Setup): Problems {
   if (chosen.heartbeatInterval >= sessionTimeout)
     yield error("sessionTimeout", "sessionTimeout must be longer than heartbeatInterval");
   if (!clients.some((client) => client.startsWith("consumer"))) return;
+  if (added(chosen, "enableAutoOffsetStore") === false && !isLibrdkafka(chosen))
+    yield warning(
+      "commit",
+      "enable.auto.offset.store has no effect on Java's consumer",
+      "set clientLibrary: librdkafka",
+    );
   if (sessionTimeout < (groupMinSessionTimeout ?? MIN_SESSION_TIMEOUT))
     yield (groupMinSessionTimeout === undefined ? warning : error)(
       "sessionTimeout",

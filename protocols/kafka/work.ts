@@ -113,7 +113,8 @@ const observer: WorkObserver<Memory, Options> = {
     const names = clients.filter((client) => client.startsWith("consumer-")).map((one) => groupOf(one, options));
     if (names.length === 0) return undefined;
     const groups = new Map<string, Group>();
-    for (const name of names) groups.set(name, { pending: new Map(), processed: new Set(), undecodable: new Set(), frontier: new Map() });
+    for (const name of names)
+      groups.set(name, { pending: new Map(), processed: new Set(), undecodable: new Set(), frontier: new Map() });
     const { partitions, acks } = options;
     return {
       partitions,

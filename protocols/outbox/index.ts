@@ -65,7 +65,8 @@ export const outbox = defineProtocol<State, Message, Timer, Options, Rules>({
   metrics: {
     transactions: {
       event: "transaction.committed",
-      summary: "Commits, including any that a crash discarded before they reached the disk.",
+      durable: true,
+      summary: "Commits that reached the disk.",
     },
     "events.committed": {
       kind: "gauge",
@@ -84,15 +85,22 @@ export const outbox = defineProtocol<State, Message, Timer, Options, Rules>({
     },
     "events.missed": {
       event: "event.missed",
+      durable: true,
       harm: true,
       summary: "Versions of a row that the consumer skipped when it applied a later one.",
     },
     "events.late": {
       event: "event.late",
+      durable: true,
       harm: true,
       summary: "Events that the consumer applied after a newer event of the same row.",
     },
-    "events.repeated": { event: "event.repeated", harm: true, summary: "Duplicate events that the consumer applied." },
+    "events.repeated": {
+      event: "event.repeated",
+      durable: true,
+      harm: true,
+      summary: "Duplicate events that the consumer applied.",
+    },
     "events.discarded": { event: "event.discarded", summary: "Duplicate events that the consumer's inbox discarded." },
   },
   work: {

@@ -7,13 +7,18 @@ export interface Poll {
   readonly id: number;
   readonly operation: Operation | null;
   readonly since: number;
+  /** Of a poller: the most jobs that it wants. */
+  readonly max?: number;
 }
 
 /** A job that a worker has received. */
 export interface Attempt {
   readonly job: Delivery;
   readonly since: number;
-  readonly phase: "opening" | "working" | "writing" | "settling";
+  /** A poller's job is first `held`. After processing, it is `done` or `failed` until the rest of its batch is too. */
+  readonly phase: "held" | "opening" | "working" | "writing" | "done" | "failed" | "settling";
+  /** Of a poller's job: the worker whose batch it is in, or null in the buffer. */
+  readonly worker?: number | null;
   /** The key's counter, as the worker read it from the store. */
   readonly total: number;
 }
@@ -29,6 +34,7 @@ export interface ClientState {
   lastResponseAt: number;
   /** By worker. A worker is polling, processing a job, or idle. */
   polls: Record<string, Poll>;
+  /** By worker, or with a poller by receipt. */
   attempts: Record<string, Attempt>;
 }
 

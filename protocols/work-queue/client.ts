@@ -1,10 +1,12 @@
 /**
  * A client produces jobs and runs workers. By default it has one worker, which receives a job whenever the workload
- * issues a dequeue. With the option `workers` it has that many, and they poll on their own.
+ * issues a dequeue. With the option `workers` it has that many, and they poll on their own, or
+ * share a poller (`poller.ts`).
  */
 import { defineClient, ms, seconds, type Operation } from "../../sim/protocol.ts";
 import { onRetry, request, RETRY_INTERVAL, stopRetrying, type ClientState, type Poll } from "./client-state.ts";
-import type { Options } from "./options.ts";
+import { pollerOptions, type Options } from "./options.ts";
+import { dispatch, hold, POLLER, wanted } from "./poller.ts";
 import type { Rules } from "./rules.ts";
 import { queueOf, type Client, type ClientTimer, type Message, type Of } from "./state.ts";
 import { endJob, heartbeat, holderOf, onOpened, onWorkDone, onWritten, startJob } from "./worker.ts";
@@ -21,9 +23,11 @@ const LONG_POLL_RETRY = seconds(1);
 /** The sessions of `workload.final` drain the queue, so they keep polling while any job is hidden. */
 const isDraining = (ctx: Client): boolean => ctx.self.startsWith("final-");
 const pollsOnItsOwn = (ctx: Client): boolean => ctx.options.workers > 0 && !isDraining(ctx);
+const hasPoller = (ctx: Client): boolean => pollsOnItsOwn(ctx) && pollerOptions(ctx.options).length > 0;
 
 function boot(ctx: Client): ClientState {
-  const workers = pollsOnItsOwn(ctx) ? ctx.options.workers : 0;
+  if (hasPoller(ctx)) ctx.setTimer("receive", [0, IDLE_INTERVAL], POLLER);
+  const workers = pollsOnItsOwn(ctx) && !hasPoller(ctx) ? ctx.options.workers : 0;
   for (let number = 1; number <= workers; number += 1) ctx.setTimer("receive", [0, IDLE_INTERVAL], `w${number}`);
   return { requests: {}, enqueues: {}, dequeues: [], lastReceive: 0, lastResponseAt: 0, polls: {}, attempts: {} };
 }
@@ -66,6 +70,10 @@ function onBusyTimeout(state: ClientState, ctx: Client, id: string): void {
 /** Starts a receive if the worker is idle and has a reason to. */
 function receiveNext(state: ClientState, worker: string, ctx: Client): void {
   if (state.polls[worker] !== undefined || state.attempts[worker] !== undefined) return;
+  if (worker === POLLER) {
+    const max = wanted(state, ctx);
+    return max > 0 ? startPoll(state, worker, { operation: null, since: ctx.now, max }, ctx) : undefined;
+  }
   if (pollsOnItsOwn(ctx)) return startPoll(state, worker, { operation: null, since: ctx.now }, ctx);
   const [first, ...others] = state.dequeues.filter(({ operation }) => ctx.isOpen(operation));
   state.dequeues = others;
@@ -78,9 +86,16 @@ function startPoll(state: ClientState, worker: string, poll: Omit<Poll, "id">, c
 }
 
 function sendPoll(state: ClientState, worker: string, ctx: Client): void {
-  const { id, operation, since } = state.polls[worker]!;
+  const { id, operation, since, max } = state.polls[worker]!;
   const wait = isDraining(ctx) ? 0 : Math.max(0, ctx.options.wait - Math.max(0, ctx.now - since));
-  ctx.send(queueOf(ctx), { type: "Dequeue", worker, id, key: operation?.key ?? null, wait });
+  ctx.send(queueOf(ctx), {
+    type: "Dequeue",
+    worker,
+    id,
+    key: operation?.key ?? null,
+    wait,
+    ...(max !== undefined && { max }),
+  });
   ctx.setTimer("receive", Math.min(wait + RETRY_INTERVAL, LONG_POLL_RETRY), worker);
 }
 
@@ -118,7 +133,18 @@ function onEmpty(state: ClientState, { worker, id, isDrained }: Of<"Empty">, _: 
   receiveNext(state, worker, ctx);
 }
 
-function onLeased(state: ClientState, { worker, id, held }: Of<"Leased">, _: string, ctx: Client): void {
+/** A poller never gives up a receive, so any other response is a duplicate. */
+function onBatch(state: ClientState, { id, held, more = [] }: Of<"Leased">, ctx: Client): void {
+  if (state.polls[POLLER]?.id !== id) return;
+  endPoll(state, POLLER, ctx);
+  hold(state, [held, ...more], ctx);
+  dispatch(state, ctx);
+  receiveNext(state, POLLER, ctx);
+}
+
+function onLeased(state: ClientState, message: Of<"Leased">, _: string, ctx: Client): void {
+  const { worker, id, held } = message;
+  if (worker === POLLER) return onBatch(state, message, ctx);
   if (holderOf(state, held) !== undefined) return;
   const poll = state.polls[worker];
   if (!isWanted(poll, ctx) || poll.id !== id)
@@ -132,7 +158,12 @@ function onOver(state: ClientState, message: Of<"Over">, _: string, ctx: Client)
   const worker = holderOf(state, message);
   if (worker === undefined) return;
   endJob(state, worker, ctx);
-  receiveNext(state, worker, ctx);
+  advanceBatches(state, ctx);
+  receiveNext(state, hasPoller(ctx) ? POLLER : worker, ctx);
+}
+
+function advanceBatches(state: ClientState, ctx: Client): void {
+  if (hasPoller(ctx)) dispatch(state, ctx);
 }
 
 export const client = defineClient<ClientState, Message, ClientTimer, Options, Rules>({
@@ -142,9 +173,24 @@ export const client = defineClient<ClientState, Message, ClientTimer, Options, R
     Enqueued: onEnqueued,
     Empty: onEmpty,
     Leased: onLeased,
-    Opened: onOpened,
-    Written: onWritten,
+    Opened(state, message, from, ctx) {
+      onOpened(state, message, from, ctx);
+      advanceBatches(state, ctx);
+    },
+    Written(state, message, from, ctx) {
+      onWritten(state, message, from, ctx);
+      advanceBatches(state, ctx);
+    },
     Over: onOver,
   },
-  onTimer: { again: onRetry, receive: onReceiveTimer, busy: onBusyTimeout, renew: heartbeat, work: onWorkDone },
+  onTimer: {
+    again: onRetry,
+    receive: onReceiveTimer,
+    busy: onBusyTimeout,
+    renew: heartbeat,
+    work(state, ctx, worker) {
+      onWorkDone(state, ctx, worker);
+      advanceBatches(state, ctx);
+    },
+  },
 });

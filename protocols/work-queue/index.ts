@@ -3,13 +3,15 @@
  * dead-letter queue and the store that jobs write to. Clients are both producers and workers.
  */
 import { defineProtocol } from "../../sim/protocol.ts";
+import { withAddedNames } from "../../sim/protocol/added-names.ts";
 import { client } from "./client.ts";
 import { onBury, onRedriveCommand, onRedriven, sendRedrives } from "./dead-letters.ts";
 import { invariants } from "./invariants.ts";
+import { limits, validate } from "./limits.ts";
 import { live } from "./live.ts";
 import { events, metrics } from "./metrics.ts";
 import { mutants } from "./mutants.ts";
-import { aliases, options, type Options } from "./options.ts";
+import { addedOptions, aliases, options, type Options } from "./options.ts";
 import { onBuried, onEnqueue, onRedrive, onRenew, onSettle, sweep, SWEEP_INTERVAL } from "./queue.ts";
 import { onDequeue, onPollTimeout, serveLongPolls } from "./receive.ts";
 import { rules, type Rules } from "./rules.ts";
@@ -23,13 +25,15 @@ function onSweep(state: State, ctx: Node): void {
   sendRedrives(state, ctx);
 }
 
-export const workQueue = defineProtocol<State, Message, NodeTimer, Options, Rules>({
+const protocol = defineProtocol<State, Message, NodeTimer, Options, Rules>({
   name: "work-queue",
   summary:
     "An at-least-once job queue like Amazon SQS, with visibility timeouts, retries, a dead-letter queue and fencing tokens.",
   resembles: ["Amazon SQS", "BullMQ"],
   options,
   aliases,
+  validate,
+  limits,
   rules,
   boot,
   onStart: (_, ctx) => ctx.setTimer("sweep", SWEEP_INTERVAL),
@@ -72,6 +76,7 @@ export const workQueue = defineProtocol<State, Message, NodeTimer, Options, Rule
   promisesWith: ({ workers, limitCounts }) =>
     workers > 0 || limitCounts === "receives" ? { delivered: undefined } : {},
   events,
+  optionalEvents: ["job.refused"],
   metrics,
   work: {
     jobs: {
@@ -88,3 +93,5 @@ export const workQueue = defineProtocol<State, Message, NodeTimer, Options, Rule
   swarm,
   mutants,
 });
+
+export const workQueue = withAddedNames(protocol, { options: addedOptions });

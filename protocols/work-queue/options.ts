@@ -1,5 +1,6 @@
 /** The options of the work queue, and the names that real systems use for them. */
 import { ms, type OptionShapes } from "../../sim/protocol.ts";
+import { added } from "../../sim/protocol/added-names.ts";
 
 /** Durations are in nanoseconds. */
 export interface Options {
@@ -16,6 +17,10 @@ export interface Options {
   readonly once: boolean;
   readonly failures: number;
   readonly poison: number;
+  readonly prefetch: number;
+  readonly batch: number;
+  readonly batchFailure: "whole" | "partial";
+  readonly whenBusy: "wait" | "refuse";
 }
 
 export const options: OptionShapes<Options> = {
@@ -94,7 +99,45 @@ export const options: OptionShapes<Options> = {
     default: 0,
     summary: "The value of a poison message, a job that fails on every attempt. With 0, there is none.",
   },
+  prefetch: {
+    type: "integer",
+    min: 0,
+    max: 1000,
+    default: 0,
+    summary:
+      "How many received jobs each client buffers until a worker is free. Their visibility timeouts run, and are not renewed.",
+  },
+  batch: {
+    type: "integer",
+    min: 1,
+    max: 1000,
+    default: 1,
+    summary:
+      "A receive returns up to this many jobs. A worker processes them in turn, and settles them all at the end.",
+  },
+  batchFailure: {
+    type: "choice",
+    of: ["whole", "partial"],
+    default: "whole",
+    summary: "If a job of a batch fails, the whole batch is retried, or only the failed jobs.",
+  },
+  whenBusy: {
+    type: "choice",
+    of: ["wait", "refuse"],
+    default: "wait",
+    summary:
+      "A client without room stops receiving, or keeps receiving and refuses the jobs. A refused job stays hidden for `lease`.",
+  },
 };
+
+/** The options that separate receiving from processing, if they are on. */
+export const pollerOptions = (chosen: Options): string[] => [
+  ...(added(chosen, "prefetch") > 0 ? ["prefetch"] : []),
+  ...(added(chosen, "batch") > 1 ? ["batch"] : []),
+  ...(added(chosen, "whenBusy") === "refuse" ? ["whenBusy"] : []),
+];
+
+export const addedOptions = ["prefetch", "batch", "batchFailure", "whenBusy"];
 
 export const aliases = {
   VisibilityTimeout: "lease",
@@ -117,4 +160,10 @@ export const aliases = {
   fifo: "order",
   MessageGroupId: "order",
   idempotent: "once",
+  prefetchCount: "prefetch",
+  maxOutstandingMessages: "prefetch",
+  MaxNumberOfMessages: "batch",
+  BatchSize: "batch",
+  ReportBatchItemFailures: "batchFailure",
+  MaximumConcurrency: "whenBusy",
 };

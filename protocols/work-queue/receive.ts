@@ -5,12 +5,17 @@ import type { Job, Lease, Node, Of, Receive, State } from "./state.ts";
 const workerOf = ({ client, worker }: Receive): string => `${client} ${worker}`;
 const idOf = (receive: Receive): string => `${workerOf(receive)} ${receive.id}`;
 
-export function onDequeue(state: State, { worker, id, key, wait }: Of<"Dequeue">, client: string, ctx: Node): void {
-  const receive = { client, worker, id, key };
+export function onDequeue(
+  state: State,
+  { worker, id, key, wait, max }: Of<"Dequeue">,
+  client: string,
+  ctx: Node,
+): void {
+  const receive = { client, worker, id, key, ...(max !== undefined && { max }) };
   const receiveId = idOf(receive);
   // A retried or duplicated request must not lease a second job, which no worker would be waiting for.
-  const leased = inFlight(state).find((name) => state.leases[name]!.receive === receiveId);
-  if (leased !== undefined) return respond(state, receive, leased, ctx);
+  const leased = inFlight(state).filter((name) => state.leases[name]!.receive === receiveId);
+  if (leased.length > 0) return respond(state, receive, leased, ctx);
   if (id <= (state.lastReceive.get(workerOf(receive)) ?? 0)) return respondEmpty(state, receive, ctx);
   if (state.polls.some((poll) => workerOf(poll) === workerOf(receive) && poll.id >= id)) return;
 
@@ -56,8 +61,18 @@ function nextJob(state: State, key: string | null, ctx: Node): string | undefine
 }
 
 function tryDeliver(state: State, receive: Receive, ctx: Node): boolean {
-  const name = nextJob(state, receive.key, ctx);
-  if (name === undefined) return false;
+  const names: string[] = [];
+  while (names.length < (receive.max ?? 1)) {
+    const name = nextJob(state, receive.key, ctx);
+    if (name === undefined) break;
+    grantLease(state, name, receive, ctx);
+    names.push(name);
+  }
+  if (names.length > 0) respond(state, receive, names, ctx);
+  return names.length > 0;
+}
+
+function grantLease(state: State, name: string, receive: Receive, ctx: Node): void {
   state.leases[name] = {
     token: (state.lastToken += 1),
     until: ctx.now + ctx.options.lease,
@@ -67,8 +82,6 @@ function tryDeliver(state: State, receive: Receive, ctx: Node): boolean {
     isCounted: false,
   };
   if (ctx.options.limitCounts === "receives") countAttempt(state, name);
-  respond(state, receive, name, ctx);
-  return true;
 }
 
 /** Counts the job's current lease towards the dead-letter limit, at most once. */
@@ -84,12 +97,15 @@ function markAnswered(state: State, receive: Receive): void {
   if (receive.id > (state.lastReceive.get(worker) ?? 0)) state.lastReceive = state.lastReceive.set(worker, receive.id);
 }
 
-function respond(state: State, receive: Receive, name: string, ctx: Node): void {
+function respond(state: State, receive: Receive, names: readonly string[], ctx: Node): void {
   const { client, worker, id } = receive;
-  const { value, schema } = state.jobs.get(name) as Job;
+  const [held, ...more] = names.map((name) => {
+    const { value, schema } = state.jobs.get(name) as Job;
+    return { name, token: state.leases[name]!.token, value, schema };
+  });
   markAnswered(state, receive);
   ctx.persist(); // Before the response: a token that is reused after a crash would defeat fencing.
-  ctx.send(client, { type: "Leased", worker, id, held: { name, token: state.leases[name]!.token, value, schema } });
+  ctx.send(client, { type: "Leased", worker, id, held: held!, ...(more.length > 0 && { more }) });
 }
 
 function respondEmpty(state: State, receive: Receive, ctx: Node): void {

@@ -40,6 +40,8 @@ export interface Receive {
   readonly worker: string;
   readonly id: number;
   readonly key: string | null;
+  /** The most jobs to return. Default: 1. */
+  readonly max?: number;
 }
 
 /** A job's result in the store. */
@@ -146,7 +148,7 @@ export type Message =
   /** SendMessage. */
   | ({ type: "Enqueue"; id: number; key: string } & Body)
   /** ReceiveMessage. */
-  | { type: "Dequeue"; worker: string; id: number; key: string | null; wait: number }
+  | { type: "Dequeue"; worker: string; id: number; key: string | null; wait: number; max?: number }
   /** ChangeMessageVisibility. The first one also confirms the delivery. */
   | ({ type: "Renew" } & Receipt)
   /** DeleteMessage for `done`; otherwise ChangeMessageVisibility with the backoff, or with 0 for `returned`. */
@@ -161,7 +163,8 @@ export type Message =
   | ({ type: "Redrive"; job: Job } & Receipt)
   | ({ type: "Redriven" } & Receipt)
   | ToClient<{ type: "Enqueued"; id: number }>
-  | ToClient<{ type: "Leased"; worker: string; id: number; held: Delivery }>
+  /** `more` has the rest of a batch. */
+  | ToClient<{ type: "Leased"; worker: string; id: number; held: Delivery; more?: readonly Delivery[] }>
   /** `isDrained` is false if the queue has jobs that are in flight, delayed or blocked. */
   | ToClient<{ type: "Empty"; worker: string; id: number; isDrained: boolean }>
   /** The lease has ended or the job is settled, so the worker stops working on it. */

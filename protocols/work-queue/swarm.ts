@@ -1,6 +1,6 @@
 /** How hunts vary the work queue, and what they can check under each combination of settings. */
 import { ms, type Settings, type Swarm, type SwarmAction, type SwarmPlan, type SwarmRun } from "../../sim/protocol.ts";
-import type { Options } from "./options.ts";
+import { addedOptions, pollerOptions, type Options } from "./options.ts";
 
 /** A load that the workers can keep up with, so that the queue must be empty at the end. */
 const LIGHT_LOAD = { rate: "6/s", operations: { enqueue: 1 }, final: { after: "6s" } };
@@ -47,6 +47,8 @@ function mustDrain({ options, workload, uses, faultsEndMs }: SwarmRun<Options>):
   const isQuick =
     work[1] <= ms(30) && lease >= ms(100) && lease <= ms(1000) && backoff <= ms(50) && faultsEndMs <= 5_000;
   const retriesEnd = failures <= 0.1 && (limit <= 5 || (failures === 0 && poison === 0));
+  // A job that waits in a client may outlast its lease every time.
+  if (pollerOptions(options).length > 0) return false;
   return isLight && isQuick && retriesEnd && workers > 0 && !uses("skew") && !uses("upgrade");
 }
 
@@ -65,6 +67,8 @@ export const swarm: Swarm<Options> = {
     once: [true, true, false],
     failures: ["0%", "10%", "50%"],
     poison: [0, 2, 5],
+    // These need `workers`, so a hunt uses them only on request.
+    ...Object.fromEntries(addedOptions.map((name) => [name, []])),
   },
   actions: { redrive, redriveOverBadLink, stallWorkers },
   plan: ({ options: { lease, workers } }, random) => ({

@@ -22,7 +22,13 @@ export function startJob(state: ClientState, worker: string, job: Delivery, ctx:
   state.attempts[worker] = { job, since: ctx.now, phase: "opening", total: 0 };
   ctx.emit("job.received", { name: job.name });
   heartbeat(state, ctx, worker);
-  request(state, worker, storeOf(ctx), { type: "Open", ...fenced(job, ctx) }, ctx);
+  openJob(state, worker, ctx);
+}
+
+export function openJob(state: ClientState, worker: string, ctx: Client): void {
+  const attempt = state.attempts[worker]!;
+  state.attempts[worker] = { ...attempt, since: ctx.now, phase: "opening" };
+  request(state, worker, storeOf(ctx), { type: "Open", ...fenced(attempt.job, ctx) }, ctx);
 }
 
 /** The first heartbeat confirms the delivery. Later ones follow only if the worker renews its lease. */
@@ -35,7 +41,7 @@ export function heartbeat(state: ClientState, ctx: Client, worker: string): void
 export function onOpened(state: ClientState, message: Of<"Opened">, _: string, ctx: Client): void {
   const worker = holderOf(state, message);
   if (worker === undefined || state.attempts[worker]!.phase !== "opening") return;
-  if (message.isDone) return settle(state, worker, "done", ctx);
+  if (message.isDone) return finish(state, worker, "done", ctx);
   stopRetrying(state, worker, ctx);
   state.attempts[worker] = { ...state.attempts[worker]!, phase: "working", total: message.total };
   ctx.setTimer("work", ctx.options.work, worker);
@@ -49,24 +55,35 @@ function fails({ value, schema }: Delivery, ctx: Client): boolean {
 
 export function onWorkDone(state: ClientState, ctx: Client, worker: string): void {
   const attempt = state.attempts[worker]!;
-  if (fails(attempt.job, ctx)) return settle(state, worker, "failed", ctx);
+  if (fails(attempt.job, ctx)) return finish(state, worker, "failed", ctx);
   state.attempts[worker] = { ...attempt, phase: "writing" };
   request(state, worker, storeOf(ctx), { type: "Write", ...fenced(attempt.job, ctx), total: attempt.total }, ctx);
 }
 
 export function onWritten(state: ClientState, message: Of<"Written">, _: string, ctx: Client): void {
   const worker = holderOf(state, message);
-  if (worker !== undefined && state.attempts[worker]!.phase === "writing") settle(state, worker, "done", ctx);
+  if (worker !== undefined && state.attempts[worker]!.phase === "writing") finish(state, worker, "done", ctx);
 }
 
 function reportProcessed({ job, since }: Attempt, ctx: Client): void {
   ctx.emit("job.processed", { name: job.name, took: Math.max(0, ctx.now - since) });
 }
 
+/** A poller's job waits for the rest of its batch. */
+export function finish(state: ClientState, worker: string, outcome: "done" | "failed", ctx: Client): void {
+  const attempt = state.attempts[worker]!;
+  reportProcessed(attempt, ctx);
+  if (attempt.worker === undefined) return settle(state, worker, outcome, ctx);
+  stopRetrying(state, worker, ctx);
+  state.attempts[worker] = { ...attempt, phase: outcome };
+}
+
+export const isProcessing = ({ phase }: Attempt): boolean =>
+  phase === "opening" || phase === "working" || phase === "writing";
+
 export function settle(state: ClientState, worker: string, outcome: "done" | "failed", ctx: Client): void {
   const attempt = state.attempts[worker]!;
   const { name, token } = attempt.job;
-  reportProcessed(attempt, ctx);
   state.attempts[worker] = { ...attempt, phase: "settling" };
   request(state, worker, queueOf(ctx), { type: "Settle", name, token, outcome }, ctx);
 }
@@ -74,7 +91,7 @@ export function settle(state: ClientState, worker: string, outcome: "done" | "fa
 /** The job is settled, or the worker has lost its lease and abandons the job. */
 export function endJob(state: ClientState, worker: string, ctx: Client): void {
   const attempt = state.attempts[worker]!;
-  if (attempt.phase !== "settling") reportProcessed(attempt, ctx);
+  if (isProcessing(attempt)) reportProcessed(attempt, ctx);
   delete state.attempts[worker];
   stopRetrying(state, worker, ctx);
   for (const timer of ["work", "renew"] as const) ctx.cancelTimer(timer, worker);

@@ -5,6 +5,7 @@
 import { defineProtocol, type Shape } from "../../sim/protocol.ts";
 import { client } from "./client.ts";
 import { invariants } from "./invariants.ts";
+import { limits } from "./limits.ts";
 import { live } from "./live.ts";
 import { events, metrics, unfinished } from "./metrics.ts";
 import { mutants } from "./mutants.ts";
@@ -30,6 +31,7 @@ export const workflow = defineProtocol<State, Message, Timer, Options, Rules, Sh
   options,
   aliases,
   validate,
+  limits,
   rules,
   boot,
   onStart(state, ctx) {

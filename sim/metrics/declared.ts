@@ -8,8 +8,9 @@ import { figureEvidence, firstStale, whyLowerBound, type Measured } from "./kind
 import { Figure } from "./kinds/figure.ts";
 import { isOverdue, type Claim, type RunEnd } from "./kinds/gaps.ts";
 import { fieldOf, StartedIntervals, type Emitted } from "./kinds/intervals.ts";
-import { countsItems, hasSum, isMeasured, kindOf, unitOf } from "./kinds/kind.ts";
-import { labelOf, LABELS, readLabelled, seriesName } from "./labels.ts";
+import { countsItems, hasSum, isMeasured, isWhole, kindOf, unitOf } from "./kinds/kind.ts";
+import { UnsyncedEvents } from "./kinds/unsynced.ts";
+import { labelOf, LABELS, quoted, readLabelled, seriesName, textOf } from "./labels.ts";
 import type { MetricInfo, MetricUnit, MetricMoment, MetricValues } from "./metric.ts";
 import { Presence } from "./presence.ts";
 import { PERCENTILE, valueAt } from "./percentiles.ts";
@@ -158,6 +159,7 @@ export class Declared {
   readonly #started = new Map<string, StartedIntervals>();
   /** By derived event: the event that an observer derived it from. */
   readonly #origins = new Map<string, string>();
+  readonly #unsynced: UnsyncedEvents;
 
   constructor(
     metrics: DeclaredMetrics = {},
@@ -169,6 +171,7 @@ export class Declared {
     this.presence = new Presence(nodes, founders);
     this.#metrics = metrics;
     this.#nodes = nodes;
+    this.#unsynced = new UnsyncedEvents(Object.values(metrics));
     this.#absences = new Absences(nodes, clients);
     this.#partNs = Math.max(1, Math.ceil(durationNs / PARTS));
     for (const [name, metric] of Object.entries(metrics)) {
@@ -182,11 +185,16 @@ export class Declared {
   }
 
   emit(event: TraceEvent): void {
-    this.#count(event);
+    if (!this.#unsynced.holds(event)) this.#count(event);
     if (this.#memories.size === 0) return;
     for (const [{ onEvent }, memory] of this.#memories)
       if (Object.hasOwn(onEvent, event.name))
         this.#observe(event, (at) => onEvent[event.name]?.(memory, event.data, at));
+  }
+
+  /** Without these events, as in a lean run, every event counts at once. */
+  disk(event: TraceEvent): void {
+    for (const durable of this.#unsynced.release(event)) this.#count(durable);
   }
 
   countOf(name: string): number {
@@ -241,6 +249,7 @@ export class Declared {
   /** The run has ended. An open interval counts with its length so far, but not in `.count`. */
   end(event: TraceEvent): void {
     const timeNs = event.time;
+    this.disk(event);
     for (const [observer, memory] of this.#memories) this.#observe(event, (at) => observer.onEnd?.(memory, at));
     for (const [name, started] of this.#started) {
       const metric = this.#metrics[name] as EventMetric;
@@ -270,6 +279,7 @@ export class Declared {
     this.#absences[kind](event);
     this.presence.follow(event);
     if (kind !== "crash") return;
+    this.disk(event);
     for (const [observer, memory] of this.#memories) this.#observe(event, (at) => observer.onCrash?.(memory, at));
   }
 
@@ -474,6 +484,7 @@ export class Declared {
   copy(): Declared {
     const copy = new Declared(this.#metrics, this.#partNs * PARTS, this.#nodes);
     copy.presence = this.presence.copy();
+    this.#unsynced.copyTo(copy.#unsynced);
     copy.#absences = this.#absences.copy();
     for (const [name, figure] of this.#figures) copy.#figures.set(name, figure.copy());
     for (const [observer, memory] of this.#memories) copy.#memories.set(observer, structuredClone(memory));
@@ -486,14 +497,3 @@ export class Declared {
 
 const highest = (values: readonly (number | null)[]): number | null =>
   values.reduce((most, value) => (value === null ? most : Math.max(most ?? value, value)), null);
-
-/** Any value as JSON, including those that `JSON.stringify` rejects. */
-const quoted = (value: unknown): string =>
-  JSON.stringify(value, (_, inner: unknown) =>
-    typeof inner === "bigint" || (typeof inner === "number" && !Number.isFinite(inner)) ? String(inner) : inner,
-  ) ?? "";
-
-/** Different objects get different texts, which `String` would not give them. */
-const textOf = (value: unknown): string => (typeof value === "object" ? quoted(value) : String(value));
-
-const isWhole = (unit: MetricUnit): boolean => unit === "count" || unit === "duration" || unit === "bytes";

@@ -156,9 +156,11 @@ export class Metrics implements TraceSink {
       case "persist":
       case "write":
         this.#disks.bytes += event.bytes;
+        if (event.kind === "persist") this.#declared.disk(event);
         return this.#faults.observe(event);
       case "synced":
         this.#disks.syncs += 1;
+        this.#declared.disk(event);
         return this.#faults.observe(event);
       case "invoke":
       case "ok":

@@ -20,3 +20,12 @@ export function readLabelled(name: string): { readonly figure: string; readonly 
   const [, metric, labels, , statistic] = LABELLED.exec(name) ?? [];
   return labels === undefined ? undefined : { figure: `${metric}${statistic}`, values: labels.slice(1, -1).split("/") };
 }
+
+/** Any value as JSON, including those that `JSON.stringify` rejects. */
+export const quoted = (value: unknown): string =>
+  JSON.stringify(value, (_, inner: unknown) =>
+    typeof inner === "bigint" || (typeof inner === "number" && !Number.isFinite(inner)) ? String(inner) : inner,
+  ) ?? "";
+
+/** Different objects get different texts, which `String` would not give them. */
+export const textOf = (value: unknown): string => (typeof value === "object" ? quoted(value) : String(value));

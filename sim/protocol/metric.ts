@@ -60,6 +60,8 @@ export interface EventMetric {
   readonly by?: readonly string[];
   /** For a count: the kind of `work` that it is about. A limit on it is then unknown in a run without that work. */
   readonly work?: string | undefined;
+  /** Its events report changes to durable state. One does not count if a crash discards the change before it is synced. */
+  readonly durable?: true;
   /** Also measures `.sum`, the total of the field's numbers. */
   readonly sum?: true;
   /**

@@ -23,6 +23,16 @@ export interface Property {
   readonly rank?: number;
 }
 
+/** Where a property is written. One name may mean different things to different programs. */
+export interface PropertyContext {
+  /** Empty for a property in the scenario or an override. */
+  readonly file: string;
+  /** All the names in that file, as written. */
+  readonly names: readonly string[];
+  /** An option's value as the scenario writes it. */
+  option(this: void, name: string): unknown;
+}
+
 /** Properties are keys of `options`, or lines of the Java properties files that `options.properties` names. */
 export interface Properties {
   /** Every other property causes a warning that names it. */
@@ -30,7 +40,7 @@ export interface Properties {
   /** For properties that are not modelled: what to do instead. */
   readonly alternatives?: Table<string>;
   /** The property that a name means, where it may have a prefix or another spelling. */
-  nameOf?(this: void, written: string): string;
+  nameOf?(this: void, written: string, context: PropertyContext): string;
   /** Further warnings, from the names of all given properties. */
   warnings?(this: void, names: ReadonlySet<string>, isSet: (option: string) => boolean): readonly string[];
 }

@@ -59,7 +59,7 @@ import { slipsOrElse, withSlips } from "./reading/slips.ts";
 import type { Spot } from "./reading/spot.ts";
 import { embedTables, type Files } from "./values/tables.ts";
 import { modelOfHistory } from "./workload/transactions.ts";
-import { checkOptions, optionsIn } from "./protocol/validate.ts";
+import { checkOptions, optionsIn, withPresets } from "./protocol/validate.ts";
 import { pinDate } from "./services/date.ts";
 import { checkWorkload, clientsOf, workloadConfig } from "./workload/workload.ts";
 import { checkOwnInvariants, withScenarioInvariants } from "./protocol/own-invariants.ts";
@@ -305,7 +305,7 @@ function scenario(file: ScenarioFile, protocol: AnyProtocol, reader: Reader, con
     ...(file.twins !== undefined && { twins: file.twins }),
     ...(file.roleOf !== undefined && { roles: file.roleOf }),
     zones: places.zones.some((zone) => zone !== "") ? places.zones : [],
-    options: optionsIn(network.regions?.names, protocol, options),
+    options: optionsIn(network.regions?.names, protocol, withPresets(protocol, options, reader)),
     network,
     clocks: file.clocks as WorldConfig["clocks"],
     disk: file.disk as WorldConfig["disk"],

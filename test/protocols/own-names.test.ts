@@ -79,6 +79,16 @@ it.each([
   expect(run(scenario(variant)).digest).toBe(run(scenario(raft, { options: { preferredLeader: "n3" } })).digest);
 });
 
+it.each([
+  ["work-queue", "prefetch batch batchFailure whenBusy", { nodes: 2 }],
+  ["kafka", "clientLibrary onUndecodable replicaFetchWaitMax consumerRetryBackoff", {}],
+])("a variant of %s keeps its own options named %s", (name, names, more) => {
+  const own = Object.fromEntries(names.split(" ").map((option) => [option, { type: "number", default: 2.5 }]));
+  const variant = { ...all[name], options: { ...all[name].options, ...own } };
+  const digestOf = (protocol: any) => run({ protocol, duration: "1500ms", ...more } as any).digest;
+  expect(digestOf(variant)).toBe(digestOf(all[name]));
+});
+
 it("an option of the same type is the variant's own if it reads it, also in a hunt and as a part", () => {
   const variant = {
     ...raft,

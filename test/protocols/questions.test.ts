@@ -104,6 +104,13 @@ const figures: { readonly [scenario: string]: (run: Recording, isChanged: boolea
   "work-queue/dies-after-the-work": (run) => [redeliveries(run), duplicateWrites(run)],
   "work-queue/lease-shorter-than-the-work": (run) => [duplicatedJobs(run), jobs(run)],
   "work-queue/new-field-breaks-old-workers": (run) => [deadLetters(run), jobs(run)],
+  "work-queue/one-failure-repeats-the-batch": (run) => [duplicatedJobs(run), jobs(run), deadLetters(run)],
+  "work-queue/prefetched-messages-expire": (run) => [duplicatedJobs(run), jobs(run)],
+  "work-queue/throttled-consumer": (run, isChanged) => [
+    ...(isChanged ? [] : [run.sent("Leased").length - receipts(run, "Renew").length]),
+    deadLetters(run),
+    jobs(run),
+  ],
   "work-queue/one-poison-message": (run) => [percentile(run, 1), percentile(run, 0.5)],
   "work-queue/order-by-key-with-retries": (run, isChanged) => [
     outOfOrder(run),

@@ -2,6 +2,7 @@
 import type { NodeId } from "../../../sim/protocol.ts";
 import { endOf, epochEnd, readBatches, type EpochEnd } from "../batch.ts";
 import type { FetchedData, Of, ReplicaData, ReplicaPosition } from "../messages.ts";
+import { replicaFetchWait } from "../options.ts";
 import type { Node, State } from "../state.ts";
 import type { MutableTable } from "../topics.ts";
 import { overdueIn } from "./hanging.ts";
@@ -47,7 +48,11 @@ function serve(state: State, to: string, fetch: Fetch, ctx: Node): void {
   if (earlier === undefined) state.parked = [...state.parked, { to, fetch }];
   else if (earlier.fetch.id > fetch.id) return;
   else state.parked = state.parked.map((one) => (one === earlier ? { to, fetch } : one));
-  ctx.setTimer("fetchWait", ctx.options.fetchMaxWait, to);
+  ctx.setTimer(
+    "fetchWait",
+    fetch.type === "ReplicaFetch" ? replicaFetchWait(ctx.options) : ctx.options.fetchMaxWait,
+    to,
+  );
 }
 
 /** Answers the waiting fetches that have data now. It runs after each handler that may append or commit. */

@@ -2,6 +2,7 @@
 import type { NodeId } from "../../../sim/protocol.ts";
 import { epochEnd, lastOf, type EpochEnd } from "../batch.ts";
 import type { Of, ReplicaData, ReplicaPosition } from "../messages.ts";
+import { replicaFetchWait } from "../options.ts";
 import type { Node, State } from "../state.ts";
 import type { MutableTable } from "../topics.ts";
 import { appendBatches, truncate } from "./log.ts";
@@ -39,7 +40,7 @@ export function fetchFrom(state: State, ctx: Node, leader: NodeId): void {
   state.fetches[leader] = id;
   ctx.send(leader, { type: "ReplicaFetch", id, brokerEpoch: state.image.brokers[ctx.self]!.epoch, partitions });
   // Repeating an unanswered fetch takes the place of TCP's retransmissions.
-  ctx.setTimer("refetch", 2 * ctx.options.fetchMaxWait, leader);
+  ctx.setTimer("refetch", 2 * replicaFetchWait(ctx.options), leader);
 }
 
 export function onReplicaFetchResponse(

@@ -4,6 +4,7 @@
  */
 import type { Outcome, Transaction } from "../batch.ts";
 import type { ErrorCode, Of } from "../messages.ts";
+import { replicaFetchWait } from "../options.ts";
 import type { Node, State } from "../state.ts";
 import { NO_LEADER, OFFSETS, TRANSACTIONS } from "../topics.ts";
 import { appendAsLeader, whenCommitted } from "./leader.ts";
@@ -51,7 +52,7 @@ function end(state: State, id: string, outcome: Outcome, ctx: Node): void {
 export function writeMarkers(state: State, ctx: Node, id: string): void {
   const transaction = state.transactions[id];
   if (transaction?.status !== "Prepare") return;
-  ctx.setTimer("markers", 2 * ctx.options.fetchMaxWait, id);
+  ctx.setTimer("markers", 2 * replicaFetchWait(ctx.options), id);
   const marker = { id, epoch: transaction.epoch, outcome: transaction.ended!.outcome };
   for (const partition of transaction.partitions) {
     const leader = state.image.partitions[partition]?.leader ?? NO_LEADER;

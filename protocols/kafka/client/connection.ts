@@ -1,6 +1,7 @@
 /** What every client does: it tracks the partitions' leaders, and repeats requests to coordinators. */
 import { ms, type NodeId } from "../../../sim/protocol.ts";
 import type { ErrorCode, Of } from "../messages.ts";
+import { settingOf } from "../options.ts";
 import { NO_LEADER, OFFSETS, TRANSACTIONS } from "../topics.ts";
 import type { Call, Client, Connection, Slot } from "./state.ts";
 
@@ -16,18 +17,18 @@ export const leaderOf = (state: Connection, partition: string): NodeId => state.
 /** Asks random brokers until one answers with a leader for every partition. */
 export function refreshMetadata(state: Connection, ctx: Client): void {
   if (state.refreshDelay > 0) return;
-  state.refreshDelay = ctx.options.retryBackoff;
+  state.refreshDelay = settingOf(ctx, "retryBackoff");
   onMetadataTimer(state, ctx);
 }
 
 export function onMetadataTimer(state: Connection, ctx: Client): void {
   ctx.send(ctx.pick(brokersOf(ctx)), { type: "Metadata" });
   ctx.setTimer("metadata", state.refreshDelay);
-  state.refreshDelay = Math.min(2 * state.refreshDelay, MAX_BACKOFF * ctx.options.retryBackoff);
+  state.refreshDelay = Math.min(2 * state.refreshDelay, MAX_BACKOFF * settingOf(ctx, "retryBackoff"));
 }
 
 export function onMetadataAge(state: Connection, ctx: Client): void {
-  ctx.setTimer("metadataAge", ctx.options.metadataMaxAge);
+  ctx.setTimer("metadataAge", settingOf(ctx, "metadataMaxAge"));
   refreshMetadata(state, ctx);
 }
 
@@ -61,7 +62,7 @@ export function call(state: Connection, slot: Slot, request: WithoutId<Call>, ct
 function sendCall(state: Connection, slot: Slot, ctx: Client): void {
   const request = state.calls[slot]!;
   const coordinator = leaderOf(state, coordinatorPartition(slot));
-  ctx.setTimer("call", slot === "join" ? ctx.options.heartbeatInterval : ctx.options.requestTimeout, slot);
+  ctx.setTimer("call", slot === "join" ? ctx.options.heartbeatInterval : settingOf(ctx, "requestTimeout"), slot);
   if (coordinator === NO_LEADER) return refreshMetadata(state, ctx);
   ctx.send(coordinator, request);
   // Only the first attempt may create a member. A later one must not bring back a member that has been removed.
@@ -96,7 +97,7 @@ export function answered(
     cancelCall(state, slot, ctx);
     return request;
   }
-  const { retryBackoff } = ctx.options;
+  const retryBackoff = settingOf(ctx, "retryBackoff");
   ctx.setTimer(
     "call",
     response.error === "CONCURRENT_TRANSACTIONS" ? Math.min(retryBackoff, CONCURRENT_BACKOFF) : retryBackoff,

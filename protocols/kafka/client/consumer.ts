@@ -1,13 +1,15 @@
 /** The consuming application's poll loop. Rebalances and commits happen between two polls, as in Kafka's consumer. */
 import { ms, seconds, type ClientProgram, type NodeId } from "../../../sim/protocol.ts";
+import { added } from "../../../sim/protocol/added-names.ts";
 import type { KafkaRecord } from "../batch.ts";
 import type { Of } from "../messages.ts";
+import { isLibrdkafka } from "../options.ts";
 import { groupOf, NO_LEADER, OFFSETS, RESULTS, type MutableTable, type Table } from "../topics.ts";
 import { cancelCall, connectionTimers, leaderOf, onMetadataAge } from "./connection.ts";
 import * as fetcher from "./fetcher.ts";
 import * as group from "./membership.ts";
 import { abortTransaction, recordPoll } from "./outcome.ts";
-import { decode } from "./schemas.ts";
+import { decode, missingField, schemaOf } from "./schemas.ts";
 import { enqueue, onExpireTimer, onSenderMetadata, senderMessages, senderTimers } from "./sender.ts";
 import { followedBy } from "../handlers.ts";
 import { newConsumer, NO_WATERMARK, type Client, type Consumer, type Item } from "./state.ts";
@@ -107,10 +109,11 @@ function positionsAfter(items: readonly Item[]): Table<number> {
 function poll(state: Consumer, ctx: Client): boolean {
   noteBacklog(state, ctx);
   if (state.buffer.length === 0 && state.failure !== null) fail(state, ctx);
-  if (state.buffer.length === 0) return false;
-  const { maxPollRecords, maxPollInterval, commit } = ctx.options;
+  const count = pollSize(state, ctx);
+  if (count === 0) return false;
+  const { maxPollInterval, commit } = ctx.options;
   if (commit === "transaction") transactions.startTransactionTimer(state, ctx);
-  state.polled = state.buffer.splice(0, maxPollRecords);
+  state.polled = state.buffer.splice(0, count);
   state.pollDeadline = ctx.now + maxPollInterval;
   if (maxPollInterval <= ctx.options.heartbeatInterval) ctx.rules.watchPoll(state, ctx);
   const records: [KafkaRecord, number][] = [];
@@ -118,6 +121,24 @@ function poll(state: Consumer, ctx: Client): boolean {
   recordPoll(state.group, records, ctx);
   if (commit === "before") group.commit(state, positionsAfter(state.polled), true, ctx);
   return true;
+}
+
+/** A poll returns the records before an undecodable one. Every later poll fails, but keeps the consumer in its group. */
+function pollSize(state: Consumer, ctx: Client): number {
+  const size = Math.min(state.buffer.length, ctx.options.maxPollRecords);
+  if (size === 0 || added(ctx.options, "onUndecodable") !== "block") return size;
+  const reader = schemaOf(ctx);
+  const bad = state.buffer.findIndex(
+    ({ record }, at) => at === size || (record !== null && missingField(reader, record.schema) !== undefined),
+  );
+  if (bad !== 0) return bad < 0 ? size : bad;
+  const { partition, next, record } = state.buffer[0]!;
+  const place = `${partition} ${next}`;
+  if (state.blockedOn === place) return 0;
+  state.blockedOn = place;
+  decode(partition, next - 1, record!.schema, ctx);
+  ctx.emit("consumer.stalled", { group: state.group, partition, offset: next - 1 });
+  return 0;
 }
 
 /** The application does not catch the exception: it closes the consumer and stops. */
@@ -214,7 +235,16 @@ function onMetadata(state: Consumer, response: Of<"MetadataResponse">, from: Nod
 
 function onAutoCommitTimer(state: Consumer, ctx: Client): void {
   ctx.setTimer("autoCommit", ctx.options.autoCommitInterval);
-  state.isCommitDue = true;
+  if (isLibrdkafka(ctx.options)) commitInBackground(state, ctx);
+  else state.isCommitDue = true;
+}
+
+/** librdkafka's own thread commits the stored offsets. By default, a poll stores those of the records that it returns. */
+function commitInBackground(state: Consumer, ctx: Client): void {
+  if (state.generation < 0 || state.awaitsCommit) return;
+  const polled = added(ctx.options, "enableAutoOffsetStore") ? positionsAfter(state.polled) : {};
+  const offsets = group.uncommitted(state, { ...state.positions, ...polled });
+  if (offsets !== undefined) group.commit(state, offsets, false, ctx);
 }
 
 function inspect(state: Consumer): object {

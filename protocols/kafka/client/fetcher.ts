@@ -1,9 +1,13 @@
 /** A consumer prefetches into a buffer, with one long poll at each leader of its partitions. */
 import type { NodeId } from "../../../sim/protocol.ts";
 import type { FetchedData, Of } from "../messages.ts";
+import { isLibrdkafka } from "../options.ts";
 import { NO_LEADER, type MutableTable } from "../topics.ts";
 import { answered, call, leaderOf, refreshMetadata } from "./connection.ts";
 import type { Client, Consumer } from "./state.ts";
+
+/** librdkafka fetches until it has this many records, however few a poll returns. */
+const QUEUED_MIN_MESSAGES = 100_000;
 
 /** A partition starts at the group's committed offset. */
 export function fetchCommittedOffsets(state: Consumer, ctx: Client): void {
@@ -41,7 +45,8 @@ export function forgetPositions(state: Consumer, partitions: readonly string[]):
 export const mayReset = (ctx: Client): boolean => ctx.options.autoOffsetReset !== "none";
 
 export function sendFetches(state: Consumer, ctx: Client): void {
-  if (state.buffer.length >= ctx.options.maxPollRecords || state.failure !== null) return;
+  const prefetch = isLibrdkafka(ctx.options) ? QUEUED_MIN_MESSAGES : ctx.options.maxPollRecords;
+  if (state.buffer.length >= prefetch || state.failure !== null) return;
   let wanted: MutableTable<MutableTable<number>> | undefined;
   for (const partition in state.fetchOffsets) {
     const broker = leaderOf(state, partition);

@@ -1,6 +1,7 @@
 /** The final reads: a client without a group replays every partition from its start until it has drained the log. */
 import { ms, type ClientProgram, type NodeId, type Operation } from "../../../sim/protocol.ts";
 import type { FetchedData, Of } from "../messages.ts";
+import { replicaFetchWait } from "../options.ts";
 import { inputPartitions, isInput, NO_LEADER, type MutableTable } from "../topics.ts";
 import { applyMetadata, brokersOf, leaderOf } from "./connection.ts";
 import { recordPoll } from "./outcome.ts";
@@ -34,7 +35,7 @@ function startRound(state: Reader, ctx: Client): void {
   state.firstId = state.nextId;
   for (const broker of brokersOf(ctx)) ctx.send(broker, { type: "Metadata" });
   for (const partition in state.offsets) fetch(state, partition, ctx);
-  ctx.setTimer("read", 2 * ctx.options.fetchMaxWait);
+  ctx.setTimer("read", 2 * replicaFetchWait(ctx.options));
 }
 
 function fetch(state: Reader, partition: string, ctx: Client): void {
@@ -69,10 +70,13 @@ const isDrained = ({ drained, offsets }: Reader): boolean => drained.length === 
 
 /** A transaction hangs if it outlasts a failover of its coordinator, a cleanup, and some retries of its markers. */
 function noteBlocked(state: Reader, partition: string, { next, overdue }: FetchedData, ctx: Client): void {
-  const { brokerSessionTimeout, transactionCleanupInterval, fetchMaxWait } = ctx.options;
+  const { brokerSessionTimeout, transactionCleanupInterval } = ctx.options;
   const place = `${partition} ${next}`;
   state.blocked[place] = (state.blocked[place] ?? 0) + 1;
-  if (state.blocked[place] === Math.ceil((brokerSessionTimeout + transactionCleanupInterval) / (2 * fetchMaxWait)) + 5)
+  if (
+    state.blocked[place] ===
+    Math.ceil((brokerSessionTimeout + transactionCleanupInterval) / (2 * replicaFetchWait(ctx.options))) + 5
+  )
     ctx.emit("transaction.hanging", { ...overdue, partition });
 }
 

@@ -2,7 +2,7 @@
 import { seconds, type NodeId } from "../../../sim/protocol.ts";
 import { offsetInHistory, type KafkaRecord, type Producer } from "../batch.ts";
 import type { ErrorCode, Of, ProducedBatch } from "../messages.ts";
-import { DEDUPLICATED_BATCHES, deliveryTimeoutOf, isIdempotent } from "../options.ts";
+import { isLibrdkafka, DEDUPLICATED_BATCHES, deliveryTimeoutOf, isIdempotent } from "../options.ts";
 import { NO_LEADER } from "../topics.ts";
 import { applyMetadata, leaderOf, refreshMetadata } from "./connection.ts";
 import { abortTransaction, completeSend, transactionalIdOf } from "./outcome.ts";
@@ -165,8 +165,9 @@ function onFailure(
   ctx.emit("batch.retried", { partition, error });
   const [queue, retry] = [state.queues[partition]!, { ...batch, flight: null }];
   if (isGap) restartSequence(state, partition);
-  else if (batch.sequence >= 0) state.queues[partition] = queue.map((other) => (other === batch ? retry : other));
-  // As in Kafka, a retry without a sequence number goes to the front, so batches that fail together come back reversed.
+  else if (batch.sequence >= 0 || isLibrdkafka(ctx.options))
+    state.queues[partition] = queue.map((other) => (other === batch ? retry : other));
+  // In Java, a retry without a sequence number goes to the front, so batches that fail together come back reversed.
   else state.queues[partition] = [retry, ...queue.filter((other) => other !== batch)];
 }
 

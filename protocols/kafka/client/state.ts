@@ -119,6 +119,8 @@ export interface Consumer extends Sender, Windows {
   /** A partition without a valid offset under `autoOffsetReset: none`. The next poll throws, and the application stops. */
   failure: { readonly partition: string; readonly error: string } | null;
   hasStopped: boolean;
+  /** The partition and offset of the undecodable record that it has last blocked on. */
+  blockedOn?: string;
   awaitsHeartbeat: boolean;
   heartbeatAt: number;
   /** While it is busy, when it must poll again. */

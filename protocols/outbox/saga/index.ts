@@ -42,6 +42,7 @@ export const saga = defineProtocol<State, Message, Timer, Options, typeof rules>
   metrics: {
     "sagas.done": {
       event: "saga.done",
+      durable: true,
       field: "took",
       unit: "duration",
       summary: "The duration of orders that completed.",
@@ -49,6 +50,7 @@ export const saga = defineProtocol<State, Message, Timer, Options, typeof rules>
     "sagas.undone": {
       work: "orders",
       event: "saga.undone",
+      durable: true,
       field: "took",
       unit: "duration",
       summary: "The duration of orders that were cancelled, including their compensation.",
@@ -63,6 +65,7 @@ export const saga = defineProtocol<State, Message, Timer, Options, typeof rules>
     },
     "steps.late": {
       event: "step.after-its-undoing",
+      durable: true,
       harm: true,
       summary: "Steps that ran after their compensation, counted once per order and service.",
     },

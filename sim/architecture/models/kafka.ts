@@ -13,8 +13,10 @@ import { deliveryIn, type Model } from "./model.ts";
 /** Transactions, windows and schemas belong to the model's own application, which the handlers replace. */
 const REPLACED = /^(transaction|sharedTransactionalId|abortRate|isolationLevel|groups$|initialOffsets|processingTime)/;
 const OF_WINDOWS = ["window", "outOfOrderness", "allowedLateness", "idleTimeout", "watermarkInterval", "eventDelay"];
+/** Presets apply only to a scenario's own protocol, so the clients here are Java's. */
+const OF_CLIENTS = ["clientLibrary", "enableAutoOffsetStore", "onUndecodable"];
 const isReplaced = (option: string): boolean =>
-  REPLACED.test(option) || OF_WINDOWS.includes(option) || option === "compatibility";
+  REPLACED.test(option) || [...OF_WINDOWS, ...OF_CLIENTS].includes(option) || option === "compatibility";
 
 const shapes = kafka.options as { readonly [option: string]: Shape & { readonly default?: unknown } };
 

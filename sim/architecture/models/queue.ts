@@ -3,7 +3,7 @@ import type { ClientState } from "../../../protocols/work-queue/client-state.ts"
 import { client } from "../../../protocols/work-queue/client.ts";
 import { workQueue } from "../../../protocols/work-queue/index.ts";
 import { options, type Options } from "../../../protocols/work-queue/options.ts";
-import { settle } from "../../../protocols/work-queue/worker.ts";
+import { finish } from "../../../protocols/work-queue/worker.ts";
 import { seconds } from "../../protocol.ts";
 import { filterTable } from "../messages.ts";
 import { deliveryIn, type Model } from "./model.ts";
@@ -22,7 +22,17 @@ export const queueModel: Model = {
     metrics: filterTable(workQueue.metrics, (name) => !name.startsWith("effects.") && name !== "jobs.duplicated"),
   },
   methods: ["send"],
-  fixed: { work: [0, 0], once: false, fencing: true, failures: 0, poison: 0 },
+  fixed: {
+    work: [0, 0],
+    once: false,
+    fencing: true,
+    failures: 0,
+    poison: 0,
+    prefetch: 0,
+    batch: 1,
+    batchFailure: "whole",
+    whenBusy: "wait",
+  },
   recoveryTime: ({ lease, backoff, limit }: Options) =>
     lease + Math.min(MAX_BACKOFF, backoff * 2 ** Math.min(60, Math.max(0, limit - 2))),
   broker: {
@@ -35,7 +45,7 @@ export const queueModel: Model = {
       if (attempt?.phase !== "working") return undefined;
       return { delivery: deliveryIn(attempt.job.value), receipt: attempt.job.token };
     },
-    reject: (state, ctx, worker) => settle(state, worker, "failed", ctx),
+    reject: (state, ctx, worker) => finish(state, worker, "failed", ctx),
     clientOptions: { producer: { workers: 0 }, consumer: {} },
   },
 };

@@ -24,3 +24,5 @@ export const hasSum = ({ kind, sum }: EventMetric): boolean => sum === true || k
 
 /** Whether `.count` counts the things in each event, such as records. An inferred amount keeps counting events. */
 export const countsItems = (metric: EventMetric): boolean => metric.kind === "amount" && unitOf(metric) === "count";
+
+export const isWhole = (unit: MetricUnit): boolean => unit === "count" || unit === "duration" || unit === "bytes";

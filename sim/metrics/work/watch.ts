@@ -45,7 +45,8 @@ export class WorkWatch implements TraceSink {
           this.#unsynced = this.#unsynced.filter((one) => one.node !== event.node || one.event > event.cause);
         return;
       case "crash":
-        for (const { key, node } of this.#unsynced) if (node === event.node) this.#ledger.retract(key);
+        for (const { key, node } of this.#unsynced)
+          if (node === event.node && event.name !== "nothing") this.#ledger.retract(key);
         this.#unsynced = this.#unsynced.filter(({ node }) => node !== event.node);
         return this.#observe(event, (at) => this.#work.derivedBy?.onCrash?.(this.#memory, at));
       case "invoke":

@@ -114,8 +114,9 @@ class Translation {
     const list = this.#document.resolve(pair.value);
     for (const item of isSeq(list) ? list.items : [pair.value ?? pair.key]) {
       try {
-        for (const given of linesOf(this.#document.resolve(item), this.#placeOf(item, pair.value), files))
-          this.#add(given);
+        const lines = linesOf(this.#document.resolve(item), this.#placeOf(item, pair.value), files);
+        const names = lines.map(({ name }) => name);
+        for (const given of lines) this.#add(given, given.source.file, names);
       } catch (error) {
         if (!(error instanceof InputError)) throw error;
         this.#errors.push(...error.diagnostics);
@@ -138,8 +139,9 @@ class Translation {
     this.#add(given);
   }
 
-  #add(given: Given): void {
-    const name = this.#properties.nameOf?.(given.name) ?? given.name;
+  #add(given: Given, file = "", names: readonly string[] = []): void {
+    const context = { file, names, option: (option: string) => this.#map.get(option) };
+    const name = this.#properties.nameOf?.(given.name, context) ?? given.name;
     this.#names.add(name);
     const property = own(this.#properties.modelled, name);
     if (property === undefined) return this.#leaveOut(given, name);

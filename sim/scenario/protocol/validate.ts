@@ -1,7 +1,7 @@
 /** Calls the `validate` hooks of a protocol and its parts, and positions what they report in the scenario. */
 import { isMap } from "yaml";
 import { us } from "../../kernel/time.ts";
-import type { AnyProtocol, Cluster, ClusterNode, OptionProblem, Setup } from "../../protocol.ts";
+import type { AnyProtocol, Cluster, ClusterNode, OptionProblem, Setup, Shape } from "../../protocol.ts";
 import { admitsNewcomer, declaredName, optionsOfPart, placePart } from "../../protocol/instances.ts";
 import { regionOf } from "../../metrics/traffic.ts";
 import { regionsConfig } from "../regions/config.ts";
@@ -14,6 +14,15 @@ import type { FileShape } from "../reading/shape.ts";
 import { found } from "../reading/spot.ts";
 
 type Options = { readonly [name: string]: unknown };
+
+/** The options with the defaults that their presets give them. */
+export function withPresets(protocol: AnyProtocol, given: Options, reader: Reader): Options {
+  const isSet = (option: string): boolean => reader.at(`options.${option}`) !== undefined;
+  const defaults = Object.entries<Shape>(protocol.options ?? {}).flatMap(([name, shape]) =>
+    shape.type === "choice" ? Object.entries(shape.presets?.[String(given[name])]?.(given, isSet) ?? {}) : [],
+  );
+  return { ...given, ...Object.fromEntries(defaults.filter(([option]) => !isSet(option))) };
+}
 
 /** A `withRegions` that throws, or returns no options, is the definition's own helper. */
 export function optionsIn(
@@ -48,7 +57,7 @@ export function checkOptions(file: ScenarioFile, protocol: AnyProtocol, reader: 
   const regions = regionsConfig(file, reader)?.names;
   const problems = optionProblems(
     protocol,
-    optionsIn(regions, protocol, options, reader.warnings),
+    optionsIn(regions, protocol, withPresets(protocol, options, reader), reader.warnings),
     clusterOf(file, reader, regions),
     setup,
   );

@@ -1,0 +1,36 @@
+/** Settings that cannot work or that SQS refuses, and figures that would differ on SQS. */
+import { seconds, type ModelLimit, type OptionProblem } from "../../sim/protocol.ts";
+import { addedKey } from "../../sim/protocol/added-names.ts";
+import { pollerOptions, type Options } from "./options.ts";
+
+const MAX_VISIBILITY = seconds(12 * 3600);
+const MAX_WAIT = seconds(20);
+
+export function validate(chosen: Options): OptionProblem[] {
+  const problems: OptionProblem[] = [];
+  const warn = (option: string, message: string): void => void problems.push({ option, severity: "warning", message });
+  for (const name of chosen.workers === 0 ? pollerOptions(chosen) : []) {
+    const option = addedKey(chosen, name);
+    const hint = "set `workers` to 1 or more, and let the workload only enqueue";
+    problems.push({ option, severity: "error", message: `\`${option}\` needs workers that poll on their own`, hint });
+  }
+  if (chosen.lease > MAX_VISIBILITY) warn("lease", "SQS refuses a visibility timeout (`lease`) above 12 hours");
+  else if (chosen.renew && chosen.work[1] > MAX_VISIBILITY)
+    warn("work", "SQS hides a job for at most 12 hours in all, but `renew` has no such limit here");
+  if (chosen.wait > MAX_WAIT) warn("wait", "SQS refuses a long poll (`wait`) above 20 seconds");
+  return problems;
+}
+
+const poisonAge: ModelLimit<Options> = ({ options, metrics, expected = [] }) =>
+  expected.some((name) => name.startsWith("queue.age.")) &&
+  options.order === "none" &&
+  (metrics["jobs.redelivered.count"] ?? 0) >= 2
+    ? "queue.age includes jobs that were received three times or more, which SQS's ApproximateAgeOfOldestMessage leaves out"
+    : undefined;
+
+const bestEffortOrder: ModelLimit<Options> = ({ options, expected = [] }) =>
+  expected.includes("jobs.overtook.count") && options.order === "none"
+    ? "this queue always delivers its oldest visible job; an SQS standard queue can reorder jobs even for one worker"
+    : undefined;
+
+export const limits = [poisonAge, bestEffortOrder];
