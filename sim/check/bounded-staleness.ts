@@ -9,6 +9,8 @@ import { linearizable, relaxed } from "./linearizable.ts";
 import type { Model } from "./models/model.ts";
 import type { Verdict } from "./verdict.ts";
 import { Words } from "./words.ts";
+import { say } from "./sentence.ts";
+import { sentenceOf, worded } from "./worded.ts";
 
 /** `boundNs`: nanoseconds of the history's time. */
 export function boundedStaleness(name: string, boundNs: number, operations: readonly Operation[], model: Model, budget: number): Verdict {
@@ -18,7 +20,9 @@ export function boundedStaleness(name: string, boundNs: number, operations: read
   if (verdict.verdict === "fail") {
     const culprit = operations.find(({ index }) => index === verdict.failure!.operations.at(-1))!;
     const isOld = isRead(culprit) && verdict.failure!.operations.length > 1;
-    return isOld ? { ...verdict, detail: `${verdict.detail}; the read began ${words.began(culprit)}, and the staleness bound is ${name.replace(/^.*\(|\)$/g, "")}` } : verdict;
+    const bound = `the staleness bound is ${name.replace(/^.*\(|\)$/g, "")}`;
+    const sentence = say`${sentenceOf(verdict)}; the read began ${words.began(culprit)}, and ${bound}`;
+    return isOld ? { ...verdict, ...worded(sentence) } : verdict;
   }
   if (verdict.verdict === "unknown" || words.timed) return verdict;
   const unmoved = linearizable(operations, model, budget);

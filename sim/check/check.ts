@@ -1,5 +1,4 @@
 /** The verdict on any history: which model it is held against, and who judges that. */
-import { briefOf } from "./brief.ts";
 import { allFailed } from "./all-failed.ts";
 import { isAnswered, unanswered } from "./answered.ts";
 import { type HistoryEvent, HistoryError, isOperations, type Operation, operationsOf, problemAt } from "./history.ts";
@@ -9,12 +8,12 @@ import type { Model } from "./models/model.ts";
 import { recognise } from "./models/recognise.ts";
 import { checkObjects } from "./objects.ts";
 import { placeTransactions } from "./placing.ts";
-import { withRoundedTimes } from "./rounded-times.ts";
 import { checkTransactions, hasOneLevel, transactionalLevel, transactionModels } from "./transactional.ts";
 import { asIfNew } from "./transactions/began.ts";
 import type { VersionOrders } from "./transactions/list-append.ts";
 import type { TransactionModel } from "./transactions/transaction.ts";
 import type { Verdict } from "./verdict.ts";
+import { briefOf, sentenceOf } from "./worded.ts";
 
 export interface CheckOptions {
   /** By its name, or one of one's own. A run's history knows its own; of others the operations tell, unless said otherwise. */
@@ -65,9 +64,8 @@ export function noteModel(history: readonly HistoryEvent[], model: string | Mode
  * for a history that is malformed or does not fit the model.
  */
 export function check(history: readonly HistoryEvent[] | readonly Operation[], options: CheckOptions = {}): Verdict {
-  const verdict = checkByModel(history, options);
-  if (verdict.algorithm === "none") return withFailures(verdict, history, options.failed ?? 0);
-  return { ...verdict, detail: withRoundedTimes(verdict.detail) };
+  const { sentence: _, ...verdict } = checkByModel(history, options);
+  return verdict.algorithm === "none" ? withFailures(verdict, history, options.failed ?? 0) : verdict;
 }
 
 /** `omitted`: failed operations that a list of operations does not contain. */
@@ -97,7 +95,7 @@ function checkByModel(history: readonly HistoryEvent[] | readonly Operation[], o
   });
   if (verdict.failure === undefined) return verdict;
   const involved = verdict.failure.operations.flatMap((position) => operations[position] ?? []);
-  return { ...verdict, brief: briefOf(verdict.detail, involved) };
+  return { ...verdict, brief: briefOf(sentenceOf(verdict), involved) };
 }
 
 function checkAndPlace(

@@ -2,9 +2,9 @@
 import { equal } from "../data/equal.ts";
 import { Immutable } from "../data/immutable.ts";
 import type { Operation } from "./history.ts";
-import { withRoundedTimes } from "./rounded-times.ts";
+import { formatInstant } from "../text/times.ts";
 import { jsonText } from "./whole.ts";
-import { count, secondsText, shown, who } from "./words.ts";
+import { count, shown, who } from "./words.ts";
 
 export interface Side {
   readonly nodes: readonly string[];
@@ -115,7 +115,7 @@ export function differenceText({ path, sides, lacking }: Difference): string {
   if (lacking === undefined) return found;
   const { nodes, update } = lacking;
   const isAcknowledged = update.outcome === "ok";
-  const time = withRoundedTimes(`at ${secondsText(isAcknowledged ? update.returnedAt : update.invokedAt)}`);
+  const time = `at ${formatInstant(isAcknowledged ? update.returnedAt : update.invokedAt)}`;
   const what = `${who(update)}'s ${update.f} of ${shown(argumentOf(update))}`;
   const lack = nodes.length === 1 ? "lacks" : "lack";
   return `${found}; ${namesOf(nodes)} ${lack} ${what}, ${isAcknowledged ? "acknowledged" : "invoked"} ${time}`;

@@ -10,6 +10,7 @@ import { type Access, foundBy, type Model, type Refutation, type Specification, 
 import { lastTwoOf } from "./search/limited-backtracking.ts";
 import type { Verdict } from "./verdict.ts";
 import { count, type Words, unwritten, writtenText } from "./words.ts";
+import { say } from "./sentence.ts";
 
 export function kAtomic(k: number, operations: readonly Operation[], model: Model, budget: number): Verdict {
   return { ...relaxed(operations, withOldReads(model, k), budget), consistency: `kAtomic(${k})`, model: model.name };
@@ -31,14 +32,14 @@ function refutation(until: readonly Operation[], culprit: Operation, words: Word
   if (found === undefined) return undefined;
   const written = (operation: Operation): string | undefined => writtenBy(model.access!(operation));
   const writers = until.filter((operation) => operation !== culprit && written(operation) === found);
-  if (writers.length === 0 && found !== model.initial) return { detail: `${words.did(culprit)}${unwritten(culprit)}`, operations: [culprit] };
+  if (writers.length === 0 && found !== model.initial) return { detail: say`${words.did(culprit)}${unwritten(culprit)}`, operations: [culprit] };
   if (does?.type !== "read") return undefined;
   if (writers.length > 1 || (writers.length === 1) === (found === model.initial)) return undefined;
   const isNewer = (write: Operation): boolean => write !== writers[0] && written(write) !== undefined && write.returned < culprit.invoked && write.invoked > (writers[0]?.returned ?? -Infinity);
   const newer = until.filter((operation) => isNewer(operation)).sort((a, b) => a.returned - b.returned);
   if (newer.length < k) return undefined;
   const last = newer.slice(-k);
-  const detail = `${words.did(culprit)}, after ${count(k, "newer value")} had been written: ${last.map(writtenText).join(", ")}, the last ${words.ended(last.at(-1)!)}`;
+  const detail = say`${words.did(culprit)}, after ${count(k, "newer value")} had been written: ${last.map(writtenText).join(", ")}, the last ${words.ended(last.at(-1)!)}`;
   return { detail, operations: [...writers, ...last, culprit] };
 }
 

@@ -8,6 +8,7 @@ import type { Operation } from "./history.ts";
 import type { Model } from "./models/model.ts";
 import { failureAt, type LegalOrder, type Verdict } from "./verdict.ts";
 import { Words, count } from "./words.ts";
+import { worded } from "./worded.ts";
 
 const SEARCH = "search (Wing–Gong–Lowe)";
 const VERSIONS = "replay in the version order reported by the protocol";
@@ -32,7 +33,7 @@ function ordered(operations: readonly Operation[], model: Model, budget: number,
   if (name !== undefined) {
     const words = new Words(operations);
     const { detail, operations: involved, isUnexplained } = culpritOf(parts.get(name)!, model, budget, words);
-    return { ...base, verdict: "fail", detail, failure: { ...failureAt(involved), ...(isUnexplained && { isUnexplained }) } };
+    return { ...base, verdict: "fail", ...worded(detail), failure: { ...failureAt(involved), ...(isUnexplained && { isUnexplained }) } };
   }
   if (undecided.length > 0) {
     const keys = undecided.length > 3 ? `${undecided.slice(0, 3).join(", ")}, …` : undecided.join(", ");

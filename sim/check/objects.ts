@@ -17,6 +17,8 @@ import type { Verdict } from "./verdict.ts";
 import { VERSIONS, withUsableVersions } from "./version.ts";
 import { kindOf, shown, twinOf } from "./words.ts";
 import { BY_VISIBILITY } from "./replicated/visibility.ts";
+import { say } from "./sentence.ts";
+import { sentenceOf, worded } from "./worded.ts";
 
 export interface ObjectOptions {
   readonly consistency?: string | undefined;
@@ -85,7 +87,9 @@ function withTypes(verdict: Verdict, operations: readonly Operation[], model: Mo
     if (twin !== undefined)
       return {
         ...verdict,
-        detail: `${verdict.detail}; the types differ: ${shown(value)} is ${kindOf(value)}, but the value written was ${shown(twin.value)}, ${kindOf(twin.value)}`,
+        ...worded(
+          say`${sentenceOf(verdict)}; the types differ: ${shown(value)} is ${kindOf(value)}, but the value written was ${shown(twin.value)}, ${kindOf(twin.value)}`,
+        ),
       };
   }
   return verdict;

@@ -4,6 +4,8 @@ import type { Operation } from "./history.ts";
 import { type Model, valueText } from "./models/model.ts";
 import { failureAt, type Verdict } from "./verdict.ts";
 import { shown, Words } from "./words.ts";
+import { say } from "./sentence.ts";
+import { worded } from "./worded.ts";
 
 type Anomaly = Pick<Verdict, "detail" | "anomalies" | "failure">;
 
@@ -28,8 +30,8 @@ function duplicateIn(reads: readonly Operation[], words: Words): Anomaly | undef
     const elements = elementsOf(read);
     const at = elements.findIndex((element) => seen.size === seen.add(valueText(element)).size);
     if (at < 0) continue;
-    const detail = `duplicate-elements: ${words.did(read)}, which contains ${shown(elements[at])} more than once`;
-    return { detail, anomalies: ["duplicate-elements"], failure: failureAt([read]) };
+    const detail = say`duplicate-elements: ${words.did(read)}, which contains ${shown(elements[at])} more than once`;
+    return { ...worded(detail), anomalies: ["duplicate-elements"], failure: failureAt([read]) };
   }
   return undefined;
 }
@@ -56,8 +58,8 @@ function lostAfterRead(operations: readonly Operation[], model: Model, words: Wo
     const found = new Set(elementsOf(last).map((element) => nameOf(last.key, element)));
     for (const [name, { read, element }] of sightings) {
       if (read.key !== last.key || read.returned > last.invoked || found.has(name)) continue;
-      const detail = `lost: the final ${words.did(last)}, without ${shown(element)}, although ${words.hadDone(read)}`;
-      return { detail, anomalies: ["lost"], failure: failureAt([read, last]) };
+      const detail = say`lost: the final ${words.did(last)}, without ${shown(element)}, although ${words.hadDone(read)}`;
+      return { ...worded(detail), anomalies: ["lost"], failure: failureAt([read, last]) };
     }
   }
   return undefined;

@@ -1,6 +1,7 @@
 /** What a checker says of a history. */
 import type { Evidence } from "./evidence.ts";
 import type { Operation } from "./history.ts";
+import type { Text } from "./sentence.ts";
 
 export type VerdictKind = "pass" | "fail" | "unknown";
 
@@ -63,6 +64,8 @@ export interface Verdict {
   readonly evidence?: Evidence | undefined;
   /** One sentence. */
   readonly detail: string;
+  /** Between checkers only: what `detail` was worded from. */
+  readonly sentence?: Text | undefined;
   /** Of a fail on single operations: `detail` for a list of steps. */
   readonly brief?: Brief | undefined;
   /** Of a fail on transactions: the names of the anomalies found. */

@@ -1,6 +1,7 @@
 /** How verdicts speak of operations: who did what, with which result, when. */
 import { abridge, abridgeMiddle, structureOf } from "../text/abridge.ts";
 import type { Operation } from "./history.ts";
+import { say, Sentence } from "./sentence.ts";
 import { jsonText } from "./whole.ts";
 
 const NS_PER_S = 1_000_000_000;
@@ -18,34 +19,41 @@ export class Words {
   }
 
   /** `read of k3 by c2 returned 17 at 7.301s` */
-  did(operation: Operation): string {
-    const what = `${operation.f}${of(operation)} by ${who(operation)}`;
-    if (operation.outcome === "mismatch") return `${what} failed ${this.ended(operation)} because the value was not ${shown(pairOf(operation)[0])}`;
-    if (isReading(operation) || isTelling(operation)) return `${what} returned ${shown(operation.output)} ${this.ended(operation)}`;
-    return operation.f === "cas" ? `${what} succeeded ${this.ended(operation)}` : `${what} completed ${this.ended(operation)}`;
+  did(operation: Operation): Sentence {
+    return new Sentence([this.#result(operation)], { kind: "result", operation: operation.index });
   }
 
-  /** `c1's write of 21 had completed at 7.2s` */
-  hadDone(operation: Operation): string {
-    const whose = `${who(operation)}'s ${operation.f}`;
-    if (isReading(operation)) return `${whose} had returned ${shown(operation.output)} ${this.ended(operation)}`;
+  #result(operation: Operation): Sentence {
+    const what = `${operation.f}${of(operation)} by ${who(operation)}`;
+    const ended = this.ended(operation);
+    if (operation.outcome === "mismatch")
+      return say`${what} failed ${ended} because the value was not ${shown(pairOf(operation)[0])}`;
+    if (isReading(operation) || isTelling(operation)) return say`${what} returned ${shown(operation.output)} ${ended}`;
+    return say`${what} ${operation.f === "cas" ? "succeeded" : "completed"} ${ended}`;
+  }
+
+  /** `c1's write of 21 had completed at 7.2s`. `owner` replaces `c1's`. */
+  hadDone(operation: Operation, owner = `${who(operation)}'s`): Sentence {
+    const whose = `${owner} ${operation.f}`;
+    if (isReading(operation)) return say`${whose} had returned ${shown(operation.output)} ${this.ended(operation)}`;
     const [expected, value] = isExchange(operation) ? pairOf(operation) : [undefined, operation.input];
     const what = isExchange(operation) ? ` from ${shown(expected)} to ${shown(value)}` : isBare(operation) ? "" : ` of ${shown(value)}`;
-    return `${whose}${what} had completed ${this.ended(operation)}`;
+    return say`${whose}${what} had completed ${this.ended(operation)}`;
   }
 
   /** `at 7.301s` */
-  ended(operation: Operation): string {
-    return this.timed ? `at ${secondsText(operation.returnedAt)}` : `(event ${operation.returned + 1})`;
+  ended({ index, returned, returnedAt }: Operation): Sentence {
+    const parts = this.timed ? ["at ", { timeNs: returnedAt }] : [`(event ${returned + 1})`];
+    return new Sentence(parts, { kind: "return", operation: index });
   }
 
-  began(operation: Operation): string {
-    return this.timed ? `at ${this.start(operation)}` : this.start(operation);
+  began(operation: Operation): Sentence {
+    return this.timed ? say`at ${this.start(operation)}` : this.start(operation);
   }
 
   /** `7.301s` */
-  start(operation: Operation): string {
-    return this.timed ? secondsText(operation.invokedAt) : `(event ${operation.invoked + 1})`;
+  start({ invoked, invokedAt }: Operation): Sentence {
+    return new Sentence([this.timed ? { timeNs: invokedAt } : `(event ${invoked + 1})`]);
   }
 }
 

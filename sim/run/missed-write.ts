@@ -3,9 +3,9 @@
  * one that shows what a partition does is a read that missed a write on the other side.
  */
 import { operationsOf, type Operation } from "../check/index.ts";
-import { briefOf } from "../check/brief.ts";
+import { briefOf } from "../check/worded.ts";
 import type { Brief } from "../check/verdict.ts";
-import { withRoundedTimes } from "../check/rounded-times.ts";
+import { say } from "../check/sentence.ts";
 import { Words } from "../check/words.ts";
 import { EventLookup, type Searchable } from "../trace/lookup.ts";
 import { HistoryLog } from "./logs.ts";
@@ -80,11 +80,11 @@ export function missedWrite(
             isCut(nodeOf(write.returnEvent), node),
         );
       if (missed === undefined) continue;
-      const detail = `${words.did(read)}, after ${words.hadDone(missed)} on the other side of the partition`;
+      const detail = say`${words.did(read)}, after ${words.hadDone(missed)} on the other side of the partition`;
       return {
         event: read.returnEvent,
         invocations: [seen!, missed, read].map(({ invokeEvent }) => invokeEvent),
-        message: withRoundedTimes(`${capital(detail)}.`),
+        message: `${capital(String(detail))}.`,
         brief: briefOf(detail, [missed, read]),
         key: read.key,
       };

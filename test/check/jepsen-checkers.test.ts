@@ -1,7 +1,6 @@
 /** Histories that Jepsen's set-full and bank checkers and Maelstrom's counter checker decide, and the report on them. */
 import { describe, expect, test } from "vitest";
 import { check, readHistory } from "../../sim/check/index.ts";
-import { withRoundedTimes } from "../../sim/check/rounded-times.ts";
 import { judge } from "../../sim/input/judgement.ts";
 import { formatJudged } from "../../sim/cli/check/report.ts";
 import type { Paint } from "../../sim/cli/output/terminal.ts";
@@ -80,12 +79,6 @@ describe("the report", () => {
         .filter((line) => line.length > 50),
     ).toEqual([]);
   });
-});
-
-test("times are rounded unless two would look equal, and quoted values are left alone", () => {
-  const spaceless = (sentence: string): string => withRoundedTimes(sentence).replace(/(\d) s\b/g, "$1s");
-  expect(spaceless('returned "at 1.23456s" at 3.389825364s')).toBe('returned "at 1.23456s" at 3.390s');
-  expect(spaceless("at 3.389825364s, after one at 3.3901s")).toBe("at 3.3898s, after one at 3.3901s");
 });
 
 test("a message enqueued after the last dequeue may still be queued", () => {

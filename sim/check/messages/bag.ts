@@ -16,6 +16,8 @@ import { valueText } from "../models/model.ts";
 import { failureAt, type Verdict } from "../verdict.ts";
 import { count, shown, Words } from "../words.ts";
 import { BAG_FUNCTIONS } from "./functions.ts";
+import { say } from "../sentence.ts";
+import { worded } from "../worded.ts";
 
 /** All that has to do with equal values in one queue. */
 interface Message {
@@ -44,7 +46,7 @@ export function judgeBag(operations: readonly Operation[], lines?: readonly numb
     return {
       ...base,
       verdict: "fail",
-      detail: `unexpected: ${words.did(stray)}, which had not been enqueued`,
+      ...worded(say`unexpected: ${words.did(stray)}, which had not been enqueued`),
       anomalies: ["unexpected"],
       failure: failureAt([stray]),
     };
@@ -60,11 +62,11 @@ export function judgeBag(operations: readonly Operation[], lines?: readonly numb
   const gap = gaps.find((one) => lostIn(one) > 0);
   if (gap === undefined) return { ...base, verdict: "unknown", detail: ambiguity(gaps) };
   const [lost, { last }] = [gap.puts[0]!, gap.drain];
-  const detail = `lost: ${words.hadDone(lost)}, but ${shown(lost.input)} was never delivered${last === undefined ? "" : `, although ${words.did(last)}`}`;
+  const detail = say`lost: ${words.hadDone(lost)}, but ${shown(lost.input)} was never delivered${last === undefined ? "" : say`, although ${words.did(last)}`}`;
   return {
     ...base,
     verdict: "fail",
-    detail: `${detail}${unexplained(gap)}`,
+    ...worded(say`${detail}${unexplained(gap)}`),
     anomalies: ["lost"],
     failure: failureAt(last === undefined ? [lost] : [lost, last]),
     ...(last === undefined && { hint: TAKEN_AS_DRAINED }),

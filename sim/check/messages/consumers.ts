@@ -5,6 +5,7 @@ import type { Words } from "../words.ts";
 import { finding, type Finding, logName, told } from "./anomalies.ts";
 import { keysIn } from "./final-polls.ts";
 import { type Message, type Partition, polledBy } from "./partitions.ts";
+import { say } from "../sentence.ts";
 
 /**
  * Offsets must increase without skipping a message: always within one operation, and between the polls of a consumer
@@ -54,11 +55,11 @@ function outOfOrder(previous: Message, message: Message, expected: Whole | undef
   const isBackwards = compareWhole(message.offset ?? 0, previous.offset ?? 0) <= 0;
   const isInternal = previous.operation === message.operation;
   const name = `${isInternal ? "int-" : ""}${isBackwards ? "nonmonotonic-poll" : "poll-skip"}`;
-  const order = `${told(message, words)} returned offset ${message.offset} of ${logName(message.key)} after offset ${previous.offset}`;
+  const order = say`${told(message, words)} returned offset ${message.offset} of ${logName(message.key)} after offset ${previous.offset}`;
   const rule = isInternal ? "offsets within a poll must increase" : "a consumer's offsets must increase";
   return finding(
     name,
-    isBackwards ? `${order}, but ${rule}` : `${order}, skipping offset ${expected}`,
+    isBackwards ? say`${order}, but ${rule}` : say`${order}, skipping offset ${expected}`,
     previous,
     message,
   );

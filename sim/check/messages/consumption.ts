@@ -2,7 +2,8 @@
 import type { Evidence } from "../evidence.ts";
 import type { Operation } from "../history.ts";
 import { valueText } from "../models/model.ts";
-import { count, secondsText } from "../words.ts";
+import { formatInstant } from "../../text/times.ts";
+import { count } from "../words.ts";
 import type { Partition } from "./partitions.ts";
 
 /** Consumers have stalled if they receive nothing new for this long, and for a quarter of the history. */
@@ -33,6 +34,6 @@ export function consumption(partitions: readonly Partition[], hasIdleClients: bo
   const note = `only the final reader polled ${unconsumed === acknowledged ? "them" : count(unconsumed, "message")}`;
   const isSilent = lastActiveNs - Math.max(lastNewNs, oldestNs) > Math.max(MIN_STALL_NS, lastActiveNs / 4);
   if (!isSilent || (lastNewNs < 0 && !hasIdleClients)) return { ...evidence, note };
-  const since = lastNewNs < 0 ? "any message" : `a new message after ${secondsText(lastNewNs)}`;
+  const since = lastNewNs < 0 ? "any message" : `a new message after ${formatInstant(lastNewNs)}`;
   return { ...evidence, gap: `${note}, and no consumer received ${since}` };
 }

@@ -5,6 +5,7 @@ import { valueText } from "../models/model.ts";
 import { who, type Words } from "../words.ts";
 import type { Finding } from "./anomalies.ts";
 import type { Partition } from "./partitions.ts";
+import { joined, say } from "../sentence.ts";
 
 export function readCycles(
   partitions: readonly Partition[],
@@ -21,7 +22,10 @@ export function readCycles(
   }
   const cycle = (order.cycle() ?? []).flatMap(({ from }) => operations[from] ?? []);
   if (cycle.length === 0) return [];
-  const names = cycle.map((operation) => `${who(operation)}'s transaction, begun ${words.began(operation)}`).join("; ");
-  const detail = `${cycle.length} transactions polled each other's messages in a cycle: ${names}`;
+  const names = joined(
+    cycle.map((operation) => say`${who(operation)}'s transaction, begun ${words.began(operation)}`),
+    "; ",
+  );
+  const detail = say`${cycle.length} transactions polled each other's messages in a cycle: ${names}`;
   return [{ anomaly: "G1c", detail, operations: cycle }];
 }

@@ -16,6 +16,7 @@ import { readCycles } from "./cycles.ts";
 import { FinalPolls, type Missing } from "./final-polls.ts";
 import { inSteps, misfitOf } from "./plain.ts";
 import { type Partition, partitionsOf, withEarlier } from "./partitions.ts";
+import { say } from "../sentence.ts";
 
 /** Throws a {@link HistoryError} with every mistake and its place. */
 export function judgeMessages(told: readonly Operation[], lines?: readonly number[], initial?: unknown, hasIdleClients = false): Verdict {
@@ -43,12 +44,12 @@ function unseen(missing: readonly Missing[], words: Words): Finding[] {
   if (first === undefined) return [];
   const { message, finalRead, wasPolled } = first;
   const { value, key, offset, operation } = message;
-  const sent = `${describe(message, words)} put ${shown(value)} ${offset === null ? "in" : `at offset ${offset} of`} ${logName(key)}`;
-  const read = `the final read, ${describe({ operation: finalRead }, words)},`;
+  const sent = say`${describe(message, words)} put ${shown(value)} ${offset === null ? "in" : `at offset ${offset} of`} ${logName(key)}`;
+  const read = say`the final read, ${describe({ operation: finalRead }, words)},`;
   const lost = `${count(missing.length, "message")} ${missing.length === 1 ? "was" : "were"} lost`;
-  const why = wasPolled ? `${read} no longer returned it` : `it was never polled, although ${read} reached the end of the log`;
+  const why = wasPolled ? say`${read} no longer returned it` : say`it was never polled, although ${read} reached the end of the log`;
   const committed = operation.outcome === "info" ? " (it committed, because another of its messages was polled)" : "";
-  return [{ anomaly: "unseen", detail: `${lost}: ${sent}${committed}, but ${why}`, operations: [operation, finalRead] }];
+  return [{ anomaly: "unseen", detail: say`${lost}: ${sent}${committed}, but ${why}`, operations: [operation, finalRead] }];
 }
 
 const NEEDS_FINAL_READ = "To decide, poll every log to its end after the last send. In a scenario, set `workload.final`.";

@@ -1,4 +1,5 @@
 import { plainModel, returns } from "./plain.ts";
+import { say } from "../sentence.ts";
 
 /** Nothing is kept: what is said comes back. */
 export const echo = plainModel<null>({
@@ -7,5 +8,5 @@ export const echo = plainModel<null>({
   initial: null,
   changes: {},
   looks: { echo: (_, call) => returns(call, call.input) },
-  refute: (_, culprit, words) => ({ detail: `${words.did(culprit)}, which differs from its argument`, operations: [culprit] }),
+  refute: (_, culprit, words) => ({ detail: say`${words.did(culprit)}, which differs from its argument`, operations: [culprit] }),
 });

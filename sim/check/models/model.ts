@@ -4,6 +4,7 @@ import type { Operation } from "../history.ts";
 import type { Searching } from "../search/search.ts";
 import type { Words } from "../words.ts";
 import { marked, type Whole } from "../whole.ts";
+import type { Text } from "../sentence.ts";
 
 /** What an operation does to a register: how sessions, zones and sentences see it. Values are texts, see {@link valueText}. */
 export type Access =
@@ -111,7 +112,7 @@ export interface Ties {
 
 /** One sentence, and the operations that it speaks of, the culprit last. */
 export interface Refutation {
-  readonly detail: string;
+  readonly detail: Text;
   readonly operations: readonly Operation[];
   /** The sentence only says that there is no order. */
   readonly isUnexplained?: true;

@@ -3,6 +3,7 @@ import type { Operation } from "../history.ts";
 import { who, type Words } from "../words.ts";
 import { type Model, type Refutation, valueText } from "./model.ts";
 import { plainModel } from "./plain.ts";
+import { say } from "../sentence.ts";
 
 const once = (isDone: boolean): boolean | undefined => (isDone ? undefined : true);
 
@@ -31,6 +32,6 @@ export const unique: Model = {
 
 function refute(until: readonly Operation[], culprit: Operation, words: Words): Refutation {
   const first = until.find((other) => other !== culprit && other.outcome === "ok")!;
-  const claimed = `claim of ${culprit.key} by ${who(culprit)} succeeded ${words.ended(culprit)}, although ${who(first)}'s claim had succeeded ${words.ended(first)}`;
-  return { detail: culprit.f === "claim" ? claimed : `${words.did(culprit)}, although ${words.hadDone(first)}`, operations: [first, culprit] };
+  const claimed = say`claim of ${culprit.key} by ${who(culprit)} succeeded ${words.ended(culprit)}, although ${who(first)}'s claim had succeeded ${words.ended(first)}`;
+  return { detail: culprit.f === "claim" ? claimed : say`${words.did(culprit)}, although ${words.hadDone(first)}`, operations: [first, culprit] };
 }

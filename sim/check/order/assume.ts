@@ -11,6 +11,7 @@ import { Words } from "../words.ts";
 import type { Judgement } from "./explain.ts";
 import { SightSearch } from "./sight-search.ts";
 import { type Assumed, type Sources, sourcesOf } from "./sources.ts";
+import { say } from "../sentence.ts";
 
 /** Orders that are given up before what takes longer is tried. */
 const TRIED_FIRST = 100;
@@ -57,7 +58,7 @@ export class Assuming {
 
   #fail(reader: number, explored: number): Judgement {
     const operation = this.#sights.operations[reader]!;
-    return { verdict: "fail", explored, detail: `${new Words(this.#operations).did(operation)}, and the history is inconsistent whichever write it observed`, involved: [operation] };
+    return { verdict: "fail", explored, detail: say`${new Words(this.#operations).did(operation)}, and the history is inconsistent whichever write it observed`, involved: [operation] };
   }
 
   /** The first of some attempts that passes. */

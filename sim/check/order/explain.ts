@@ -7,10 +7,12 @@ import { Assuming } from "./assume.ts";
 import { circleIn, type EdgesTo, Past } from "./past.ts";
 import type { Contradiction } from "./saturate.ts";
 import { type Sources, sourcesOf } from "./sources.ts";
+import { joined, say, type Text } from "../sentence.ts";
+import { worded } from "../worded.ts";
 
 /** Why it fails: one sentence, and the operations that it speaks of, the one that cannot be explained last. */
 export interface Explained {
-  readonly detail: string;
+  readonly detail: Text;
   readonly title?: string;
   readonly involved: readonly Operation[];
 }
@@ -35,8 +37,8 @@ export function orderVerdict({ consistency, algorithm, operations, model, budget
   const base = { consistency, model: model.name, algorithm, operations: operations.length };
   const sources = sourcesOf(operations, model);
   const failed = ({ detail, title, involved }: Explained, explored: number): Verdict =>
-    ({ ...base, verdict: "fail", explored, detail, failure: { ...failureAt(involved), ...(title && { title }) } });
-  if ("unwritten" in sources) return failed({ detail: `${new Words(operations).did(sources.unwritten)}, but the value it observed was never written`, involved: [sources.unwritten] }, 0);
+    ({ ...base, verdict: "fail", explored, ...worded(detail), failure: { ...failureAt(involved), ...(title && { title }) } });
+  if ("unwritten" in sources) return failed({ detail: say`${new Words(operations).did(sources.unwritten)}, but the value it observed was never written`, involved: [sources.unwritten] }, 0);
   if (needsPast && !Past.fits(sources.order)) return { ...base, verdict: "unknown", explored: 0, detail: `the causal order is too large for memory: ${count(sources.order.size, "operation")} in ${count(sources.order.chains, "chain")} (one per session and one per incomplete operation)` };
   const known = judge(sources);
   const judged = known.verdict === "pass" && sources.open.length > 0 ? new Assuming(operations, model, consistency, judge, sources).judge(budget) : known;
@@ -55,7 +57,7 @@ export const explain = {
     const from = operations[source[read]!]; // Undefined for the first value.
     const written = `${who(writer)}'s write of ${writtenText(writer)}`;
     const after = from === undefined ? written : `${written}, which overwrote ${writtenText(from)},`;
-    return { detail: `${words.did(reader)}, although ${after} precedes it`, involved: [...(from === undefined ? [] : [from]), writer, reader] };
+    return { detail: say`${words.did(reader)}, although ${after} precedes it`, involved: [...(from === undefined ? [] : [from]), writer, reader] };
   },
 
   circle({ order }: Sources, circle: readonly number[], relation: string): Explained {
@@ -64,7 +66,7 @@ export const explain = {
     const list = involved.slice(0, MOST_TOLD).map((operation) => told(operation, words));
     const more = involved.length > MOST_TOLD ? `, and ${involved.length - MOST_TOLD} more` : "";
     const title = `dependency cycle in which ${relation}`;
-    return { detail: `${title}: ${list.join("; ")}${more}; then back to the first`, title, involved };
+    return { detail: say`${title}: ${joined(list, "; ")}${more}; then back to the first`, title, involved };
   },
 
   contradiction(sources: Sources, contradiction: Contradiction, session: string): Explained {
@@ -73,16 +75,16 @@ export const explain = {
   },
 
   view({ order }: Sources, end: Operation): Explained {
-    return { detail: `no order of the writes visible to ${who(end)} explains all its reads; the last of them: ${new Words(order.operations).did(end)}`, involved: [end] };
+    return { detail: say`no order of the writes visible to ${who(end)} explains all its reads; the last of them: ${new Words(order.operations).did(end)}`, involved: [end] };
   },
 };
 
 const MOST_TOLD = 6;
 
 /** `c1's write of 3 to x`, `c2's read of x: 3` */
-function told(operation: Operation, words: Words): string {
+function told(operation: Operation, words: Words): Text {
   const { f, key, output, outcome } = operation;
   const on = key === "" ? "" : ` ${f === "read" ? "of" : "to"} ${key}`;
   if (f === "read") return `${who(operation)}'s read${on}: ${shown(output)}`;
-  return `${who(operation)}'s ${f} of ${writtenText(operation)}${on}${outcome === "info" ? " (never completed)" : ` ${words.ended(operation)}`}`;
+  return say`${who(operation)}'s ${f} of ${writtenText(operation)}${on}${outcome === "info" ? " (never completed)" : say` ${words.ended(operation)}`}`;
 }

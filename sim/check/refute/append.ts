@@ -2,6 +2,7 @@
 import type { Operation } from "../history.ts";
 import type { Refutation } from "../models/model.ts";
 import { type Words, shown } from "../words.ts";
+import { say } from "../sentence.ts";
 
 /** What was written once, and where it stands in what was returned. */
 interface Standing {
@@ -19,7 +20,7 @@ export function refuteAppend(until: readonly Operation[], culprit: Operation, wo
   const writes = until.filter(({ f }) => f !== "get");
   const standing = standingIn(returned, writes);
   const found = outOfNowhere(returned, writes) ?? twice(returned, standing) ?? lacks(returned, writes, culprit, words) ?? turnsRound(apartFrom(standing), words);
-  if (found !== undefined) return { detail: `${words.did(culprit)}, ${found.detail}`, operations: [...found.operations, culprit] };
+  if (found !== undefined) return { detail: say`${words.did(culprit)}, ${found.detail}`, operations: [...found.operations, culprit] };
   return writes.some(({ f }) => f === "put") ? undefined : leavesOff(until, culprit, words);
 }
 
@@ -77,7 +78,7 @@ function lacks(returned: string, writes: readonly Operation[], culprit: Operatio
   const lost = writes.find((write) => write.invoked > latest && write.returned < culprit.invoked && !returned.includes(write.input as string));
   if (lost === undefined) return undefined;
   const since = begins.length === 0 ? "" : `, after the put of ${shown(begins[0]!.input)} that the result starts with`;
-  return { detail: `without ${shown(lost.input)}, although ${words.hadDone(lost)}${since}`, operations: [...begins, lost] };
+  return { detail: say`without ${shown(lost.input)}, although ${words.hadDone(lost)}${since}`, operations: [...begins, lost] };
 }
 
 /** Two of them are in the other order than they were written in. */
@@ -85,7 +86,7 @@ export function turnsRound(standing: readonly Standing[], words: Words): Refutat
   let earliest: Operation | undefined;
   for (const { write } of standing.toSorted((a, b) => b.at - a.at)) {
     if (earliest !== undefined && earliest.returned < write.invoked) {
-      return { detail: `with ${shown(write.input)} before ${shown(earliest.input)}, although ${words.hadDone(earliest)}, before ${shown(write.input)} was written`, operations: [earliest, write] };
+      return { detail: say`with ${shown(write.input)} before ${shown(earliest.input)}, although ${words.hadDone(earliest)}, before ${shown(write.input)} was written`, operations: [earliest, write] };
     }
     if (earliest === undefined || write.returned < earliest.returned) earliest = write;
   }
@@ -97,5 +98,5 @@ function leavesOff(until: readonly Operation[], culprit: Operation, words: Words
   const returned = culprit.output as string;
   const other = until.find(({ f, outcome, output, returned: end }) => f === "get" && outcome === "ok" && end < culprit.invoked && !returned.startsWith(output as string));
   if (other === undefined) return undefined;
-  return { detail: `${words.did(culprit)}, which does not extend an earlier result: ${words.hadDone(other)}`, operations: [other, culprit] };
+  return { detail: say`${words.did(culprit)}, which does not extend an earlier result: ${words.hadDone(other)}`, operations: [other, culprit] };
 }

@@ -3,6 +3,7 @@ import type { Operation } from "../history.ts";
 import type { Refutation } from "../models/model.ts";
 import { same } from "../models/plain.ts";
 import { type Words, shown } from "../words.ts";
+import { say } from "../sentence.ts";
 
 interface Container {
   readonly put: string;
@@ -49,7 +50,7 @@ export function refuteContainer(model: keyof typeof kinds) {
 
 function nowhere({ culprit, sources, kind, words }: Case): Refutation | undefined {
   if (sources.length > 0) return undefined;
-  return { detail: `${words.did(culprit)}, which was never ${kind.done}`, operations: [culprit] };
+  return { detail: say`${words.did(culprit)}, which was never ${kind.done}`, operations: [culprit] };
 }
 
 /** It was put once, and somebody else took it; who only looks may have looked before. */
@@ -57,19 +58,19 @@ function again({ culprit, sources, takes, kind, words }: Case): Refutation | und
   const isLate = (take: Operation): boolean => culprit.f === kind.take || take.returned < culprit.invoked;
   const other = takes.find((take) => take !== culprit && same(take.output, culprit.output) && isLate(take));
   if (sources.length !== 1 || other === undefined) return undefined;
-  return { detail: `${words.did(culprit)}, although it was ${kind.done} only once and ${words.hadDone(other)}`, operations: [sources[0]!, other, culprit] };
+  return { detail: say`${words.did(culprit)}, although it was ${kind.done} only once and ${words.hadDone(other)}`, operations: [sources[0]!, other, culprit] };
 }
 
 function notEmpty({ culprit, there: [put], words }: Case): Refutation | undefined {
   if (put === undefined) return undefined;
-  return { detail: `${words.did(culprit)}, although ${words.hadDone(put)} and ${shown(put.input)} had not been removed`, operations: [put, culprit] };
+  return { detail: say`${words.did(culprit)}, although ${words.hadDone(put)} and ${shown(put.input)} had not been removed`, operations: [put, culprit] };
 }
 
 /** First in, first out. */
 function overtaken({ culprit, there, sources: [source, another], words }: Case): Refutation | undefined {
   const earlier = there.find((put) => put.returned < (source?.invoked ?? -1));
   if (source === undefined || another !== undefined || earlier === undefined) return undefined;
-  const detail = `${words.did(culprit)}, although ${words.hadDone(earlier)}, before ${shown(culprit.output)} was enqueued, and ${shown(earlier.input)} had not been removed`;
+  const detail = say`${words.did(culprit)}, although ${words.hadDone(earlier)}, before ${shown(culprit.output)} was enqueued, and ${shown(earlier.input)} had not been removed`;
   return { detail, operations: [earlier, source, culprit] };
 }
 
@@ -77,12 +78,12 @@ function overtaken({ culprit, there, sources: [source, another], words }: Case):
 function covered({ culprit, there, sources: [source, another], words }: Case): Refutation | undefined {
   const later = there.find((put) => put.invoked > (source?.returned ?? Infinity) && !same(put.input, culprit.output));
   if (source === undefined || another !== undefined || later === undefined) return undefined;
-  const detail = `${words.did(culprit)}, although ${words.hadDone(later)}, after ${shown(culprit.output)} was pushed, and ${shown(later.input)} had not been removed`;
+  const detail = say`${words.did(culprit)}, although ${words.hadDone(later)}, after ${shown(culprit.output)} was pushed, and ${shown(later.input)} had not been removed`;
   return { detail, operations: [source, later, culprit] };
 }
 
 function notLeast({ culprit, there, sources: [source], words }: Case): Refutation | undefined {
   const less = there.find((put) => (put.input as number) < (culprit.output as number));
   if (source === undefined || less === undefined) return undefined;
-  return { detail: `${words.did(culprit)}, although ${words.hadDone(less)} and that smaller value had not been removed`, operations: [source, less, culprit] };
+  return { detail: say`${words.did(culprit)}, although ${words.hadDone(less)} and that smaller value had not been removed`, operations: [source, less, culprit] };
 }

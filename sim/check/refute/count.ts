@@ -3,6 +3,7 @@ import type { Operation } from "../history.ts";
 import type { Count, Refutation } from "../models/model.ts";
 import { plus, type Whole } from "../whole.ts";
 import { count, type Words } from "../words.ts";
+import { say } from "../sentence.ts";
 
 /** `startOf`: the sum with which the operation's counter began. */
 export function refuteSum(countOf: (operation: Operation) => Count, startOf: (operation: Operation) => Whole): (until: readonly Operation[], culprit: Operation, words: Words) => Refutation | undefined {
@@ -16,7 +17,7 @@ function lostUpdate(until: readonly Operation[], culprit: Operation, words: Word
   const isOneWay = until.every((other) => (change > 0 ? countOf(other).change >= 0 : countOf(other).change <= 0));
   const other = until.find((one) => one !== culprit && countOf(one).change !== 0 && countOf(one).found === found);
   if (!isOneWay || other === undefined) return undefined;
-  return { detail: `${words.did(culprit)}, although ${words.hadDone(other)} and observed the same value: one of the two updates was lost`, operations: [other, culprit] };
+  return { detail: say`${words.did(culprit)}, although ${words.hadDone(other)} and observed the same value: one of the two updates was lost`, operations: [other, culprit] };
 }
 
 /** A sum that is not between what had certainly come together before the operation began and what may have by its end. */
@@ -31,7 +32,7 @@ function outOfBounds(until: readonly Operation[], culprit: Operation, words: Wor
   if (found >= least && found <= most) return undefined;
   const [from, to] = [plus(start, least), plus(start, most)];
   const sums = start === 0 ? "the counter" : `the counter, which started at ${start},`;
-  return { detail: `${words.did(culprit)}, although ${sums} was ${from === to ? from : `between ${from} and ${to}`} at that point`, operations: [...changes, culprit] };
+  return { detail: say`${words.did(culprit)}, although ${sums} was ${from === to ? from : `between ${from} and ${to}`} at that point`, operations: [...changes, culprit] };
 }
 
 /** More permits held than there are, or more free. `of`: how many an operation takes or gives. */
@@ -42,9 +43,9 @@ export function refutePermits(permits: number, of: (operation: Operation) => num
     const opposite = until.filter(({ f }) => f !== culprit.f);
     const before = sum(done) - of(culprit);
     if (culprit.f === "acquire" && sum(done) - sum(opposite) > permits) {
-      return { detail: `${words.did(culprit)}, although ${sum(opposite) === 0 ? `${before} of ${count(permits, "permit")} had been acquired and none released` : `${count(before, "permit")} had been acquired and only ${sum(opposite)} released, with a limit of ${permits}`}`, operations: [...opposite, ...done.filter((one) => one !== culprit), culprit] };
+      return { detail: say`${words.did(culprit)}, although ${sum(opposite) === 0 ? `${before} of ${count(permits, "permit")} had been acquired and none released` : `${count(before, "permit")} had been acquired and only ${sum(opposite)} released, with a limit of ${permits}`}`, operations: [...opposite, ...done.filter((one) => one !== culprit), culprit] };
     }
     if (culprit.f !== "release" || sum(done) <= sum(opposite)) return undefined;
-    return { detail: `${words.did(culprit)}, although ${sum(opposite) === 0 ? "none" : `only ${sum(opposite)}`} had been acquired${before === 0 ? "" : `, and ${before} released`}`, operations: [...opposite, ...done.filter((one) => one !== culprit), culprit] };
+    return { detail: say`${words.did(culprit)}, although ${sum(opposite) === 0 ? "none" : `only ${sum(opposite)}`} had been acquired${before === 0 ? "" : `, and ${before} released`}`, operations: [...opposite, ...done.filter((one) => one !== culprit), culprit] };
   };
 }

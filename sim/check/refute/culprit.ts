@@ -3,6 +3,7 @@ import { decide } from "../search/decide.ts";
 import type { Operation } from "../history.ts";
 import type { Model, Refutation } from "../models/model.ts";
 import { count, type Words } from "../words.ts";
+import { say } from "../sentence.ts";
 
 /** Where the fast way found a culprit, a search looks for an earlier one with so many operations of all its configurations together. */
 const LOOKED_AT = 2_000_000;
@@ -64,5 +65,5 @@ export function beginning(part: readonly Operation[], last: Operation, foreseen 
 function plain(until: readonly Operation[], culprit: Operation, words: Words): Refutation {
   const on = culprit.key === "" ? "" : ` on ${culprit.key}`;
   const none = `no order of the ${count(until.length, "operation")}${on} up to that point explains the results`;
-  return { detail: `${words.did(culprit)}, and ${none}`, operations: [culprit], isUnexplained: true };
+  return { detail: say`${words.did(culprit)}, and ${none}`, operations: [culprit], isUnexplained: true };
 }

@@ -5,6 +5,7 @@ import { same } from "../models/plain.ts";
 import { turnsRound } from "./append.ts";
 import { count, shown, type Words } from "../words.ts";
 import { isWhole, jsonText } from "../whole.ts";
+import { say } from "../sentence.ts";
 
 /** An entry that nobody appended, one that is missing where as many had been, or one in the place of another. */
 export function refuteLog(until: readonly Operation[], culprit: Operation, words: Words): Refutation | undefined {
@@ -15,10 +16,10 @@ export function refuteLog(until: readonly Operation[], culprit: Operation, words
   const isOne = f === "read" && input !== null;
   const seen = f === "length" ? [] : isOne ? (output === null ? [] : [output]) : (output as readonly unknown[]);
   const strange = seen.find((entry) => !appends.some((append) => same(append.input, entry)));
-  if (strange !== undefined) return { detail: `${words.did(culprit)}${isOne ? "" : `, including ${shown(strange)}`}, which was never appended`, operations: [culprit] };
+  if (strange !== undefined) return { detail: say`${words.did(culprit)}${isOne ? "" : `, including ${shown(strange)}`}, which was never appended`, operations: [culprit] };
   const [least, most] = isOne ? (output === null ? [0, input as number] : [Number(input) + 1, Infinity]) : f === "length" ? [output as number, output as number] : [seen.length, seen.length];
-  if (certain.length > most) return { detail: `${words.did(culprit)}, although ${count(certain.length, "append")} had completed before it began`, operations: [...certain, culprit] };
-  if (appends.length < least) return { detail: `${words.did(culprit)}, although at most ${count(appends.length, "entry", "entries")} had been appended by then`, operations: [...appends, culprit] };
+  if (certain.length > most) return { detail: say`${words.did(culprit)}, although ${count(certain.length, "append")} had completed before it began`, operations: [...certain, culprit] };
+  if (appends.length < least) return { detail: say`${words.did(culprit)}, although at most ${count(appends.length, "entry", "entries")} had been appended by then`, operations: [...appends, culprit] };
   return elsewhere(until, culprit, words) ?? turned(appends, culprit, words);
 }
 
@@ -35,7 +36,7 @@ function elsewhere(until: readonly Operation[], culprit: Operation, words: Words
   for (const other of until) {
     if (other.returned >= culprit.returned) continue;
     const entry = entriesIn(other).find(([offset, one]) => told.has(offset) && !same(told.get(offset), one));
-    if (entry !== undefined) return { detail: `${words.did(culprit)}, although entry ${entry[0]} was ${shown(entry[1])}: ${words.hadDone(other)}`, operations: [other, culprit] };
+    if (entry !== undefined) return { detail: say`${words.did(culprit)}, although entry ${entry[0]} was ${shown(entry[1])}: ${words.hadDone(other)}`, operations: [other, culprit] };
   }
   return undefined;
 }
@@ -50,5 +51,5 @@ function turned(appends: readonly Operation[], culprit: Operation, words: Words)
     return write === undefined ? [] : [{ write, at }];
   });
   const found = turnsRound(standing, words);
-  return found && { detail: `${words.did(culprit)}, ${found.detail}`, operations: [...found.operations, culprit] };
+  return found && { detail: say`${words.did(culprit)}, ${found.detail}`, operations: [...found.operations, culprit] };
 }

@@ -2,6 +2,7 @@
 import type { Operation } from "../history.ts";
 import { type Model, valueText } from "../models/model.ts";
 import { shown } from "../words.ts";
+import { say } from "../sentence.ts";
 
 const pairOf = ({ f, input }: Operation): readonly [seen: readonly unknown[], value: unknown] => {
   const [seen, value] = f === "replace" ? (input as readonly [readonly unknown[] | null, unknown]) : [[], input];
@@ -22,7 +23,7 @@ export const refuteManyValues: NonNullable<Model["refute"]> = (until, culprit, w
     const [, value] = pairOf(change);
     if (found.has(valueText(value)) || isWritten || takers(value).length > 0) continue;
     return {
-      detail: `${words.did(culprit)}, although ${words.hadDone(change)}, and ${shown(value)} had not been replaced`,
+      detail: say`${words.did(culprit)}, although ${words.hadDone(change)}, and ${shown(value)} had not been replaced`,
       operations: [change, culprit],
     };
   }
@@ -36,7 +37,7 @@ export const refuteManyValues: NonNullable<Model["refute"]> = (until, culprit, w
     );
     if (back !== undefined)
       return {
-        detail: `${words.did(culprit)}, although ${words.hadDone(taker)}`,
+        detail: say`${words.did(culprit)}, although ${words.hadDone(taker)}`,
         operations: [...changes.filter((one) => valueText(pairOf(one)[1]) === valueText(back)), taker, culprit],
       };
   }

@@ -10,6 +10,8 @@ import { circleOf } from "../order/reasons.ts";
 import { decide, partsOf } from "../search/decide.ts";
 import { failureAt, type Verdict } from "../verdict.ts";
 import { Words } from "../words.ts";
+import { say, type Text } from "../sentence.ts";
+import { sentenceOf, worded } from "../worded.ts";
 
 /** So many operations before and after are near, and so many times as many farther off; up to such a share of the history, one in so many. */
 const NEAREST = 50;
@@ -56,10 +58,10 @@ export function minimal(verdict: Verdict, operations: readonly Operation[], mode
   const involved = [...few].sort((a, b) => Number(named.has(a.index)) - Number(named.has(b.index)));
   const circle = circleOf(few, model, verdict.consistency);
   const isOrdered = verdict.consistency === "sequential" || (circle?.cycle.some(({ kind }) => kind === "ww") ?? false);
-  const detail = isOrdered ? (circle?.detail ?? noOrder(few, model, isMinimal)) : `${ofFew(again, few)}${since === undefined ? "" : `, all after ${new Words(operations).hadDone(since)}`}`;
+  const detail = isOrdered ? (circle?.detail ?? noOrder(few, model, isMinimal)) : say`${ofFew(again, few)}${since === undefined ? "" : say`, all after ${new Words(operations).hadDone(since)}`}`;
   const title = isOrdered ? circle?.title : again.failure.title;
   const cycle = circle && { cycle: circle.cycle, ...(title !== undefined && { title }) };
-  return { ...verdict, detail, failure: { ...failureAt([...involved, culprit]), isMinimal, ...cycle } };
+  return { ...verdict, ...worded(detail), failure: { ...failureAt([...involved, culprit]), isMinimal, ...cycle } };
 }
 
 function hasNoOrder(operations: readonly Operation[], model: Model, budget: number): Attempt {
@@ -68,11 +70,12 @@ function hasNoOrder(operations: readonly Operation[], model: Model, budget: numb
 }
 
 /** There may have been more operations than those that remain. */
-function ofFew({ detail, failure }: Verdict, few: readonly Operation[]): string {
-  if (failure?.isUnexplained !== true) return detail;
+function ofFew(verdict: Verdict, few: readonly Operation[]): Text {
+  const { failure } = verdict;
+  if (failure?.isUnexplained !== true) return sentenceOf(verdict);
   const did = new Words(few).did(few.find(({ index }) => index === failure.operations.at(-1))!);
-  if (few.length === 1) return `${did}, and no earlier operation explains it`;
-  return `${did}, and no order of these ${few.length} operations explains the results`;
+  if (few.length === 1) return say`${did}, and no earlier operation explains it`;
+  return say`${did}, and no order of these ${few.length} operations explains the results`;
 }
 
 /** Where it is an end alone: the write with which that begins. */
@@ -108,7 +111,7 @@ function ofFailingEnd(start: readonly Operation[], model: Model, attempt: (some:
 }
 
 /** Of one session, whose order is that of time, in the words that there are for it. */
-function noOrder(few: readonly Operation[], model: Model, isMinimal: boolean): string {
+function noOrder(few: readonly Operation[], model: Model, isMinimal: boolean): Text {
   if (new Set(few.map(({ client }) => client)).size === 1) {
     const verdict = linearizable(few, model, LEAST);
     if (verdict.verdict === "fail") return ofFew(verdict, few);

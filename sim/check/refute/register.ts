@@ -2,6 +2,7 @@
 import type { Operation } from "../history.ts";
 import { type Access, foundBy, type Refutation, writtenBy } from "../models/model.ts";
 import { type Words, shown, unwritten } from "../words.ts";
+import { say } from "../sentence.ts";
 
 /** An operation of the part, with what it did. */
 interface Deed {
@@ -42,7 +43,7 @@ export function refuteRegister(until: readonly Operation[], culprit: Operation, 
 
 function neverWritten({ culprit: { operation }, writers, initial, words }: Case): Refutation | undefined {
   if (initial || writers.length > 0) return undefined;
-  return { detail: `${words.did(operation)}${unwritten(operation)}`, operations: [operation] };
+  return { detail: say`${words.did(operation)}${unwritten(operation)}`, operations: [operation] };
 }
 
 /** Another value was there after all writes of this one, and before the culprit began. */
@@ -51,7 +52,7 @@ function replaced({ culprit: { operation }, value, deeds, writers, words }: Case
   const others = deeds.filter((deed) => isThere(deed) && leaves(deed) !== value && deed.operation.invoked > lastWritten && deed.operation.returned < operation.invoked);
   const other = earliest(others.filter((deed) => deed.does.type !== "read")) ?? earliest(others);
   if (other === undefined) return undefined;
-  const detail = `${words.did(operation)}, after ${words.hadDone(other)}, and no later write restored ${foundText(operation)}`;
+  const detail = say`${words.did(operation)}, after ${words.hadDone(other)}, and no later write restored ${foundText(operation)}`;
   return { detail, operations: [...writers.map((deed) => deed.operation), other, operation] };
 }
 
@@ -60,7 +61,7 @@ function taken({ culprit: { operation, does }, value, deeds, once, writers, word
   if (!once || does.type !== "cas") return undefined;
   const rival = deeds.find((deed) => deed.operation !== operation && deed.operation.outcome === "ok" && deed.does.type === "cas" && deed.does.expected === value);
   if (rival === undefined) return undefined;
-  const detail = `${words.did(operation)}, although ${foundText(operation)} was the value only once and another cas also replaced it: ${words.hadDone(rival.operation)}`;
+  const detail = say`${words.did(operation)}, although ${foundText(operation)} was the value only once and another cas also replaced it: ${words.hadDone(rival.operation)}`;
   return { detail, operations: [...writers.map((deed) => deed.operation), rival.operation, operation] };
 }
 
@@ -71,7 +72,7 @@ function seenBetween({ culprit: { operation }, value, deeds, writers, once, word
   if (before === undefined) return undefined;
   const between = earliest(deeds.filter((deed) => isThere(deed) && leaves(deed) !== value && deed.operation.invoked > before.returned && deed.operation.returned < operation.invoked));
   if (between === undefined) return undefined;
-  const detail = `${words.did(operation)}, after ${words.hadDone(between)}, although ${foundText(operation)} is an older value that was written only once: ${words.hadDone(before)}`;
+  const detail = say`${words.did(operation)}, after ${words.hadDone(between)}, although ${foundText(operation)} is an older value that was written only once: ${words.hadDone(before)}`;
   return { detail, operations: [...writers.map((deed) => deed.operation), before, between, operation] };
 }
 
@@ -88,7 +89,7 @@ function crossed({ culprit: { operation }, value, deeds, once, words }: Case): R
       if (leaves(later) !== other) continue;
       const mine = own.find((deed) => deed.operation.returned < later.operation.invoked);
       if (mine === undefined) continue;
-      const detail = `${words.did(operation)}, after ${words.hadDone(earlier.operation)}, but ${words.hadDone(later.operation)}, after ${words.hadDone(mine.operation)}: each value would have to be older than the other`;
+      const detail = say`${words.did(operation)}, after ${words.hadDone(earlier.operation)}, but ${words.hadDone(later.operation)}, after ${words.hadDone(mine.operation)}: each value would have to be older than the other`;
       return { detail, operations: [mine.operation, later.operation, earlier.operation, operation] };
     }
   }
@@ -99,12 +100,12 @@ function crossed({ culprit: { operation }, value, deeds, once, words }: Case): R
 function stillThere({ culprit: { operation }, value, deeds, initial, words }: Case): Refutation | undefined {
   const replacers = deeds.filter((deed) => deed.operation !== operation && (writes(deed) ?? value) !== value);
   if (initial && replacers.length === 0) {
-    return { detail: `${words.did(operation)}, although no other value had been written`, operations: [operation] };
+    return { detail: say`${words.did(operation)}, although no other value had been written`, operations: [operation] };
   }
   const lastReplaced = replacers.reduce((last, deed) => Math.max(last, deed.operation.returned), -Infinity);
   const there = earliest(deeds.filter((deed) => isThere(deed) && leaves(deed) === value && deed.operation.invoked > lastReplaced && deed.operation.returned < operation.invoked));
   if (there === undefined) return undefined;
-  return { detail: `${words.did(operation)}, after ${words.hadDone(there)}, and no other value was written in between`, operations: [there, operation] };
+  return { detail: say`${words.did(operation)}, after ${words.hadDone(there)}, and no other value was written in between`, operations: [there, operation] };
 }
 
 /** The operation is known to have happened. */

@@ -3,6 +3,7 @@ import type { Operation } from "../history.ts";
 import type { Refutation } from "../models/model.ts";
 import { same } from "../models/plain.ts";
 import { type Words, shown } from "../words.ts";
+import { say } from "../sentence.ts";
 
 interface Case {
   readonly culprit: Operation;
@@ -29,18 +30,18 @@ export function refuteSet(until: readonly Operation[], culprit: Operation, words
 
 /** It was seen, and nobody had added it, or not since it was removed. */
 function isNotThere({ culprit, until, words }: Case, value: unknown): Refutation | undefined {
-  const saw = words.did(culprit) + (culprit.f === "read" ? `, including ${shown(value)}` : culprit.f === "contains" ? "" : `, as if ${shown(value)} were present`);
+  const saw = say`${words.did(culprit)}${culprit.f === "read" ? `, including ${shown(value)}` : culprit.f === "contains" ? "" : `, as if ${shown(value)} were present`}`;
   const adds = until.filter((other) => other !== culprit && other.f === "add" && same(other.input, value));
-  if (adds.length === 0) return { detail: `${saw}, although ${shown(value)} was never added`, operations: [culprit] };
+  if (adds.length === 0) return { detail: say`${saw}, although ${shown(value)} was never added`, operations: [culprit] };
   const removal = until.find(({ f, input, invoked, returned }) => f === "remove" && same(input, value) && returned < culprit.invoked && adds.every((add) => add.returned < invoked));
   if (removal === undefined) return undefined;
-  return { detail: `${saw}, although ${words.hadDone(removal)} and ${shown(value)} was not added again`, operations: [...adds, removal, culprit] };
+  return { detail: say`${saw}, although ${words.hadDone(removal)} and ${shown(value)} was not added again`, operations: [...adds, removal, culprit] };
 }
 
 /** It was not seen, although it had been added and nobody removed it. */
 function isThere({ culprit, until, words }: Case, value: unknown): Refutation | undefined {
-  const saw = words.did(culprit) + (culprit.f === "read" ? `, without ${shown(value)}` : culprit.f === "contains" ? "" : `, as if ${shown(value)} were absent`);
+  const saw = say`${words.did(culprit)}${culprit.f === "read" ? `, without ${shown(value)}` : culprit.f === "contains" ? "" : `, as if ${shown(value)} were absent`}`;
   const added = until.find(({ f, input, returned }) => f === "add" && same(input, value) && returned < culprit.invoked);
   if (added === undefined || until.some((other) => other !== culprit && other.f === "remove" && same(other.input, value))) return undefined;
-  return { detail: `${saw}, although ${words.hadDone(added)} and ${shown(value)} was not removed`, operations: [added, culprit] };
+  return { detail: say`${saw}, although ${words.hadDone(added)} and ${shown(value)} was not removed`, operations: [added, culprit] };
 }

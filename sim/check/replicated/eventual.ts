@@ -18,6 +18,7 @@ import { diverged, wrongFinalValue, type WrongValue } from "./final-value.ts";
 import { someInterleaving } from "./interleavings.ts";
 import { overwritten } from "./overwritten.ts";
 import { atReplica, atReplicaOrInSession, BY_VISIBILITY } from "./visibility.ts";
+import { worded } from "../worded.ts";
 
 interface Key {
   readonly all: readonly Operation[];
@@ -73,7 +74,7 @@ function reconsidered(ordered: Verdict, keys: () => readonly Key[], question: Qu
       reads.sort((a, b) => a.returned - b.returned),
       words,
     );
-    return { ...ordered, detail: wrong?.detail ?? ordered.detail };
+    return wrong === undefined ? ordered : { ...ordered, ...worded(wrong.detail) };
   }
   if (level === EVENTUAL) return ordered;
   for (const { all, reads } of keys()) {
@@ -131,5 +132,5 @@ function differing(reads: readonly Operation[], words: Words): WrongValue | unde
 
 function refuted(ordered: Verdict, { detail, operations, symptom }: WrongValue): Verdict {
   const failure = { ...failureAt(operations), symptom };
-  return { ...ordered, verdict: "fail", algorithm: BY_VISIBILITY, witness: undefined, detail, failure };
+  return { ...ordered, verdict: "fail", algorithm: BY_VISIBILITY, witness: undefined, ...worded(detail), failure };
 }

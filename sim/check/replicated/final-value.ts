@@ -4,6 +4,7 @@ import type { Refutation } from "../models/model.ts";
 import { count, who, type Words } from "../words.ts";
 import type { Elements } from "./elements.ts";
 import { timesReceived } from "./visibility.ts";
+import { say, type Text } from "../sentence.ts";
 
 export interface WrongValue extends Refutation {
   readonly symptom: "diverged" | "lost" | "resurrected" | "unexpected" | "reordered";
@@ -25,7 +26,7 @@ export function wrongFinalValue(elements: Elements, reads: readonly Operation[],
 }
 
 export function diverged(first: Operation, read: Operation, words: Words): WrongValue {
-  const detail = `${words.did(read)}, but ${words.hadDone(first)}, so the final reads disagree`;
+  const detail = say`${words.did(read)}, but ${words.hadDone(first)}, so the final reads disagree`;
   return { symptom: "diverged", detail, operations: [first, read] };
 }
 
@@ -49,23 +50,23 @@ function unexpected(elements: Elements, read: Operation, words: Words): WrongVal
     elements.initial.has(element) || elements.putsOf(element).some(({ invoked }) => invoked < read.returned);
   const element = elements.listedBy(read).find((one) => !isExplained(one));
   if (element === undefined) return undefined;
-  const detail = `${words.did(read)}, with ${elements.shown(element)}, which was never added`;
+  const detail = say`${words.did(read)}, with ${elements.shown(element)}, which was never added`;
   return { symptom: "unexpected", detail, operations: [read] };
 }
 
 /** An element must be present if it has an acknowledged add that no remove can have seen. */
 function lost(elements: Elements, read: Operation, words: Words): WrongValue | undefined {
-  const without = (element: string): string => `${words.did(read)}, without ${elements.shown(element)}`;
+  const without = (element: string): Text => say`${words.did(read)}, without ${elements.shown(element)}`;
   for (const element of elements.initial)
     if (elements.lacks(read, element) && elements.removersOf(element).length === 0)
-      return { symptom: "lost", detail: `${without(element)}, which was there initially`, operations: [read] };
+      return { symptom: "lost", detail: say`${without(element)}, which was there initially`, operations: [read] };
   const explained = explainedUpdates(elements, read);
   for (const [element, puts] of elements.puts) {
     if (elements.kind === "two-phase set" && puts.some((put) => explained.has(put))) continue;
     const put = puts.findLast((one) => one.returned < read.invoked && !explained.has(one));
     if (put === undefined) continue;
     const remover = elements.kind === "siblings" ? "no write can have replaced it" : "no remove can have seen that add";
-    const detail = `${without(element)}, although ${words.hadDone(put)} and ${remover}`;
+    const detail = say`${without(element)}, although ${words.hadDone(put)} and ${remover}`;
     return { symptom: "lost", detail, operations: [put, read] };
   }
   return undefined;
@@ -105,7 +106,7 @@ function resurrected(elements: Elements, read: Operation, words: Words): WrongVa
   for (const element of elements.foundBy(read).keys()) {
     const proof = proofOfRemoval(elements, element, elements.removersOf(element).filter(tookEffect));
     if (proof === undefined) continue;
-    const detail = `${words.did(read)}, with ${elements.shown(element)}, although ${removalText(proof, words)}`;
+    const detail = say`${words.did(read)}, with ${elements.shown(element)}, although ${removalText(proof, words)}`;
     return { symptom: "resurrected", detail, operations: [...proof, read] };
   }
   return undefined;
@@ -129,14 +130,14 @@ export function proofOfRemoval(
   return proof.length > 1 || elements.initial.has(element) ? proof : undefined;
 }
 
-function removalText(proof: readonly Operation[], words: Words): string {
+function removalText(proof: readonly Operation[], words: Words): Text {
   const remover = proof.at(-1)!;
   const sight = proof.at(-2);
   const done = remover.outcome === "ok" ? words.hadDone(remover) : `${who(remover)}'s ${remover.f} had taken effect`;
   if (sight?.outcome !== "ok") return done;
   const replica = remover.notes?.servedBy;
   const isShared = replica !== undefined && replica === sight.notes?.servedBy;
-  return `${done}, after ${words.hadDone(sight)}${isShared ? ` on the same replica, ${replica}` : ""}`;
+  return say`${done}, after ${words.hadDone(sight)}${isShared ? ` on the same replica, ${replica}` : ""}`;
 }
 
 /** A list has each acknowledged entry once, and each other entry at most once. */
@@ -151,10 +152,10 @@ function miscounted(elements: Elements, read: Operation, words: Words): WrongVal
     const appended = found > puts.length ? puts : acknowledged;
     const why =
       found === 0
-        ? `without ${entry}, although ${words.hadDone(acknowledged[0]!)}`
+        ? say`without ${entry}, although ${words.hadDone(acknowledged[0]!)}`
         : `which has ${entry} ${count(found, "time")}, but it was appended ${count(appended.length, "time")}`;
     const symptom = found > puts.length ? "unexpected" : "lost";
-    return { symptom, detail: `${words.did(read)}, ${why}`, operations: [...appended, read] };
+    return { symptom, detail: say`${words.did(read)}, ${why}`, operations: [...appended, read] };
   }
   return undefined;
 }
@@ -170,8 +171,8 @@ function reordered(elements: Elements, read: Operation, words: Words): WrongValu
       const sight = second.invoked < first.invoked ? elements.proofOfSight(second, first) : undefined;
       if (sight === undefined) continue;
       const [early, late] = [first, second].map((append) => elements.shown(elements.putBy(append)!));
-      const why = `the append of ${early} had seen ${late}: it began after ${words.hadDone(sight)}`;
-      const detail = `${words.did(read)}, with ${early} before ${late}, although ${why}`;
+      const why = say`the append of ${early} had seen ${late}: it began after ${words.hadDone(sight)}`;
+      const detail = say`${words.did(read)}, with ${early} before ${late}, although ${why}`;
       return { symptom: "reordered", detail, operations: [second, sight, first, read] };
     }
   return undefined;

@@ -4,6 +4,7 @@ import { foundBy, type Model, writtenBy } from "../models/model.ts";
 import type { Words } from "../words.ts";
 import type { WrongValue } from "./final-value.ts";
 import { inSession } from "./visibility.ts";
+import { say } from "../sentence.ts";
 
 export function overwritten(
   part: readonly Operation[],
@@ -24,6 +25,6 @@ export function overwritten(
     proof = [source, sightBy(write)!, write];
   }
   if (proof === undefined) return undefined;
-  const detail = `${words.did(read)}, although ${words.hadDone(proof[2])}, after ${words.hadDone(proof[1])}`;
+  const detail = say`${words.did(read)}, although ${words.hadDone(proof[2])}, after ${words.hadDone(proof[1])}`;
   return { symptom: "resurrected", detail, operations: [...proof, read] };
 }

@@ -13,6 +13,8 @@ import { ElementReads } from "./element-reads.ts";
 import { Elements, isUpdate } from "./elements.ts";
 import { type CanSee, Obligations, type ReadChecker, type WrongRead } from "./obligations.ts";
 import { atReplica, BY_VISIBILITY, inSession } from "./visibility.ts";
+import { say } from "../sentence.ts";
+import { worded } from "../worded.ts";
 
 /** `isTimed`: a read cannot see an update that began after it had ended, even in another session. */
 export function judgeReplicatedSessions(
@@ -71,16 +73,16 @@ function eventsOf(operations: readonly Operation[]): { operation: Operation; isR
     .sort((a, b) => a.at - b.at);
 }
 
-function failureOf(read: Operation, wrong: WrongRead, words: Words): Pick<Verdict, "detail" | "failure"> {
-  const found = `${words.did(read)}, ${wrong.problem}`;
-  if (wrong.obligation === undefined) return { detail: found, failure: failureAt([read]) };
+function failureOf(read: Operation, wrong: WrongRead, words: Words): Pick<Verdict, "detail" | "sentence" | "failure"> {
+  const found = say`${words.did(read)}, ${wrong.problem}`;
+  if (wrong.obligation === undefined) return { ...worded(found), failure: failureAt([read]) };
   const { of, source, via } = wrong.obligation;
-  const earlier = `${found}, although ${words.hadDone(source)}`;
-  if (via === undefined) return { detail: earlier, failure: failureAt([of, source, read]) };
-  const update = `${who(via.update)}'s later ${via.update.f}, invoked ${words.began(via.update)}`;
-  const reader = via.read === read ? "this read" : `${who(read)}'s read ${words.ended(via.read)}`;
+  const earlier = say`${found}, although ${words.hadDone(source)}`;
+  if (via === undefined) return { ...worded(earlier), failure: failureAt([of, source, read]) };
+  const update = say`${who(via.update)}'s later ${via.update.f}, invoked ${words.began(via.update)}`;
+  const reader = via.read === read ? "this read" : say`${who(read)}'s read ${words.ended(via.read)}`;
   return {
-    detail: `${earlier}, and ${reader} saw ${update}`,
+    ...worded(say`${earlier}, and ${reader} saw ${update}`),
     failure: failureAt([of, source, via.update, via.read, read]),
   };
 }

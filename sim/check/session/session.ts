@@ -11,6 +11,7 @@ import { guarantees } from "./duties.ts";
 import type { Sight } from "./seen.ts";
 import { told } from "./told.ts";
 import type { Conflict } from "./walk.ts";
+import { worded } from "../worded.ts";
 
 export type SessionLevel = keyof typeof guarantees;
 
@@ -80,11 +81,11 @@ function search(course: Course, budget: number): Found {
   return { outcome, explored: Math.max(1, explored) * size, conflict };
 }
 
-function failureOf(conflict: Conflict, { reported, seen, sights, versionOf }: Course): Pick<Verdict, "detail" | "failure"> {
+function failureOf(conflict: Conflict, { reported, seen, sights, versionOf }: Course): Pick<Verdict, "detail" | "sentence" | "failure"> {
   const { operations } = sights;
   const { duty, reader } = conflict;
   const versions = conflict.isByVersion === true ? ([reported.seen(reader, seen.by(reader))!, versionOf(duty!)!] as const) : undefined;
-  return { detail: told(conflict, operations, versions), failure: failureAt(conflict.involved.map((number) => operations[number]!)) };
+  return { ...worded(told(conflict, operations, versions)), failure: failureAt(conflict.involved.map((number) => operations[number]!)) };
 }
 
 /** One order for all sessions, and one of their own for those that it does not explain; made when it is looked at. */

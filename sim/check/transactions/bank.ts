@@ -14,6 +14,8 @@ import { failureAt, type Verdict } from "../verdict.ts";
 import { count, shown, who, Words } from "../words.ts";
 import { type Balances, isBalances } from "./balances.ts";
 import { isWhole, plus, type Whole } from "../whole.ts";
+import { say, type Text } from "../sentence.ts";
+import { worded } from "../worded.ts";
 
 const NEEDS_TOTAL = "Record a second read, or give the opening balances with `--initial` or an `init` operation.";
 
@@ -26,7 +28,7 @@ export function judgeBank(operations: readonly Operation[], lines?: readonly num
   const isEarly = ({ invoked, output }: Operation): boolean => invoked < (init?.returned ?? -1) && Object.keys(output ?? {}).length === 0;
   const reads = operations.filter((one) => one.f === "read" && one.outcome === "ok" && !isEarly(one)).sort((a, b) => a.returned - b.returned);
   const words = new Words(operations);
-  const fail = (anomaly: string, read: Operation, what: string, others: readonly Operation[]): Verdict => ({ ...base, verdict: "fail", detail: `${anomaly}: read by ${who(read)} ${words.ended(read)} ${what}`, anomalies: [anomaly], failure: { ...failureAt([...others, read]), key: "", anomaly } });
+  const fail = (anomaly: string, read: Operation, what: Text, others: readonly Operation[]): Verdict => ({ ...base, verdict: "fail", ...worded(say`${anomaly}: read by ${who(read)} ${words.ended(read)} ${what}`), anomalies: [anomaly], failure: { ...failureAt([...others, read]), key: "", anomaly } });
   const withNil = reads.find((read) => nilIn(read) !== undefined);
   if (withNil !== undefined) return fail("nil-balance", withNil, `returned no balance for account ${nilIn(withNil)}`, []);
   const firstRead = reads.find(({ output }) => isBalances(output));
@@ -35,7 +37,7 @@ export function judgeBank(operations: readonly Operation[], lines?: readonly num
   const given = initial === undefined || initial === UNKNOWN ? undefined : begunWith(initial, balancesOf(firstRead ?? first));
   const opening = given ?? balancesOf(first);
   const began = given === undefined ? {} : { initial: [{ value: initial }] };
-  const source = given !== undefined || first === init ? "the initial state" : `${who(first)}'s read ${words.ended(first)}`;
+  const source = given !== undefined || first === init ? "the initial state" : say`${who(first)}'s read ${words.ended(first)}`;
   const accounts = new Set([...Object.keys(opening), ...operations.flatMap(accountsOf)]);
   for (const read of reads) {
     const [anomaly, what] = anomalyIn(balancesOf(read), opening, accounts, source) ?? [];
@@ -46,12 +48,12 @@ export function judgeBank(operations: readonly Operation[], lines?: readonly num
 }
 
 /** `source` says where the opening balances come from. */
-function anomalyIn(found: Balances, opening: Balances, accounts: ReadonlySet<string>, source: string): readonly [anomaly: string, what: string] | undefined {
+function anomalyIn(found: Balances, opening: Balances, accounts: ReadonlySet<string>, source: Text): readonly [anomaly: string, what: Text] | undefined {
   const lost = missing(opening, found);
-  if (lost !== undefined) return ["missing-account", `did not return account ${lost}, which is in ${source}`];
-  if (sum(found) !== sum(opening)) return ["wrong-total", `returned a total of ${sum(found)}, but the total in ${source} was ${sum(opening)}`];
+  if (lost !== undefined) return ["missing-account", say`did not return account ${lost}, which is in ${source}`];
+  if (sum(found) !== sum(opening)) return ["wrong-total", say`returned a total of ${sum(found)}, but the total in ${source} was ${sum(opening)}`];
   const stray = Object.keys(found).find((account) => !accounts.has(account));
-  return stray === undefined ? undefined : ["unexpected-key", `returned account ${stray}, which is neither in ${source} nor in any transfer`];
+  return stray === undefined ? undefined : ["unexpected-key", say`returned account ${stray}, which is neither in ${source} nor in any transfer`];
 }
 
 function balancesOf({ f, input, output }: Operation): Balances {
