@@ -144,7 +144,7 @@ function unknownKey(
   shape: FieldsShape,
   { where }: Spot,
   reader: Reader,
-  { name, key }: Entry,
+  { name, key, value }: Entry,
   present: Set<string>,
 ): string | undefined {
   const noun = shape.noun ?? "key";
@@ -157,7 +157,8 @@ function unknownKey(
   const ours = keyForSetting(name, names, shape.aliases);
   const isSetting = Object.keys(shape.aliases ?? {}).some((setting) => normalized(setting) === normalized(name));
   const root = isSetting ? undefined : reader.format?.root;
-  const lead = root && (leadByWord(name, where, root) ?? (meant ? undefined : leadByPlace(name, where, root)));
+  const lead =
+    root && (leadByWord(name, where, root, value) ?? (meant ? undefined : leadByPlace(name, where, root, value)));
   if (lead !== undefined) {
     // It is not also reported as missing.
     if (shape.required?.includes(lead.key) || shape.oneOf?.some((keys) => isOnlyChoice(lead.key, keys, present)))

@@ -5,7 +5,9 @@ import { oneOf } from "./diagnostics.ts";
 import { exampleOf, faultExample } from "./examples.ts";
 import { wordsOf } from "./nearest-faults.ts";
 import type { FieldsShape, FileShape } from "./shape.ts";
+import type { Spot } from "./spot.ts";
 import { FAULT_WORDS, USUAL_WORDS } from "./usual-words.ts";
+import { flowText } from "./written.ts";
 
 export interface Lead {
   /** Its name in the same section, or else its path. */
@@ -31,27 +33,38 @@ function split(path: string): { readonly section: string; readonly key: string }
   return { section: path.slice(0, Math.max(0, dot)), key: path.slice(dot + 1) };
 }
 
-function leadTo(path: string, from: string, root: FieldsShape, value?: string): Lead | undefined {
+const LONGEST_REPEATED = 40;
+
+/** What the user wrote, if it fits into a hint. */
+function writtenAt({ node }: Spot): string | undefined {
+  const value: unknown = node?.toJSON() ?? undefined;
+  const text = value === undefined ? undefined : flowText(value);
+  return text !== undefined && text.length <= LONGEST_REPEATED ? text : undefined;
+}
+
+/** `written` was the value of another word for the key, so it is repeated only if it is one of the key's choices. */
+function leadTo(path: string, from: string, root: FieldsShape, value?: string, written?: string): Lead | undefined {
   const { section, key } = split(path);
   const shape = fieldOf(
     section === "" ? root : fieldOf(root, section),
     section === "expect" ? fullMetricName(key) : key,
   );
   if (shape === undefined) return undefined;
-  const entry = `${key}: ${value ?? exampleOf(shape)}`;
+  const isChoice = (shape.type === "mutant" || shape.type === "choice") && shape.of.some((one) => one === written);
+  const entry = `${key}: ${isChoice ? written : (value ?? exampleOf(shape))}`;
   if (section === from) return { key, isRename: true, hint: `for example ${entry}` };
   return { key: path, hint: `at the top level, write ${section === "" ? entry : `${section}: { ${entry} }`}` };
 }
 
 /** `section` is where the name was written, and `root` the shape of the whole scenario. */
-export function leadByWord(name: string, section: string, root: FieldsShape): Lead | undefined {
+export function leadByWord(name: string, section: string, root: FieldsShape, value: Spot): Lead | undefined {
   const timing = section === "faults" ? FAULT_WORDS.get(name) : undefined;
   if (timing !== undefined)
     return { key: timing, hint: "a fault from 5s to 7s has `at: 5s, for: 2s`; `every: 5s` repeats one" };
   if (!SECTIONS.includes(section) || section === "options") return undefined;
   const rows = USUAL_WORDS.filter(([, words]) => words.toLowerCase().split(" ").includes(normalized(name)));
   const row = rows.find(([path]) => split(path).section === section) ?? (section === "expect" ? undefined : rows[0]);
-  return leadByKind(name, section, root) ?? (row && leadTo(row[0], section, root, row[2]));
+  return leadByKind(name, section, root) ?? (row && leadTo(row[0], section, root, row[2], writtenAt(value)));
 }
 
 /** `brokers: 3` and `producers: 2` count the nodes of one role, or the clients of one kind. */
@@ -65,10 +78,10 @@ function leadByKind(name: string, section: string, root: FieldsShape): Lead | un
   return leadTo("workload.clients", section, root, `{ ${kind}: 2 }`);
 }
 
-export function leadByPlace(name: string, section: string, root: FieldsShape): Lead | undefined {
+export function leadByPlace(name: string, section: string, root: FieldsShape, value: Spot): Lead | undefined {
   if (!SECTIONS.includes(section)) return undefined;
   const paths = SECTIONS.map((other) => (other === "" ? name : `${other}.${name}`));
-  const lead = paths.map((path) => leadTo(path, section, root)).find((one) => one !== undefined);
+  const lead = paths.map((path) => leadTo(path, section, root, writtenAt(value))).find((one) => one !== undefined);
   if (lead !== undefined && section === "experiment")
     return { key: "vary", hint: `list the values to compare under \`vary\`: vary: { ${lead.key}: [A, B] }` };
   const faults = root.fields["faults"];
