@@ -84,13 +84,19 @@ const WITH_INTERVALS = 5;
 /** Cells that have names side by side, a line a metric: what one would put on a slide. All else is in the page. */
 function overview(measure: readonly string[], cells: readonly SweptCell[], { paint, columns }: Style): string {
   const isWide = cells.length <= WITH_INTERVALS;
+  const hasIntervals = isWide && cells.some(({ metrics }) => measure.some((metric) => showsInterval(metrics[metric])));
   const rows = measure.filter((metric) => cells.some(({ metrics }) => metrics[metric] != null)).map((metric) => {
     return [metric, ...cells.map((cell) => headline(metric, cell, isWide))];
   });
   const names = cells.map(({ settings }) => settingsOf(settings).join(", "));
   const [heading, ...lines] = alignRows([["", ...names], ...rows], isWide ? 3 : 2);
-  const legend = wrap(legendOf(measure, cells, isWide), columns - 2, "  ");
+  const legend = wrap(legendOf(measure, cells, hasIntervals), columns - 2, "  ");
   return [paint.bold(paint.cyan("Comparison")), `  ${paint.bold(heading as string)}`, ...lines.map((line) => `  ${line}`), `  ${paint.dim(legend)}`].join("\n");
+}
+
+function showsInterval(summary: SweptCell["metrics"][string] | undefined): boolean {
+  const ci95 = (summary?.pooled ?? summary)?.ci95;
+  return ci95?.[0] !== ci95?.[1];
 }
 
 /** The mean or the pooled percentile, with its interval, and its number of runs if that is not all. */
@@ -98,7 +104,7 @@ function headline(metric: string, { metrics, runs }: SweptCell, hasInterval: boo
   const [summary, unit] = [metrics[metric], shownUnitOf(metric)];
   if (summary == null) return NOTHING;
   const shown = summary.pooled ?? { ...summary, value: summary.mean, isLowerBound: isLowerBound(summary, "mean") };
-  const range = hasInterval && shown.ci95?.[0] !== shown.ci95?.[1] ? intervalText(shown.ci95, unit) : "";
+  const range = hasInterval && showsInterval(summary) ? intervalText(shown.ci95, unit) : "";
   const remarks = [range, coverage(summary.measured, runs)].filter((text) => text !== "").join(", ");
   return `${figure(shown.value, unit, shown.isLowerBound)}${remarks === "" ? "" : ` (${remarks})`}`;
 }
