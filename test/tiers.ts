@@ -32,7 +32,7 @@ export const LONG = `
   scenario/random scenario/random-scenario scenario/transactions viz/history viz/live/replay viz/live/continue
   viz/live/verdicts viz/live/offers viz/live/controls viz/live/state
   viz/summary viz/survey
-  cli/property cli/hunt-as-written
+  surface/types cli/property cli/hunt-as-written
   viz/step/sentences viz/step/registry
   guests/services/votes campaign/capacity cli/regions
   campaign/liveness campaign/spread check/budget check/levels check/session check/transactions/verify check/visibility
