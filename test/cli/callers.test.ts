@@ -1,6 +1,6 @@
 /** The command line, the library, `assertProperty` and the browser's worker give the same account. */
 import { expect, test } from "vitest";
-import { assertProperty, defineInvariant, run } from "../../sim/index.ts";
+import { assertProperty, defineInvariant, InputError, run } from "../../sim/index.ts";
 import { doTask } from "../../viz/workerTasks.ts";
 import { splitbrain } from "./cli.ts";
 import { folderWith, huntJson } from "./hunting.ts";
@@ -37,7 +37,7 @@ test("every caller reports a fix that fails", async () => {
 
 test("the editor refuses what a run refuses", () => {
   const source = "{ version: 1, protocol: kafka, options: { linger: 5ns } }";
-  expect(() => run(source)).toThrow();
+  expect(() => run(source)).toThrow(InputError);
   expect(ask({ type: "read", scenario: { name: "s", source } }).mistakes).toHaveLength(1);
 });
 
