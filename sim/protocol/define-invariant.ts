@@ -1,6 +1,6 @@
 /** The short form of an invariant: a predicate on a node's state. */
 import { StateReader } from "../data/readable/reader.ts";
-import type { Readable } from "../data/readable/types.ts";
+import type { Readable, ReadableStates } from "../data/readable/types.ts";
 import type { NodeId } from "../protocol.ts";
 import { describeReads, valueText } from "./describe-reads.ts";
 import type { Breach, Invariant, View } from "./invariant.ts";
@@ -25,7 +25,12 @@ interface Memory {
   isViolated: boolean;
 }
 
-type Predicate<Shown> = (state: Shown, context: InvariantContext<Shown>) => boolean;
+interface ReadableContext<Shown> extends InvariantContext<Readable<Shown>> {
+  readonly all: ReadableStates<Shown>;
+  readonly up: ReadableStates<Shown>;
+}
+
+type Predicate<Shown> = (state: Readable<Shown>, context: ReadableContext<Shown>) => boolean;
 
 /** The predicate of each invariant that `defineInvariant` made. */
 export const predicates = new WeakMap<Invariant, Predicate<any>>();
@@ -38,10 +43,7 @@ export const readsBeforeThrow = new WeakMap<object, string>();
  *
  *     defineInvariant<RaftShown>("applies only committed entries", (node) => node.lastApplied <= node.commitIndex);
  */
-export function defineInvariant<Shown extends object = any>(
-  name: string,
-  holds: Predicate<Readable<Shown>>,
-): Invariant<Shown> {
+export function defineInvariant<Shown extends object = any>(name: string, holds: Predicate<Shown>): Invariant<Shown> {
   if (typeof name !== "string" || typeof holds !== "function")
     throw new TypeError('defineInvariant takes a name and a predicate: defineInvariant("name", (node) => …)');
   const reader = new StateReader("collections");
@@ -56,7 +58,8 @@ export function defineInvariant<Shown extends object = any>(
       const boot = view.incarnation(node);
       const restarted = (boots.get(node) ?? boot) !== boot;
       boots.set(node, boot);
-      const evaluate = (seen: View<any>): unknown => holds(seen.shown(node)!, new Context(node, restarted, seen));
+      const evaluate = (seen: View<any>): unknown =>
+        holds(seen.shown(node)!, new Context(node, restarted, seen) as ReadableContext<Shown>);
       memory.isViolated = true; // Also if it throws.
       const describe = (): string => describeReads(node, restarted, view, evaluate);
       let result: unknown;

@@ -172,3 +172,12 @@ test("the entries that a predicate hands to a helper can be cloned after the run
 test("an empty list of invariants adds none", () => {
   expect(run("version: 1\nprotocol: raft\nduration: 500ms", { invariants: [] }).verdict).toBe("pass");
 });
+
+test("a helper on plain states fits a predicate's states", () => {
+  const longer = (a: RaftShown, b: RaftShown): RaftShown => (a.log.length >= b.log.length ? a : b);
+  const invariant = defineInvariant<RaftShown>("longest", (node, { all }) => {
+    const longest = all.filter(({ log }) => log[0]?.term !== -1).reduce(longer, node);
+    return all.includes(longest) && all.reduce(longer).log.length === longest.log.length;
+  });
+  expect(run("version: 1\nprotocol: raft\nduration: 500ms", { invariants: [invariant] }).verdict).toBe("pass");
+});

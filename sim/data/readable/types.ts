@@ -4,6 +4,20 @@ import type { SortedMap } from "../sorted-map.ts";
 /** Shown state as your invariant sees it: a log is also an array, and a sorted map is also a record. */
 export type Readable<Value> = Added<Value> & Value;
 
+/** Readable states, which also work with a helper that returns a plain one, as in `all.reduce(longer)`. */
+export type ReadableStates<Shown> = Filtering<Shown> & readonly Readable<Shown>[] & WithPlain<Shown>;
+
+interface Filtering<Shown, State = Readable<Shown>> {
+  filter<Some extends State>(test: (state: State, index: number) => state is Some): Some[];
+  filter(test: (state: State, index: number) => unknown): Filtering<Shown> & State[] & WithPlain<Shown>;
+}
+
+interface WithPlain<Shown> {
+  reduce(choose: (a: Shown, b: Shown, index: number) => Shown, initial?: Shown): Shown;
+  includes(state: Shown, from?: number): boolean;
+  indexOf(state: Shown, from?: number): number;
+}
+
 type Added<Value> = 0 extends 1 & Value
   ? unknown
   : Value extends Log<infer Entry>
