@@ -55,7 +55,7 @@ function safeHtml(html: string, isHome: boolean): string {
     .map((piece, index) => {
       if (index % 2 === 0) return withoutInterpolation(piece.replaceAll("<", "&lt;"));
       if (!PICTURE.test(piece)) return piece;
-      return isHome && piece.includes("picture/replay-") ? LIVE_REPLAY : themedPictures(piece);
+      return isHome && piece.includes("picture/live-") ? LIVE_REPLAY : themedPictures(piece);
     })
     .join("");
 }
