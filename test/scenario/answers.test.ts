@@ -64,7 +64,7 @@ describe("a run in which nobody was served", () => {
 
 describe("what a protocol promises", () => {
   const promises = { linearizable: true, converged: { within: "1s" }, progress: { within: "1s" } };
-  const diverging = { boot: ({ self }) => ({ count: 0, self }), replicated: ({ self }) => self };
+  const diverging = { boot: ({ self }: any) => ({ count: 0, self }), replicated: ({ self }: any) => self };
 
   it("decides where the scenario expects nothing, as far as the run has room for it", () => {
     const wrong: Handler = (state, request: Request, ctx) =>

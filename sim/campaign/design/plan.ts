@@ -52,17 +52,7 @@ interface PossibleCell {
 export function planDesign(first: Scenario, plan: CampaignPlan, registry: Registry): PlannedDesign {
   const experiment = first.experiment!;
   const keys = experiment.design!;
-  const impossible: ImpossibleCell[] = [];
-  const possible = cellsOf(experiment.axes).flatMap((cell) => {
-    try {
-      const scenario = scenarioOf(plan, { index: 0, seed: first.world.seed, overrides: cell.overrides }, registry);
-      return possibleCell(cell, scenario, plan, keys);
-    } catch (error) {
-      if (!(error instanceof InputError && isImpossible(error.diagnostics))) throw error;
-      impossible.push({ cell: labelOf(cell, keys), reason: error.diagnostics[0]!.message });
-      return [];
-    }
-  });
+  const { possible, impossible } = sortedCells(first, plan, registry);
   const hasLeaders = possible.some(({ leaders }) => leaders.length > 0);
   const { ordered, fixedRoles } = withOrders(possible, keys);
   const cells = ordered.flatMap((one) => (hasLeaders ? withLeaders(one) : one.cell));
@@ -101,6 +91,24 @@ export function planDesign(first: Scenario, plan: CampaignPlan, registry: Regist
       "availability",
     ],
   };
+}
+
+/** Separates the cells that can run from those whose settings contradict each other. */
+function sortedCells(first: Scenario, plan: CampaignPlan, registry: Registry) {
+  const experiment = first.experiment!;
+  const keys = experiment.design!;
+  const impossible: ImpossibleCell[] = [];
+  const possible = cellsOf(experiment.axes).flatMap((cell) => {
+    try {
+      const scenario = scenarioOf(plan, { index: 0, seed: first.world.seed, overrides: cell.overrides }, registry);
+      return possibleCell(cell, scenario, plan, keys);
+    } catch (error) {
+      if (!(error instanceof InputError && isImpossible(error.diagnostics))) throw error;
+      impossible.push({ cell: labelOf(cell, keys), reason: error.diagnostics[0]!.message });
+      return [];
+    }
+  });
+  return { possible, impossible };
 }
 
 function withOrders(

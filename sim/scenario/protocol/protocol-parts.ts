@@ -6,9 +6,8 @@ import { anyModelOf, CheckError, models, transactionModels } from "../../check/i
 import type { AnyProtocol, Invariant, Mutant, Role } from "../../protocol.ts";
 import { closest, didYouMean } from "../reading/diagnostics.ts";
 import { ofClient, wrongClients } from "./client-mistakes.ts";
+import { wrongCommands } from "./command-mistakes.ts";
 import { drawnFields, wrongDrawn } from "./drawn.ts";
-import { faultRecord } from "../../faults/kinds.ts";
-import { faultItem, faultKinds } from "../format/faults.ts";
 import { nameProblem } from "../values/node-name.ts";
 import { instancesField, wrongInstances } from "./instances.ts";
 import { wrongMetrics } from "./metric-mistakes.ts";
@@ -18,7 +17,6 @@ import { operationsOf } from "../workload/operations.ts";
 import { wrongPromises } from "./promise-mistakes.ts";
 import { twinsField } from "./twins.ts";
 import { realSystemFields } from "./real-system.ts";
-import type { ShapeOf } from "../reading/shape.ts";
 
 export interface PartMistake {
   readonly message: string;
@@ -413,40 +411,6 @@ function functionsIn(value: unknown, name: string): [name: string, part: unknown
   if (typeof value === "function") return [[name, value]];
   if (!isRecord(value) && !Array.isArray(value)) return [];
   return Object.entries(value).flatMap(([key, item]) => functionsIn(item, name === "" ? key : `${name}.${key}`));
-}
-
-/** A command has a handler, and a name that means nothing else among the faults of a scenario. */
-function wrongCommands({ commands = {}, onCommand = {} }: AnyProtocol): PartMistake[] {
-  const { common } = faultItem(undefined) as ShapeOf<"fault">;
-  const taken = [
-    ...Object.keys(faultKinds).filter((kind) => faultRecord(kind)?.yieldsToCommand !== true),
-    ...Object.keys(common),
-    "to",
-  ];
-  const [declared, handled] = [Object.keys(commands), Object.keys(onCommand)];
-  return [
-    ...declared
-      .filter((name) => taken.includes(name))
-      .map((name) => ({
-        message: `the command name \`${name}\` is reserved: it is already a key in a scenario's \`faults\``,
-        hint: "Rename the command. Scenarios list commands together with faults.",
-        about: name,
-      })),
-    ...declared
-      .filter((name) => !handled.includes(name))
-      .map((name) => ({
-        message: `the command \`${name}\` has no handler${didYouMean(name, handled)}`,
-        hint: `onCommand: { ${name}(state, request, ctx) { … } }`,
-        about: name,
-      })),
-    ...handled
-      .filter((name) => !declared.includes(name))
-      .map((name) => ({
-        message: `\`onCommand.${name}\` handles a command that is not declared${didYouMean(name, declared)}`,
-        hint: `Declare its parameters: commands: { ${name}: { … } }`,
-        about: name,
-      })),
-  ];
 }
 
 /** Who holds a key says nothing where nobody shows keys. */

@@ -1,0 +1,91 @@
+/** How a protocol declares an option, or the parameter of a command. */
+import type { Nanoseconds } from "../kernel/time.ts";
+import type { Value } from "../protocol.ts";
+
+/** A setting of a protocol or a parameter of a fault: what may stand there, in the scenario file's terms. `tolerance`: a limit that `explain` tries to raise. */
+export type Shape =
+  /** `optIn`: hunts vary the option, but `scenarios()` only on request, so adding it changes no saved seed. */
+  | {
+      readonly type: "boolean";
+      readonly default?: boolean;
+      readonly weakens?: boolean;
+      readonly optIn?: boolean;
+      readonly summary?: string;
+    }
+  | {
+      readonly type: "integer" | "number";
+      readonly tolerance?: boolean;
+      readonly min?: number;
+      readonly max?: number;
+      readonly default?: number;
+      readonly weakens?: boolean;
+      readonly optIn?: boolean;
+      readonly summary?: string;
+    }
+  /** `1%`, held as a share from 0 to 1. */
+  | { readonly type: "ratio"; readonly default?: number; readonly summary?: string }
+  /** `20ms`, held in nanoseconds. `retention`: how long data is kept, not a delay, so the time limits of guarantees do not scale with it. */
+  | {
+      readonly type: "duration";
+      readonly retention?: boolean;
+      readonly tolerance?: boolean;
+      readonly min?: Nanoseconds;
+      readonly max?: Nanoseconds;
+      readonly signed?: boolean;
+      readonly default?: Nanoseconds;
+      readonly weakens?: boolean;
+      readonly summary?: string;
+    }
+  /** `150ms..300ms`, or one duration, held as `[min, max]` in nanoseconds. */
+  | {
+      readonly type: "durationRange";
+      readonly min?: Nanoseconds;
+      readonly max?: Nanoseconds;
+      readonly signed?: boolean;
+      readonly default?: readonly [Nanoseconds, Nanoseconds];
+      readonly summary?: string;
+    }
+  /** `500ppm`, held in parts per billion (500000); signed. */
+  | { readonly type: "drift"; readonly default?: number; readonly summary?: string }
+  | { readonly type: "distribution"; readonly summary?: string }
+  /** `weakens`: another value than the default gives up what the protocol promises, and drawn scenarios leave it alone. */
+  | {
+      readonly type: "choice";
+      readonly of: readonly string[];
+      readonly default?: string;
+      readonly weakens?: boolean;
+      /** A preset: for a value, the defaults that it gives other options. The scenario's own values override them. */
+      readonly presets?: { readonly [value: string]: (options: any, isSet: (option: string) => boolean) => object };
+      readonly optIn?: boolean;
+      readonly summary?: string;
+    }
+  | { readonly type: "text"; readonly default?: string; readonly optIn?: boolean; readonly summary?: string }
+  /** Names of nodes that are not there from the start. */
+  | { readonly type: "newcomers"; readonly summary?: string }
+  /** Whom a fault strikes. Of a command: nodes, which it is given by name, as a list. */
+  | { readonly type: "selector"; readonly summary?: string }
+  /** One node: its name, or a selector that finds one, such as `leader`. A command is given its name. */
+  | { readonly type: "node"; readonly summary?: string }
+  /** A list of selectors, a group each; where said, exactly so many. */
+  | { readonly type: "groups"; readonly count?: number; readonly summary?: string }
+  /** `[from, to]`, two selectors. */
+  | { readonly type: "link"; readonly summary?: string }
+  /** `{ us: 2, eu: 3 }`: any keys, at least one, held as a record in the file's order. */
+  | {
+      readonly type: "map";
+      readonly values: Shape;
+      readonly default?: { readonly [key: string]: Value };
+      readonly summary?: string;
+    }
+  /** A map of keys, or something else. Its default is that of `map`, or else that of `scalar`. */
+  | { readonly type: "either"; readonly scalar: Shape; readonly map: Shape; readonly summary?: string }
+  | { readonly type: "list"; readonly of: Shape; readonly summary?: string }
+  /** `optional`: if it is left out, it is undefined and not a record of its fields' defaults. */
+  | {
+      readonly type: "fields";
+      readonly optional?: boolean;
+      readonly fields: { readonly [name: string]: Shape };
+      readonly required?: readonly string[];
+      readonly oneOf?: readonly (readonly string[])[];
+      readonly summary?: string;
+    };
