@@ -30,7 +30,7 @@ interface ReadableContext<Shown> extends InvariantContext<Readable<Shown>> {
   readonly up: ReadableStates<Shown>;
 }
 
-type Predicate<Shown> = (state: Readable<Shown>, context: ReadableContext<Shown>) => boolean;
+type Predicate<Shown> = (state: Readable<Shown>, context: ReadableContext<NoInfer<Shown>>) => boolean;
 
 /** The predicate of each invariant that `defineInvariant` made. */
 export const predicates = new WeakMap<Invariant, Predicate<any>>();

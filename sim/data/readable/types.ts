@@ -8,8 +8,10 @@ export type Readable<Value> = Added<Value> & Value;
 export type ReadableStates<Shown> = Filtering<Shown> & readonly Readable<Shown>[] & WithPlain<Shown>;
 
 interface Filtering<Shown, State = Readable<Shown>> {
-  filter<Some extends State>(test: (state: State, index: number) => state is Some): Some[];
-  filter(test: (state: State, index: number) => unknown): Filtering<Shown> & State[] & WithPlain<Shown>;
+  filter<Some extends State>(test: (state: State, index: number, all: readonly State[]) => state is Some): Some[];
+  filter(
+    test: (state: State, index: number, all: readonly State[]) => unknown,
+  ): Filtering<Shown> & State[] & WithPlain<Shown>;
 }
 
 interface WithPlain<Shown> {
