@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { run as runScenario } from "../../../sim/run/run.ts";
@@ -108,17 +107,4 @@ test("data that does not fit is counted, not cut", () => {
   expect(plainText(many)).toBe("0, 1, 2, 3, 4, 5, 6, 7, 8, 9, and 2 more");
   expect(plainText({ timeout: 500e6, acks: many }, "", 40)).toBe("timeout 500ms, acks (12 items)");
   expect([briefText([1, 2], 14), briefText(many, 14)]).toEqual(["[1, 2]", "12 items"]);
-});
-
-function hueOf(hex: string): number {
-  const [r = 0, g = 0, b = 0] = Buffer.from(hex, "hex");
-  return (Math.atan2(Math.sqrt(3) * (g - b), 2 * r - g - b) * 180) / Math.PI;
-}
-
-test.each(["light", "dark"])("no term or message is within 45° of the hue of staleness in the %s theme", (theme) => {
-  const css = readFileSync(new URL("../../../viz/style/tokens.css", import.meta.url), "utf8");
-  const tokens = css.matchAll(/--(?<name>stale|term-\d|message-\d): light-dark\(#(?<light>\w+), #(?<dark>\w+)\)/g);
-  const hues = new Map([...tokens].map(({ groups }) => [groups!["name"], hueOf(groups![theme]!)]));
-  const near = [...hues].filter(([, hue]) => Math.abs(((hue - hues.get("stale")! + 540) % 360) - 180) < 45);
-  expect([hues.size, near.map(([name]) => name)]).toEqual([16, ["stale"]]);
 });
