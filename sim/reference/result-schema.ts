@@ -23,10 +23,11 @@ const expectation = object(
     warning: { type: "string", description: "It passed, but the run shows harm that it does not cover." },
     examined: { ...object({ count, noun: { type: "string" } }), description: "What the check examined, such as 387 and `operation`." },
     harm: { const: true, description: "Present if the expectation demands harm, such as `linearizable: false`, and that harm occurred." },
+    withWarmup: { type: "string", description: "The value that met the limit, if only an outage in the warm-up did." },
     event: eventId,
     atNs: nanoseconds("Virtual time of the event that a failure points to."),
   },
-  ["examined", "warning", "harm", "event", "atNs"],
+  ["examined", "warning", "harm", "withWarmup", "event", "atNs"],
 );
 
 const violation = object({

@@ -81,7 +81,7 @@ function shortfall(result: RunResult, verdict: VerdictKind): string | undefined 
 }
 
 function passSentence(result: RunResult): string {
-  const harm = harmIn(result).map(({ name }) => harmText(name, result));
+  const harm = harmIn(result).map((one) => harmText(one, result));
   if (harm.length > 0)
     return `PASS (expected ${byCount(harm.length, "problem", "problems")} reproduced): ${listOf([...new Set(harm)])}`;
   const total = result.expectations.length;
@@ -89,7 +89,8 @@ function passSentence(result: RunResult): string {
   return `PASS${result.incident === undefined ? "" : " (outage reproduced)"}: ${total === 1 ? "the expectation" : total === 2 ? "both expectations" : `all ${total} expectations`} held`;
 }
 
-function harmText(name: string, result: RunResult): string {
+function harmText({ name, withWarmup }: ExpectationResult, result: RunResult): string {
+  if (withWarmup !== undefined) return `${name} was ${withWarmup} including the warm-up`;
   if (metricInfo(name) !== undefined) return `${name} was ${figuresOf(result).text(name)}`;
   if (name !== "invariants") return `${name} was violated`;
   const count = new Set(result.violations.map(({ invariant }) => invariant)).size;

@@ -131,8 +131,9 @@ export function foundInWarmup(
   const wantsMore = comparison.startsWith(">") || comparison === "==" || comparison === "!=";
   if (!wantsMore || whole <= after || compare(after, comparison, limit) || !compare(whole, comparison, limit))
     return undefined;
-  const detail = `Measured ${formatCompared(name, whole, limit)} including the warm-up (expected ${text}).`;
-  return { name, verdict: "pass", limit: { comparison, value: limit, text }, detail };
+  const withWarmup = formatCompared(name, whole, limit);
+  const detail = `Measured ${withWarmup} including the warm-up (expected ${text}).`;
+  return { name, verdict: "pass", limit: { comparison, value: limit, text }, detail, withWarmup };
 }
 
 function judgeMetric(expectation: MetricExpectation, facts: Facts): ExpectationResult {

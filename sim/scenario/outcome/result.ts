@@ -123,6 +123,8 @@ export interface ExpectationResult {
   readonly warning?: string | undefined;
   /** The expectation demands harm, such as `linearizable: false`, and that harm occurred. It passed, but is not good news. */
   readonly harm?: true | undefined;
+  /** The value that met the limit, as text, if only an outage in the warm-up did. `metrics` leaves the warm-up out. */
+  readonly withWarmup?: string;
   /** A violation's sentence by itself, if `detail` also says that it was expected, or lacks the metric's name. */
   readonly finding?: string | undefined;
   readonly brief?: Brief | undefined;
