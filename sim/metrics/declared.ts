@@ -159,7 +159,7 @@ export class Declared {
   readonly #started = new Map<string, StartedIntervals>();
   /** By derived event: the event that an observer derived it from. */
   readonly #origins = new Map<string, string>();
-  readonly #unsynced: UnsyncedEvents;
+  readonly unsynced: UnsyncedEvents;
 
   constructor(
     metrics: DeclaredMetrics = {},
@@ -171,7 +171,7 @@ export class Declared {
     this.presence = new Presence(nodes, founders);
     this.#metrics = metrics;
     this.#nodes = nodes;
-    this.#unsynced = new UnsyncedEvents(Object.values(metrics));
+    this.unsynced = new UnsyncedEvents(Object.values(metrics));
     this.#absences = new Absences(nodes, clients);
     this.#partNs = Math.max(1, Math.ceil(durationNs / PARTS));
     for (const [name, metric] of Object.entries(metrics)) {
@@ -185,7 +185,7 @@ export class Declared {
   }
 
   emit(event: TraceEvent): void {
-    if (!this.#unsynced.holds(event)) this.#count(event);
+    if (!this.unsynced.holds(event)) this.#count(event);
     if (this.#memories.size === 0) return;
     for (const [{ onEvent }, memory] of this.#memories)
       if (Object.hasOwn(onEvent, event.name))
@@ -194,7 +194,7 @@ export class Declared {
 
   /** Without these events, as in a lean run, every event counts at once. */
   disk(event: TraceEvent): void {
-    for (const durable of this.#unsynced.release(event)) this.#count(durable);
+    for (const durable of this.unsynced.release(event)) this.#count(durable);
   }
 
   countOf(name: string): number {
@@ -484,7 +484,7 @@ export class Declared {
   copy(): Declared {
     const copy = new Declared(this.#metrics, this.#partNs * PARTS, this.#nodes);
     copy.presence = this.presence.copy();
-    this.#unsynced.copyTo(copy.#unsynced);
+    this.unsynced.copyTo(copy.unsynced);
     copy.#absences = this.#absences.copy();
     for (const [name, figure] of this.#figures) copy.#figures.set(name, figure.copy());
     for (const [observer, memory] of this.#memories) copy.#memories.set(observer, structuredClone(memory));

@@ -136,7 +136,7 @@ export class Metrics implements TraceSink {
     this.#outageList = undefined;
     if (event.time >= this.#meter.nextNs) this.#meter.advance(event.time, this.#totals());
     if (event.kind === "invoke" && event.node >= this.#outside) this.#lastLook = Math.min(this.#lastLook, event.operation);
-    if (event.operation >= this.#lastLook) return;
+    if (event.operation >= this.#lastLook) return this.#duringFinalRead(event);
     if (this.#config.operationsOnly === true && !isOperation(event)) return;
     this.#parts?.event(event);
     switch (event.kind) {
@@ -381,6 +381,13 @@ export class Metrics implements TraceSink {
   #drop(event: TraceEvent): void {
     this.#faults.observe(event);
     this.#messages.drop(event, this.#isBetweenProcesses(event));
+  }
+
+  /** Final reads are not measured, but a change to durable state counts whoever caused it. */
+  #duringFinalRead(event: TraceEvent): void {
+    if (this.#config.operationsOnly === true) return;
+    if (event.kind === "emit" && this.#declared.unsynced.isDurable(event)) this.#declared.emit(event);
+    else if (event.kind === "persist" || event.kind === "synced") this.#declared.disk(event);
   }
 
   #operation(event: TraceEvent): void {

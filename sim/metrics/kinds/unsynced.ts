@@ -14,6 +14,10 @@ export class UnsyncedEvents {
     this.#names = new Set(durable.flatMap(({ event, start = event, cancel = event }) => [event, start, cancel]));
   }
 
+  isDurable({ name }: TraceEvent): boolean {
+    return this.#names.has(name);
+  }
+
   /** Returns whether it keeps the event. Events are reused by their source, so it keeps a copy. */
   holds(event: TraceEvent): boolean {
     const held = this.#names.has(event.name) ? this.#held.get(event.node) : undefined;

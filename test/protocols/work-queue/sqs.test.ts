@@ -116,3 +116,24 @@ expect: { invariants: true }`;
   expect(result.faults.slice(1).map(({ answer }) => answer?.value)).toEqual([1, 0]);
   expect([result.verdict, result.metrics["queue.depth.last"]]).toEqual(["pass", 1]);
 });
+
+it("`jobs.time` includes a job that a final reader finds done, and only deletes", () => {
+  // c2 writes the result at about 3 s. Its lease has expired by then, and c3 holds the latest receipt but has crashed.
+  const outcome = run(
+    "lease: 500ms, renew: false, work: 1s, fencing: false",
+    `duration: 8s
+workload:
+  clients: 3
+  until: 4s
+  final: { after: 1s }
+  script: [{ at: 1s, client: c1, enqueue: k }, { at: 2s, client: c2, dequeue: k }, { at: 2800ms, client: c3, dequeue: k }]
+faults: [{ at: 2900ms, for: 500ms, crash: c3 }]
+expect: { invariants: true }`,
+  );
+  const deleted = outcome.delivered<any>("Settle").findLast(({ data }) => data.outcome === "done")!.time;
+  expect(deleted).toBeGreaterThan(seconds(5));
+  expect(outcome.result.metrics).toMatchObject({
+    "jobs.time.count": 1,
+    "jobs.time.maxNs": deleted - outcome.delivered("Enqueue")[0]!.time,
+  });
+});
