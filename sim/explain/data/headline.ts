@@ -51,7 +51,7 @@ const consumes = ({ protocol, access }: ExchangeStep): boolean =>
 function partialText({ write, failed, missing, end }: Partial<Roles>): string {
   const second = (failed ?? missing) as ExchangeStep;
   const isUnknown = failed?.fate === "unanswered" && failed.protocol !== "sql";
-  const outcome = isUnknown ? "got no reply" : failed ? "did not take effect" : "never ran";
+  const outcome = isUnknown ? "got no reply" : failed ? "did not take effect" : "never completed";
   // A missing step has the values of other work.
   const place = (failed ?? siteOf(second)) ? ` ${at(second)}` : `, such as “${shorten(second.text, 56)}”,`;
   const rest = `write${place} ${outcome}.`;
@@ -67,7 +67,7 @@ function earlyAckText({ end, failed, missing }: Pick<Roles, "end"> & Partial<Rol
   const start = `Acknowledged before the write: ${who(end)} acknowledged its message${siteOf(end) ? ` ${at(end)}` : ""}`;
   const result = "so the broker never delivered the message again.";
   const place = missing && (siteOf(missing) ? ` ${at(missing)}` : `, such as “${shorten(missing.text, 56)}”,`);
-  const outcome = failed ? `${at(failed)} did not take effect` : "never ran";
+  const outcome = failed ? `${at(failed)} did not take effect` : "never completed";
   return `${start} first, ${result} Its write${place ?? ""} ${outcome}.`;
 }
 
