@@ -14,6 +14,9 @@ const [MS, S] = [1e6, 1e9];
 const PERIODS = { all: [0, Infinity], before: [4 * S, 11 * S], during: [12 * S, 18 * S], after: [22 * S, 29 * S] };
 const CLIENTS = { eu: ["c3", "c4"], asia: ["c7", "c8"] };
 
+/** A history does not show what a write had seen. test/metrics/discarded.test.ts recounts that from traces. */
+const NOT_RECOUNTED = ["linearizable", "writes.discarded"];
+
 const read = (...path) => readFileSync(join(process.argv[2] ?? ".", ...path), "utf8");
 const mean = (values) => values.reduce((sum, value) => sum + value, 0) / values.length;
 
@@ -78,7 +81,7 @@ const sweep = JSON.parse(read("experiments-five-regions-seed1.sweep.json"));
 let confirmed = 0;
 for (const { settings, runs: length, metrics } of sweep.cells) {
   const runs = Array.from({ length }, (_, at) => operationsOf(settings.cell, sweep.seed + at));
-  for (const [name, reported] of Object.entries(metrics).filter(([name]) => name !== "linearizable")) {
+  for (const [name, reported] of Object.entries(metrics).filter(([name]) => !NOT_RECOUNTED.includes(name))) {
     const [metric, slice] = name.split("@");
     confirm(
       `${name} of ${settings.cell}`,

@@ -6,7 +6,7 @@ import { resultName, shownUnitOf } from "../sweep/names.ts";
 import { SURVIVING_SHARE, violatesInvariant } from "./candidate.ts";
 import type { DesignSweep } from "./design.ts";
 import type { RankedCell, Ranking } from "./ranking.ts";
-import { breakingRun } from "./zero-limits.ts";
+import { breakingRun } from "./winner-hunt.ts";
 
 const quoted = (names: readonly string[]): string => listOf(names.map((name) => `\`${name}\``));
 

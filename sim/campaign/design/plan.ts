@@ -20,7 +20,8 @@ import { runCriterion, type Criterion, type DesignPlan, type ImpossibleCell } fr
 import { lossesOf } from "./losses.ts";
 import { orderCount, orderedCells, placedAxes, placedPath, positionsOf, type Positions } from "./positions.ts";
 import { settingValues } from "./setting.ts";
-import { HUNT_RUNS, zeroLimitsOf } from "./zero-limits.ts";
+import { HUNT_RUNS } from "./winner-hunt.ts";
+import { zeroLimitsOf } from "./zero-limits.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import { implies } from "../../check/lattice.ts";
 import { guaranteedLevels } from "../sweep/held.ts";

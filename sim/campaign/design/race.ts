@@ -9,7 +9,7 @@ import { Candidate, scoreOf } from "./candidate.ts";
 import { frontierOf, isClearlyBehind } from "./compare.ts";
 import { freshSeeds, indexOf, jobAt, type DesignSweep } from "./design.ts";
 import { rankingOf } from "./ranking.ts";
-import { breakingRun, HUNT_BATCHES } from "./zero-limits.ts";
+import { breakingRun, HUNT_BATCHES } from "./winner-hunt.ts";
 
 /** Up to this many cells, each starts with several seeds and runs its losses. */
 const SMALL_SEARCH = 50;

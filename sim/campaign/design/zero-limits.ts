@@ -4,13 +4,7 @@ import type { ScenarioDocument } from "../../scenario/reading/document.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isZeroLimit } from "../hunt/as-written.ts";
-import type { Outcome } from "../jobs/job.ts";
 import type { SweepCell } from "../sweep/matrix.ts";
-import { resultName } from "../sweep/names.ts";
-
-/** The hunt's runs, in batches. It ends after the batch that breaks its last limit. */
-export const HUNT_BATCHES = [1, 4, 15];
-export const HUNT_RUNS = HUNT_BATCHES.reduce((sum, runs) => sum + runs);
 
 export function faultCount(written: ScenarioDocument): number {
   const faults = written.resolve(written.yaml.get("faults", true));
@@ -23,6 +17,3 @@ export function zeroLimitsOf(scenario: Scenario, written: ScenarioDocument): Pic
   const random: Override = { path: `faults.${faultCount(written)}`, value: '{"random":{}}' };
   return { zeroLimits, hunt: scenario.random === undefined ? [random] : [] };
 }
-
-export const breakingRun = (metric: string, runs: readonly Outcome[]): Outcome | undefined =>
-  runs.find(({ metrics }) => (metrics[resultName(metric)] ?? 0) > 0);
