@@ -1,10 +1,10 @@
 /** The schedule of the hunt that tests a winner. The page imports it, so it must not load the simulator. */
 import type { Outcome } from "../jobs/job.ts";
-import { resultName } from "../sweep/names.ts";
 
 /** The hunt's runs, in batches. It ends after the batch that breaks its last limit. */
 export const HUNT_BATCHES = [1, 4, 15];
 export const HUNT_RUNS = HUNT_BATCHES.reduce((sum, runs) => sum + runs);
 
+/** Results name a duration with the suffix `Ns`. `resultName` would load every metric to find that out. */
 export const breakingRun = (metric: string, runs: readonly Outcome[]): Outcome | undefined =>
-  runs.find(({ metrics }) => (metrics[resultName(metric)] ?? 0) > 0);
+  runs.find(({ metrics }) => (metrics[metric] ?? metrics[`${metric}Ns`] ?? 0) > 0);
