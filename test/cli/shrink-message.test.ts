@@ -1,5 +1,6 @@
 /** One assertion that catches two bugs: shrinking must not replace one with the other in silence. */
 import { expect, test } from "vitest";
+import { ShrinkTime } from "../../sim/app/hunt/shrink-time.ts";
 import { Tally } from "../../sim/campaign/hunt/tally.ts";
 import { withoutResult } from "../../sim/campaign/jobs/run-job.ts";
 import { isOtherWording, wordsOfMessage } from "../../sim/explain/free-text.ts";
@@ -56,4 +57,42 @@ test("a hunt that keeps going lists each other message of one assertion once", (
     tally.add({ ...withoutResult(job, { kind: "fail" }), failures: [failure] }, job);
   }
   expect(tally.report().failures).toMatchObject([{ runs: 4, variants: [{ seed: 1, message: "t2 is started" }] }]);
+});
+
+test("a hunt that keeps going writes a file for each other message, and names the seeds beyond its limit", async () => {
+  const cwd = folderWith({
+    "api.mjs": `import http from "node:http"; http.createServer((_, response) => response.end()).listen(80);`,
+    "test.mjs": `import assert from "node:assert";
+      const states = ["queued", "missing", "started", "aborted", "swept", "deferred", "locked", "paused"];
+      let state;
+      export async function check() {
+        await fetch("http://api");
+        state ??= states[Math.floor(Math.random() * states.length)];
+        assert.fail("the task is " + state);
+      }`,
+    "s.yaml": `{ version: 1, services: { api: { run: api.mjs } }, test: test.mjs, duration: 1s,
+      faults: [{ random: { kinds: [pause] } }] }`,
+  });
+  const hunt = ["hunt", "s.yaml", "--keep-going", "--runs", "16", "--workers", "1", "--json"];
+  const [failure] = JSON.parse((await splitbrain(hunt, { cwd })).stdout).failures;
+  const stateOf = (text: string) => /task\s+is\s+(\w+)/.exec(text)![1];
+  expect(new Set([failure, ...failure.variants].map(({ message }) => stateOf(message))).size).toBe(4);
+  expect(failure.unlistedSeeds.length).toBeGreaterThan(0);
+  for (const { scenario, message } of failure.variants)
+    expect(stateOf((await splitbrain(["run", scenario, "--no-trace"], { cwd })).stdout)).toBe(stateOf(message));
+});
+
+test("shrinking leaves time for each report, and only the first report may outlast the limit", () => {
+  let seconds = 0;
+  const time = new ShrinkTime({ deadlineMs: 100_000, runMs: 2000 }, 2, () => seconds * 1000);
+  const at = (now: number) => {
+    seconds = now;
+    return time;
+  };
+  time.startFailure();
+  expect([at(39).endsShrinking, at(40).endsShrinking, at(500).endsReport]).toEqual([false, true, false]);
+  at(40).startReport();
+  at(55).startFailure();
+  expect([at(84).endsShrinking, at(85).endsShrinking]).toEqual([false, true]);
+  expect([at(109).endsReport, at(110).endsReport]).toEqual([false, true]);
 });

@@ -62,6 +62,7 @@ export interface WrittenFailure extends FoundFailure {
   readonly originalScenario?: string | undefined;
   /** Set if the shrunk run fails with another message. */
   readonly original?: { readonly message: string; readonly scenario: string } | undefined;
+  readonly writtenVariants?: readonly WrittenFailure[] | undefined;
   readonly lostChanges?: RunResult["lostChanges"];
   /** Set if it also occurs without any fault. */
   readonly faultFree?: FaultFree | undefined;
@@ -69,7 +70,7 @@ export interface WrittenFailure extends FoundFailure {
   readonly isReproduced: boolean;
   readonly shrinkingAttempts?: number | undefined;
   readonly shrinkingStopped?: ShrinkStop | undefined;
-  /** Set if Ctrl-C came before the file was run, so that it has no trace and no history. */
+  /** Set if Ctrl-C or the end of --time came before the file was run, so that it has no trace and no history. */
   readonly unconfirmed?: true | undefined;
   /** Set if only a journal has this failure, and no files were written. */
   readonly recordedOnly?: true | undefined;
@@ -94,6 +95,8 @@ export type FailureSettings = Output & Pick<CampaignSettings, "mostEvents"> & {
   /** Takes notes for standard error. */
   readonly say?: ((text: string) => void) | undefined;
   readonly isInterrupted?: (() => boolean) | undefined;
+  /** True once --time has no room for another run of services. */
+  readonly isLate?: (() => boolean) | undefined;
 };
 
 /** What the steps of writing one failure share. */
@@ -116,7 +119,8 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
     : load({ text: failure.walked, file: plan.file, protocols });
   const file = new FailureFile(found, failure.job.seed, planned, settings, given);
   if (file.name !== file.usualName) settings.say?.(`note: ${file.usualName}.yaml is from another scenario file, so it is not overwritten`);
-  const isAbandoned = (): boolean => hasRealPrograms(found) && settings.isInterrupted?.() === true;
+  const isAbandoned = (): boolean => (hasRealPrograms(found) && settings.isInterrupted?.() === true) ||
+    (found.deployment !== undefined && settings.isLate?.() === true);
   const writing = { failure, plan: planned.plan, protocols: planned.registry, found, file, settings, isAbandoned, cpuLimitMs: planned.loaded.cpuLimitMs };
   if (failure.cannotStart && given === undefined) {
     settings.say?.("note: the test failed before it contacted a service, so there is nothing to shrink");
@@ -191,7 +195,8 @@ async function writeResult(writing: Writing, shrunk: ShrinkResult, rerun: Rerun 
   const known = { ...failure, scenario: file.path, faults: scenario.world.faults.length, shrinkingAttempts: shrunk.attempts };
   if (traced === undefined) {
     file.discardResults();
-    return { ...known, trace: "", history: "", operations: shrunk.operations ?? 0, isReproduced: true, shrinkingStopped: "interrupted", unconfirmed: true };
+    return { ...known, trace: "", history: "", operations: shrunk.operations ?? 0, isReproduced: true,
+      shrinkingStopped: writing.settings.isInterrupted?.() === true ? "interrupted" : "time", unconfirmed: true };
   }
   const { outcome: { result, story }, output: { trace, history } } = traced;
   const again = tracedFailure(result, scenario, failure);

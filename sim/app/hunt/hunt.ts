@@ -7,11 +7,12 @@ import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import { UsageError } from "../../input/usage-error.ts";
 import { asItBegan, runCampaign, type HuntCampaign } from "./campaign.node.ts";
 import { ShrinkWorkers } from "./executor.ts";
-import { writeFailure, type FailureSettings, type WrittenFailure } from "./failures.node.ts";
+import { writeFailure, type FailureSettings, type Shrink, type WrittenFailure } from "./failures.node.ts";
 import { auditMutants } from "./mutants.ts";
 import type { PlannedHunt } from "./plan.ts";
 import { failsAgain, recordedFailure } from "./recorded.ts";
 import { huntResult, type HuntResult } from "./result.ts";
+import { ShrinkTime, type TimeLeft } from "./shrink-time.ts";
 import { shrinker } from "./shrinker.ts";
 import { withUndecidedFiles } from "./undecided.ts";
 import { withScheduleFiles } from "./untimed-walks.ts";
@@ -31,9 +32,10 @@ export async function hunt(given: PlannedHunt, settings: CampaignSettings, calle
     const campaign = withScheduleFiles(await runCampaign(planned, settings, caller, workers), planned, settings);
     refuseWrongInput(campaign);
     const deadlineMs = shrinkDeadline(startMs, settings, planned);
+    const runMs = workers ? (campaign.elapsedMs * settings.workers) / Math.max(campaign.report.runs, 1) : 0;
     const searchEndMs = performance.now();
     const { failures, report, isInterrupted } =
-      await writeFailures(campaign, planned, settings, caller, deadlineMs, workers?.get);
+      await writeFailures(campaign, planned, settings, caller, { deadlineMs, runMs }, workers?.get);
     const elapsedMs = campaign.elapsedMs + performance.now() - searchEndMs;
     const ended = isInterrupted ? "interrupted" : campaign.ended;
     const own = huntResult(planned, { ...campaign, report, ended, elapsedMs }, failures, settings.shard);
@@ -82,27 +84,34 @@ const advisoryFile = ({ slug }: PlannedHunt, { job: { seed } }: FoundFailure): G
   ({ name: `${slug}-seed${seed}.warning`, origin: `Found by \`splitbrain hunt\` with seed ${seed}` });
 
 /** Ctrl-C ends the search for a smaller scenario, and what there is then is written; a second one does not wait for that. */
-export async function writeFailures({ report, ended, hasForeignRuns }: HuntCampaign, planned: PlannedHunt, settings: FailureSettings, caller: Caller, deadlineMs = Infinity, workers?: () => Executor): Promise<WrittenFailures> {
+export async function writeFailures({ report, ended, hasForeignRuns }: HuntCampaign, planned: PlannedHunt,
+  settings: FailureSettings, caller: Caller, left: TimeLeft = { deadlineMs: Infinity, runMs: 0 },
+  workers?: () => Executor): Promise<WrittenFailures> {
   const isAdvisory = report.failures.length === 0 && report.advisories !== undefined;
   const failures = isAdvisory ? report.advisories : report.failures;
+  // Those that are certainly distinct come first.
+  const queue = [...failures, ...failures.flatMap(({ variants = [] }) => variants)];
+  const time = new ShrinkTime(left, queue.length);
   let isInterrupted = ended === "interrupted";
   const release = caller.onInterrupt(() => (isInterrupted = true), isInterrupted);
-  let ownDeadlineMs = deadlineMs;
-  const shrink = shrinker(planned, caller, () => (isInterrupted ? "interrupted" : performance.now() >= ownDeadlineMs ? "time" : undefined), true, workers);
-  const writing = { ...settings, isInterrupted: () => isInterrupted, say: caller.note };
-  const written: WrittenFailure[] = [];
+  const stop = () => (isInterrupted ? "interrupted" : time.endsShrinking ? "time" : undefined);
+  const shrink: Shrink = (...given) =>
+    shrinker(planned, caller, stop, true, workers)(...given).finally(() => time.startReport());
+  const writing = { ...settings, isInterrupted: () => isInterrupted, isLate: () => time.endsReport, say: caller.note };
+  const results = new Map<FoundFailure, WrittenFailure>();
   try {
-    for (const failure of failures) {
-      const nowMs = performance.now();
-      ownDeadlineMs = nowMs + (deadlineMs - nowMs) / (failures.length - written.length);
+    for (const failure of queue) {
+      time.startFailure();
       const own = { ...planned, plan: planFor(planned.plan, failure.job) };
-      written.push(hasForeignRuns === true && !failsAgain(planned, failure) ? recordedFailure(failure)
+      results.set(failure, hasForeignRuns === true && !failsAgain(planned, failure) ? recordedFailure(failure)
         : await writeFailure(failure, own, writing, shrink, isAdvisory ? advisoryFile(planned, failure) : undefined));
     }
   } finally {
     caller.progress("");
     release();
   }
+  const written = failures.map((failure): WrittenFailure =>
+    ({ ...results.get(failure)!, writtenVariants: failure.variants?.map((one) => results.get(one)!) }));
   if (isAdvisory) return { failures: [], report: { ...report, advisories: written }, isInterrupted };
   return { failures: written, report, isInterrupted };
 }

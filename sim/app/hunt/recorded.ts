@@ -47,5 +47,6 @@ export function failsAgain(planned: PlannedHunt, { job, name }: FoundFailure): b
 
 export function recordedFailure(failure: FoundFailure): WrittenFailure {
   const noFiles = { scenario: "", trace: "", history: "", faults: 0, operations: 0 };
-  return { ...failure, ...noFiles, isReproduced: false, recordedOnly: true };
+  const writtenVariants = failure.variants?.map(recordedFailure);
+  return { ...failure, ...noFiles, writtenVariants, isReproduced: false, recordedOnly: true };
 }

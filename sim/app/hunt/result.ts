@@ -131,12 +131,12 @@ export interface HuntResult {
 }
 
 type Unreported = Exclude<keyof HuntCampaign["report"]["failures"][number],
-  "name" | "message" | "also" | "runs" | "longFault">;
+  "name" | "message" | "also" | "runs" | "longFault" | "unlistedSeeds">;
 
-export interface HuntFailure extends Omit<WrittenFailure, Unreported | "isReproduced"> {
+export interface HuntFailure extends Omit<WrittenFailure, Unreported | "isReproduced" | "writtenVariants"> {
   readonly seed: number;
   /** Later runs that failed at the same assertion with other messages. */
-  readonly variants?: readonly { readonly seed: number; readonly message: string }[] | undefined;
+  readonly variants?: readonly HuntFailure[] | undefined;
   readonly reproduced: boolean;
   /** Set if the scenario fails as written, without the faults that the hunt adds. */
   readonly isAsWritten?: true | undefined;
@@ -264,9 +264,11 @@ function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign[
   return { reached, neverReached, ...(own.length > 0 && { sometimesNeverReached: own }) };
 }
 
-export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, unconfirmed, details, shrinkingStopped, lostChanges, faultFree, shrinkingAttempts, debugOn, hangs, hasModules, original, variants,
+export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, unconfirmed, details, shrinkingStopped, lostChanges, faultFree, shrinkingAttempts, debugOn, hangs, hasModules, original,
+  writtenVariants: variants, unlistedSeeds,
   originalScenario, inheritsTolerates, story, longFault, omittedArguments }: WrittenFailure): HuntFailure {
-  const others = { ...(original && { original }), ...(variants && { variants: variants.map((one) => ({ seed: one.seed, message: one.message })) }) };
+  const others = { ...(original && { original }), ...(variants && { variants: variants.map(failureJson) }),
+    ...(unlistedSeeds && { unlistedSeeds }) };
   const causes = { ...(lostChanges && { lostChanges }), ...(faultFree && { faultFree }), ...(shrinkingAttempts && { shrinkingAttempts }) };
   return { seed: job.seed, name, message, ...(originalScenario && { originalScenario }),
     ...(inheritsTolerates && { inheritsTolerates }),

@@ -1,9 +1,27 @@
 /** A failure with the run that showed it. */
 import type { Failure, Job, Outcome } from "../jobs/job.ts";
+import { hasOtherMessage } from "../shrink/message.ts";
 import type { FoundFailure } from "./tally.ts";
 
 /** One of a run's failures, when it is first seen. */
 export function foundFailure(failure: Failure, { failures, digest, outputDigest }: Outcome, job: Job): FoundFailure {
   const also = [...new Set(failures.map(({ name }) => name))].filter((name) => name !== failure.name);
   return { ...failure, job, digest, ...(outputDigest !== undefined && { outputDigest }), runs: 1, also };
+}
+
+/** Each is shrunk, and a message that quotes random words differs in every run. */
+const MAX_VARIANTS = 3;
+const MAX_UNLISTED = 10;
+
+/** Counts a later run that failed at the same assertion, and keeps it if its message is new. */
+export function withRun(known: FoundFailure, later: FoundFailure): FoundFailure {
+  const { variants = [], unlistedSeeds = [] } = known;
+  const { seed } = later.job;
+  const counted = { ...known, runs: known.runs + 1 };
+  if (!hasOtherMessage(known, later)) return counted;
+  const same = variants.find((one) => !hasOtherMessage(one, later));
+  if (same)
+    return { ...counted, variants: variants.map((one) => (one === same ? { ...one, runs: one.runs + 1 } : one)) };
+  if (variants.length < MAX_VARIANTS) return { ...counted, variants: [...variants, { ...later, seed }] };
+  return { ...counted, unlistedSeeds: [...unlistedSeeds, seed].slice(0, MAX_UNLISTED) };
 }

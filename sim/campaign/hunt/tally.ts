@@ -3,11 +3,10 @@ import { isBehaviour } from "../guidance/covered.ts";
 import { sumOutages, type GradedOutages } from "../jobs/graded-outages.ts";
 import type { Failure, Job, Operations, Outcome, OutcomeKind } from "../jobs/job.ts";
 import { WarningFilter } from "../jobs/saved-boots.ts";
-import { hasOtherMessage } from "../shrink/message.ts";
 import { EvidenceTally, type PooledEvidence } from "../tally/evidence.ts";
 import { groupOf, RunTally, type RemarkOfRuns } from "../tally/tally.ts";
 import { AssertionTally, type AssertionTotal } from "./assertions.ts";
-import { foundFailure } from "./found.ts";
+import { foundFailure, withRun } from "./found.ts";
 import { cannotStart } from "./startup.ts";
 import { GapTally, type PooledGaps } from "../tally/gaps.ts";
 
@@ -22,13 +21,13 @@ export interface FoundFailure extends Failure {
   readonly also: readonly string[];
   /** Later runs that failed at the same assertion with another message, and so may show another bug. */
   readonly variants?: readonly Variant[] | undefined;
+  /** The first runs with yet another message, for which `variants` has no room. */
+  readonly unlistedSeeds?: readonly number[] | undefined;
 }
 
-export interface Variant extends Failure {
+export interface Variant extends FoundFailure {
   readonly seed: number;
 }
-
-const MAX_VARIANTS = 3;
 
 /** Why some runs came to no verdict, with the first of them and how many there were. */
 export interface MissingVerdict {
@@ -196,7 +195,8 @@ export class Tally {
     if (first === undefined) return;
     const key = groupOf(outcome);
     const known = this.#failures.get(key);
-    this.#failures.set(key, known ? withRun(known, { ...first, seed: job.seed }) : foundFailure(first, outcome, job));
+    const found = foundFailure(first, outcome, job);
+    this.#failures.set(key, known ? withRun(known, found) : found);
   }
 
   #advise(outcome: Outcome, job: Job): void {
@@ -213,12 +213,6 @@ export class Tally {
       ...(diagnostics !== undefined && { diagnostics }) };
     this.#missing.set(key, known === undefined ? first : { ...known, runs: known.runs + 1 });
   }
-}
-
-function withRun(known: FoundFailure, failure: Variant): FoundFailure {
-  const { variants = [] } = known;
-  const isNew = variants.length < MAX_VARIANTS && [known, ...variants].every((one) => hasOtherMessage(one, failure));
-  return { ...known, runs: known.runs + 1, ...(isNew && { variants: [...variants, failure] }) };
 }
 
 function sumOf(one: Operations = { invoked: 0, answered: 0 }, other: Operations): Operations {

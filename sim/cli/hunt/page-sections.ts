@@ -121,6 +121,9 @@ function neverReachedOf({
 }
 
 /** Shrinking replaces faults with simpler ones, so a cause may show a fault that no table has. */
+export const shownFailures = ({ failures }: HuntResult): HuntFailure[] =>
+  failures.flatMap((failure) => [failure, ...(failure.variants ?? [])]);
+
 function scopeOf({ runs, failures, ended }: HuntResult): string {
   const scope = `This part counts the hunt's ${countOf(runs, "run")}`;
   if (failures.length === 0) return `${scope}.`;
@@ -142,7 +145,7 @@ export function huntPage(result: HuntResult, replays: readonly (string | undefin
     head(result),
     section(
       "Failures",
-      result.failures.map((failure, at) => failureOf(failure, replays[at])),
+      shownFailures(result).map((failure, at) => failureOf(failure, replays[at])),
     ),
     section("Runs without a verdict", table(["Runs", "First seed", "Reason", "Rerun"], undecided)),
     markup`<h2 class="part">Coverage</h2><p class="dim">${scopeOf(result)}</p>`,

@@ -6,7 +6,7 @@ import { UsageError } from "../exit.ts";
 import { pageWithTrace } from "../export/page.ts";
 import { prepareFolder, writeWhole } from "../../app/files/output.node.ts";
 import type { HuntFailure, HuntResult } from "../../app/hunt/result.ts";
-import { huntPage } from "./page-sections.ts";
+import { huntPage, shownFailures } from "./page-sections.ts";
 
 /** Undefined if there is no trace, or a page cannot hold it. `view` still opens a large one. */
 function writeReplay({ trace }: HuntFailure, folder: string): string | undefined {
@@ -27,7 +27,7 @@ export function withPage(result: HuntResult, folder: string): HuntResult {
   if (result.protocol !== SERVICES || result.runs === 0) return result;
   prepareFolder(folder);
   const page = join(folder, `${basename(result.files.journal, ".jsonl")}.html`);
-  const replays = result.failures.map((failure) => writeReplay(failure, folder));
+  const replays = shownFailures(result).map((failure) => writeReplay(failure, folder));
   writeWhole(page, huntPage(result, replays), "the hunt's page");
   return { ...result, files: { ...result.files, page } };
 }

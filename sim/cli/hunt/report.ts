@@ -96,11 +96,15 @@ const longFaultNote = (timer: NonNullable<HuntFailure["longFault"]>): string =>
   'make that time an option with `weakens: true`, or add "longFaults" to `swarm.without`.';
 
 /** One assertion can catch several bugs. */
-export function otherMessages({ original, variants = [] }: HuntFailure): string[] {
+export function otherMessages({ original, variants = [], unlistedSeeds }: HuntFailure): string[] {
   const changed = "Shrinking changed the message, so this may be a second bug.";
   return [
     ...(original === undefined ? [] : [`${changed} The run that was found is in ${original.scenario}, and failed with: ${original.message}`]),
-    ...variants.map(({ seed, message }) => `Seed ${seed} failed there with another message, so it may be another bug: ${message}`),
+    ...variants.map(({ seed, message, scenario }) =>
+      `Seed ${seed} failed there with another message, so it may be another bug${scenario && ` (${scenario})`}: ` +
+      message),
+    ...(unlistedSeeds === undefined ? [] : [`More messages came from seed ${unlistedSeeds.join(", ")}. ` +
+      `To get a file for one, hunt with --seed ${unlistedSeeds[0]} --runs 1.`]),
   ];
 }
 
@@ -125,7 +129,8 @@ export function failureNotes(failure: HuntFailure): string[] {
   ];
 }
 
-export function failureLines(failure: HuntFailure, frequency: string, { paint, columns, program }: ReportStyle): string[] {
+export function failureLines(failure: HuntFailure, frequency: string, style: ReportStyle): string[] {
+  const { paint, columns, program } = style;
   const { seed, name, scenario, trace, reproduced } = failure;
   const replayed = failure.hasModules ? scenario : trace;
   return [
@@ -141,6 +146,8 @@ export function failureLines(failure: HuntFailure, frequency: string, { paint, c
     ...(trace === "" ? [] : [`    replay  ${paint.bold(`${program} view ${shellQuoted(replayed)}`)}`]),
     ...debugCommands(program, [scenario], failure).map(([label, command]) => `    ${label.padEnd(8)}${command}`),
     ...(failure.shrinkingStopped === undefined || !reproduced ? [] : [`    shrink  ${program} shrink ${shellQuoted(scenario)}`]),
+    ...(failure.variants ?? []).flatMap((one) =>
+      one.recordedOnly ? [] : ["", ...failureLines(one, ", the same assertion with another message", style)]),
   ];
 }
 
@@ -154,7 +161,9 @@ const MANY_OPERATIONS = 20;
 
 function sizeSentence({ faults: faultCount, operations, shrinkingStopped, unconfirmed, details }: HuntFailure): string {
   const size = `${countOf(faultCount, "fault")}${unconfirmed && operations === 0 ? "" : ` and ${countOf(operations, "operation")}`}`;
-  if (unconfirmed) return `Shrinking was interrupted at ${size}, and the file has not been run since. The first command below does that and writes its trace, and the second continues shrinking.`;
+  const cut = shrinkingStopped === "time" ? "The hunt's time ran out" : "Shrinking was interrupted";
+  if (unconfirmed) return `${cut} at ${size}, and the file has not been run since. ` +
+    `The first command below does that and writes its trace, and the second continues shrinking.`;
   if (shrinkingStopped !== undefined) return `Shrinking stopped early at ${size}, because ${STOPS[shrinkingStopped]}. The last command below continues it.`;
   const hint = " No attempt with fewer operations or lower options failed the same way. If the bug depends on a constant in the code, make it an option.";
   // Services, CRDT steps and WebSocket messages come with details, which say more than the hint.

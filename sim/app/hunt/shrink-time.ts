@@ -1,0 +1,53 @@
+/** Divides what is left of `--time` among a hunt's failures. */
+
+/** Tracing and explaining a failure of services takes about this many runs, until one has been timed. */
+const RUNS_PER_REPORT = 5;
+/** A report may take this long after the deadline, as a run of the search may. */
+const GRACE_MS = 10_000;
+
+export interface TimeLeft {
+  readonly deadlineMs: number;
+  /** The mean wall time of the hunt's runs; 0 keeps no time for the first report. */
+  readonly runMs: number;
+}
+
+export class ShrinkTime {
+  readonly #deadlineMs: number;
+  readonly #now: () => number;
+  #failuresLeft: number;
+  #reportMs: number;
+  #shrinkUntilMs = Infinity;
+  #shrunkAtMs: number | undefined;
+  #started = 0;
+
+  constructor({ deadlineMs, runMs }: TimeLeft, failures: number, now = () => performance.now()) {
+    this.#deadlineMs = deadlineMs;
+    this.#failuresLeft = failures;
+    this.#reportMs = RUNS_PER_REPORT * runMs;
+    this.#now = now;
+  }
+
+  /** Each failure gets an equal share, of which up to half is kept for its report. */
+  startFailure(): void {
+    const nowMs = this.#now();
+    if (this.#shrunkAtMs !== undefined) this.#reportMs = nowMs - this.#shrunkAtMs;
+    const shareMs = (this.#deadlineMs - nowMs) / this.#failuresLeft;
+    this.#shrinkUntilMs = nowMs + shareMs - Math.min(this.#reportMs, shareMs / 2);
+    this.#shrunkAtMs = undefined;
+    this.#failuresLeft -= 1;
+    this.#started += 1;
+  }
+
+  startReport(): void {
+    this.#shrunkAtMs = this.#now();
+  }
+
+  get endsShrinking(): boolean {
+    return this.#now() >= this.#shrinkUntilMs;
+  }
+
+  /** True leaves a failure with only its file. The first is always traced and explained. */
+  get endsReport(): boolean {
+    return this.#started > 1 && this.#now() >= this.#deadlineMs + GRACE_MS;
+  }
+}
