@@ -16,6 +16,10 @@ const folder = folders()({
     export const setup = async () => assert.equal(await get(), 1);
     export async function client({ id, iteration }) { await get(); calls.push(id + ":" + iteration); }
     export async function check() { console.log(calls.join(), await get()); }`,
+  "node_modules/broker/index.js": "exports.messages = async function* () { yield await new Promise(() => {}); };",
+  "idle.mjs": `import broker from "broker";
+    setInterval(() => {}, 1e6);
+    for await (const message of broker.messages()) console.log(message);`,
   "late.ts": `let attempts = 0; export function check() { if ((attempts += 1) < 3) throw new Error("not yet"); }`,
   "never.ts": `export function check() { throw new Error("wrong"); }`,
   "stuck.ts": `export const check = () => new Promise(() => {});`,
@@ -61,6 +65,12 @@ test("a promise that never settles is reported with its line, and does not fail 
     "1 call of `client` never returned",
     expect.stringContaining("1 promise created at api.mjs:5 never settled"),
   ]);
+});
+
+test("a consumer that waits for its next message in `for await` has no unsettled promise", () => {
+  const both = { ...services, consumer: { run: "idle.mjs" } };
+  const { warnings = [] } = simulate({ services: both, test: "hangs.ts", workload: { script } });
+  expect(warnings.filter((one) => one.includes("never settled"))).toEqual([expect.stringContaining("api.mjs:5")]);
 });
 
 test("vitest's expect fails the run, with its message, its line and the last log lines", () => {

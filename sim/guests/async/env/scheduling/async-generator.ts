@@ -5,6 +5,7 @@
 import { onReset } from "../reset.ts";
 import { nativePrototype } from "./async-functions.ts";
 import { SimulatedPromise } from "./promise.ts";
+import { watchers } from "./tasks.ts";
 
 type Method = "next" | "throw" | "return";
 type Step = IteratorResult<unknown>;
@@ -49,7 +50,7 @@ export function runAsyncGenerator(
   /** Calls take turns. This settles after the latest one, and is undefined if none is in progress. */
   let latest: SimulatedPromise | undefined;
   const call = (method: Method) => (input?: unknown) => {
-    const result = new SimulatedPromise((resolve, reject) => {
+    const result = unwatchedPromise((resolve, reject) => {
       const start = (): void => resume(method, input, resolve, reject);
       if (latest === undefined) start();
       else void latest.then(start);
@@ -59,6 +60,18 @@ export function runAsyncGenerator(
     return result;
   };
   return generatorObject(call);
+}
+
+/** An idle `for await` over a subscription is not stuck, so its step is never reported as an unsettled promise. */
+function unwatchedPromise(
+  executor: (resolve: (step: Step) => void, reject: (error: unknown) => void) => void,
+): SimulatedPromise {
+  const { onExecutor } = watchers;
+  watchers.onExecutor = undefined;
+  return new SimulatedPromise((resolve, reject) => {
+    watchers.onExecutor = onExecutor;
+    executor(resolve, reject);
+  });
 }
 
 /** Stands for the `prototype` of the generator's function, which the lowered code does not pass. */
