@@ -62,7 +62,7 @@ export const COMMAND_HINT = "To use the real Node.js, replace `run` with `comman
 
 export const GENERAL_HINT = "scenarios/manual/programs/node.md lists what an async node can use.";
 
-const DNS = `lookupService Resolver setServers getServers resolve resolve6 resolveAny resolveCaa resolveCname resolveMx
+const DNS = `lookupService Resolver setServers getServers resolve resolveAny resolveCaa resolveCname resolveMx
   resolveNaptr resolveNs resolvePtr resolveSoa resolveSrv resolveTxt reverse`;
 const INSPECTOR = "open close waitForDebugger Session";
 

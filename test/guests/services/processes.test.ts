@@ -25,6 +25,11 @@ const { simulate, mistakes, parse } = project(
       setTimeout(connect, 1500);`,
     "dns.mjs": `import { lookup } from "node:dns/promises";
       for (const name of ["api", "api-2", "API.example.com"]) console.log((await lookup(name, { all: true })).length);`,
+    "ipv6.mjs": `import dns from "node:dns";
+      import { resolve6 } from "node:dns/promises";
+      const print = ({ code, message }) => console.log(code + ": " + message);
+      for (const name of ["api", "nope"]) await resolve6(name).catch(print);
+      dns.resolve6("api", { ttl: true }, print);`,
     "addon.node": "",
     "addon.cjs": `try { require("./addon.node"); } catch (cause) {
       if (process.env.ON_ERROR === "rethrow") throw cause;
@@ -104,6 +109,15 @@ test("a service's names resolve to its instances", () => {
   const services = { job: once("dns.mjs"), api: { run: "server.mjs", count: 3, hosts: "api.example.com" } };
   const lines = simulate({ services }).lines.filter((line) => /^\d$/.test(line));
   expect(lines.slice(1)).toEqual(["1", "3"]);
+});
+
+test("resolve6 fails as Node.js does when a name has no IPv6 address, or does not exist", () => {
+  const { lines } = simulate({ services: { job: once("ipv6.mjs"), api: { run: "server.mjs" } } });
+  expect(lines.filter((line) => line.startsWith("ENO"))).toEqual([
+    "ENODATA: queryAaaa ENODATA api",
+    "ENOTFOUND: queryAaaa ENOTFOUND nope",
+    "ENODATA: queryAaaa ENODATA api",
+  ]);
 });
 
 test("a kill at a fault point stops the code at that line", () => {

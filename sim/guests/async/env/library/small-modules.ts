@@ -80,6 +80,14 @@ const resolve4 = (name: string, ...rest: any[]): void =>
     error ? rest.at(-1)(error) : rest.at(-1)(null, everyAddress(name, address)),
   );
 
+/** No node has an IPv6 address. */
+const resolve6 = (hostname: string, ...rest: any[]): void =>
+  lookup(hostname, (error: unknown) => {
+    const code = error ? "ENOTFOUND" : "ENODATA";
+    const fields = { errno: undefined, code, syscall: "queryAaaa", hostname };
+    rest.at(-1)(Object.assign(new Error(`queryAaaa ${code} ${hostname}`), fields));
+  });
+
 const dnsCommon = { ADDRCONFIG: 32, ALL: 16, V4MAPPED: 8, NOTFOUND: "ENOTFOUND", NODATA: "ENODATA" };
 // Each name has addresses of one family, so their order does not matter.
 const dnsOrder = { setDefaultResultOrder() {}, getDefaultResultOrder: () => "verbatim" };
@@ -89,11 +97,13 @@ export const dns = {
   ...dnsOrder,
   lookup: Object.assign(lookup, { [Symbol.for("nodejs.util.promisify.custom")]: lookupPromise }),
   resolve4,
+  resolve6,
   promises: {
     ...dnsCommon,
     ...dnsOrder,
     lookup: lookupPromise,
     resolve4: async (name: string) => everyAddress(name, (await lookupPromise(name)).address),
+    resolve6: (name: string) => new Promise((_, reject) => resolve6(name, reject)),
   },
 };
 
