@@ -74,6 +74,10 @@ export const isOtherWording = (one: WordCounts, other: WordCounts): boolean =>
 
 export const withoutTimes = (message: string): string => message.replace(/ at \d[\d.]*[mµun]?s\b/g, "");
 
+/** A program's log line without the parts that change at each start: times of day, Unix times and process ids. */
+export const withoutLogStamps = (line: string): string =>
+  line.replace(/\d\d:\d\d:\d\d([.,]\d+)?|\b\d{10}(\d{3})?(\.\d+)?\b|\bpid\W{1,3}\d+|(?<= )\[\d+\]/gi, "#");
+
 /** Words and identifiers such as `k1/0000048`. */
 export const tokensOf = (text: string): string[] => text.match(/[\p{L}\p{N}]+(?:[-_/.:][\p{L}\p{N}]+)*/gu) ?? [];
 

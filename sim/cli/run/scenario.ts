@@ -12,8 +12,8 @@ import { withCallTrace } from "./calls.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { outsiders } from "../../world/endpoints.ts";
 
-export const logPrinters = ({ world }: Scenario, args: Args, terminal: Terminal): LogPrinter[] => [
-  new LogPrinter(args.text("log-level"), [...world.nodes, ...outsiders(world)], terminal),
+export const logPrinters = ({ world, deployment }: Scenario, args: Args, terminal: Terminal): LogPrinter[] => [
+  new LogPrinter(args.text("log-level"), [...world.nodes, ...outsiders(world)], terminal, deployment !== undefined),
 ];
 
 /** Throws before anything is written if the input is wrong. */
@@ -24,16 +24,21 @@ export async function runScenario(
   onLoaded?: (loaded: LoadedScenario) => void,
 ): Promise<ScenarioRun> {
   expectShortRun();
+  const printers: LogPrinter[] = [];
   const settings = {
     folder: args.text("out") ?? DEFAULT_FOLDER,
     budget: budgetOf(args),
     hasTrace: !args.flag("no-trace"),
     isReal: args.text("host") === "real",
-    sinksFor: (scenario: Scenario) => logPrinters(scenario, args, terminal),
+    sinksFor(scenario: Scenario) {
+      const own = logPrinters(scenario, args, terminal);
+      printers.push(...own);
+      return own;
+    },
   };
   const loaded = await loadScenario(name, loadOptionsOf(args));
   onLoaded?.(loaded);
   return withCallTrace(args.text("trace-calls"), loaded.scenario, terminal, (programs) =>
     run(loaded, { ...settings, programs }, runCallerOf(args, terminal)),
-  );
+  ).finally(() => printers.forEach((printer) => printer.printRepeats()));
 }

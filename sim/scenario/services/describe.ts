@@ -1,4 +1,5 @@
 /** A test's failures and the exits of processes as lines of text, for the command line and for the library's errors. */
+import { withoutLogStamps } from "../../explain/free-text.ts";
 import { accountLines } from "../../explain/cluster/words.ts";
 import { storyCode, storyLines } from "../../explain/data/report.ts";
 import type { DataStory } from "../../explain/data/story.ts";
@@ -81,7 +82,7 @@ export function printedLines({ logs = [], failures, exits }: ServicesResult): st
 export function exitLines({ exits }: ServicesResult): string[] {
   const groups = new Map<string, ProcessExitResult[]>();
   for (const exit of exits) {
-    const key = `${exit.node}\n${exit.message}\n${exit.stack}`;
+    const key = `${exit.node}\n${withoutLogStamps(exit.message)}\n${exit.stack}`;
     groups.set(key, [...(groups.get(key) ?? []), exit]);
   }
   const lines = [...groups.values()].slice(0, MAX_EXITS).flatMap((group) => {
