@@ -22,6 +22,8 @@ interface ClusterExample {
   readonly steps: readonly ExampleStep[];
 }
 
+export const NATS_SERVER = { path: "usr/sbin/nats-server", debian: "nats-server" };
+
 const synchronous = "services.db.postgres.settings.synchronous_standby_names=ANY 1 (*)";
 
 export const clusterExamples: { readonly [name: string]: ClusterExample } = {
@@ -68,7 +70,7 @@ export const clusterExamples: { readonly [name: string]: ClusterExample } = {
     ],
   },
   nats: {
-    server: { path: "usr/sbin/nats-server", debian: "nats-server" },
+    server: NATS_SERVER,
     steps: [
       { text: "In NATS 2.9.10, replicas diverge after a partition", file: "scenario.yaml", passes: false },
       { text: "A power cut loses acknowledged messages", file: "power-cut.yaml", passes: false },
@@ -140,6 +142,11 @@ function installation(folder: string, { server, jars, build }: ClusterExample): 
     return [paragraph(build.text, ...build.commands.map((command) => `(cd ${shellQuoted(folder)} && ${command})`))];
   if (jars !== undefined) return [paragraph("On Debian or Ubuntu, install the server", `sudo apt-get install ${jars}`)];
   if (server === undefined) return [paragraph("Install its packages", `npm install --prefix ${shellQuoted(folder)}`)];
+  return serverInstallation(server);
+}
+
+/** Empty if the server is on the PATH. */
+export function serverInstallation(server: NonNullable<ClusterExample["server"]>): string[] {
   const name = basename(server.path);
   if (findIn([name], pathFolders()) !== undefined) return [];
   const unpacked = resolve(server.debian);

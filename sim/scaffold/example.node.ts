@@ -1,10 +1,10 @@
 /** `splitbrain new example NAME`: a copy of one of the services in sim/services/servers/examples. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { UsageError } from "../input/usage-error.ts";
 import { packagePath } from "../platform/package.node.ts";
 import { programName, shellQuoted } from "../platform/program.ts";
-import { clusterSteps } from "./cluster-examples.node.ts";
+import { clusterSteps, NATS_SERVER, serverInstallation } from "./cluster-examples.node.ts";
 
 export function exampleFiles(name: string): { readonly name: string; readonly text: string }[] {
   const folder = packagePath("sim/services/servers/examples");
@@ -31,6 +31,7 @@ export function exampleSteps(paths: readonly string[]): string {
   if (ofCluster !== undefined) return [...written, ofCluster].join("\n");
   return [
     ...written,
+    ...(basename(folder) === "consumer" ? serverInstallation(NATS_SERVER) : []).map((text) => `${text}\n`),
     ...(paths.includes(join(folder, "package.json"))
       ? ["Install its packages, and hunt for its bug:", "", `  npm install --prefix ${shellQuoted(folder)}`, hunt, ""]
       : ["Hunt for its bug:", "", hunt, ""]),

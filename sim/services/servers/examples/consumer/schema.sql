@@ -1,0 +1,1 @@
+CREATE TABLE ledger (payment text NOT NULL, message_id text UNIQUE);
