@@ -27,12 +27,13 @@ export class ShrinkTime {
     this.#now = now;
   }
 
-  /** Each failure gets an equal share, of which up to half is kept for its report. */
+  /** Each failure gets an equal share, less the time for its report. The first keeps at least half to shrink. */
   startFailure(): void {
     const nowMs = this.#now();
     if (this.#shrunkAtMs !== undefined) this.#reportMs = nowMs - this.#shrunkAtMs;
     const shareMs = (this.#deadlineMs - nowMs) / this.#failuresLeft;
-    this.#shrinkUntilMs = nowMs + shareMs - Math.min(this.#reportMs, shareMs / 2);
+    const keptMs = this.#started === 0 ? Math.min(this.#reportMs, shareMs / 2) : this.#reportMs;
+    this.#shrinkUntilMs = nowMs + shareMs - keptMs;
     this.#shrunkAtMs = undefined;
     this.#failuresLeft -= 1;
     this.#started += 1;
