@@ -80,7 +80,8 @@ const outage = object({
 const listOf = (items: object) => ({ type: "array", items }) as const;
 const userError = { node: text, atNs: nanoseconds("When it happened."), message: text, stack: text } as const;
 
-const story = { type: "object", description: "The requests that wrote what the assertion read, their steps with source lines, and the `pattern` if one fits." };
+const story = { type: "object", description: "The requests that wrote what the assertion read, their steps with source lines, and the `pattern` if one fits. "
+  + "`job` follows a job that never finished, and `lastingError` is the error that requests keep getting." };
 
 const processEnding = object({ type: { enum: ["exit", "signal", "error"] }, code: { type: "number" }, signal: text }, ["code", "signal"]);
 const exit = object({ ...userError, ending: processEnding, gist: text, isCrash: { type: "boolean" } }, ["ending", "gist"]);
@@ -94,6 +95,10 @@ const services = object({
   account: { type: "object", description: "The faults, leaders and operations that led to a cluster's failure." },
   logs: { ...listOf(object({ node: text, atNs: count, text })), description: "What programs printed as calls failed." },
   pendingCalls: count,
+  longerRun: {
+    ...object({ name: { enum: ["check", "recovers"] }, failedNs: count, recoveredNs: count }, ["recoveredNs"]),
+    description: "In a longer rerun: when `check` or a call last failed, and when one succeeded.",
+  },
   actions: listOf(object({ name: text, hasSucceeded: { type: "boolean" } })),
   stall: { ...object({ name: text, story }), description: "The requests that hang or keep failing." },
   failures: listOf(object({ name: text, ...userError, logs: listOf(object({ node: text, atNs: count, text })), story,
@@ -109,7 +114,7 @@ const services = object({
   faultFreeCalls: count,
   faultsDuringCalls: count,
   hangAtNs: nanoseconds("With real programs: a time at which the test, or the start of a service, had been waiting for long."),
-}, ["failedRestarts", "programErrors", "account", "stall", "pendingCalls", "hangAtNs", "warnings", "actions",
+}, ["longerRun", "failedRestarts", "programErrors", "account", "stall", "pendingCalls", "hangAtNs", "warnings", "actions",
   "logs", "delayNs", "assertions", "namedAssertions", "caught", "faultFreeCalls", "faultsDuringCalls"]);
 
 const cost = object({

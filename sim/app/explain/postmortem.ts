@@ -6,6 +6,7 @@ import { remarksOf } from "../../explain/remarks/fields.ts";
 import type { Remark } from "../../explain/remarks/remark.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import type { DataStory } from "../../explain/data/story.ts";
+import type { LongerRun } from "../../explain/data/stuck.ts";
 import { countOf, formatCount, formatInstant, listOf } from "../../explain/index.ts";
 import { turnsBefore } from "../../explain/reading.ts";
 import type { FailureStory, Step, Summary } from "../../explain/steps/index.ts";
@@ -47,6 +48,7 @@ export interface PostMortem {
   readonly omitted?: Summary["omitted"];
   /** For a failed test of services: the requests that wrote what its assertion read. */
   readonly story?: DataStory | undefined;
+  readonly longerRun?: LongerRun | undefined;
   readonly impact: readonly { readonly what: string; readonly value: string }[];
   readonly timeline: readonly Phase[];
   /** For a scenario with `alerts`: how they did. */
@@ -103,7 +105,7 @@ export async function postMortemOf(
       ),
     ],
     lostChanges: result.lostChanges,
-    ...storyFields(shown),
+    ...storyFields(shown, result),
     impact: impactOf(result),
     timeline: await phasesOf(evidence, symptom, struck, rerun),
     alerts: result.alerts && { summary: alertSummary(result.alerts), rows: mostImportant(alertRows(result)) },
@@ -117,12 +119,13 @@ export async function postMortemOf(
   };
 }
 
-const storyFields = ({ steps, violated, suspect, omitted, story }: Summary) => ({
+const storyFields = ({ steps, violated, suspect, omitted, story }: Summary, { services }: Evidence["result"]) => ({
   steps,
   violated,
   suspect,
   omitted,
   story,
+  longerRun: services?.longerRun,
 });
 
 const pathIn = (shown: Summary, traced: readonly PathStep[], evidence: Evidence): PathStep[] =>

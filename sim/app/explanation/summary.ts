@@ -1,5 +1,6 @@
 /** What a finished run is about, and the steps that show it. `explain` and the replay both take them from here. */
 import { stepsOfAccount } from "../../explain/cluster/words.ts";
+import { longerRunText } from "../../explain/data/stuck-words.ts";
 import { remarksOf } from "../../explain/remarks/fields.ts";
 import { reservationOf } from "../../explain/remarks/words.ts";
 import { stepsOfStory, storyIn } from "../../services/cause/steps.ts";
@@ -68,7 +69,8 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
     return { ...heading, steps, focus: steps.length - 1, course: undefined };
   }
   const told = changeSteps(result, subject) ?? servicesSteps(trace, result, subject);
-  if (told !== undefined) return { ...heading, finder: result.services ? "services" : "change", ...told };
+  if (told !== undefined)
+    return withLongerRun({ ...heading, finder: result.services ? "services" : "change", ...told }, result);
   const facts: RunFacts = {
     subject:
       subject.kind === "level"
@@ -92,7 +94,13 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
     timeline: protocol?.timeline ?? {},
     metrics: protocol === undefined ? {} : metricsConfigOf(protocol),
   };
-  return { ...heading, ...stepsOf(trace, facts, result.virtualTimeNs) };
+  return withLongerRun({ ...heading, ...stepsOf(trace, facts, result.virtualTimeNs) }, result);
+}
+
+function withLongerRun(summary: Summary, { services }: RunResult): Summary {
+  if (services?.longerRun === undefined) return summary;
+  const note = { term: "Recovery", text: longerRunText(services.longerRun) };
+  return { ...summary, definitions: [...summary.definitions, note] };
 }
 
 const metricsConfigOf = (protocol: AnyProtocol): RunFacts["metrics"] => ({

@@ -5,7 +5,7 @@ import type { RunResult } from "../../scenario/outcome/result.ts";
 import { TraceFile } from "../../trace/file.node.ts";
 
 /** A longer run is left to `explain`. */
-const MAX_EVENTS = 50_000;
+const MAX_EVENTS = 100_000;
 
 /** Also replaces the trace with the second run's, which differs only in that its result has the story. */
 export async function withStory(

@@ -2,6 +2,7 @@
 import { experimentOf, fixOf, headlineOf } from "../../explain/data/headline.ts";
 import { actionOf, gutterOf, legendOf } from "../../explain/data/report.ts";
 import type { DataStory } from "../../explain/data/story.ts";
+import { longerRunText } from "../../explain/data/stuck-words.ts";
 import { escapeHtml } from "../../explain/html.ts";
 import { countOf, formatTimeColumn } from "../../explain/index.ts";
 import { lostChangeText } from "../../explain/lost-changes.ts";
@@ -64,13 +65,16 @@ function timed<Item>(
 }
 
 /** A lost change follows the failure that it may have caused. */
-const summaryOf = ({ summary, lostChanges = [], story }: PostMortem): string =>
+const summaryOf = ({ summary, lostChanges = [], story, longerRun }: PostMortem): string =>
   summary
     .toSpliced(
       1,
       0,
       ...lostChanges.map((lost) => `${lostChangeText(lost)}.`),
-      ...(story?.pattern ? [headlineOf(story), experimentOf(story) ?? []].flat() : []),
+      ...(story && (story.pattern ?? story.job ?? story.lastingError)
+        ? [headlineOf(story), experimentOf(story) ?? []].flat()
+        : []),
+      ...(longerRun ? [longerRunText(longerRun)] : []),
     )
     .join(" ");
 

@@ -4,6 +4,7 @@ import { formatInstant } from "../../text/times.ts";
 import { countOf } from "../../text/units.ts";
 import { listOf } from "../value.ts";
 import type { DataStep, DataStory, ExchangeStep, PatternName, Role, Experiment } from "./story.ts";
+import { jobSentences, lastingErrorText } from "./stuck-words.ts";
 import { framesText, laneLetter, replyText, roughly, siteOf } from "./words.ts";
 
 /** A pattern's sentence uses only the roles that it always has, or tests for them. */
@@ -228,7 +229,16 @@ function overlapText({ steps, lanes, items }: DataStory): string | undefined {
   return undefined;
 }
 
-export function headlineOf(story: DataStory): string {
+/** The paragraphs that precede the steps. */
+export function leadOf(story: DataStory): string[] {
+  const { pattern, lastingError, job } = story;
+  const stuck = [...(lastingError ? [lastingErrorText(lastingError)] : []), ...(job ? jobSentences(job) : [])];
+  return pattern === undefined && stuck.length > 0 ? stuck : [openingOf(story), ...stuck];
+}
+
+export const headlineOf = (story: DataStory): string => leadOf(story).join(" ");
+
+function openingOf(story: DataStory): string {
   const { pattern, steps, items, hang } = story;
   const roles = steps
     .toSorted((a, b) => a.weight - b.weight)

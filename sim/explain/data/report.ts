@@ -2,7 +2,7 @@
 import { leadingWords, shorten } from "../../text/shorten.ts";
 import { formatInstant } from "../../text/times.ts";
 import { codeLines } from "./code.ts";
-import { experimentOf, fixOf, headlineOf } from "./headline.ts";
+import { experimentOf, fixOf, leadOf } from "./headline.ts";
 import { ESSENTIAL, heaviest, ROUTINE, type DataStep, type DataStory } from "./story.ts";
 import { framesText, laneLetter, laneText, readerOf, stepParts } from "./words.ts";
 
@@ -76,12 +76,13 @@ function rowsOf(story: DataStory, steps: readonly DataStep[]): string[] {
 /** The steps leave out the least important. */
 function partsOf(story: DataStory): { head: string[]; steps: DataStep[]; tail: string[] } {
   const fix = fixOf(story);
-  const head = wrapped(headlineOf(story));
+  const head = leadOf(story).flatMap(wrapped);
   const tail = [
     wrapped(experimentOf(story) ?? "").filter(Boolean),
     fix === undefined ? [] : `Usual fix: ${fix}`,
   ].flat();
-  const room = (story.pattern === undefined ? LINES.unnamed : LINES.named) - head.length - 1 - tail.length;
+  const room =
+    (story.pattern === undefined ? LINES.unnamed : LINES.named) - (story.job ? 2 : head.length) - 1 - tail.length;
   const essential = story.steps.filter(({ weight }) => weight >= ESSENTIAL).length;
   const kept = heaviest(story.steps, Math.max(room, Math.min(essential, MAX_ESSENTIAL))).filter(
     ({ weight }) => weight > ROUTINE,

@@ -1,6 +1,7 @@
 /** A service's failure as plain data: a lane for each request, and their steps in order. A result and a trace store it. */
 import type { Access, MarkId, Moment, Operation, Reply, Work, Fault } from "./exchange.ts";
 import type { Excerpt, StepStack } from "./source.ts";
+import type { LastingError, StuckJob } from "./stuck.ts";
 
 export interface Lane {
   readonly kind: Work["kind"];
@@ -103,6 +104,9 @@ export interface DataStory {
   readonly repeats?: number;
   /** An instance that does not respond, and how many requests wait there. */
   readonly hang?: { readonly node: string; readonly requests: number; idleNs?: number; restartNs?: number };
+  /** The job that the assertion names, if that never finished. */
+  readonly job?: StuckJob;
+  readonly lastingError?: LastingError;
   /** The tables, keys and services that the assertion read. */
   readonly items: readonly Pick<Access, "store" | "name">[];
   readonly lanes: readonly Lane[];

@@ -59,8 +59,8 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
   ];
   return [
     ...frameLines(failure?.stack ?? "").map((frame) => frame.slice(2)),
-    ...longerRunLines(failure).map((line) => line.trimStart()),
     ...(story === undefined ? [] : storyLines(story)),
+    ...longerRunLines(services),
     ...sections.flatMap((text) => text.split("\n")),
   ];
 }
@@ -77,6 +77,7 @@ export function describeFailure(result: RunResult, command: string, folder: stri
     failure?.message.trimEnd() ?? headline,
     [where, origin, faults.length === 0 ? "No fault was injected." : undefined].filter(Boolean).join(" "),
     ...(story === undefined ? [] : [storyLines(story).join("\n")]),
+    ...longerRunLines(services),
     ...section("What happened", services?.account === undefined ? [] : accountLines(services.account)),
     ...section(DOWN, downLines(failure)),
     ...section("Faults", faults),

@@ -200,6 +200,8 @@ export interface DeploymentOptions {
   readonly onlyInstance?: string;
   /** In a control, a template's last commands start this much later. */
   readonly endingDelayNs?: number;
+  /** In a rerun that looks for a slow recovery: `durationNs` of the run that failed. */
+  readonly originalDurationNs?: number;
 }
 
 /** What the services' own source files show, without their packages. */

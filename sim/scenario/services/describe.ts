@@ -3,7 +3,8 @@ import { withoutLogStamps } from "../../explain/free-text.ts";
 import { accountLines } from "../../explain/cluster/words.ts";
 import { storyCode, storyLines } from "../../explain/data/report.ts";
 import type { DataStory } from "../../explain/data/story.ts";
-import { countOf, formatCount, formatDuration, formatInstant } from "../../explain/index.ts";
+import { longerRunText } from "../../explain/data/stuck-words.ts";
+import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
 import { errorText } from "../../runtime/program-error.ts";
 import { RECOVERS } from "./config.ts";
 import type { LogLine, ProcessExitResult, ServicesResult, TestFailure } from "./result.ts";
@@ -27,18 +28,18 @@ export function frameLines(stack: string): string[] {
   return (own.length > 0 ? own : frames).slice(0, MAX_FRAMES).map((frame) => `    ${frame}`);
 }
 
-export function longerRunLines(failure: TestFailure | undefined): string[] {
-  if (failure?.passesWithExtraNs === undefined) return [];
-  return [
-    `  A rerun passes if \`check\` is retried for ${formatDuration(failure.passesWithExtraNs)} longer.`,
-    "  If so slow a recovery is acceptable, raise `duration` but not `workload.until`.",
-  ];
+const MORE_TIME = { check: "`duration` but not `workload.until`", recovers: "`within` of `recovers`" };
+
+export function longerRunLines(result: ServicesResult | undefined): string[] {
+  const longer = result?.longerRun;
+  if (longer === undefined) return [];
+  const advice = `If so slow a recovery is acceptable, raise ${MORE_TIME[longer.name]}.`;
+  return [longerRunText(longer), ...(longer.recoveredNs === undefined ? [] : [advice])];
 }
 
 const errorLines = (failure: TestFailure): string[] => [
   ...indented(failure.message.trimEnd(), "  "),
   ...frameLines(failure.stack),
-  ...longerRunLines(failure),
 ];
 
 export function logLines({ logs }: Pick<TestFailure, "logs">): string[] {
@@ -122,7 +123,10 @@ export function servicesSections(result: ServicesResult | undefined): [title: st
   return [
     ...failures.map((failure): [string, string[]] => [`Failure in ${failure.name}`, errorLines(failure)]),
     [DOWN, downLines(failures[0])],
-    ["Cause", story === undefined ? [] : storyLines(story).map((line) => `  ${line}`)],
+    [
+      "Cause",
+      [...(story === undefined ? [] : storyLines(story)), ...longerRunLines(result)].map((line) => `  ${line}`),
+    ],
     ["Code", storyCode(story)],
     ["What happened", account === undefined ? [] : accountLines(account)],
     ["Errors inside programs", programErrorLines(result)],

@@ -1,10 +1,13 @@
 /** What a run of services adds to its result. Times are in nanoseconds. */
 import type { ClusterAccount } from "../../explain/cluster/account.ts";
 import type { DataStory } from "../../explain/data/story.ts";
+import type { LongerRun } from "../../explain/data/stuck.ts";
 import type { AssertionCount } from "../../runtime/assertions.ts";
 import type { ProcessEnding, ProgramErrorFacts } from "../../runtime/program-error.ts";
 
 export interface ServicesResult {
+  /** Whether more time ends the failure. Only a run that `explains` has it. */
+  readonly longerRun?: LongerRun;
   /** Where the paths in stacks start, relative to the scenario's folder. */
   readonly folder: string;
   /** The instances that `debug` can enter, if there are any. Earlier versions lack it. */

@@ -1,6 +1,5 @@
 /** Adds a story to each failure of a run, and to a service that never recovered or calls that never returned. */
 import type { Run } from "../../run/run.ts";
-import { RECOVERS_WITHIN } from "../../scenario/format/expect.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 import type { ServicesFacts } from "../verdict/facts.ts";
 import { storyOfStall, storyOf } from "./data/cause.ts";
@@ -10,6 +9,8 @@ import { RECOVERS } from "../../scenario/services/config.ts";
 import type { TestFailure } from "../../scenario/services/result.ts";
 import { rerunOf } from "./reruns/experiments.ts";
 import { withLines } from "./reruns/lines.ts";
+import { longerRunOf } from "./reruns/longer-run.ts";
+import type { LongerRun } from "../../explain/data/stuck.ts";
 import { byRelevance } from "./reruns/log-lines.ts";
 import { resolveWipes } from "./data/wipes.ts";
 
@@ -26,12 +27,26 @@ function explainsStall(failure: TestFailure | undefined, expectations: readonly 
   return failure !== undefined && (!isStuck || (failure.story?.pattern ?? failure.story?.hang) !== undefined);
 }
 
-/** A run can end before a slow recovery does, as when only TCP keepalive ends a worker's wait for a reply. */
-function withLongerRun(failure: TestFailure, original: Run, { isComplete, calls }: ServicesFacts): TestFailure {
-  const isUnexplained = failure.name === "check" && failure.story?.pattern === undefined;
-  if (!isUnexplained || !isComplete || calls.firstFaultNs === Infinity) return failure;
-  const outcome = rerunOf(failure, original, RECOVERS_WITHIN)({ delayNs: 0 });
-  return outcome === "passed" ? { ...failure, passesWithExtraNs: RECOVERS_WITHIN } : failure;
+/** For calls that never succeeded again, or else for a `check` that more time might satisfy. */
+function longerRunFor(
+  failures: readonly TestFailure[],
+  { expectations }: RunResult,
+  original: Run,
+  facts: ServicesFacts,
+): LongerRun | undefined {
+  if (!facts.isComplete || facts.calls.firstFaultNs === Infinity) return undefined;
+  const lastCall = stalledIn(expectations) && facts.traffic.waits.stalled.at(-1);
+  const ofCalls = lastCall && longerRunOf(original, RECOVERS, lastCall.fromNs, true);
+  const check = failures.find(({ name }) => name === "check");
+  if (ofCalls !== undefined || check === undefined) return ofCalls;
+  const { pattern, job, hang, lastingError } = check.story ?? {};
+  const isStuck = (job ?? hang ?? lastingError) !== undefined;
+  return isStuck || pattern === undefined ? longerRunOf(original, "check", check.atNs, isStuck) : undefined;
+}
+
+function withExtraTime(failure: TestFailure, longer: LongerRun | undefined): TestFailure {
+  if (longer?.name !== failure.name || longer.recoveredNs === undefined) return failure;
+  return { ...failure, passesWithExtraNs: longer.recoveredNs - failure.atNs };
 }
 
 export function withCauses(result: RunResult, original: Run, data: DataRecorder, facts: ServicesFacts): RunResult {
@@ -50,11 +65,15 @@ export function withCauses(result: RunResult, original: Run, data: DataRecorder,
     const relatedLogs = facts.logs.during(story, failure.atNs);
     return { ...failure, story: withLines(story, original, failure.stack), relatedLogs };
   });
-  const failures = withStories.map((failure) => withLongerRun(failure, original, facts));
+  const longerRun = longerRunFor(withStories, result, original, facts);
+  const failures = withStories.map((failure) => withExtraTime(failure, longerRun));
   const needsStall = facts.isComplete && !explainsStall(failures[0], expectations);
   const open = needsStall ? stalledIn(expectations, services.pendingCalls) : undefined;
   const story = open && storyOfStall(recorded(), virtualTimeNs, open.verdict === "fail" ? open.atNs : undefined);
   const stall = open && story && { name: open.name, story: withLines(story, original) };
   const errors = services.programErrors && { programErrors: byRelevance(facts.errors, (stall ?? failures[0])?.story) };
-  return { ...result, services: { ...services, ...errors, failures, ...(stall && { stall }) } };
+  return {
+    ...result,
+    services: { ...services, ...errors, failures, ...(stall && { stall }), ...(longerRun && { longerRun }) },
+  };
 }

@@ -11,6 +11,8 @@ const POLL_NS = ms(100);
 const FIRST_WAIT_NS = ms(10);
 const RETRY_NS = { first: ms(100), max: seconds(1) };
 const STABLE_REPEATS = 2;
+/** A longer rerun waits for this part of the time that it has added. */
+const LATE_BACKOFF_DIVISOR = 4;
 
 export class CheckSchedule {
   attempts = 0;
@@ -40,10 +42,10 @@ export class CheckSchedule {
 
   /** Whether an attempt starts now. A call that hangs gets half of the remaining time, so that `check` can still run. */
   begin(): boolean {
-    const { now, delayNs, hasActiveFaults } = this.#run.orchestrator;
-    const { durationNs, timeoutNs } = this.#run.options;
+    const { now, hasActiveFaults } = this.#run.orchestrator;
+    const { timeoutNs } = this.#run.options;
     if (!hasActiveFaults) {
-      this.#deadlineNs ??= (now + durationNs + delayNs) / 2;
+      this.#deadlineNs ??= (now + this.#endNs) / 2;
       this.racing = this.#callsInFlight().filter((startedNs) => now < startedNs + timeoutNs).length;
       this.#isRunning = this.racing === 0 || now >= this.#deadlineNs;
     }
@@ -84,13 +86,21 @@ export class CheckSchedule {
 
   /** A search skips to the last attempt once a failure has stopped changing, because only that one decides. */
   #retryDelayNs(error: UserError | undefined): number {
-    const { isSearching, now, delayNs } = this.#run.orchestrator;
+    const { isSearching, now } = this.#run.orchestrator;
+    if (this.#run.options.originalDurationNs !== undefined && now >= this.#endNs)
+      return Math.max(RETRY_NS.max, Math.round((now - this.#endNs) / LATE_BACKOFF_DIVISOR));
     const isSame = error !== undefined && error.message === this.#lastFailure.message && this.racing === 0;
     this.#lastFailure = { message: error?.message, repeats: isSame ? this.#lastFailure.repeats + 1 : 0 };
     const usualNs = Math.min(RETRY_NS.max, RETRY_NS.first * 2 ** (this.attempts - 1));
     if (!isSearching || this.#lastFailure.repeats < STABLE_REPEATS) return usualNs;
     this.#run.orchestrator.hasSkippedChecks = true;
-    return Math.max(RETRY_NS.max, this.#run.options.durationNs + delayNs - RETRY_NS.max - now);
+    return Math.max(RETRY_NS.max, this.#endNs - RETRY_NS.max - now);
+  }
+
+  /** A longer rerun keeps the original's schedule up to here. */
+  get #endNs(): number {
+    const { durationNs, originalDurationNs = durationNs } = this.#run.options;
+    return originalDurationNs + this.#run.orchestrator.delayNs;
   }
 
   #after(delayNs: number): void {

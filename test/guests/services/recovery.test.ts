@@ -100,8 +100,8 @@ test("a failed `check` says that it needs more time if the worker reconnects aft
     run(parse({ ...base, services: worker(env), test: "background.mjs" }), { explains: true }).result;
   const [late, never] = [explained({ RETRY_MS: 30_000 }), explained()];
   expect([late.verdict, never.verdict]).toEqual(["fail", "fail"]);
-  expect(servicesSections(late.services).join()).toContain("A rerun passes if `check` is retried for 1m longer.");
-  expect(detailLines(late, "check").join()).toContain("A rerun passes");
+  expect(servicesSections(late.services).join()).toMatch(/A longer run recovers: .* passes at 3\d\.\d+s/);
+  expect(detailLines(late, "check").join()).toContain("A longer run recovers");
   expect(never.services?.failures.map(({ name, passesWithExtraNs }) => [name, passesWithExtraNs])).toEqual([
     ["check", undefined],
   ]);

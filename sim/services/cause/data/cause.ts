@@ -10,6 +10,12 @@ import { withoutEmptyLanes } from "./roots.ts";
 import { heaviest, type DataStep, type DataStory } from "../../../explain/data/story.ts";
 import { areConcurrent, suspectsOf } from "./suspects.ts";
 import { Teller } from "./teller.ts";
+import { lastingError } from "../stuck/errors.ts";
+import { followJob } from "../stuck/job.ts";
+import { stuckStory } from "../stuck/story.ts";
+import { unfinishedJob, type Unfinished } from "../stuck/unfinished.ts";
+import { isReceive } from "../../../wire/operation.ts";
+import type { Match } from "./patterns/match.ts";
 
 const MAX_STEPS = 30;
 const MAX_REPEATS = 2;
@@ -17,15 +23,49 @@ const MAX_REPEATS = 2;
 /** Undefined if no request, value or experiment links any step to the failure. Without `rerun`, no pattern is named. */
 export function storyOf(recording: Recording, failure: FailedAssertion, rerun?: Rerun): DataStory | undefined {
   const focus = new Focus(recording, failure);
-  const story = storyFrom(focus, testMatches(matchesIn(focus), focus, rerun), rerun);
-  return story && rerun && story.experiment === undefined ? withoutBystanders(story, recording, rerun) : story;
+  const faultFree = faultFreeOnce(recording, rerun);
+  const finding = testMatches(matchesIn(focus), focus, rerun);
+  const pattern = finding?.experiment && finding.match.name;
+  const isRepeat = pattern === "duplicate" || pattern === "retry";
+  const mayBeStuck = isRepeat || pattern === "partial-write" || (pattern === undefined && hangOf(focus) === undefined);
+  const found = mayBeStuck ? unfinishedJob(focus, () => faultFree().passed) : undefined;
+  // Its sentences would blame faults that make no difference.
+  const job = found && faultFree().outcome !== "same" ? found : undefined;
+  if (job && !(pattern && concernsJob(finding.match, job, focus)))
+    return stuckStory(focus, job, lastingError(focus, true));
+  const story = storyFrom(focus, finding, rerun);
+  if (story && job && !isRepeat) return { ...story, job: followJob(job, focus).facts };
+  if (story === undefined || story.experiment !== undefined) return story;
+  const error = story.hang === undefined ? lastingError(focus, false) : undefined;
+  return withoutBystanders({ ...(error && { lastingError: error.facts }), ...story }, recording, faultFree);
+}
+
+/** Moving a fault also cures stuck work, so that experiment alone does not support a repeat or a partial write. */
+function concernsJob({ name, roles, missing }: Match, job: Unfinished, focus: Focus): boolean {
+  if (name !== "partial-write") return !focus.writes(job.missing);
+  const lost = roles.failed ?? missing;
+  return lost !== undefined && !isReceive(lost) && (focus.writes(lost) || roles.write?.work.kind !== "job");
+}
+
+type FaultFree = () => { readonly outcome: ReturnType<Rerun>; readonly passed?: Recording | undefined };
+
+/** The rerun without faults, which is made when it is first needed. */
+function faultFreeOnce({ faults }: Recording, rerun: Rerun | undefined): FaultFree {
+  let known: ReturnType<FaultFree> | undefined;
+  return () => {
+    if (rerun === undefined || faults.every(({ fault }) => fault < 0)) return { outcome: "unknown" };
+    if (known !== undefined) return known;
+    let recorded: Recording | undefined;
+    const outcome = rerun({ delayNs: 0, isFaultFree: true, onRecorded: (one) => void (recorded = one) });
+    return (known = { outcome, passed: outcome === "passed" ? recorded : undefined });
+  };
 }
 
 /** Faults are no part of the cause if the test fails in the same words without them. A crash by itself still is. */
-function withoutBystanders(story: DataStory, { faults }: Recording, rerun: Rerun): DataStory {
+function withoutBystanders(story: DataStory, { faults }: Recording, faultFree: FaultFree): DataStory {
   const isInjected = ({ type, event }: DataStep): boolean =>
     type === "fault" && faults.some(({ fault, from }) => fault >= 0 && from.event === event);
-  if (!story.steps.some(isInjected) || rerun({ delayNs: 0, isFaultFree: true }) !== "same") return story;
+  if (!story.steps.some(isInjected) || faultFree().outcome !== "same") return story;
   return { ...story, steps: story.steps.filter((step) => !isInjected(step)) };
 }
 
@@ -74,7 +114,12 @@ export function storyOfStall(recording: Recording, endNs: number, errorsFromNs?:
   const focus = new Focus(recording, { name: "", node: "", atNs: endNs, message: "" });
   const hang = hangOf(focus);
   if (hang !== undefined) return storyOfHang(hang, focus);
-  return errorsFromNs === undefined ? undefined : told(new Teller(focus, suspectsOfErrors(errorsFromNs, focus)), focus);
+  if (errorsFromNs === undefined) return undefined;
+  const error = lastingError(focus, true);
+  // If a service makes up the error itself, its own steps say more than the test's requests.
+  if (error?.steps.some(({ handler }) => handler === undefined)) return stuckStory(focus, undefined, error);
+  const story = told(new Teller(focus, suspectsOfErrors(errorsFromNs, focus)), focus);
+  return story && { ...(error && { lastingError: error.facts }), ...story };
 }
 
 /** A request that hangs may be in a loop, of which the first rounds say enough. */

@@ -4,6 +4,7 @@ import { endpointName } from "../../../explain/names.ts";
 import { itemOf, overlaps, writesOf, type Exchange, type Work, type Fault } from "../../../explain/data/exchange.ts";
 import { ancestryOf, treeOf, type Focus } from "./focus.ts";
 import type { Match } from "./patterns/match.ts";
+import type { Recording } from "./recorder.ts";
 import { sourceOf } from "./sources.ts";
 import { faultsOn, spanOf } from "./suspects.ts";
 
@@ -22,6 +23,8 @@ export interface Change {
   readonly delayNs: number;
   readonly hold?: Hold;
   readonly isFaultFree?: boolean;
+  /** Gets the steps of the rerun. */
+  readonly onRecorded?: (recording: Recording) => void;
   readonly postponed?: readonly number[];
   /** Crashes that keep all that was written. */
   readonly lossless?: readonly number[];

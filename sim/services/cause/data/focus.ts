@@ -67,7 +67,7 @@ export class Focus {
   /** The values in the assertion's message that tell work apart, each with a weight. */
   readonly #clues = new Map<string, number>();
   /** The first identifiers in the message, which usually say what is wrong. */
-  readonly #subjects: string[] = [];
+  readonly subjects: string[] = [];
   readonly #tokens = new Map<Work, ReadonlySet<string>>();
   /** The assertion's message. */
   readonly #words: readonly string[];
@@ -176,7 +176,7 @@ export class Focus {
       const count = works.filter((work) => this.#tokensOf(work).has(token)).length;
       const weight = /^\d{1,3}$/.test(token) ? 1 : /\d/.test(token) ? IDENTIFIER : 0.5;
       if (count > 0) this.#clues.set(token, weight * (1 + 1 / count + 1 / (10 + at)));
-      if (count > 0 && weight === IDENTIFIER && this.#subjects.length < MAX_SUBJECTS) this.#subjects.push(token);
+      if (count > 0 && weight === IDENTIFIER && this.subjects.length < MAX_SUBJECTS) this.subjects.push(token);
     }
   }
 
@@ -197,13 +197,13 @@ export class Focus {
 
   /** Those of the message's first identifiers that it sends or receives. */
   subjectsOf(exchange: Exchange): string[] {
-    const tokens = this.#subjects.length === 0 ? [] : tokensOf(exchange);
-    return this.#subjects.filter((one) => tokens.includes(one));
+    const tokens = this.subjects.length === 0 ? [] : tokensOf(exchange);
+    return this.subjects.filter((one) => tokens.includes(one));
   }
 
   /** True if steps of its kind send one of those identifiers, and it sends another. */
   isAboutOthers(exchange: Exchange): boolean {
-    const sends = ({ values }: Exchange): boolean => tokensIn(values).some((one) => this.#subjects.includes(one));
+    const sends = ({ values }: Exchange): boolean => tokensIn(values).some((one) => this.subjects.includes(one));
     this.#shapesOfSubjects ??= new Set(
       this.works.flatMap(({ exchanges }) => exchanges.filter(sends).map(({ shape }) => shape)),
     );

@@ -23,6 +23,7 @@ import {
 import type { MessageLedger } from "../../../wire/ledger.ts";
 import { PostgresDecoder } from "../../../wire/postgres/decoder.ts";
 import { Attempts } from "./attempts.ts";
+import { Closes, type ConnectionEnd } from "./closes.ts";
 import { fileOperation, MarkedFiles } from "./files.ts";
 import { roundsOf } from "./rounds.ts";
 import { markReceives } from "./receives.ts";
@@ -36,6 +37,8 @@ export interface LoggedError extends Moment {
   readonly place: string | undefined;
 }
 
+export type ProcessEnd = Moment & { readonly node: number; readonly fault: Fault };
+
 export interface Recording {
   readonly names: Names;
   readonly works: readonly Work[];
@@ -48,6 +51,9 @@ export interface Recording {
   readonly links: ReadonlySet<string>;
   /** By node: each time that it refused or reset a connection. */
   readonly resets?: ReadonlyMap<number, readonly number[]>;
+  readonly processEnds?: readonly ProcessEnd[];
+  /** By connection: when its client closed it, or learned that it was closed. */
+  readonly closes?: ReadonlyMap<number, ConnectionEnd>;
   readonly messages?: MessageLedger;
   /** The id of the last event up to that time. */
   lastEventAt(timeNs: number): number;
@@ -93,6 +99,8 @@ export class DataRecorder implements TraceSink {
   readonly #counts = new Map<string, number>();
   readonly #links = new Set<string>();
   readonly #resets = new Map<number, number[]>();
+  readonly #processEnds: ProcessEnd[] = [];
+  readonly #closes = new Closes();
   /** The last event that ran a process's code, the replies that it brought, and the tasks that it resumed. */
   #input:
     | { readonly event: TraceEvent; replies: readonly Exchange[]; readonly resumed: Map<string, Origin> }
@@ -192,6 +200,7 @@ export class DataRecorder implements TraceSink {
       this.#input = { event: { ...event }, replies: [], resumed: new Map() };
     }
     this.#traffic.event(event);
+    this.#closes.event(event);
     if (kind === "send") this.#onSend(event);
     else if (kind === "deliver") this.#onDeliver(event);
     else if (kind === "timer" && name === "execve" && event.node < this.#names.nodes.length)
@@ -226,6 +235,8 @@ export class DataRecorder implements TraceSink {
       errors: this.#errors,
       links: this.#links,
       resets: this.#resets,
+      processEnds: this.#processEnds,
+      closes: this.#closes.all,
       lastEventAt: (ns) => this.#instants.findLast(({ timeNs }) => timeNs <= ns)?.event ?? 0,
     });
   }
@@ -284,8 +295,9 @@ export class DataRecorder implements TraceSink {
     const hasWork = this.#works.hasWorkOn(event.node);
     this.#works.onCrash(event);
     const fault = this.#faults.findLast((one) => one.fault === event.fault && event.fault >= 0);
-    if (fault === undefined && hasWork)
-      this.#faults.push({ fault: -1, name: "exit", nodes: [node], from, until: from });
+    const exit = { fault: -1, name: "exit", nodes: [node], from, until: from };
+    this.#processEnds.push({ ...from, node: event.node, fault: fault ?? exit });
+    if (fault === undefined && hasWork) this.#faults.push(exit);
     if (fault === undefined) return;
     fault.losesData = event.name !== "nothing";
     // Each file that a real program loses has an event, unless the whole disk is gone.

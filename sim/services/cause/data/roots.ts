@@ -16,7 +16,7 @@ function backgroundRoots({ steps, lanes }: DataStory): Set<string> {
 }
 
 /** Leaves out the lanes without steps, and puts the others in the order of their first. */
-function renumbered(story: DataStory): DataStory {
+export function renumbered(story: DataStory): DataStory {
   const used = [...new Set(story.steps.flatMap(({ lane }) => lane ?? []))];
   const steps = story.steps.map((step) => {
     const unseen = step.type === "exchange" && step.unseenLane !== undefined;

@@ -1,6 +1,9 @@
 /** Reruns a failed scenario of services with one change, to test an explanation of its failure. */
 import { rerun, type Run } from "../../../run/run.ts";
 import type { Change, Rerun } from "../data/experiments.ts";
+import { DataRecorder } from "../data/recorder.ts";
+import type { TraceEvent } from "../../../trace/event.ts";
+import { outsiders } from "../../../world/endpoints.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import type { DeploymentOptions } from "../../../scenario/services/config.ts";
 import type { TestFailure } from "../../../scenario/services/result.ts";
@@ -48,15 +51,21 @@ function changed({ scenario, world: { schedules, postponement } }: Run, change: 
   return { ...scenario, world: { ...world, faults, options, withheld: hold, duration: world.duration + addedNs } };
 }
 
-/** `extraNs` lengthens every rerun that has faults. */
-export function rerunOf(failure: Pick<TestFailure, "name" | "message">, original: Run, extraNs = 0): Rerun {
+export function rerunOf(failure: Pick<TestFailure, "name" | "message">, original: Run): Rerun {
+  let extraNs = 0;
   const { positions } = original.world.schedules;
   const attempt: Rerun = (change) => {
-    const options = { isSearching: true, programs: EXPLAINING };
-    const { result, seen } = rerun(changed(original, change, extraNs), options, (other) =>
-      advanceToEnd(other, EXTRA_STEPS + 4 * original.events) ? undefined : other.world.schedules.positions,
-    );
+    const { world } = original.scenario;
+    let recorder: DataRecorder | undefined;
+    const sinks = change.onRecorded && [{ takesAnnotations: false, event: (one: TraceEvent) => recorder?.event(one) }];
+    const options = { isSearching: true, programs: EXPLAINING, ...(sinks && { sinks }) };
+    const { result, seen } = rerun(changed(original, change, extraNs), options, (other) => {
+      // A run that diverges from its snapshot starts again.
+      recorder = sinks && new DataRecorder({ nodes: world.nodes, clients: outsiders(world) });
+      return advanceToEnd(other, EXTRA_STEPS + 4 * original.events) ? undefined : other.world.schedules.positions;
+    });
     if (seen === undefined) return "unknown";
+    if (recorder !== undefined) change.onRecorded?.(recorder.finish());
     const failures = result.services?.failures ?? [];
     if (failures.length > 0) return failures.some(({ message }) => message === failure.message) ? "same" : "other";
     // A pass shows nothing if the faults that were changed never came.

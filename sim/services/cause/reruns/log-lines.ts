@@ -1,5 +1,6 @@
 /** The programs' output that a failure's report shows: what was logged during its steps, and the last lines. */
 import type { DataStory } from "../../../explain/data/story.ts";
+import type { StuckJob } from "../../../explain/data/stuck.ts";
 import { LOG_DELAY_NS } from "../data/suspects.ts";
 import type { LogLine, ProgramErrorResult } from "../../../scenario/services/result.ts";
 import type { TimedNote } from "../../../world/node/supervisor.ts";
@@ -10,6 +11,8 @@ const MAX_RELATED_LINES = 8;
 const MAX_KEPT_LINES = 100_000;
 /** A part of a traceback, which the report shows in its own form. */
 const OF_TRACEBACK = /^(\s|-{10}|Traceback \(|During handling of|The above exception|goroutine \d|Caused by: |$)/;
+const OWN_FRAME = /^\s+File "(?!.*\/lib\/python)/;
+const DISTINCT_LENGTH = 80;
 /** The story shows each response already. */
 const OF_ACCESS_LOG = /"[A-Z]+ \S+ HTTP\/\d\.\d" [1-4]\d\d\b/;
 /** The retries of `check` would fill the last lines with these. */
@@ -71,11 +74,27 @@ export class LogLines {
 
   /** What the instances of a story's requests logged while those ran. */
   during(story: DataStory, failedNs: number): LogLine[] {
+    if (story.job !== undefined && story.pattern === undefined) return this.#ofWorkers(story.job, failedNs);
     const errors = story.steps.flatMap((step) => (step.type === "error" ? [step.message] : []));
     return (this.#all ?? [])
       .filter((line) => line.atNs <= failedNs && isDuring(line, story))
       .filter(({ text }) => !OF_TRACEBACK.test(text) && !OF_ACCESS_LOG.test(text) && !errors.includes(text))
       .slice(-MAX_RELATED_LINES);
+  }
+
+  /** The first distinct lines since a job got stuck. A traceback's own frames say where the job was. */
+  #ofWorkers({ holder, consumers, lastWrite }: StuckJob, failedNs: number): LogLine[] {
+    const nodes = holder === undefined ? (consumers?.nodes ?? []) : [holder.node];
+    const fromNs = Math.min(lastWrite.atNs, consumers?.fault?.atNs ?? Infinity);
+    const untilNs = holder?.end?.atNs ?? failedNs;
+    const distinct = new Map<string, LogLine>();
+    for (const line of this.#all ?? []) {
+      const { node, atNs, text } = line;
+      if (!nodes.includes(node) || atNs < fromNs || atNs > untilNs || OF_ACCESS_LOG.test(text)) continue;
+      const key = text.replace(/\d+/g, "").slice(0, DISTINCT_LENGTH);
+      if (!distinct.has(key) && (!OF_TRACEBACK.test(text) || OWN_FRAME.test(text))) distinct.set(key, line);
+    }
+    return [...distinct.values()].slice(0, LAST_LINES);
   }
 }
 

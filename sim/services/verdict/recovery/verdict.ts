@@ -6,7 +6,8 @@ import type { ExpectationResult, FaultResult } from "../../../scenario/outcome/r
 import { RECOVERS } from "../../../scenario/services/config.ts";
 import { stays } from "../../../world/faults/index.ts";
 import { doubtOf, doubtText } from "../doubts.ts";
-import type { ServicesFacts } from "../facts.ts";
+import { summaryOf } from "../error-summary.ts";
+import { serviceName, type ServicesFacts } from "../facts.ts";
 import { exitText } from "../findings.ts";
 import { isSuite } from "../test-commands.ts";
 import { commonestError } from "../test.ts";
@@ -36,7 +37,31 @@ function lastingExit(run: ServicesFacts): ServicesFacts["exits"][number] | undef
   return run.failedRestarts[0] ?? exits[0];
 }
 
-/** An instance that has exited; or one that no longer uses a service that it had connected to; or the one that is called. */
+/** A service whose requests for the failing calls still get an error from a database or a broker. */
+function refusedService(facts: RecoveryFacts): Suspect | undefined {
+  const { requests, serviceOf, traffic } = facts.run;
+  const fromNs = traffic.waits.stalled.at(-WAIT.calls)?.fromNs ?? Infinity;
+  const called = serviceOf(lastCall(facts)?.to ?? "");
+  const late = requests.filter(
+    ({ from, operation, sentNs, statements }) =>
+      sentNs >= fromNs && statements.length > 0 && serviceOf(from) && (operation >= 0 || serviceOf(from) === called),
+  );
+  const errors = late.filter(({ error }) => error !== undefined);
+  const [first] = errors;
+  if (first?.error === undefined || errors.length < WAIT.calls) return undefined;
+  const error = summaryOf({ message: first.error, stack: "" });
+  const evidence = `: its \`${first.statements[0]}\` on ${first.to} fails with \`${error}\``;
+  return { service: serviceName(facts.run, first.from), evidence };
+}
+
+/** A worker that still polls, and that the fault did not hit, has nothing to pass on while the calls fail. */
+function isIdleWorker({ from, to }: Link, fault: FaultResult, { run, overtime }: RecoveryFacts): boolean {
+  const lateNs = run.calls.lastFaultEndNs + overtime.withinNs / 2;
+  const isPolling = overtime.links.some((one) => one.from === from && one.lastNs > lateNs);
+  return isPolling && run.traffic.isOnlyClient(from) && !fault.nodes.includes(from) && !fault.nodes.includes(to);
+}
+
+/** An instance that has exited, keeps getting an error, or no longer uses a service; or else the one that is called. */
 function suspectOf(facts: RecoveryFacts, fault: FaultResult, first: Attempt): Suspect {
   const [{ run }, { links }] = [facts, facts.overtime];
   const serviceOf = (node: string): string | undefined => run.serviceOf(node)?.name;
@@ -48,6 +73,8 @@ function suspectOf(facts: RecoveryFacts, fault: FaultResult, first: Attempt): Su
       : "";
     return { service: serviceOf(exit.node) ?? "", evidence: `: ${exit.node} ${exitText(exit)}${reason}` };
   }
+  const refused = refusedService(facts);
+  if (refused !== undefined) return refused;
   const lastUseOf = ({ from, to }: Link): number =>
     Math.max(
       ...links.filter((one) => one.from === from && serviceOf(one.to) === serviceOf(to)).map((one) => one.lastNs),
@@ -55,6 +82,7 @@ function suspectOf(facts: RecoveryFacts, fault: FaultResult, first: Attempt): Su
   const abandoned = links.filter(
     (link) =>
       run.serviceOf(link.from)?.isJob === false &&
+      !isIdleWorker(link, fault, facts) &&
       link.openedNs < endOf(fault) &&
       lastUseOf(link) <= Math.max(endOf(fault), first.fromNs) + facts.overtime.withinNs / 2,
   );

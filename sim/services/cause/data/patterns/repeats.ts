@@ -12,10 +12,23 @@ import { missingStep } from "./partial.ts";
 const mayHaveApplied = ({ applied, arrived, replied, protocol, commit }: Exchange): boolean =>
   applied !== undefined || (/^(sql|redis|mongodb)$/.test(protocol) && arrived !== undefined && !replied && !commit);
 
+/** An assignment such as `attempts = jobs.attempts + 1`. */
+const INCREMENT = /\b(\w+)"? ?= ?\(? ?(?:"?\w+"?\.)*"?\1"? ?[-+]/g;
+
+/** Repeating a statement that counts in a column changes only that column, which the test may not have read. */
+function isVisible(write: Exchange, focus: Focus): boolean {
+  if (!focus.writes(write)) return false;
+  if (write.protocol !== "sql" || writesOf(write).some(({ verb }) => verb !== "change")) return true;
+  const counters = [...write.text.toLowerCase().matchAll(INCREMENT)].map(([, column = ""]) => column);
+  const readsCounter = ({ protocol, shape }: Exchange): boolean =>
+    protocol === "sql" && ["*", "json", ...counters].some((word) => shape.toLowerCase().includes(word));
+  return counters.length === 0 || focus.reads.some(readsCounter);
+}
+
 /** What took effect because of it, among the data that the assertion read. */
 function effectsOf(exchange: Exchange, focus: Focus): Exchange[] {
   const inner = exchange.handler === undefined ? [] : treeOf(exchange.handler).flatMap(({ exchanges }) => exchanges);
-  return [exchange, ...inner].filter((one) => mayHaveApplied(one) && focus.writes(one));
+  return [exchange, ...inner].filter((one) => mayHaveApplied(one) && isVisible(one, focus));
 }
 
 /** Repeating a `set` or a `delete` changes nothing. */
@@ -128,7 +141,7 @@ const ignoredGuard = (write: Exchange, other: Work): Exchange | undefined =>
 
 /** The same write from two jobs or requests that share an identifier which few others have. */
 export function* duplicates(works: readonly Work[], focus: Focus): Generator<Match> {
-  const writes = works.flatMap(applied).filter((one) => focus.writes(one) && !isReceive(one));
+  const writes = works.flatMap(applied).filter((one) => isVisible(one, focus) && !isReceive(one));
   writes.sort((a, b) => (isBefore(a, b) ? -1 : 1));
   const groups = new Map<string, Exchange[]>();
   for (const write of writes)

@@ -1,0 +1,94 @@
+/** Stuck work, a lasting error and a longer run in sentences. */
+import { faultRecord } from "../../faults/kinds.ts";
+import { shorten } from "../../text/shorten.ts";
+import { formatInstant } from "../../text/times.ts";
+import { countOf } from "../../text/units.ts";
+import { listOf } from "../value.ts";
+import type { Consumers, Holder, JobFault, JobStep, LastingError, LongerRun, StuckJob, Take } from "./stuck.ts";
+
+const at = ({ atNs }: { readonly atNs: number }): string => `at ${formatInstant(atNs)}`;
+
+function quoted({ text, states = {} }: JobStep): string {
+  const shown = shorten(text, 72);
+  const hidden = Object.entries(states).filter(([, value]) => !shown.includes(value));
+  return `“${shown}”${hidden.length === 0 ? "" : ` (${hidden.map((pair) => pair.join(" = ")).join(", ")})`}`;
+}
+
+function faultText(fault: JobFault): string {
+  const { name, nodes } = fault;
+  return `the ${faultRecord(name)?.noun ?? name}${nodes.length === 0 ? "" : ` of ${listOf(nodes)}`} ${at(fault)}`;
+}
+
+function takeText(take: Take): string {
+  const { client, server, sharedKey, isReceived, lostBefore } = take;
+  const start = sharedKey === undefined ? "It" : `No worker received it. It was queued with ${sharedKey}, which`;
+  const earlier = lostBefore === 0 ? "" : ` That had happened ${countOf(lostBefore, "time")} before.`;
+  const loss = isReceived ? "" : ` ${server} executed that, but the reply never reached ${client}.${earlier}`;
+  return `${start} was last taken by ${client} ${at(take)}, with ${quoted(take)}.${loss}`;
+}
+
+/** A request that was in flight when its sender died takes no longer than this. */
+const IN_FLIGHT_NS = 1e8;
+
+function endText({ node, end }: Holder, take: Take | undefined): string {
+  if (end === undefined) return `${node} kept running, but did not finish the job.`;
+  if (take === undefined || take.atNs - end.atNs < IN_FLIGHT_NS)
+    return `The process ended with ${faultText(end)}, and no other process finished the job.`;
+  const reason = `${take.server} had not noticed, and still served the dead process's connection`;
+  return `The process that sent it had already ended with ${faultText(end)}: ${reason}.`;
+}
+
+function holderText(holder: Holder, take: Take | undefined): string {
+  const { node, failed, fault, closed, error } = holder;
+  const outcome = failed?.error === undefined ? "got no reply" : `failed with “${failed.error}”`;
+  const loss = closed && `${node} lost its connection to ${closed.server}`;
+  return [
+    failed && `The last step of ${node} for it, ${quoted(failed)} ${at(failed)}, ${outcome}.`,
+    fault && (loss ? `After ${faultText(fault)}, ${loss}.` : `${node} had the job during ${faultText(fault)}.`),
+    error && `${node} then logged “${shorten(error, 140)}”.`,
+    endText(holder, take),
+  ]
+    .filter(Boolean)
+    .join(" ");
+}
+
+function consumersText({ state, nodes, request, fault }: Consumers): string {
+  const subject = `${listOf(nodes)} ${nodes.length === 1 ? "is" : "are"}`;
+  const since = fault === undefined ? "" : `, before ${faultText(fault)}`;
+  if (state === "asking") return `${subject} still asking for work with ${quoted(request)}, which does not return it.`;
+  if (state === "stopped")
+    return `${subject} no longer asking for work: the last request was ${quoted(request)} ${at(request)}${since}.`;
+  return (
+    `${subject} still waiting for a reply to ${quoted(request)}, sent ${at(request)}${since}. ` +
+    `That connection is half-open: ${request.server} has lost it, and no timeout or keepalive has ended the wait.`
+  );
+}
+
+/** One line for each of: the missing write, who took the job, what became of that process, and the last write. */
+export function jobSentences({ id, take, holder, consumers, lastWrite, visibleWrite, missing }: StuckJob): string[] {
+  const source = missing.source === "rerun" ? "In a rerun without faults" : "For a job that finished";
+  const visible = visibleWrite && ` The test read what ${quoted(visibleWrite)} wrote ${at(visibleWrite)}.`;
+  return [
+    `Stuck work: ${id} never finished. ${source}, ${missing.client} sends ${quoted(missing)} to ${missing.server}.`,
+    take ? takeText(take) : holder ? `${holder.node} was running it.` : "No worker received it.",
+    holder && holderText(holder, take),
+    consumers && consumersText(consumers),
+    `The last write for it was ${quoted(lastWrite)}, by ${lastWrite.client} ${at(lastWrite)}.${visible ?? ""}`,
+  ].filter((line) => line !== undefined);
+}
+
+export function lastingErrorText({ error, clients, count, first, lastSuccessNs, fault }: LastingError): string {
+  const requests = `${countOf(count, "request")} from ${listOf(clients)}`;
+  const success = lastSuccessNs === undefined ? "" : ` Such a request last succeeded ${at({ atNs: lastSuccessNs })}.`;
+  return (
+    `Requests keep failing with “${error}”: ${first.server} returned that to ${requests}. ` +
+    `The first was ${quoted(first)} ${at(first)}${fault === undefined ? "" : `, after ${faultText(fault)}`}.${success}`
+  );
+}
+
+export function longerRunText({ name, failedNs, recoveredNs }: LongerRun): string {
+  const failure = `${name === "check" ? "`check` still fails" : "calls still fail"} ${at({ atNs: failedNs })}`;
+  if (recoveredNs === undefined) return `A longer run does not recover: ${failure}.`;
+  const success = `${name === "check" ? "passes" : "one succeeds"} ${at({ atNs: recoveredNs })}`;
+  return `A longer run recovers: ${failure}, and ${success}.`;
+}

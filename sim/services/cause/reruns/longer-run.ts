@@ -1,0 +1,62 @@
+/** A run can end before a slow recovery does, as when only TCP keepalive ends a wait. This rerun goes on. */
+import type { LongerRun } from "../../../explain/data/stuck.ts";
+import { seconds } from "../../../kernel/time.ts";
+import { rerun, type Run } from "../../../run/run.ts";
+import { EXPLAINING } from "../../../run/snapshots.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
+import type { DeploymentOptions } from "../../../scenario/services/config.ts";
+import type { TimedNote } from "../../../world/node/supervisor.ts";
+
+const MAX_EXTRA_NS = seconds(1_200);
+/** Busy services are costly, so the rerun also ends once it has added this much time and this many events. */
+const ENOUGH = {
+  /** Redis sends its first keepalive probe after 300 s. */
+  stuck: { ns: seconds(360), events: 30_000 },
+  other: { ns: seconds(60), events: 10_000 },
+};
+const MAX_EXTRA_EVENTS = 200_000;
+const SLICE = 200;
+
+function prolonged(scenario: Scenario, name: LongerRun["name"]): Scenario {
+  const { world, deployment } = scenario;
+  if (name === "recovers") {
+    const recoversWithinNs = (deployment?.recoversWithinNs ?? 0) + MAX_EXTRA_NS;
+    return { ...scenario, ...(deployment && { deployment: { ...deployment, recoversWithinNs } }) };
+  }
+  const old = world.options as unknown as DeploymentOptions;
+  const options = { ...old, durationNs: old.durationNs + MAX_EXTRA_NS, originalDurationNs: old.durationNs };
+  return { ...scenario, world: { ...world, options, duration: world.duration + MAX_EXTRA_NS } };
+}
+
+/** Undefined if the note is of no attempt or call. */
+function isSuccess(note: TimedNote, name: LongerRun["name"]): boolean | undefined {
+  if (name === "recovers") return note.type === "call" ? note.outcome === "ok" : undefined;
+  return (note.type === "passed" || note.type === "failed") && note.stage === name ? note.type === "passed" : undefined;
+}
+
+/** `lastNs` is when the original failed for the last time. Undefined if the rerun has no later outcome. */
+export function longerRunOf(
+  original: Run,
+  name: LongerRun["name"],
+  lastNs: number,
+  isStuck: boolean,
+): LongerRun | undefined {
+  const enough = isStuck ? ENOUGH.stuck : ENOUGH.other;
+  return rerun(prolonged(original.scenario, name), { isSearching: true, programs: EXPLAINING }, (run) => {
+    const { notes } = run.world.supervisor;
+    let failedNs = lastNs;
+    let seen = 0;
+    let eventsBefore = 0;
+    for (let goesOn = true; goesOn;) {
+      goesOn = run.advance(SLICE);
+      for (const note of notes.slice(seen).filter(({ atNs }) => atNs > lastNs)) {
+        if (isSuccess(note, name) === true) return { name, failedNs, recoveredNs: note.atNs };
+        if (isSuccess(note, name) === false) failedNs = note.atNs;
+      }
+      seen = notes.length;
+      if (run.world.now <= lastNs) eventsBefore = Math.min(run.events, 2 * original.events);
+      goesOn &&= run.events - eventsBefore < (failedNs - lastNs >= enough.ns ? enough.events : MAX_EXTRA_EVENTS);
+    }
+    return failedNs > lastNs ? { name, failedNs } : undefined;
+  }).seen;
+}

@@ -1,0 +1,105 @@
+/** Follows an unfinished job: who took it last, what became of that process or connection, and its last write. */
+import type { Exchange, Fault } from "../../../explain/data/exchange.ts";
+import type { Consumers, Holder, StuckJob, Take } from "../../../explain/data/stuck.ts";
+import { endpointName } from "../../../explain/names.ts";
+import { isReceive } from "../../../wire/operation.ts";
+import { replyValues, type Focus } from "../data/focus.ts";
+import { meet } from "../data/patterns/match.ts";
+import type { Recording } from "../data/recorder.ts";
+import { hasGoneWrong } from "../data/suspects.ts";
+import { tokensIn } from "../data/tokens.ts";
+import { pollingFor, type Polling } from "./consumers.ts";
+import { affects, endOfSender, errorOf, faultFact, hasWritten, stepFact } from "./steps.ts";
+import { isName, peersOf } from "./trail.ts";
+import type { Unfinished } from "./unfinished.ts";
+
+export interface FollowedJob {
+  readonly facts: StuckJob;
+  /** The steps that the facts mention. */
+  readonly steps: readonly Exchange[];
+}
+
+/** Some queues hand out a key, such as a group, and the worker then asks for that key's next job. */
+function sharedTake({ trail, all }: Unfinished, focus: Focus): { step: Exchange; sharedKey: string } | undefined {
+  const keys = tokensIn(trail.enqueue.values).filter((one) => isName(one) && focus.authorOf(one)?.kind === "call");
+  const peers = new Set(peersOf(trail, all));
+  for (const step of all.slice(all.indexOf(trail.enqueue)).filter(isReceive).reverse()) {
+    const returned = tokensIn(replyValues(step));
+    const sharedKey = keys.find((key) => returned.includes(key) && !tokensIn(step.values).includes(key));
+    if (sharedKey !== undefined && !returned.some((one) => peers.has(one))) return { step, sharedKey };
+  }
+  return undefined;
+}
+
+/** `held` is the step with which the process got the job. */
+function holderOf(held: Exchange, { trail, missing }: Unfinished, { recording, failure }: Focus): Holder {
+  const { names, faults, closes, errors } = recording;
+  const ended = endOfSender(held, recording);
+  const end = ended !== undefined && ended.timeNs <= failure.atNs ? ended : undefined;
+  const own = trail.steps.filter((one) => one.client === held.client && endOfSender(one, recording) === ended);
+  const last =
+    own.findLast((one) => one.order > held.order && (one.server === held.server || hasGoneWrong(one))) ?? held;
+  const untilNs = end?.timeNs ?? failure.atNs;
+  const isDuring = (one: Fault): boolean =>
+    one !== end?.fault && one.from.timeNs < untilNs && (one.until ?? one.from).timeNs >= last.sent.timeNs;
+  const nodes = [held.client, last.server, missing.server];
+  const fault = faults.find((one) => isDuring(one) && affects(one, nodes, recording));
+  const close = closes?.get(last.connection ?? -1);
+  const isClosed = fault && close?.isByServer === true && fault.from.timeNs <= close.timeNs && close.timeNs < untilNs;
+  const logged = errors.find(
+    ({ node, timeNs }) => node === held.client && last.sent.timeNs <= timeNs && timeNs <= untilNs,
+  );
+  const error = errorOf(last);
+  return {
+    node: endpointName(held.client, names),
+    ...(end && { end: faultFact(end.fault) }),
+    ...(last !== held && hasGoneWrong(last) && { failed: { ...stepFact(last, recording), ...(error && { error }) } }),
+    ...(fault && { fault: faultFact(fault) }),
+    ...(isClosed && { closed: { server: endpointName(last.server, names), atNs: close.timeNs } }),
+    ...(logged && { error: logged.message }),
+  };
+}
+
+function consumersOf({ state, requests, fault }: Polling, recording: Recording): Consumers {
+  return {
+    state,
+    nodes: requests.map(({ client }) => endpointName(client, recording.names)).sort(),
+    request: stepFact(requests.at(-1) as Exchange, recording),
+    ...(fault && { fault: faultFact(fault) }),
+  };
+}
+
+function takeOf(step: Exchange, { trail }: Unfinished, recording: Recording): Take {
+  const lostBefore = trail.takes.filter((one) => one !== step && one.received === undefined).length;
+  return { ...stepFact(step, recording), isReceived: step.received !== undefined, lostBefore };
+}
+
+export function followJob(job: Unfinished, focus: Focus): FollowedJob {
+  const { trail, finished, missing } = job;
+  const { recording } = focus;
+  const shared = trail.takes.length === 0 ? sharedTake(job, focus) : undefined;
+  const take = trail.takes.at(-1) ?? shared?.step;
+  // A Redis channel stores nothing.
+  const writes = trail.steps.filter((one) => hasWritten(one) && !one.shape.startsWith("PUBLISH "));
+  const { server } = take ?? trail.enqueue;
+  const stored = writes.filter(
+    (one) => one.server === server && (one.protocol === "sql" || !trail.takes.includes(one)),
+  );
+  const lastWrite = stored.at(-1) ?? trail.enqueue;
+  const read = stored.filter((one) => focus.writes(one));
+  const visible = read.findLast((one) => meet(one.accesses, missing.accesses)) ?? read.at(-1) ?? lastWrite;
+  // Without a queue, the process that accepted the job runs it.
+  const held = take ?? (finished.takes.length === 0 && lastWrite.client === missing.client ? lastWrite : undefined);
+  const polling = pollingFor(job, focus);
+  const facts: StuckJob = {
+    id: trail.id,
+    ...(take && { take: { ...takeOf(take, job, recording), ...(shared && { sharedKey: shared.sharedKey }) } }),
+    ...(held && { holder: holderOf(held, job, focus) }),
+    ...(polling && { consumers: consumersOf(polling, recording) }),
+    lastWrite: stepFact(lastWrite, recording),
+    ...(visible !== lastWrite && { visibleWrite: stepFact(visible, recording) }),
+    missing: { ...stepFact(missing, recording), source: finished.id === trail.id ? "rerun" : "peer" },
+  };
+  const polls = polling === undefined || polling.state === "asking" ? [] : polling.requests.slice(-2);
+  return { facts, steps: [trail.enqueue, ...(take ? [take] : []), visible, lastWrite, ...polls] };
+}

@@ -1,0 +1,99 @@
+/** The steps of one job, from the write that queued it. They have its id, or an id that the queue gave it. */
+import type { Exchange } from "../../../explain/data/exchange.ts";
+import { isReceive } from "../../../wire/operation.ts";
+import { ancestryOf, replyValues, tokensOf } from "../data/focus.ts";
+import { isIdentifier, tokensIn } from "../data/tokens.ts";
+import { hasWritten, kindOf } from "./steps.ts";
+
+export interface Trail {
+  readonly id: string;
+  readonly enqueue: Exchange;
+  readonly steps: readonly Exchange[];
+  /** The steps that handed the job to a worker. */
+  readonly takes: readonly Exchange[];
+}
+
+/** Such as `job-7` or a UUID, but no amount or time. */
+export const isName = (token: string): boolean => isIdentifier(token) && !/^[\d.]+Z?$|^\d{4}-\d\d-\d\d/.test(token);
+
+export const isBackground = ({ work }: Exchange): boolean => ancestryOf(work).at(-1)?.kind === "job";
+
+const hasAny = (texts: readonly string[], ids: readonly string[]): boolean =>
+  ids.some((id) => texts.some((text) => text.includes(id)) && tokensIn(texts).includes(id));
+
+/** The values by which it selects rows or keys. */
+const keysOf = ({ accesses }: Exchange): string[] =>
+  accesses.flatMap(({ name, where }) => [name, ...Object.values(where)]).flatMap((key) => key.split(/[:/]/));
+
+/** The ids that first appear when the job is queued, that no other job has, and by which workers select it. */
+function aliasesOf(enqueue: Exchange, id: string, all: readonly Exchange[]): string[] {
+  const kind = kindOf(enqueue);
+  const others = all.filter(
+    (one) =>
+      (one.work !== enqueue.work && (one.replied?.timeNs ?? Infinity) < enqueue.sent.timeNs) ||
+      (one.client === enqueue.client && kindOf(one) === kind && !hasAny(one.values, [id])),
+  );
+  const isKey = (token: string): boolean =>
+    keysOf(enqueue).includes(token) || all.some((one) => one.values.includes(token) && isBackground(one));
+  return [...new Set(tokensOf(enqueue))].filter(
+    (token) => isName(token) && isKey(token) && !others.some(({ values }) => hasAny(values, [token])),
+  );
+}
+
+/** `TABLE ID` for each returned row of the job. A serial number means the job only in its table. */
+function rowsOf({ reply, accesses, values }: Exchange, ids: readonly string[]): string[] {
+  if (reply?.type !== "rows" || !reply.columns.includes("id")) return [];
+  const own = reply.rows.filter((row) => hasAny([...row.map(String), ...(reply.count === 1 ? values : [])], ids));
+  return own.map((row) => `${accesses[0]?.name} ${row[reply.columns.indexOf("id")]}`);
+}
+
+/** A query or a script that returns the job may only list it, unless it is a claim or a write follows. */
+function takesIn(steps: readonly Exchange[], sends: (step: Exchange) => boolean): Exchange[] {
+  const listed = new Set<string>();
+  return steps.filter((step, at) => {
+    if (isReceive(step)) return step.replied !== undefined;
+    if (sends(step) && hasWritten(step)) listed.clear();
+    if (sends(step) || !isBackground(step)) return false;
+    const key = `${step.connection} ${kindOf(step)}`;
+    const isRepeat = listed.has(key) && step.protocol !== "sql";
+    listed.add(key);
+    if (hasWritten(step) || step.protocol === "http") return !isRepeat;
+    const next = steps.find((one, later) => later > at && (hasWritten(one) || !sends(one)));
+    return next?.client === step.client && hasWritten(next);
+  });
+}
+
+/** `all` are in the order of their execution. Undefined if nothing stored the id. */
+export function trailOf(id: string, all: readonly Exchange[]): Trail | undefined {
+  const stores = (one: Exchange): boolean =>
+    hasWritten(one) && (hasAny(one.values, [id]) || (!isBackground(one) && hasAny(replyValues(one), [id])));
+  const enqueue = all.find(stores);
+  if (enqueue === undefined) return undefined;
+  const ids = [id, ...aliasesOf(enqueue, id, all)];
+  const named = new Set(all.filter((one) => hasAny([...one.values, ...replyValues(one)], ids)));
+  const rows = new Set([...named].flatMap((one) => rowsOf(one, ids)));
+  const receipts = new Set(
+    [...named].flatMap(({ deliveries = [] }) =>
+      deliveries.flatMap(({ receipt, body }) =>
+        deliveries.length === 1 || hasAny([body], ids) ? (receipt ?? []) : [],
+      ),
+    ),
+  );
+  const selects = ({ accesses, acks = [] }: Exchange): boolean =>
+    accesses.some(({ name, where }) => rows.has(`${name} ${where["id"]}`)) ||
+    acks.some(({ receipt }) => receipts.has(receipt));
+  // If the job's row has the id as a value, a row that only quotes it belongs to another job, such as a child.
+  const isExact = (one: Exchange): boolean => [...one.values, ...replyValues(one)].some((text) => ids.includes(text));
+  const isKeyed = enqueue.protocol === "sql" && enqueue.values.includes(id);
+  const isOwn = (one: Exchange): boolean =>
+    named.has(one) && (!isKeyed || one.server !== enqueue.server || isExact(one));
+  const steps = all.filter((one) => (isOwn(one) || selects(one)) && (one === enqueue || one.work.kind !== "call"));
+  return { id, enqueue, steps, takes: takesIn(steps, (one) => hasAny(one.values, ids) || selects(one)) };
+}
+
+/** The ids of the other jobs that the same statement queued. */
+export function peersOf({ id, enqueue }: Trail, all: readonly Exchange[]): string[] {
+  const position = tokensOf(enqueue).indexOf(id);
+  const alike = all.filter((one) => kindOf(one) === kindOf(enqueue) && hasWritten(one));
+  return [...new Set(alike.flatMap((one) => tokensOf(one)[position] ?? []))].filter((one) => one !== id && isName(one));
+}

@@ -1,0 +1,98 @@
+/** A queue over HTTP whose jobs get stuck in several ways. The scenario's fault is the known cause. */
+import { expect, test } from "vitest";
+import { run } from "../../../sim/run/run.ts";
+import { detailLines } from "../../../sim/scenario/outcome/thrown.ts";
+import { folders } from "../async/support.ts";
+import { project } from "./support.ts";
+
+const { parse } = project(
+  folders()({
+    // A take waits for a job. With LEASE_MS, the queue offers each job once more after that time.
+    "queue.js": `import { createServer } from "node:http";
+      const jobs = [], waiting = [], { LEASE_MS } = process.env;
+      const match = () => jobs.length > 0 && waiting.length > 0 && waiting.pop().end(jobs.shift());
+      const add = (id) => (jobs.push(id), match());
+      createServer(({ url }, response) => {
+        const [, verb, id] = url.split("/");
+        if (verb === "take") return waiting.push(response), match();
+        response.end("ok"), add(id);
+        if (LEASE_MS) setTimeout(add, Number(LEASE_MS), id);
+      }).listen(80);`,
+    "worker.js": `import { request } from "node:http"; import { text } from "node:stream/consumers";
+      setInterval(() => {}, 1e7);
+      const post = (url) => new Promise((resolve, reject) =>
+        request(url, { method: "POST", agent: false }, resolve).on("error", reject).end()).then(text);
+      try {
+        for (;;) {
+          const id = await post("http://queue/take");
+          await new Promise((resolve) => setTimeout(resolve, 500));
+          await post("http://mail/" + id);
+        }
+      } catch {}`,
+    "mail.js": `import { createServer } from "node:http"; const sent = [];
+      createServer(({ method, url }, response) => {
+        if (method === "POST") sent.push(url.slice(1));
+        response.end(method === "POST" ? "ok" : JSON.stringify(sent));
+      }).listen(80);`,
+    "test.js": `import assert from "node:assert";
+      export const client = async () => void (await (await fetch("http://queue/add/job-7", { method: "POST" })).text());
+      export async function check() {
+        const { length } = await (await fetch("http://mail/")).json();
+        assert.equal(length, 1, "job-7 ran " + length + " times");
+      }`,
+  }),
+);
+
+/** The job is queued at 1 s, and takes 500 ms. */
+function explained(fault: object, env?: object) {
+  const services = {
+    queue: { run: "./queue.js", env },
+    mail: { run: "./mail.js" },
+    worker: { run: "./worker.js", after: "queue" },
+  };
+  const workload = { clients: 1, script: [{ at: "1s", client: "c1" }], until: "2s" };
+  const faults = [{ for: "100ms", ...fault }];
+  const { result } = run(parse({ services, test: "./test.js", workload, faults }), { explains: true });
+  const { failures, longerRun } = result.services!;
+  return { job: failures[0]?.story?.job, longerRun, text: detailLines(result, "check").join(" ") };
+}
+
+test("a job is followed to the worker that died with it, and a longer run does not recover", () => {
+  const { job, longerRun, text } = explained({ at: "1200ms", kill: "worker" });
+  expect(job).toMatchObject({
+    id: "job-7",
+    take: { client: "worker", text: "POST /take", isReceived: true },
+    holder: { end: { name: "kill", atNs: 1.2e9 } },
+    lastWrite: { text: "POST /add/job-7" },
+    missing: { server: "mail", text: "POST /job-7", source: "rerun" },
+  });
+  expect(longerRun?.failedNs).toBeGreaterThan(360e9);
+  expect(text).toMatch(/Stuck work: job-7 .* of worker at 1\.200s.* A longer run does not recover/);
+});
+
+test("a longer run brackets a recovery that takes 310 s", () => {
+  const { longerRun } = explained({ at: "1200ms", kill: "worker" }, { LEASE_MS: 310_000 });
+  expect(longerRun?.failedNs).toBeLessThan(311.6e9);
+  expect(longerRun?.recoveredNs).toBeGreaterThan(311.5e9);
+  expect(longerRun!.recoveredNs! / longerRun!.failedNs).toBeLessThan(1.3);
+});
+
+test.each([
+  ["crash", "halfOpen"],
+  ["kill", "stopped"],
+])("after a %s of the queue, the worker that takes no job is %s", (name, state) => {
+  const { job } = explained({ at: "500ms", [name]: "queue" });
+  expect(job?.take).toBeUndefined();
+  expect(job?.consumers).toMatchObject({ state, nodes: ["worker"], fault: { name, nodes: ["queue"] } });
+});
+
+test("a worker that survives an outage, and drops its job, is not said to have died", () => {
+  const { job } = explained({ at: "1450ms", kill: "mail" });
+  expect(job?.holder).toEqual({ node: "worker", fault: { name: "kill", nodes: ["mail"], atNs: 1.45e9 } });
+});
+
+test("a job whose effect was made, and then lost, is not stuck", () => {
+  const { job, text } = explained({ at: "1800ms", kill: "mail" });
+  expect(job).toBeUndefined();
+  expect(text).toContain("POST /job-7");
+});
