@@ -46,6 +46,13 @@ export interface SummaryOptions {
 }
 
 export function summaryOf(trace: Searchable, result: RunResult, options: SummaryOptions): Summary {
+  const summary = summaryOfRun(trace, result, options);
+  const longer = result.services?.longerRun;
+  if (longer === undefined) return summary;
+  return { ...summary, definitions: [...summary.definitions, { term: "Recovery", text: longerRunText(longer) }] };
+}
+
+function summaryOfRun(trace: Searchable, result: RunResult, options: SummaryOptions): Summary {
   const { protocol, counterexample, mostEvents = Infinity, lastCall } = options;
   const { subject, expectation } = subjectOf(result);
   const about = subject.kind === "none" ? result.expectations.find(({ name }) => metricOf(name, result)) : expectation;
@@ -69,8 +76,7 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
     return { ...heading, steps, focus: steps.length - 1, course: undefined };
   }
   const told = changeSteps(result, subject) ?? servicesSteps(trace, result, subject);
-  if (told !== undefined)
-    return withLongerRun({ ...heading, finder: result.services ? "services" : "change", ...told }, result);
+  if (told !== undefined) return { ...heading, finder: result.services ? "services" : "change", ...told };
   const facts: RunFacts = {
     subject:
       subject.kind === "level"
@@ -94,13 +100,7 @@ export function summaryOf(trace: Searchable, result: RunResult, options: Summary
     timeline: protocol?.timeline ?? {},
     metrics: protocol === undefined ? {} : metricsConfigOf(protocol),
   };
-  return withLongerRun({ ...heading, ...stepsOf(trace, facts, result.virtualTimeNs) }, result);
-}
-
-function withLongerRun(summary: Summary, { services }: RunResult): Summary {
-  if (services?.longerRun === undefined) return summary;
-  const note = { term: "Recovery", text: longerRunText(services.longerRun) };
-  return { ...summary, definitions: [...summary.definitions, note] };
+  return { ...heading, ...stepsOf(trace, facts, result.virtualTimeNs) };
 }
 
 const metricsConfigOf = (protocol: AnyProtocol): RunFacts["metrics"] => ({

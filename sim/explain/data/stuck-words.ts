@@ -21,7 +21,8 @@ function faultText(fault: JobFault): string {
 
 function takeText(take: Take): string {
   const { client, server, sharedKey, isReceived, lostBefore } = take;
-  const start = sharedKey === undefined ? "It" : `No worker received it. It was queued with ${sharedKey}, which`;
+  const start =
+    sharedKey === undefined ? "The job" : `No worker received the job. It was queued with ${sharedKey}, which`;
   const earlier = lostBefore === 0 ? "" : ` That had happened ${countOf(lostBefore, "time")} before.`;
   const loss = isReceived ? "" : ` ${server} executed that, but the reply never reached ${client}.${earlier}`;
   return `${start} was last taken by ${client} ${at(take)}, with ${quoted(take)}.${loss}`;
@@ -70,10 +71,10 @@ export function jobSentences({ id, take, holder, consumers, lastWrite, visibleWr
   const visible = visibleWrite && ` The test read what ${quoted(visibleWrite)} wrote ${at(visibleWrite)}.`;
   return [
     `Stuck work: ${id} never finished. ${source}, ${missing.client} sends ${quoted(missing)} to ${missing.server}.`,
-    take ? takeText(take) : holder ? `${holder.node} was running it.` : "No worker received it.",
+    take ? takeText(take) : holder ? `${holder.node} was running the job.` : "No worker received the job.",
     holder && holderText(holder, take),
     consumers && consumersText(consumers),
-    `The last write for it was ${quoted(lastWrite)}, by ${lastWrite.client} ${at(lastWrite)}.${visible ?? ""}`,
+    `The job's last write was ${quoted(lastWrite)}, by ${lastWrite.client} ${at(lastWrite)}.${visible ?? ""}`,
   ].filter((line) => line !== undefined);
 }
 
