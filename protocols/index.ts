@@ -1,5 +1,6 @@
 /** Every protocol that comes with the simulator, by the name that a scenario gives. */
 import type { AnyProtocol } from "../sim/protocol.ts";
+import { declareBundled } from "../sim/protocol/bundled.ts";
 import { abd } from "./abd/index.ts";
 import { causalStore } from "./causal-store/index.ts";
 import { chain } from "./chain/index.ts";
@@ -62,3 +63,5 @@ export const protocols: Readonly<Record<string, AnyProtocol>> = {
   "redis-sentinel": redisSentinel,
   cassandra,
 };
+
+declareBundled(protocols);

@@ -12,23 +12,51 @@ export interface BlockedKey {
   timeouts: number;
 }
 
+interface Timeout {
+  readonly key: BlockedKey;
+  readonly startNs: number;
+  /** Its position among the attempts. */
+  readonly attempt: number;
+}
+
+/** Keys that timed out and never responded again. Each had too few attempts to prove anything alone. */
+export interface BlockedKeys {
+  readonly first: BlockedKey;
+  readonly keys: number;
+  readonly timeouts: number;
+  /** So many of them timed out again after the limit that independent timeouts do not explain it. */
+  readonly isProven: boolean;
+}
+
+/** Without proof, so many keys and such a share of the operations are worth a warning. */
+const MANY_KEYS = 10;
+const LARGE_SHARE = 0.25;
+
 /** Takes only the operations that started after the last fault. */
 export class ProgressByKey {
   readonly #waiting = new Map<string, BlockedKey>();
-  readonly #startsNs = new Map<number, number>();
+  readonly #pending = new Map<number, Omit<Timeout, "key">>();
+  #log: Timeout[] = [];
+  /** When the last attempt started that timed out on a key that responded later. */
+  #recoveredNs = -1;
+  /** When the last attempt started that got a response. Later timeouts say nothing about particular keys. */
+  #respondedNs = -1;
+  #attempts = 0;
   #ended = 0;
   #timeouts = 0;
 
   restart(): void {
     this.#waiting.clear();
-    this.#startsNs.clear();
+    this.#pending.clear();
+    this.#log = [];
+    this.#recoveredNs = this.#respondedNs = -1;
     this.#ended = 0;
     this.#timeouts = 0;
   }
 
   invoke({ key, time, id, operation }: TraceEvent): void {
     if (key === "") return;
-    this.#startsNs.set(operation, time);
+    this.#pending.set(operation, { startNs: time, attempt: this.#attempts++ });
     if (this.#waiting.has(key)) return;
     this.#waiting.set(key, {
       key,
@@ -41,13 +69,21 @@ export class ProgressByKey {
   }
 
   end({ key, kind, operation }: TraceEvent): void {
-    const startNs = this.#startsNs.get(operation) ?? 0;
-    this.#startsNs.delete(operation);
+    const { startNs = 0, attempt = 0 } = this.#pending.get(operation) ?? {};
+    this.#pending.delete(operation);
     this.#ended += 1;
-    if (kind !== "info") return void this.#waiting.delete(key);
-    this.#timeouts += 1;
     const waiting = this.#waiting.get(key);
-    if (waiting === undefined || operation < waiting.firstOperation) return;
+    if (kind !== "info") {
+      if (waiting?.timeouts) this.#recoveredNs = Math.max(this.#recoveredNs, waiting.lastAttemptNs);
+      this.#respondedNs = Math.max(this.#respondedNs, startNs);
+      return void this.#waiting.delete(key);
+    }
+    this.#timeouts += 1;
+    if (waiting === undefined || operation < waiting.firstOperation) {
+      this.#recoveredNs = Math.max(this.#recoveredNs, startNs);
+      return;
+    }
+    this.#log.push({ key: waiting, startNs, attempt });
     waiting.timeouts += 1;
     waiting.lastAttemptNs = Math.max(waiting.lastAttemptNs, startNs);
   }
@@ -63,5 +99,26 @@ export class ProgressByKey {
       for (let attempt = 0; attempt < timeouts; attempt += 1) expected *= usualShare;
       return expected < MAX_FALSE_ALARMS;
     });
+  }
+
+  /** Pools the keys, among the attempts that started after the deadline and after the last timeout that was temporary. */
+  blockedTogether(sinceNs: number, withinNs: number): BlockedKeys | undefined {
+    const deadlineNs = sinceNs + withinNs;
+    const fromNs = Math.max(deadlineNs, this.#recoveredNs);
+    const late = this.#log
+      .filter(({ startNs }) => startNs > fromNs && startNs <= this.#respondedNs)
+      .sort((one, other) => one.attempt - other.attempt);
+    const keys = new Set(late.map(({ key }) => key));
+    const [first] = late;
+    if (first === undefined || keys.size < MIN_ATTEMPTS) return undefined;
+    const share = (late.length + 1) / (late.at(-1)!.attempt - first.attempt + 3);
+    const repeats = late.filter(
+      ({ key, startNs }) => key.fromNs > this.#recoveredNs && startNs - key.fromNs > withinNs,
+    );
+    const chance = repeats.reduce((product) => product * share, keys.size);
+    const isProven = new Set(repeats.map(({ key }) => key)).size >= MIN_ATTEMPTS && chance < MAX_FALSE_ALARMS;
+    const isSuspicious = this.#recoveredNs <= deadlineNs && keys.size >= MANY_KEYS && share >= LARGE_SHARE;
+    if (!isProven && !isSuspicious) return undefined;
+    return { first: (repeats[0] ?? first).key, keys: keys.size, timeouts: late.length, isProven };
   }
 }

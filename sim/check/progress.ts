@@ -180,8 +180,8 @@ export class Progress implements TraceSink {
       return { ...base, verdict: "fail", ...this.#stall(stalled, sentence) };
     const relapse = this.#relapse(sentence, clientOf);
     if (relapse !== undefined) return { ...base, verdict: "fail", ...relapse };
-    const blocked = this.#blockedKey(sentence);
-    if (blocked !== undefined && this.#servesEveryKey()) return { ...base, verdict: "fail", ...blocked };
+    const blocked = this.#blockedKey(sentence) ?? this.#blockedKeys(sentence);
+    if (blocked?.failure !== undefined && this.#servesEveryKey()) return { ...base, verdict: "fail", ...blocked };
     const since = this.#sinceText(format);
     if (asked.length === 0) return { ...base, verdict: "unknown", detail: `no client started an operation after ${since}` };
     const isFailing = stalled !== undefined || asked.some(([, { gaveUp }], index) => gaveUp && fates[index] === "open");
@@ -293,6 +293,18 @@ export class Progress implements TraceSink {
     const failed = failures === 0 ? "" : `, and ${count(failures, "attempt")} failed or timed out`;
     const detail = `${claim} ${period}${failed}; the limit is ${format(withinNs)}`;
     return { detail, failure: { key: "", symptom: isClient ? "client" : key, operations: [], event, time: fromNs } };
+  }
+
+  /** Without `failure` if too few keys were tried again to be sure. */
+  #blockedKeys({ withinNs, format }: Sentence): Pick<Verdict, "detail" | "failure"> | undefined {
+    const blocked = this.#keys.blockedTogether(this.#sinceNs, withinNs);
+    if (blocked === undefined) return undefined;
+    const { first: { key, event, fromNs }, keys, timeouts, isProven } = blocked;
+    const detail = `operations on ${count(keys, "key")}, such as ${key}, ${isProven ? "" : "may have "}stalled: ` +
+      `${count(timeouts, "attempt")} timed out after the limit of ${format(withinNs)}, ` +
+      "and none of those keys responded again";
+    if (!isProven) return { detail: `${detail} (to decide it, use fewer keys or a longer run)` };
+    return { detail, failure: { key, symptom: "key", operations: [], event, time: fromNs } };
   }
 
   #blockedKey({ withinNs, format }: Sentence): Pick<Verdict, "detail" | "failure"> | undefined {

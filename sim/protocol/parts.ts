@@ -312,14 +312,23 @@ function ofPart({ needs, ...mutant }: Mutant, part: string, protocol: AnyProtoco
 function ownInvariant(invariant: Invariant, parts: Table<unknown>): Invariant {
   const { onReply } = invariant;
   if (onReply === undefined) return invariant;
+  const isOwn = (f: string): boolean => insideOf(parts, f) === undefined && seesReply(invariant, f);
   return {
     ...invariant,
-    onReply: (memory, node, request, reply, view) =>
-      insideOf(parts, request.f) === undefined
-        ? onReply.call(invariant, memory, node, request, reply, view)
-        : undefined,
+    onReply: onlyFor(isOwn, (memory, node, request, reply, view) =>
+      isOwn(request.f) ? onReply.call(invariant, memory, node, request, reply, view) : undefined,
+    ),
   };
 }
+
+type OnReply = NonNullable<Invariant["onReply"]>;
+
+const onlyFor = (operations: (f: string) => boolean, onReply: OnReply): OnReply =>
+  Object.assign(onReply, { "(operations)": operations });
+
+/** Whether a system passes the replies to this operation on to the invariant. */
+export const seesReply = ({ onReply }: Invariant, f: string): boolean =>
+  onReply !== undefined && (Reflect.get(onReply, "(operations)")?.(f) ?? true);
 
 /** Extracts what one part exposes from what its node does. Invariants call it often, so it caches. */
 function partReader(
@@ -378,6 +387,7 @@ function invariantsOf(part: string, parts: Table<unknown>): (invariant: Invarian
     if (!views.has(view)) views.set(view, partView(view, shownIn));
     return views.get(view) as View<any>;
   };
+  const isOfPart = (f: string): boolean => insideOf(parts, f)?.part === part;
   return (invariant) => {
     const { onChange, onReply, onEnd } = invariant;
     return {
@@ -401,12 +411,12 @@ function invariantsOf(part: string, parts: Table<unknown>): (invariant: Invarian
       }),
       ...(onEnd !== undefined && { onEnd: (memory, view) => onEnd.call(invariant, memory, within(view)) }),
       ...(onReply !== undefined && {
-        onReply(memory, node, request, reply, view) {
+        onReply: onlyFor(isOfPart, (memory, node, request, reply, view) => {
           const own = insideOf(parts, request.f);
           return own?.part === part
             ? onReply.call(invariant, memory, node, { ...request, f: own.name }, reply, within(view))
             : undefined;
-        },
+        }),
       }),
     };
   };

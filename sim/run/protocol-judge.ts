@@ -24,19 +24,22 @@ function missingHandlers(notes: readonly TimedNote[]): Remark[] {
 }
 
 /** What the scenario expects, or its protocol guarantees; and whether any client was served, without which little can fail. */
-function judgeProtocol(run: Run, { own, facts, work, ending, end, tallies, stoppedBy }: RunFacts): Judgement {
+function judgeProtocol(
+  run: Run,
+  { own, facts, work, ending, end, tallies, stoppedBy }: RunFacts,
+): Judgement & { readonly unenforced: readonly string[] } {
   const { scenario, faults, options } = run;
   const { expect, promised, world } = scenario;
   const { clients } = world.workload;
   const quietNs = Math.max(end.workloadEndNs, faults.lastEndNs);
   const room = { ...ending, quietNs, clients, stoppedBy, isJudgedByCaller: options.testsSurvival };
-  const { results, notAsked } = judgePromises(promised ?? [], facts, room);
+  const { results, notAsked, unenforced } = judgePromises(promised ?? [], facts, room);
   const isWhole = world.schedule === undefined && stoppedBy === undefined;
   const isAsked = isWhole && clients > 0 && ![...own, ...results].some(({ verdict }) => verdict === "fail");
   const judged = expect.map((one, index) => [one, own[index] as ExpectationResult] as const);
   const unanswered = isAsked && judgeAnswers(facts.metrics, tallies, judged, promised !== undefined);
   const undone = isWhole && promised !== undefined ? judgeWork(scenario, work, end) : [];
-  return { expectations: [...own, ...results, ...undone, ...(unanswered ? [unanswered] : [])], notAsked };
+  return { expectations: [...own, ...results, ...undone, ...(unanswered ? [unanswered] : [])], notAsked, unenforced };
 }
 
 export const protocolRunning: Running = {
@@ -44,10 +47,15 @@ export const protocolRunning: Running = {
   isNative: ({ protocol }) => commandOf(protocol) !== undefined,
   judge(run, { lean, isGenerated }) {
     const retries = lean || isGenerated ? undefined : watchRetries(run.scenario);
+    let violated: Remark[] = [];
     return {
       sinks: retries === undefined ? [] : [retries],
-      judge: (facts) => judgeProtocol(run, facts),
-      remarks: () => [...missingHandlers(run.world.supervisor.notes), ...(retries?.remarks() ?? [])],
+      judge(facts) {
+        const { unenforced, ...judgement } = judgeProtocol(run, facts);
+        violated = unenforced.map((name) => remark("checks.unenforced", name));
+        return judgement;
+      },
+      remarks: () => [...violated, ...missingHandlers(run.world.supervisor.notes), ...(retries?.remarks() ?? [])],
       harm: harmToProtocol,
     };
   },

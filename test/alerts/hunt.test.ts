@@ -24,7 +24,7 @@ test("a hunt keeps limits on the alerts, and drops what the scenario expects of 
     `${WATCHED}expect: { alerts.missed: "== 0", alerts.fired: "== 1", availability: "> 99%" }`,
   );
   const document = new ScenarioDocument(scenario.source, "test.yaml");
-  expect(putUnderRandomFaults(document, scenario)).toEqual(["alerts.fired", "availability"]);
+  expect(putUnderRandomFaults(document, scenario).map(({ name }) => name)).toEqual(["alerts.fired", "availability"]);
   expect(parse(document.text).expect).toEqual({ "alerts.missed": "== 0" });
 });
 

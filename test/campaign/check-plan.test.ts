@@ -10,7 +10,7 @@ import { swarmPlan } from "../../sim/campaign/swarm/plan.ts";
 import { neverChecked } from "../../sim/campaign/tally/gaps.ts";
 import { implies } from "../../sim/check/index.ts";
 import { assertProperty, ms, run } from "../../sim/index.ts";
-import type { AnyProtocol } from "../../sim/protocol.ts";
+import type { AnyProtocol, Invariant } from "../../sim/protocol.ts";
 import { isLevel } from "../../sim/scenario/format/index.ts";
 import { load } from "../../sim/scenario/load.ts";
 import { promisesUnder } from "../../sim/scenario/protocol/promises.ts";
@@ -27,12 +27,27 @@ function printed(): () => string {
 const isAmong = (name: string, checked: object = {}): boolean =>
   Object.keys(checked).some((one) => one === name || (isLevel(one) && isLevel(name) && implies(one, name)));
 
+/** Counts calls independently of the simulator's own account. */
+function recording(invariant: Invariant, called: Set<string>): Invariant {
+  const wrapped = (hooks: [string, any][]) =>
+    Object.fromEntries(
+      hooks.map(([key, hook]) => {
+        const apply = (...call: Parameters<typeof Reflect.apply>) =>
+          called.add(invariant.name) && Reflect.apply(...call);
+        return [key, new Proxy(hook, { apply })];
+      }),
+    );
+  const hooks = Object.entries(invariant).filter(([key, hook]) => key.startsWith("on") && typeof hook === "function");
+  return { ...invariant, ...wrapped(hooks), onEvent: wrapped(Object.entries(invariant.onEvent ?? {})) };
+}
+
 const names = isNightly ? Object.keys(protocols) : ["raft", "two-phase-commit", "crdt-or-set", "work-queue", "outbox"];
 
 test.each(names)("every caller evaluates or reports each check of %s", async (name) => {
-  let calls = 0;
-  const spy = { name: "spy", summary: "Counts its calls.", begin: () => ({}), onEnd: () => void (calls += 1) };
-  const protocol = { ...protocols[name]!, invariants: [...(protocols[name]!.invariants ?? []), spy] };
+  const called = new Set<string>();
+  const spy = { name: "spy", summary: "Looks at the end.", begin: () => ({}), onEnd: () => undefined };
+  const invariants = [...(protocols[name]!.invariants ?? []), spy].map((one) => recording(one, called));
+  const protocol = { ...protocols[name]!, invariants };
   const registry = { [name]: protocol };
   const declared = Object.keys(promisesUnder(protocol, {}));
   const source = { text: JSON.stringify({ version: 1, protocol: name, duration: "1500ms" }), file: "s.yaml" };
@@ -49,7 +64,7 @@ test.each(names)("every caller evaluates or reports each check of %s", async (na
     question: { ...sweep, ...planQuestionChecks(scenario, 2) },
   };
   for (const [caller, plan] of Object.entries(plans)) {
-    calls = 0;
+    called.clear();
     const job = { index: 0, seed: 4, lean: true };
     const tally = new Tally();
     tally.add(runJob(plan, job, { protocols: registry }), job);
@@ -59,7 +74,12 @@ test.each(names)("every caller evaluates or reports each check of %s", async (na
       declared.filter((one) => !isAmong(one, report.checked) && !reported.includes(one)),
       caller,
     ).toEqual([]);
-    expect(reported.includes("spy"), caller).toBe(calls === 0);
+    expect(reported.includes("spy"), caller).toBe(!called.has("spy"));
+    const hidden = invariants.filter((one) => !called.has(one.name) && !reported.includes(one.name));
+    expect(
+      hidden.map((one) => one.name),
+      caller,
+    ).toEqual([]);
   }
   printed();
   const { checked, notTested } = await assertProperty(name, { runs: 2 });
@@ -146,6 +166,39 @@ test.each([
   expect(progress.warning ?? progress.detail).toContain("the key k1 stalled");
 });
 
+function progressOverManyKeys(isDropped: (key: string, requests: number) => boolean, workload: object, seed = 1) {
+  const protocol: AnyProtocol = {
+    ...islands,
+    model: "kv",
+    boot: () => ({ requests: 0 }),
+    onRequest: {
+      write: (state, request, ctx) =>
+        void (isDropped(request.key, state.requests++) || ctx.reply(request, { type: "ok" })),
+    },
+    swarm: { tolerates: () => ({ down: 0 }) },
+  };
+  const usual = { rate: "50/s", keys: { count: 1000 }, timeout: "1s", retry: false };
+  const scenario = { protocol, seed, nodes: 1, duration: "60s", workload: { ...usual, ...workload } };
+  return run({ ...scenario, expect: { progress: { within: "10s" } } }).expectations[1]!;
+}
+
+const isOdd = (key: string): boolean => Number(key.slice(1)) % 2 === 1;
+
+test.each(["1s", "30s"])("progress fails if half of 1,000 keys are blocked, with timeouts of %s", (timeout) => {
+  const { verdict, detail } = progressOverManyKeys(isOdd, { timeout });
+  expect([verdict, detail]).toEqual(["fail", expect.stringMatching(/keys, such as k\d*[13579], stalled/)]);
+});
+
+test("progress warns if the keys that time out are never tried again", () => {
+  const { verdict, warning } = progressOverManyKeys(isOdd, { keys: { count: 1_000_000 } });
+  expect([verdict, warning]).toEqual(["pass", expect.stringContaining("may have stalled")]);
+});
+
+test.each([1, 2, 3])("timeouts that do not depend on the key block none (seed %i)", (seed) => {
+  const { verdict, warning } = progressOverManyKeys((_, requests) => requests % 2 === 0, {}, seed);
+  expect([verdict, warning]).toEqual(["pass", undefined]);
+});
+
 test.each([
   ["[2, 1]", [], 1, "FAIL"],
   ["[1, 2]", [], 0, "but the invariant “handlers return” was violated in 1 of 2 cells"],
@@ -170,13 +223,16 @@ const watching = (hooks: object) => [{ name: "idle", summary: "Never runs.", beg
 
 test.each<[string, Partial<AnyProtocol>]>([
   ["no node emitted won", { events: { won: "" }, invariants: watching({ onEvent: { won: () => undefined } }) }],
-  ["no node emitted a reply", { onRequest: {}, invariants: watching({ onReply: () => undefined }) }],
-  ["skipped converged", { promises: { converged: true }, promisesWith: () => ({ converged: undefined }) }],
-  ["the timer `evict`", { onStart: (_, ctx) => ctx.setTimer("evict", ms(60_000)), onTimer: { evict() {} } }],
-])("a property prints a lesser gap: %s", async (text, parts) => {
+  ["nothing triggered its `onReply`", { onRequest: {}, invariants: watching({ onReply: () => undefined }) }],
+  ["`converged` was never checked", { promises: { converged: true }, promisesWith: () => ({ converged: undefined }) }],
+  [
+    "Not tested: no fault outlasted the timer `evict`",
+    { onStart: (_, ctx) => ctx.setTimer("evict", ms(60_000)), onTimer: { evict() {} } },
+  ],
+])("a property prints a gap: %s", async (text, parts) => {
   const output = printed();
   await assertProperty({ ...islands, promises: {}, ...parts }, { nodes: 2, runs: 1 });
-  expect(output()).toMatch(new RegExp(`Not tested: .*${text}`));
+  expect(output()).toContain(text);
 });
 
 test("a sweep names a guarantee of `swarm`, and an exception despite an expected violation", async () => {
@@ -194,6 +250,6 @@ experiment: { vary: { nodes: [2, 1] }, repeat: 1 }
 `,
   });
   const { stdout, code } = await splitbrain(["sweep", "s.yaml", "--workers", "1"], { cwd });
-  expect(stdout.replace(/\s+/g, " ")).toMatch(/Not tested: .*writes.lost.*but the invariant “handlers return”/);
+  expect(stdout.replace(/\s+/g, " ")).toMatch(/but the invariant “handlers return”.*`writes.lost` was never checked/);
   expect(code).toBe(0);
 });

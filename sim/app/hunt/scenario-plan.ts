@@ -7,7 +7,7 @@ import { clusterPlan } from "../../services/hunt/cluster.ts";
 import { putUnderRandomFaults } from "../../campaign/hunt/storm.ts";
 import { expectRecovery, assumeBootFilesSynced, savesBoots, sharesBoots } from "../../services/hunt/plan.ts";
 import { searchPlan, type SearchInput } from "../../services/hunt/search.ts";
-import { variationsOf } from "../../campaign/hunt/variation.ts";
+import { withVariations } from "../../campaign/hunt/variation.ts";
 import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
 import type { Mutant } from "../../protocol.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
@@ -23,6 +23,7 @@ import { overridesForRounds } from "./rounds.ts";
 import { plannedModules, type LoadedScenario } from "../load/loaded.ts";
 import type { Source } from "../../scenario/load.ts";
 import { slugOf } from "../../text/slug.ts";
+import { withDropped } from "../../campaign/checks/plan.ts";
 
 export interface PlannedHunt {
   readonly plan: CampaignPlan;
@@ -71,7 +72,8 @@ export function planScenarioHunt(
   assumeBootFilesSynced(document, scenario);
   applyOverrides(document, overridesForRounds(scenario, document.yaml.hasIn(["workload", "script"]), target.rounds));
   const input = searchInput(document, target);
-  const leftOut = scenario.random === undefined ? putUnderRandomFaults(document, scenario) : [];
+  const gaps = scenario.random === undefined ? putUnderRandomFaults(document, scenario) : [];
+  const leftOut = gaps.map(({ name }) => name);
   expectRecovery(document, scenario);
   const unmet = lackOf(scenario, registry);
   // With its own `random`, every run is the scenario as written. A hunt of services starts without added faults anyway.
@@ -90,17 +92,13 @@ export function planScenarioHunt(
     ...(savesBoots(document, scenario) && { savesBoots: true }),
   };
   const firstSeed = scenario.world.seed;
-  const { plan: asking, notAsked } = askingForPromises(given, scenario, registry);
+  const { plan: asking, notAsked } = askingForPromises(withDropped(given, gaps), scenario, registry);
   // What the runs have in common is told of them all.
   const first = firstScenario(asking, firstSeed, registry);
   const cluster = scenario.random === undefined ? clusterPlan(scenario, first.world.workload) : undefined;
   const search = scenario.random === undefined ? searchPlan(scenario, input, first.world.workload) : undefined;
-  const plan = {
-    ...asking,
-    ...(notAsked.length > 0 && { notAsked }),
-    ...(search && { search }),
-    ...(cluster === undefined ? { varied: variationsOf(asking, first) } : { cluster }),
-  };
+  const searching = { ...asking, ...(search && { search }) };
+  const plan = cluster === undefined ? withVariations(searching, first) : { ...searching, cluster };
   const slug = slugFor(loaded);
   const fix = scenario.incident?.cured;
   return { plan, firstSeed, scenario: first, loaded, registry, leftOut, notAsked, unmet, slug, fix };

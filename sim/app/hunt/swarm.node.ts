@@ -1,7 +1,6 @@
 /** The plan of `hunt PROTOCOL` and `hunt SCENARIO --vary`, whose runs are generated. */
 import { statSync } from "node:fs";
 import { basename, extname } from "node:path";
-import { isMap } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import { asOverrides } from "../../campaign/audit/audit.ts";
 import { writtenPlan } from "../../campaign/hunt/as-written.ts";
@@ -19,7 +18,7 @@ import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { acceptProperties, embedProperties } from "../../scenario/protocol/properties.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { limitsMonitoring } from "../../campaign/hunt/storm.ts";
+import { planChecks, removeDropped } from "../../campaign/checks/plan.ts";
 import { embedTables } from "../../scenario/values/tables.ts";
 import { UsageError } from "../../input/usage-error.ts";
 import { loadSource, type LoadOptions } from "../load/load-scenario.node.ts";
@@ -56,7 +55,9 @@ export async function planSwarm(name: string, target: HuntTarget): Promise<Plann
   embedProperties(document, protocol, (file) => readBeside(source, file));
   for (const key of keysDroppedBy("varied")) document.yaml.delete(key);
   const asWritten = document.yaml.toString({ lineWidth: 0 });
-  const leftOut = namesProtocol(name) ? [] : removeMetricLimits(document, scenario, protocol);
+  const dropped = namesProtocol(name) ? [] : planChecks({ purpose: "variedSettings", scenario }).gaps;
+  removeDropped(document, dropped);
+  const leftOut = dropped.map((gap) => gap.name);
   const unmet = { needs: (protocol.mutants?.[scenario.mutant ?? ""] as Mutant | undefined)?.needs ?? {}, asks: [] };
   const written = loaded.module?.protocol ?? protocol;
   const plan: CampaignPlan = {
@@ -71,7 +72,7 @@ export async function planSwarm(name: string, target: HuntTarget): Promise<Plann
     budget: target.budget ?? DEFAULT_BUDGET,
     ...plannedModules(loaded),
     // Generated runs are too lean to measure the limits of zero.
-    ...(leftOut.length > 0 && { written: { ...writtenPlan(asWritten, scenario, leftOut), zero: [] } }),
+    ...(leftOut.length > 0 && { dropped, written: { ...writtenPlan(asWritten, scenario, leftOut), zero: [] } }),
   };
   const firstSeed = scenario.world.seed;
   const first = { ...firstScenario(plan, firstSeed, registry), warnings: scenario.warnings };
@@ -112,20 +113,6 @@ export async function loadWithEnoughNodes(
     }
     throw error;
   }
-}
-
-/** Limits on metrics were written for the scenario's own settings. Returns the names of those removed. */
-function removeMetricLimits(
-  document: ScenarioDocument,
-  { expect }: Scenario,
-  { promises = {} }: AnyProtocol,
-): string[] {
-  const names = expect.flatMap((one) =>
-    one.type === "metric" && !(one.metric in promises) && !limitsMonitoring(one) ? [one.metric] : [],
-  );
-  const expectations = document.yaml.get("expect", true);
-  if (isMap(expectations)) for (const name of names) expectations.delete(name);
-  return names;
 }
 
 function firstScenario(plan: CampaignPlan, seed: number, registry: Registry): Scenario {

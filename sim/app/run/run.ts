@@ -6,6 +6,7 @@
  * serves the event loop between slices. The browser shows the scenario's own run first, and passes its result to
  * `runScenario` later, in `withFix` (`viz/workerTasks.ts`).
  */
+import { withOmittedChecks } from "../../campaign/checks/account.ts";
 import { isCutOff } from "../../campaign/jobs/verdict.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { worst } from "../../check/verdict.ts";
@@ -75,7 +76,10 @@ export function* runOnce(
   } finally {
     onEnd?.();
   }
-  return driven.isAbandoned ? undefined : review(driven.run);
+  if (driven.isAbandoned) return undefined;
+  const outcome = review(driven.run);
+  // A copy would evaluate the outcome's lazy getters.
+  return Object.assign(outcome, { result: withOmittedChecks(driven.run, outcome) });
 }
 
 const STALL_MS = 30_000;

@@ -18,6 +18,7 @@ import { writeWinner } from "./winner.node.ts";
 import type { Caller } from "../caller.ts";
 import type { CampaignSettings } from "../hunt/settings.ts";
 import type { PlannedSweep } from "../../campaign/sweep/plan.ts";
+import { sweepGaps, sweepReservations } from "../../campaign/sweep/reservation.ts";
 
 export type SweepSubject = Pick<PlannedSweep, "sweep" | "protocol" | "reference" | "published" | "guarantees"> & {
   readonly scenario: Pick<PlannedSweep["scenario"], "name" | "description" | "mutant">;
@@ -61,6 +62,8 @@ function written(planned: NamedSweep, campaign: SweepCampaign, settings: Campaig
 
 export function jsonOf({ scenario, sweep: matrix, reference, published, protocol }: SweepSubject, { report: swept, isInterrupted, elapsedMs }: SweepCampaign, comparisons: readonly Comparison[], besides: readonly Beside[], files: SweepJson["files"]): SweepJson {
   const { campaign, cells, ranking } = swept;
+  const reservations = sweepReservations(swept);
+  const notTested = sweepGaps(swept, protocol);
   return {
     version: 1,
     scenario: scenario.name,
@@ -72,6 +75,8 @@ export function jsonOf({ scenario, sweep: matrix, reference, published, protocol
     verdict: sweepVerdict(swept),
     ...(ranking && isDesignSweep(matrix) && designJson(matrix, ranking)),
     ...(isInterrupted && { interrupted: true }),
+    ...(reservations.length > 0 && { reservations }),
+    ...(notTested.length > 0 && { notTested }),
     outcomes: campaign.outcomes,
     cells: cellsJson(cells),
     failures: campaign.failures.map(({ name, message, runs, job }) => ({ name, message, runs, seed: job.seed, settings: cells[job.index % cells.length]?.settings ?? {} })),

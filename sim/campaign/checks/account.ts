@@ -1,85 +1,143 @@
 /** Accounts for every guarantee and invariant that a protocol declares: a run evaluated it, or has a reason why not. */
 import { implies } from "../../check/index.ts";
-import type { CheckGap, GapReason } from "../../explain/remarks/checks.ts";
-import { ms } from "../../kernel/time.ts";
-import type { Invariant } from "../../protocol.ts";
-import { quietTimeOf, type Ending } from "../../run/calm.ts";
+import type { CheckGap } from "../../explain/remarks/checks.ts";
+import { withRemarks } from "../../explain/remarks/fields.ts";
+import { remark } from "../../explain/remarks/remark.ts";
+import { NS_PER_MS } from "../../kernel/time.ts";
+import { declaredParts, outside } from "../../protocol/parts.ts";
 import { expectationsOf } from "../../run/lean.ts";
+import type { Run, RunOutcome } from "../../run/run.ts";
+import { architectureOf } from "../../runtime/architecture.ts";
 import { isLevel } from "../../scenario/format/index.ts";
-import type { NotAsked, RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { formatTime } from "../../text/units.ts";
 import { expectationName } from "../audit/audit.ts";
-import type { CampaignPlan, Outcome } from "../jobs/job.ts";
+import type { Outcome } from "../jobs/job.ts";
 import { isCutOff } from "../jobs/verdict.ts";
-import { omit, type Fields } from "../swarm/data.ts";
-import type { PlannedScenario } from "../swarm/plan.ts";
 import { readData } from "../shrink/data.ts";
-import { guaranteesOf, slowOptionGaps } from "./plan.ts";
 import { huntingOf } from "../subject.ts";
+import type { Fields } from "../swarm/data.ts";
+import type { PlannedScenario } from "../swarm/plan.ts";
+import { withinMs } from "../swarm/timeline.ts";
+import { effectOf } from "../tally/gaps.ts";
+import type { CheckPlan } from "./changes.ts";
+import { guaranteed, slowOptionGaps } from "./generated.ts";
+import { gapsOfInvariants } from "./invariant-gaps.ts";
+import { hasOwnPromises, hasOwnSwarmGuarantees, isOwnProtocol } from "./ownership.ts";
+import { skipReason } from "./written.ts";
 
 export const withGaps = <One extends Pick<Outcome, "checkGaps">>(outcome: One, gaps: readonly CheckGap[]): One =>
   gaps.length === 0 ? outcome : { ...outcome, checkGaps: [...(outcome.checkGaps ?? []), ...gaps] };
 
-/** The gaps that the plan of checks foresaw, and those that only the run shows. */
-export function gapsOfRun(
-  plan: CampaignPlan,
-  scenario: PlannedScenario,
-  result: RunResult,
-  ending: Ending,
-  emitted: ReadonlySet<string>,
-): CheckGap[] {
+type IsEvaluated = (name: string) => boolean;
+
+/** What the run evaluated decides which checks are missing. The plan, such as `dropped`, only supplies their reasons. */
+export function gapsOfRun(run: Run, outcome: RunOutcome, dropped: readonly CheckGap[] = []): CheckGap[] {
+  const scenario: PlannedScenario = run.scenario;
   const { protocol, world, generated } = scenario;
   if (!huntingOf(protocol).isAccounted) return [];
-  const options = (world.options ?? {}) as Fields;
-  const planned = generated?.gaps ?? slowOptionGaps(protocol, options).filter((gap) => hasDeadline(scenario, gap));
-  const promised = { ...swarmGuarantees(plan, scenario), ...promisesUnder(protocol, options) };
-  const declared = Object.entries({ ...protocol.promises, ...promised }).flatMap(([name, is]) => (is ? name : []));
-  const skipped = [...(result.notAsked ?? []), ...(plan.notAsked ?? [])];
-  const evaluated = result.expectations.map(({ name }) => name);
-  const isCovered = (name: string): boolean =>
-    evaluated.some((one) => one === name || (isLevel(one) && isLevel(name) && implies(one, name)));
-  const missing = [...new Set([...declared, ...(plan.question?.omitted ?? [])])]
-    .filter((name) => !isCovered(name) && !generated?.gaps.some((gap) => gap.name === name))
-    .map((name): CheckGap => {
-      const notAsked = skipped.find((one) => one.name === name);
-      if (notAsked !== undefined) return skippedGap(notAsked, scenario, ending);
-      return {
-        name,
-        reason: plan.question?.omitted.includes(name) ? "question" : name in promised ? "expect" : "options",
-      };
-    });
-  return [
-    ...planned,
+  const { result } = outcome;
+  const isEvaluated = evaluatedIn(outcome);
+  const swarm = swarmGuarantees(scenario);
+  const promised = { ...swarm.expect, ...promisesUnder(protocol, (world.options ?? {}) as Fields) };
+  const planned = [...(generated?.gaps ?? []), ...dropped];
+  // The first reason for each check counts.
+  const missing = [
+    ...planned.filter((gap) => effectOf(gap) === "dropped"),
+    ...skippedGaps(run, result).filter(({ name }) => name in promised),
+    ...namesIn(promised).map((name): CheckGap => ({ name, reason: "expect" })),
+    ...swarm.gaps.filter((gap) => effectOf(gap) === "dropped"),
+    ...namesIn({ ...defaultPromises(scenario), ...protocol.promises }).map((name): CheckGap => ({
+      name,
+      reason: "options",
+    })),
+  ].filter(({ name }, at, all) => !isEvaluated(name) && all.findIndex((one) => one.name === name) === at);
+  const gaps = [
     ...missing,
+    ...extensions(scenario, promised),
+    ...partGaps(scenario, isEvaluated),
     ...undecidedGaps(scenario, result),
-    ...invariantGaps(scenario, result, ending, emitted),
   ];
+  const isOwn = isOwnProtocol(scenario);
+  return [...gaps.map((gap) => (isOwn ? { ...gap, isOwn } : gap)), ...gapsOfInvariants(run, result)];
 }
 
-/** A written scenario does not check what a module declares only in `swarm.guarantees`. */
-function swarmGuarantees(plan: CampaignPlan, { protocol, source }: Scenario): Fields {
-  if (plan.swarm !== undefined || plan.module === undefined || protocol.swarm?.guarantees === undefined) return {};
+/** A single run lists its checks and those that it had no room for. This adds a note on the user's other checks. */
+export function withOmittedChecks(run: Run, outcome: RunOutcome): RunResult {
+  const { result } = outcome;
+  if (result.verdict !== "pass" || isCutOff(result)) return result;
+  const gaps = gapsOfRun(run, outcome)
+    .filter(({ name, isOwn }) => isOwn && !result.notAsked?.some((one) => one.name === name))
+    .filter(({ name, hook }, _, all) => hook === undefined || !all.some((one) => one.name === name && !one.hook));
+  return gaps.length === 0 ? result : withRemarks(result, [remark("checks.omitted", "", { gaps })]);
+}
+
+const namesIn = (checks: Fields): string[] =>
+  Object.keys(checks).filter((name) => checks[name] && name !== "invariants");
+
+/** A level covers the weaker ones unless it was violated. A sweep may measure a level in place of expecting it. */
+function evaluatedIn({ result: { expectations, remarks = [] }, levels }: RunOutcome): IsEvaluated {
+  const measured = Object.entries(levels).flatMap(([name, verdict]) =>
+    verdict === "unknown" ? [] : { name, verdict },
+  );
+  const all = [...expectations, ...measured];
+  const held = all.filter((one) => isLevel(one.name) && one.verdict !== "fail" && !("harm" in one));
+  return (name) =>
+    all.some((one) => one.name === name) ||
+    (isLevel(name) && held.some((one) => implies(one.name, name))) ||
+    remarks.some(({ kind, subject }) => kind === "checks.unenforced" && subject === name);
+}
+
+function defaultPromises({ protocol }: Scenario): Fields {
   try {
-    return omit(guaranteesOf(protocol, readData(source)), ["invariants"]);
+    return promisesUnder(protocol, {});
   } catch {
-    return {}; // It may rely on settings that only generated scenarios have.
+    return {}; // `promisesWith` may read an option that has no default.
   }
 }
 
-const hasDeadline = (scenario: Scenario, { name, withinMs = 0 }: CheckGap): boolean =>
-  expectationsOf(scenario).some((one) => one.type === name && "within" in one && one.within === ms(withinMs));
+const NO_CHECKS: CheckPlan = { expect: {}, gaps: [] };
 
-function obstacleAtEnd({ stop }: Scenario, { lasting }: Ending): GapReason | undefined {
-  if (stop !== undefined) return "stop";
-  return lasting.length > 0 ? "permanentFault" : undefined;
+/** A scenario with its own checks lacks what a module declares only in `swarm.guarantees`. */
+function swarmGuarantees({ protocol, source, generated }: PlannedScenario): CheckPlan {
+  if (generated !== undefined || !hasOwnSwarmGuarantees(protocol)) return NO_CHECKS;
+  try {
+    return guaranteed(protocol, readData(source));
+  } catch {
+    // It may rely on settings that only generated scenarios have.
+    const detail = "it throws for this scenario";
+    return { expect: {}, gaps: [{ name: "swarm.guarantees", reason: "unsuitable", detail }] };
+  }
 }
 
-function skippedGap({ name, reason: detail }: NotAsked, scenario: Scenario, ending: Ending): CheckGap {
-  if (scenario.world.workload.clients === 0) return { name, reason: "noClients" };
-  if (name !== "progress" && name !== "converged") return { name, reason: "unsuitable", detail };
-  return { name, reason: obstacleAtEnd(scenario, ending) ?? "duration" };
+const skippedGaps = ({ scenario, ending }: Run, { notAsked = [] }: RunResult): CheckGap[] =>
+  notAsked.map(({ name, reason: detail }) => {
+    const reason = skipReason(name, scenario, ending.lasting.length > 0);
+    return { name, reason, ...(reason === "unsuitable" && { detail }) };
+  });
+
+/** A deadline that is later than declared, and that the plan did not extend, comes from an option or from `expect`. */
+function extensions(scenario: PlannedScenario, promised: Fields): CheckGap[] {
+  const { protocol, world, generated } = scenario;
+  const planned = generated?.gaps.filter((gap) => effectOf(gap) === "extended") ?? [];
+  const slow = slowOptionGaps(protocol, (world.options ?? {}) as Fields);
+  const others = expectationsOf(scenario).flatMap((one): CheckGap[] => {
+    if (!("within" in one) || !promised[one.type] || planned.some(({ name }) => name === one.type)) return [];
+    const usedMs = one.within / NS_PER_MS;
+    if (usedMs > withinMs(promised, one.type)) return [{ name: one.type, reason: "stated", withinMs: usedMs }];
+    return slow.filter((gap) => gap.name === one.type && gap.withinMs === usedMs);
+  });
+  return [...planned, ...others];
+}
+
+function partGaps({ protocol }: Scenario, isEvaluated: IsEvaluated): CheckGap[] {
+  if (architectureOf(protocol) !== undefined) return [];
+  return Object.entries(declaredParts(protocol)).flatMap(([part, one]) =>
+    namesIn(hasOwnPromises(one) ? (one.promises ?? {}) : {})
+      .filter((name) => !isEvaluated(name) && !protocol.promises?.[name])
+      .map((name): CheckGap => ({ name: outside(part, name), reason: "part" })),
+  );
 }
 
 function undecidedGaps(scenario: Scenario, result: RunResult): CheckGap[] {
@@ -88,32 +146,4 @@ function undecidedGaps(scenario: Scenario, result: RunResult): CheckGap[] {
   return result.expectations
     .filter(({ name }) => name !== "invariants" && own.includes(name))
     .flatMap(({ name, verdict }) => (reason === "aborted" || verdict === "unknown" ? { name, reason } : []));
-}
-
-const needsEvents = ({ onChange, onClientChange, onReply, onEnd }: Invariant, { metrics }: RunResult): boolean =>
-  (onChange ?? onClientChange ?? onEnd) === undefined && (onReply === undefined || !metrics["operations.invoked"]);
-
-function invariantGaps(
-  scenario: Scenario,
-  result: RunResult,
-  ending: Ending,
-  emitted: ReadonlySet<string>,
-): CheckGap[] {
-  const { protocol, world } = scenario;
-  const { invariants = [] } = protocol;
-  if (scenario.invariants !== "on")
-    return invariants.length > 0 ? [{ name: "invariants", reason: "invariantsOff" }] : [];
-  return invariants.flatMap((invariant): CheckGap[] => {
-    const { name, onEvent = {} } = invariant;
-    if (invariant.onEnd !== undefined && result.notAsked?.some((one) => one.name === name)) {
-      const reason = isCutOff(result) ? "aborted" : obstacleAtEnd(scenario, ending);
-      if (reason !== undefined) return [{ name, isInvariant: true, reason }];
-      return [
-        { name, isInvariant: true, reason: "quietTime", detail: formatTime(quietTimeOf(protocol, world.options)) },
-      ];
-    }
-    const events = [...Object.keys(onEvent), ...(invariant.onReply ? ["a reply"] : [])];
-    const isIdle = needsEvents(invariant, result) && events.length > 0 && !events.some((event) => emitted.has(event));
-    return isIdle ? [{ name, isInvariant: true, reason: "noEvent", detail: events.join(" or ") }] : [];
-  });
 }

@@ -6,8 +6,7 @@ import { settlingTimeOf } from "../../protocol/settling.ts";
 import { lastOperationNs, notAskedAtEnd } from "../../run/calm.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
-import { applyOverrides, type Override } from "../../scenario/reading/overrides.ts";
-import { promisesUnder } from "../../scenario/protocol/promises.ts";
+import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import { formatDuration } from "../../scenario/values/quantities.ts";
 import type { NotAsked } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -15,6 +14,8 @@ import { faults as kinds, stays } from "../../world/faults/index.ts";
 import type { CampaignPlan } from "../jobs/job.ts";
 import { scenarioOf, type Registry } from "../jobs/run-job.ts";
 import { isFreeStorm } from "../hunt/variation.ts";
+import type { Fields } from "../swarm/data.ts";
+import { planChecks, withDropped } from "./plan.ts";
 
 export interface Asking {
   readonly plan: CampaignPlan;
@@ -23,37 +24,35 @@ export interface Asking {
 }
 
 /**
- * The plan with promises among what is expected: all of them where the scenario expects nothing, and otherwise progress, because
- * a protocol that never answers breaks nothing else. Each makes room for itself where it can: the workload ends earlier for
- * replicas to converge, and the storm for clients to get on.
+ * The plan with the guarantees that `planChecks` adds. Each makes room for itself where it can: the workload ends earlier
+ * for replicas to converge, and the random faults for clients to make progress.
  */
 export function askingForPromises(plan: CampaignPlan, scenario: Scenario, registry: Registry): Asking {
   const { protocol, world, stop } = scenario;
   const document = new ScenarioDocument(plan.text, plan.file);
-  const expected = expectedIn(document);
-  const wanted = Object.entries(promisesUnder(protocol, world.options as { readonly [name: string]: unknown })).filter(
-    ([name]) => expected === undefined || (name === "progress" && !expected.includes(name)),
-  );
-  const whyNot = stop !== undefined ? `runs stop at the event ${stop.event}` : lastingFault(document, protocol);
-  const settling = whyNot === undefined ? withTimeToSettle(plan, scenario) : plan;
-  let asking = settling;
-  const asked: { [name: string]: unknown } = {};
-  const notAsked: NotAsked[] = [];
-  for (const [name, value] of wanted) {
-    const override: Override =
-      expected === undefined
-        ? { path: "expect", value: JSON.stringify({ ...asked, [name]: value }) }
-        : { path: `expect.${name}`, value: JSON.stringify(value) };
-    const isOfTheEnd = name === "progress" || name === "converged";
-    const tried = (isOfTheEnd ? whyNot : undefined) ?? withOverride(settling, override, world.seed, registry);
-    if (typeof tried === "string") notAsked.push({ name, reason: tried });
-    else {
-      asking = tried;
-      asked[name] = value;
-    }
-  }
-  const hunted = asking === plan ? scenario : scenarioOf(asking, { index: 0, seed: world.seed }, registry); // A promise may have made room.
-  return { plan: asking, notAsked: [...notAsked, ...notAskedOfEnd(hunted, document)] };
+  const stated = expectedIn(document);
+  // A damaged disk may halt a node for good.
+  const lastingFault = withoutEnd(document, protocol).find((kind) => stays(kind) || hasEffect(kind, "diskDamage"));
+  const settling = (stop ?? lastingFault) === undefined ? withTimeToSettle(plan, scenario) : plan;
+  const planWith = (added: Fields) => withChecks(settling, added, stated !== undefined);
+  const problemWith = (added: Fields) => problemOf(planWith(added), world.seed, registry);
+  const { expect, gaps } = planChecks({
+    purpose: "addedGuarantees",
+    scenario,
+    room: { stated, lastingFault, problemWith },
+  });
+  const asking = planWith(expect);
+  const hunted = asking === plan ? scenario : scenarioOf(asking, { index: 0, seed: world.seed }, registry);
+  const notAsked = gaps.map(({ name, detail = "" }) => ({ name, reason: detail }));
+  return { plan: withDropped(asking, gaps), notAsked: [...notAsked, ...notAskedOfEnd(hunted, document)] };
+}
+
+function withChecks(plan: CampaignPlan, added: Fields, hasExpect: boolean): CampaignPlan {
+  const each = Object.entries(added).map(([name, value]) => ({ path: `expect.${name}`, value: JSON.stringify(value) }));
+  if (each.length === 0) return plan;
+  const document = new ScenarioDocument(plan.text, plan.file);
+  applyOverrides(document, hasExpect ? each : [{ path: "expect", value: JSON.stringify(added) }]);
+  return { ...plan, text: document.text };
 }
 
 /** Lengthens the runs of a protocol that needs more time after the workload than the scenario leaves it. */
@@ -88,19 +87,16 @@ function expectedIn(document: ScenarioDocument): readonly string[] | undefined {
   return node === undefined ? undefined : isMap(expected) ? expected.items.map(({ key }) => String(key)) : [];
 }
 
-/** The plan with this in its text, or why that is no scenario for a hunt. */
-function withOverride(plan: CampaignPlan, override: Override, seed: number, registry: Registry): CampaignPlan | string {
-  const document = new ScenarioDocument(plan.text, plan.file);
-  applyOverrides(document, [override]);
-  const changed = { ...plan, text: document.text };
+/** Why the plan's scenario cannot be hunted. */
+function problemOf(plan: CampaignPlan, seed: number, registry: Registry): string | undefined {
   try {
     const {
       expect,
       world: { workload },
-    } = scenarioOf(changed, { index: 0, seed }, registry);
+    } = scenarioOf(plan, { index: 0, seed }, registry);
     const calmNs = expect.reduce((most, one) => (one.type === "progress" ? one.within : most), 0);
     const wholeNs = workload.until - workload.from;
-    if (2 * calmNs <= wholeNs || !isStormFree(document)) return changed;
+    if (2 * calmNs <= wholeNs || !isStormFree(new ScenarioDocument(plan.text, plan.file))) return undefined;
     return `it needs a fault-free period of ${formatDuration(calmNs)}, which is more than half of the workload's ${formatDuration(wholeNs)}`;
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
@@ -112,12 +108,6 @@ function withOverride(plan: CampaignPlan, override: Override, seed: number, regi
 function isStormFree(document: ScenarioDocument): boolean {
   const { faults } = document.yaml.toJS() as { readonly faults?: unknown };
   return Array.isArray(faults) && faults.some(isFreeStorm);
-}
-
-/** Nobody has promised to serve clients while a fault of the scenario's own goes on. Of a random schedule that is known: it leaves a majority. */
-function lastingFault(document: ScenarioDocument, protocol: AnyProtocol): string | undefined {
-  const first = withoutEnd(document, protocol).find((kind) => stays(kind) || hasEffect(kind, "diskDamage")); // It may halt a node for good.
-  return first === undefined ? undefined : `the scenario's ${first} fault is still active at the end of the run`;
 }
 
 /** The kinds of the faults that nothing ends. A clock jump is over at once. */

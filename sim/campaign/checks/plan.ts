@@ -1,180 +1,63 @@
 /** Decides which checks a run has, and their deadlines. A check is dropped or relaxed only with a reason. */
-import { EVENTUAL_LEVELS } from "../../check/eventual.ts";
-import { fits, implies } from "../../check/index.ts";
-import type { CheckGap, GapReason } from "../../explain/remarks/checks.ts";
-import { faultRecord, hasEffect } from "../../faults/kinds.ts";
+import { isMap } from "yaml";
+import { implies } from "../../check/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { isLevel } from "../../scenario/format/index.ts";
-import { knownModel } from "../../scenario/protocol/own-model.ts";
-import { promisesUnder, slownessOf } from "../../scenario/protocol/promises.ts";
-import { transactionsOf } from "../../scenario/workload/transactions.ts";
-import { stays } from "../../world/faults/index.ts";
-import type { RunContext } from "../swarm/context.ts";
-import { compact, isFields, omit, type Fields, type SwarmData } from "../swarm/data.ts";
-import { callDeclared } from "../swarm/declared.ts";
-import { backlogMs } from "../swarm/liveness/conditions.ts";
-import { beyondTolerance } from "../swarm/liveness/tolerance.ts";
-import { mayRemoveLastHolder } from "../swarm/removals.ts";
-import { exemptionsIn, runOf } from "../swarm/swarm-run.ts";
-import { reconnectMs, USUAL_RECOVERY, withDeadlines, withinMs, type Ending } from "../swarm/timeline.ts";
+import type { ScenarioDocument } from "../../scenario/reading/document.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { CampaignPlan } from "../jobs/job.ts";
+import type { Fields, SwarmData } from "../swarm/data.ts";
+import { withinMs } from "../swarm/timeline.ts";
+import { drop, type CheckPlan } from "./changes.ts";
+import { generatedChecks, guaranteed, walkChecks, type GeneratedShape } from "./generated.ts";
+import { addedGuarantees, questionChecks, withoutLimits, type HuntRoom, type ScenarioChange } from "./written.ts";
 
-export interface CheckPlan {
-  /** Written like a scenario's `expect`. */
-  readonly expect: Fields;
-  readonly gaps: readonly CheckGap[];
+/** The runs that need checks. */
+export type CheckRequest =
+  | { purpose: "generated"; protocol: AnyProtocol; data: SwarmData; shape: GeneratedShape }
+  | { purpose: "walk"; protocol: AnyProtocol; data: SwarmData }
+  | { purpose: ScenarioChange | "question"; scenario: Scenario }
+  | { purpose: "addedGuarantees"; scenario: Scenario; room: HuntRoom }
+  | { purpose: "faultsAfterWorkload"; expect: Fields };
+
+export function planChecks(request: CheckRequest): CheckPlan {
+  switch (request.purpose) {
+    case "generated":
+      return generatedChecks(request.protocol, request.data, request.shape);
+    case "walk":
+      return walkChecks(request.protocol, request.data);
+    case "addedFaults":
+    case "variedSettings":
+    case "longOutage":
+      return withoutLimits(request.scenario, request.purpose);
+    case "addedGuarantees":
+      return addedGuarantees(request.scenario, request.room);
+    case "faultsAfterWorkload":
+      return drop({ expect: request.expect, gaps: [] }, ["progress"], "clientsStop");
+    case "question":
+      return questionChecks(request.scenario);
+  }
 }
 
-/** What the generator has decided about a run. */
-export interface GeneratedShape {
-  readonly context: RunContext;
-  readonly ending: Ending;
-  /** A stated duration leaves no time for the clients' recovery, or for the quiet period either. */
-  readonly lacks?: "recovery" | "quiet" | undefined;
+/** Removes what a plan dropped from a scenario, and keeps the rest as the user wrote it. */
+export function removeDropped(document: ScenarioDocument, gaps: CheckPlan["gaps"]): void {
+  const expect = document.resolve(document.yaml.get("expect", true));
+  if (isMap(expect)) for (const { name } of gaps) expect.delete(name);
 }
 
-const NEED_QUIET = ["converged", "delivered", ...EVENTUAL_LEVELS];
-const NEED_THE_DATA = Object.fromEntries(["progress", ...NEED_QUIET].map((name) => [name, undefined]));
-const WITH_DEADLINE = ["progress", "converged"] as const;
+/** Passes the reasons on to the runs, and so to the tally. */
+export const withDropped = (plan: CampaignPlan, gaps: CheckPlan["gaps"]): CampaignPlan =>
+  gaps.length === 0 ? plan : { ...plan, dropped: [...(plan.dropped ?? []), ...gaps] };
 
-/** Without `shape`: what the protocol guarantees with the scenario's options, cluster, workload and faults. */
-export function planChecks(protocol: AnyProtocol, data: SwarmData, shape?: GeneratedShape): CheckPlan {
-  if (shape === undefined) return guaranteed(protocol, data);
-  const { context, lacks } = shape;
-  const { stated, exact, timescaleMs, isQuick } = context;
-  if (exact?.includes("expect") === true) return { expect: stated.expect ?? {}, gaps: [] };
-  const applicable = withAllowances(guaranteed(protocol, data), data, context);
-  const wanted = withStated(testable(applicable, data, shape), applicable, context);
-  const optional = NEED_QUIET.filter((name) => !(name in (stated.expect ?? {})));
-  const { expect, gaps } = drop(wanted, lacks === "quiet" ? optional : [], "duration");
-  // A run that misses a shortened deadline is repeated with the full one.
-  const shortened = (fullMs: number, name: string): number =>
-    Math.min(fullMs, USUAL_RECOVERY * timescaleMs + backlogMs(context, name) / 2);
-  return { expect: isQuick ? withDeadlines(expect, shortened) : expect, gaps };
-}
-
-export const guaranteesOf = (protocol: AnyProtocol, data: SwarmData): Fields => planChecks(protocol, data).expect;
-
-function drop(plan: CheckPlan, names: readonly string[], reason: GapReason, detail?: string): CheckPlan {
-  const dropped = names.filter((name) => name in plan.expect);
-  if (dropped.length === 0) return plan;
-  const others = plan.gaps.filter(({ name }) => !dropped.includes(name));
-  const added = dropped.map((name) => ({ name, reason, ...(detail !== undefined && { detail }) }));
-  return { expect: omit(plan.expect, dropped), gaps: [...others, ...added] };
-}
-
-function extend(plan: CheckPlan, reason: GapReason, extraMs: (name: string) => number): CheckPlan {
-  const expect = withDeadlines(plan.expect, (usualMs, name) => usualMs + extraMs(name));
-  const names = WITH_DEADLINE.filter((name) => expect[name] && extraMs(name) > 0);
-  const added = names.map((name) => ({ name, reason, withinMs: withinMs(expect, name) }));
-  return { expect, gaps: [...plan.gaps, ...added] };
-}
-
-/** The deadlines that are longer because one of the protocol's delays is. */
-export function slowOptionGaps(protocol: AnyProtocol, options: Fields): CheckGap[] {
-  const { option } = slownessOf(protocol, options);
-  if (option === undefined) return [];
-  const promised = promisesUnder(protocol, options);
-  const names = WITH_DEADLINE.filter((name) => promised[name]);
-  return names.map((name) => ({ name, reason: "slowOption", detail: option, withinMs: withinMs(promised, name) }));
-}
-
-function guaranteed(protocol: AnyProtocol, data: SwarmData): CheckPlan {
-  const run = runOf(protocol, data);
-  const promised = promisesUnder(protocol, run.options);
-  const declared = callDeclared("guarantees", () => protocol.swarm?.guarantees?.(run)) ?? {};
-  const removed = mayRemoveLastHolder(protocol, run) && NEED_THE_DATA;
-  const expect = compact({ ...promised, ...removed, ...declared });
-  const withdrawn = Object.keys(promised).filter((name) => !(name in expect));
-  const later = WITH_DEADLINE.filter((name) => promised[name] && withinMs(expect, name) > withinMs(promised, name));
-  const gaps = [
-    ...withdrawn.map((name): CheckGap => ({ name, reason: name in declared ? "withdrawn" : "removal" })),
-    ...later.map((name): CheckGap => ({ name, reason: "declared", withinMs: withinMs(expect, name) })),
-    ...slowOptionGaps(protocol, run.options).filter(({ name }) => name in expect && !(name in declared)),
-  ];
-  let plan = drop({ expect, gaps }, Object.keys(beyondTolerance(protocol, run)), "tolerance");
-  for (const { skips, because } of exemptionsIn(protocol, run)) plan = drop(plan, skips, "exempt", because);
-  return fittingModel(plan, protocol, data, run.uses("transactions"));
-}
-
-function fittingModel(plan: CheckPlan, protocol: AnyProtocol, data: SwarmData, hasTransactions: boolean): CheckPlan {
-  const usual = hasTransactions ? transactionModel(protocol, data) : protocol.model;
-  const model = typeof protocol.model === "object" ? usual : (data["model"] ?? usual);
-  const applies = (name: string, one: unknown): boolean =>
-    !isLevel(name) || (one !== undefined && fits(name, knownModel(one as string)));
-  const unfit = Object.keys(plan.expect).filter((name) => !applies(name, model));
-  const models = [protocol.model, ...transactionsOf(protocol)];
-  const ofOtherRuns = unfit.filter((name) => models.some((one) => applies(name, one)));
-  const modelName = String(isFields(model) ? model["name"] : (model ?? ""));
-  return drop(drop(plan, ofOtherRuns, "workload"), unfit, "model", modelName);
-}
-
-function transactionModel(protocol: AnyProtocol, { workload }: SwarmData): string | undefined {
-  const txn = workload?.["txn"];
-  return (isFields(txn) ? (txn["model"] as string | undefined) : undefined) ?? transactionsOf(protocol)[0];
-}
-
-/** Adds the time that the generated network, load and clients need, for which the protocol is not to blame. */
-function withAllowances(plan: CheckPlan, data: SwarmData, context: RunContext): CheckPlan {
-  const reconnected = extend(plan, "orderedLinks", () => reconnectMs(data));
-  const drained = extend(reconnected, "backlog", (name) => backlogMs(context, name));
-  return extend(drained, "timescale", () => USUAL_RECOVERY * (context.scaledToMs ?? 0));
-}
-
-const isPermanent = (item: Fields): boolean =>
-  !("for" in item) &&
-  Object.keys(item).some(
-    (key) => (stays(key) && faultRecord(key)?.yieldsToCommand !== true) || hasEffect(key, "diskDamage"),
-  );
-
-const ownFaults = ({ faults = [] }: SwarmData): Fields[] => faults.filter((item) => !("random" in item));
-
-function testable(plan: CheckPlan, data: SwarmData, shape: GeneratedShape): CheckPlan {
-  const { stated } = shape.context;
-  const own = ownFaults(stated);
-  if ("stop" in stated) return drop(plan, WITH_DEADLINE, "stop");
-  if (own.some(isPermanent) && !own.some((item) => "heal" in item)) return drop(plan, WITH_DEADLINE, "permanentFault");
-  const obstacle = obstacleToProgress(data, shape);
-  return obstacle === undefined ? plan : drop(plan, ["progress"], obstacle);
-}
-
-function obstacleToProgress({ workload }: SwarmData, { ending, lacks }: GeneratedShape): GapReason | undefined {
-  if (workload === undefined || workload["clients"] === 0) return "noClients";
-  if ("script" in workload) return "script";
-  if (ending.recovers) return undefined;
-  if (workload["retry"] === false) return "noRetries";
-  return lacks === undefined ? "clientsStop" : "duration";
-}
-
-/** Adds the scenario's own `expect`. `applicable` also has the guarantees that this run cannot test. */
-function withStated(plan: CheckPlan, applicable: CheckPlan, { protocol, stated, scaledToMs }: RunContext): CheckPlan {
-  if (stated.expect === undefined) return plan;
-  // The scenario may expect something that holds for its own settings and not for those of this run.
-  const withdrawn = Object.keys(guaranteesOf(protocol, stated)).filter((name) => !(name in applicable.expect));
-  const kept = drop({ expect: withoutExpectedViolations(stated.expect, protocol), gaps: [] }, withdrawn, "withdrawn");
-  const own = scaledToMs === undefined ? kept : extend(kept, "timescale", () => USUAL_RECOVERY * scaledToMs);
-  // Its own faults may be beyond what the protocol tolerates, such as the loss of a disk.
-  const added = ownFaults(stated).length > 0 ? drop(plan, Object.keys(plan.expect), "expect") : plan;
-  const gaps = added.gaps.filter(({ name }) => !(name in own.expect));
-  const others = own.gaps.filter(({ name }) => !gaps.some((one) => one.name === name));
-  return { expect: { ...added.expect, ...own.expect }, gaps: [...gaps, ...others] };
-}
-
-/** A run that lacks a violation is no finding, so a hunt looks for the violations that a scenario expects. */
-function withoutExpectedViolations(expect: Fields, { promises = {} }: AnyProtocol): Fields {
-  const entries = Object.entries(expect).map(([name, value]) => {
-    const isLowerBound = typeof value === "string" && value.startsWith(">");
-    return [name, value === false ? true : isLowerBound ? (promises[name] ?? value) : value];
-  });
-  return Object.fromEntries(entries);
-}
+export const guaranteesOf = (protocol: AnyProtocol, data: SwarmData): Fields => guaranteed(protocol, data).expect;
 
 /** Whether a run's expectation asks for more than the protocol guarantees in it. False if it guarantees nothing at all. */
 export function exceedsGuarantees(protocol: AnyProtocol, data: SwarmData, name: string): boolean {
   const { expect = {} } = data;
   const declaresAny = [protocol.promises, protocol.promisesWith, protocol.swarm?.guarantees].some(Boolean);
   if (!declaresAny || !(name in expect) || name === "invariants") return false;
-  const guaranteed = guaranteesOf(protocol, data);
-  if (name in guaranteed)
-    return (name === "progress" || name === "converged") && withinMs(expect, name) < withinMs(guaranteed, name);
-  return !(isLevel(name) && Object.keys(guaranteed).some((level) => isLevel(level) && implies(level, name)));
+  const declared = guaranteesOf(protocol, data);
+  if (name in declared)
+    return (name === "progress" || name === "converged") && withinMs(expect, name) < withinMs(declared, name);
+  return !(isLevel(name) && Object.keys(declared).some((level) => isLevel(level) && implies(level, name)));
 }

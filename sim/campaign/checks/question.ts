@@ -5,16 +5,13 @@ import { verdictOf } from "../../scenario/outcome/expectations.ts";
 import type { RunOutcome } from "../../run/run.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { expectationName } from "../audit/audit.ts";
 import type { CampaignPlan, Job } from "../jobs/job.ts";
-import { expectationsOf } from "../../run/lean.ts";
+import { planChecks } from "./plan.ts";
 
 export interface QuestionChecks {
   readonly cells: number;
   /** Where a violated invariant fails the sweep. `run` uses the first cell. `expected`: the scenario asks for one. */
   readonly violation: "failsFirstCell" | "fails" | "expected";
-  /** The scenario's own checks that the sweep leaves out, apart from limits on metrics. */
-  readonly omitted: readonly string[];
 }
 
 const setsExpect = ({ path }: Override): boolean => path.split(".")[0] === "expect";
@@ -24,15 +21,13 @@ export function planQuestionChecks(
   scenario: Scenario,
   cells: number,
   given: readonly Override[] = [],
-): Pick<CampaignPlan, "overrides" | "question"> {
+): Pick<CampaignPlan, "overrides" | "question" | "dropped"> {
   const asked = given.filter(setsExpect);
   const isExpected = scenario.expect.some((one) => one.type === "invariants" && !one.holds);
   const violation = isExpected ? "expected" : asked.length > 0 ? "fails" : "failsFirstCell";
-  const omitted = expectationsOf(scenario)
-    .filter((one) => one.type !== "metric" && one.holds)
-    .map(expectationName);
-  const value = `{ invariants: ${scenario.invariants === "on" ? "true" : "off"} }`;
-  return { overrides: [{ path: "expect", value }, ...asked], question: { cells, violation, omitted } };
+  const { expect, gaps } = planChecks({ purpose: "question", scenario });
+  const value = `{ invariants: ${String(expect["invariants"])} }`;
+  return { overrides: [{ path: "expect", value }, ...asked], question: { cells, violation }, dropped: gaps };
 }
 
 /** Takes the invariants out of the verdict where they do not decide it. A cell with its own `expect` keeps that. */

@@ -1,6 +1,7 @@
 /** What a search that found nothing says about the checks, timers and cluster sizes that it left out. */
-import { timerText, whyText, type GapReason } from "../../explain/remarks/checks.ts";
+import { checkLabel, timerText, whyText, type GapReason } from "../../explain/remarks/checks.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
+import { listOf } from "../../explain/value.ts";
 import { ms } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { countOf, formatDuration } from "../../text/units.ts";
@@ -9,7 +10,7 @@ import type { CampaignPlan } from "../jobs/job.ts";
 import { fixedTiming } from "../long-faults/scenarios.ts";
 import { statedIn } from "../swarm/plan.ts";
 import type { Untested } from "../swarm/untested.ts";
-import { effectOf, isLesser, neverChecked, type CountedGap, type PooledGaps } from "../tally/gaps.ts";
+import { effectOf, isIdle, isLesser, neverChecked, type CountedGap, type PooledGaps } from "../tally/gaps.ts";
 import { runsWith } from "../guidance/covered.ts";
 
 /** The default of `nodes`. Many protocols are not meant for fewer. */
@@ -56,10 +57,17 @@ function timerRows(plan: CampaignPlan, { swarm }: AnyProtocol, report: HuntRepor
   ];
 }
 
+/** Unlike the allowances for a generated network or load, these apply to any run with the same settings. */
+const RELAXED: readonly GapReason[] = ["slowOption", "declared", "stated"];
+
+/** A bundled protocol has invariants for features that most scenarios do not use. */
+const isUnusedFeature = (gap: CountedGap): boolean => isIdle(gap) && gap.isOwn !== true;
+
 /** The gaps of every run that the verdict line leaves out. */
-export const lesserGaps = (report: PooledGaps): CountedGap[] => [
-  ...neverChecked(report).filter(isLesser),
-  ...(report.checkGaps ?? []).filter(({ reason, isTotal }) => isTotal && reason === "slowOption"),
+export const lesserGaps = (report: PooledGaps, isBundled: boolean): CountedGap[] => [
+  ...neverChecked(report).filter((gap) => isLesser(gap) && !isUnusedFeature(gap)),
+  ...(report.checkGaps ?? []).filter(({ reason, isTotal }) => isTotal && RELAXED.includes(reason)),
+  ...(isBundled ? [] : neverChecked(report).filter(isUnusedFeature)),
 ];
 
 const MAX_NAMED_GAPS = 3;
@@ -71,47 +79,64 @@ export function notTestedText(gaps: readonly string[], where?: string): string |
   return gaps.length === 0 ? undefined : `Not tested: ${shown.join("; ")}.`;
 }
 
-/** What a property prints besides its remarks. The test's own `expect` is meant to replace the guarantees. */
+/** What a property prints besides its remarks. A test's `expect` is meant to replace a bundled protocol's guarantees. */
 export function propertyGaps(
   plan: CampaignPlan,
   protocol: AnyProtocol,
   report: HuntReport,
   isBundled: boolean,
 ): string[] {
-  const checks = lesserGaps(report).filter(({ reason }) => reason !== "expect" && reason !== "invariantsOff");
-  const guarantees = checks.filter(({ isInvariant }) => !isInvariant).map(gapText);
-  if (isBundled) return guarantees;
+  const isChosen = ({ reason }: CountedGap): boolean =>
+    ["expect", "invariantsOff", "stated", "declared"].includes(reason);
+  const checks = lesserGaps(report, isBundled);
+  if (isBundled) return checks.filter((gap) => !isChosen(gap)).map(gapText);
+  const partly = (report.checkGaps ?? []).filter(
+    (gap) => isSelective(gap) || (gap.reason === "exempt" && !gap.isTotal),
+  );
   const { nodes = 0, why } = skippedSize(plan) ?? {};
   const sizes = why === "unserved" && nodes >= USUAL_NODES ? sizeRows(plan) : [];
   const others = [...sizes, ...timerRows(plan, protocol, report)].map(({ detail }) => detail);
-  return [...guarantees, ...others, ...checks.filter(({ isInvariant }) => isInvariant).map(gapText)];
+  const first = checks.filter((gap) => !isUnusedFeature(gap));
+  return [...first.map(gapText), ...others, ...[...partly, ...checks.filter(isUnusedFeature)].map(gapText)];
 }
 
-export function gapText(gap: CountedGap): string {
+/** One clause for the checks that share a reason and their runs. */
+export function gapTexts(gaps: readonly CountedGap[]): string[] {
+  const keyOf = (gap: CountedGap): string => `${whyText(gap)} ${gap.runs} ${gap.withinMs ?? 0}`;
+  return [...new Set(gaps.map(keyOf))].map((key) => {
+    const same = gaps.filter((gap) => keyOf(gap) === key);
+    return gapText({ ...same[0]!, name: listOf(same.map(checkLabel)), hook: undefined });
+  });
+}
+
+function gapText(gap: CountedGap): string {
   const { name, reason, withinMs = 0 } = gap;
   const runs = countOf(gap.runs, "run");
   const why = `because ${whyText(gap)}`;
   if (reason === "endedEarly") return `${runs} ended before their full length, ${why}`;
   if (reason === "discarded") return `additional runs with ${name}: ${gap.runs} discarded, ${why}`;
-  if (effectOf(gap) === "dropped") return `skipped ${name} in ${runs}, ${why}`;
+  if (effectOf(gap) === "dropped") return `skipped ${checkLabel(gap)} in ${runs}, ${why}`;
   return `extended the deadline of ${name} to ${gap.runs > 1 ? "as much as " : ""}${formatDuration(ms(withinMs))} in ${runs}, ${why}`;
 }
 
 /** These take the check out of particular runs, which may be just those that would fail. */
 const SELECTIVE: readonly GapReason[] = ["removal", "model", "duration", "quietTime"];
 
+const isSelective = ({ isTotal, isOwn, reason }: CountedGap): boolean =>
+  !isTotal && (SELECTIVE.includes(reason) || (isOwn === true && reason === "withdrawn"));
+
 /** Whether even the short report has it. That names a check that was never made elsewhere. */
 function isNotable(gap: CountedGap, { covered }: HuntReport): boolean {
   if (gap.reason === "discarded") return runsWith(covered, { kind: "additional", name: gap.name }) < gap.runs;
-  if (effectOf(gap) === "extended") return gap.isTotal;
-  return !gap.isTotal && SELECTIVE.includes(gap.reason);
+  if (effectOf(gap) === "extended") return gap.isTotal && (gap.reason !== "stated" || gap.isOwn === true);
+  return isSelective(gap);
 }
 
 /** A row's `items` are what the short report shows of it. */
 export function gapRows(plan: CampaignPlan, protocol: AnyProtocol, report: HuntReport): Untested[] {
-  // Exemptions have their own rows, and an invariant need not see its event in every run.
+  // Exemptions and limits have their own rows, and an invariant need not see its event in every run.
   const gaps = (report.checkGaps ?? []).filter(
-    ({ reason, isTotal }) => reason !== "exempt" && (reason !== "noEvent" || isTotal),
+    (gap) => gap.reason !== "exempt" && gap.reason !== "writtenLimit" && (!isIdle(gap) || gap.isTotal),
   );
   const rows = gaps.map((gap): Untested => ({
     dimension: "checks",
@@ -121,6 +146,8 @@ export function gapRows(plan: CampaignPlan, protocol: AnyProtocol, report: HuntR
   return [...rows, ...timerRows(plan, protocol, report), ...sizeRows(plan)];
 }
 
-/** A bundled protocol has invariants for features that most scenarios do not use. */
+/** A module may inherit an invariant, and no longer emit the event that it needs. */
 export const neverCheckedNames = (plan: CampaignPlan, report: HuntReport): string[] =>
-  neverChecked(report).flatMap(({ name, reason }) => (reason === "noEvent" && plan.module === undefined ? [] : name));
+  neverChecked(report)
+    .filter((gap) => gap.reason !== "writtenLimit" && (!isUnusedFeature(gap) || plan.module !== undefined))
+    .map(checkLabel);

@@ -91,10 +91,6 @@ export class Coverage implements TraceSink {
     return Object.fromEntries([...this.#faults].sort());
   }
 
-  get emitted(): ReadonlySet<string> {
-    return this.#moments;
-  }
-
   get covered(): string[] {
     return [
       ...namedKeys("emit", this.#moments), ...namedKeys("sometimes", this.#marks), ...namedKeys("message", this.#messages), ...namedKeys("request", this.#requests),

@@ -9,6 +9,7 @@ import type { Override } from "../../scenario/reading/overrides.ts";
 import { formatDuration } from "../../scenario/values/quantities.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { CampaignPlan } from "../jobs/job.ts";
+import { planChecks, withDropped } from "../checks/plan.ts";
 
 /** Settings of so large a share of the runs. */
 export interface Variation {
@@ -23,10 +24,13 @@ export function variedBy({ varied = [] }: Pick<CampaignPlan, "varied">, seed: nu
   );
 }
 
-/** The ways in which a plan's runs may differ, as far as its scenario leaves them open. */
-export function variationsOf(plan: CampaignPlan, scenario: Scenario): Variation[] {
+/** Adds the ways in which a plan's runs may differ, as far as its scenario leaves them open. */
+export function withVariations(plan: CampaignPlan, scenario: Scenario): CampaignPlan {
   const contents = new ScenarioDocument(plan.text, plan.file).yaml.toJS() as Contents;
-  return [...clientsAskAnybody(contents, scenario), ...stormIsLast(contents, scenario)];
+  const checks = planChecks({ purpose: "faultsAfterWorkload", expect: contents.expect ?? {} });
+  const late = stormIsLast(contents, scenario, checks.expect);
+  const varied = [...clientsAskAnybody(contents, scenario), ...late];
+  return withDropped({ ...plan, varied }, late.length > 0 ? checks.gaps : []);
 }
 
 interface Contents {
@@ -47,10 +51,18 @@ function clientsAskAnybody({ workload }: Contents, { protocol, world }: Scenario
  * Where clients go on after the storm, so that they can be seen to get on, they write over what it has left behind. In some runs
  * it lasts longer than they do: what was written last, some nodes hear of only when all has healed, or never.
  */
-function stormIsLast({ faults, expect, workload }: Contents, { expect: judged, world }: Scenario): Variation[] {
-  const { progress, ...others } = expect ?? {};
+function stormIsLast(
+  { faults, expect, workload }: Contents,
+  { expect: judged, world }: Scenario,
+  checks: object,
+): Variation[] {
   const converged = judged.find((one) => one.type === "converged");
-  if (progress === undefined || converged === undefined || !("within" in converged) || !Array.isArray(faults))
+  if (
+    expect?.["progress"] === undefined ||
+    converged === undefined ||
+    !("within" in converged) ||
+    !Array.isArray(faults)
+  )
     return [];
   // A last look comes when all has healed, and would have no time left.
   if (world.workload.final !== undefined) return [];
@@ -67,7 +79,7 @@ function stormIsLast({ faults, expect, workload }: Contents, { expect: judged, w
     {
       share: 0.4,
       overrides: [
-        { path: "expect", value: JSON.stringify(others) },
+        { path: "expect", value: JSON.stringify(checks) },
         ...shorter,
         ...free.map((at) => ({ path: `faults.${at}.between`, value: storm })),
       ],

@@ -16,6 +16,7 @@ import type { CampaignPlan, Job, Outcome } from "./job.ts";
 import type { Means } from "./run-job.ts";
 import { inSlices } from "./slices.ts";
 import { loadFor } from "../../scenario/load.ts";
+import { withGaps } from "../checks/account.ts";
 
 type RunOutcome = Omit<Outcome, "index" | "seed">;
 
@@ -33,7 +34,10 @@ export function afterBareSearch(
   const stated = statedIn(plan);
   const name = String(stated["protocol"]);
   const protocol = means.protocols[name];
-  if (!isBareSearch(protocol?.bareSearch) || RESTRICTIONS.some((key) => key in stated)) return simulate();
+  if (!isBareSearch(protocol?.bareSearch)) return simulate();
+  const detail = RESTRICTIONS.find((key) => key in stated);
+  if (detail !== undefined)
+    return withGaps(simulate(), [{ name: "merges without a network", reason: "fixedSetting", detail }]);
   const nodes = typeof stated["nodes"] === "number" ? stated["nodes"] : undefined;
   const search = protocol.bareSearch(new Dice(new Stream(`${seed}/bare`)), nodes);
   const { updates, merges, counterexample } = inSlices(

@@ -14,7 +14,7 @@ import type { SwarmSettings } from "../swarm/plan.ts";
 import type { RunSample } from "../statistics/pooled.ts";
 import type { Trial } from "../shrink/trial.ts";
 import type { Variation } from "../hunt/variation.ts";
-import type { ExpectationResult, NotAsked } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult } from "../../scenario/outcome/result.ts";
 import type { CheckGap, ProtocolTimer } from "../../explain/remarks/checks.ts";
 import type { QuestionChecks } from "../checks/question.ts";
 
@@ -40,8 +40,8 @@ export interface CampaignPlan {
   readonly walks?: { readonly isAsynchronous: boolean } | undefined;
   /** Set if some seeds also have a run with long faults: what its failure does to the hunt. */
   readonly longFaults?: "warn" | "fail" | undefined;
-  /** The guarantees that a hunt of a scenario could not add to its `expect`. */
-  readonly notAsked?: readonly NotAsked[] | undefined;
+  /** The checks that `planChecks` took out of some or all runs of a written scenario. */
+  readonly dropped?: readonly CheckGap[] | undefined;
   /** Set in a sweep of a scenario that has a `question`. */
   readonly question?: QuestionChecks | undefined;
   /** A run that takes more events has not ended: that is its outcome. */

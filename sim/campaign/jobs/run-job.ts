@@ -185,7 +185,7 @@ export function outcomeOf(plan: CampaignPlan, job: Job, scenario: Scenario, mean
   const remarks = countedRemarks(plan, job, scenario, result);
   const checks = isGenerated ? scenario.expect.map(expectationName) : result.expectations.map(({ name }) => name);
   const { covered = [], ...own } = hunting.outcomeOf?.(result, scenario) ?? {};
-  const checkGaps = gapsOfRun(plan, scenario, reviewed.result, run.ending, coverage.emitted);
+  const checkGaps = gapsOfRun(run, reviewed, droppedIn(plan, job, result));
   if (timers !== undefined) means.onWatched?.(timers.watched());
   return {
     kind,
@@ -214,6 +214,13 @@ export function outcomeOf(plan: CampaignPlan, job: Job, scenario: Scenario, mean
       + busiest.clause((one) => run.world.nameOf(one)) }),
     ...(isEndless && { hang: busiest.names.join() }),
   };
+}
+
+/** A generated run with the user's `expect` does not count its unfinished work. */
+function droppedIn(plan: CampaignPlan, job: Job, { unfinished }: RunResult): CampaignPlan["dropped"] {
+  const { swarm, dropped = [] } = planFor(plan, job);
+  const isIgnored = unfinished !== undefined && swarm !== undefined && statedIn(plan).expect !== undefined;
+  return isIgnored ? [...dropped, { name: "unfinished work", reason: "fixedSetting", detail: "expect" }] : dropped;
 }
 
 /** What could not be decided, and why. */

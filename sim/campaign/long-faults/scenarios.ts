@@ -6,12 +6,12 @@ import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { CampaignPlan, Job } from "../jobs/job.ts";
 import { readData } from "../shrink/data.ts";
-import { compact, isFields, omit, time, type Fields, type SwarmData } from "../swarm/data.ts";
+import { compact, isFields, time, type Fields, type SwarmData } from "../swarm/data.ts";
 import { OUTAGES } from "../swarm/features.ts";
 import type { Generation } from "../swarm/generate.ts";
 import { statedIn, swarmScenario, type PlannedScenario } from "../swarm/plan.ts";
 import type { Watched } from "./timers.ts";
-import { guaranteesOf } from "../checks/plan.ts";
+import { guaranteesOf, planChecks } from "../checks/plan.ts";
 import { DeclarationError } from "../swarm/declared.ts";
 
 export interface WatchedJob {
@@ -72,7 +72,7 @@ export function withOutage(
   outageMs: number,
   dice: Dice,
 ): Scenario | undefined {
-  const { protocol, world, source, expect } = watched.scenario;
+  const { protocol, world, source } = watched.scenario;
   const { from, until, clients } = world.workload;
   const excluded = [...(protocol.swarm?.without ?? []), ...(world.nodes.length > 1 ? [] : ["isolate"])];
   const kinds = OUTAGES.filter((kind) => !excluded.includes(kind));
@@ -85,10 +85,9 @@ export function withOutage(
     ...(clients > 0 && { workload: { ...own.workload, until: time(until / NS_PER_MS + outageMs) } }),
     faults: [{ at, for: time(outageMs), [dice.pick(kinds)]: dice.pick(world.nodes) }],
   };
-  // Limits on metrics were written for the scenario's own length.
-  const limits = expect.flatMap((one) => (one.type === "metric" && one.metric !== "writes.lost" ? one.metric : []));
+  const { expect } = planChecks({ purpose: "longOutage", scenario: watched.scenario });
   const guaranteed = guaranteesOf(protocol, data);
   if (Object.keys(guaranteesOf(protocol, own)).some((name) => !(name in guaranteed))) return undefined;
-  const text = JSON.stringify({ ...data, expect: own.expect && { invariants: true, ...omit(own.expect, limits) } });
+  const text = JSON.stringify({ ...data, expect: own.expect && { invariants: true, ...expect } });
   return load({ text, file: plan.file, protocols }, { seed: job.seed, mutant: plan.mutant });
 }

@@ -33,7 +33,8 @@ import { settingsOf } from "./settings.ts";
 import { tailOf, type Tail } from "./timeline.ts";
 import { generateWorkload } from "./workload/workload.ts";
 import type { CheckGap } from "../../explain/remarks/checks.ts";
-import { planChecks, type GeneratedShape } from "../checks/plan.ts";
+import type { GeneratedShape } from "../checks/generated.ts";
+import { planChecks } from "../checks/plan.ts";
 
 export interface Generation extends Restrictions {
   readonly protocol: AnyProtocol;
@@ -216,7 +217,12 @@ function complete(context: RunContext, base: SwarmData, outline: Outline, diceFo
   const window = windowOf(context, fitted, diceFor);
   const faults = [...(stated.faults ?? []), ...(context.faults ?? faultsOf(context, base, window, diceFor))];
   const data = { ...base, ...(faults.length > 0 && { faults }) };
-  const { expect, gaps } = planChecks(context.protocol, data, { context, ending, lacks });
+  const { expect, gaps } = planChecks({
+    purpose: "generated",
+    protocol: context.protocol,
+    data,
+    shape: { context, ending, lacks },
+  });
   const tail = tailOf(context, base, expect, ending);
   const lastFaultMs = faultsEndMs(context.liveness === undefined ? stated : data);
   const untilMs = fitted.untilMs ?? Math.max(window.untilMs + (window.restMs ?? 0), lastFaultMs) + tail.recoveryMs;
@@ -282,7 +288,8 @@ function fit(context: RunContext, base: SwarmData, outline: Outline): Fitted {
     { ending: { recovers, readsAtEnd: false }, lacks: "quiet" },
   ];
   const fits = candidates.map((candidate) => {
-    const { expect } = planChecks(context.protocol, base, { context, ...candidate });
+    const shape = { context, ...candidate };
+    const { expect } = planChecks({ purpose: "generated", protocol: context.protocol, data: base, shape });
     const { recoveryMs, quietMs }: Tail = tailOf(context, base, expect, candidate.ending);
     const quietFromMs = durationMs === undefined ? Infinity : durationMs - quietMs;
     const untilMs = statedUntilMs ?? quietFromMs;

@@ -1,5 +1,6 @@
 /** A sweep as `sweep --json` prints it (version 1; fields are only ever added). */
 import type { VerdictKind } from "../../check/verdict.ts";
+import type { PooledGaps } from "../tally/gaps.ts";
 import type { RemarkOfRuns } from "../tally/tally.ts";
 import type { Difference } from "./difference.ts";
 import type { Note } from "./notes.ts";
@@ -20,6 +21,9 @@ export interface SweepJson extends Partial<DesignJson> {
   readonly events: number;
   readonly verdict: VerdictKind;
   readonly interrupted?: boolean | undefined;
+  /** Of a pass: what follows "but" in its verdict line, and the lesser gaps in its checks. */
+  readonly reservations?: readonly string[] | undefined;
+  readonly notTested?: readonly string[] | undefined;
   readonly outcomes: SweptCell["kinds"];
   readonly cells: readonly SweptCellJson[];
   readonly failures: readonly { readonly name: string; readonly message: string; readonly runs: number; readonly seed: number; readonly settings: SweptCell["settings"] }[];
@@ -37,6 +41,7 @@ export interface SweptCellJson {
   /** The warnings, lower bounds and caveats of its runs. */
   readonly notes: readonly Note[];
   readonly remarks: readonly RemarkOfRuns[];
+  readonly checkGaps?: PooledGaps["checkGaps"];
   /** By the metric's name; null where no run had a value. Names of durations in nanoseconds end in `Ns`. */
   readonly metrics: { readonly [metric: string]: { readonly [figure: string]: unknown } | null };
 }
@@ -64,6 +69,7 @@ export const cellsJson = (cells: readonly SweptCell[]): SweptCellJson[] =>
     verdicts: kinds,
     notes: [...samples.notes.values()],
     remarks: samples.tally.remarks,
+    checkGaps: samples.gaps.report().checkGaps,
     metrics: Object.fromEntries(Object.entries(metrics).map(([metric, summary]) => [metric, summary && summaryJson(summary, unitOf(metric) === "duration")])),
   }));
 

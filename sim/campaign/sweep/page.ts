@@ -33,7 +33,8 @@ import type { PlannedSweep } from "./plan.ts";
 import { shellQuoted } from "../../text/shell.ts";
 import { withDesign } from "../design/page.ts";
 import { knownLevel } from "../../check/known-levels.ts";
-import { sweepReservation } from "./reservation.ts";
+import { sweepGaps, sweepReservation, sweepReservations } from "./reservation.ts";
+import { notTestedText } from "../checks/report.ts";
 
 /** How the user called the program. */
 export interface SweepCall {
@@ -62,7 +63,7 @@ export function pageData(planned: PlannedSweep, report: SweepReport, call: Sweep
     outcomes:
       outcomes.pass === runs && runs > 1
         ? `all ${formatCount(runs)} runs passed${sweepReservation(report)}`
-        : `${formatCount(outcomes.pass)} of ${countOf(runs, "run")} passed`,
+        : `${formatCount(outcomes.pass)} of ${countOf(runs, "run")} passed${sweepReservation(report)}`,
     failures: failures.map(
       ({ name, message, runs: times, job }) =>
         `${name}: ${message} (${formatCount(times)} of ${countOf(runs, "run")}, first with seed ${[job.seed, ...Object.values(cells[job.index % cells.length]?.settings ?? {})].join(", ")})`,
@@ -81,7 +82,13 @@ export function pageData(planned: PlannedSweep, report: SweepReport, call: Sweep
     command: `${call.program} sweep ${shellQuoted(call.scenario)} --runs ${sweep.repeat} --seed ${sweep.firstSeed}${givenText(call)}`,
     program: VERSION,
   };
-  return withDesign(page, planned, report);
+  const whole = withDesign(page, planned, report);
+  // The page of a design search has no verdict line.
+  const untested = notTestedText([
+    ...(report.ranking ? sweepReservations(report) : []),
+    ...sweepGaps(report, protocol),
+  ]);
+  return untested === undefined ? whole : { ...whole, notes: [...(whole.notes ?? []), untested] };
 }
 
 export function replayData({ plan, sweep }: PlannedSweep): ReplayData {

@@ -1,19 +1,51 @@
-/** What limits the meaning of a sweep's pass. */
-import { remarkKey } from "../../explain/remarks/remark.ts";
+/** What limits the meaning of a sweep's pass. Each cell is its own system, so another cell cannot fill its gaps. */
+import { checkLabel } from "../../explain/remarks/checks.ts";
 import { countOf } from "../../text/units.ts";
-import { neverCheckedRemarks } from "../tally/gaps.ts";
-import { sweepVerdict, type SweepReport } from "./sweep.ts";
+import { gapTexts, lesserGaps } from "../checks/report.ts";
+import { recommendedIn } from "../design/certainty.ts";
+import { neverCheckedRemarks, type CountedGap } from "../tally/gaps.ts";
+import { sweepVerdict, type SweepReport, type SweptCell } from "./sweep.ts";
 
-/** A clause that starts with ", but", or nothing. A search for a design words its own. */
+/** The cells that a pass vouches for. */
+function passedCells(report: SweepReport): readonly SweptCell[] {
+  const { cells, ranking } = report;
+  if (sweepVerdict(report) !== "pass") return [];
+  return ranking ? recommendedIn(ranking).map(({ cell }) => cells[cell]!) : cells;
+}
+
+const counted = (texts: readonly string[]): [text: string, count: number][] =>
+  [...new Set(texts)].map((text) => [text, texts.filter((one) => one === text).length]);
+
+export function sweepReservations(report: SweepReport): string[] {
+  const cells = passedCells(report);
+  const share = (count: number): string =>
+    `in ${count} of ${countOf(cells.length, report.ranking ? "recommended design" : "cell")}`;
+  const found = cells.flatMap(({ samples }) =>
+    samples.tally.remarks.filter(({ severity }) => severity === "reservation"),
+  );
+  const unchecked = cells.flatMap(({ samples }) => neverCheckedRemarks(samples.gaps.report()));
+  return [
+    ...counted(found.map(({ text }) => text)).map(([text, count]) => `${text} ${share(count)}`),
+    ...counted(unchecked.map(({ text }) => text)).map(([text, count]) =>
+      count < cells.length ? `${share(count)}, ${text}` : text,
+    ),
+  ];
+}
+
+/** A clause that starts with ", but", or nothing. */
 export function sweepReservation(report: SweepReport): string {
-  const { campaign, cells, ranking } = report;
-  if (ranking !== undefined || sweepVerdict(report) !== "pass") return "";
-  const found = (campaign.remarks ?? [])
-    .filter(({ severity }) => severity === "reservation")
-    .map((one) => {
-      const affected = cells.filter(({ samples }) => samples.notes.has(remarkKey(one)));
-      return `${one.text} in ${affected.length} of ${countOf(cells.length, "cell")}`;
-    });
-  const clauses = [...found, ...neverCheckedRemarks(campaign).map(({ text }) => text)];
+  const clauses = sweepReservations(report);
   return clauses.length === 0 ? "" : `, but ${clauses.join("; also, ")}`;
+}
+
+/** The lesser gaps, with the runs of all cells that have them. `protocol` is a name or a module's path. */
+export function sweepGaps(report: SweepReport, protocol: string): string[] {
+  const gaps = new Map<string, CountedGap>();
+  for (const { samples } of passedCells(report))
+    for (const gap of lesserGaps(samples.gaps.report(), !/[./]/.test(protocol))) {
+      const key = `${checkLabel(gap)} ${gap.reason}`;
+      const { runs = 0, withinMs = 0 } = gaps.get(key) ?? {};
+      gaps.set(key, { ...gap, runs: runs + gap.runs, withinMs: Math.max(withinMs, gap.withinMs ?? 0) });
+    }
+  return gapTexts([...gaps.values()]);
 }

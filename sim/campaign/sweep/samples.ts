@@ -1,5 +1,6 @@
 import type { Outcome, OutcomeKind } from "../jobs/job.ts";
 import type { RunSample } from "../statistics/pooled.ts";
+import { GapTally } from "../tally/gaps.ts";
 import { RunTally } from "../tally/tally.ts";
 import { metricOf } from "./names.ts";
 import { addNote, isAborted, notesOf, remarkNotes, type Notes } from "./notes.ts";
@@ -15,6 +16,7 @@ export interface Column {
 export class CellSamples {
   readonly tally = new RunTally();
   readonly kinds = this.tally.outcomes;
+  readonly gaps = new GapTally();
   events = 0;
   virtualNs = 0;
   readonly #metrics: readonly string[];
@@ -40,6 +42,7 @@ export class CellSamples {
     for (const [key, note] of notesOf(outcome)) addNote(this.#notes, key, note);
     if (samples !== undefined) this.operations.push(samples);
     this.tally.add(outcome);
+    this.gaps.add(outcome);
     this.events += events;
     this.virtualNs += virtualNs;
     this.outcomes.push({ seed, kind, digest, events });

@@ -1,5 +1,14 @@
 /** What the runs of a campaign left out together: checks that they dropped or relaxed, and timers beyond their faults. */
-import { gapReasons, type CheckGap, type GapReason, type ProtocolTimer } from "../../explain/remarks/checks.ts";
+import { knownLevel } from "../../check/known-levels.ts";
+import { implies } from "../../check/lattice.ts";
+import {
+  checkLabel,
+  gapReasons,
+  whyText,
+  type CheckGap,
+  type GapReason,
+  type ProtocolTimer,
+} from "../../explain/remarks/checks.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { Outcome } from "../jobs/job.ts";
 
@@ -23,6 +32,8 @@ export class GapTally {
   readonly #gaps = new Map<string, CheckGap & { runs: number }>();
   readonly #evaluated = new Set<string>();
   readonly #onTime = new Set<string>();
+  /** By check, invariant or hook: the runs that dropped it. */
+  readonly #droppingRuns = new Map<string, number>();
   readonly #timers = new Map<string, ProtocolTimer>();
   #runs = 0;
   #longestFaultNs = 0;
@@ -35,8 +46,10 @@ export class GapTally {
       if (!effects.includes("dropped")) this.#evaluated.add(name);
       if (effects.length === 0) this.#onTime.add(name);
     }
+    for (const label of new Set(checkGaps.filter((gap) => effectOf(gap) === "dropped").map(checkLabel)))
+      this.#droppingRuns.set(label, (this.#droppingRuns.get(label) ?? 0) + 1);
     for (const gap of checkGaps) {
-      const key = `${gap.name} ${gap.reason} ${gap.reason === "exempt" ? gap.detail : ""}`;
+      const key = `${checkLabel(gap)} ${gap.reason} ${gap.reason === "exempt" ? gap.detail : ""}`;
       const known = this.#gaps.get(key) ?? { ...gap, runs: 0 };
       const longest = (gap.withinMs ?? 0) > (known.withinMs ?? 0) ? gap : known;
       this.#gaps.set(key, { ...longest, runs: known.runs + 1 });
@@ -62,33 +75,46 @@ export class GapTally {
   #isTotal(gap: CheckGap): boolean {
     if (effectOf(gap) === "note") return false;
     if (effectOf(gap) === "extended") return !this.#onTime.has(gap.name);
-    if (!gap.isInvariant) return !this.#evaluated.has(gap.name);
-    // `checked` does not name single invariants, so a run without a gap for one has evaluated it.
-    const same = [...this.#gaps.values()].filter(({ name }) => name === gap.name);
-    return same.reduce((sum, { runs }) => sum + runs, 0) >= this.#runs;
+    if (this.#droppingRuns.get(checkLabel(gap)) === this.#runs) return true;
+    // Every run has every invariant, but `swarm.guarantees` may add a guarantee to only some of them.
+    const { name, isInvariant } = gap;
+    const covers = (one: string): boolean =>
+      one === name || ([one, name].every((level) => knownLevel(level)) && implies(one, name));
+    return !isInvariant && ![...this.#evaluated].some(covers);
   }
 }
 
-/** The user chose to do without the check, or the protocol did nothing that it is about. */
-const LESSER: readonly GapReason[] = ["options", "expect", "invariantsOff", "noEvent"];
+export const isIdle = ({ reason }: CheckGap): boolean => reason === "noEvent" || reason === "noCall";
+
+/** A scenario about a bundled protocol usually studies one of its guarantees, and leaves out the others on purpose. */
+const CHOSEN: readonly GapReason[] = ["options", "expect", "invariantsOff"];
+/** These drop no guarantee of the system itself, or only under faults that it was not written for. */
+const ALWAYS_LESSER: readonly GapReason[] = ["writtenLimit", "part", "fixedSetting"];
 /** These occur in some runs of every hunt, so another reason says more. */
 const BY_CHANCE: readonly GapReason[] = ["clientsStop", "noRetries", "undecided", "aborted", "tolerance"];
 
-export const isLesser = ({ reason }: CheckGap): boolean => LESSER.includes(reason);
+/** Whether it stays out of the verdict line, even if every run has it. */
+export function isLesser(gap: CheckGap): boolean {
+  if (gap.hook !== undefined || ALWAYS_LESSER.includes(gap.reason)) return true;
+  return gap.isOwn !== true && (CHOSEN.includes(gap.reason) || isIdle(gap));
+}
 
 /** Each check that no run made, with its main reason. */
 export function neverChecked({ checkGaps = [] }: PooledGaps): CountedGap[] {
-  const rank = (gap: CheckGap): number => (isLesser(gap) ? 2 : Number(BY_CHANCE.includes(gap.reason)));
+  const rank = (gap: CheckGap): number =>
+    isLesser(gap) || CHOSEN.includes(gap.reason) ? 2 : Number(BY_CHANCE.includes(gap.reason));
   return checkGaps
     .filter((gap) => gap.isTotal && effectOf(gap) === "dropped")
     .sort((one, other) => rank(one) - rank(other))
-    .filter((gap, at, all) => all.findIndex(({ name }) => name === gap.name) === at);
+    .filter(
+      (gap, at, all) => all.findIndex(({ name, hook }) => name === gap.name && (!hook || hook === gap.hook)) === at,
+    );
 }
 
 /** One remark for the checks that share a reason. */
 export function remarksOfGaps(gaps: readonly CheckGap[]): Remark[] {
   return gaps.flatMap(({ name, reason, detail }) => {
-    const names = gaps.filter((one) => one.reason === reason && one.detail === detail).map((one) => one.name);
+    const names = gaps.filter((one) => whyText(one) === whyText({ reason, detail })).map((one) => one.name);
     return names[0] === name ? remark("checks.never", names.join(), { names, reason, ...(detail && { detail }) }) : [];
   });
 }

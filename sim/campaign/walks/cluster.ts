@@ -4,16 +4,15 @@ import { ms } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { hasHandler } from "../../protocol/parts.ts";
 import { isProgram } from "../../runtime/program.ts";
-import { isLevel } from "../../scenario/format/index.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { needsTime, walkSetupOf, type WalkLimits, type WalkSetup } from "../../walk/setup.ts";
+import { walkSetupOf, type WalkLimits, type WalkSetup } from "../../walk/setup.ts";
 import type { RunContext } from "../swarm/context.ts";
 import { compact, isFields, omit, time, type Fields, type SwarmData } from "../swarm/data.ts";
 import { toleratedBy } from "../swarm/faults/twins.ts";
 import { generateBase, type Generation } from "../swarm/generate.ts";
-import { guaranteesOf } from "../checks/plan.ts";
+import { planChecks } from "../checks/plan.ts";
 import { commandItems, walkCommands } from "./commands.ts";
 import { assumedLimitNs } from "../long-faults/timers.ts";
 
@@ -117,12 +116,8 @@ function likeWalks({ allows, protocol }: RunContext, horizonMs: number): Fields[
   return faults.flatMap(([feature, item]) => (isUsed(feature) ? { at: "0s", for: time(horizonMs), ...item } : []));
 }
 
-/** The guarantees that hold at every moment of a run. */
-function safetyOf(protocol: AnyProtocol, data: SwarmData): Fields {
-  const { invariants = true, ...others } = guaranteesOf(protocol, data);
-  const levels = Object.entries(others).filter(([name, value]) => value === true && isLevel(name) && !needsTime(name));
-  return { invariants, ...Object.fromEntries(levels) };
-}
+const safetyOf = (protocol: AnyProtocol, data: SwarmData): Fields =>
+  planChecks({ purpose: "walk", protocol, data }).expect;
 
 function twinsOf(context: RunContext, dice: Dice): string[] {
   const { nodes, swarm, allows } = context;

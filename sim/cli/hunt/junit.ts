@@ -9,13 +9,15 @@ import { testSuites, type TestCase } from "../output/junit.ts";
 import { auditCases } from "./mutants-report.ts";
 import { whyUntested } from "./untested.ts";
 import { repeatCommands, type UndecidedRuns } from "../../app/hunt/undecided.ts";
+import type { Untested } from "../../campaign/swarm/untested.ts";
 
 export function formatJunit(result: HuntResult): string {
   const { scenario, protocol, mutant, runs, failures, withoutVerdict, wallTimeMs, missing = [], audit = [] } = result;
   const className = `splitbrain.${bareName(protocol)}`;
   const seconds = wallTimeMs / 1000;
   const others = failures.map((failure) => ["", ...otherMessages(failure)].join("\n"));
-  const output = remarkLines(result.remarks).map(({ label, text }) => `${label}: ${text}`).join("\n");
+  const remarks = remarkLines(result.remarks).map(({ label, text }) => `${label}: ${text}`);
+  const output = [...remarks, ...untestedLines(result)].join("\n");
   const cases = [
     ...failures.map(({ name, seed, message, scenario: file, trace, hasModules, shrinkingStopped }, at): TestCase => ({ className, name: `${name} (seed ${seed})`, failure: { type: name, message, text: file === "" ? message : `${message}\nsplitbrain run ${shellQuoted(file)}${trace === "" ? "" : `\nsplitbrain view ${shellQuoted(hasModules ? file : trace)}`}${continuation(file, shrinkingStopped)}${others[at]}` } })),
     ...withoutVerdict.map((one) => undecidedCase(className, one, result.verdict === "pass")),
@@ -26,6 +28,15 @@ export function formatJunit(result: HuntResult): string {
     ...auditCases(audit),
   ];
   return testSuites("splitbrain hunt", mutant === undefined ? scenario : `${scenario} (${mutant})`, cases, propertiesOf(result), seconds);
+}
+
+const LIMITS_OF_PASS: readonly Untested["dimension"][] = ["guarantees", "checks", "exemptions", "timers", "sizes"];
+
+function untestedLines({ verdict, untested = [], leftOut }: HuntResult): string[] {
+  if (verdict !== "pass") return [];
+  const rows = untested.filter(({ dimension, items }) => LIMITS_OF_PASS.includes(dimension) && items.length > 0);
+  const limits = leftOut.length === 0 ? [] : [`${leftOut.join(", ")} under random faults`];
+  return [...rows.map(({ detail }) => detail), ...limits].map((text) => `not tested: ${text}`);
 }
 
 /** An error fails the suite in CI, so the runs that a passing hunt tolerates are skipped cases. */

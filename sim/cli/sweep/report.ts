@@ -19,7 +19,7 @@ import type { Override } from "../../scenario/reading/overrides.ts";
 import { comparison } from "./comparison.ts";
 import { answerSection, rankingSection, standingsText } from "./design.ts";
 import type { SweepSubject } from "../../app/sweep/sweep.node.ts";
-import { gapText, lesserGaps, notTestedText } from "../../campaign/checks/report.ts";
+import { notTestedText } from "../../campaign/checks/report.ts";
 import { sweepReservation } from "../../campaign/sweep/reservation.ts";
 
 /** What a report says about the experiment itself. A journal has enough for it. */
@@ -46,7 +46,8 @@ export function formatSweep(input: SweepReportInput, style: Style): string {
   const { cells, ranking } = input.campaign.report;
   if (style.isQuiet) return summaryLine(input.json);
   if (ranking && isDesignSweep(sweep)) {
-    const rest = [notes, violations, published, beside, header, ending].map((section) => section(input, style));
+    const rest = [notes, notTested, violations, published, beside, header, ending]
+      .map((section) => section(input, style));
     const sections = [answerSection(sweep, ranking, style), rankingSection(sweep, ranking, style), ...rest];
     return sections.filter((section) => section !== "").join("\n\n");
   }
@@ -99,10 +100,8 @@ function notes({ planned, campaign }: SweepReportInput, { paint, columns }: Styl
   ].join("\n\n");
 }
 
-/** Only for a module: a bundled protocol has checks for features that most experiments do not use. */
-function notTested({ planned, json, campaign: { report } }: SweepReportInput, { columns }: Style): string {
-  if (json.verdict !== "pass" || !/[./]/.test(planned.protocol)) return "";
-  const text = notTestedText(lesserGaps(report.campaign).map(gapText));
+function notTested({ json }: SweepReportInput, { columns }: Style): string {
+  const text = notTestedText(json.notTested ?? [], "the JSON result");
   return text === undefined ? "" : wrap(text, columns - 2, "  ");
 }
 

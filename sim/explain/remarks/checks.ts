@@ -2,6 +2,8 @@
 import { formatDuration } from "../../text/units.ts";
 import { listOf } from "../value.ts";
 
+const NS_PER_MS = 1_000_000;
+
 interface ReasonRow {
   /** `note`: the check was made as declared, but the search did less than it might have. */
   readonly effect: "dropped" | "extended" | "note";
@@ -40,15 +42,25 @@ export const gapReasons = {
     "raise `duration`, and end the workload earlier with `workload.until`",
   ),
   unsuitable: dropped((problem) => problem, "change the scenario accordingly"),
-  expect: dropped(() => "`expect` does not list it", "add it to `expect`"),
+  expect: dropped(() => "`expect` has no such check", "add it to `expect`"),
   question: dropped(() => "a sweep of a question checks only invariants", "add it with --set expect.NAME=VALUE"),
-  invariantsOff: dropped(() => "`expect.invariants` is off", "turn it on"),
+  invariantsOff: dropped(() => "it is turned off", "remove `invariants: off`"),
+  writtenLimit: dropped(() => "its limit applies only to the scenario as written", "use `run`"),
+  fixedSetting: dropped((key) => `\`${key}\` is fixed`, "leave that setting to the hunt"),
+  walk: dropped(() => "a walk has no deadlines or metrics", "try more runs"),
+  part: dropped(() => "a system does not inherit the guarantees of its parts", "declare it in the system's `promises`"),
   noEvent: dropped((events) => `no node emitted ${events}`, "try more runs, or check the names in `onEvent`"),
+  noCall: dropped(
+    (hooks) => `nothing triggered its ${hooks}`,
+    "check that the nodes, clients and fields that it watches exist",
+  ),
+  noHook: dropped(() => "it has no hook", "define `onChange`, `onEvent`, `onReply` or `onEnd`"),
   undecided: dropped(() => "it had no verdict", "try more runs"),
   aborted: dropped(() => "the run was aborted", "raise --run-events"),
 
   slowOption: extended((option) => `\`${option}\` is above its default`),
   declared: extended(() => "`swarm.guarantees` says so"),
+  stated: extended(() => "`expect` says so"),
   orderedLinks: extended(() => "ordered links need time to reconnect"),
   backlog: extended(() => "an overload leaves a backlog"),
   timescale: extended(() => "faults and clients were scaled to a long timer"),
@@ -64,12 +76,18 @@ export interface CheckGap {
   /** A guarantee, an invariant, or a kind of additional run. */
   readonly name: string;
   readonly isInvariant?: true | undefined;
+  /** Set if only this hook of the invariant was not called, such as `onEvent.elected`. */
+  readonly hook?: string | undefined;
+  /** The user's code declares the check, and not a bundled protocol. */
+  readonly isOwn?: true | undefined;
   readonly reason: GapReason;
   /** What the reason refers to, such as an option. */
   readonly detail?: string | undefined;
   /** Of an extended deadline: the one that the run had. */
   readonly withinMs?: number | undefined;
 }
+
+export const checkLabel = ({ name, hook }: CheckGap): string => (hook === undefined ? name : `${hook} of ${name}`);
 
 export const whyText = ({ reason, detail = "" }: Omit<CheckGap, "name">): string => gapReasons[reason].why(detail);
 
@@ -80,6 +98,18 @@ export interface NeverChecked extends Omit<CheckGap, "name"> {
 export function neverCheckedText(_: string, gap: NeverChecked): string {
   const names = `${listOf(gap.names.map((name) => `\`${name}\``))} ${gap.names.length === 1 ? "was" : "were"}`;
   return `${names} never checked, because ${whyText(gap)} (${gapReasons[gap.reason].remedy})`;
+}
+
+/** For a single run. */
+export function omittedChecksText(_: string, { gaps }: { gaps: readonly CheckGap[] }): string {
+  const clauses = [...new Set(gaps.map(whyText))].map((why) => {
+    const same = gaps.filter((gap) => whyText(gap) === why);
+    const names = same.map(
+      (gap) => `${checkLabel(gap)}${gap.withinMs ? ` to ${formatDuration(gap.withinMs * NS_PER_MS)}` : ""}`,
+    );
+    return `${same[0]!.withinMs ? "extended the deadline of" : "skipped"} ${listOf(names)}, because ${why}`;
+  });
+  return `this run ${clauses.join("; it ")}`;
 }
 
 /** A timer that a protocol set, or a duration among its options. */

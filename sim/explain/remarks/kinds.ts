@@ -4,7 +4,7 @@ import { lostChangeText, type LostChange } from "../lost-changes.ts";
 import { countOf, formatCount, formatDuration } from "../../text/units.ts";
 import { doubtText, type DoubtFigures } from "./doubtful-reads.ts";
 import { skippedWalksText, unconfirmedViolationText, untimedViolationText, type WalkObstacle } from "./walks.ts";
-import { longFaultText, neverCheckedText } from "./checks.ts";
+import { longFaultText, neverCheckedText, omittedChecksText } from "./checks.ts";
 
 /**
  * The most serious first. Three appear in the verdict line: an expectation that a hunt does not enforce, harm, and a
@@ -87,6 +87,11 @@ export const remarkKinds = {
   "hunt.longFault": { ...reservation("generated", longFaultText), priority: 1 },
   "sweep.violation": reservation("written", (name) => `the invariant “${name}” was violated`),
   "checks.never": reservation("generated", neverCheckedText),
+  "checks.omitted": row("note", "written", omittedChecksText),
+  "checks.unenforced": reservation(
+    "generated",
+    (name) => `\`${name}\`, which only \`promisesWith\` declares (add \`promises: {}\` to enforce it), was violated`,
+  ),
   "hunt.smallClusters": reservation(
     "generated",
     (_, { nodes }: { nodes: number }) =>

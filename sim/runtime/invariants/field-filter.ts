@@ -37,6 +37,14 @@ export class FieldFilter {
     return (this.#always | tracker.changedOf(last.bits)) & this.#active & last.own;
   }
 
+  /** False if no node has run the invariant's part, or shown its `onceShown`. `shown` are the nodes' current fields. */
+  hasReached(invariant: Invariant, shown: readonly string[]): boolean {
+    const { onceShown } = invariant;
+    if (onceShown !== undefined) return this.#known.has(onceShown) || shown.includes(onceShown);
+    const part = partChecked(invariant);
+    return part === undefined || [...this.#known, ...shown].some((field) => field.startsWith(outside(part, "")));
+  }
+
   /** In a copy of the world, knows what the original does. */
   continueFrom(original: FieldFilter): void {
     for (const field of original.#known) this.#known.add(field);

@@ -7,6 +7,8 @@ import { breachOf, dispatch, type Occasion } from "./dispatch.ts";
 import { bitOf, FieldFilter } from "./field-filter.ts";
 import { copyMemory } from "./memory.ts";
 import { evidenceFor, type Evidence, type InvariantEvidence } from "./evidence.ts";
+import { eventHook, hooksOf, type HookUse } from "./hooks.ts";
+import { seesReply } from "../../protocol/parts.ts";
 
 export interface CheckedNode {
   readonly index: number;
@@ -43,6 +45,11 @@ export class Invariants {
   /** A violation is reported once for each invariant and set of nodes. */
   readonly #reported = new Set<string>();
   readonly #view: View<Shown>;
+  /** What hooks were called for: the events, the operations that got a reply, and the invariants that saw the end. */
+  readonly #events = new Set<string>();
+  readonly #operations = new Set<string>();
+  readonly #ended = new Set<Invariant>();
+  #hasClientChanged = false;
   // The change that `observe` found and `checkChange` has not checked yet.
   #changing: CheckedNode | undefined;
   #id: NodeId | undefined;
@@ -85,6 +92,22 @@ export class Invariants {
     return this.#all.flatMap(({ invariant, evidence }) => evidence?.of(invariant.name) ?? []);
   }
 
+  get hooks(): HookUse[] {
+    const shown = this.#trackers.slice(0, this.#nodeCount).flatMap(({ fields }) => fields);
+    const events = [...this.#events].map(eventHook);
+    return this.#all.map(({ invariant }) => {
+      const called = [
+        this.#filter.hasReached(invariant, shown) && "onChange",
+        this.#hasClientChanged && "onClientChange",
+        [...this.#operations].some((f) => seesReply(invariant, f)) && "onReply",
+        this.#ended.has(invariant) && "onEnd",
+        ...events,
+      ];
+      const declared = hooksOf(invariant);
+      return { invariant, declared, idle: declared.filter((hook) => !called.includes(hook)) };
+    });
+  }
+
   /** Most lookups are for the node that changed, so those skip the map. */
   #makeView(nodes: readonly CheckedNode[], clients: readonly CheckedNode[]): View<Shown> {
     const byName = new Map([...nodes, ...clients].map((node) => [node.id, node]));
@@ -120,6 +143,7 @@ export class Invariants {
   checkChange(node: CheckedNode, event: number, time: number): void {
     if (this.#changing === undefined) return;
     const isClient = node.index >= this.#nodeCount;
+    if (isClient) this.#hasClientChanged = true;
     const evaluated = isClient ? this.#ofClients : this.#ofChanges;
     for (let index = 0; index < evaluated.length; index += 1)
       if ((this.#affected & bitOf(index)) !== 0)
@@ -129,19 +153,23 @@ export class Invariants {
   }
 
   checkReply(node: NodeId, request: Request, reply: Reply, event: number, time: number): void {
+    if (this.#ofReplies.length > 0) this.#operations.add(request.f);
     for (const one of this.#ofReplies) this.#check(one, node, { type: "reply", request, reply }, event, time);
   }
 
   checkEvent(source: NodeId, name: string, fields: unknown, event: number, time: number): void {
     if (this.#ofEvents.size === 0) return;
+    this.#events.add(name);
     for (const one of this.#ofEvents.get(name) ?? [])
       this.#check(one, source, { type: "event", event: name, fields }, event, time);
   }
 
   checkEnd(event: number, time: number, skipped: readonly string[] = []): void {
     for (const one of this.#all)
-      if (one.invariant.onEnd !== undefined && !skipped.includes(one.invariant.name))
+      if (one.invariant.onEnd !== undefined && !skipped.includes(one.invariant.name)) {
+        this.#ended.add(one.invariant);
         this.#check(one, undefined, { type: "end" }, event, time);
+      }
   }
 
   /** Undefined if there is no such invariant. */
@@ -207,6 +235,9 @@ export class Invariants {
     copy.#filter.continueFrom(this.#filter);
     copy.violations.push(...this.violations);
     for (const reported of this.#reported) copy.#reported.add(reported);
+    for (const name of this.#events) copy.#events.add(name);
+    for (const f of this.#operations) copy.#operations.add(f);
+    copy.#hasClientChanged = this.#hasClientChanged;
     return copy;
   }
 }

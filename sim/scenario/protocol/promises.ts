@@ -38,8 +38,10 @@ export function guaranteedChecks({ protocol, world }: Pick<Scenario, "protocol" 
 
 /** The promises that stand in for expectations in a file that has none. */
 export function promisesFor(file: ScenarioFile, protocol: AnyProtocol): Promised[] {
-  if (protocol.promises === undefined) return [];
+  if ((protocol.promises ?? protocol.promisesWith) === undefined) return [];
+  const advisory = protocol.promises === undefined && { isAdvisory: true as const };
   const { file: promised, reader } = readPromises(protocol, file.options);
+  const [invalid] = advisory ? reader.diagnostics : [];
   return expectations(promised, reader).flatMap((expectation): Promised[] => {
     if (expectation.type === "invariants") return [];
     const name = nameOf(expectation);
@@ -47,8 +49,8 @@ export function promisesFor(file: ScenarioFile, protocol: AnyProtocol): Promised
     const asking = { ...file, expect: { [name]: promised.expect?.[name] } };
     checkExpect(asking, protocol, reader);
     checkKnownOperations(asking, protocol, reader);
-    const [mistake] = reader.diagnostics.splice(known);
-    return [{ expectation, ...(mistake !== undefined && { without: mistake.message }) }];
+    const [mistake = invalid] = reader.diagnostics.splice(known);
+    return [{ expectation, ...advisory, ...(mistake !== undefined && { without: mistake.message }) }];
   });
 }
 
@@ -137,26 +139,32 @@ export interface Room {
   readonly stoppedBy?: string | undefined;
 }
 
+interface JudgedPromises {
+  readonly results: readonly ExpectationResult[];
+  readonly notAsked: readonly NotAsked[];
+  /** The advisory ones that were violated. */
+  readonly unenforced: readonly string[];
+}
+
 /** Judges the promises that the run had room for. */
-export function judgePromises(
-  promised: readonly Promised[],
-  facts: Facts,
-  room: Room,
-): { readonly results: readonly ExpectationResult[]; readonly notAsked: readonly NotAsked[] } {
+export function judgePromises(promised: readonly Promised[], facts: Facts, room: Room): JudgedPromises {
+  const unenforced: string[] = [];
   const results: ExpectationResult[] = [];
   const notAsked: NotAsked[] = [];
-  for (const { expectation, without } of promised) {
+  for (const { expectation, without, isAdvisory } of promised) {
     const name = nameOf(expectation);
     const reason = without ?? lackOf(expectation, room);
     const [result] = reason === undefined ? judge([expectation], facts) : latePass(expectation, facts);
     // A run that is too short for progress, or to drain a queue, says so itself. What the checkers could not decide is another matter.
-    const isOpen = result?.verdict === "unknown" && (name === "progress" || name === "delivered");
+    const isOpen = result?.verdict === "unknown" && (isAdvisory || name === "progress" || name === "delivered");
     if (result === undefined || isOpen) notAsked.push({ name, reason: reason ?? (result as ExpectationResult).detail });
+    else if (isAdvisory && result.verdict === "fail") unenforced.push(name);
     else results.push(result);
   }
   const needsCheck = room.clients > 0 && room.stoppedBy === undefined && room.isJudgedByCaller !== true;
-  if (promised.length > 0 && results.length === 0 && needsCheck) results.push(nothingAsked(notAsked));
-  return { results, notAsked };
+  if (promised.some(({ isAdvisory }) => !isAdvisory) && results.length === 0 && needsCheck)
+    results.push(nothingAsked(notAsked));
+  return { results, notAsked, unenforced };
 }
 
 /** Without the time that the protocol asks for, replicas that differ prove nothing. Replicas that agree do. */

@@ -77,6 +77,10 @@ export class Watch {
     return this.#invariants.evidence;
   }
 
+  get hooks(): Invariants["hooks"] {
+    return this.#invariants.hooks;
+  }
+
   get violations(): readonly Violation[] {
     return this.#invariants.violations;
   }

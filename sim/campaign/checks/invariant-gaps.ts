@@ -1,0 +1,46 @@
+/** Accounts for each invariant, by the hooks that the run called. */
+import type { CheckGap } from "../../explain/remarks/checks.ts";
+import { quietTimeOf } from "../../run/calm.ts";
+import type { Run } from "../../run/run.ts";
+import { eventHook, type HookUse } from "../../runtime/invariants/hooks.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
+import { formatTime } from "../../text/units.ts";
+import { isCutOff } from "../jobs/verdict.ts";
+import { isOwnInvariant, isOwnProtocol } from "./ownership.ts";
+import { obstacleAtEnd } from "./written.ts";
+
+type Why = Pick<CheckGap, "reason" | "detail">;
+
+export function gapsOfInvariants(run: Run, result: RunResult): CheckGap[] {
+  const { protocol, invariants } = run.scenario;
+  if (invariants !== "on") {
+    const isOwn = protocol.invariants?.some((one) => isOwnInvariant(one, protocol)) || isOwnProtocol(run.scenario);
+    return isOwn || protocol.invariants?.length
+      ? [{ name: "invariants", reason: "invariantsOff", ...(isOwn && { isOwn }) }]
+      : [];
+  }
+  return run.world.watch.hooks.flatMap((use) => {
+    const { invariant, declared, idle } = use;
+    const isOwn = isOwnInvariant(invariant, protocol);
+    const whole = idle.includes("onEnd")
+      ? whyNoEnd(run, result)
+      : idle.length === declared.length && whyIdle(use, idle);
+    // One hook may only collect what another one checks.
+    const single = isOwn && declared.length > 1 ? idle.filter((hook) => hook !== "onEnd") : [];
+    const all = [...(whole ? [whole] : []), ...single.map((hook) => ({ hook, ...whyIdle(use, [hook]) }))];
+    return all.map((why): CheckGap => ({ name: invariant.name, isInvariant: true, ...(isOwn && { isOwn }), ...why }));
+  });
+}
+
+function whyNoEnd({ scenario, ending }: Run, result: RunResult): Why {
+  const reason = isCutOff(result) ? "aborted" : obstacleAtEnd(scenario, ending.lasting.length > 0);
+  if (reason !== undefined) return { reason };
+  return { reason: "quietTime", detail: formatTime(quietTimeOf(scenario.protocol, scenario.world.options)) };
+}
+
+function whyIdle({ invariant }: HookUse, hooks: readonly string[]): Why {
+  if (hooks.length === 0) return { reason: "noHook" };
+  const events = Object.keys(invariant.onEvent ?? {}).filter((event) => hooks.includes(eventHook(event)));
+  if (events.length === hooks.length) return { reason: "noEvent", detail: events.join(" or ") };
+  return { reason: "noCall", detail: hooks.map((hook) => `\`${hook}\``).join(" or ") };
+}

@@ -1,0 +1,108 @@
+/** The rules of `planChecks` for runs that are derived from a written scenario. */
+import type { GapReason } from "../../explain/remarks/checks.ts";
+import { isMonitoringMetric } from "../../metrics/alerts/metrics.ts";
+import { comparedParts } from "../../protocol/parts.ts";
+import { expectationsOf } from "../../run/lean.ts";
+import { architectureOf } from "../../runtime/architecture.ts";
+import { demandsHarm } from "../../scenario/outcome/harm.ts";
+import { promisesUnder } from "../../scenario/protocol/promises.ts";
+import type { Expectation, Scenario } from "../../scenario/scenario.ts";
+import { expectationName } from "../audit/audit.ts";
+import { readData } from "../shrink/data.ts";
+import { huntingOf } from "../subject.ts";
+import type { Fields, SwarmData } from "../swarm/data.ts";
+import { drop, type CheckPlan } from "./changes.ts";
+
+type Limit = Extract<Expectation, { readonly type: "metric" }>;
+
+/** An architecture declares no guarantees, so `== 0` on lost or repeated writes is how its scenario states one. */
+function forbidsDamage({ metric, comparison, value }: Limit, protocol: Scenario["protocol"]): boolean {
+  const isDamage = metric === "writes.lost" || /^\w+\.(repeated|missing|late)(\(\w+\))?\.count$/.test(metric);
+  return isDamage && comparison === "==" && value === 0 && architectureOf(protocol) !== undefined;
+}
+
+/** An upper bound such as `alerts.missed: "== 0"` is meant for any faults: it is what a hunt of alerts looks for. */
+export function limitsMonitoring({ metric, comparison, value }: Limit): boolean {
+  if (!isMonitoringMetric(metric)) return false;
+  return metric === "slo.attainment"
+    ? comparison.startsWith(">")
+    : comparison.startsWith("<") || (comparison === "==" && value === 0);
+}
+
+/** A limit on a metric was written for the scenario's own faults, settings and length. These outlive a change. */
+const KEPT_LIMITS = {
+  addedFaults: (one, { protocol }) =>
+    limitsMonitoring(one) ||
+    forbidsDamage(one, protocol) ||
+    (huntingOf(protocol).keptMetrics?.includes(one.metric) === true && !demandsHarm(one)),
+  variedSettings: (one, { protocol: { promises = {} } }) => limitsMonitoring(one) || one.metric in promises,
+  longOutage: ({ metric }) => metric === "writes.lost",
+} satisfies Record<string, (one: Limit, scenario: Scenario) => boolean>;
+
+export type ScenarioChange = keyof typeof KEPT_LIMITS;
+
+export function withoutLimits(scenario: Scenario, change: ScenarioChange): CheckPlan {
+  const { expect }: SwarmData = readData(scenario.source);
+  const dropped = scenario.expect.flatMap((one) =>
+    one.type === "metric" && !KEPT_LIMITS[change](one, scenario) ? one : [],
+  );
+  const limits = Object.fromEntries(dropped.map(({ metric, text }) => [metric, text]));
+  return drop({ expect: { ...expect, ...limits }, gaps: [] }, Object.keys(limits), "writtenLimit");
+}
+
+/** What a hunt of a scenario knows about its runs beforehand. */
+export interface HuntRoom {
+  /** The keys of the scenario's `expect`, if it has one. */
+  readonly stated: readonly string[] | undefined;
+  /** The kind of a fault that lasts until the end. */
+  readonly lastingFault: string | undefined;
+  /** Why the scenario cannot have these checks too. */
+  problemWith(added: Fields): string | undefined;
+}
+
+/** Every guarantee if the scenario has no `expect`. Otherwise `progress`: a protocol that hangs violates nothing else. */
+export function addedGuarantees(scenario: Scenario, room: HuntRoom): CheckPlan {
+  const { protocol, world } = scenario;
+  const { stated } = room;
+  let plan: CheckPlan = { expect: {}, gaps: [] };
+  for (const [name, value] of Object.entries(promisesUnder(protocol, world.options as Fields))) {
+    if (stated !== undefined && (name !== "progress" || stated.includes(name))) continue;
+    plan = { ...plan, expect: { ...plan.expect, [name]: value } };
+    const problem = problemAtEnd(name, scenario, room) ?? room.problemWith(plan.expect);
+    if (problem !== undefined)
+      plan = drop(plan, [name], skipReason(name, scenario, room.lastingFault !== undefined), problem);
+  }
+  return plan;
+}
+
+const needsEnd = (name: string): boolean => name === "progress" || name === "converged";
+
+function problemAtEnd(name: string, { stop }: Scenario, { lastingFault }: HuntRoom): string | undefined {
+  if (!needsEnd(name)) return undefined;
+  if (stop !== undefined) return `runs stop at the event ${stop.event}`;
+  return lastingFault && `the scenario's ${lastingFault} fault is still active at the end of the run`;
+}
+
+export function obstacleAtEnd({ stop }: Scenario, hasLastingFault: boolean): GapReason | undefined {
+  if (stop !== undefined) return "stop";
+  return hasLastingFault ? "permanentFault" : undefined;
+}
+
+/** Why a scenario has no room for a guarantee. */
+export function skipReason(name: string, scenario: Scenario, hasLastingFault: boolean): GapReason {
+  if (scenario.world.workload.clients === 0) return "noClients";
+  const { protocol } = scenario;
+  if (name === "converged" && !protocol.replicated && comparedParts(protocol).length === 0) return "unsuitable";
+  return needsEnd(name) ? (obstacleAtEnd(scenario, hasLastingFault) ?? "duration") : "unsuitable";
+}
+
+/** The scenario's `expect` is about the run that answers the question, and not about every cell. */
+export function questionChecks(scenario: Scenario): CheckPlan {
+  const gaps = expectationsOf(scenario)
+    .filter((one) => one.type !== "invariants" && (one.type === "metric" ? !demandsHarm(one) : one.holds))
+    .map((one) => {
+      const isOwnLimit = one.type === "metric" && scenario.promised === undefined;
+      return { name: expectationName(one), reason: isOwnLimit ? "writtenLimit" : "question" } as const;
+    });
+  return { expect: { invariants: scenario.invariants === "on" ? true : "off" }, gaps };
+}

@@ -1,0 +1,100 @@
+/** Broken modules that pass because a check is left out. Every caller must name that check. */
+import { expect, test } from "vitest";
+import { isNightly } from "../cases.ts";
+import { splitbrain } from "../cli/cli.ts";
+import { folderWith } from "../cli/hunting.ts";
+
+/** Every read returns a value that no client wrote. */
+const moduleOf = (body: string): string => `import { defineSystem } from "splitbrain";
+const wrong = {
+  name: "wrong",
+  model: "register",
+  options: { fast: { type: "boolean", default: false } },
+  events: { won: "Never emitted." },
+  boot: () => ({ writes: 0 }),
+  inspect: (state) => ({ ...state }),
+  onMessage: {},
+  onRequest: {
+    read: (state, request, ctx) => ctx.reply(request, { type: "ok", value: -7 }),
+    write: (state, request, ctx) => { state.writes += 1; ctx.reply(request, { type: "ok" }); },
+  },
+};
+const breach = () => ({ message: "broken", nodes: [] });
+const watched = (hooks) => ({ ...wrong, invariants: [{ name: "guard", summary: "Fails.", begin: () => ({}), ...hooks }] });
+export default ${body};`;
+
+const LINEARIZABLE = "{ ...wrong, promises: { linearizable: true } }";
+const ONLY_INVARIANTS = "expect: { invariants: true }";
+const systemOf = (part: string): string => `defineSystem({ ...wrong, name: "system", parts: { store: ${part} } })`;
+
+/** The check, whether it belongs in the verdict line, the module, and the scenario's settings. */
+const CASES: [string, boolean, string, string?][] = [
+  ["linearizable", true, LINEARIZABLE, ONLY_INVARIANTS],
+  ["onEvent.won of guard", false, "watched({ onChange() {}, onEvent: { won: breach } })"],
+  ["guard", true, systemOf("watched({ onReply: breach })")],
+  ["guard", true, "watched({ onClientChange: breach })"],
+  ["guard", true, "watched({ check: breach })"],
+  [
+    "guard",
+    true,
+    'watched({ onceShown: "wrties", onChange: (_, id, view) => view.shown(id).writes ? breach() : undefined })',
+  ],
+  ["invariants", true, "watched({ onReply: breach })", "expect: { invariants: off, progress: { within: 100ms } }"],
+  [
+    "linearizable",
+    true,
+    "{ ...wrong, promisesWith: ({ fast }) => (fast ? {} : { linearizable: true }) }",
+    "options: { fast: true }",
+  ],
+  ["linearizable", true, "{ ...wrong, swarm: { guarantees: () => ({ linearizable: true }) } }"],
+  ["store/linearizable", false, systemOf(LINEARIZABLE)],
+];
+
+function commandsFor(body: string, settings = "") {
+  const scenario = `version: 1\nprotocol: ./p.js\nduration: 2s\nworkload: { rate: 20/s }\n${settings}\n`;
+  const cwd = folderWith({ "p.js": moduleOf(body), "s.yaml": scenario });
+  return async (command: string, ...flags: string[]): Promise<string> => {
+    const common = command === "run" ? ["--no-trace"] : ["--workers", "1", "--runs", "2"];
+    const { code, stdout, stderr } = await splitbrain([command, "s.yaml", ...common, ...flags], { cwd });
+    expect(code, stdout + stderr).toBe(0);
+    return stdout.replace(/\s+/g, " ");
+  };
+}
+
+const DESIGN = ["--set", "experiment={ vary: { nodes: [1, 2] }, minimize: latency.p50 }"];
+
+test.each(isNightly ? CASES : CASES.slice(0, 2))(
+  "every caller names %s (%#)",
+  async (name, isInVerdict, body, settings) => {
+    const output = commandsFor(body, settings);
+    const named = new RegExp(isInVerdict ? `PASS.*but .*${name}\` was never checked` : `Not tested: .*${name}`);
+    expect(await output("run")).toMatch(new RegExp(`this run skipped \\S*${name}`));
+    expect(await output("hunt")).toMatch(named);
+    expect(await output("hunt", "--reporter", "junit")).toContain(name);
+    expect(await output("sweep")).toMatch(named);
+    const { reservations, notTested } = JSON.parse(await output("sweep", ...DESIGN, "--json"));
+    expect(String(isInVerdict ? reservations : notTested)).toContain(name);
+  },
+);
+
+test("a violation of `promisesWith` without `promises` is reported, and fails nothing", async () => {
+  const output = commandsFor("{ ...wrong, promisesWith: () => ({ linearizable: true }) }");
+  for (const command of ["run", "sweep"])
+    expect(await output(command)).toMatch(/PASS.*but `linearizable`.* was violated/);
+});
+
+test("one cell of a sweep does not vouch for another", async () => {
+  const output = commandsFor(
+    "{ ...wrong, promises: {}, promisesWith: ({ fast }) => (fast ? {} : { progress: { within: '1s' } }) }",
+    "experiment: { vary: { options.fast: [false, true] } }",
+  );
+  expect(await output("sweep")).toContain("but in 1 of 2 cells, `progress` was never checked");
+});
+
+test("a deadline in `expect` that is later than the guarantee is reported", async () => {
+  const output = commandsFor(
+    "{ ...wrong, promises: { progress: { within: '10ms' } } }",
+    "expect: { progress: { within: 1s } }",
+  );
+  expect(await output("run")).toContain("extended the deadline of progress to 1s, because `expect` says so");
+});
