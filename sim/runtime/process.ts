@@ -5,6 +5,7 @@ import type { Origin } from "./context.ts";
 import type { MarkTracer } from "./marks.ts";
 import type { ProcessEnding, ProgramErrorFacts } from "./program-error.ts";
 import type { ProgramSettings } from "./program-settings.ts";
+import type { TimerLog } from "./timer-log.ts";
 
 export interface Packet {
   readonly to: string;
@@ -72,6 +73,7 @@ export interface Orchestrator {
    * commit after its sync, sets it, and its messages then belong to that operation.
    */
   serving: Pick<Origin, "operation" | "attempt">;
+  readonly timers?: TimerLog;
   readonly tracer?: CodeTracer | undefined;
   readonly programs?: ProgramSettings | undefined;
   readonly restartSeed?: number | undefined;
@@ -179,6 +181,8 @@ export interface RequestRecord {
   /** The call that caused it, or -1. */
   readonly operation: number;
   readonly sentNs: number;
+  /** The first of its statements that may change data. */
+  readonly write?: string;
   /** Set for the first few distinct writes after a restart or a reconnect. It counts from 1. */
   readonly recoveryRank?: number;
   /** The faults that it started. */

@@ -12,6 +12,8 @@ import { appliesTo, remark, type Remark } from "../explain/remarks/remark.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { DEFECTS } from "../scenario/services/config.ts";
+import { withAdditionalRun } from "./hunt/additional/job.ts";
+import { Profiler } from "./hunt/additional/profile.ts";
 import { searchFaults } from "./hunt/search.ts";
 import { statementsCovered } from "./hunt/statements.ts";
 import { targetsCovered } from "./hunt/targets.ts";
@@ -73,6 +75,8 @@ export const servicesSubject: Subject = {
       const thrown = services?.failures.find((one) => one.name === name);
       return thrown === undefined ? {} : { words: wordsOfMessage(thrown.message) };
     },
+    profiler: (scenario) => new Profiler(scenario),
+    withAdditionalRun,
     outcomeOf,
     remarksOf,
   },

@@ -38,6 +38,12 @@ const queueIn = (input: Fields): string => textIn(input["QueueUrl"] ?? input["Qu
 export function sqsRequest(action: string, json: string): Partial<Operation> {
   const input = parsed(json);
   if (input === undefined) return {};
+  const timeout = input["VisibilityTimeout"] ?? Object(input["Attributes"]).VisibilityTimeout;
+  const seconds = typeof timeout === "number" ? timeout : Number(textIn(timeout));
+  return { ...contentOf(action, input), ...(seconds > 0 && { visibilityNs: seconds * 1e9 }) };
+}
+
+function contentOf(action: string, input: Fields): Partial<Operation> {
   const queue = queueIn(input);
   const described = (verb: Access["verb"], values: string[], shown = values) => ({
     text: `${action} ${queue} ${abridge(shown.join(", "), MAX_TEXT)}`.trim(),

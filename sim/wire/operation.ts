@@ -103,6 +103,8 @@ export interface Operation {
   values: readonly string[];
   /** For a command that takes a lock: how long that lasts. */
   readonly lockNs?: number;
+  /** How long SQS is asked to hide a delivered message. */
+  readonly visibilityNs?: number;
   readonly idempotencyKey?: string;
   /** The Lua script that EVAL runs or SCRIPT LOAD loads, or the digest that EVALSHA names. */
   readonly script?: { readonly text?: string; readonly digest?: string };

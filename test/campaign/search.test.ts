@@ -69,7 +69,7 @@ test("no pattern ends a reliable service or a job", async () => {
   const faultsOf = await huntOf({ services });
   const texts = seeds(60).flatMap((seed) => faultsOf(seed).map(({ text }) => text));
   expect(texts.filter((text) => /"(kill|crash)":"a"/.test(text)).length).toBeGreaterThan(0);
-  expect(texts.filter((text) => /"(kill|crash|reset)":[^:]*"fake"|"job"|renamed/.test(text))).toEqual([]);
+  expect(texts.filter((text) => /"(kill|crash|reset)":[^:]*"fake"|"job"|renamed.*emitter/.test(text))).toEqual([]);
 });
 
 const kindsOn = (faults: readonly { kind: string; text: string }[], name: string): string[] =>

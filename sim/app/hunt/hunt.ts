@@ -74,7 +74,7 @@ export function refuseWrongInput({ report }: HuntCampaign): void {
 
 interface WrittenFailures {
   readonly failures: WrittenFailure[];
-  /** If nothing else failed, its advisories are written instead. */
+  /** Its advisories are written too, unless a failure ended the search. */
   readonly report: HuntCampaign["report"];
   readonly isInterrupted: boolean;
 }
@@ -87,8 +87,9 @@ const advisoryFile = ({ slug }: PlannedHunt, { job: { seed } }: FoundFailure): G
 export async function writeFailures({ report, ended, hasForeignRuns }: HuntCampaign, planned: PlannedHunt,
   settings: FailureSettings, caller: Caller, left: TimeLeft = { deadlineMs: Infinity, runMs: 0 },
   workers?: () => Executor): Promise<WrittenFailures> {
-  const isAdvisory = report.failures.length === 0 && report.advisories !== undefined;
-  const failures = isAdvisory ? report.advisories : report.failures;
+  const advisories = ended === "failure" ? [] : (report.advisories ?? []);
+  const warnings = new Set<FoundFailure>(advisories.flatMap((one) => [one, ...(one.variants ?? [])]));
+  const failures = [...report.failures, ...advisories];
   // Those that are certainly distinct come first.
   const queue = [...failures, ...failures.flatMap(({ variants = [] }) => variants)];
   const time = new ShrinkTime(left, queue.length);
@@ -104,7 +105,8 @@ export async function writeFailures({ report, ended, hasForeignRuns }: HuntCampa
       time.startFailure();
       const own = { ...planned, plan: planFor(planned.plan, failure.job) };
       results.set(failure, hasForeignRuns === true && !failsAgain(planned, failure) ? recordedFailure(failure)
-        : await writeFailure(failure, own, writing, shrink, isAdvisory ? advisoryFile(planned, failure) : undefined));
+        : await writeFailure(failure, own, writing, shrink,
+          warnings.has(failure) ? advisoryFile(planned, failure) : undefined));
     }
   } finally {
     caller.progress("");
@@ -112,6 +114,6 @@ export async function writeFailures({ report, ended, hasForeignRuns }: HuntCampa
   }
   const written = failures.map((failure): WrittenFailure =>
     ({ ...results.get(failure)!, writtenVariants: failure.variants?.map((one) => results.get(one)!) }));
-  if (isAdvisory) return { failures: [], report: { ...report, advisories: written }, isInterrupted };
-  return { failures: written, report, isInterrupted };
+  const ofAdvisories = advisories.length > 0 && { advisories: written.splice(report.failures.length) };
+  return { failures: written, report: { ...report, ...ofAdvisories }, isInterrupted };
 }

@@ -11,7 +11,7 @@ import type { AssertionTotal } from "../../campaign/hunt/assertions.ts";
 import { remark, type CountedRemark, type Remark } from "../../explain/remarks/remark.ts";
 import { statementCoverage, type StatementCoverage } from "../../services/hunt/statements.ts";
 import { ignoredActions } from "../../services/hunt/actions.ts";
-import { untriedFaults } from "../../services/hunt/untried.ts";
+import { unreachedTimers, untriedFaults } from "../../services/hunt/untried.ts";
 import { targetCoverage, type TargetCoverage } from "../../services/hunt/targets.ts";
 import type { Acted, UncheckedRuns } from "../../campaign/hunt/tally.ts";
 import { rulesOf } from "../../campaign/audit/rules.ts";
@@ -58,7 +58,9 @@ export interface HuntResult {
   /** What qualifies the verdict, the most serious first. `unchecked` and `warnings` are derived from it. */
   readonly remarks?: readonly CountedRemark[] | undefined;
   readonly failures: readonly HuntFailure[];
-  /** Failures that only qualify a pass: those under long faults, without `--long-faults`. */
+  /** With `services`: the longest shutdown, pause or partition of any run. */
+  readonly longestFaultNs?: number | undefined;
+  /** Failures that only qualify a pass: under long faults without `--long-faults`, or at a `reliable` service. */
   readonly advisories?: readonly HuntFailure[] | undefined;
   /** The checks that runs dropped or relaxed, each with its reason. */
   readonly checkGaps?: HuntCampaign["report"]["checkGaps"];
@@ -131,7 +133,7 @@ export interface HuntResult {
 }
 
 type Unreported = Exclude<keyof HuntCampaign["report"]["failures"][number],
-  "name" | "message" | "also" | "runs" | "longFault" | "unlistedSeeds">;
+  "name" | "message" | "also" | "runs" | "longFault" | "resetService" | "unlistedSeeds">;
 
 export interface HuntFailure extends Omit<WrittenFailure, Unreported | "isReproduced" | "writtenVariants"> {
   readonly seed: number;
@@ -167,7 +169,7 @@ export function huntResult({ plan, scenario, firstSeed, leftOut, notAsked, unmet
     ...((scenario.deployment ?? plan.swarm) === undefined && { expected: scenario.expect.map(expectationName) }),
     ...(scenario.deployment !== undefined && { moments: Object.fromEntries(Object.entries(recorded.moments).filter(([event]) => !event.startsWith("test."))) }),
     untested: scenario.deployment
-      ? untriedFaults(scenario.deployment, report, plan.search)
+      ? [...untriedFaults(scenario.deployment, report, plan.search), ...unreachedTimers(plan, report)]
       : untestedBy(plan, scenario.protocol, report),
     ...(scenario.deployment && {
       services: scenario.deployment.services.flatMap(({ name, isJob }) => (isJob ? [] : name)),
@@ -189,7 +191,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
   remarks: readonly Remark[] = []): HuntResult {
   const hasOwnChecks = isGenerated || protocol === SERVICES;
   const verdict = huntVerdict(report, { toleratesUnknown: hasOwnChecks, isIncomplete: ended === "incomplete" });
-  const { invariantGaps = [], actions = [], checked = {} } = report;
+  const { invariantGaps = [], actions = [], checked = {}, longestFaultNs } = report;
   const gaps = huntGaps(report);
   return {
     version: 1,
@@ -218,7 +220,7 @@ export function recordedResult({ scenario, protocol, mutant, firstSeed, isGenera
     neverReached: [],
     rulesNeverReached: [],
     phases: coveredBy(report, "fault"),
-    ...(protocol === SERVICES && { statements: statementCoverage(report.covered) }),
+    ...(protocol === SERVICES && { statements: statementCoverage(report.covered), longestFaultNs }),
     ...(protocol === SERVICES && { targets: targetCoverage(report.covered), discoveries: report.discoveries, violated: report.violated }),
     ...(report.assertions !== undefined && { assertions: report.assertions }),
     ...(report.savedBootRuns !== undefined && { savedBootRuns: report.savedBootRuns }),
@@ -266,14 +268,14 @@ function reachedBy({ sometimes = [], protocol }: Scenario, report: HuntCampaign[
 
 export function failureJson({ job, name, message, also, runs, scenario, faults, operations, trace, history, isReproduced, options, beyondGuarantees, recordedOnly, unconfirmed, details, shrinkingStopped, lostChanges, faultFree, shrinkingAttempts, debugOn, hangs, hasModules, original,
   writtenVariants: variants, unlistedSeeds,
-  originalScenario, inheritsTolerates, story, longFault, omittedArguments }: WrittenFailure): HuntFailure {
+  originalScenario, inheritsTolerates, story, longFault, resetService, omittedArguments }: WrittenFailure): HuntFailure {
   const others = { ...(original && { original }), ...(variants && { variants: variants.map(failureJson) }),
     ...(unlistedSeeds && { unlistedSeeds }) };
   const causes = { ...(lostChanges && { lostChanges }), ...(faultFree && { faultFree }), ...(shrinkingAttempts && { shrinkingAttempts }) };
   return { seed: job.seed, name, message, ...(originalScenario && { originalScenario }),
     ...(inheritsTolerates && { inheritsTolerates }),
     ...(longFault && { longFault }), ...(omittedArguments && { omittedArguments }),
-    ...(hasModules && { hasModules }),
+    ...(hasModules && { hasModules }), ...(resetService && { resetService }),
     ...(story && { story }),
     ...others, ...causes, also, runs, scenario, faults, operations, trace, history, ...(options !== undefined && { options }), ...(beyondGuarantees && { beyondGuarantees }), ...(details && { details }), ...(debugOn && { debugOn }), ...(hangs && { hangs }), reproduced: isReproduced, ...(shrinkingStopped && { shrinkingStopped }), ...(recordedOnly && { recordedOnly }), ...(unconfirmed && { unconfirmed }) };
 }

@@ -9,6 +9,13 @@ export function foundFailure(failure: Failure, { failures, digest, outputDigest 
   return { ...failure, job, digest, ...(outputDigest !== undefined && { outputDigest }), runs: 1, also };
 }
 
+/** In services, one `check` has many assertions, and each kind of additional run finds other bugs. */
+export function advisoryGroupOf({ name, shape, longFault, resetService }: Failure): string {
+  if (resetService !== undefined) return `reset ${resetService} ${shape}`;
+  if (longFault?.source === undefined) return name;
+  return `${longFault.source === "recovery" ? "recovery" : "timer"} ${shape}`;
+}
+
 /** Each is shrunk, and a message that quotes random words differs in every run. */
 const MAX_VARIANTS = 3;
 const MAX_UNLISTED = 10;

@@ -6,7 +6,7 @@ import { WarningFilter } from "../jobs/saved-boots.ts";
 import { EvidenceTally, type PooledEvidence } from "../tally/evidence.ts";
 import { groupOf, RunTally, type RemarkOfRuns } from "../tally/tally.ts";
 import { AssertionTally, type AssertionTotal } from "./assertions.ts";
-import { foundFailure, withRun } from "./found.ts";
+import { advisoryGroupOf, foundFailure, withRun } from "./found.ts";
 import { cannotStart } from "./startup.ts";
 import { GapTally, type PooledGaps } from "../tally/gaps.ts";
 
@@ -201,8 +201,10 @@ export class Tally {
 
   #advise(outcome: Outcome, job: Job): void {
     const first = outcome.failures[0]!;
-    const known = this.#advisories.get(first.name);
-    this.#advisories.set(first.name, known ? { ...known, runs: known.runs + 1 } : foundFailure(first, outcome, job));
+    const key = advisoryGroupOf(first);
+    const known = this.#advisories.get(key);
+    const found = foundFailure(first, outcome, job);
+    this.#advisories.set(key, known ? withRun(known, found) : found);
   }
 
   #miss(outcome: Outcome, job: Job): void {

@@ -226,6 +226,8 @@ export interface Failure {
   readonly minimal?: { readonly text: string; readonly steps: readonly string[] } | undefined;
   /** Set if the faults of its run were sized to this timer. */
   readonly longFault?: ProtocolTimer | undefined;
+  /** Set if its run reset the connections to this `reliable` service. */
+  readonly resetService?: string | undefined;
   /** Set if a timed walk or a run with long faults found it: that scenario, in place of the seed's own. */
   readonly walked?: string | undefined;
   /** The event that it points to; -1 where there is none. */

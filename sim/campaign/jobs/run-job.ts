@@ -3,7 +3,7 @@ import { expectationName } from "../audit/audit.ts";
 import { rateOverride, searchCapacity } from "../capacity/search.ts";
 import { judgeWritten, planFor } from "../hunt/as-written.ts";
 import { aimsBetweenCalls, faultsBetweenCalls } from "../hunt/between-calls.ts";
-import { huntingOf } from "../subject.ts";
+import { huntingOf, type SeedRuns } from "../subject.ts";
 import { gradedOutages, verdictInCampaign } from "./graded-outages.ts";
 import type { AnyProtocol, Mutant } from "../../protocol.ts";
 import { InputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
@@ -19,7 +19,7 @@ import { hadOnlyFixedFaults } from "../fixed-faults.ts";
 import type { RunProgress } from "./executor.ts";
 import { withAdditionalRuns } from "./additional-runs.ts";
 import { afterBareSearch } from "./bare-search.ts";
-import { bootOf, branchOrRepeat } from "./branches.ts";
+import { bootOf, branchOf, branchOrRepeat } from "./branches.ts";
 import type { CampaignPlan, Job, Operations, Outcome } from "./job.ts";
 import { SlowRunError } from "../../run/driving/patience.ts";
 import { recall } from "./recall.ts";
@@ -60,6 +60,8 @@ export interface Means {
   readonly isTest?: boolean;
   /** Called after each run of a protocol's hunt, with its timers. */
   readonly onWatched?: ((watched: Watched) => void) | undefined;
+  /** True: an outcome also has what its subject's profiler found. */
+  readonly profiles?: boolean;
   /** Called now and then during a run. */
   readonly onProgress?: ((progress: RunProgress) => void) | undefined;
   /** What is wrong in the user's module, where an error of the run tells that. */
@@ -103,6 +105,11 @@ export function runJob(plan: CampaignPlan, job: Job, means: Means): Outcome {
     }
     const searched = (one: Job) => search(plan, one, means);
     const withOthers = () => {
+      const hunting = huntingOf(plan.module && means.protocols[plan.module.name]);
+      if (hunting.withAdditionalRun && plan.longFaults !== undefined && !job.isAsWritten) {
+        const profiling = { ...means, profiles: true };
+        return hunting.withAdditionalRun(seedRuns(plan, job, profiling), search(plan, job, profiling));
+      }
       let watched: Watched | undefined;
       const first = search(plan, job, { ...means, onWatched: (one) => (watched = one) });
       const own = withAdditionalRuns(plan, job, means.protocols, first, searched);
@@ -121,6 +128,19 @@ export function runJob(plan: CampaignPlan, job: Job, means: Means): Outcome {
     const diagnostics = error instanceof InputError ? error.diagnostics : locate?.(error);
     return withoutResult(job, { kind: "error", message, ...(diagnostics !== undefined && { diagnostics }) });
   }
+}
+
+function seedRuns(plan: CampaignPlan, job: Job, means: Means): SeedRuns {
+  const { protocols } = means;
+  const run: SeedRuns["run"] = (scenario, { isFull, mostEvents = plan.mostEvents }) => {
+    const options = isFull ? FULL : leanOptions(plan, means);
+    const saved = plan.savesBoots && !isFull && { onSavedBoot: () => undefined };
+    const attempt = (given?: RunOptions["programs"]) =>
+      outcomeOf({ ...plan, mostEvents }, job, scenario, means,
+        { ...options, programs: given && { ...given, ...saved } });
+    return (isFull || scenario.world.bootSeed === undefined ? undefined : branchOf(attempt).result) ?? attempt();
+  };
+  return { plan, job, protocols, run, scenarioWith: (faults) => scenarioOf(plan, job, protocols, faults) };
 }
 
 /** A user's module is always frozen: it may modify a sent message on a path that only one run reaches. */
@@ -164,14 +184,20 @@ export function withoutResult({ index, seed }: Job,
   return { index, seed, digest: "", events: 0, virtualNs: 0, failures: [], faults: {}, covered: [], metrics: {}, ...known };
 }
 
+function watchersOf({ measure }: CampaignPlan, scenario: Scenario, { profiles }: Means, coverage: Coverage) {
+  const hunting = huntingOf(scenario.protocol);
+  const timers = measure === undefined && hunting.isAccounted ? new TimerWatch(scenario) : undefined;
+  const profiler = profiles ? hunting.profiler?.(scenario) : undefined;
+  return { timers, profiler, sinks: [coverage, timers, profiler].filter((sink) => sink !== undefined) };
+}
+
 /** Runs a job's scenario, and reduces its result to what a campaign counts. */
 export function outcomeOf(plan: CampaignPlan, job: Job, scenario: Scenario, means: Means,
   options: RunOptions): Omit<Outcome, "index" | "seed"> {
   const coverage = new Coverage(scenario.world.nodes.length, isProgram(scenario.protocol.client));
   const [poolsEvidence, isGenerated] = [plan.measure === undefined, planFor(plan, job).swarm !== undefined];
   const protocol = means.skipsRules ? scenario.protocol : watchedProtocol(scenario, means.protocols, coverage);
-  const timers = poolsEvidence && huntingOf(scenario.protocol).isAccounted ? new TimerWatch(scenario) : undefined;
-  const sinks = timers === undefined ? [coverage] : [coverage, timers];
+  const { timers, profiler, sinks } = watchersOf(plan, scenario, means, coverage);
   const { run, whereabouts: { busiest } } =
     driveJob(plan, { ...scenario, protocol }, means, { ...options, sinks, poolsEvidence, isGenerated,
       testsSurvival: plan.testsSurvival });
@@ -204,6 +230,7 @@ export function outcomeOf(plan: CampaignPlan, job: Job, scenario: Scenario, mean
     ...timers?.reach(result),
     ...(result.ownInvariants && { ownInvariants: result.ownInvariants }),
     ...own,
+    ...profiler?.finish(run, result),
     ...(unfinished !== undefined && { unfinished }),
     ...(remarks.length > 0 && { remarks }),
     ...(job.isAsWritten && plan.written && !isEndless && judgeWritten(plan.written, scenario, result, failures)),

@@ -22,7 +22,7 @@ export interface WatchedJob {
   readonly watched: Watched;
 }
 
-const isUnrestricted = ({ random, ...others }: Fields): boolean =>
+export const isUnrestricted = ({ random, ...others }: Fields): boolean =>
   random !== undefined &&
   Object.keys(others).length === 0 &&
   !(isFields(random) && ["kinds", "nodes", "atMost", "heal", "length"].some((key) => key in random));

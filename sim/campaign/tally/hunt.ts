@@ -1,6 +1,7 @@
 /** A hunt's verdict and remarks. Runs without a failure count as a pass only if they tested something. */
 import type { VerdictKind } from "../../check/verdict.ts";
 import { remark, remarkKey, rowOf, type CountedRemark } from "../../explain/remarks/remark.ts";
+import { advisoryGroupOf } from "../hunt/found.ts";
 import type { HuntReport } from "../hunt/tally.ts";
 import { finishedRuns, verdictOfRuns } from "./tally.ts";
 import { neverCheckedRemarks } from "./gaps.ts";
@@ -61,9 +62,12 @@ export function huntRemarks(report: HuntReport, given: readonly CountedRemark[])
 }
 
 const advisoryRemarks = ({ advisories = [] }: HuntReport): CountedRemark[] =>
-  advisories.flatMap(({ name, longFault: timer, scenario: file }) =>
-    timer === undefined ? [] : remark("hunt.longFault", name, { timer, ...(file && { file }) }),
-  );
+  advisories.flatMap((one) => {
+    const { name, message, longFault: timer, resetService, scenario: file } = one;
+    const facts = { message, ...(timer ? { longFault: timer } : { resetService }), ...(file && { file }) };
+    if (timer && timer.source === undefined) return remark("hunt.longFault", name, { timer, ...(file && { file }) });
+    return (timer ?? resetService) ? remark("hunt.additionalRun", advisoryGroupOf(one), facts) : [];
+  });
 
 function ofAllRuns({
   failures,

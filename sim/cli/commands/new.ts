@@ -146,7 +146,8 @@ function servicesSteps(paths: readonly string[], missing: readonly string[]): st
   const program = programName();
   return [
     ...["Wrote:", "", ...paths.map((path) => `  ${path}`), ""],
-    ...["Without faults the test passes. A hunt finds the worker's bug:", "", `  ${program} run ${scenario}`, `  ${program} hunt ${scenario}`, ""],
+    ...["Without faults the test passes. A hunt finds the worker's bug:", "", `  ${program} run ${scenario}`,
+      `  ${program} hunt ${scenario} --long-faults`, ""],
     ...["The same hunt as an ordinary test:", "", ...install, `  npx vitest run ${test}`],
   ].join("\n");
 }

@@ -1,7 +1,7 @@
 /** The report of a hunt that passed, in ten lines: what was checked, and what was not tested. */
 import type { Operations } from "../../campaign/jobs/job.ts";
 import type { Untested } from "../../campaign/swarm/untested.ts";
-import { countOf, formatCount, formatRatio } from "../../explain/index.ts";
+import { countOf, formatCount, formatDuration, formatRatio } from "../../explain/index.ts";
 import { RECOVERS, SERVICES } from "../../scenario/services/config.ts";
 import { paragraph } from "../output/terminal.ts";
 import type { ReportStyle } from "../run/report.ts";
@@ -39,14 +39,16 @@ function partlyChecked({ untested = [] }: HuntResult, columns: number): string[]
 
 const lineCount = (text: string): number => text.split("\n").length;
 
-function workload({ protocol, operations, faults, wallTimeMs, cpuTimeMs, savedBootRuns }: HuntResult): string {
+function workload(result: HuntResult): string {
+  const { protocol, operations, faults, wallTimeMs, cpuTimeMs, savedBootRuns, longestFaultNs } = result;
   const injected = Object.entries(faults).reduce((sum, [kind, { times }]) => sum + (kind === "heal" ? 0 : times), 0);
   const { invoked = 0, answered = 0 } = operations ?? {};
   const share = `${formatRatio(answered / Math.max(1, invoked))} ${protocol === SERVICES ? "succeeded" : "got a response"}`;
   const invocations = invoked === 0 ? "no operations" : `${countOf(invoked, "operation")} (${share})`;
   const simulated = `Simulated ${invocations} and ${countOf(injected, "fault")} in ${(wallTimeMs / 1000).toFixed(1)} s${cpuText(cpuTimeMs)}.`;
   const saved = savedBootRuns ? [`${countOf(savedBootRuns, "run")} restarted services from saved boots.`] : [];
-  return [simulated, ...testEvidence(operations), ...saved].join(" ");
+  const longest = longestFaultNs ? [`The longest outage lasted ${formatDuration(longestFaultNs)}.`] : [];
+  return [simulated, ...testEvidence(operations), ...longest, ...saved].join(" ");
 }
 
 /** What the test of `services`, the bare search of a CRDT, or the walks examined. */
@@ -141,9 +143,10 @@ function gapsOf(result: HuntResult): Gap[] {
   const skipped = [...new Set([...notAsked.map(({ name }) => name), ...leftOut, ...itemsOf("guarantees")])];
   // Checks and timers are named even if there is no room.
   const leastNamed = Math.min(skipped.length, 3);
+  const namedTimers = result.protocol === SERVICES ? 2 : Infinity;
   return [
     ...listed("skipped check", skipped).map((gap) => (maxNamed: number) => gap(Math.max(maxNamed, leastNamed))),
-    ...listed("timer", itemsOf("timers")).map((gap) => () => `faults that outlast the ${gap(Infinity)}`),
+    ...listed("timer", itemsOf("timers")).map((gap) => () => `faults that outlast the ${gap(namedTimers)}`),
     ...[...itemsOf("sizes"), ...itemsOf("liveness")].map((text) => () => text),
     ...listed("undeclared guarantee", undeclared(result, skipped)),
     ...unreached(result),

@@ -121,8 +121,8 @@ function neverReachedOf({
 }
 
 /** Shrinking replaces faults with simpler ones, so a cause may show a fault that no table has. */
-export const shownFailures = ({ failures }: HuntResult): HuntFailure[] =>
-  failures.flatMap((failure) => [failure, ...(failure.variants ?? [])]);
+export const shownFailures = ({ failures, advisories = [] }: HuntResult): HuntFailure[] =>
+  [...failures, ...advisories].flatMap((failure) => [failure, ...(failure.variants ?? [])]);
 
 function scopeOf({ runs, failures, ended }: HuntResult): string {
   const scope = `This part counts the hunt's ${countOf(runs, "run")}`;
@@ -144,7 +144,7 @@ export function huntPage(result: HuntResult, replays: readonly (string | undefin
   return pageText(`${result.verdict.toUpperCase()}: ${result.scenario}`, [
     head(result),
     section(
-      "Failures",
+      result.failures.length === 0 ? "Failures that only qualify the pass" : "Failures",
       shownFailures(result).map((failure, at) => failureOf(failure, replays[at])),
     ),
     section("Runs without a verdict", table(["Runs", "First seed", "Reason", "Rerun"], undecided)),

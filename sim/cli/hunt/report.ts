@@ -21,6 +21,7 @@ import { whyUntested } from "./untested.ts";
 import { repeatCommands } from "../../app/hunt/undecided.ts";
 import { omittedArgumentsText } from "../../campaign/swarm/omitted-arguments.ts";
 import { timerText } from "../../explain/remarks/checks.ts";
+import { additionalRunNote, isOfServices } from "../../explain/remarks/additional-runs.ts";
 
 /** `isVerbose`: with the coverage, which uses the protocol's internal names. */
 export function formatHunt(result: HuntResult, style: ReportStyle, isVerbose = false): string {
@@ -86,9 +87,16 @@ function failures(result: HuntResult, style: ReportStyle): string {
   return blocks.length === 0 ? "" : section(blocks.length === 1 ? "Failure" : "Failures (the first of each kind)", [blocks.join("\n\n")], style);
 }
 
+const advisoryTitle = ({ resetService }: HuntFailure): string =>
+  resetService === undefined
+    ? "Found under long faults (--long-faults makes this a failure)"
+    : "Found with resets at a reliable service (this does not fail the hunt)";
+
 function advisories({ advisories: found = [] }: HuntResult, style: ReportStyle): string {
-  const blocks = found.map((failure) => failureLines(failure, "", style).join("\n"));
-  return section("Found under long faults (--long-faults makes this a failure)", blocks, style);
+  return [...new Set(found.map(advisoryTitle))].map((title) => {
+    const blocks = found.filter((one) => advisoryTitle(one) === title).map((one) => failureLines(one, "", style));
+    return section(title, [blocks.map((lines) => lines.join("\n")).join("\n\n")], style);
+  }).join("\n\n");
 }
 
 const longFaultNote = (timer: NonNullable<HuntFailure["longFault"]>): string =>
@@ -116,7 +124,8 @@ export function failureNotes(failure: HuntFailure): string[] {
     ...(failure.lostChanges ?? []).map((lost) => `${lostChangeText(lost)}.`),
     ...(failure.faultFree === undefined ? [] : [faultFreeText(failure.faultFree)]),
     ...(also.length > 0 ? [`The original run also violated: ${also.join(", ")}.`] : []),
-    ...(failure.longFault === undefined ? [] : [longFaultNote(failure.longFault)]),
+    ...(isOfServices(failure) ? [additionalRunNote(failure)]
+      : failure.longFault === undefined ? [] : [longFaultNote(failure.longFault)]),
     ...(failure.omittedArguments === undefined ? [] : [omittedArgumentsText(failure.omittedArguments)]),
     ...(failure.beyondGuarantees === true ? [BEYOND_GUARANTEES] : []),
     ...(failure.inheritsTolerates === undefined ? [] : inheritedToleranceNote(failure.inheritsTolerates)),
@@ -232,6 +241,7 @@ function runs(result: HuntResult, style: ReportStyle): string {
   }
   const additional = Object.entries(result.additionalRuns ?? {}).map(([kind, count]) => `${countOf(count, "run")} with ${kind}`);
   if (additional.length > 0) rows.push(["  additional", additional.join(", ")]);
+  if (result.longestFaultNs) rows.push(["  outages", `the longest lasted ${formatDuration(result.longestFaultNs)}`]);
   if (result.savedBootRuns) rows.push(["  restarts", `from saved boots in ${countOf(result.savedBootRuns, "run")}`]);
   rows.push(["  simulated", `${countOf(result.events, "event")} in ${formatDuration(virtualTimeNs)} of virtual time`]);
   const rate = formatCount(Math.round(result.events / Math.max(seconds, 0.001)));

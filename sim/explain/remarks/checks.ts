@@ -114,6 +114,9 @@ export function omittedChecksText(_: string, { gaps }: { gaps: readonly CheckGap
 
 /** A timer that a protocol set, or a duration among its options. */
 export interface ProtocolTimer {
+  /** With `services`: how a hunt learned of it, and whose it is. For a `recovery`, the delay is the time of a write. */
+  readonly source?: "sleep" | "expiry" | "period" | "recovery" | "assumed" | undefined;
+  readonly service?: string | undefined;
   readonly name: string;
   readonly delayNs: number;
   readonly isOption?: true | undefined;

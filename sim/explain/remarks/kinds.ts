@@ -5,6 +5,7 @@ import { countOf, formatCount, formatDuration } from "../../text/units.ts";
 import { doubtText, type DoubtFigures } from "./doubtful-reads.ts";
 import { skippedWalksText, unconfirmedViolationText, untimedViolationText, type WalkObstacle } from "./walks.ts";
 import { longFaultText, neverCheckedText, omittedChecksText } from "./checks.ts";
+import { additionalRunText } from "./additional-runs.ts";
 
 /**
  * The most serious first. Three appear in the verdict line: an expectation that a hunt does not enforce, harm, and a
@@ -84,6 +85,7 @@ export const remarkKinds = {
   "harm.downtime": row("harm", "written", quoted),
   "harm.untested": row("harm", "written", quoted),
 
+  "hunt.additionalRun": { ...reservation("generated", additionalRunText), priority: 1 },
   "hunt.longFault": { ...reservation("generated", longFaultText), priority: 1 },
   "sweep.violation": reservation("written", (name) => `the invariant “${name}” was violated`),
   "checks.never": reservation("generated", neverCheckedText),

@@ -69,6 +69,8 @@ export interface Bridge extends Computations, ServiceBridge {
   movesOf(name: string): number;
   /** Replaces the node's one timer. Without a kind, cancels it. */
   setTimer(kind: TimerKind | undefined, afterNs: number): void;
+  /** The program has asked for a timer of a second or more, which need not be its next. */
+  noteTimer(kind: TimerKind, delayNs: number): void;
   send(to: string, message: object): void;
   /** Ends the request with this number. Without a reply, the client gets none. */
   reply(request: number, reply: object | undefined): void;

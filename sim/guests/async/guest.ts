@@ -182,6 +182,7 @@ export class Guest {
       hasNode: (name) => machine.hasNode(name),
       movesOf: (name) => machine.orchestrator?.movesOf(name) ?? 0,
       setTimer: (kind, afterNs) => this.#setTimer(kind, afterNs),
+      noteTimer: (kind, delayNs) => machine.orchestrator?.timers?.add(ctx.self, "sleep", kind, delayNs),
       send: (to, message) => this.#send(to, copyOut(message, true) as unknown as AnyMessage),
       resolveService: () => "",
       report: (json) => this.#onReport(JSON.parse(json) as ServiceReport),

@@ -65,7 +65,8 @@ const service: FieldsShape = {
     ),
     reliable: {
       type: "boolean",
-      summary: "Random faults only delay, pause or partition it. Use it for a fake that keeps its state in memory.",
+      summary:
+        "Random faults only delay, pause or partition it. Use it for a fake that keeps its state in memory. A hunt's additional runs also reset its connections, and report a failure as a warning.",
     },
     restart: {
       type: "switch",

@@ -42,7 +42,8 @@ export function sceneOf(file: ScenarioFile, protocol: AnyProtocol, zones: readon
   const { hasLeader, hasPrimary } = deployment?.cluster ?? {};
   const events = hasLeader === true || hasPrimary === true ? [ELECTED] : Object.keys(protocol.events ?? {});
   return {
-    ...(deployment !== undefined && { services: { ...codeFacts, services: deployment.services.filter(({ isJob }) => !isJob), clients } }),
+    ...(deployment !== undefined && { services: { ...codeFacts, services: deployment.services.filter(({ isJob }) => !isJob), clients,
+      cluster: deployment.cluster?.instances } }),
     nodes,
     zones: [...new Set(zones)],
     events: events.filter((event) => !optional.includes(event)),

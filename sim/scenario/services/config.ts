@@ -209,6 +209,8 @@ export interface CodeFacts {
   /** The string literals that are passed to `faultPoint` and `sometimes`. */
   readonly faultPoints: readonly string[];
   readonly sometimes: readonly string[];
+  /** By service: the fault points that it may reach. */
+  readonly faultPointsOf?: { readonly [service: string]: readonly string[] };
   readonly usesDisk: boolean;
   /** A real program may reach fault points that no source file shows. */
   readonly hasHiddenFaultPoints?: boolean;

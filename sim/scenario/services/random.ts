@@ -13,6 +13,8 @@ import { DISTINCT, RECOVERY, triggerText } from "./triggers.ts";
 export interface ServicesScene extends CodeFacts {
   readonly services: readonly ServiceConfig[];
   readonly clients: readonly string[];
+  /** The instances that `leader` and `follower` can mean. */
+  readonly cluster?: readonly string[] | undefined;
 }
 
 const probabilities = {
@@ -51,9 +53,12 @@ export function isUsualForServices(kind: string, { usesDisk }: ServicesScene): b
   return usualKinds.includes(kind) || kind === "slowCpu" || (usesDisk && diskKinds.includes(kind));
 }
 
+/** Whether a `reliable` service is spared this kind of fault. */
+export const sparesReliable = (fault: string): boolean =>
+  hasEffect(fault, "shutdown", "diskFailure", "diskDamage", "clock", "membership", "byzantine");
+
 function omits({ kind, isReliable }: ServiceConfig, fault: string): boolean {
-  const losesData = hasEffect(fault, "shutdown", "diskFailure", "diskDamage", "clock");
-  return (isReliable && losesData) || serviceKinds[kind]?.omits?.includes(fault) === true;
+  return (isReliable && sparesReliable(fault)) || serviceKinds[kind]?.omits?.includes(fault) === true;
 }
 
 /** The kinds that a hunt aims at a cluster. */
@@ -69,7 +74,7 @@ export function namesOf(selector: unknown, nodes: readonly string[], dice: Dice)
 }
 
 /** The fault without the targets that cannot model it; nothing if none is left. */
-function withoutOmitted(fault: DrawnFault, { services }: ServicesScene, dice: Dice): DrawnFault[] {
+function withoutOmitted(fault: DrawnFault, { services, cluster = [] }: ServicesScene, dice: Dice): DrawnFault[] {
   const kind = Object.keys(fault).find((key) => services.some((service) => omits(service, key)));
   if (kind === undefined) return [fault];
   const value = fault[kind] as { readonly nodes?: unknown };
@@ -77,9 +82,15 @@ function withoutOmitted(fault: DrawnFault, { services }: ServicesScene, dice: Di
   if (typeof value === "object" && !hasNodes && !Array.isArray(value)) return [fault];
   const spared = services.filter((service) => omits(service, kind)).flatMap(({ instances }) => instances);
   const clusters = services.filter(({ instances }) => instances.length > 1);
-  if (clusters.length > 0 && clusters.every((service) => omits(service, kind))) spared.push("leader", "follower");
+  const reliable = services.flatMap(({ isReliable, instances }) => (isReliable ? instances : []));
+  const sparesCluster = cluster.some((one) => reliable.includes(one) && spared.includes(one));
+  if (sparesCluster || (clusters.length > 0 && clusters.every((service) => omits(service, kind))))
+    spared.push("leader", "follower");
   const nodes = services.flatMap(({ instances }) => instances);
-  const left = namesOf(hasNodes ? value.nodes : value, nodes, dice).filter((name) => !spared.includes(name));
+  const spelledOut = (name: string) => (name === "random(2)" && reliable.length > 0 ? dice.some(nodes, 2) : name);
+  const left = namesOf(hasNodes ? value.nodes : value, nodes, dice)
+    .flatMap(spelledOut)
+    .filter((name) => !spared.includes(name));
   const selector = left.length === 1 ? left[0] : left;
   return left.length === 0 ? [] : [{ ...fault, [kind]: hasNodes ? { ...value, nodes: selector } : selector }];
 }
@@ -96,6 +107,16 @@ function clientLinkFaults([from, until]: Window, kinds: readonly string[], scene
   return [{ at: time(dice.whole(from, until - lasts)), for: time(lasts), block }];
 }
 
+/** If a `reliable` service may reach the point, the fault names another that does. Undefined if there is none. */
+function atFaultPoint(point: string, kind: string, { services, faultPointsOf }: ServicesScene, nth: number) {
+  const emitters = services.filter((one) =>
+    (serviceKinds[one.kind]?.faultPoints ?? faultPointsOf?.[one.name])?.includes(point),
+  );
+  const mortal = emitters.filter(({ isReliable }) => !isReliable);
+  if (kind === "pause" || mortal.length === emitters.length) return { [kind]: "emitter" };
+  return mortal.length === 0 ? undefined : { [kind]: mortal[nth % mortal.length]!.name };
+}
+
 function faultPointFaults([from, until]: Window, kinds: readonly string[], scene: Scene, dice: Dice): DrawnFault[] {
   const { services, faultPoints: inCode } = scene.services as ServicesScene;
   const faultPoints = [
@@ -109,13 +130,9 @@ function faultPointFaults([from, until]: Window, kinds: readonly string[], scene
     const lasts = Math.min(Math.floor((until - start) / 2), dice.pick([MIN_LENGTH_MS, 500, 2_500]));
     const nth = dice.whole(1, 4);
     const trigger = { when: dice.pick(faultPoints), ...(nth > 1 && { nth }) };
-    return {
-      ...trigger,
-      between: [time(start), time(until)] as const,
-      for: time(lasts),
-      [dice.pick(usable)]: "emitter",
-    };
-  });
+    const item = atFaultPoint(trigger.when, dice.pick(usable), scene.services as ServicesScene, nth);
+    return item ? [{ ...trigger, between: [time(start), time(until)] as const, for: time(lasts), ...item }] : [];
+  }).flat();
 }
 
 /** Faults at the nth distinct statement from some time on, so that a rare statement is as likely as a frequent one. */

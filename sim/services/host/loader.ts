@@ -13,6 +13,7 @@ import type { OpenService, ServiceKind } from "../../guests/contract/kind.ts";
 import { kinds } from "./kinds.ts";
 import { testInterfaceOf } from "./test-interface.ts";
 import { Workspace, type Cache } from "./workspace.ts";
+import { stockInstances } from "../cause/data/stock-servers.ts";
 
 export class Loader implements DeploymentLoader {
   readonly tomorrow = new Date(new Date().getTime() + 86_400_000).toISOString().slice(0, 10);
@@ -84,7 +85,13 @@ export class Loader implements DeploymentLoader {
     const programs = services.filter(({ kind }) => kind === "run").map(({ spec }) => spec as string);
     const facts = [...programs, ...releases].map((entry) => factsOf(workspace.program(entry)));
     const tested = typeof test === "string" ? factsOf(workspace.testProgram(test)).sometimes : [];
+    const pointsOf = ({ kind, spec, instances }: ServiceConfig): readonly string[] => {
+      if (kind === "run") return factsOf(workspace.program(spec as string)).faultPoints;
+      const isOwn = kind === "command" && !stockInstances(deployment).includes(instances[0]!);
+      return (isOwn && declared?.faultPoints) || [];
+    };
     return {
+      faultPointsOf: Object.fromEntries(services.map((service) => [service.name, pointsOf(service)])),
       faultPoints: [...new Set([...facts, declared].flatMap((one) => one?.faultPoints ?? []))],
       hasHiddenFaultPoints: declared?.usesChannel === true || services.some(({ container }) => container !== undefined),
       sometimes: [...new Set([...facts.flatMap(({ sometimes }) => sometimes), ...tested])],

@@ -13,6 +13,7 @@ import {
   type RequestTrigger,
 } from "../../scenario/services/triggers.ts";
 import { Conversations, type Transmission } from "../../wire/conversations.ts";
+import { expiryNsOf } from "../../wire/expiries.ts";
 import { isRead, type Operation } from "../../wire/operation.ts";
 import { protocols } from "../../wire/protocols.ts";
 import { isSegment, type Segment } from "../../wire/segments.ts";
@@ -88,6 +89,9 @@ export class RequestWatch {
     if (sent?.isRepeated === true && sent.isRequest && type !== "FIN") this.#lostPeers.get(from)?.add(to);
     if (sent?.transmission === undefined || sent.isRepeated) return true;
     for (const request of this.#requestsOf(sent.transmission)) request.repliedNs ??= now;
+    // Only now is the body of each request known.
+    for (const one of sent.transmission.answered)
+      this.#orchestrator.timers?.add(to, "expiry", one.statement ?? one.shape, expiryNsOf(one) ?? 0);
     return this.#onRequest(from, to, message, sent.transmission);
   }
 
@@ -159,6 +163,7 @@ export class RequestWatch {
       for (const operation of started) this.lateWrites.onRequest(operation, sender && from, now);
     const recovery = this.#recoveries.get(from);
     const writes = started.flatMap((one) => (one.isPushed === true || isRead(one) ? [] : (one.statement ?? [])));
+    if (writes[0] !== undefined) request.write = writes[0];
     const write = writes.find((one) => recovery?.includes(one) === false);
     if (write !== undefined && recovery !== undefined && recovery.length < RECOVERY_WRITES)
       request.recoveryRank = recovery.push(write);

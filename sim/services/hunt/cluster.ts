@@ -7,8 +7,8 @@ import { drawable } from "../../scenario/random/kinds.ts";
 import type { Scene } from "../../scenario/random/victims.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { ELECTED } from "../../scenario/services/config.ts";
-import { clusterKinds, namesOf, stopsClock } from "../../scenario/services/random.ts";
-import { omit, scaleTimes, type Fields } from "../../campaign/swarm/data.ts";
+import { clusterKinds, namesOf, sparesReliable, stopsClock } from "../../scenario/services/random.ts";
+import { isFields, omit, scaleTimes, type Fields } from "../../campaign/swarm/data.ts";
 import { PATTERNS } from "../../campaign/swarm/faults/faults.ts";
 import { anyTarget, fault, type Pattern, type Stage } from "../../campaign/swarm/faults/patterns.ts";
 import { DEFAULT_TIMESCALE_MS } from "../../campaign/swarm/options.ts";
@@ -18,6 +18,7 @@ export interface ClusterPlan {
   readonly hasLeader: boolean;
   /** Whether the scenario has other nodes, which `all` and `majority` would count. */
   readonly hasOthers: boolean;
+  readonly hasReliable?: boolean;
   readonly clients: number;
   readonly kinds: readonly string[];
   readonly fromMs: number;
@@ -40,6 +41,7 @@ const TIMESCALES_MS = [300, 1_000, 1_000, 2_000, 2_000, 4_000, 8_000];
 /** A window must have room for this many of them. */
 const MIN_TIMESCALES = 4;
 const MAX_ATTEMPTS = 8;
+const RELATIVE = ["all", "majority", "minority", "random"];
 
 /**
  * Undefined unless the scenario has a cluster. `scenario` is the user's, without random faults.
@@ -58,6 +60,7 @@ export function clusterPlan(
     instances,
     hasLeader: hasLeader || hasPrimary,
     hasOthers: world.nodes.length > instances.length,
+    ...(deployment?.services.some(({ isReliable }) => isReliable) && { hasReliable: true }),
     clients,
     kinds: clusterKinds(service),
     fromMs: Math.ceil(from / NS_PER_MS),
@@ -117,12 +120,20 @@ function stageOf(plan: ClusterPlan, scale: number, dice: Dice): Stage {
   };
 }
 
+/** `random(2)`, and a `random` under `nodes`, could mean a `reliable` service. */
+function withinCluster(value: unknown, plan: ClusterPlan, dice: Dice): unknown {
+  if (value === "random(2)") return dice.some(plan.instances, 2);
+  if (!isFields(value) || !RELATIVE.includes(String(value["nodes"]))) return value;
+  const nodes = namesOf(value["nodes"], plan.instances, dice);
+  return nodes.length === 0 ? [] : { ...value, nodes };
+}
+
 /** A process has no handlers for a crash to wait for, and the cluster may be only some of the nodes. */
 function adapted(item: Fields, plan: ClusterPlan, isKilling: boolean, { kinds, dice }: Stage): Fields[] {
   const kind = kinds.find((one) => one in item);
   if (kind === undefined || stopsClock(item)) return [];
-  const value = item[kind];
-  const isRelative = plan.hasOthers && ["all", "majority", "minority", "random"].includes(value as string);
+  const value = plan.hasReliable && sparesReliable(kind) ? withinCluster(item[kind], plan, dice) : item[kind];
+  const isRelative = plan.hasOthers && RELATIVE.includes(value as string);
   const target = isRelative && kind !== "ring" ? namesOf(value, plan.instances, dice) : value;
   if (Array.isArray(target) && target.length === 0) return [];
   if (isKilling && hasEffect(kind, "shutdown")) return [{ ...omit(item, [kind, "amid", "lose"]), kill: target }];

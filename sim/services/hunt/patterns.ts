@@ -82,10 +82,11 @@ export const interruptedRecoveries: Pattern = (stage) => {
 /** Cuts the power soon after renames and around syncs. */
 export const lostFiles: Pattern = (stage) => {
   const { dice } = stage;
+  const target = stage.hasReliableFiles ? oneOrList(stage.programs) : "emitter";
   return starts(stage, dice.pick([700, 1_500]), MAX_FAULTS.other).flatMap((from) => {
     const when = dice.pick(["renamed(*)", "renamed(*)", "renamed(*)", "syncing(*)", "synced(*)"]);
     const trigger = { when, from, after: dice.pick(when === "renamed(*)" ? [0, 1, 3, 10, 30, 100] : LAGS) };
-    return triggered(stage, trigger, dice.pick(DOWNTIMES), crashOf(stage, "emitter"));
+    return triggered(stage, trigger, dice.pick(DOWNTIMES), crashOf(stage, target));
   });
 };
 
@@ -122,23 +123,35 @@ export const bursts: Pattern = (stage) => {
 };
 
 /** Loses a request or its reply together with its connection. */
-export const brokenConnections: Pattern = (stage) => {
+export function resetsAtStatements(
+  stage: Stage,
+  targetAt: (step: "sent" | "received") => unknown,
+  statements = stage.dice.pick(STATEMENT_COUNTS),
+): Fields[] {
   const { dice } = stage;
-  const statements = dice.pick(STATEMENT_COUNTS);
   return starts(stage, dice.pick([500, 1_500]), MAX_FAULTS.other).flatMap((from) => {
-    const when = atStatement(dice.pick(["sent", "received", "received"]));
-    return triggered(stage, { when, from, nth: dice.whole(1, statements) }, 0, { reset: "emitter" });
+    const step = dice.pick(["sent", "received", "received"] as const);
+    const trigger = { when: atStatement(step), from, nth: dice.whole(1, statements) };
+    return triggered(stage, trigger, 0, { reset: targetAt(step) });
   });
+}
+
+/** Spares the connections of `reliable` services. Such a service can emit `received(distinct)`, but not `sent`. */
+export const brokenConnections: Pattern = (stage) => {
+  const { all, mortal, clients = [] } = stage;
+  if (mortal.length === all.length) return resetsAtStatements(stage, () => "emitter");
+  const peers = oneOrList([...mortal, ...clients]);
+  return resetsAtStatements(stage, (step) => ({ link: [step === "sent" ? "emitter" : oneOrList(mortal), peers] }));
 };
 
-function outageOf(stage: Stage, target: string): Fields {
+export function outageOf(stage: Stage, target: string): Fields {
   const { dice, all, mortal } = stage;
   const ways = [{ pause: target }, ...(all.length > 1 ? [{ isolate: target }, { isolate: target }] : [])];
   const mayEnd = !all.includes(target) || mortal.includes(target);
   return mayEnd && dice.chance(0.45) ? shutdownOf(stage, target) : dice.pick(ways);
 }
 
-function anyTarget({ dice, all, members, hasLeader }: Stage): string {
+export function anyTarget({ dice, all, members, hasLeader }: Stage): string {
   if (hasLeader && members.length > 0 && dice.chance(0.6)) return dice.pick(["leader", "leader", "follower"]);
   return dice.pick(members.length > 0 ? members : all);
 }

@@ -8,7 +8,7 @@ import { Dice } from "../../scenario/random/dice.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { ELECTED, reportsState, type ServiceConfig } from "../../scenario/services/config.ts";
-import { isServer } from "../../scenario/services/kinds.ts";
+import { isServer, realKinds } from "../../scenario/services/kinds.ts";
 import { stateEvents } from "../../scenario/services/state.ts";
 import { kindOf } from "../../campaign/shrink/kinds.ts";
 import { time, type Fields } from "../../campaign/swarm/data.ts";
@@ -105,6 +105,10 @@ export function searchPlan(
     programs: instances((one) => !one.isReliable && one.kind === "command"),
     members: isCluster ? members : [],
     hasLeader: isCluster && (hasLeader || hasPrimary),
+    ...(deployment.services.some(({ isReliable }) => isReliable) && {
+      clients: Array.from({ length: workload.clients }, (_, at) => `c${at + 1}`),
+      hasReliableFiles: instances((one) => one.isReliable && realKinds.includes(one.kind)).length > 0,
+    }),
   };
   const { from, until, script, servers, think, clients } = workload;
   const progress = expect.flatMap((one) => (one.type === "progress" ? [one.within] : []))[0];
@@ -128,7 +132,7 @@ export function searchPlan(
   return { targets: { ...targets, ...aims }, fromMs, untilMs, mayEndEarly, ordinary, isAimed, ...optional, ...input };
 }
 
-/** A trigger's `emitter` can be any instance, so patterns that end processes or connections there need all to be mortal. */
+/** Whether the pattern has turns of its own. */
 function suits(pattern: Pattern, { all, mortal, own, programs }: Targets): boolean {
   const isAllMortal = mortal.length === all.length;
   if (pattern === lostFiles) return programs.length > 0 && isAllMortal;
@@ -136,6 +140,13 @@ function suits(pattern: Pattern, { all, mortal, own, programs }: Targets): boole
   if (pattern === stalledThreads) return programs.length > 0;
   if ([bursts, interruptions, interruptedRecoveries, lastCrash].includes(pattern)) return own.length > 0;
   return (pattern !== powerCut && pattern !== powerCuts) || mortal.length > 0;
+}
+
+/** Beside a `reliable` service, two patterns share another's last turn, so that the other seeds keep their faults. */
+function sharerOf(turns: readonly Turn[], at: number, { all, mortal, clients }: Targets): Turn {
+  if (clients === undefined || mortal.length === all.length || mortal.length === 0 || at < 0) return undefined;
+  if (at === turns.lastIndexOf(stalledThreads)) return lostFiles;
+  return at === turns.lastIndexOf(overtaking) && mortal.length + clients.length > 1 ? brokenConnections : undefined;
 }
 
 function faultsOf(stage: Stage, turn: number): Fields[] {
@@ -149,10 +160,11 @@ function faultsOf(stage: Stage, turn: number): Fields[] {
   const isFirstPass = later >= 0 && later < turns.length;
   const second = !isFirstPass && dice.chance(probabilities.secondPattern) ? dice.pick(turns) : undefined;
   const hasLastCrash = members.length === 0 && dice.chance(probabilities.lastCrash) && suits(lastCrash, stage);
-  return [pattern, second, hasLastCrash ? lastCrash : undefined].flatMap((one) => one?.(stage) ?? []);
+  const sharer = sharerOf(turns, later % turns.length, stage);
+  return [pattern, second, hasLastCrash ? lastCrash : undefined, sharer].flatMap((one) => one?.(stage) ?? []);
 }
 
-function stageOf({ targets, fromMs, untilMs }: SearchPlan, stream: string): Stage {
+export function stageOf({ targets, fromMs, untilMs }: SearchPlan, stream: string): Stage {
   return { ...targets, from: fromMs, until: untilMs, dice: new Dice(new Stream(stream)) };
 }
 

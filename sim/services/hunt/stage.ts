@@ -14,6 +14,9 @@ export interface Targets {
   /** The cluster's, if the scenario has one. */
   readonly members: readonly string[];
   readonly hasLeader: boolean;
+  /** Set if a service is `reliable`: the test's clients, and whether such a service has real files. */
+  readonly clients?: readonly string[];
+  readonly hasReliableFiles?: boolean;
   /** The test's `actions`, and the events that the cluster emits when its state changes. */
   readonly actions?: readonly string[];
   readonly events?: readonly string[];

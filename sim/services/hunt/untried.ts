@@ -1,9 +1,13 @@
 /** The kinds of fault that could affect a scenario's services, and the test's actions, that no run of a hunt had. */
 import { runsWith } from "../../campaign/guidance/covered.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
+import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import type { Untested } from "../../campaign/swarm/untested.ts";
+import { serviceTimerText } from "../../explain/remarks/additional-runs.ts";
 import { CHILD_KILLED } from "../../runtime/process.ts";
 import { realInstances, type Deployment } from "../../scenario/services/config.ts";
+import { countOf } from "../../text/units.ts";
+import { restrictionIn } from "./additional/job.ts";
 import type { SearchPlan } from "./search.ts";
 
 const OF_ALL = ["stop", "kill", "crash", "pause", "deploy", "reset", "hold", "block", "slow", "flaky", "skew"];
@@ -38,5 +42,17 @@ export function untriedFaults(
     ),
     ...row("ineffective faults", "found no worker process", isChildless ? ["killChild"] : []),
     ...row("opt-in faults", "injected only if the scenario lists them", manual),
+  ];
+}
+
+/** The shortest come first, because an outage in production is most likely to outlast those. */
+export function unreachedTimers(plan: CampaignPlan, { longerTimers = [], checkGaps = [] }: HuntReport): Untested[] {
+  const restriction = restrictionIn(plan);
+  const why = restriction === undefined ? "" : ` (the scenario's \`${restriction}\` rules out longer faults)`;
+  const discarded = checkGaps.reduce((sum, { reason, runs }) => sum + (reason === "discarded" ? runs : 0), 0);
+  const detail = `${countOf(discarded, "additional run")} had no verdict`;
+  return [
+    ...row("timers", `no fault outlasted${why}`, longerTimers.toReversed().map(serviceTimerText)),
+    ...(discarded === 0 ? [] : [{ dimension: "checks", detail, items: [detail] } as const]),
   ];
 }

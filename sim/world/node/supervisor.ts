@@ -2,6 +2,7 @@
 import { ms } from "../../kernel/time.ts";
 import { ACTION } from "../../runtime/process.ts";
 import type { CodeTracer, Orchestrator, ProcessNote, ProgramAction, TriggeredFault } from "../../runtime/process.ts";
+import { TimerLog } from "../../runtime/timer-log.ts";
 import type { CallPins, WorldConfig } from "../config.ts";
 import type { WorldEvent } from "../event.ts";
 import type { UnstartedFault } from "../faults/schedule.ts";
@@ -70,6 +71,7 @@ const MOVE_NS = ms(500);
 
 export class Supervisor implements Orchestrator {
   readonly notes: TimedNote[] = [];
+  readonly timers = new TimerLog();
   /** The event whose handler is running. */
   cause = -1;
   serving: Orchestrator["serving"] = { operation: -1, attempt: 0 };

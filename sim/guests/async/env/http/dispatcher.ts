@@ -6,7 +6,7 @@ import { isLoopback, LOOPBACK, nodeAt, resolveHost, warnOutside } from "../netwo
 import { keepAliveAfter, openConnection, type Connection, type Endpoint } from "../network/tcp.ts";
 import { perBoot } from "../reset.ts";
 import { MS, queueIo, Reference } from "../scheduling/loop.ts";
-import { setTimeout, type Timeout } from "../scheduling/timers.ts";
+import { setInternalTimeout, type Timeout } from "../scheduling/timers.ts";
 import { currentMachine } from "../service/machine.ts";
 import { HTTPParser, MAX_READ_BYTES } from "./incoming.ts";
 
@@ -65,7 +65,7 @@ class Client implements Endpoint {
     this.#connection.setKeepAlive(keepAliveAfter(KEEP_ALIVE_NS));
     const onTimeout = (): void =>
       this.#close(undiciError("UND_ERR_CONNECT_TIMEOUT", "ConnectTimeoutError", "Connect Timeout Error"));
-    this.#timer = setTimeout(onTimeout, CONNECT_TIMEOUT_MS).unref();
+    this.#timer = setInternalTimeout(onTimeout, CONNECT_TIMEOUT_MS).unref();
     this.#parser[HTTPParser.kOnHeadersComplete] = (head: Head): number => {
       if (head.statusCode >= 200 && this.#reply !== undefined) this.#reply.head = head;
       return Number(this.#isHeadRequest);
@@ -93,7 +93,7 @@ class Client implements Endpoint {
       this.#close(undiciError(`UND_ERR_${part.toUpperCase()}_TIMEOUT`, `${part}TimeoutError`, `${part} Timeout Error`));
     };
     this.#timer.close();
-    this.#timer = setTimeout(onTimeout, RESPONSE_TIMEOUT_MS).unref();
+    this.#timer = setInternalTimeout(onTimeout, RESPONSE_TIMEOUT_MS).unref();
   }
 
   onConnect(): void {
@@ -123,7 +123,7 @@ class Client implements Endpoint {
     reply.isComplete = true;
     this.#release();
     if (!shouldKeepAlive || idleMs <= 0) return this.#close(undefined);
-    this.#timer = setTimeout(() => this.#close(undefined), idleMs).unref();
+    this.#timer = setInternalTimeout(() => this.#close(undefined), idleMs).unref();
     this.#pool.push(this);
   }
 

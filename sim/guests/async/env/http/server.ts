@@ -13,7 +13,7 @@ import { headersSentError, OutgoingMessage } from "./outgoing.ts";
 import { STATUS_CODES } from "./status.ts";
 import { Server as NetServer, type Socket } from "../network/net.ts";
 import { MS, steadyNs } from "../scheduling/loop.ts";
-import { nextTick, setTimeout, type Timeout } from "../scheduling/timers.ts";
+import { nextTick, setInternalTimeout, type Timeout } from "../scheduling/timers.ts";
 
 type Callback = (...parameters: any[]) => void;
 
@@ -139,7 +139,10 @@ class Session implements MessageListener {
     if (this.#startedNs === undefined || limitMs === Infinity || this.#socket.destroyed) return;
     const checks = Math.floor(((this.#startedNs - listeningSinceNs) / MS + limitMs) / interval) + 1;
     const onOverdue = (): void => this.onError(codedError("ERR_HTTP_REQUEST_TIMEOUT", "Request timeout"));
-    this.#deadline = setTimeout(onOverdue, Math.ceil(checks * interval - (steadyNs() - listeningSinceNs) / MS)).unref();
+    this.#deadline = setInternalTimeout(
+      onOverdue,
+      Math.ceil(checks * interval - (steadyNs() - listeningSinceNs) / MS),
+    ).unref();
   }
 
   onHead(request: IncomingMessage, keepsAlive: boolean): boolean {

@@ -12,7 +12,7 @@ import { stream } from "../library/stream.ts";
 import { current } from "../scheduling/tasks.ts";
 import { enterSocket, noteWrite } from "../service/origins.ts";
 import { keepAliveAfter, listeners, openConnection, type Connection } from "./tcp.ts";
-import { nextTick, setTimeout, type Timeout } from "../scheduling/timers.ts";
+import { nextTick, setInternalTimeout, type Timeout } from "../scheduling/timers.ts";
 
 type Callback = (...parameters: any[]) => void;
 
@@ -233,7 +233,7 @@ export class Socket extends adoptable(stream.Duplex) {
     this.timeout = timeoutMs;
     this.#idleTimer?.close();
     this.#idleTimer =
-      timeoutMs > 0 && !this.destroyed ? setTimeout(() => this.emit("timeout"), timeoutMs).unref() : undefined;
+      timeoutMs > 0 && !this.destroyed ? setInternalTimeout(() => this.emit("timeout"), timeoutMs).unref() : undefined;
     if (callback !== undefined) this[timeoutMs > 0 ? "once" : "off"]("timeout", callback);
     return this;
   }

@@ -1,5 +1,6 @@
 /** `setTimeout` and its relatives, and `node:timers/promises`. */
 import { abortError, requireFunction } from "../errors.ts";
+import { host, status } from "../host.ts";
 import { cancelAlarm, MS, queueImmediate, Reference, setAlarm, type Alarm } from "./loop.ts";
 import { current, microtasks, noteOrigin, taskOf, ticks, type Task } from "./tasks.ts";
 import { hiddenRoots, onReset, perBoot } from "../reset.ts";
@@ -87,12 +88,22 @@ class Immediate extends Handle {}
 
 hiddenRoots.push(Timeout, Immediate);
 
+/** For the timeouts of Node.js itself, to which a hunt does not size its faults. */
+export const setInternalTimeout = (callback: Callback, delayMs: number): Timeout =>
+  new Timeout("setTimeout", callback, delayMs, []);
+
+function programTimer(...given: ConstructorParameters<typeof Timeout>): Timeout {
+  const timer = new Timeout(...given);
+  if (timer._idleTimeout >= 1_000 && !status.hasEnded) host.noteTimer(given[0], timer._idleTimeout * MS);
+  return timer;
+}
+
 export function setTimeout(callback: Callback, delayMs?: unknown, ...parameters: unknown[]): Timeout {
-  return new Timeout("setTimeout", callback, delayMs, parameters);
+  return programTimer("setTimeout", callback, delayMs, parameters);
 }
 
 export function setInterval(callback: Callback, delayMs?: unknown, ...parameters: unknown[]): Timeout {
-  return new Timeout("setInterval", callback, delayMs, parameters);
+  return programTimer("setInterval", callback, delayMs, parameters);
 }
 
 export function clearTimeout(timer: unknown): void {

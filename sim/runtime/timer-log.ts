@@ -1,0 +1,32 @@
+/** The long timers of the services in one run, to which a hunt sizes its faults. */
+import { seconds } from "../kernel/time.ts";
+
+/** The usual faults outlast shorter ones. */
+export const MIN_TIMER_NS = seconds(1);
+/** Such a delay only keeps a process alive. */
+const NEVER_NS = seconds(10 * 86_400);
+const MAX_TIMERS = 256;
+
+export interface LoggedTimer {
+  readonly node: string;
+  readonly source: "sleep" | "expiry" | "period";
+  /** The function that set it, or the statement that has the expiry or the period. */
+  readonly name: string;
+  readonly delayNs: number;
+}
+
+export class TimerLog {
+  readonly #timers = new Map<string, LoggedTimer>();
+
+  /** Of similar delays, as with jitter or with the remainders of one sleep, it keeps the longest. */
+  add(node: string, source: LoggedTimer["source"], name: string, delayNs: number): void {
+    if (!(delayNs >= MIN_TIMER_NS && delayNs < NEVER_NS)) return;
+    const key = `${node} ${source} ${name} ${Math.clz32(delayNs / MIN_TIMER_NS)}`;
+    const knownNs = this.#timers.get(key)?.delayNs ?? (this.#timers.size < MAX_TIMERS ? 0 : Infinity);
+    if (delayNs > knownNs) this.#timers.set(key, { node, source, name, delayNs });
+  }
+
+  get all(): LoggedTimer[] {
+    return [...this.#timers.values()];
+  }
+}

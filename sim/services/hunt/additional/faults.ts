@@ -1,0 +1,180 @@
+/** The faults of a seed's additional run. Times are in whole milliseconds. */
+import { time, type Fields } from "../../../campaign/swarm/data.ts";
+import type { ProtocolTimer } from "../../../explain/remarks/checks.ts";
+import { ms, NS_PER_MS, seconds } from "../../../kernel/time.ts";
+import type { RequestRecord } from "../../../runtime/process.ts";
+import { anyStep } from "../../../scenario/services/steps.ts";
+import { DISTINCT, triggerText } from "../../../scenario/services/triggers.ts";
+import { anyTarget, outageOf, resetsAtStatements } from "../patterns.ts";
+import { oneOrList, triggered, type Stage } from "../stage.ts";
+import { LATE_NS, type RunProfile } from "./profile.ts";
+
+export interface AddedFaults {
+  readonly name: "longFaults" | "lateRecovery" | "reliableResets";
+  readonly faults: readonly Fields[];
+  /** When the last of them has ended. */
+  readonly endMs: number;
+  /** How long a correct system may then need. */
+  readonly recoveryMs: number;
+  /** The workload rests for this time, so that it makes as many calls as before. */
+  readonly rest?: { readonly fromMs: number; readonly lengthMs: number };
+  /** What a failure is marked with. */
+  readonly cause: { readonly longFault: ProtocolTimer } | { readonly resetService: string };
+}
+
+const probabilities = {
+  /** That a late recovery gets a second fault: if it runs code of its own, and if it only catches up on work. */
+  recoveryCode: 0.85,
+  lateWork: 0.1,
+  /** That a long outage starts at a statement, when its sender may hold a lock or a job. */
+  aimed: 0.75,
+  /** That a late write is chosen by the time until the next one, as a crash in production would choose it. */
+  byTime: 0.7,
+  /** That the second fault breaks a connection, and does not end the process. */
+  reset: 0.2,
+};
+/** Of the runs without a late recovery. The rest have a long outage. */
+const SHARES = { resets: 0.2, awaitedRecovery: 0.15 };
+/** In multiples of the timer. A periodic check may notice an outage only the second time. */
+const ONCE = 1.25;
+const TWICE = 2.25;
+/** A lease that is compared with a clock, or passed to a script, sets no timer that a run shows. */
+const USUAL_TIMEOUT: ProtocolTimer = { name: "", delayNs: seconds(30), source: "assumed" };
+export const MAX_TIMER_NS = seconds(3_600);
+/** A fault outlasts the shorter timers too, so a timer's weight is its length, up to this. */
+const MAX_WEIGHT_NS = seconds(60);
+/** Many of the usual faults last this long, if the workload has room for them. */
+const USUAL_FAULT_MS = 3_000;
+const MAX_STATEMENTS = 12;
+const DOWNTIME_MS = 100;
+/** A late write may come so much earlier or later when its run is repeated. */
+const SLACK_MS = { before: 1_000, after: 10_000 };
+
+const msOf = (ns: number): number => Math.ceil(ns / NS_PER_MS);
+
+function chooseTimer({ dice, from, until }: Stage, { timers }: RunProfile): ProtocolTimer {
+  const leastMs = Math.min(USUAL_FAULT_MS, (until - from) / 2);
+  const long = timers.filter(({ delayNs }) => msOf(delayNs) >= leastMs && delayNs <= MAX_TIMER_NS);
+  const isCovered = long.some(({ delayNs }) => delayNs >= USUAL_TIMEOUT.delayNs && delayNs <= 2 * MAX_WEIGHT_NS);
+  const byLength = new Map([...(isCovered ? [] : [USUAL_TIMEOUT]), ...long].map((one) => [one.delayNs, one]));
+  return dice.weigh([...byLength.values()].map((item) => ({ item, weight: Math.min(item.delayNs, MAX_WEIGHT_NS) })));
+}
+
+/** Mostly an early one: the first statement after a rest takes the lock or the job. Undefined if there are none. */
+function someStatement({ dice, own }: Stage, { requests }: RunProfile) {
+  const { size } = new Set(requests.flatMap(({ from, statements }) => (own.includes(from) ? statements : [])));
+  if (size === 0) return undefined;
+  const nth = dice.whole(1, dice.whole(1, Math.min(size, MAX_STATEMENTS)));
+  return { when: triggerText({ step: "sent", type: DISTINCT }), ...(nth > 1 && { nth }) };
+}
+
+/** It starts in the first half of the workload. The second half starts after the timer, and outlasts the outage. */
+function longOutage(stage: Stage, profile: RunProfile, timer: ProtocolTimer): AddedFaults {
+  const { dice, from, until, members } = stage;
+  const timerMs = msOf(timer.delayNs);
+  const halfMs = Math.ceil((until - from) / 2);
+  const start = from + Math.floor(halfMs * dice.between(0.1, 0.6));
+  const restMs = Math.ceil(timerMs * (timer.source === "period" ? TWICE : dice.pick([ONCE, ONCE, TWICE])));
+  const length = restMs + Math.ceil(1.5 * halfMs);
+  const trigger = members.length === 0 && dice.chance(probabilities.aimed) && someStatement(stage, profile);
+  const endMs = (trigger ? from + halfMs : start) + length;
+  const fault = trigger
+    ? {
+        ...trigger,
+        between: [time(start), time(endMs)],
+        for: time(length),
+        [dice.pick(["pause", "pause", "pause", "isolate"])]: "emitter",
+      }
+    : { at: time(start), for: time(length), ...outageOf(stage, anyTarget(stage)) };
+  const rest = { fromMs: from + halfMs, lengthMs: restMs };
+  // A retry with exponential backoff can come as long after the outage as that has lasted.
+  return { name: "longFaults", faults: [fault], endMs, recoveryMs: length, rest, cause: { longFault: timer } };
+}
+
+/** Kills a process in the middle of its work, and then whichever does something new until the timer has fired twice. */
+function awaitedRecovery(stage: Stage, profile: RunProfile, timer: ProtocolTimer): AddedFaults | undefined {
+  const { dice, from, until } = stage;
+  const trigger = someStatement(stage, profile);
+  if (trigger === undefined || stage.members.length > 0) return undefined;
+  const recoveryMs = Math.ceil(TWICE * msOf(timer.delayNs));
+  const lateMs = msOf(profile.scenario.world.workload.until + LATE_NS);
+  const endMs = lateMs + recoveryMs;
+  const first = { ...trigger, from: dice.between(from, (from + until) / 2) };
+  const when = dice.pick([anyStep.new, anyStep.distinct]);
+  const second = { when, from: lateMs, nth: dice.whole(1, dice.pick([4, 8, 24])) };
+  const faults = [
+    ...triggered(stage, first, DOWNTIME_MS, { kill: "emitter" }),
+    ...triggered({ ...stage, until: endMs }, second, DOWNTIME_MS, { kill: "emitter" }),
+  ];
+  return { name: "longFaults", faults, endMs, recoveryMs, cause: { longFault: timer } };
+}
+
+/** The first of each kind. A fault that waits for a statement must not meet a `reliable` sender. */
+function chooseLateWrite({ dice, own }: Stage, { requests, lateWrites }: RunProfile): RequestRecord | undefined {
+  const ofOthers = new Set(requests.flatMap(({ from, statements }) => (own.includes(from) ? [] : statements)));
+  const nextNs = new Map<string, number>();
+  const choices = new Map<string, { item: RequestRecord; weight: number }>();
+  for (const item of lateWrites.filter(({ write }) => !ofOthers.has(write!)).reverse()) {
+    const gapNs = (nextNs.get(item.from) ?? Infinity) - item.sentNs;
+    // After a longer gap, the next write belongs to another recovery.
+    choices.set(item.statements.join(), { item, weight: 1 + (gapNs <= ms(SLACK_MS.after) ? gapNs : 0) });
+    nextNs.set(item.from, item.sentNs);
+  }
+  if (choices.size === 0) return undefined;
+  return dice.chance(probabilities.byTime) ? dice.weigh([...choices.values()]) : dice.pick([...choices.values()]).item;
+}
+
+/** A second fault for the profiled run, between two writes of its late recovery. Undefined if it had none. */
+function faultInLateRecovery(stage: Stage, profile: RunProfile): AddedFaults | undefined {
+  const request = chooseLateWrite(stage, profile);
+  if (request === undefined) return undefined;
+  const { type, write: statement = "", sentNs, to } = request;
+  const endMs = msOf(sentNs) + SLACK_MS.after;
+  const isReset = stage.mortal.includes(to) && stage.dice.chance(probabilities.reset);
+  const fault = {
+    when: triggerText({ step: "sent", type, statement }),
+    between: [time(msOf(sentNs) - SLACK_MS.before), time(endMs)],
+    ...(isReset ? { reset: { link: ["emitter", to] } } : { for: time(DOWNTIME_MS), kill: "emitter" }),
+  };
+  const longFault = { name: statement, delayNs: sentNs, source: "recovery" } as const;
+  const recoveryMs = Math.ceil(TWICE * msOf(sentNs));
+  return { name: "lateRecovery", faults: [fault], endMs, recoveryMs, cause: { longFault } };
+}
+
+/** Breaks the connections between one `reliable` service and the others. Undefined if none had any traffic. */
+function resetsOfReliable(stage: Stage, { scenario, requests }: RunProfile): AddedFaults | undefined {
+  const used = (scenario.deployment?.services ?? []).filter(
+    ({ isReliable, instances }) =>
+      isReliable &&
+      instances.length < stage.all.length &&
+      requests.some(({ from, to }) => instances.includes(from) !== instances.includes(to)),
+  );
+  if (used.length === 0) return undefined;
+  const { name, instances } = stage.dice.pick(used);
+  const link = [oneOrList(stage.all.filter((one) => !instances.includes(one))), oneOrList(instances)];
+  // The test's own requests count too.
+  const statements = 1 + new Set(requests.flatMap((one) => one.statements)).size;
+  const faults = resetsAtStatements(stage, () => ({ link }), Math.min(statements, MAX_STATEMENTS));
+  return { name: "reliableResets", faults, endMs: stage.until, recoveryMs: 0, cause: { resetService: name } };
+}
+
+/** Whether a late write is of a kind that the workload never caused, so that the usual faults cannot interrupt it. */
+function hasRecoveryCode({ requests, lateWrites, scenario }: RunProfile): boolean {
+  const early = requests.filter(({ sentNs }) => sentNs <= scenario.world.workload.until);
+  const usual = new Set(early.map(({ statements }) => statements.join()));
+  return lateWrites.some(({ statements }) => !usual.has(statements.join()));
+}
+
+export function chooseFaults(stage: Stage, profile: RunProfile, seed: number): AddedFaults {
+  const isLate = stage.dice.chance(hasRecoveryCode(profile) ? probabilities.recoveryCode : probabilities.lateWork);
+  const late = isLate && faultInLateRecovery(stage, profile);
+  if (late) return late;
+  // Evenly spread, so that a dozen seeds have most kinds.
+  const turn = (seed * Math.SQRT2) % 1;
+  const timer = chooseTimer(stage, profile);
+  const other =
+    turn < SHARES.resets
+      ? resetsOfReliable(stage, profile)
+      : turn < SHARES.resets + SHARES.awaitedRecovery && awaitedRecovery(stage, profile, timer);
+  return other || longOutage(stage, profile, timer);
+}

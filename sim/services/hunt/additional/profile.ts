@@ -1,0 +1,145 @@
+/** What a seed's own run shows of the services: their timers, their late recovery, and what an idle second costs. */
+import type { Outcome } from "../../../campaign/jobs/job.ts";
+import type { RunProfiler } from "../../../campaign/subject.ts";
+import type { ProtocolTimer } from "../../../explain/remarks/checks.ts";
+import { hasEffect } from "../../../faults/kinds.ts";
+import { ms, seconds } from "../../../kernel/time.ts";
+import type { Run } from "../../../run/run.ts";
+import type { RequestRecord } from "../../../runtime/process.ts";
+import { MIN_TIMER_NS, type LoggedTimer } from "../../../runtime/timer-log.ts";
+import type { RunResult } from "../../../scenario/outcome/result.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
+import type { ServiceConfig } from "../../../scenario/services/config.ts";
+import { isServer } from "../../../scenario/services/kinds.ts";
+import type { TraceEvent } from "../../../trace/event.ts";
+import { notesOf } from "../../verdict/facts.ts";
+
+export interface RunProfile {
+  readonly scenario: Scenario;
+  readonly timers: readonly ProtocolTimer[];
+  /** The requests of the services, in the scenario's times. */
+  readonly requests: readonly RequestRecord[];
+  /** The writes that followed a fault, long after it and the workload had ended. Periodic ones are left out. */
+  readonly lateWrites: readonly RequestRecord[];
+  readonly idleEventsPerSecond: number;
+}
+
+declare module "../../../campaign/jobs/job.ts" {
+  interface Outcome {
+    /** It never leaves its job. */
+    readonly profile?: RunProfile | undefined;
+  }
+}
+
+/** Work that was in progress when the workload and the faults ended has finished after this long. */
+export const LATE_NS = seconds(2);
+const SECOND_NS = seconds(1);
+/** The gaps between periodic requests differ by at most this share. */
+const JITTER = 0.15;
+const ROUNDING_NS = ms(100);
+/** In an idle system, everything starts with one of these timers, and most lead to one request at most. */
+const WAKE_UPS = ["setTimeout", "setInterval", "nanosleep"];
+const EVENTS_PER_WAKE_UP = 5;
+
+const seriesOf = ({ from, statements }: RequestRecord): string => `${from} ${statements.join()}`;
+
+/**
+ * By their statements. Requests are periodic if the last three of one instance are evenly spaced, and continue until
+ * the end. A sweep that recovers one job every five seconds stops before that.
+ */
+function periodsIn(requests: readonly RequestRecord[], endNs: number): Map<string, LoggedTimer> {
+  const recent = new Map<string, RequestRecord[]>();
+  for (const one of requests) recent.set(seriesOf(one), [one, ...(recent.get(seriesOf(one)) ?? []).slice(0, 2)]);
+  const periods = new Map<string, LoggedTimer>();
+  for (const [third, second, first] of recent.values()) {
+    if (!first || !second || !third) continue;
+    const delayNs = third.sentNs - second.sentNs;
+    const continues = endNs - third.sentNs <= (1 + JITTER) * delayNs;
+    if (continues && Math.abs(second.sentNs - first.sentNs - delayNs) <= JITTER * delayNs)
+      periods.set(third.statements.join(), {
+        node: third.from,
+        source: "period",
+        name: third.statements[0] ?? "",
+        delayNs,
+      });
+  }
+  return periods;
+}
+
+/** A slow link or disk lets no lease expire. */
+const longestOutageNs = ({ faults }: RunResult): number =>
+  faults
+    .filter(({ did, fault }) => did && hasEffect(fault, "shutdown", "freeze", "partition"))
+    .reduce((longestNs, { fromNs, untilNs }) => Math.max(longestNs, (untilNs ?? fromNs) - fromNs), 0);
+
+export class Profiler implements RunProfiler {
+  readonly takesAnnotations = false;
+  readonly #scenario: Scenario;
+  /** By second: the events that no call of the test caused, and the programs' timers among them. */
+  readonly #background = new Map<number, { events: number; wakeUps: number }>();
+
+  constructor(scenario: Scenario) {
+    this.#scenario = scenario;
+  }
+
+  event({ time, operation, kind, name }: TraceEvent): void {
+    if (operation >= 0) return;
+    const second = Math.floor(time / SECOND_NS);
+    let counts = this.#background.get(second);
+    if (counts === undefined) this.#background.set(second, (counts = { events: 0, wakeUps: 0 }));
+    counts.events += 1;
+    if (kind === "timer" && WAKE_UPS.includes(name)) counts.wakeUps += 1;
+  }
+
+  finish({ world: { supervisor, postponement } }: Run, result: RunResult): Partial<Outcome> {
+    const scenario = this.#scenario;
+    const { delayNs } = postponement;
+    const { until } = scenario.world.workload;
+    const requests = (notesOf(supervisor.notes, "requests")[0]?.requests ?? [])
+      .filter(({ from }) => this.#serviceOf(from) !== undefined)
+      .map((one) => ({ ...one, sentNs: one.sentNs - delayNs }));
+    const periods = periodsIn(
+      requests.filter(({ sentNs }) => sentNs > until),
+      result.virtualTimeNs - delayNs,
+    );
+    const endsNs = result.faults.flatMap(({ did, fromNs, untilNs }) => (did ? (untilNs ?? fromNs) - delayNs : []));
+    const lateNs = endsNs.length === 0 ? Infinity : Math.max(until, ...endsNs) + LATE_NS;
+    const lateWrites = requests.filter(
+      (one) => one.write && one.sentNs > lateNs && !periods.has(one.statements.join()),
+    );
+    const timers = this.#byService([...supervisor.timers.all, ...periods.values()]);
+    const longestFaultNs = longestOutageNs(result);
+    const longer = timers.filter((one) => one.delayNs >= longestFaultNs);
+    const idleEventsPerSecond = this.#idleRate(delayNs, result.virtualTimeNs);
+    return {
+      profile: { scenario, timers, requests, lateWrites, idleEventsPerSecond },
+      ...(longestFaultNs > 0 && { longestFaultNs }),
+      ...(longer.length > 0 && { timers: longer }),
+    };
+  }
+
+  #serviceOf(node: string): ServiceConfig | undefined {
+    return this.#scenario.deployment?.services.find(({ instances, isJob }) => !isJob && instances.includes(node));
+  }
+
+  /** Without the test's sleeps and the housekeeping of built-in servers. The test may well set a queue's timeout. */
+  #byService(logged: readonly LoggedTimer[]): ProtocolTimer[] {
+    const timers = logged.flatMap(({ node, source, name, delayNs }) => {
+      const service = this.#serviceOf(node);
+      if (delayNs < MIN_TIMER_NS || (source !== "expiry" && (service === undefined || isServer(service)))) return [];
+      const roundedNs = Math.round(delayNs / ROUNDING_NS) * ROUNDING_NS;
+      return { name, delayNs: roundedNs, source, ...(service && { service: service.name }) };
+    });
+    return [...new Map(timers.map((one) => [JSON.stringify(one), one])).values()];
+  }
+
+  /** The lower quartile, because restarts and bursts of work do not recur in a longer run. */
+  #idleRate(fromNs: number, untilNs: number): number {
+    const first = Math.ceil(fromNs / SECOND_NS);
+    const counts = [...this.#background].flatMap(([second, { events, wakeUps }]) =>
+      second >= first ? Math.min(events, EVENTS_PER_WAKE_UP * wakeUps) : [],
+    );
+    const length = Math.max(0, Math.floor(untilNs / SECOND_NS) - first);
+    return counts.sort((a, b) => b - a)[Math.floor(0.75 * length)] ?? 0;
+  }
+}
