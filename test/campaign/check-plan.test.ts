@@ -48,6 +48,8 @@ test.each(names)("every caller evaluates or reports each check of %s", async (na
   const spy = { name: "spy", summary: "Looks at the end.", begin: () => ({}), onEnd: () => undefined };
   const invariants = [...(protocols[name]!.invariants ?? []), spy].map((one) => recording(one, called));
   const protocol = { ...protocols[name]!, invariants };
+  // Loading a scenario rebuilds the invariants of a part that has instances, without these proxies.
+  const recorded = invariants.filter((one) => protocol.instances === undefined || !one.name.includes("/"));
   const registry = { [name]: protocol };
   const declared = Object.keys(promisesUnder(protocol, {}));
   const source = { text: JSON.stringify({ version: 1, protocol: name, duration: "1500ms" }), file: "s.yaml" };
@@ -75,7 +77,7 @@ test.each(names)("every caller evaluates or reports each check of %s", async (na
       caller,
     ).toEqual([]);
     expect(reported.includes("spy"), caller).toBe(!called.has("spy"));
-    const hidden = invariants.filter((one) => !called.has(one.name) && !reported.includes(one.name));
+    const hidden = recorded.filter((one) => !called.has(one.name) && !reported.includes(one.name));
     expect(
       hidden.map((one) => one.name),
       caller,

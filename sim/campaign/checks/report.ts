@@ -63,19 +63,22 @@ const RELAXED: readonly GapReason[] = ["slowOption", "declared", "stated"];
 /** A bundled protocol has invariants for features that most scenarios do not use. */
 const isUnusedFeature = (gap: CountedGap): boolean => isIdle(gap) && gap.isOwn !== true;
 
+/** A module may inherit an invariant, and no longer emit the event that it needs. */
+const lacksInheritedEvent = (gap: CountedGap): boolean => isUnusedFeature(gap) && gap.reason === "noEvent";
+
 /** The gaps of every run that the verdict line leaves out. */
 export const lesserGaps = (report: PooledGaps, isBundled: boolean): CountedGap[] => [
   ...neverChecked(report).filter((gap) => isLesser(gap) && !isUnusedFeature(gap)),
   ...(report.checkGaps ?? []).filter(({ reason, isTotal }) => isTotal && RELAXED.includes(reason)),
-  ...(isBundled ? [] : neverChecked(report).filter(isUnusedFeature)),
+  ...(isBundled ? [] : neverChecked(report).filter(lacksInheritedEvent)),
 ];
 
 const MAX_NAMED_GAPS = 3;
 
 /** One sentence for a sweep or a property, or none. `where` has the whole list. */
-export function notTestedText(gaps: readonly string[], where?: string): string | undefined {
-  const omitted = where === undefined ? 0 : gaps.length - MAX_NAMED_GAPS;
-  const shown = omitted > 0 ? [...gaps.slice(0, MAX_NAMED_GAPS), `${omitted} more in ${where}`] : gaps;
+export function notTestedText(gaps: readonly string[], where?: string, most = MAX_NAMED_GAPS): string | undefined {
+  const omitted = where === undefined ? 0 : gaps.length - most;
+  const shown = omitted > 0 ? [...gaps.slice(0, most), `${omitted} more in ${where}`] : gaps;
   return gaps.length === 0 ? undefined : `Not tested: ${shown.join("; ")}.`;
 }
 
@@ -146,8 +149,9 @@ export function gapRows(plan: CampaignPlan, protocol: AnyProtocol, report: HuntR
   return [...rows, ...timerRows(plan, protocol, report), ...sizeRows(plan)];
 }
 
-/** A module may inherit an invariant, and no longer emit the event that it needs. */
 export const neverCheckedNames = (plan: CampaignPlan, report: HuntReport): string[] =>
   neverChecked(report)
-    .filter((gap) => gap.reason !== "writtenLimit" && (!isUnusedFeature(gap) || plan.module !== undefined))
+    .filter(
+      (gap) => gap.reason !== "writtenLimit" && (!isUnusedFeature(gap) || (lacksInheritedEvent(gap) && plan.module)),
+    )
     .map(checkLabel);

@@ -40,6 +40,7 @@ interface Style {
 }
 
 const NS_PER_MS = 1_000_000;
+const MAX_UNTESTED_LINES = 3;
 
 export function formatSweep(input: SweepReportInput, style: Style): string {
   const { sweep, sweep: { measure } } = input.planned;
@@ -101,8 +102,9 @@ function notes({ planned, campaign }: SweepReportInput, { paint, columns }: Styl
 }
 
 function notTested({ json }: SweepReportInput, { columns }: Style): string {
-  const text = notTestedText(json.notTested ?? [], "the JSON result");
-  return text === undefined ? "" : wrap(text, columns - 2, "  ");
+  const { notTested: gaps = [] } = json;
+  const texts = gaps.map((_, at) => wrap(notTestedText(gaps, "the JSON result", at + 1)!, columns - 2, "  "));
+  return texts.findLast((text) => text.split("\n").length <= MAX_UNTESTED_LINES) ?? texts[0] ?? "";
 }
 
 /** A line for each cell; empty if no consistency level was measured. */
