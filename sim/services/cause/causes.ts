@@ -35,7 +35,7 @@ function longerRunFor(
   facts: ServicesFacts,
 ): LongerRun | undefined {
   if (!facts.isComplete || facts.calls.firstFaultNs === Infinity) return undefined;
-  const lastCall = stalledIn(expectations) && facts.traffic.waits.stalled.at(-1);
+  const lastCall = stalledIn(expectations)?.name === RECOVERS ? facts.traffic.waits.stalled.at(-1) : undefined;
   const ofCalls = lastCall && longerRunOf(original, RECOVERS, lastCall.fromNs, true);
   const check = failures.find(({ name }) => name === "check");
   if (ofCalls !== undefined || check === undefined) return ofCalls;

@@ -34,6 +34,23 @@ const { parse } = project(
         if (method === "POST") sent.push(url.slice(1));
         response.end(method === "POST" ? "ok" : JSON.stringify(sent));
       }).listen(80);`,
+    // Redis's side of the wire: a restart forgets the scripts.
+    "scripts.js": `import { createServer } from "node:net"; let isLoaded = false;
+      createServer((socket) => socket.once("data", (data) => {
+        isLoaded ||= String(data).includes("LOAD");
+        socket.end(isLoaded ? "+ab12\\r\\n" : "-NOSCRIPT No matching script\\r\\n");
+      })).listen(6379);`,
+    "api.js": `import { createServer } from "node:http"; import { connect } from "node:net";
+      import { text } from "node:stream/consumers";
+      function send(...words) {
+        const socket = connect(6379, "redis");
+        socket.write(["*3", ...words.flatMap((word) => ["$" + word.length, word]), ""].join("\\r\\n"));
+        return text(socket).catch(() => "-");
+      }
+      await send("SCRIPT", "LOAD", "return 1");
+      createServer(async (_, response) =>
+        response.writeHead((await send("EVALSHA", "ab12", "0"))[0] === "+" ? 200 : 500).end()).listen(80);`,
+    "calls.js": `export async function client() { if (!(await fetch("http://api/")).ok) throw new Error("failed"); }`,
     "test.js": `import assert from "node:assert";
       export const client = async () => void (await (await fetch("http://queue/add/job-7", { method: "POST" })).text());
       export async function check() {
@@ -95,4 +112,19 @@ test("a job whose effect was made, and then lost, is not stuck", () => {
   const { job, text } = explained({ at: "1800ms", kill: "mail" });
   expect(job).toBeUndefined();
   expect(text).toContain("POST /job-7");
+});
+
+test("`recovers` names the service whose requests get an error, and not a worker that is idle", () => {
+  const services = {
+    redis: { run: "./scripts.js" },
+    api: { run: "./api.js", after: "redis" },
+    queue: { run: "./queue.js" },
+    worker: { run: "./worker.js", after: "queue" },
+  };
+  const faults = [{ at: "1200ms", for: "100ms", kill: "redis" }];
+  const workload = { clients: 1, rate: "2/s", arrivals: "regular" };
+  const { result } = run(
+    parse({ services, test: "./calls.js", workload, faults, expect: { recovers: { within: "3s" } } }),
+  );
+  expect(result.expectations[0]?.detail).toMatch(/^api never recovered .* on redis fails with `NOSCRIPT/);
 });

@@ -3,6 +3,7 @@ import type { LongerRun } from "../../../explain/data/stuck.ts";
 import { seconds } from "../../../kernel/time.ts";
 import { rerun, type Run } from "../../../run/run.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
+import { FINAL } from "../../../runtime/program.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import type { DeploymentOptions } from "../../../scenario/services/config.ts";
 import type { TimedNote } from "../../../world/node/supervisor.ts";
@@ -30,7 +31,8 @@ function prolonged(scenario: Scenario, name: LongerRun["name"]): Scenario {
 
 /** Undefined if the note is of no attempt or call. */
 function isSuccess(note: TimedNote, name: LongerRun["name"]): boolean | undefined {
-  if (name === "recovers") return note.type === "call" ? note.outcome === "ok" : undefined;
+  if (name === "recovers")
+    return note.type === "call" && !note.node.startsWith(FINAL) ? note.outcome === "ok" : undefined;
   return (note.type === "passed" || note.type === "failed") && note.stage === name ? note.type === "passed" : undefined;
 }
 
@@ -55,8 +57,12 @@ export function longerRunOf(
       }
       seen = notes.length;
       if (run.world.now <= lastNs) eventsBefore = Math.min(run.events, 2 * original.events);
-      goesOn &&= run.events - eventsBefore < (failedNs - lastNs >= enough.ns ? enough.events : MAX_EXTRA_EVENTS);
+      // An attempt that hangs has no outcome to wait for.
+      const coveredNs = Math.max(failedNs - lastNs, (run.world.now - lastNs) / 2);
+      goesOn &&= run.events - eventsBefore < (coveredNs >= enough.ns ? enough.events : MAX_EXTRA_EVENTS);
     }
+    // Calls that hang have failed too.
+    if (name === "recovers") failedNs = run.world.now;
     return failedNs > lastNs ? { name, failedNs } : undefined;
   }).seen;
 }

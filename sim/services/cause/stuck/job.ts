@@ -38,7 +38,10 @@ function holderOf(held: Exchange, { trail, missing }: Unfinished, { recording, f
   const end = ended !== undefined && ended.timeNs <= failure.atNs ? ended : undefined;
   const own = trail.steps.filter((one) => one.client === held.client && endOfSender(one, recording) === ended);
   const last =
-    own.findLast((one) => one.order > held.order && (one.server === held.server || hasGoneWrong(one))) ?? held;
+    own.findLast(
+      (one) =>
+        one.order > held.order && !trail.takes.includes(one) && (one.server === held.server || hasGoneWrong(one)),
+    ) ?? held;
   const untilNs = end?.timeNs ?? failure.atNs;
   const isDuring = (one: Fault): boolean =>
     one !== end?.fault && one.from.timeNs < untilNs && (one.until ?? one.from).timeNs >= last.sent.timeNs;

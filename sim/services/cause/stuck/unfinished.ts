@@ -17,6 +17,8 @@ export interface Unfinished {
 }
 
 const MAX_PEERS = 3;
+/** Only `check` is retried, so another assertion may fail on a job that is still in progress. */
+const MIN_AGE_NS = 2e9;
 
 /** A real program's reads for the test can look like background work, so those are left out by their text. */
 function stepsBefore({ works, reads, failure }: Focus): Exchange[] {
@@ -47,6 +49,8 @@ export function unfinishedJob(focus: Focus, faultFree: () => Recording | undefin
   const all = id === undefined ? [] : stepsBefore(focus);
   const trail = id === undefined ? undefined : trailOf(id, all);
   if (trail === undefined) return undefined;
+  const { name, atNs } = focus.failure;
+  if (name !== "check" && atNs - trail.enqueue.sent.timeNs < MIN_AGE_NS) return undefined;
   const calm = faultFree()?.works.filter((work) => ancestryOf(work).every(({ kind }) => kind !== "check"));
   const others = calm === undefined ? all : stepsIn(calm);
   const same = calm && trailOf(trail.id, others);
