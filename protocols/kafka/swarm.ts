@@ -122,7 +122,7 @@ export const swarm: Swarm<Options> = {
   ],
   targets: ["leader(orders-0)", "leader(__consumer_offsets-0)"],
   actions: { lossyRestarts, createPartitions },
-  plan({ options, isLong }, random) {
+  plan({ options, isLong, hasLongFaults }, random) {
     // Without a flush before each response, only one broker may lose its page cache. A disk error crashes a broker too.
     const without =
       options.flushMessages === 1 ? [] : ["crash", "restart", "upgrade", "powerLoss", "diskFull", "diskError"];
@@ -140,7 +140,8 @@ export const swarm: Swarm<Options> = {
       workload: sustainableLoad(options),
       without,
       timescaleMs,
-      faultsEndMs: (isLong ? 25 : 7.5) * timescaleMs,
+      // This only limits the cost of a run, and long faults have their own budget.
+      ...(!hasLongFaults && { faultsEndMs: (isLong ? 25 : 7.5) * timescaleMs }),
       settleMs: 4 * timescaleMs,
     };
   },

@@ -146,8 +146,14 @@ export interface Swarm<Options = any> {
    * the runs. An action that is named like a command or a fault kind replaces the way in which that is generated.
    */
   readonly actions?: { readonly [name: string]: SwarmAction<Options> };
-  /** Called once the cluster and the options are sampled. `isLong` is set in the few runs that may cost far more. */
-  plan?(setup: SwarmSetup<Options> & { readonly isLong?: boolean }, random: SwarmRandom): SwarmPlan;
+  /**
+   * Called once the cluster and the options are sampled. `isLong` is set in the few runs that may cost far more, and
+   * `hasLongFaults` in those whose faults are sized to a long timer.
+   */
+  plan?(
+    setup: SwarmSetup<Options> & { readonly isLong?: boolean; readonly hasLongFaults?: boolean },
+    random: SwarmRandom,
+  ): SwarmPlan;
   /**
    * What to check in this run in addition to `promises` and `promisesWith`, written like `expect`. Use it for
    * guarantees that depend on the cluster, the workload or the faults. Undefined withdraws a guarantee.

@@ -98,10 +98,11 @@ export class WalkSearch {
     for (const move of start?.moves ?? []) walk.play(move);
     walk.picks.dice = dice;
     if (start === undefined) walk.play({ type: "boot", picks: [] });
-    const lastStep = walk.steps + strategy.steps;
+    const lastStep = walk.steps - walk.idleSteps + strategy.steps;
+    const hasRoom = (): boolean => walk.steps - walk.idleSteps < lastStep && !walk.isOver;
     const rounds = new Rounds(walk, dice.pick(strategy.policies)(walk, dice), dice);
     let idle = 0;
-    for (let left = dice.pick(strategy.rounds); left > 0 && idle < MAX_IDLE && walk.steps < lastStep && !walk.isOver;) {
+    for (let left = dice.pick(strategy.rounds); left > 0 && idle < MAX_IDLE && hasRoom();) {
       idle = rounds.next() ? 0 : idle + 1;
       if (idle > 0) continue;
       if (strategy.archive !== undefined) archive.add(walk);

@@ -9,6 +9,8 @@ import { outsiders } from "../world/endpoints.ts";
 
 /** What a walk may do. It is never more than the faults of a generated run could. */
 export interface WalkLimits {
+  /** Whether short timers may fire hundreds of times while a timed walk waits for a long one. */
+  readonly hasLongWaits?: boolean;
   /** In a timed walk, no timer fires later than this. */
   readonly horizonNs: number;
   /** An untimed walk also fires longer timers, if their delay is below this. */

@@ -26,6 +26,9 @@ export const HOP_NS = ms(1);
 const TICK_NS = us(10);
 /** Ends a walk whose timers or messages keep each other going. */
 const MAX_STEPS = 2_000;
+const MAX_STEPS_WITH_WAITS = 8_000;
+/** A long wait counts as so many steps, and keeps so many of the messages that were sent during it. */
+const WAIT = 12;
 
 export class Walk {
   readonly setup: WalkSetup;
@@ -48,6 +51,8 @@ export class Walk {
   /** The messages and syncs that have started to wait for a move. A policy takes them out. */
   sent: Pending[] = [];
   steps = 0;
+  /** The steps of long waits, which do not count towards the length of the walk. */
+  idleSteps = 0;
   nowNs = 0;
   invocations = 0;
   successes = 0;
@@ -82,7 +87,9 @@ export class Walk {
   }
 
   get isOver(): boolean {
-    return this.invariants.violations.length > 0 || this.steps >= MAX_STEPS || this.nowNs > this.setup.limits.horizonNs;
+    const { hasLongWaits, horizonNs } = this.setup.limits;
+    const maxSteps = hasLongWaits ? MAX_STEPS_WITH_WAITS : MAX_STEPS;
+    return this.invariants.violations.length > 0 || this.steps >= maxSteps || this.nowNs > horizonNs;
   }
 
   clientAt(endpoint: number): WalkClient {
@@ -165,9 +172,12 @@ export class Walk {
   }
 
   #advance(timeNs: number, serial: number): void {
-    const { maxDelayNs } = this.setup.limits;
+    const { maxDelayNs, hasLongWaits } = this.setup.limits;
+    const stepsBefore = this.steps;
+    const sentBefore = this.sent.length;
     this.#runBefore(timeNs, serial);
     if (this.isOver) return;
+    if (hasLongWaits && this.steps - stepsBefore > 2 * WAIT) this.#endLongWait(stepsBefore, sentBefore);
     this.nowNs = timeNs;
     const oldest = this.agenda.inFlight[0];
     if (oldest === undefined || timeNs - oldest.sinceNs <= maxDelayNs) return;
@@ -175,6 +185,15 @@ export class Walk {
     for (const one of this.agenda.inFlight.filter(({ sinceNs }) => timeNs - sinceNs > maxDelayNs))
       if (one.kind === "sync") this.#take(one, "take");
       else this.agenda.remove(one);
+  }
+
+  /** Hundreds of heartbeats would leave the other messages no turn, so only the last few can arrive. */
+  #endLongWait(stepsBefore: number, sentBefore: number): void {
+    this.idleSteps += this.steps - stepsBefore - WAIT;
+    const early = this.sent.slice(sentBefore, -WAIT);
+    const lost = new Set(early.filter(({ kind, from, to }) => kind === "message" && !this.#isOrdered(from, to)));
+    this.agenda.removeAll((one) => lost.has(one));
+    this.sent = this.sent.filter((one) => !lost.has(one));
   }
 
   #runBefore(timeNs: number, serial: number): void {

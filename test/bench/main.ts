@@ -27,7 +27,7 @@ import { median } from "./median.ts";
 import { growth, memoryPerEvent, printGrowth } from "./memory.ts";
 import { exchangeWords, pingPongs } from "./pingpong.ts";
 import type { TransactionModel } from "../../sim/check/transactions/transaction.ts";
-import { printLongTimers } from "./long-timers.ts";
+import { printLongTimers } from "./long-timers/main.ts";
 import { printPapers } from "./papers/index.ts";
 import { printPbs } from "./pbs.ts";
 import { printClusters } from "./clusters.ts";

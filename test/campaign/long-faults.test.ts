@@ -1,13 +1,20 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { protocols as bundled } from "../../protocols/index.ts";
 import { withLongFaults } from "../../sim/campaign/long-faults/job.ts";
-import { withoutResult } from "../../sim/campaign/jobs/run-job.ts";
+import { runJob, withoutResult } from "../../sim/campaign/jobs/run-job.ts";
 import { slowStartOf } from "../../sim/campaign/long-faults/slow-start.ts";
+import { withLongOutage } from "../../sim/campaign/long-faults/written-outage.ts";
+import type { Fields } from "../../sim/campaign/swarm/data.ts";
 import { swarmPlan, swarmScenario } from "../../sim/campaign/swarm/plan.ts";
 import { SlowRunError } from "../../sim/run/driving/patience.ts";
 import { assertProperty, defineInvariant, ms } from "../../sim/index.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
+import { Stream } from "../../sim/kernel/stream.ts";
+import { loadFor } from "../../sim/scenario/load.ts";
+import { Dice } from "../../sim/scenario/random/dice.ts";
+import { cases, dated, slow } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith, huntJson } from "../cli/hunting.ts";
 
@@ -62,6 +69,87 @@ test("a pass names the timer that a fixed duration kept out of reach", async () 
   expect(stdout.replace(/\s+/g, " ")).toContain("Not tested: faults that outlast the timer (evict 30s)");
 });
 
+const SCENARIO = "version: 1\nprotocol: ./roster.mjs\nnodes: 2\n";
+
+async function huntOf(module: string, rest: string) {
+  const cwd = folderWith({ "roster.mjs": module, "s.yaml": SCENARIO + rest });
+  const args = ["hunt", "s.yaml", "--runs", "8", "--workers", "1", "--long-faults", "--verbose"];
+  const { code, stdout } = await splitbrain(args, { cwd });
+  return { code, text: stdout.replace(/\s+/g, " ") };
+}
+
+test.each([
+  "[{ at: 1s, for: 2s, isolate: n1 }]",
+  "[{ at: 1s, isolate: n1 }, { at: 5s, heal: all }]",
+  "[{ random: { kinds: [partition], nodes: [n1, n2] } }]",
+])("a hunt outlasts the timer in a scenario with the faults %s", async (faults) => {
+  expect(await huntOf(ROSTER, `faults: ${faults}`)).toEqual({
+    code: 1,
+    text: expect.stringContaining("`evict` (30s)"),
+  });
+});
+
+test.each(["kinds: [duplicate]", "length: 1s..2s"])("a pass with `random: { %s }` names the timer", async (random) => {
+  const text = expect.stringContaining("no fault outlasted the timer `evict` (30s)");
+  expect(await huntOf(ROSTER, `faults: [{ random: { ${random} } }]`)).toEqual({ code: 0, text });
+});
+
+const suspecting = (evictNs: number): string =>
+  ROSTER.replace('ctx.setTimer("evict", 30e9', 'ctx.cancelTimer("evict", from); ctx.setTimer("suspect", 30e9').replace(
+    "evict: (",
+    `suspect: (_, ctx, peer) => ctx.setTimer("evict", ${evictNs}, peer), evict: (`,
+  );
+
+test("a timer that starts when another expires is outlasted, or named", async () => {
+  expect(await huntOf(suspecting(20e9), "")).toEqual({
+    code: 1,
+    text: expect.stringContaining("`evict` (20s, set after 30s)"),
+  });
+  // An outage of 37.5 s is longer than either timer, and still evicts no peer.
+  const limit = 'options: { grace: { type: "duration", default: 45e9, weakens: true } }, swarm:';
+  expect(await huntOf(suspecting(20e9).replace("swarm:", limit), "")).toEqual({
+    code: 0,
+    text: expect.stringMatching(/no fault outlasted [^;]*`evict` \(20s, set after 30s\)/),
+  });
+});
+
+test("prolonging a scenario's outage by 30 s moves everything after its start by 30 s", () => {
+  const faults = [
+    { at: "2s", for: "1s", isolate: "n1" },
+    { at: "4s..5s", crash: "n2" },
+    { random: { kinds: ["duplicate"] } },
+  ];
+  const prolonged = (workload: Fields) => {
+    const data = { version: 1, protocol: "raft", duration: "10s", workload: { until: "8s", ...workload }, faults };
+    return withLongOutage(data, loadFor(bundled["raft"]!, JSON.stringify(data)), 31_000, new Dice(new Stream("1")));
+  };
+  expect(prolonged({ script: ["1s", "2.5s", "6s"].map((at) => ({ at, client: "c1", write: "k1" })) })).toMatchObject({
+    duration: "40s",
+    workload: { until: "38s", script: [{ at: "1s" }, { at: "32.5s" }, { at: "36s" }] },
+    faults: [{ at: "2s", for: "31s" }, { at: "34s..35s" }],
+  });
+  const rate = ["1s", "3s", "4s"].map((length) => ({ for: length, rate: "5/s" }));
+  expect(prolonged({ rate })?.workload?.["rate"]).toMatchObject([{ for: "1s" }, { for: "33s" }, { for: "4s" }]);
+});
+
+test("long faults that end by `faultsEndMs` are allowed", async () => {
+  const { protocol, out } = await roster();
+  const patient = { ...protocol, swarm: { nodes: [2], plan: () => ({ faultsEndMs: 60_000 }) } };
+  const options = { out, runs: 8, longFaults: true, walks: false };
+  await expect(assertProperty(patient, options)).rejects.toThrow("handlers return");
+});
+
+// The first eight seeds of each thousand have the most long faults.
+test.each(Object.keys(bundled))("%s survives long faults", slow, (name) => {
+  const plan = { ...swarmPlan(name, bundled), longFaults: "fail" as const };
+  for (let index = 0; index < cases(8); index += 1) {
+    const seed = dated(1) + index;
+    const { kind, failures } = runJob(plan, { index, seed, lean: true }, { protocols: bundled });
+    expect(failures, `splitbrain hunt ${name} --long-faults --seed ${seed} --runs 1`).toEqual([]);
+    expect(["pass", "unknown"]).toContain(kind);
+  }
+});
+
 test("a property finds it with longFaults or faultLength, and only prints it with a plain hunt", async () => {
   const { protocol, out } = await roster();
   const options = { out, runs: 8, walks: false };
@@ -73,6 +161,7 @@ test("a property finds it with longFaults or faultLength, and only prints it wit
 
 test.each<Partial<AnyProtocol>>([
   { swarm: { nodes: [2], without: ["longFaults"] } },
+  { swarm: { nodes: [2], plan: () => ({ faultsEndMs: 20_000 }) } },
   { options: { grace: { type: "duration", default: ms(30_000), weakens: true } } },
 ])("no fault outlasts a timer under the declaration %j", async (declared) => {
   const { protocol, out } = await roster();
@@ -122,6 +211,7 @@ function unserved(protocol: AnyProtocol, delayNs: number) {
   const watched = {
     scenario,
     timers: [{ name: "long", delayNs }],
+    fired: new Set<string>(),
     backgroundEvents: 0,
     hasServed: false,
     startupNs: 0,

@@ -19,7 +19,7 @@ const RUNS: readonly { name: AdditionalRun; period: number; position: number; ne
   { name: "sustainedLoad", period: 20, position: 12, needs: "permanentOutage" },
 ];
 
-function additionalRunsOf(plan: CampaignPlan, job: Job, protocols: Registry): AdditionalRun[] {
+export function additionalRunsOf(plan: CampaignPlan, job: Job, protocols: Registry): AdditionalRun[] {
   if (plan.swarm === undefined || job.isAsWritten) return [];
   const stated = statedIn(plan);
   const protocol = protocols[String(stated["protocol"])]!;

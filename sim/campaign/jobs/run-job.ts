@@ -113,8 +113,8 @@ export function runJob(plan: CampaignPlan, job: Job, means: Means): Outcome {
       let watched: Watched | undefined;
       const first = search(plan, job, { ...means, onWatched: (one) => (watched = one) });
       const own = withAdditionalRuns(plan, job, means.protocols, first, searched);
-      const run = (scenario: Scenario, mostEvents: number) =>
-        outcomeOf({ ...plan, mostEvents }, job, scenario, means, leanOptions(plan, means));
+      const run = (scenario: Scenario, mostEvents: number, onWatched: Means["onWatched"]) =>
+        outcomeOf({ ...plan, mostEvents }, job, scenario, { ...means, onWatched }, leanOptions(plan, means));
       return watched ? withLongFaults({ plan, job, protocols: means.protocols, guard: means.guard, watched, run }, own)
         : own;
     };
@@ -186,7 +186,7 @@ export function withoutResult({ index, seed }: Job,
 
 function watchersOf({ measure }: CampaignPlan, scenario: Scenario, { profiles }: Means, coverage: Coverage) {
   const hunting = huntingOf(scenario.protocol);
-  const timers = measure === undefined && hunting.isAccounted ? new TimerWatch(scenario) : undefined;
+  const timers = measure === undefined && hunting.isAccounted ? new TimerWatch(plan, scenario) : undefined;
   const profiler = profiles ? hunting.profiler?.(scenario) : undefined;
   return { timers, profiler, sinks: [coverage, timers, profiler].filter((sink) => sink !== undefined) };
 }

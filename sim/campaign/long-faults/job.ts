@@ -1,163 +1,122 @@
-/**
- * Some seeds have an additional run whose faults are sized to a long timer of their own run. Which seeds do follows
- * from counts of events, so it is the same on every machine, in every shard, and with any number of workers.
- */
+/** Some seeds have additional runs whose faults are sized to a long timer of their own run. */
 import type { ProtocolTimer } from "../../explain/remarks/checks.ts";
-import { Stream } from "../../kernel/stream.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { Guard } from "../../run/drive.ts";
 import { SlowRunError } from "../../run/driving/patience.ts";
-import { Dice } from "../../scenario/random/dice.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { withGaps } from "../checks/account.ts";
 import { coveredKey, isCodePath } from "../guidance/covered.ts";
+import { additionalRunsOf } from "../jobs/additional-runs.ts";
 import type { Outcome } from "../jobs/job.ts";
 import { readData, writeData } from "../shrink/data.ts";
-import type { Fields } from "../swarm/data.ts";
 import type { Generation } from "../swarm/generate.ts";
-import { DEFAULT_TIMESCALE_MS } from "../swarm/options.ts";
-import type { RunKind } from "../swarm/run-kinds.ts";
-import { fixedTiming, ifValid, regenerated, withOutage, type WatchedJob } from "./scenarios.ts";
+import { LongRuns, type LongRun } from "./choice.ts";
+import { fixedTiming, ifAllowed, regenerated, type WatchedJob } from "./scenarios.ts";
 import { slowStartOf } from "./slow-start.ts";
-import { assumedLimitNs, LONG_TIMER } from "./timers.ts";
-import { brokenLinksClaim } from "../../protocol/claims.ts";
-import type { AnyProtocol } from "../../protocol.ts";
+import type { Watched } from "./timers.ts";
 
 type RunOutcome = Omit<Outcome, "index" | "seed">;
 
 interface LongFaultJob extends WatchedJob {
   readonly guard: Guard | undefined;
-  run(scenario: Scenario, mostEvents: number): RunOutcome;
+  run(scenario: Scenario, mostEvents: number, onWatched: (watched: Watched) => void): RunOutcome;
 }
 
-/** The events of these runs, for each event of the seeds' own. At 0.5 they would be a third of the hunt. */
-const BUDGET = 0.35;
-/** Generating, loading and checking a scenario costs about as much as this many events. */
-const SETUP_EVENTS = 2_000;
-/** The first seeds of each period may spend these events, so that a short hunt outlasts a timer of 30 s too. */
-const ADVANCE = { period: 1_000, seeds: 8, events: 15_000 };
-const MAX_EVENTS = 2_000_000;
+interface WatchedRun {
+  readonly outcome: RunOutcome;
+  /** Undefined if it was too slow. */
+  readonly watched?: Watched | undefined;
+}
+
 /** A run is aborted at so many times its estimated events. */
 const MAX_OVERRUN = 4;
-
-/** In multiples of the timer. A periodic timer may notice an outage only when it fires for the second time. */
-const TWICE = 2.25;
-const LONGER = 1.25;
-const SHORTER = 0.9;
-const OUTAGE_LENGTHS = [SHORTER, LONGER, LONGER, TWICE];
-/** The share of the budget for runs whose fault patterns are all scaled to the timer. The others have one long outage. */
-const SCALED_SHARE = 0.6;
-/** Of those, if the protocol tolerates broken links. In the usual runs, they break before a long timer has fired. */
-const BROKEN_LINKS_SHARE = 0.5;
-/** With their usual lengths in timescales. */
-const SCALED_KINDS: readonly (readonly [RunKind, number])[] = [
-  ["usual", 15],
-  ["usual", 15],
-  ["phased", 20],
-  ["churn", 28],
-];
-
-interface LongRun {
-  readonly timer: ProtocolTimer;
-  /** Its estimated cost. */
-  readonly events: number;
-  scenario(isQuick: boolean): Scenario | undefined;
-}
+/** The most timers that one outage lets expire, each of which starts the next. */
+const MAX_CHAIN = 3;
+/** Background events of one node in one timescale, above which a run consists mostly of heartbeats. */
+const MOSTLY_IDLE = 300;
 
 /** `own` is the outcome of the seed's own scenario. */
 export function withLongFaults(given: LongFaultJob, own: RunOutcome): RunOutcome {
-  const { plan, job } = given;
+  const { plan, job, watched } = given;
   if (plan.longFaults === undefined || job.isAsWritten || (own.kind !== "pass" && own.kind !== "unknown")) return own;
   if (fixedTiming(plan) !== undefined) return own;
-  if (own.kind === "pass" && given.watched.scenario.generated?.allowsLongFaults === false) return own;
+  const isExcluded = watched.scenario.protocol.swarm?.without?.includes("longFaults") === true;
+  if (isExcluded && own.kind === "pass") return own;
   const slowStart = slowStartOf(given, given.guard);
-  const slow = slowStart && attempt(given, (isQuick) => regenerated(given, slowStart, isQuick), plan.mostEvents);
-  if (slow?.kind === "fail" && own.kind === "pass") {
-    const distance = ({ delayNs }: ProtocolTimer): number => Math.abs(delayNs / NS_PER_MS - slowStart!.scaledToMs!);
-    const [timer] = given.watched.timers.toSorted((one, other) => distance(one) - distance(other));
-    return combined(own, slow, timer!, plan.longFaults);
-  }
+  if (slowStart !== undefined) return withSlowStart(given, own, slowStart);
+  if (isExcluded) return own;
+  const scaledToMs = plan.longFaults === "fail" ? idleTimescaleMs(watched) : undefined;
+  return withLongRuns(given, scaledToMs === undefined ? own : { ...own, scaledToMs });
+}
+
+/** The run's timescale, if its other timers are far shorter. */
+function idleTimescaleMs({ scenario: { generated, world }, backgroundEvents }: Watched): number | undefined {
+  if (!generated?.allowsLongFaults) return undefined;
+  const timescales = world.duration / NS_PER_MS / generated.timescaleMs;
+  return backgroundEvents > MOSTLY_IDLE * world.nodes.length * timescales ? generated.timescaleMs : undefined;
+}
+
+/** Repeats the seed's runs on the timescale at which the protocol serves. */
+function withSlowStart(given: LongFaultJob, own: RunOutcome, slowStart: Partial<Generation>): RunOutcome {
+  const { plan, job, protocols } = given;
+  const scaled = (change: Partial<Generation>): WatchedRun | undefined => {
+    const scenarioOf = (isQuick: boolean) => regenerated(given, { ...slowStart, ...change }, isQuick);
+    return attempt(given, own.kind === "pass" ? (isQuick) => ifAllowed(scenarioOf(isQuick)) : scenarioOf);
+  };
+  const distance = ({ delayNs }: ProtocolTimer): number => Math.abs(delayNs / NS_PER_MS - slowStart.scaledToMs!);
+  const timer = given.watched.timers.toSorted((one, other) => distance(one) - distance(other))[0]!;
+  const { outcome, watched = given.watched } = scaled({}) ?? {};
+  if (outcome === undefined) return withLongRuns(given, own);
+  if (outcome.kind === "fail" && own.kind !== "pass") return outcome;
+  if (outcome.kind !== "pass") return combined(own, outcome, timer, plan.longFaults!);
   // A timed walk's violation always fails the hunt.
-  const ofWalks = (own.kind !== "pass" || plan.longFaults === "fail") && { scaledToMs: slowStart?.scaledToMs };
-  const isReplaced = slow?.kind === "pass" || slow?.kind === "fail";
-  const base = slow === undefined ? own : isReplaced ? { ...slow, ...ofWalks } : discarded(own, slow.kind);
-  const long = base.kind === "fail" ? undefined : chooseRun(given, base, isReplaced ? slowStart : {});
-  if (long === undefined) return base;
-  const outcome = attempt(given, long.scenario, Math.min(plan.mostEvents, Math.ceil(MAX_OVERRUN * long.events)));
-  return outcome === undefined ? base : combined(base, outcome, long.timer, plan.longFaults);
+  const ofWalks = (own.kind !== "pass" || plan.longFaults === "fail") && { scaledToMs: slowStart.scaledToMs };
+  const base = { ...outcome, ...ofWalks };
+  const breaksLinks = additionalRunsOf(plan, job, protocols).includes("brokenLinks");
+  const broken = breaksLinks ? scaled({ additional: "brokenLinks" }) : undefined;
+  if (broken !== undefined) return combined(base, broken.outcome, timer, plan.longFaults!);
+  return withLongRuns({ ...given, watched }, base, slowStart);
+}
+
+function withLongRuns(given: LongFaultJob, own: RunOutcome, slowStart?: Partial<Generation>): RunOutcome {
+  const runs = new LongRuns(given, own.events, slowStart);
+  let all = own;
+  let long = runs.first();
+  for (let count = 0; long !== undefined && count < MAX_CHAIN; count += 1) {
+    const { outcome, watched } = attempt(given, long.scenario, Math.ceil(MAX_OVERRUN * long.events)) ?? {};
+    if (outcome === undefined) break;
+    const started = watched && outcome.kind === "pass" ? runs.startedBy(long, watched) : [];
+    const timers = [...(outcome.timers ?? []), ...started];
+    all = combined(all, { ...outcome, timers }, long.timer, given.plan.longFaults!);
+    long = runs.after(long, started);
+  }
+  return all;
 }
 
 /** A run that is too slow must not take the verdict from the seed's own run. */
-function runOrAbort({ run }: LongFaultJob, scenario: Scenario, mostEvents: number): RunOutcome {
+function runOrAbort({ plan, run }: LongFaultJob, scenario: Scenario, mostEvents: number): WatchedRun {
   try {
-    return run(scenario, mostEvents);
+    let watched: Watched | undefined;
+    const outcome = run(scenario, Math.min(plan.mostEvents, mostEvents), (one) => (watched = one));
+    return { outcome, watched };
   } catch (error) {
     if (!(error instanceof SlowRunError)) throw error;
-    return { kind: "endless", digest: "", events: 0, virtualNs: 0, failures: [], faults: {}, covered: [], metrics: {} };
+    const nothing = { digest: "", events: 0, virtualNs: 0, failures: [], faults: {}, covered: [], metrics: {} };
+    return { outcome: { kind: "endless", ...nothing } };
   }
 }
 
 /** As for a seed's own run, only the full form of a scenario can fail. */
-function attempt(given: LongFaultJob, scenarioOf: LongRun["scenario"], mostEvents: number): RunOutcome | undefined {
+function attempt(given: LongFaultJob, scenarioOf: LongRun["scenario"], mostEvents = Infinity): WatchedRun | undefined {
   const quick = scenarioOf(true);
   const early = quick && runOrAbort(given, quick, mostEvents);
-  if (early?.kind === "pass" || early?.kind === "endless") return early;
+  if (early?.outcome.kind === "pass" || early?.outcome.kind === "endless") return early;
   const full = scenarioOf(false);
   if (full === undefined) return undefined;
-  const outcome = runOrAbort(given, full, mostEvents);
+  const { outcome, watched } = runOrAbort(given, full, mostEvents);
   const failures = outcome.failures.map((one) => ({ ...one, walked: writeData(readData(full.source)) }));
-  return { ...outcome, failures };
+  return { outcome: { ...outcome, failures }, watched };
 }
-
-/** A seed takes the run with the probability at which its expected cost is within the budget. */
-function chooseRun(given: LongFaultJob, own: RunOutcome, slowStart: Partial<Generation> = {}): LongRun | undefined {
-  const {
-    job: { seed },
-    watched: { scenario, timers, backgroundEvents },
-  } = given;
-  const { protocol, world, generated } = scenario;
-  if (!(generated?.allowsLongFaults ?? !protocol.swarm?.without?.includes("longFaults"))) return undefined;
-  const timescaleMs = slowStart.scaledToMs ?? generated?.timescaleMs ?? DEFAULT_TIMESCALE_MS;
-  const limitMs = assumedLimitNs(protocol, (world.options ?? {}) as Fields, timescaleMs) / NS_PER_MS;
-  // A workload that the hunt does not choose keeps its rate throughout.
-  const perMs = (generated?.hasOwnPace === false ? backgroundEvents : own.events) / (world.duration / NS_PER_MS);
-  const costOf = (lengthMs: number): number => SETUP_EVENTS + own.events + perMs * lengthMs;
-  const reachable = timers.filter(({ delayNs }) => {
-    const delayMs = delayNs / NS_PER_MS;
-    return delayMs > LONG_TIMER * timescaleMs && delayMs <= limitMs && costOf(LONGER * delayMs) <= MAX_EVENTS;
-  });
-  if (reachable.length === 0) return undefined;
-  const dice = new Dice(new Stream(`${seed}/long faults`));
-  const timer = dice.pick(reachable);
-  const timerMs = Math.ceil(timer.delayNs / NS_PER_MS);
-  const isEarly = seed % ADVANCE.period <= ADVANCE.seeds;
-  const [kind, length] = dice.pick(SCALED_KINDS);
-  const canScale = generated !== undefined && length * timerMs < limitMs && costOf(length * timerMs) <= MAX_EVENTS;
-  const isScaled = canScale && !isEarly && dice.chance(SCALED_SHARE);
-  const outageMs = Math.ceil(Math.min((isEarly ? LONGER : dice.pick(OUTAGE_LENGTHS)) * timerMs, SHORTER * limitMs));
-  const events = costOf(isScaled ? length * timerMs : outageMs);
-  const budget = BUDGET * (SETUP_EVENTS + own.events) + (isEarly ? ADVANCE.events : 0);
-  if (!dice.chance(Math.min(1, budget / events))) return undefined;
-  if (generated === undefined)
-    return {
-      timer,
-      events,
-      scenario: (isQuick) => (isQuick ? undefined : ifValid(() => withOutage(given, outageMs, dice))),
-    };
-  const change = isScaled
-    ? { ...scaledKind(protocol, kind, dice), scaledToMs: timerMs }
-    : { kind: "outlasting" as const, outageMs };
-  const scenarioOf = (isQuick: boolean) => {
-    const long = regenerated(given, { ...slowStart, ...change }, isQuick);
-    return long?.generated?.allowsLongFaults ? long : undefined;
-  };
-  return { timer, events, scenario: scenarioOf };
-}
-
-const scaledKind = (protocol: AnyProtocol, kind: RunKind, dice: Dice): Partial<Generation> =>
-  brokenLinksClaim(protocol) !== undefined && dice.chance(BROKEN_LINKS_SHARE)
-    ? { additional: "brokenLinks" }
-    : { kind };
 
 const discarded = (own: RunOutcome, detail: string): RunOutcome =>
   withGaps(own, [{ name: "longFaults", reason: "discarded", detail }]);

@@ -8,7 +8,7 @@ import type { Generation } from "../swarm/generate.ts";
 import { WARM_UP } from "../swarm/outline.ts";
 import { rolesIn, targetsAmong } from "../swarm/profile.ts";
 import { ifValid, setupOf, type WatchedJob } from "./scenarios.ts";
-import { TimerWatch } from "./timers.ts";
+import { LONG_TIMER, TimerWatch } from "./timers.ts";
 
 /** The probe lasts so many times the longest timer. */
 const PROBE_LENGTH = 10;
@@ -16,14 +16,18 @@ const PROBE_OPERATIONS = 100;
 const MAX_STEPS = 200_000;
 const STEPS_PER_LOOK = 200;
 
-/** Undefined unless the seed's run served nothing, and one without faults first waits for a long timer. */
+/** Undefined unless the seed's run served nothing in time, and one without faults first waits for a long timer. */
 export function slowStartOf(own: WatchedJob, guard: Guard | undefined): Partial<Generation> | undefined {
   const {
     scenario: { generated, world },
     timers,
     hasServed,
+    startupNs,
   } = own.watched;
-  if (hasServed || generated === undefined) return undefined;
+  if (generated === undefined) return undefined;
+  // With a long deadline for `progress`, a run may last until the protocol serves, long after its faults.
+  const isLate = startupNs / NS_PER_MS > Math.max(LONG_TIMER * generated.timescaleMs, generated.faultsUntilMs);
+  if (hasServed && !isLate) return undefined;
   const warmUpMs = WARM_UP * generated.timescaleMs;
   const longestMs = Math.max(0, ...timers.map(({ delayNs, isOption }) => (isOption ? 0 : delayNs / NS_PER_MS)));
   if (longestMs <= warmUpMs) return undefined;
@@ -54,7 +58,7 @@ function probe(
   };
   const scenario = ifValid(() => loadFor(protocol, JSON.stringify(data)));
   if (scenario === undefined) return undefined;
-  const watch = new TimerWatch(scenario);
+  const watch = new TimerWatch(own.plan, scenario);
   const traffic = new Traffic();
   const cutoff = { everySteps: STEPS_PER_LOOK, isReached: () => watch.hasServed };
   const options = { lean: true, sinks: [watch, traffic] };

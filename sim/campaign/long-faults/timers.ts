@@ -4,17 +4,17 @@ import { ms } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
-import type { Outcome } from "../jobs/job.ts";
-import type { Fields } from "../swarm/data.ts";
+import type { CampaignPlan, Outcome } from "../jobs/job.ts";
+import { isFields, type Fields } from "../swarm/data.ts";
 import { durationsOf } from "../swarm/options.ts";
-import type { PlannedScenario } from "../swarm/plan.ts";
+import { statedIn, type PlannedScenario } from "../swarm/plan.ts";
 
 /** In timescales. The usual runs have outages that are longer than this. */
 export const LONG_TIMER = 4;
 /** A protocol may compute its timers' names. */
 const MAX_TIMERS = 64;
 /** The faults that keep nodes from hearing each other. A slow disk for a minute lets no lease expire. */
-const OUTAGE_KINDS = ["crash", "restart", "pause", "isolate", "partition", "block", "clog", "bridge", "ring"];
+export const OUTAGE_KINDS = ["crash", "restart", "pause", "isolate", "partition", "block", "clog", "bridge", "ring"];
 
 /** The shortest long duration with `weakens`. The protocol assumes that no outage lasts as long. */
 export function assumedLimitNs(protocol: AnyProtocol, options: Fields, timescaleMs: number): number {
@@ -22,10 +22,21 @@ export function assumedLimitNs(protocol: AnyProtocol, options: Fields, timescale
   return Math.min(...limits.filter((delayNs) => delayNs > ms(Math.ceil(LONG_TIMER * timescaleMs))));
 }
 
+/** A hunt tests an option in `swarm.options` with the short values listed there, unless it must keep a long one. */
+function isHeld(plan: CampaignPlan, option: string): boolean {
+  const stated = option
+    .split(".")
+    .reduce<unknown>((fields, key) => (isFields(fields) ? fields[key] : undefined), statedIn(plan).options);
+  const keepsDefaults = plan.swarm === undefined || plan.swarm.defaultOptions === true;
+  return stated !== undefined || (keepsDefaults && plan.module !== undefined);
+}
+
 export interface Watched {
   readonly scenario: PlannedScenario;
   /** Each with its longest delay. */
   readonly timers: readonly ProtocolTimer[];
+  /** The names of those that fired. */
+  readonly fired: ReadonlySet<string>;
   /** Timers, and messages that no operation caused. Their number grows with the length of a run. */
   readonly backgroundEvents: number;
   /** Whether an operation succeeded. Without clients: whether a node sent a message. */
@@ -36,13 +47,16 @@ export interface Watched {
 
 export class TimerWatch implements TraceSink {
   readonly takesAnnotations = false;
+  readonly #plan: CampaignPlan;
   readonly #scenario: PlannedScenario;
   readonly #delaysNs = new Map<string, number>();
+  readonly #fired = new Set<string>();
   #backgroundEvents = 0;
   #startupNs = 0;
   hasServed = false;
 
-  constructor(scenario: PlannedScenario) {
+  constructor(plan: CampaignPlan, scenario: PlannedScenario) {
+    this.#plan = plan;
     this.#scenario = scenario;
   }
 
@@ -53,6 +67,7 @@ export class TimerWatch implements TraceSink {
 
   event({ kind, name, operation }: TraceEvent): void {
     if (kind === "timer" || (operation < 0 && (kind === "send" || kind === "deliver"))) this.#backgroundEvents += 1;
+    if (kind === "timer" && this.#delaysNs.has(name)) this.#fired.add(name);
     if (this.hasServed) return;
     if (kind === "timer") this.#startupNs = Math.max(this.#startupNs, this.#delaysNs.get(name) ?? 0);
     this.hasServed = kind === (this.#scenario.world.workload.clients > 0 ? "ok" : "send");
@@ -63,7 +78,8 @@ export class TimerWatch implements TraceSink {
     const { protocol, world } = this.#scenario;
     const set = Array.from(this.#delaysNs, ([name, delayNs]) => ({ name, delayNs }));
     const options = durationsOf(protocol, (world.options ?? {}) as Fields)
-      .filter(({ isListed, delayNs }) => !isListed && delayNs > 0 && !set.some((one) => one.delayNs === delayNs))
+      .filter(({ name, isListed }) => !isListed || isHeld(this.#plan, name))
+      .filter(({ delayNs }) => delayNs > 0 && !set.some((one) => one.delayNs === delayNs))
       .map(({ name, delayNs }): ProtocolTimer => ({ name, delayNs, isOption: true }));
     return [...set, ...options];
   }
@@ -72,6 +88,7 @@ export class TimerWatch implements TraceSink {
     return {
       scenario: this.#scenario,
       timers: this.#timers(),
+      fired: this.#fired,
       backgroundEvents: this.#backgroundEvents,
       hasServed: this.hasServed,
       startupNs: this.#startupNs,

@@ -66,7 +66,9 @@ export interface GeneratedRun {
   readonly data: SwarmData;
   readonly gaps: readonly CheckGap[];
   readonly timescaleMs: number;
-  /** False if the protocol excludes them, or says when its faults must end. */
+  /** The end of the period with temporary faults. */
+  readonly faultsUntilMs: number;
+  /** False if the protocol excludes them, or if its `faultsEndMs` shortened the period with faults. */
   readonly allowsLongFaults: boolean;
   /** Whether the user or the protocol chose the rate of operations. */
   readonly hasOwnPace: boolean;
@@ -146,9 +148,10 @@ function planOptions(
     : generateOptions(protocol, { choose, nodes: nodes.length, maySlowDown: !("duration" in stated), variesOptIn });
   const shortened = generation.kind === "outlasting" && !defaultOptions ? choose(shortRetentions(protocol)) : {};
   const isLong = generation.kind === "long";
+  const hasLongFaults = (generation.outageMs ?? generation.scaledToMs) !== undefined;
   const planWith = (written: Fields) =>
     callDeclared("plan", () =>
-      swarm.plan?.({ options: readOptions(protocol, written), nodes, isLong }, diceFor("plan")),
+      swarm.plan?.({ options: readOptions(protocol, written), nodes, isLong, hasLongFaults }, diceFor("plan")),
     ) ?? {};
   const planned = defaultOptions ? {} : planWith(mergeOptions(protocol, sampled, shortened, stated.options)).options;
   const proposed = variesOptIn ? planned : omit(planned ?? {}, optInOptions(protocol));
@@ -239,7 +242,8 @@ function complete(context: RunContext, base: SwarmData, outline: Outline, diceFo
     data: { ...data, duration, ...workload, expect: all },
     gaps,
     timescaleMs: context.timescaleMs,
-    allowsLongFaults: context.allows("longFaults") && context.plan.faultsEndMs === undefined,
+    faultsUntilMs: window.untilMs,
+    allowsLongFaults: context.allows("longFaults") && window.untilMs < (context.plan.faultsEndMs ?? Infinity),
     hasOwnPace: (base.workload?.["rate"] ?? base.workload?.["think"]) !== undefined,
   };
 }

@@ -3,6 +3,7 @@ import { knownLevel } from "../../check/known-levels.ts";
 import { implies } from "../../check/lattice.ts";
 import {
   checkLabel,
+  expiryNs,
   gapReasons,
   whyText,
   type CheckGap,
@@ -56,14 +57,14 @@ export class GapTally {
     }
     this.#longestFaultNs = Math.max(this.#longestFaultNs, longestFaultNs);
     for (const timer of timers)
-      if (timer.delayNs > (this.#timers.get(timer.name)?.delayNs ?? 0)) this.#timers.set(timer.name, timer);
+      if (expiryNs(timer) >= expiryNs(this.#timers.get(timer.name) ?? timer)) this.#timers.set(timer.name, timer);
   }
 
   report(): PooledGaps {
     const gaps = [...this.#gaps.values()].sort((one, other) => other.runs - one.runs);
     const longestFaultNs = this.#longestFaultNs;
     const longerTimers = [...this.#timers.values()]
-      .filter(({ delayNs }) => delayNs >= longestFaultNs)
+      .filter((timer) => expiryNs(timer) >= longestFaultNs)
       .sort((one, other) => other.delayNs - one.delayNs);
     return {
       ...(gaps.length > 0 && { checkGaps: gaps.map((gap) => ({ ...gap, isTotal: this.#isTotal(gap) })) }),

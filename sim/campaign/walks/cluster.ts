@@ -83,6 +83,7 @@ function clusterOf(
   const limits: WalkLimits = {
     horizonNs: ms(Math.floor(horizonMs)),
     longTimersNs: allows("longFaults") ? assumedLimitNs(protocol, context.options, timescaleMs) : 0,
+    hasLongWaits: context.scaledToMs !== undefined,
     maxDelayNs: ms(Math.floor(MAX_DELAY * timescaleMs)),
     crashingNodes: survives(context.nodes[0]) ? crashingNodes(context, isOrdered, survives("all")) : 0,
     duplicates: allows("duplicate") && !isOrdered,

@@ -23,10 +23,24 @@ export const WALK_EVERY = 32;
 /** For each of those runs. */
 const STEPS_PER_RUN = 3_750;
 
+/**
+ * A run that is scaled to a long timer may consist of heartbeats, and cost as much as a hundred others. A walk does not,
+ * so such seeds take more batches. A step costs about two events.
+ */
+const SCALED = { period: 4, position: 2, stepsPerEvent: 0.25, minSteps: 15_000, maxSteps: 360_000 };
+
 /** A walk keeps these settings. It would ignore any other. */
 const KEPT = ["version", "name", "description", "protocol", "model", "invariants", "options", "nodes", "roles", "seed"];
 
 export const takesWalks = (seed: number): boolean => seed % WALK_EVERY === 0;
+
+/** The number of the batch that follows a seed's run, and its steps. */
+function batchAfter(seed: number, { scaledToMs, events }: RunOutcome): { batch: number; steps?: number } | undefined {
+  if (takesWalks(seed)) return { batch: seed / WALK_EVERY };
+  if (scaledToMs === undefined || seed % SCALED.period !== SCALED.position) return undefined;
+  const steps = Math.min(SCALED.maxSteps, SCALED.period * SCALED.stepsPerEvent * events);
+  return steps < SCALED.minSteps ? undefined : { batch: seed, steps };
+}
 
 function obstacleOf({ protocol, stated }: Generation): WalkObstacle | undefined {
   const setting = Object.keys(stated).find((key) => !KEPT.includes(key));
@@ -38,11 +52,15 @@ function obstacleOf({ protocol, stated }: Generation): WalkObstacle | undefined 
 }
 
 /** One batch of walks, or the reason why there is none. A CRDT has its bare search instead. */
-export function walkBatch(batch: number, means: WalkMeans): { readonly walked?: Walked; readonly remarks: Remark[] } {
+export function walkBatch(
+  batch: number,
+  means: WalkMeans,
+  steps = WALK_EVERY * STEPS_PER_RUN,
+): { readonly walked?: Walked; readonly remarks: Remark[] } {
   if (isBareSearch(means.generation.protocol.bareSearch)) return { remarks: [] };
   const obstacle = obstacleOf(means.generation);
   if (obstacle !== undefined) return { remarks: [remark("walks.skipped", obstacle.type, obstacle)] };
-  const walked = takeWalks(batch, WALK_EVERY * STEPS_PER_RUN, means);
+  const walked = takeWalks(batch, steps, means);
   if (walked.walks === 0) return { remarks: [remark("walks.skipped", "clusters", { type: "clusters" })] };
   if (walked.found !== undefined) return { walked, remarks: [] };
   const remarks = [...new Set(walked.unconfirmed)].map((name) => remark("walks.unconfirmed", name));
@@ -75,7 +93,8 @@ export function afterWalks(
   own: RunOutcome,
   run: (scenario: Scenario) => RunOutcome,
 ): RunOutcome {
-  if (plan.walks === undefined || plan.swarm === undefined || isAsWritten || !takesWalks(seed)) return own;
+  const due = batchAfter(seed, own);
+  if (plan.walks === undefined || plan.swarm === undefined || isAsWritten || due === undefined) return own;
   if (own.kind !== "pass" && own.kind !== "unknown") return own;
   const stated = statedIn(plan);
   const name = String(stated["protocol"]);
@@ -83,13 +102,13 @@ export function afterWalks(
   const mutant = plan.mutant?.replace(`${name}/`, "");
   const complete = (data: ScenarioData): ScenarioData =>
     mutant === undefined ? data : { ...data, options: { ...(data["options"] as Fields), mutant } };
-  const batch = walkBatch(seed / WALK_EVERY, {
+  const means: WalkMeans = {
     generation: { ...plan.swarm, protocol, stated, scaledToMs: own.scaledToMs },
     isAsynchronous: plan.walks.isAsynchronous,
     guard,
     complete,
     load: (text) => loadFor(protocol, text, plan.file),
     run,
-  });
-  return withBatch(own, batch);
+  };
+  return withBatch(own, walkBatch(due.batch, means, due.steps));
 }

@@ -107,10 +107,16 @@ function* firstViolation(walking: Walking, budget: number): Generator<undefined,
   const { cluster, search, dice, means, walked } = walking;
   const hasCommands = cluster.setup.commands.length > 0;
   const trustsUntimed = (): boolean => means.isAsynchronous || (!search.readsClock && walked.suspected === undefined);
+  // A timed walk with long waits costs as much as dozens of untimed ones, so each kind gets half of the steps.
+  let timedExcess = 0;
+  const isUntimedDue = (): boolean =>
+    cluster.setup.limits.hasLongWaits ? timedExcess > 0 : dice.chance(UNTIMED_SHARE);
   while (search.cost < budget) {
     const needsClock = !means.isAsynchronous || search.readsClock;
-    const isTimed = hasCommands || (needsClock && !(trustsUntimed() && dice.chance(UNTIMED_SHARE)));
+    const isTimed = hasCommands || (needsClock && !(trustsUntimed() && isUntimedDue()));
+    const before = search.cost;
     const violating = search.next(isTimed);
+    timedExcess += (isTimed ? 1 : -1) * (search.cost - before);
     if (violating !== undefined && (isTimed || trustsUntimed())) return violating;
     yield;
   }

@@ -120,10 +120,17 @@ export interface ProtocolTimer {
   readonly name: string;
   readonly delayNs: number;
   readonly isOption?: true | undefined;
+  /** If it starts only when other long timers have expired: their delays together. */
+  readonly afterNs?: number | undefined;
 }
 
-export const timerText = ({ name, delayNs, isOption }: ProtocolTimer): string =>
-  `the ${isOption ? "option" : "timer"} \`${name}\` (${formatDuration(delayNs)})`;
+/** How long an outage must last for the timer to expire. */
+export const expiryNs = ({ delayNs, afterNs = 0 }: ProtocolTimer): number => afterNs + delayNs;
+
+export function timerText({ name, delayNs, isOption, afterNs }: ProtocolTimer): string {
+  const start = afterNs === undefined ? "" : `, set after ${formatDuration(afterNs)}`;
+  return `the ${isOption ? "option" : "timer"} \`${name}\` (${formatDuration(delayNs)}${start})`;
+}
 
 export function longFaultText(name: string, { timer, file }: { timer: ProtocolTimer; file?: string }): string {
   return `\`${name}\` was violated under faults sized to ${timerText(timer)}${file ? `: see ${file}` : ""}`;

@@ -1,0 +1,157 @@
+/**
+ * Which seeds have a run with long faults, and of which kind. That follows from counts of events, so it is the same on
+ * every machine, in every shard, and with any number of workers.
+ */
+import { expiryNs, type ProtocolTimer } from "../../explain/remarks/checks.ts";
+import { Stream } from "../../kernel/stream.ts";
+import { NS_PER_MS } from "../../kernel/time.ts";
+import type { AnyProtocol } from "../../protocol.ts";
+import { brokenLinksClaim } from "../../protocol/claims.ts";
+import { Dice } from "../../scenario/random/dice.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { Fields } from "../swarm/data.ts";
+import type { Generation } from "../swarm/generate.ts";
+import { DEFAULT_TIMESCALE_MS } from "../swarm/options.ts";
+import type { RunKind } from "../swarm/run-kinds.ts";
+import { ifAllowed, ifValid, regenerated, withOutage, type WatchedJob } from "./scenarios.ts";
+import { assumedLimitNs, LONG_TIMER, type Watched } from "./timers.ts";
+
+/** The events of these runs, for each event of the seeds' own. At 0.5 they would be a third of the hunt. */
+const BUDGET = 0.35;
+/** Generating, loading and checking a scenario costs about as much as this many events. */
+const SETUP_EVENTS = 2_000;
+/** The first seeds of each period may spend these events, so that a short hunt outlasts a timer of 30 s too. */
+const ADVANCE = { period: 1_000, seeds: 8, events: 15_000 };
+const MAX_EVENTS = 2_000_000;
+/** What the run for a later timer may cost, in multiples of the run that started that timer. */
+const SEQUEL_BUDGET = { early: 4, usual: 0.3 };
+
+/** In multiples of the timer. A periodic timer may notice an outage only when it fires for the second time. */
+const TWICE = 2.25;
+const LONGER = 1.25;
+const SHORTER = 0.9;
+const OUTAGE_LENGTHS = [SHORTER, LONGER, LONGER, TWICE];
+/** The share of the budget for runs whose fault patterns are all scaled to the timer. The others have one long outage. */
+const SCALED_SHARE = 0.6;
+/** Of those, if the protocol tolerates broken links. In the usual runs, they break before a long timer has fired. */
+const BROKEN_LINKS_SHARE = 0.5;
+/** With their usual lengths in timescales. */
+const SCALED_KINDS: readonly (readonly [RunKind, number])[] = [
+  ["usual", 15],
+  ["usual", 15],
+  ["phased", 20],
+  ["churn", 28],
+];
+
+export interface LongRun {
+  readonly timer: ProtocolTimer;
+  /** Its estimated cost. */
+  readonly events: number;
+  scenario(isQuick: boolean): Scenario | undefined;
+}
+
+/** A seed takes a run with the probability at which its expected cost is within the budget. */
+export class LongRuns {
+  readonly #own: WatchedJob;
+  readonly #ownEvents: number;
+  readonly #slowStart: Partial<Generation>;
+  readonly #dice: Dice;
+  readonly #timescaleMs: number;
+  readonly #limitMs: number;
+  readonly #isEarly: boolean;
+
+  constructor(own: WatchedJob, ownEvents: number, slowStart: Partial<Generation> = {}) {
+    const { protocol, world, generated } = own.watched.scenario;
+    this.#own = own;
+    this.#ownEvents = ownEvents;
+    this.#slowStart = slowStart;
+    this.#dice = new Dice(new Stream(`${own.job.seed}/long faults`));
+    this.#timescaleMs = generated?.timescaleMs ?? DEFAULT_TIMESCALE_MS;
+    this.#limitMs = assumedLimitNs(protocol, (world.options ?? {}) as Fields, this.#timescaleMs) / NS_PER_MS;
+    this.#isEarly = own.job.seed % ADVANCE.period <= ADVANCE.seeds;
+  }
+
+  first(): LongRun | undefined {
+    const { scenario, timers } = this.#own.watched;
+    const dice = this.#dice;
+    const reachable = timers.filter((timer) => this.#isLong(timer) && this.#isReachable(timer));
+    if (reachable.length === 0) return undefined;
+    const timer = dice.pick(reachable);
+    const scaled = this.#scaled(timer);
+    const canScale = scaled !== undefined && scenario.generated !== undefined && !this.#isEarly;
+    const run =
+      canScale && dice.chance(SCALED_SHARE)
+        ? scaled
+        : this.#outage(timer, this.#isEarly ? LONGER : dice.pick(OUTAGE_LENGTHS));
+    return this.#within(BUDGET * (SETUP_EVENTS + this.#ownEvents) + (this.#isEarly ? ADVANCE.events : 0), run);
+  }
+
+  /** The long timers that only `run` set, and that never fired in it: `suspect` expires, and starts `evict`. */
+  startedBy(run: LongRun, { timers, fired }: Watched): ProtocolTimer[] {
+    const known = [...this.#own.watched.timers, run.timer].map(({ name }) => name);
+    const expired = [run.timer, ...timers].find((one) => this.#isLong(one) && fired.has(one.name));
+    // No event shows when a handler finds that an option's time has passed.
+    if (expired === undefined && !run.timer.isOption) return [];
+    return timers
+      .filter((one) => this.#isLong(one) && !one.isOption && !known.includes(one.name) && !fired.has(one.name))
+      .map((one) => ({ ...one, afterNs: expiryNs(expired ?? run.timer) }));
+  }
+
+  /** The same outage as in `run`, until one of the timers that it started has expired too. */
+  after(run: LongRun, started: readonly ProtocolTimer[]): LongRun | undefined {
+    const reachable = started.filter((timer) => this.#isReachable(timer));
+    if (reachable.length === 0) return undefined;
+    const budget = SEQUEL_BUDGET[this.#isEarly ? "early" : "usual"] * run.events;
+    return this.#within(budget, this.#outage(this.#dice.pick(reachable), LONGER));
+  }
+
+  #isLong({ delayNs }: ProtocolTimer): boolean {
+    return delayNs / NS_PER_MS > LONG_TIMER * this.#timescaleMs;
+  }
+
+  #isReachable(timer: ProtocolTimer): boolean {
+    const expiryMs = expiryNs(timer) / NS_PER_MS;
+    return expiryMs <= this.#limitMs && this.#costOf(LONGER * expiryMs) <= MAX_EVENTS;
+  }
+
+  #costOf(lengthMs: number): number {
+    const { scenario, backgroundEvents } = this.#own.watched;
+    // A workload that the hunt does not choose keeps its rate throughout.
+    const growing = scenario.generated?.hasOwnPace === false ? backgroundEvents : this.#ownEvents;
+    return SETUP_EVENTS + this.#ownEvents + (growing * lengthMs) / (scenario.world.duration / NS_PER_MS);
+  }
+
+  #within(budget: number, run: LongRun): LongRun | undefined {
+    return this.#dice.chance(Math.min(1, budget / run.events)) ? run : undefined;
+  }
+
+  #generated(change: Partial<Generation>): LongRun["scenario"] {
+    return (isQuick) => ifAllowed(regenerated(this.#own, { ...this.#slowStart, ...change }, isQuick));
+  }
+
+  #scaled(timer: ProtocolTimer): LongRun | undefined {
+    const scaledToMs = Math.ceil(timer.delayNs / NS_PER_MS);
+    const [kind, length] = this.#dice.pick(SCALED_KINDS);
+    const events = this.#costOf(length * scaledToMs);
+    if (length * scaledToMs >= this.#limitMs || events > MAX_EVENTS) return undefined;
+    const dice = new Dice(new Stream(`${this.#own.job.seed}/scaled kind`));
+    const change = scaledKind(this.#own.watched.scenario.protocol, kind, dice);
+    return { timer, events, scenario: this.#generated({ ...change, scaledToMs }) };
+  }
+
+  /** `length` is in multiples of the timer. */
+  #outage(timer: ProtocolTimer, length: number): LongRun {
+    const own = this.#own;
+    const outageMs = Math.ceil(Math.min((length * expiryNs(timer)) / NS_PER_MS, SHORTER * this.#limitMs));
+    const events = this.#costOf(outageMs);
+    if (own.watched.scenario.generated !== undefined)
+      return { timer, events, scenario: this.#generated({ kind: "outlasting", outageMs }) };
+    const written = () => withOutage(own, outageMs, new Dice(new Stream(`${own.job.seed}/long outage`)));
+    return { timer, events, scenario: (isQuick) => (isQuick ? undefined : ifValid(written)) };
+  }
+}
+
+const scaledKind = (protocol: AnyProtocol, kind: RunKind, dice: Dice): Partial<Generation> =>
+  brokenLinksClaim(protocol) !== undefined && dice.chance(BROKEN_LINKS_SHARE)
+    ? { additional: "brokenLinks" }
+    : { kind };

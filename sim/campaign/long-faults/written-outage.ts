@@ -1,0 +1,127 @@
+/** Makes room for one long outage in a written scenario. Whatever comes after it moves back, and keeps its order. */
+import { NS_PER_MS } from "../../kernel/time.ts";
+import type { Dice } from "../../scenario/random/dice.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import {
+  formatDuration,
+  formatDurationRange,
+  parseDuration,
+  parseDurationRange,
+} from "../../scenario/values/quantities.ts";
+import { isFields, millisecondsOf, time, type Fields, type SwarmData } from "../swarm/data.ts";
+import { OUTAGES } from "../swarm/features.ts";
+import { OUTAGE_KINDS } from "./timers.ts";
+
+/** Of the runs of a scenario that has an outage of its own. The others add one. */
+const PROLONGED_SHARE = 0.5;
+/** When an added outage starts, as a share of the workload. `progress` may need the second half. */
+const START = [0.1, 0.4] as const;
+/** A script resumes within this last share of an outage, when the timer has expired. */
+const SCRIPT_OVERLAP = 0.15;
+
+/** `lengthMs` of extra time, right after `atMs`. */
+interface Insertion {
+  readonly atMs: number;
+  readonly lengthMs: number;
+}
+
+const itemsOf = (list: unknown): Fields[] => (Array.isArray(list) ? list.filter(isFields) : []);
+const randomItems = ({ faults }: SwarmData): Fields[] => itemsOf(itemsOf(faults).map(({ random }) => random));
+
+/** Whether the scenario says how long its random faults last. */
+export const hasFaultLength = (data: SwarmData): boolean => randomItems(data).some((random) => "length" in random);
+
+/** The outages of one node that the protocol and a `random` item allow. */
+function allowedOutages(data: SwarmData, { protocol, world: { nodes } }: Scenario): Fields[] {
+  const excluded = [...(protocol.swarm?.without ?? []), ...(nodes.length > 1 ? [] : ["isolate", "partition"])];
+  const stated = randomItems(data);
+  return (stated.length > 0 ? stated : [{}]).flatMap(({ kinds = OUTAGES, nodes: targets = "all" }: Fields) => {
+    const victims = nodes.filter((node) => targets === "all" || [targets].flat().includes(node));
+    return [...OUTAGES, "partition"]
+      .filter((kind) => [kinds].flat().includes(kind) && !excluded.includes(kind))
+      .flatMap((kind) => victims.map((node) => ({ [kind]: kind === "partition" ? [node, "rest"] : node })));
+  });
+}
+
+/** A time, a range of times, or a list of them. */
+function moved(times: unknown, insertion: Insertion): unknown {
+  if (Array.isArray(times)) return times.map((one) => moved(one, insertion));
+  if (typeof times !== "string") return times;
+  const [fromNs, untilNs] = parseDurationRange(times);
+  const byNs = fromNs / NS_PER_MS > insertion.atMs ? insertion.lengthMs * NS_PER_MS : 0;
+  return formatDurationRange([fromNs + byNs, untilNs + byNs]);
+}
+
+const movedItems = (items: unknown, insertion: Insertion): Fields[] =>
+  itemsOf(items).map((item) => ({
+    ...item,
+    ...("at" in item && { at: moved(item["at"], insertion) }),
+    ...("between" in item && { between: moved(item["between"], insertion) }),
+  }));
+
+/** The stage of load that is in progress continues. */
+function prolongedStages(stages: Fields[], fromMs: number, { atMs, lengthMs }: Insertion): Fields[] {
+  let endMs = fromMs;
+  return stages.map((stage) => {
+    const startMs = endMs;
+    endMs += typeof stage["for"] === "string" ? parseDuration(stage["for"]) / NS_PER_MS : 0;
+    return startMs <= atMs && atMs < endMs ? { ...stage, for: time(endMs - startMs + lengthMs) } : stage;
+  });
+}
+
+function withInsertion(data: SwarmData, { world }: Scenario, insertion: Insertion): SwarmData {
+  const { from, until, clients } = world.workload;
+  const { script, rate } = data.workload ?? {};
+  const workload = {
+    ...data.workload,
+    ...(from > 0 && { from: moved(formatDuration(from), insertion) }),
+    until: moved(formatDuration(until), insertion),
+    ...(Array.isArray(script) && { script: movedItems(script, insertion) }),
+    ...(Array.isArray(rate) && { rate: prolongedStages(itemsOf(rate), from / NS_PER_MS, insertion) }),
+  };
+  return {
+    ...data,
+    duration: moved(formatDuration(world.duration), insertion),
+    ...(clients > 0 && { workload }),
+    faults: movedItems(data.faults, insertion),
+  };
+}
+
+/** Where an added outage starts, and how much of it does not overlap with the rest of the scenario. */
+function insertionFor(data: SwarmData, { world }: Scenario, outageMs: number, dice: Dice): Insertion {
+  const { from, until } = world.workload;
+  const stepsMs = itemsOf(data.workload?.["script"]).flatMap(({ at }) => millisecondsOf(at) ?? []);
+  if (stepsMs.length === 0)
+    return { atMs: Math.ceil((from + dice.between(...START) * (until - from)) / NS_PER_MS), lengthMs: outageMs };
+  const lastMs = Math.max(...stepsMs);
+  const atMs = Math.floor(dice.between(0.5, 1) * dice.pick(stepsMs));
+  const overlapMs = Math.min(SCRIPT_OVERLAP * outageMs, dice.between(0, 1) * (lastMs - atMs));
+  return { atMs, lengthMs: outageMs - Math.floor(overlapMs) };
+}
+
+/** One outage replaces the random faults. It may be one of the scenario's own. Undefined if none is allowed. */
+export function withLongOutage(
+  data: SwarmData,
+  scenario: Scenario,
+  outageMs: number,
+  dice: Dice,
+): SwarmData | undefined {
+  const own = itemsOf(data.faults).filter((item) => !("random" in item));
+  const shorter = own.filter(
+    (item) =>
+      OUTAGE_KINDS.some((kind) => kind in item) &&
+      millisecondsOf(item["at"]) !== undefined &&
+      (millisecondsOf(item["for"]) ?? Infinity) < outageMs,
+  );
+  const allowed = allowedOutages(data, scenario);
+  if (shorter.length > 0 && (allowed.length === 0 || dice.chance(PROLONGED_SHARE))) {
+    const chosen = dice.pick(shorter);
+    const faults = own.map((item) => (item === chosen ? { ...item, for: time(outageMs) } : item));
+    const lengthMs = Math.ceil(outageMs - millisecondsOf(chosen["for"])!);
+    return withInsertion({ ...data, faults }, scenario, { atMs: millisecondsOf(chosen["at"])!, lengthMs });
+  }
+  if (allowed.length === 0) return undefined;
+  const insertion = insertionFor(data, scenario, outageMs, dice);
+  const outage = { at: `${insertion.atMs}ms`, for: time(outageMs), ...dice.pick(allowed) };
+  return withInsertion({ ...data, faults: [...own, outage] }, scenario, insertion);
+}
