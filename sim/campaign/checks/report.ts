@@ -8,6 +8,7 @@ import { countOf, formatDuration } from "../../text/units.ts";
 import type { HuntReport } from "../hunt/tally.ts";
 import type { CampaignPlan } from "../jobs/job.ts";
 import { fixedTiming } from "../long-faults/scenarios.ts";
+import { isHeld } from "../long-faults/timers.ts";
 import { statedIn } from "../swarm/plan.ts";
 import type { Untested } from "../swarm/untested.ts";
 import { effectOf, isIdle, isLesser, neverChecked, type CountedGap, type PooledGaps } from "../tally/gaps.ts";
@@ -50,7 +51,7 @@ function timerRows(plan: CampaignPlan, { swarm }: AnyProtocol, report: HuntRepor
   const longest =
     longestFaultNs === 0 ? "no outage ended" : `the longest outage lasted ${formatDuration(longestFaultNs)}`;
   // A bundled protocol has many options that a scenario never uses.
-  const named = longerTimers.filter(({ isOption }) => !isOption || plan.module !== undefined);
+  const named = longerTimers.filter(({ name, isOption }) => !isOption || plan.module !== undefined || isHeld(plan, name));
   const detail = `no fault outlasted ${longerTimers.map(timerText).join(", ")}; ${longest}${why ?? ""}`;
   return [
     { dimension: "timers", detail, items: named.map(({ name, delayNs }) => `${name} ${formatDuration(delayNs)}`) },

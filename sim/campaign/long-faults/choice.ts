@@ -77,6 +77,7 @@ export class LongRuns {
     const reachable = timers.filter((timer) => this.#isLong(timer) && this.#isReachable(timer));
     if (reachable.length === 0) return undefined;
     const timer = dice.pick(reachable);
+    if (this.#repaysAdvance(timer)) return undefined;
     const scaled = this.#scaled(timer);
     const canScale = scaled !== undefined && scenario.generated !== undefined && !this.#isEarly;
     const run =
@@ -103,6 +104,13 @@ export class LongRuns {
     if (reachable.length === 0) return undefined;
     const budget = SEQUEL_BUDGET[this.#isEarly ? "early" : "usual"] * run.events;
     return this.#within(budget, this.#outage(this.#dice.pick(reachable), LONGER));
+  }
+
+  /** The seeds after the early ones have no long faults, until those are down to a third of the events. */
+  #repaysAdvance({ delayNs }: ProtocolTimer): boolean {
+    const ownEvents = SETUP_EVENTS + this.#ownEvents;
+    const spent = Math.min(this.#costOf((LONGER * delayNs) / NS_PER_MS), BUDGET * ownEvents + ADVANCE.events);
+    return !this.#isEarly && (this.#own.job.seed % ADVANCE.period) * ownEvents < 2 * ADVANCE.seeds * spent;
   }
 
   #isLong({ delayNs }: ProtocolTimer): boolean {

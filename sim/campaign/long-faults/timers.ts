@@ -23,7 +23,7 @@ export function assumedLimitNs(protocol: AnyProtocol, options: Fields, timescale
 }
 
 /** A hunt tests an option in `swarm.options` with the short values listed there, unless it must keep a long one. */
-function isHeld(plan: CampaignPlan, option: string): boolean {
+export function isHeld(plan: CampaignPlan, option: string): boolean {
   const stated = option
     .split(".")
     .reduce<unknown>((fields, key) => (isFields(fields) ? fields[key] : undefined), statedIn(plan).options);
