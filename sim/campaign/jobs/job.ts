@@ -151,7 +151,7 @@ export interface Outcome {
   /** Its longest outage that ended, and the timers that are longer. */
   readonly longestFaultNs?: number | undefined;
   readonly timers?: readonly ProtocolTimer[] | undefined;
-  /** Set if the protocol starts so slowly that the seed's walks need this timescale too. */
+  /** The timescale of the seed's walks, if the protocol starts slowly or the run consists mostly of heartbeats. */
   readonly scaledToMs?: number | undefined;
   /** The failure of an additional run that only qualifies the pass. It is shrunk and written like any other. */
   readonly advisory?: Pick<Outcome, "failures" | "digest" | "outputDigest"> | undefined;

@@ -59,6 +59,8 @@ export class LongRuns {
   readonly #timescaleMs: number;
   readonly #limitMs: number;
   readonly #isEarly: boolean;
+  /** One run may not cost more than all the seeds so far could spend, or it would take most of a short hunt. */
+  readonly #maxEvents: number;
 
   constructor(own: WatchedJob, ownEvents: number, slowStart: Partial<Generation> = {}) {
     const { protocol, world, generated } = own.watched.scenario;
@@ -69,6 +71,8 @@ export class LongRuns {
     this.#timescaleMs = generated?.timescaleMs ?? DEFAULT_TIMESCALE_MS;
     this.#limitMs = assumedLimitNs(protocol, (world.options ?? {}) as Fields, this.#timescaleMs) / NS_PER_MS;
     this.#isEarly = own.job.seed % ADVANCE.period <= ADVANCE.seeds;
+    const saved = Math.max(own.job.seed % ADVANCE.period, ADVANCE.seeds) * BUDGET * (SETUP_EVENTS + ownEvents);
+    this.#maxEvents = Math.min(MAX_EVENTS, ADVANCE.seeds * ADVANCE.events + saved);
   }
 
   first(): LongRun | undefined {
@@ -119,7 +123,7 @@ export class LongRuns {
 
   #isReachable(timer: ProtocolTimer): boolean {
     const expiryMs = expiryNs(timer) / NS_PER_MS;
-    return expiryMs <= this.#limitMs && this.#costOf(LONGER * expiryMs) <= MAX_EVENTS;
+    return expiryMs <= this.#limitMs && this.#costOf(LONGER * expiryMs) <= this.#maxEvents;
   }
 
   #costOf(lengthMs: number): number {
@@ -141,7 +145,7 @@ export class LongRuns {
     const scaledToMs = Math.ceil(timer.delayNs / NS_PER_MS);
     const [kind, length] = this.#dice.pick(SCALED_KINDS);
     const events = this.#costOf(length * scaledToMs);
-    if (length * scaledToMs >= this.#limitMs || events > MAX_EVENTS) return undefined;
+    if (length * scaledToMs >= this.#limitMs || events > this.#maxEvents) return undefined;
     const dice = new Dice(new Stream(`${this.#own.job.seed}/scaled kind`));
     const change = scaledKind(this.#own.watched.scenario.protocol, kind, dice);
     return { timer, events, scenario: this.#generated({ ...change, scaledToMs }) };

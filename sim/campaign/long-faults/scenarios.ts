@@ -31,6 +31,8 @@ export function fixedTiming(plan: CampaignPlan): string | undefined {
   const stated = statedIn(plan);
   const { faults, workload = {} } = stated;
   const ofAnyHunt = ["stop", "luck", "schedule", "timing", "alerts", "slo"].find((key) => key in stated);
+  // An expected violation depends on the scenario's timing, and a run without it is no finding.
+  if (plan.swarm === undefined && Object.values(stated.expect ?? {}).includes(false)) return "expect";
   if (plan.swarm === undefined) return hasFaultLength(stated) ? "random.length" : ofAnyHunt;
   if (plan.swarm.faultLengthMs !== undefined) return "faultLength";
   if (faults !== undefined) return "faults";
