@@ -27,8 +27,19 @@ export const SETS: Readonly<Record<string, readonly string[]>> = {
       "fresh/bookkeeper-fencing",
     ],
   ],
-  /** What `--choose 1` printed. */
-  sample: [],
+  /** What `--choose 1 --cpu 15` printed. */
+  sample: [
+    "raft:unconfirmed-reads",
+    "cassandra-lwt",
+    "paxos-made-simple",
+    "causal-store:clock-moves-backwards",
+    "gossip-rumours:last-heard-wins",
+    "multi-paxos:retry-applied-twice",
+    "outbox:writes-to-both",
+    "chain:serves-before-it-has-all",
+    "crdt-2p-set:added-again",
+    "work-queue:stale-move-acknowledged",
+  ],
 };
 
 /** The other papers that have a timer, and whose bug hunts are known to find. */
