@@ -1,5 +1,6 @@
 /** How hunts vary chain replication. */
-import type { Swarm, SwarmAction, SwarmRun } from "../../sim/protocol.ts";
+import { ms, type Swarm, type SwarmAction, type SwarmRun } from "../../sim/protocol.ts";
+import { deadlineFor } from "../consensus/index.ts";
 
 /** Only servers join. The controllers' Raft group keeps its members. */
 const join: SwarmAction = ({ nodes, faultsEndMs }, random) => {
@@ -50,7 +51,7 @@ export const swarm: Swarm = {
   targets: ["role(head)", "role(tail)"],
   actions: { join, leave },
   plan: () => ({ timescaleMs: 400 }),
-  guarantees: (run) => (serversAtEnd(run) < 2 ? {} : { converged: { within: "3s" } }),
+  guarantees: (run) => (serversAtEnd(run) < 2 ? {} : { converged: deadlineFor(3_000, run.options.deadAfter, ms(500)) }),
   exemptions: [
     { skips: ["progress", "converged"], because: "the chain's last server may have left", when: mayLoseChain },
     {

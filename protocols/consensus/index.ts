@@ -1,6 +1,7 @@
 /** What the five consensus protocols share, because it is not part of any algorithm. */
 export * from "./batches.ts";
 export * from "./command.ts";
+export * from "./deadline.ts";
 export * from "./key-value.ts";
 export * from "./machine-host.ts";
 export * from "./parallel-sync.ts";

@@ -1,4 +1,5 @@
-import type { Swarm } from "../../sim/protocol.ts";
+import { ms, type Swarm } from "../../sim/protocol.ts";
+import { deadlineFor } from "../consensus/index.ts";
 import { leastFastQuorum, majorityOf, type Options } from "./context.ts";
 
 export const swarm: Swarm<Options> = {
@@ -15,7 +16,7 @@ export const swarm: Swarm<Options> = {
     };
   },
   guarantees: (run) => ({
-    converged: { within: "3s" },
+    converged: deadlineFor(3_000, run.options.recoveryTimeout, ms(600)),
     ...(run.uses("transactions") && { strictSerializable: true }),
   }),
   tolerates: ({ nodes: { length: nodes }, options }) => ({

@@ -1,5 +1,5 @@
-import { nodesBeyond } from "../consensus/index.ts";
-import type { Swarm } from "../../sim/protocol.ts";
+import { deadlineFor, nodesBeyond } from "../consensus/index.ts";
+import { ms, type Swarm } from "../../sim/protocol.ts";
 import { addedKey } from "../../sim/protocol/added-names.ts";
 import { safeQuorumOf, toleratedOf, type Options } from "./context.ts";
 
@@ -9,7 +9,7 @@ export const swarm: Swarm<Options> = {
   plan: ({ nodes, options }, random) =>
     random.chance(0.2) ? { options: { [addedKey(options, "preferredLeader")]: random.pick(nodes) } } : {},
   guarantees: (run) => ({
-    converged: { within: "3s" },
+    converged: deadlineFor(3_000, run.options.viewTimeout, ms(200)),
     ...(run.uses("transactions") && { strictSerializable: true }),
   }),
   /** A client needs the replies of f+1 nodes. */

@@ -1,4 +1,5 @@
-import type { Swarm } from "../../sim/protocol.ts";
+import { ms, type Swarm } from "../../sim/protocol.ts";
+import { deadlineFor } from "../consensus/index.ts";
 import { addedKey } from "../../sim/protocol/added-names.ts";
 import { quorumsOf, type Options } from "./context.ts";
 
@@ -18,7 +19,7 @@ export const swarm: Swarm<Options> = {
     };
   },
   guarantees: (run) => ({
-    converged: { within: "3s" },
+    converged: deadlineFor(3_000, run.options.electionTimeout, ms(300)),
     ...(run.uses("transactions") && { strictSerializable: true }),
   }),
   tolerates({ nodes, options }) {

@@ -1,11 +1,18 @@
 /** How `splitbrain hunt raft` varies options and operator commands. */
-import { nodesBeyond } from "../consensus/index.ts";
+import { deadlineFor, nodesBeyond } from "../consensus/index.ts";
 import { majority } from "./terms.ts";
-import type { Settings, Swarm, SwarmAction, SwarmRandom, SwarmRun } from "../../sim/protocol.ts";
+import {
+  ms,
+  type Settings,
+  type Swarm,
+  type SwarmAction,
+  type SwarmRandom,
+  type SwarmRun,
+} from "../../sim/protocol.ts";
 import { addedKey } from "../../sim/protocol/added-names.ts";
 import type { Options } from "./context.ts";
 
-const time = (ms: number): string => `${Math.floor(ms)}ms`;
+const time = (atMs: number): string => `${Math.floor(atMs)}ms`;
 
 /** Commands start after some operations have completed: a run without any has no verdict. */
 const START = 0.4;
@@ -131,7 +138,7 @@ export const swarm: Swarm<Options> = {
     ...(options.reads === "lease" && { without: ["skew"] }),
   }),
   guarantees: (run) => ({
-    converged: { within: "2s" },
+    converged: deadlineFor(2_000, run.options.electionTimeout, ms(300)),
     ...(run.uses("transactions") && { strictSerializable: true }),
   }),
   tolerates: ({ nodes: { length: nodes }, rules }) => ({

@@ -1,5 +1,5 @@
-import { nodesBeyond } from "../consensus/index.ts";
-import type { Swarm, SwarmAction, SwarmRun } from "../../sim/protocol.ts";
+import { deadlineFor, nodesBeyond } from "../consensus/index.ts";
+import { ms, type Swarm, type SwarmAction, type SwarmRun } from "../../sim/protocol.ts";
 import { addedKey } from "../../sim/protocol/added-names.ts";
 import { quorumOf, type Options } from "./context.ts";
 
@@ -40,7 +40,7 @@ export const swarm: Swarm<Options> = {
     options: random.chance(0.2) ? { [addedKey(options, "preferredLeader")]: random.pick(nodes) } : {},
   }),
   guarantees: (run) => ({
-    converged: { within: "3s" },
+    converged: deadlineFor(3_000, run.options.viewChangeTimeout, ms(300)),
     ...(run.uses("transactions") && { strictSerializable: true }),
   }),
   /** A node that restarts counts as down until it has recovered, and it needs a majority of the others for that. */
