@@ -184,9 +184,9 @@ export function withoutResult({ index, seed }: Job,
   return { index, seed, digest: "", events: 0, virtualNs: 0, failures: [], faults: {}, covered: [], metrics: {}, ...known };
 }
 
-function watchersOf({ measure }: CampaignPlan, scenario: Scenario, { profiles }: Means, coverage: Coverage) {
+function watchersOf(plan: CampaignPlan, scenario: Scenario, { profiles }: Means, coverage: Coverage) {
   const hunting = huntingOf(scenario.protocol);
-  const timers = measure === undefined && hunting.isAccounted ? new TimerWatch(plan, scenario) : undefined;
+  const timers = plan.measure === undefined && hunting.isAccounted ? new TimerWatch(plan, scenario) : undefined;
   const profiler = profiles ? hunting.profiler?.(scenario) : undefined;
   return { timers, profiler, sinks: [coverage, timers, profiler].filter((sink) => sink !== undefined) };
 }

@@ -47,7 +47,8 @@ export async function printLongTimers(root: string, argv: string[]): Promise<voi
     try {
       const { outcomes, cpuSeconds } = await hunt;
       const found = outcomes.at(-1)?.failures[0]?.name;
-      const cost = `${cpuSeconds.toFixed(1)} CPU s and ${outcomes.length} runs`;
+      const undecided = outcomes.filter(({ kind }) => kind !== "pass" && kind !== "fail").length;
+      const cost = `${cpuSeconds.toFixed(1)} CPU s and ${outcomes.length} runs (${undecided} without a verdict)`;
       console.log(`${bug}, ${timers}: ${found ? `FOUND ${found}` : "no failure"} in ${cost}`);
       return found !== undefined;
     } catch (error) {
