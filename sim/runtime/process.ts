@@ -181,7 +181,7 @@ export interface RequestRecord {
   /** The call that caused it, or -1. */
   readonly operation: number;
   readonly sentNs: number;
-  /** The first of its statements that may change data. */
+  /** The first of its statements that may change data, and does not only ask for a job. */
   readonly write?: string;
   /** Set for the first few distinct writes after a restart or a reconnect. It counts from 1. */
   readonly recoveryRank?: number;

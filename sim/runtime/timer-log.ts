@@ -2,7 +2,7 @@
 import { seconds } from "../kernel/time.ts";
 
 /** The usual faults outlast shorter ones. */
-export const MIN_TIMER_NS = seconds(1);
+const MIN_TIMER_NS = seconds(1);
 /** Such a delay only keeps a process alive. */
 const NEVER_NS = seconds(10 * 86_400);
 const MAX_TIMERS = 256;

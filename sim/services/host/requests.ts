@@ -14,7 +14,7 @@ import {
 } from "../../scenario/services/triggers.ts";
 import { Conversations, type Transmission } from "../../wire/conversations.ts";
 import { expiryNsOf } from "../../wire/expiries.ts";
-import { isRead, type Operation } from "../../wire/operation.ts";
+import { isRead, isReceive, type Operation } from "../../wire/operation.ts";
 import { protocols } from "../../wire/protocols.ts";
 import { isSegment, type Segment } from "../../wire/segments.ts";
 import { Answers } from "./answers.ts";
@@ -163,7 +163,8 @@ export class RequestWatch {
       for (const operation of started) this.lateWrites.onRequest(operation, sender && from, now);
     const recovery = this.#recoveries.get(from);
     const writes = started.flatMap((one) => (one.isPushed === true || isRead(one) ? [] : (one.statement ?? [])));
-    if (writes[0] !== undefined) request.write = writes[0];
+    const stored = started.find((one) => one.statement !== undefined && !isRead(one) && !isReceive(one))?.statement;
+    if (stored !== undefined) request.write = stored;
     const write = writes.find((one) => recovery?.includes(one) === false);
     if (write !== undefined && recovery !== undefined && recovery.length < RECOVERY_WRITES)
       request.recoveryRank = recovery.push(write);

@@ -45,8 +45,9 @@ function estimatedEvents(own: Result, { scenario, idleEventsPerSecond }: RunProf
   const { untilNs, settledNs, durationNs } = timesOf(scenario, added);
   const isToEnd = own.virtualNs >= duration || workload.final !== undefined;
   const addedNs = isToEnd ? durationNs - duration : settledNs - workload.until;
-  const busyEvents = canRest(workload) ? own.events : (own.events * untilNs) / workload.until;
-  return SETUP_EVENTS + busyEvents + (idleEventsPerSecond * addedNs) / seconds(1);
+  // A call may start a program, which takes long and has few events, so the whole cost grows with the calls.
+  const calls = canRest(workload) ? 1 : untilNs / workload.until;
+  return calls * (SETUP_EVENTS + own.events) + (idleEventsPerSecond * addedNs) / seconds(1);
 }
 
 /** Undefined if it is rejected, too slow, or reaches something that is not simulated. The seed keeps its verdict. */

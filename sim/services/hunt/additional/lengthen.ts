@@ -1,6 +1,6 @@
 /** A scenario with added faults, and with the time that they and the recovery from them need. */
+import { planChecks } from "../../../campaign/checks/plan.ts";
 import { faultsOf, readData, timeOf, timeText, type ScenarioData } from "../../../campaign/shrink/data.ts";
-import { huntingOf } from "../../../campaign/subject.ts";
 import { isFields, omit, time, type Fields } from "../../../campaign/swarm/data.ts";
 import { ms } from "../../../kernel/time.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
@@ -23,16 +23,13 @@ function restingWorkload(written: ScenarioData["workload"], workload: WorkloadCo
 }
 
 /** Deadlines and limits on metrics were written for short faults. */
-function relaxed(written: Fields, { expect, deployment, protocol }: Scenario, recoveryNs: number): Fields {
-  const { keptMetrics = [] } = huntingOf(protocol);
-  const limits = expect.flatMap((one) =>
-    one.type === "metric" && !keptMetrics.includes(one.metric) ? one.metric : [],
-  );
+function relaxed(scenario: Scenario, recoveryNs: number): Fields {
+  const { expect: written } = planChecks({ purpose: "addedFaults", scenario });
   const deadline = (name: string, withinNs: number | undefined): Fields =>
     withinNs === undefined ? {} : { [name]: { ...Object(written[name]), within: timeText(withinNs + recoveryNs) } };
   return {
-    ...omit(written, [...limits, "progress"]),
-    ...deadline(RECOVERS, deployment?.recoversWithinNs),
+    ...omit(written, ["progress"]),
+    ...deadline(RECOVERS, scenario.deployment?.recoversWithinNs),
     ...deadline("converged", timeOf(Object(written["converged"]).within)),
   };
 }
@@ -61,6 +58,6 @@ export function lengthened(scenario: Scenario, added: AddedFaults): ScenarioData
     duration: timeText(durationNs),
     ...(workload.clients > 0 && { workload: { ...data.workload, ...calls } }),
     faults: [...faultsOf(data), ...added.faults],
-    ...(isFields(data["expect"]) && { expect: relaxed(data["expect"], scenario, recoveryNs) }),
+    ...(isFields(data["expect"]) && { expect: relaxed(scenario, recoveryNs) }),
   };
 }

@@ -6,7 +6,7 @@ import { hasEffect } from "../../../faults/kinds.ts";
 import { ms, seconds } from "../../../kernel/time.ts";
 import type { Run } from "../../../run/run.ts";
 import type { RequestRecord } from "../../../runtime/process.ts";
-import { MIN_TIMER_NS, type LoggedTimer } from "../../../runtime/timer-log.ts";
+import type { LoggedTimer } from "../../../runtime/timer-log.ts";
 import type { RunResult } from "../../../scenario/outcome/result.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import type { ServiceConfig } from "../../../scenario/services/config.ts";
@@ -107,7 +107,9 @@ export class Profiler implements RunProfiler {
     const lateWrites = requests.filter(
       (one) => one.write && one.sentNs > lateNs && !periods.has(one.statements.join()),
     );
-    const timers = this.#byService([...supervisor.timers.all, ...periods.values()]);
+    // The retries of `check` cause a request each second.
+    const slow = [...periods.values()].filter((one) => one.delayNs >= 2 * SECOND_NS);
+    const timers = this.#byService([...supervisor.timers.all, ...slow]);
     const longestFaultNs = longestOutageNs(result);
     const longer = timers.filter((one) => one.delayNs >= longestFaultNs);
     const idleEventsPerSecond = this.#idleRate(delayNs, result.virtualTimeNs);
@@ -126,7 +128,7 @@ export class Profiler implements RunProfiler {
   #byService(logged: readonly LoggedTimer[]): ProtocolTimer[] {
     const timers = logged.flatMap(({ node, source, name, delayNs }) => {
       const service = this.#serviceOf(node);
-      if (delayNs < MIN_TIMER_NS || (source !== "expiry" && (service === undefined || isServer(service)))) return [];
+      if (source !== "expiry" && (service === undefined || isServer(service))) return [];
       const roundedNs = Math.round(delayNs / ROUNDING_NS) * ROUNDING_NS;
       return { name, delayNs: roundedNs, source, ...(service && { service: service.name }) };
     });
