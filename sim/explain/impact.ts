@@ -25,6 +25,8 @@ interface Fault {
 
 /** The fields of a run's result that the wording needs. */
 export interface ImpactFacts {
+  /** Set for a run of services, whose catch-up is never measured. */
+  readonly services?: unknown;
   readonly impact?: Impact | undefined;
   readonly faults: readonly Fault[];
   readonly utilization?: readonly Utilization[] | undefined;
@@ -233,7 +235,7 @@ export function impactText(group: FaultImpact, facts: ImpactFacts, isNarrow = fa
     table: group.effect === "some" ? tableOf(group, isNarrow) : [],
     notes: [
       ["clients", clientsText(group, faults, facts)],
-      ["replicas", replicasText(group, facts)],
+      ...(facts.services === undefined ? [["replicas", replicasText(group, facts)] as const] : []),
     ],
   };
 }

@@ -96,7 +96,8 @@ const services = object({
   logs: { ...listOf(object({ node: text, atNs: count, text })), description: "What programs printed as calls failed." },
   pendingCalls: count,
   longerRun: {
-    ...object({ name: { enum: ["check", "recovers"] }, failedNs: count, recoveredNs: count }, ["recoveredNs"]),
+    ...object({ name: { enum: ["check", "recovers"] }, failedNs: count, recoveredNs: count,
+      isCutShort: { type: "boolean" } }, ["recoveredNs", "isCutShort"]),
     description: "In a longer rerun: when `check` or a call last failed, and when one succeeded.",
   },
   actions: listOf(object({ name: text, hasSucceeded: { type: "boolean" } })),

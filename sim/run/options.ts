@@ -54,6 +54,8 @@ export interface RunOptions {
   readonly programs?: WorldOptions["programs"];
   /** True: a failure of services gets a `story`. Tracing their code makes the run slower. */
   readonly explains?: boolean | undefined;
+  /** True ends the longer run that shows whether services recover, as when a hunt's time has run out. */
+  readonly isOutOfTime?: (() => boolean) | undefined;
   /** `review` calls it for the story of a protocol's failure, which the trace then stores. */
   readonly story?: ((run: Run, result: RunResult) => FailureStory | undefined) | undefined;
   /** For the reruns that decide `recovers`: calls follow the workload in any case, and then the run ends. */

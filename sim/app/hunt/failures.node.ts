@@ -97,6 +97,7 @@ export type FailureSettings = Output & Pick<CampaignSettings, "mostEvents"> & {
   readonly isInterrupted?: (() => boolean) | undefined;
   /** True once --time has no room for another run of services. */
   readonly isLate?: (() => boolean) | undefined;
+  readonly isOutOfTime?: (() => boolean) | undefined;
 };
 
 /** What the steps of writing one failure share. */
@@ -177,7 +178,8 @@ async function loadWritten(text: string, writing: Writing, shrunk: ShrinkResult)
   inWorkers?.catch(() => undefined);
   const requests = new RepeatedRequests();
   const sockets = new WebSocketLog({ nodes: scenario.world.nodes, clients: outsiders(scenario.world) });
-  const options = { explains: true, sinks: [requests, sockets], story: finderFor(loaded) };
+  const { isOutOfTime } = writing.settings;
+  const options = { explains: true, isOutOfTime, sinks: [requests, sockets], story: finderFor(loaded) };
   return { ...loaded, runs, inWorkers, requests, sockets, options, limits: { mostSteps: mostEvents, isAbandoned } };
 }
 

@@ -98,7 +98,8 @@ export async function writeFailures({ report, ended, hasForeignRuns }: HuntCampa
   const stop = () => (isInterrupted ? "interrupted" : time.endsShrinking ? "time" : undefined);
   const shrink: Shrink = (...given) =>
     shrinker(planned, caller, stop, true, workers)(...given).finally(() => time.startReport());
-  const writing = { ...settings, isInterrupted: () => isInterrupted, isLate: () => time.endsReport, say: caller.note };
+  const writing = { ...settings, isInterrupted: () => isInterrupted, isLate: () => time.endsReport,
+    isOutOfTime: () => time.isOver, say: caller.note };
   const results = new Map<FoundFailure, WrittenFailure>();
   try {
     for (const failure of queue) {

@@ -47,8 +47,12 @@ export class ShrinkTime {
     return this.#now() >= this.#shrinkUntilMs;
   }
 
+  get isOver(): boolean {
+    return this.#now() >= this.#deadlineMs + GRACE_MS;
+  }
+
   /** True leaves a failure with only its file. The first is always traced and explained. */
   get endsReport(): boolean {
-    return this.#started > 1 && this.#now() >= this.#deadlineMs + GRACE_MS;
+    return this.#started > 1 && this.isOver;
   }
 }

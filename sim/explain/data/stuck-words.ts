@@ -68,7 +68,8 @@ function consumersText({ state, nodes, request, fault }: Consumers): string {
 /** One line for each of: the missing write, who took the job, what became of that process, and the last write. */
 export function jobSentences({ id, take, holder, consumers, lastWrite, visibleWrite, missing }: StuckJob): string[] {
   const source = missing.source === "rerun" ? "In a rerun without faults" : "For a job that finished";
-  const visible = visibleWrite && ` The test read what ${quoted(visibleWrite)} wrote ${at(visibleWrite)}.`;
+  const visible =
+    visibleWrite && ` The test saw the state that was written ${at(visibleWrite)}, by ${quoted(visibleWrite)}.`;
   return [
     `Stuck work: ${id} never finished. ${source}, ${missing.client} sends ${quoted(missing)} to ${missing.server}.`,
     take ? takeText(take) : holder ? `${holder.node} was running the job.` : "No worker received the job.",
@@ -87,7 +88,9 @@ export function lastingErrorText({ error, clients, count, first, lastSuccessNs, 
   );
 }
 
-export function longerRunText({ name, failedNs, recoveredNs }: LongerRun): string {
+export function longerRunText({ name, failedNs, recoveredNs, isCutShort }: LongerRun): string {
+  if (isCutShort)
+    return "The hunt's time ran out before a longer run could show a recovery. `splitbrain run` tries one.";
   const failure = `${name === "check" ? "`check` still fails" : "calls still fail"} ${at({ atNs: failedNs })}`;
   if (recoveredNs === undefined) return `A longer run does not recover: ${failure}.`;
   const success = `${name === "check" ? "passes" : "one succeeds"} ${at({ atNs: recoveredNs })}`;

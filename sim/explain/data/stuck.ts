@@ -80,4 +80,6 @@ export interface LongerRun {
   readonly failedNs: number;
   /** When the next one succeeded. Unset if none did. */
   readonly recoveredNs?: number;
+  /** Set if a hunt's time ran out first. */
+  readonly isCutShort?: boolean;
 }

@@ -58,7 +58,7 @@ export function fateText({ fate, sentNs, timeNs, receivedNs = timeNs, committedN
   return [delay, fate === undefined ? late : FATES[fate], commit].filter(Boolean).join(", ");
 }
 
-export const roughly = (ns: number): string => formatDuration(Number(ns.toPrecision(2)));
+export const roughly = (ns: number): string => formatDuration(Number(ns.toPrecision(ns < 1e11 ? 2 : 3)));
 
 const FAULTS: { readonly [name: string]: string } = {
   crash: "crashes",

@@ -61,7 +61,7 @@ const { parse } = project(
 );
 
 /** The job is queued at 1 s, and takes 500 ms. */
-function explained(fault: object, env?: object) {
+function explained(fault: object, env?: object, isOutOfTime?: () => boolean) {
   const services = {
     queue: { run: "./queue.js", env },
     mail: { run: "./mail.js" },
@@ -69,10 +69,17 @@ function explained(fault: object, env?: object) {
   };
   const workload = { clients: 1, script: [{ at: "1s", client: "c1" }], until: "2s" };
   const faults = [{ for: "100ms", ...fault }];
-  const { result } = run(parse({ services, test: "./test.js", workload, faults }), { explains: true });
+  const { result } = run(parse({ services, test: "./test.js", workload, faults }), { explains: true, isOutOfTime });
   const { failures, longerRun } = result.services!;
   return { job: failures[0]?.story?.job, longerRun, text: detailLines(result, "check").join(" ") };
 }
+
+test("a longer run that a hunt has no time for claims nothing about a recovery", () => {
+  const { job, text } = explained({ at: "1200ms", kill: "worker" }, undefined, () => true);
+  expect(job?.id).toBe("job-7");
+  expect(text).toContain("time ran out");
+  expect(text).not.toContain("does not recover");
+});
 
 test("a job is followed to the worker that died with it, and a longer run does not recover", () => {
   const { job, longerRun, text } = explained({ at: "1200ms", kill: "worker" });

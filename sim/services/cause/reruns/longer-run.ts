@@ -50,6 +50,7 @@ export function longerRunOf(
     let seen = 0;
     let eventsBefore = 0;
     for (let goesOn = true; goesOn;) {
+      if (original.options.isOutOfTime?.() === true) return { name, failedNs, isCutShort: true };
       goesOn = run.advance(SLICE);
       for (const note of notes.slice(seen).filter(({ atNs }) => atNs > lastNs)) {
         if (isSuccess(note, name) === true) return { name, failedNs, recoveredNs: note.atNs };
