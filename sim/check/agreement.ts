@@ -21,6 +21,8 @@ export interface Agreement<Shown> {
   /** The first key that differs, if keys are compared one by one. */
   readonly differingKey?: string | undefined;
   readonly differingKeys?: number;
+  /** There are keys, but no two running nodes hold the same one. */
+  readonly isUnreplicated?: boolean;
   /** Who differs from whom: `n1, n2 | n3`. */
   groups(names: readonly string[]): string;
 }
@@ -128,6 +130,11 @@ export class KeyAgreement implements Agreement<Copies> {
   whoAgrees(): string {
     if (this.#keys.size === 0) return "all running nodes";
     return `the replicas of ${this.#keys.size === 1 ? "1 key" : `each of ${this.#keys.size} keys`}`;
+  }
+
+  get isUnreplicated(): boolean {
+    for (const { isHolder } of this.#keys.values()) if (isHolder.filter(Boolean).length > 1) return false;
+    return this.#keys.size > 0;
   }
 
   get differingKeys(): number {

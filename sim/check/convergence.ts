@@ -92,7 +92,8 @@ export class Convergence<Shown extends string | Copies = string> {
     const delay = delayNs > 0 ? `within ${format(delayNs)} of` : "by the time of";
     const detail = this.#running.size === 1 ? "only one replica was running at the end, so there was none to compare it with" : `${this.#nodes.whoAgrees()} agreed ${delay} the last write or fault`;
     const gap = this.#running.size === 1 && this.#mostRunning > 1 ? "the others may have diverged" : undefined;
-    return { ...base, verdict: "pass", detail, evidence: { count: this.#running.size, noun: "replica", gap } };
+    const compared = this.#nodes.isUnreplicated ? 1 : this.#running.size;
+    return { ...base, verdict: "pass", detail, evidence: { count: compared, noun: "replica", gap } };
   }
 
   /** Ends an instant: what is shown now has been shown since. */

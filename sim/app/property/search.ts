@@ -12,6 +12,7 @@ import { type Means, type Registry, runJob, withoutResult } from "../../campaign
 import { readData, type ScenarioData } from "../../campaign/shrink/data.ts";
 import { DEFAULT_BUDGET, type PlannedScenario } from "../../campaign/swarm/plan.ts";
 import { Tally } from "../../campaign/hunt/tally.ts";
+import { GapTally } from "../../campaign/tally/gaps.ts";
 import { huntRemarks } from "../../campaign/tally/hunt.ts";
 import { judgeProperty } from "../../campaign/tally/property.ts";
 import { remark, remarkKey, type CountedRemark, type Remark } from "../../explain/remarks/remark.ts";
@@ -83,6 +84,7 @@ export function search(property: Property, firstSeed: number, runs: number): Sea
   const plan = planOf(property);
   const means = { protocols: property.registry, guard, skipsRules: true };
   const tally = new Tally();
+  const checks = new GapTally();
   const unrepeated: CountedRemark[] = [];
   let found: Found | undefined;
   let advisory: Found | undefined;
@@ -92,6 +94,7 @@ export function search(property: Property, firstSeed: number, runs: number): Sea
     const { outcome, locate } = property.hunt
       ? runAsHunt(property, plan, job, means)
       : runBasic(property, plan, job, means, unrepeated);
+    checks.add(outcome);
     const { failures } = outcome;
     const failure = failures.find((one) => property.invariants?.some(({ name }) => name === one.name)) ?? failures[0];
     found = failure && locate(failure);
@@ -104,15 +107,16 @@ export function search(property: Property, firstSeed: number, runs: number): Sea
   const { gaps, remarks } = judgeProperty(report);
   const hasWalked = property.hunt !== undefined && Math.ceil(firstSeed / WALK_EVERY) * WALK_EVERY < firstSeed + runs;
   const walked: Omit<Searched, "gaps"> =
-    property.takesWalks && !hasWalked ? searchByWalks(property, firstSeed, runs, means) : { remarks: [] };
+    property.takesWalks && !hasWalked ? searchByWalks(property, firstSeed, runs, means, checks) : { remarks: [] };
   const all = [...unrepeated, ...remarks, ...walked.remarks];
   if (walked.found !== undefined) return { found: walked.found, gaps: [], remarks: all };
-  const untested = untestedBy(plan, property.protocol, report);
+  const withWalks = { ...report, ...checks.report() };
+  const untested = untestedBy(plan, property.protocol, withWalks);
   const lacksOutage =
     property.hasOwnTolerance && !property.hunt && untested.some(({ dimension }) => dimension === "liveness");
   const others = [...sizeRemarks(plan), ...(lacksOutage ? [remark("property.tolerates", "")] : [])];
   const notTested = untested.map(({ dimension, detail }) => `${dimension}: ${detail}`);
-  const notice = notTestedText(propertyGaps(plan, property.protocol, report, property.isBundled), "`notTested`");
+  const notice = notTestedText(propertyGaps(plan, property.protocol, withWalks, property.isBundled), "`notTested`");
   return { gaps, remarks: [...all, ...others], advisory, checked: { ...report.checked }, notTested, notice };
 }
 
@@ -137,7 +141,13 @@ function runBasic(
 }
 
 /** As many walks as a hunt of so many runs takes, and at least one batch. */
-function searchByWalks(property: Property, firstSeed: number, runs: number, means: Means): Omit<Searched, "gaps"> {
+function searchByWalks(
+  property: Property,
+  firstSeed: number,
+  runs: number,
+  means: Means,
+  checks: GapTally,
+): Omit<Searched, "gaps"> {
   const { protocol, invariants, recipes, registry } = property;
   const loaded = (text: string): Scenario => load({ text, file: "scenario", protocols: registry });
   const byKey = new Map<string, Remark>();
@@ -157,6 +167,7 @@ function searchByWalks(property: Property, firstSeed: number, runs: number, mean
           { ...means, generator: { scenarioOf: () => scenario, fullRuns: 1 } },
         ),
     });
+    checks.add({ additionalChecks: walked?.checks });
     found = walked?.found && { scenario: loaded(walked.found.text), failure: walkedFailure(walked.found), seed };
     for (const one of remarks) byKey.set(remarkKey(one), one);
     return { ...withoutResult(job, { kind: found ? "fail" : "pass" }), failures: found ? [found.failure] : [] };

@@ -4,10 +4,8 @@ import type { CheckGap } from "../../explain/remarks/checks.ts";
 import { withRemarks } from "../../explain/remarks/fields.ts";
 import { remark } from "../../explain/remarks/remark.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
-import { declaredParts, outside } from "../../protocol/parts.ts";
 import { expectationsOf } from "../../run/lean.ts";
 import type { Run, RunOutcome } from "../../run/run.ts";
-import { architectureOf } from "../../runtime/architecture.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
@@ -24,13 +22,21 @@ import { effectOf } from "../tally/gaps.ts";
 import type { CheckPlan } from "./changes.ts";
 import { guaranteed, slowOptionGaps } from "./generated.ts";
 import { gapsOfInvariants } from "./invariant-gaps.ts";
-import { hasOwnPromises, hasOwnSwarmGuarantees, isOwnProtocol } from "./ownership.ts";
+import { hasOwnSwarmGuarantees, isOwnProtocol } from "./ownership.ts";
+import { namesIn, otherOptionGaps, partGaps, promisedNames, versionGaps, type IsEvaluated } from "./unapplied.ts";
 import { skipReason } from "./written.ts";
 
 export const withGaps = <One extends Pick<Outcome, "checkGaps">>(outcome: One, gaps: readonly CheckGap[]): One =>
   gaps.length === 0 ? outcome : { ...outcome, checkGaps: [...(outcome.checkGaps ?? []), ...gaps] };
 
-type IsEvaluated = (name: string) => boolean;
+/** Keeps what an additional run checked. The seed's own run does not vouch for a check that this one left out. */
+export function withChecksOf<One extends Pick<Outcome, "additionalChecks">>(
+  own: One,
+  additional: string,
+  { checked, checkGaps }: Pick<Outcome, "checked" | "checkGaps">,
+): One {
+  return { ...own, additionalChecks: [...(own.additionalChecks ?? []), { additional, checked, checkGaps }] };
+}
 
 /** What the run evaluated decides which checks are missing. The plan, such as `dropped`, only supplies their reasons. */
 export function gapsOfRun(run: Run, outcome: RunOutcome, dropped: readonly CheckGap[] = []): CheckGap[] {
@@ -40,7 +46,9 @@ export function gapsOfRun(run: Run, outcome: RunOutcome, dropped: readonly Check
   const { result } = outcome;
   const isEvaluated = evaluatedIn(outcome);
   const swarm = swarmGuarantees(scenario);
-  const promised = { ...swarm.expect, ...promisesUnder(protocol, (world.options ?? {}) as Fields) };
+  const options = (world.options ?? {}) as Fields;
+  const promised = { ...swarm.expect, ...promisesUnder(protocol, options) };
+  const usual = [...promisedNames(protocol, {}), ...namesIn(protocol.promises ?? {})];
   const planned = [...(generated?.gaps ?? []), ...dropped];
   // The first reason for each check counts.
   const missing = [
@@ -48,15 +56,15 @@ export function gapsOfRun(run: Run, outcome: RunOutcome, dropped: readonly Check
     ...skippedGaps(run, result).filter(({ name }) => name in promised),
     ...namesIn(promised).map((name): CheckGap => ({ name, reason: "expect" })),
     ...swarm.gaps.filter((gap) => effectOf(gap) === "dropped"),
-    ...namesIn({ ...defaultPromises(scenario), ...protocol.promises }).map((name): CheckGap => ({
-      name,
-      reason: "options",
-    })),
+    ...usual.map((name): CheckGap => ({ name, reason: "options" })),
+    ...versionGaps(protocol),
+    ...otherOptionGaps(protocol, options),
   ].filter(({ name }, at, all) => !isEvaluated(name) && all.findIndex((one) => one.name === name) === at);
   const gaps = [
     ...missing,
     ...extensions(scenario, promised),
-    ...partGaps(scenario, isEvaluated),
+    ...partGaps(protocol, options, isEvaluated),
+    ...uncomparedGaps(scenario, result),
     ...undecidedGaps(scenario, result),
   ];
   const isOwn = isOwnProtocol(scenario);
@@ -68,13 +76,11 @@ export function withOmittedChecks(run: Run, outcome: RunOutcome): RunResult {
   const { result } = outcome;
   if (result.verdict !== "pass" || isCutOff(result)) return result;
   const gaps = gapsOfRun(run, outcome)
+    .filter((gap) => effectOf(gap) !== "note" && gap.reason !== "otherOptions")
     .filter(({ name, isOwn }) => isOwn && !result.notAsked?.some((one) => one.name === name))
     .filter(({ name, hook }, _, all) => hook === undefined || !all.some((one) => one.name === name && !one.hook));
   return gaps.length === 0 ? result : withRemarks(result, [remark("checks.omitted", "", { gaps })]);
 }
-
-const namesIn = (checks: Fields): string[] =>
-  Object.keys(checks).filter((name) => checks[name] && name !== "invariants");
 
 /** A level covers the weaker ones unless it was violated. A sweep may measure a level in place of expecting it. */
 function evaluatedIn({ result: { expectations, remarks = [] }, levels }: RunOutcome): IsEvaluated {
@@ -87,14 +93,6 @@ function evaluatedIn({ result: { expectations, remarks = [] }, levels }: RunOutc
     all.some((one) => one.name === name) ||
     (isLevel(name) && held.some((one) => implies(one.name, name))) ||
     remarks.some(({ kind, subject }) => kind === "checks.unenforced" && subject === name);
-}
-
-function defaultPromises({ protocol }: Scenario): Fields {
-  try {
-    return promisesUnder(protocol, {});
-  } catch {
-    return {}; // `promisesWith` may read an option that has no default.
-  }
 }
 
 const NO_CHECKS: CheckPlan = { expect: {}, gaps: [] };
@@ -131,13 +129,11 @@ function extensions(scenario: PlannedScenario, promised: Fields): CheckGap[] {
   return [...planned, ...others];
 }
 
-function partGaps({ protocol }: Scenario, isEvaluated: IsEvaluated): CheckGap[] {
-  if (architectureOf(protocol) !== undefined) return [];
-  return Object.entries(declaredParts(protocol)).flatMap(([part, one]) =>
-    namesIn(hasOwnPromises(one) ? (one.promises ?? {}) : {})
-      .filter((name) => !isEvaluated(name) && !protocol.promises?.[name])
-      .map((name): CheckGap => ({ name: outside(part, name), reason: "part" })),
-  );
+/** `converged` passes if `replicated` or `holds` leaves only one replica. */
+function uncomparedGaps(scenario: Scenario, { expectations }: RunResult): CheckGap[] {
+  const { verdict, examined } = expectations.find(({ name }) => name === "converged") ?? {};
+  const isVacuous = verdict === "pass" && examined?.count === 1 && isOwnProtocol(scenario);
+  return isVacuous ? [{ name: "converged", reason: "oneReplica" }] : [];
 }
 
 function undecidedGaps(scenario: Scenario, result: RunResult): CheckGap[] {

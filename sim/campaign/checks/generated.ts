@@ -29,6 +29,7 @@ export interface GeneratedShape {
 }
 
 const NEED_QUIET = ["converged", "delivered", ...EVENTUAL_LEVELS];
+export const isLiveness = (name: string): boolean => name === "progress" || NEED_QUIET.includes(name);
 const NEED_THE_DATA = Object.fromEntries(["progress", ...NEED_QUIET].map((name) => [name, undefined]));
 
 export function generatedChecks(protocol: AnyProtocol, data: SwarmData, shape: GeneratedShape): CheckPlan {
@@ -155,5 +156,8 @@ export function walkChecks(protocol: AnyProtocol, data: SwarmData): CheckPlan {
   const { expect, gaps } = guaranteed(protocol, data);
   const isSafety = (name: string): boolean => expect[name] === true && isLevel(name) && !needsTime(name);
   const others = Object.keys(expect).filter((name) => name !== "invariants" && !isSafety(name));
-  return drop({ expect: { invariants: true, ...expect }, gaps }, others, "walk");
+  const atEnd = (protocol.invariants ?? []).flatMap(({ name, onEnd }): CheckGap[] =>
+    onEnd === undefined ? [] : [{ name, isInvariant: true, hook: "onEnd", reason: "walk" }],
+  );
+  return drop({ expect: { invariants: true, ...expect }, gaps: [...gaps, ...atEnd] }, others, "walk");
 }

@@ -2,7 +2,7 @@
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import { quietTimeOf } from "../../run/calm.ts";
 import type { Run } from "../../run/run.ts";
-import { eventHook, type HookUse } from "../../runtime/invariants/hooks.ts";
+import { eventHook, unknownHooksOf, type HookUse } from "../../runtime/invariants/hooks.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { formatTime } from "../../text/units.ts";
 import { isCutOff } from "../jobs/verdict.ts";
@@ -27,9 +27,19 @@ export function gapsOfInvariants(run: Run, result: RunResult): CheckGap[] {
       : idle.length === declared.length && whyIdle(use, idle);
     // One hook may only collect what another one checks.
     const single = isOwn && declared.length > 1 ? idle.filter((hook) => hook !== "onEnd") : [];
-    const all = [...(whole ? [whole] : []), ...single.map((hook) => ({ hook, ...whyIdle(use, [hook]) }))];
+    const all = [
+      ...(whole ? [whole] : []),
+      ...single.map((hook) => ({ hook, ...whyIdle(use, [hook]) })),
+      ...(isOwn ? declarationGaps(use) : []),
+    ];
     return all.map((why): CheckGap => ({ name: invariant.name, isInvariant: true, ...(isOwn && { isOwn }), ...why }));
   });
+}
+
+function declarationGaps({ invariant }: HookUse): Omit<CheckGap, "name">[] {
+  const unknown = unknownHooksOf(invariant).map((hook) => ({ hook, reason: "unknownHook" as const }));
+  if (invariant.onChange === undefined || !invariant.fields?.length) return unknown;
+  return [...unknown, { reason: "fields", detail: String(invariant.fields).replaceAll(",", ", ") }];
 }
 
 function whyNoEnd({ scenario, ending }: Run, result: RunResult): Why {

@@ -13,6 +13,7 @@ import { statedIn } from "../swarm/plan.ts";
 import type { Untested } from "../swarm/untested.ts";
 import { effectOf, isIdle, isLesser, neverChecked, type CountedGap, type PooledGaps } from "../tally/gaps.ts";
 import { runsWith } from "../guidance/covered.ts";
+import { isLiveness } from "./generated.ts";
 
 /** The default of `nodes`. Many protocols are not meant for fewer. */
 const USUAL_NODES = 3;
@@ -95,7 +96,7 @@ export function propertyGaps(
   const checks = lesserGaps(report, isBundled);
   if (isBundled) return checks.filter((gap) => !isChosen(gap)).map(gapText);
   const partly = (report.checkGaps ?? []).filter(
-    (gap) => isSelective(gap) || (gap.reason === "exempt" && !gap.isTotal),
+    (gap) => isSelective(gap) || (gap.reason === "exempt" && !gap.isTotal && gap.additional === undefined),
   );
   const { nodes = 0, why } = skippedSize(plan) ?? {};
   const sizes = why === "unserved" && nodes >= USUAL_NODES ? sizeRows(plan) : [];
@@ -113,11 +114,17 @@ export function gapTexts(gaps: readonly CountedGap[]): string[] {
   });
 }
 
+function runsText({ runs, additional }: CountedGap): string {
+  if (additional === "walks") return `the walks of ${countOf(runs, "cluster")}`;
+  return `${countOf(runs, "run")}${additional === undefined ? "" : ` with ${additional}`}`;
+}
+
 function gapText(gap: CountedGap): string {
   const { name, reason, withinMs = 0 } = gap;
-  const runs = countOf(gap.runs, "run");
+  const runs = runsText(gap);
   const why = `because ${whyText(gap)}`;
   if (reason === "endedEarly") return `${runs} ended before their full length, ${why}`;
+  if (reason === "fields") return `${name} was not checked at every change, ${why}`;
   if (reason === "discarded") return `additional runs with ${name}: ${gap.runs} discarded, ${why}`;
   if (effectOf(gap) === "dropped") return `skipped ${checkLabel(gap)} in ${runs}, ${why}`;
   return `extended the deadline of ${name} to ${gap.runs > 1 ? "as much as " : ""}${formatDuration(ms(withinMs))} in ${runs}, ${why}`;
@@ -126,8 +133,20 @@ function gapText(gap: CountedGap): string {
 /** These take the check out of particular runs, which may be just those that would fail. */
 const SELECTIVE: readonly GapReason[] = ["removal", "model", "duration", "quietTime"];
 
-const isSelective = ({ isTotal, isOwn, reason }: CountedGap): boolean =>
-  !isTotal && (SELECTIVE.includes(reason) || (isOwn === true && reason === "withdrawn"));
+function isSelective(gap: CountedGap): boolean {
+  const { isTotal, isOwn, reason, additional } = gap;
+  if (additional !== undefined) return isOwn === true && isMissedByAdditional(gap);
+  return !isTotal && (SELECTIVE.includes(reason) || (isOwn === true && reason === "withdrawn"));
+}
+
+/** Walks never check liveness, and replicas cannot converge while nodes or links stay down. */
+function isMissedByAdditional(gap: CountedGap): boolean {
+  const { name, reason, additional, isInvariant, isTotalOfKind = false } = gap;
+  const isByDesign =
+    additional === "walks" ? isInvariant || isLiveness(name) : reason === "tolerance" || reason === "permanentFault";
+  if (isByDesign || effectOf(gap) !== "dropped") return false;
+  return isTotalOfKind || [...SELECTIVE, "withdrawn", "exempt"].includes(reason);
+}
 
 /** Whether even the short report has it. That names a check that was never made elsewhere. */
 function isNotable(gap: CountedGap, { covered }: HuntReport): boolean {
@@ -140,7 +159,9 @@ function isNotable(gap: CountedGap, { covered }: HuntReport): boolean {
 export function gapRows(plan: CampaignPlan, protocol: AnyProtocol, report: HuntReport): Untested[] {
   // Exemptions and limits have their own rows, and an invariant need not see its event in every run.
   const gaps = (report.checkGaps ?? []).filter(
-    (gap) => gap.reason !== "exempt" && gap.reason !== "writtenLimit" && (!isIdle(gap) || gap.isTotal),
+    (gap) =>
+      gap.additional !== undefined ||
+      (gap.reason !== "exempt" && gap.reason !== "writtenLimit" && (!isIdle(gap) || gap.isTotal)),
   );
   const rows = gaps.map((gap): Untested => ({
     dimension: "checks",

@@ -9,7 +9,7 @@ import { statedIn, swarmScenario } from "../swarm/plan.ts";
 import type { CampaignPlan, Job, Outcome } from "./job.ts";
 import type { Registry } from "../../scenario/load.ts";
 import type { CheckGap } from "../../explain/remarks/checks.ts";
-import { withGaps } from "../checks/account.ts";
+import { withChecksOf, withGaps } from "../checks/account.ts";
 
 type RunOutcome = Omit<Outcome, "index" | "seed">;
 
@@ -43,6 +43,7 @@ export function withAdditionalRuns(
   simulate: (job: Job) => RunOutcome,
 ): RunOutcome {
   if (own.kind !== "pass") return own;
+  let all = own;
   const passed: string[] = [];
   const discarded: CheckGap[] = [];
   for (const additional of additionalRunsOf(plan, job, protocols)) {
@@ -52,11 +53,12 @@ export function withAdditionalRuns(
         return { ...outcome, failures: outcome.failures.map((one) => ({ ...one, additional })) };
       if (outcome.kind === "pass" && outcome.checked?.includes("progress"))
         passed.push(coveredKey({ kind: "additional", name: additional }));
-      if (outcome.kind !== "pass") discarded.push({ name: additional, reason: "discarded", detail: outcome.kind });
+      if (outcome.kind === "pass") all = withChecksOf(all, additional, outcome);
+      else discarded.push({ name: additional, reason: "discarded", detail: outcome.kind });
     } catch (error) {
       if (!(error instanceof SlowRunError)) throw error;
       discarded.push({ name: additional, reason: "discarded", detail: "endless" });
     }
   }
-  return withGaps({ ...own, covered: [...own.covered, ...passed].sort() }, discarded);
+  return withGaps({ ...all, covered: [...own.covered, ...passed].sort() }, discarded);
 }

@@ -148,6 +148,7 @@ export interface Outcome {
   readonly checked?: readonly string[] | undefined;
   /** The declared checks that it dropped or relaxed. */
   readonly checkGaps?: readonly CheckGap[] | undefined;
+  readonly additionalChecks?: readonly AdditionalChecks[] | undefined;
   /** Its longest outage that ended, and the timers that are longer. */
   readonly longestFaultNs?: number | undefined;
   readonly timers?: readonly ProtocolTimer[] | undefined;
@@ -239,4 +240,10 @@ export interface Finding {
   readonly key: string;
   /** As it was in this run. */
   readonly text: string;
+}
+
+/** The checks of one additional run, or of one cluster's walks. */
+export interface AdditionalChecks extends Pick<Outcome, "checked" | "checkGaps"> {
+  /** Such as `longFaults` or `walks`. */
+  readonly additional: string;
 }

@@ -37,6 +37,7 @@ import { isCutOff, judgeRun } from "./verdict.ts";
 import { driveNow, type Guard } from "../../run/drive.ts";
 import { load, type Registry } from "../../scenario/load.ts";
 import { gapsOfRun, withGaps } from "../checks/account.ts";
+import { forLongOutage } from "../checks/plan.ts";
 import { judgeQuestionRun } from "../checks/question.ts";
 import { withLongFaults } from "../long-faults/job.ts";
 import { TimerWatch, type Watched } from "../long-faults/timers.ts";
@@ -114,7 +115,8 @@ export function runJob(plan: CampaignPlan, job: Job, means: Means): Outcome {
       const first = search(plan, job, { ...means, onWatched: (one) => (watched = one) });
       const own = withAdditionalRuns(plan, job, means.protocols, first, searched);
       const run = (scenario: Scenario, mostEvents: number, onWatched: Means["onWatched"]) =>
-        outcomeOf({ ...plan, mostEvents }, job, scenario, { ...means, onWatched }, leanOptions(plan, means));
+        outcomeOf({ ...forLongOutage(plan, watched!.scenario), mostEvents }, job, scenario, { ...means, onWatched },
+          leanOptions(plan, means));
       return watched ? withLongFaults({ plan, job, protocols: means.protocols, guard: means.guard, watched, run }, own)
         : own;
     };

@@ -4,7 +4,7 @@ import { NS_PER_MS } from "../../kernel/time.ts";
 import type { Guard } from "../../run/drive.ts";
 import { SlowRunError } from "../../run/driving/patience.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { withGaps } from "../checks/account.ts";
+import { withChecksOf, withGaps } from "../checks/account.ts";
 import { coveredKey, isCodePath } from "../guidance/covered.ts";
 import { additionalRunsOf } from "../jobs/additional-runs.ts";
 import type { Outcome } from "../jobs/job.ts";
@@ -130,7 +130,7 @@ function combined(own: RunOutcome, long: RunOutcome, timer: ProtocolTimer, mode:
   const handlers = long.covered.filter(isCodePath);
   const passed = long.kind === "pass" ? [coveredKey({ kind: "additional", name: "longFaults" })] : [];
   return {
-    ...own,
+    ...withChecksOf(own, "longFaults", long),
     covered: [...new Set([...own.covered, ...handlers, ...passed])].sort(),
     timers: [...(own.timers ?? []), ...later],
     longestFaultNs: Math.max(own.longestFaultNs ?? 0, long.longestFaultNs ?? 0),

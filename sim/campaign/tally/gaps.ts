@@ -17,6 +17,10 @@ export interface CountedGap extends CheckGap {
   readonly runs: number;
   /** No run made this check, or none made it with its declared deadline. */
   readonly isTotal: boolean;
+  /** Set if `runs` counts additional runs of this kind, such as `longFaults` or `walks`. */
+  readonly additional?: string | undefined;
+  /** None of those made the check. */
+  readonly isTotalOfKind?: boolean | undefined;
 }
 
 export interface PooledGaps {
@@ -36,10 +40,15 @@ export class GapTally {
   /** By check, invariant or hook: the runs that dropped it. */
   readonly #droppingRuns = new Map<string, number>();
   readonly #timers = new Map<string, ProtocolTimer>();
+  readonly #additional = new Map<string, GapTally>();
   #runs = 0;
   #longestFaultNs = 0;
 
-  add({ checked, checkGaps = [], timers = [], longestFaultNs = 0 }: Outcome): void {
+  add({ checked, checkGaps = [], additionalChecks = [], timers = [], longestFaultNs = 0 }: Partial<Outcome>): void {
+    for (const { additional, ...checks } of additionalChecks) {
+      if (!this.#additional.has(additional)) this.#additional.set(additional, new GapTally());
+      this.#additional.get(additional)!.add(checks);
+    }
     if (checked === undefined) return;
     this.#runs += 1;
     for (const name of checked) {
@@ -61,16 +70,38 @@ export class GapTally {
   }
 
   report(): PooledGaps {
-    const gaps = [...this.#gaps.values()].sort((one, other) => other.runs - one.runs);
+    const own = this.#counted();
+    const gaps = [...own, ...this.#additionalGaps(own)];
     const longestFaultNs = this.#longestFaultNs;
     const longerTimers = [...this.#timers.values()]
       .filter((timer) => expiryNs(timer) >= longestFaultNs)
       .sort((one, other) => other.delayNs - one.delayNs);
     return {
-      ...(gaps.length > 0 && { checkGaps: gaps.map((gap) => ({ ...gap, isTotal: this.#isTotal(gap) })) }),
+      ...(gaps.length > 0 && { checkGaps: gaps }),
       ...(longestFaultNs > 0 && { longestFaultNs }),
       ...(longerTimers.length > 0 && { longerTimers }),
     };
+  }
+
+  #counted(): CountedGap[] {
+    const gaps = [...this.#gaps.values()].sort((one, other) => other.runs - one.runs);
+    return gaps.map((gap) => ({ ...gap, isTotal: this.#isTotal(gap) }));
+  }
+
+  /** Leaves out what `own`, the gaps of the seeds' own runs, already say. */
+  #additionalGaps(own: readonly CountedGap[]): CountedGap[] {
+    const isKnown = (gap: CountedGap): boolean => {
+      const same = own.filter((one) => checkLabel(one) === checkLabel(gap) && effectOf(one) === effectOf(gap));
+      if (effectOf(gap) === "dropped" && gap.isTotal) return same.some((one) => one.isTotal);
+      return same.some((one) => whyText(one) === whyText(gap));
+    };
+    return [...this.#additional.keys()].sort().flatMap((additional) =>
+      this.#additional
+        .get(additional)!
+        .#counted()
+        .filter((gap) => effectOf(gap) !== "note" && !isIdle(gap) && !isKnown(gap))
+        .map((gap) => ({ ...gap, additional, isTotal: false, isTotalOfKind: gap.isTotal })),
+    );
   }
 
   #isTotal(gap: CheckGap): boolean {
@@ -89,8 +120,8 @@ export const isIdle = ({ reason }: CheckGap): boolean => reason === "noEvent" ||
 
 /** A scenario about a bundled protocol usually studies one of its guarantees, and leaves out the others on purpose. */
 const CHOSEN: readonly GapReason[] = ["options", "expect", "invariantsOff"];
-/** These drop no guarantee of the system itself, or only under faults that it was not written for. */
-const ALWAYS_LESSER: readonly GapReason[] = ["writtenLimit", "part", "fixedSetting"];
+/** These drop no guarantee of the system itself, or only under other options or faults. */
+const ALWAYS_LESSER: readonly GapReason[] = ["writtenLimit", "part", "partState", "otherOptions", "fixedSetting"];
 /** These occur in some runs of every hunt, so another reason says more. */
 const BY_CHANCE: readonly GapReason[] = ["clientsStop", "noRetries", "undecided", "aborted", "tolerance"];
 
@@ -103,7 +134,7 @@ export function isLesser(gap: CheckGap): boolean {
 /** Each check that no run made, with its main reason. */
 export function neverChecked({ checkGaps = [] }: PooledGaps): CountedGap[] {
   const rank = (gap: CheckGap): number =>
-    isLesser(gap) || CHOSEN.includes(gap.reason) ? 2 : Number(BY_CHANCE.includes(gap.reason));
+    isLesser(gap) ? 3 : CHOSEN.includes(gap.reason) ? 2 : Number(BY_CHANCE.includes(gap.reason));
   return checkGaps
     .filter((gap) => gap.isTotal && effectOf(gap) === "dropped")
     .sort((one, other) => rank(one) - rank(other))

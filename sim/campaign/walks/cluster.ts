@@ -1,7 +1,6 @@
 /** A cluster to walk. It is generated like a run, so it stays within the protocol's `swarm` and the fixed settings. */
 import { Stream } from "../../kernel/stream.ts";
 import { ms } from "../../kernel/time.ts";
-import type { AnyProtocol } from "../../protocol.ts";
 import { hasHandler } from "../../protocol/parts.ts";
 import { isProgram } from "../../runtime/program.ts";
 import { Dice } from "../../scenario/random/dice.ts";
@@ -12,6 +11,9 @@ import type { RunContext } from "../swarm/context.ts";
 import { compact, isFields, omit, time, type Fields, type SwarmData } from "../swarm/data.ts";
 import { toleratedBy } from "../swarm/faults/twins.ts";
 import { generateBase, type Generation } from "../swarm/generate.ts";
+import type { CheckPlan } from "../checks/changes.ts";
+import { isOwnProtocol } from "../checks/ownership.ts";
+import type { AdditionalChecks } from "../jobs/job.ts";
 import { planChecks } from "../checks/plan.ts";
 import { commandItems, walkCommands } from "./commands.ts";
 import { assumedLimitNs } from "../long-faults/timers.ts";
@@ -21,6 +23,7 @@ export interface WalkedCluster {
   /** A scenario without operations, crashes and timing. */
   readonly data: SwarmData;
   readonly losesMessages: boolean;
+  readonly checks: AdditionalChecks;
   /** The checks that the protocol guarantees if these faults are added, written like `expect`. */
   expectWith(faults: readonly Fields[]): Fields;
 }
@@ -74,10 +77,13 @@ function clusterOf(
       faults: twins.length > 0 ? [{ at: "0s", twin: twins }] : undefined,
     }),
   } as SwarmData;
-  const expectWith = (faults: readonly Fields[]): Fields =>
-    safetyOf(protocol, { ...data, faults: [...(data.faults ?? []), ...likeWalks(context, horizonMs), ...faults] });
+  const planWith = (faults: readonly Fields[]): CheckPlan => {
+    const all = [...(data.faults ?? []), ...likeWalks(context, horizonMs), ...faults];
+    return planChecks({ purpose: "walk", protocol, data: { ...data, faults: all } });
+  };
+  const expectWith = (faults: readonly Fields[]): Fields => planWith(faults).expect;
   const commands = commandItems(context, dice);
-  const expect = expectWith(commands);
+  const { expect, gaps } = planWith(commands);
   const survives = (crash: string | undefined): boolean =>
     JSON.stringify(expectWith([...commands, { at: "1ms", for: "1ms", crash }])) === JSON.stringify(expect);
   const limits: WalkLimits = {
@@ -92,7 +98,8 @@ function clusterOf(
   };
   const faults = [...(data.faults ?? []), ...commands];
   const scenario = parse({ ...data, ...(faults.length > 0 && { faults }), expect });
-  return { setup: walkSetupOf(scenario, limits, walkCommands(scenario, commands)), data, losesMessages, expectWith };
+  const setup = walkSetupOf(scenario, limits, walkCommands(scenario, commands));
+  return { setup, data, losesMessages, expectWith, checks: checksOf({ expect, gaps }, scenario) };
 }
 
 /** Restarts in quick succession amount to a power loss. A walk does not report broken connections. */
@@ -117,8 +124,11 @@ function likeWalks({ allows, protocol }: RunContext, horizonMs: number): Fields[
   return faults.flatMap(([feature, item]) => (isUsed(feature) ? { at: "0s", for: time(horizonMs), ...item } : []));
 }
 
-const safetyOf = (protocol: AnyProtocol, data: SwarmData): Fields =>
-  planChecks({ purpose: "walk", protocol, data }).expect;
+const checksOf = ({ expect, gaps }: CheckPlan, scenario: Scenario): AdditionalChecks => ({
+  additional: "walks",
+  checked: Object.keys(expect),
+  checkGaps: isOwnProtocol(scenario) ? gaps.map((gap) => ({ ...gap, isOwn: true })) : gaps,
+});
 
 function twinsOf(context: RunContext, dice: Dice): string[] {
   const { nodes, swarm, allows } = context;

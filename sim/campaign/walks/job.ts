@@ -80,7 +80,8 @@ function withBatch(own: RunOutcome, { walked, remarks }: ReturnType<typeof walkB
   const noted = remarks.length === 0 ? own : { ...own, remarks: [...(own.remarks ?? []), ...remarks] };
   if (walked === undefined) return noted;
   const operations = { invoked: 0, answered: 0, ...own.operations, walks: walked.walks, walkSteps: walked.steps };
-  if (walked.found === undefined) return { ...noted, operations };
+  const additionalChecks = [...(own.additionalChecks ?? []), ...walked.checks];
+  if (walked.found === undefined) return { ...noted, operations, additionalChecks };
   const { digest } = walked.found.outcome;
   return { ...noted, operations, kind: "fail", digest, failures: [walkedFailure(walked.found)] };
 }

@@ -41,6 +41,7 @@ export interface Walked {
   steps: number;
   /** The check of each violation that the simulator did not reproduce, or that no guarantee rules out. */
   readonly unconfirmed: string[];
+  readonly checks: WalkedCluster["checks"][];
   found?: Reproduced;
   /** A violation that needs timers to fire at will, in a protocol that may rely on their delays. */
   suspected?: Reproduced;
@@ -59,7 +60,7 @@ const depthShareOf = ({ topology, workload }: WalkSetup): number =>
 
 /** Walks the clusters that `batch` selects. `budget` is in steps. */
 export function takeWalks(batch: number, budget: number, means: WalkMeans): Walked {
-  const walked: Walked = { walks: 0, steps: 0, unconfirmed: [] };
+  const walked: Walked = { walks: 0, steps: 0, unconfirmed: [], checks: [] };
   const parse = (data: ScenarioData): Scenario => means.load(JSON.stringify(means.complete(data)));
   const seeds = Array.from({ length: BROAD_CLUSTERS + 1 }, (_, at) => batch * (BROAD_CLUSTERS + 1) + at);
   const clusters = seeds.flatMap((seed) => walkedCluster(means.generation, seed, parse) ?? []);
@@ -67,6 +68,7 @@ export function takeWalks(batch: number, budget: number, means: WalkMeans): Walk
   const walk = (cluster: WalkedCluster, emphasis: Emphasis, share: number): void => {
     const search = new WalkSearch(cluster.setup, dice, emphasis);
     walkCluster({ cluster, search, dice, means, walked }, share * budget);
+    walked.checks.push(cluster.checks);
     walked.walks += search.walks;
     walked.steps += search.steps;
   };

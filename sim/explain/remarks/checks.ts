@@ -18,6 +18,7 @@ const note = (why: ReasonRow["why"]): ReasonRow => ({ effect: "note", why });
 
 export const gapReasons = {
   options: dropped(() => "it is not guaranteed with these options", "use other options"),
+  otherOptions: dropped((setting) => `it is guaranteed only with \`${setting}\``, "set that option"),
   withdrawn: dropped(() => "`swarm.guarantees` withdrew it", "try more runs, or hold fewer settings fixed"),
   exempt: dropped((because) => because, "try more runs, or narrow `swarm.exemptions`"),
   removal: dropped(
@@ -47,14 +48,18 @@ export const gapReasons = {
   invariantsOff: dropped(() => "it is turned off", "remove `invariants: off`"),
   writtenLimit: dropped(() => "its limit applies only to the scenario as written", "use `run`"),
   fixedSetting: dropped((key) => `\`${key}\` is fixed`, "leave that setting to the hunt"),
-  walk: dropped(() => "a walk has no deadlines or metrics", "try more runs"),
+  walk: dropped(() => "a walk has no deadlines, metrics or quiet end", "try more runs"),
   part: dropped(() => "a system does not inherit the guarantees of its parts", "declare it in the system's `promises`"),
+  partState: dropped(() => "only the system's own `replicated` is compared", "test the part by itself"),
+  version: dropped(() => "`versions` cannot add checks", "declare it in the protocol itself"),
+  oneReplica: dropped(() => "there were no two replicas to compare", "check `nodes`, `replicated` and `holds`"),
   noEvent: dropped((events) => `no node emitted ${events}`, "try more runs, or check the names in `onEvent`"),
   noCall: dropped(
     (hooks) => `nothing triggered its ${hooks}`,
     "check that the nodes, clients and fields that it watches exist",
   ),
   noHook: dropped(() => "it has no hook", "define `onChange`, `onEvent`, `onReply` or `onEnd`"),
+  unknownHook: dropped(() => "invariants have no such hook", "correct its name"),
   undecided: dropped(() => "it had no verdict", "try more runs"),
   aborted: dropped(() => "the run was aborted", "raise --run-events"),
 
@@ -65,6 +70,7 @@ export const gapReasons = {
   backlog: extended(() => "an overload leaves a backlog"),
   timescale: extended(() => "faults and clients were scaled to a long timer"),
 
+  fields: note((fields) => `its \`fields\` lists only ${fields}`),
   endedEarly: note(() => "every check had passed by then"),
   discarded: note((kind) => (kind === "unknown" ? "a check had no verdict" : "they took too long")),
 };

@@ -10,7 +10,13 @@ export interface HookUse {
 
 export const eventHook = (event: string): string => `onEvent.${event}`;
 
+const HOOKS = ["onChange", "onClientChange", "onReply", "onEnd"] as const;
+
+/** Members that are named like a hook and are none, such as `onFinish`. */
+export const unknownHooksOf = (invariant: Invariant): string[] =>
+  Object.keys(invariant).filter((key) => key.startsWith("on") && ![...HOOKS, "onEvent", "onceShown"].includes(key));
+
 export const hooksOf = (invariant: Invariant): string[] => [
-  ...(["onChange", "onClientChange", "onReply", "onEnd"] as const).filter((hook) => invariant[hook] !== undefined),
+  ...HOOKS.filter((hook) => invariant[hook] !== undefined),
   ...Object.keys(invariant.onEvent ?? {}).map(eventHook),
 ];
