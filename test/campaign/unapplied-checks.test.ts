@@ -49,6 +49,9 @@ const CASES: [RegExp, string, string[]?][] = [
   [/Not tested: .*store\/converged/, "system(converging)"],
   [/Not tested: .*store\/linearizable/, "system({ ...apart, promisesWith: () => ({ linearizable: true }) })"],
   [/`guard` was never checked, because `versions`/, "{ ...apart, versions: { 2: guard({ onChange: noWrites }) } }"],
+  [/`store\/guard` was never checked/, "system({ ...apart, versions: { 2: guard({ onChange: noWrites }) } })"],
+  [/Not tested: .*store\/unfinished/, 'system({ ...apart, unfinished: () => "No job finished." })'],
+  [/`guarantees` was never checked/, "{ ...apart, guarantees: { linearizable: true } }"],
   [/Not tested: .*onUpdate of guard/, "{ ...apart, ...guard({ onReply() {}, onUpdate: noWrites }) }"],
   [
     /Not tested: .*linearizable/,

@@ -23,7 +23,7 @@ import type { CheckPlan } from "./changes.ts";
 import { guaranteed, slowOptionGaps } from "./generated.ts";
 import { gapsOfInvariants } from "./invariant-gaps.ts";
 import { hasOwnSwarmGuarantees, isOwnProtocol } from "./ownership.ts";
-import { namesIn, otherOptionGaps, partGaps, promisedNames, versionGaps, type IsEvaluated } from "./unapplied.ts";
+import { misplacedGaps, namesIn, otherOptionGaps, partGaps, promisedNames, type IsEvaluated } from "./unapplied.ts";
 import { skipReason } from "./written.ts";
 
 export const withGaps = <One extends Pick<Outcome, "checkGaps">>(outcome: One, gaps: readonly CheckGap[]): One =>
@@ -57,7 +57,7 @@ export function gapsOfRun(run: Run, outcome: RunOutcome, dropped: readonly Check
     ...namesIn(promised).map((name): CheckGap => ({ name, reason: "expect" })),
     ...swarm.gaps.filter((gap) => effectOf(gap) === "dropped"),
     ...usual.map((name): CheckGap => ({ name, reason: "options" })),
-    ...versionGaps(protocol),
+    ...misplacedGaps(protocol),
     ...otherOptionGaps(protocol, options),
   ].filter(({ name }, at, all) => !isEvaluated(name) && all.findIndex((one) => one.name === name) === at);
   const gaps = [

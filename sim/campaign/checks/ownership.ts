@@ -11,8 +11,8 @@ const someBundled = (matches: (one: AnyProtocol) => unknown): boolean => [...bun
 export const hasOwnPromises = (protocol: AnyProtocol): boolean =>
   !someBundled(({ promises }) => promises === protocol.promises);
 
-export const hasOwnPromisesWith = ({ promisesWith }: AnyProtocol): boolean =>
-  promisesWith !== undefined && !someBundled((one) => one.promisesWith === promisesWith);
+export const isOwnField = (protocol: AnyProtocol, field: keyof AnyProtocol): boolean =>
+  protocol[field] !== undefined && !someBundled((one) => one[field] === protocol[field]);
 
 export const hasOwnSwarmGuarantees = ({ swarm }: AnyProtocol): boolean =>
   swarm?.guarantees !== undefined && !someBundled((one) => one.swarm?.guarantees === swarm.guarantees);

@@ -18,7 +18,7 @@ const note = (why: ReasonRow["why"]): ReasonRow => ({ effect: "note", why });
 
 export const gapReasons = {
   options: dropped(() => "it is not guaranteed with these options", "use other options"),
-  otherOptions: dropped((setting) => `it is guaranteed only with \`${setting}\``, "set that option"),
+  otherOptions: dropped((setting) => `it needs other options, such as \`${setting}\``, "set that option"),
   withdrawn: dropped(() => "`swarm.guarantees` withdrew it", "try more runs, or hold fewer settings fixed"),
   exempt: dropped((because) => because, "try more runs, or narrow `swarm.exemptions`"),
   removal: dropped(
@@ -52,6 +52,7 @@ export const gapReasons = {
   part: dropped(() => "a system does not inherit the guarantees of its parts", "declare it in the system's `promises`"),
   partState: dropped(() => "only the system's own `replicated` is compared", "test the part by itself"),
   version: dropped(() => "`versions` cannot add checks", "declare it in the protocol itself"),
+  unknownField: dropped(() => "protocols have no such field", "use `promises` or `invariants`"),
   oneReplica: dropped(() => "there were no two replicas to compare", "check `nodes`, `replicated` and `holds`"),
   noEvent: dropped((events) => `no node emitted ${events}`, "try more runs, or check the names in `onEvent`"),
   noCall: dropped(
