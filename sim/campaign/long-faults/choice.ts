@@ -28,6 +28,7 @@ const SEQUEL_BUDGET = { early: 4, usual: 0.3 };
 
 /** In multiples of the timer. A periodic timer may notice an outage only when it fires for the second time. */
 const TWICE = 2.25;
+const NEAR = 1.5;
 const LONGER = 1.25;
 const SHORTER = 0.9;
 const OUTAGE_LENGTHS = [SHORTER, LONGER, LONGER, TWICE];
@@ -80,7 +81,8 @@ export class LongRuns {
     const dice = this.#dice;
     const reachable = timers.filter((timer) => this.#isLong(timer) && this.#isReachable(timer));
     if (reachable.length === 0) return undefined;
-    const timer = dice.pick(reachable);
+    const picked = dice.pick(reachable);
+    const timer = this.#isEarly ? longestNear(picked, reachable) : picked;
     if (this.#repaysAdvance(timer)) return undefined;
     const scaled = this.#scaled(timer);
     const canScale = scaled !== undefined && scenario.generated !== undefined && !this.#isEarly;
@@ -162,6 +164,12 @@ export class LongRuns {
     return { timer, events, scenario: (isQuick) => (isQuick ? undefined : ifValid(written)) };
   }
 }
+
+/** A holder resigns after 24 s, and its lease expires after 30 s. One outage can outlast both at about the same cost. */
+const longestNear = (timer: ProtocolTimer, all: readonly ProtocolTimer[]): ProtocolTimer =>
+  all
+    .filter(({ delayNs }) => delayNs <= NEAR * timer.delayNs)
+    .reduce((longest, one) => (one.delayNs > longest.delayNs ? one : longest), timer);
 
 const scaledKind = (protocol: AnyProtocol, kind: RunKind, dice: Dice): Partial<Generation> =>
   brokenLinksClaim(protocol) !== undefined && dice.chance(BROKEN_LINKS_SHARE)
