@@ -10,7 +10,14 @@ import type { Fields, SwarmData } from "../swarm/data.ts";
 import { withinMs } from "../swarm/timeline.ts";
 import { drop, type CheckPlan } from "./changes.ts";
 import { generatedChecks, guaranteed, walkChecks, type GeneratedShape } from "./generated.ts";
-import { addedGuarantees, questionChecks, withoutLimits, type HuntRoom, type ScenarioChange } from "./written.ts";
+import {
+  addedGuarantees,
+  lengthenedChecks,
+  questionChecks,
+  withoutLimits,
+  type HuntRoom,
+  type ScenarioChange,
+} from "./written.ts";
 
 /** The runs that need checks. */
 export type CheckRequest =
@@ -18,6 +25,7 @@ export type CheckRequest =
   | { purpose: "walk"; protocol: AnyProtocol; data: SwarmData }
   | { purpose: ScenarioChange | "question"; scenario: Scenario }
   | { purpose: "addedGuarantees"; scenario: Scenario; room: HuntRoom }
+  | { purpose: "lengthened"; scenario: Scenario; recoveryMs: number }
   | { purpose: "faultsAfterWorkload"; expect: Fields };
 
 export function planChecks(request: CheckRequest): CheckPlan {
@@ -32,6 +40,8 @@ export function planChecks(request: CheckRequest): CheckPlan {
       return withoutLimits(request.scenario, request.purpose);
     case "addedGuarantees":
       return addedGuarantees(request.scenario, request.room);
+    case "lengthened":
+      return lengthenedChecks(request.scenario, request.recoveryMs);
     case "faultsAfterWorkload":
       return drop({ expect: request.expect, gaps: [] }, ["progress"], "clientsStop");
     case "question":

@@ -52,7 +52,9 @@ function timerRows(plan: CampaignPlan, { swarm }: AnyProtocol, report: HuntRepor
   const longest =
     longestFaultNs === 0 ? "no outage ended" : `the longest outage lasted ${formatDuration(longestFaultNs)}`;
   // A bundled protocol has many options that a scenario never uses.
-  const named = longerTimers.filter(({ name, isOption }) => !isOption || plan.module !== undefined || isHeld(plan, name));
+  const named = longerTimers.filter(
+    ({ name, isOption }) => !isOption || plan.module !== undefined || isHeld(plan, name),
+  );
   const detail = `no fault outlasted ${longerTimers.map(timerText).join(", ")}; ${longest}${why ?? ""}`;
   return [
     { dimension: "timers", detail, items: named.map(({ name, delayNs }) => `${name} ${formatDuration(delayNs)}`) },
@@ -119,7 +121,7 @@ function runsText({ runs, additional }: CountedGap): string {
   return `${countOf(runs, "run")}${additional === undefined ? "" : ` with ${additional}`}`;
 }
 
-function gapText(gap: CountedGap): string {
+export function gapText(gap: CountedGap): string {
   const { name, reason, withinMs = 0 } = gap;
   const runs = runsText(gap);
   const why = `because ${whyText(gap)}`;

@@ -1,5 +1,6 @@
 /** The rules of `planChecks` for runs that are derived from a written scenario. */
 import type { GapReason } from "../../explain/remarks/checks.ts";
+import { ms, NS_PER_MS } from "../../kernel/time.ts";
 import { isMonitoringMetric } from "../../metrics/alerts/metrics.ts";
 import { comparedParts } from "../../protocol/parts.ts";
 import { expectationsOf } from "../../run/lean.ts";
@@ -7,8 +8,9 @@ import { architectureOf } from "../../runtime/architecture.ts";
 import { demandsHarm } from "../../scenario/outcome/harm.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
+import { RECOVERS } from "../../scenario/services/config.ts";
 import { expectationName } from "../audit/audit.ts";
-import { readData } from "../shrink/data.ts";
+import { readData, timeOf, timeText } from "../shrink/data.ts";
 import { huntingOf } from "../subject.ts";
 import type { Fields, SwarmData } from "../swarm/data.ts";
 import { drop, type CheckPlan } from "./changes.ts";
@@ -48,6 +50,18 @@ export function withoutLimits(scenario: Scenario, change: ScenarioChange): Check
   );
   const limits = Object.fromEntries(dropped.map(({ metric, text }) => [metric, text]));
   return drop({ expect: { ...expect, ...limits }, gaps: [] }, Object.keys(limits), "writtenLimit");
+}
+
+/** For a run of services with long faults. The deadlines in its `expect` were written for short ones. */
+export function lengthenedChecks(scenario: Scenario, recoveryMs: number): CheckPlan {
+  const { expect, gaps } = drop(withoutLimits(scenario, "addedFaults"), ["progress"], "writtenLimit");
+  const deadlines = Object.entries({
+    [RECOVERS]: scenario.deployment?.recoversWithinNs,
+    converged: timeOf(Object(expect["converged"]).within),
+  }).flatMap(([name, ns]) => (ns === undefined ? [] : { name, ns: ns + ms(recoveryMs) }));
+  const later = deadlines.map(({ name, ns }) => [name, { ...Object(expect[name]), within: timeText(ns) }]);
+  const extended = deadlines.map(({ name, ns }) => ({ name, reason: "timescale", withinMs: ns / NS_PER_MS }) as const);
+  return { expect: { ...expect, ...Object.fromEntries(later) }, gaps: [...gaps, ...extended] };
 }
 
 /** What a hunt of a scenario knows about its runs beforehand. */

@@ -1,4 +1,5 @@
 /** The kinds of fault that could affect a scenario's services, and the test's actions, that no run of a hunt had. */
+import { gapText } from "../../campaign/checks/report.ts";
 import { runsWith } from "../../campaign/guidance/covered.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
@@ -50,9 +51,11 @@ export function unreachedTimers(plan: CampaignPlan, { longerTimers = [], checkGa
   const restriction = restrictionIn(plan);
   const why = restriction === undefined ? "" : ` (the scenario's \`${restriction}\` rules out longer faults)`;
   const discarded = checkGaps.reduce((sum, { reason, runs }) => sum + (reason === "discarded" ? runs : 0), 0);
+  const relaxed = checkGaps.filter(({ additional }) => additional !== undefined).map(gapText);
   const detail = `${countOf(discarded, "additional run")} had no verdict`;
   return [
     ...row("timers", `no fault outlasted${why}`, longerTimers.toReversed().map(serviceTimerText)),
     ...(discarded === 0 ? [] : [{ dimension: "checks", detail, items: [detail] } as const]),
+    ...relaxed.map((text): Untested => ({ dimension: "checks", detail: text, items: [text] })),
   ];
 }

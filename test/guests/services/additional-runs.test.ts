@@ -131,6 +131,14 @@ test("a pass states its longest outage, and the timers beyond it", async () => {
   );
 });
 
+test("a pass says that its long runs had a later deadline", { timeout: 300_000 }, async () => {
+  const cwd = projectOf(LOCK, { expect: { recovers: { within: "200s" } } }, { FIXED: "1" });
+  const { run } = await huntOf(cwd);
+  const seed = seeds(30).find((one) => run(one).additionalChecks?.[0]?.additional === "longFaults");
+  const { stdout } = await splitbrain(["hunt", "s.yaml", "--seed", `${seed}`, "--runs", "1"], { cwd });
+  expect(stdout.replace(/\s+/g, " ")).toMatch(/deadline of recovers to \S+ in 1 run with longFaults/);
+});
+
 test("a reset at a reliable service only warns, with a file that fails", { timeout: 300_000 }, async () => {
   const cwd = projectOf(RETRY);
   const { run } = await huntOf(cwd);

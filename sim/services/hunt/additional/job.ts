@@ -2,7 +2,7 @@
  * Some seeds have an additional run: with an outage that outlasts a timer, with a fault in a late recovery, or with
  * resets at a `reliable` service. The seed and its own run decide, so the choice is the same in every worker and shard.
  */
-import { withGaps } from "../../../campaign/checks/account.ts";
+import { withChecksOf, withGaps } from "../../../campaign/checks/account.ts";
 import { coveredKey } from "../../../campaign/guidance/covered.ts";
 import type { Result } from "../../../campaign/jobs/branches.ts";
 import type { CampaignPlan } from "../../../campaign/jobs/job.ts";
@@ -17,7 +17,7 @@ import type { Scenario } from "../../../scenario/scenario.ts";
 import { ABOUT_STATE } from "../../../scenario/services/state.ts";
 import { searchPlan, stageOf } from "../search.ts";
 import { chooseFaults, MAX_TIMER_NS, type AddedFaults } from "./faults.ts";
-import { canRest, lengthened, timesOf } from "./lengthen.ts";
+import { canRest, checksFor, lengthened, timesOf } from "./lengthen.ts";
 import type { RunProfile } from "./profile.ts";
 
 /** The events of these runs, for each event of the seeds' own. At 0.5 they would be a third of the hunt. */
@@ -56,7 +56,12 @@ function attempt(runs: SeedRuns, base: Scenario, added: AddedFaults, how: Parame
   const scenario = ifValid(() => load({ text: walked, file: runs.plan.file, protocols: runs.protocols }));
   try {
     const outcome = scenario && runs.run(scenario, how);
-    return outcome && { ...outcome, failures: outcome.failures.map((one) => ({ ...one, ...added.cause, walked })) };
+    return (
+      outcome && {
+        ...withGaps(outcome, checksFor(base, added).gaps),
+        failures: outcome.failures.map((one) => ({ ...one, ...added.cause, walked })),
+      }
+    );
   } catch {
     return undefined;
   }
@@ -86,7 +91,7 @@ function combined(own: Result, given: Result | undefined, { name }: AddedFaults,
   if (other.kind === "fail" && plan.longFaults === "fail" && name !== "reliableResets") return other;
   const { failures, digest, outputDigest } = other;
   return {
-    ...own,
+    ...withChecksOf(own, name, other),
     covered: [...own.covered, coveredKey({ kind: "additional", name })].sort(),
     timers: [...(own.timers ?? []), ...(other.timers ?? [])],
     longestFaultNs: Math.max(own.longestFaultNs ?? 0, other.longestFaultNs ?? 0),

@@ -1,10 +1,9 @@
 /** A scenario with added faults, and with the time that they and the recovery from them need. */
 import { planChecks } from "../../../campaign/checks/plan.ts";
 import { faultsOf, readData, timeOf, timeText, type ScenarioData } from "../../../campaign/shrink/data.ts";
-import { isFields, omit, time, type Fields } from "../../../campaign/swarm/data.ts";
+import { isFields, time, type Fields } from "../../../campaign/swarm/data.ts";
 import { ms } from "../../../kernel/time.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
-import { RECOVERS } from "../../../scenario/services/config.ts";
 import type { WorkloadConfig } from "../../../world/config.ts";
 import type { AddedFaults } from "./faults.ts";
 
@@ -22,17 +21,8 @@ function restingWorkload(written: ScenarioData["workload"], workload: WorkloadCo
   return { rate: [before, { for: time(rest.lengthMs), rate: "0/s" }, { rate }] };
 }
 
-/** Deadlines and limits on metrics were written for short faults. */
-function relaxed(scenario: Scenario, recoveryNs: number): Fields {
-  const { expect: written } = planChecks({ purpose: "addedFaults", scenario });
-  const deadline = (name: string, withinNs: number | undefined): Fields =>
-    withinNs === undefined ? {} : { [name]: { ...Object(written[name]), within: timeText(withinNs + recoveryNs) } };
-  return {
-    ...omit(written, ["progress"]),
-    ...deadline(RECOVERS, scenario.deployment?.recoversWithinNs),
-    ...deadline("converged", timeOf(Object(written["converged"]).within)),
-  };
-}
+export const checksFor = (scenario: Scenario, { recoveryMs }: AddedFaults) =>
+  planChecks({ purpose: "lengthened", scenario, recoveryMs });
 
 /** When the workload and the run end. `check` keeps at least the time that it had. */
 export function timesOf({ world: { workload, duration } }: Scenario, { rest, endMs, recoveryMs }: AddedFaults) {
@@ -58,6 +48,6 @@ export function lengthened(scenario: Scenario, added: AddedFaults): ScenarioData
     duration: timeText(durationNs),
     ...(workload.clients > 0 && { workload: { ...data.workload, ...calls } }),
     faults: [...faultsOf(data), ...added.faults],
-    ...(isFields(data["expect"]) && { expect: relaxed(scenario, recoveryNs) }),
+    ...(isFields(data["expect"]) && { expect: checksFor(scenario, added).expect }),
   };
 }
