@@ -139,6 +139,26 @@ test("long faults that end by `faultsEndMs` are allowed", async () => {
   await expect(assertProperty(patient, options)).rejects.toThrow("handlers return");
 });
 
+test("no overload is sized to a timeout of 30 s beside heartbeats of 50 ms", () => {
+  const cpuWith = (value: string) => {
+    const plan = { ...swarmPlan("raft", bundled), overrides: [{ path: "options.electionTimeout", value }] };
+    return swarmScenario(plan, { index: 0, seed: 20 }, bundled).generated!.data["cpu"];
+  };
+  // 200 messages in one timeout.
+  expect(cpuWith("150ms..300ms")).toEqual({ perMessage: "1.5ms" });
+  expect(cpuWith("15s..30s")).not.toEqual({ perMessage: "150ms" });
+});
+
+test("correct Raft with production's timeouts has time to converge", () => {
+  const overrides = [
+    { path: "options.electionTimeout", value: "15s..30s" },
+    { path: "options.heartbeat", value: "5s" },
+  ];
+  const plan = { ...swarmPlan("raft", bundled), overrides };
+  const { kind, checked } = runJob(plan, { index: 0, seed: 1 }, { protocols: bundled });
+  expect([kind, checked]).toEqual(["pass", expect.arrayContaining(["converged"])]);
+});
+
 // The first eight seeds of each thousand have the most long faults.
 test.each(Object.keys(bundled))("%s survives long faults", slow, (name) => {
   const plan = { ...swarmPlan(name, bundled), longFaults: "fail" as const };

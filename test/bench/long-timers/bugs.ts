@@ -27,7 +27,7 @@ export const SETS: Readonly<Record<string, readonly string[]>> = {
       "fresh/bookkeeper-fencing",
     ],
   ],
-  /** What `--choose 1 --cpu 15` printed. */
+  /** What `--choose 1 --cpu 15` printed. The CRDTs reject long delays, so the next bug in its order replaces theirs. */
   sample: [
     "raft:unconfirmed-reads",
     "cassandra-lwt",
@@ -37,7 +37,7 @@ export const SETS: Readonly<Record<string, readonly string[]>> = {
     "multi-paxos:retry-applied-twice",
     "outbox:writes-to-both",
     "chain:serves-before-it-has-all",
-    "crdt-2p-set:added-again",
+    "viewstamped:transfer-truncates-first",
     "work-queue:stale-move-acknowledged",
   ],
 };

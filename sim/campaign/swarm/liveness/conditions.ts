@@ -1,10 +1,13 @@
 /** Regions, limited bandwidth and overload. Each is sized to the protocol's timeouts, so that progress stays possible. */
+import { NS_PER_MS } from "../../../kernel/time.ts";
 import { isProgram } from "../../../runtime/program.ts";
 import type { Dice } from "../../../scenario/random/dice.ts";
 import type { RunContext } from "../context.ts";
 import { omit, time, type Fields, type SwarmData } from "../data.ts";
+import { durationsOf } from "../options.ts";
 import { WARM_UP } from "../outline.ts";
 import { rateOf } from "../workload/pace.ts";
+import { isLoaded } from "./runs.ts";
 import { toleranceOf } from "./tolerance.ts";
 
 const REGIONS = ["eu", "us", "ap"];
@@ -27,6 +30,15 @@ const BURST = 2;
 const DRAIN = (2 * LOAD.burst * BURST) / (1 - 2 * LOAD.steady);
 /** Few keys would make a backlog too hard to check. */
 const KEYS = { count: 1_000 };
+/** So many heartbeats in one timescale would use up the capacity by themselves. Shorter delays are for batching. */
+const HEARTBEATS = { most: 50, shortestMs: 50 };
+
+/** Beside a timeout of 30 s, a message would take 150 ms to handle, and heartbeats every 50 ms would never drain. */
+function mayHeartbeatsSaturate({ protocol, options, timescaleMs, scaledToMs }: RunContext): boolean {
+  const isFast = ({ delayNs }: { delayNs: number }): boolean =>
+    delayNs > 0 && HEARTBEATS.most * Math.max(HEARTBEATS.shortestMs, delayNs / NS_PER_MS) < timescaleMs;
+  return scaledToMs !== undefined || durationsOf(protocol, options).some(isFast);
+}
 
 export function spreadOverRegions(cluster: Fields): Fields {
   const { nodes } = cluster;
@@ -36,12 +48,15 @@ export function spreadOverRegions(cluster: Fields): Fields {
 }
 
 /** How much longer than usual clients may have to wait. */
-export const backlogMs = ({ liveness, timescaleMs }: RunContext, guarantee: string): number =>
-  guarantee === "progress" && liveness?.condition === "overload" ? DRAIN * timescaleMs : 0;
+export const backlogMs = (context: RunContext, guarantee: string): number =>
+  guarantee === "progress" && context.liveness?.condition === "overload" && !mayHeartbeatsSaturate(context)
+    ? DRAIN * context.timescaleMs
+    : 0;
 
 export function withCondition(context: RunContext, data: SwarmData, dice: Dice): SwarmData {
   const { liveness, protocol, stated, timescaleMs, exact = [] } = context;
   if (liveness === undefined || liveness.condition === "plain" || data.workload === undefined) return data;
+  if (isLoaded(liveness) && mayHeartbeatsSaturate(context)) return data;
   const retry = { after: time((2 * timescaleMs) / 3), backoff: time(timescaleMs / 30), max: time(2 * timescaleMs) };
   const backsOff = { ...omit(data.workload, ["hedge"]), ...(!isProgram(protocol.client) && { retry }) };
   const workload = exact.includes("workload") ? data.workload : { ...backsOff, ...stated.workload };
