@@ -1,6 +1,7 @@
 /** What a campaign would have found: the same runs of each of the protocol's mutants, and what caught each of them. */
 import type { AnyProtocol, Mutant } from "../../protocol.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
+import { writtenText } from "../../scenario/reading/written.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
 import { runsWith } from "../guidance/covered.ts";
 import { rulesOf } from "./rules.ts";
@@ -53,8 +54,14 @@ export function unmetBy({ world: { options, workload } }: Pick<Scenario, "world"
 export const isMet = ({ needs, asks }: Unmet): boolean => Object.keys(needs).length + asks.length === 0;
 
 /** What makes up for it. New operations are as frequent as the others. */
-export function asOverrides({ needs, asks }: Unmet, { world: { workload: { operations, script } } }: Pick<Scenario, "world">): Override[] {
-  const options = Object.entries(needs).map(([name, value]) => ({ path: `options.${name}`, value: String(value) }));
+export function asOverrides({ needs, asks }: Unmet,
+  { protocol, world: { workload: { operations, script } } }: Pick<Scenario, "protocol" | "world">): Override[] {
+  const options = Object.entries(needs).map(([name, value]) => {
+    const shape = protocol.options?.[name];
+    // A number is the value that handlers see, such as 0.2 for 20%.
+    const hasUnit = typeof value === "number" && (shape?.type === "ratio" || shape?.type === "duration");
+    return { path: `options.${name}`, value: hasUnit ? writtenText(shape, value) : String(value) };
+  });
   if (asks.length === 0 || script !== undefined) return options;
   const usual = Math.max(...operations.map(({ weight }) => weight));
   const weights = [...operations.map(({ f, weight }) => [f, weight] as const), ...asks.map((f) => [f, usual] as const)];
