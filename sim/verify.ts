@@ -1,5 +1,6 @@
 /** `verify`: a scenario as one assertion in an ordinary test. It runs the command line, and so uses all cores. */
 import type { HuntResult } from "./app/hunt/result.ts";
+import { gapTexts, lesserGaps, notTestedText } from "./campaign/checks/report.ts";
 import { rowOf, type CountedRemark } from "./explain/remarks/remark.ts";
 import { remarkLines } from "./explain/remarks/words.ts";
 import { builtin } from "./platform/machine.ts";
@@ -49,7 +50,8 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
   const hunt = await command<HuntResult>(["hunt", file, ...settings, ...flags({ runs, time, workers, out })]);
   const [failure] = hunt.failures;
   if (failure === undefined && hunt.verdict !== "pass") throw new ScenarioError(describeUndecided(hunt));
-  if (failure === undefined) return passed(hunt.runs, hunt.remarks);
+  if (failure === undefined)
+    return passed(hunt.runs, hunt.remarks, gapTexts(lesserGaps(hunt, true).filter(({ isOwn }) => isOwn)));
   const { original } = failure;
   const before =
     original === undefined ? "" : ` Before that, ${original.scenario} failed otherwise: ${original.message}`;
@@ -60,7 +62,8 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
 
 async function verifyRun(target: readonly string[], others: readonly string[], origin?: string): Promise<Verified> {
   const result = await command<RunResult>(["run", ...target, ...others]);
-  if (result.verdict === "pass") return passed(1, result.remarks);
+  const skipped = result.notAsked?.map(({ name, reason }) => `${name} (${reason.replace(/\.$/, "")})`);
+  if (result.verdict === "pass") return passed(1, result.remarks, skipped);
   const folder = builtin("path").resolve(target[0] as string, "..", result.services?.folder ?? ".");
   throw errorOf(describeFailure(result, `npx splitbrain run ${target.map(shellQuoted).join(" ")}`, folder, origin));
 }
@@ -71,9 +74,10 @@ function errorOf({ message, frames }: Described): ScenarioError {
   return error;
 }
 
-/** A note is only printed, because a test may require that there are no warnings. */
-export function passed(runs: number, remarks: readonly CountedRemark[] = []): Verified {
+/** A note or a gap is only printed, because a test may require that there are no warnings. */
+export function passed(runs: number, remarks: readonly CountedRemark[] = [], gaps: readonly string[] = []): Verified {
   for (const { text } of remarkLines(remarks)) console.warn(`splitbrain: ${text}`);
+  if (gaps.length > 0) console.warn(`splitbrain: ${notTestedText(gaps)}`);
   const lines = remarkLines(remarks.filter((one) => !rowOf(one).isOnlyPrinted));
   return { runs, warnings: lines.flatMap(({ label, text }) => (label === "warning" ? text : [])) };
 }

@@ -23,6 +23,8 @@ export interface Agreement<Shown> {
   readonly differingKeys?: number;
   /** There are keys, but no two running nodes hold the same one. */
   readonly isUnreplicated?: boolean;
+  /** Some key has fewer than two running holders. */
+  readonly hasUnreplicatedKey?: boolean;
   /** Who differs from whom: `n1, n2 | n3`. */
   groups(names: readonly string[]): string;
 }
@@ -135,6 +137,12 @@ export class KeyAgreement implements Agreement<Copies> {
   get isUnreplicated(): boolean {
     for (const { isHolder } of this.#keys.values()) if (isHolder.filter(Boolean).length > 1) return false;
     return this.#keys.size > 0;
+  }
+
+  get hasUnreplicatedKey(): boolean {
+    return [...this.#keys.values()].some(
+      ({ texts, isHolder }) => isHolder.filter(Boolean).length < 2 && texts.some((text) => text !== undefined),
+    );
   }
 
   get differingKeys(): number {

@@ -10,6 +10,12 @@ import { count, secondsText } from "./words.ts";
 /** Formats a time, with enough digits to tell it from the others in its sentence. */
 export type TimeFormat = (ns: number, others?: readonly number[]) => string;
 
+/** State that had no second replica to compare it with. */
+export interface Uncompared {
+  readonly part?: string;
+  readonly keys: "all" | "some";
+}
+
 export class Convergence<Shown extends string | Copies = string> {
   readonly #nodes: Agreement<Shown>;
   /** The nodes that run, and keep a copy. */
@@ -54,6 +60,12 @@ export class Convergence<Shown extends string | Copies = string> {
   /** False also if no replicas were compared. */
   get isDiverged(): boolean {
     return this.#running.size > 0 && this.convergedAt === null;
+  }
+
+  get uncompared(): Uncompared[] {
+    if (this.#running.size === 1 || this.#nodes.isUnreplicated) return [{ keys: "all" }];
+    // A key's other holders may be down.
+    return this.#running.size === this.#mostRunning && this.#nodes.hasUnreplicatedKey ? [{ keys: "some" }] : [];
   }
 
   /** How long after `settledNs` they came to show the same for good, in nanoseconds; null where they do not now, or already did when first compared after that. */

@@ -3,6 +3,9 @@
  * own. From outside its names carry the part's and a slash, `config/AppendEntries`; inside they carry none.
  */
 import { withOwnNames } from "./added-names.ts";
+import { predicates } from "./define-invariant.ts";
+import { readableView, readerOf } from "./readable-view.ts";
+import { originalOf } from "../data/readable/original.ts";
 import type { TimelineEntry } from "./timeline.ts";
 import { setField } from "../data/copy.ts";
 import { Layouts } from "../data/layouts.ts";
@@ -372,6 +375,17 @@ const partView = (view: View<any>, shownIn: ReturnType<typeof partReader>): View
   before: (node) => shownIn(view.before(node)),
 });
 
+/** If reads are recorded, they are those of the part's own fields. */
+function readablePartView(view: View<any>, shownIn: ReturnType<typeof partReader>): View<any> {
+  const reader = readerOf(view);
+  if (reader === undefined) return partView(view, shownIn);
+  const own = partView(view, (fields) => fields && shownIn(originalOf(fields)));
+  return readableView(own, reader);
+}
+
+/** For a predicate of a part: what it sees of a node's fields. */
+export const partReaders = new WeakMap<Invariant, ReturnType<typeof partReader>>();
+
 type OnChange = NonNullable<Invariant["onChange"]>;
 
 const onlyIn = (part: string, onChange: OnChange): OnChange => Object.assign(onChange, { "(part)": part });
@@ -384,13 +398,13 @@ function invariantsOf(part: string, parts: Table<unknown>): (invariant: Invarian
   const shownIn = partReader(part, parts);
   const views = new WeakMap<View<any>, View<any>>();
   const within = (view: View<any>): View<any> => {
-    if (!views.has(view)) views.set(view, partView(view, shownIn));
+    if (!views.has(view)) views.set(view, readablePartView(view, shownIn));
     return views.get(view) as View<any>;
   };
   const isOfPart = (f: string): boolean => insideOf(parts, f)?.part === part;
   return (invariant) => {
     const { onChange, onReply, onEnd } = invariant;
-    return {
+    const wrapper: Invariant = {
       ...invariant,
       name: outside(part, invariant.name),
       ...(invariant.fields !== undefined && { fields: invariant.fields.map((field) => outside(part, field)) }),
@@ -419,6 +433,10 @@ function invariantsOf(part: string, parts: Table<unknown>): (invariant: Invarian
         }),
       }),
     };
+    if (!predicates.has(invariant)) return wrapper;
+    predicates.set(wrapper, predicates.get(invariant)!);
+    partReaders.set(wrapper, shownIn);
+    return wrapper;
   };
 }
 

@@ -202,8 +202,9 @@ export const resultSchema: object = {
           doubtfulReads: {
             type: "array",
             items: object(
-              { kind: { type: "string" }, path: { type: "string" }, keys: { type: "array", items: { type: "string" } } },
-              ["keys"],
+              { kind: { type: "string" }, path: { type: "string" }, keys: { type: "array", items: { type: "string" } },
+                isOfPart: { type: "boolean" } },
+              ["keys", "isOfPart"],
             ),
           },
         }, ["soundReads", "doubtfulReads"]),

@@ -6,7 +6,10 @@ import type { AnyProtocol } from "../protocol.ts";
 import { comparedParts } from "../protocol/parts.ts";
 import type { WorldOptions } from "../world/world.ts";
 
-export type ConvergenceCheck = Pick<Convergence, "convergedAt" | "isDiverged" | "timeToConverge" | "verdict">;
+export type ConvergenceCheck = Pick<
+  Convergence,
+  "convergedAt" | "isDiverged" | "uncompared" | "timeToConverge" | "verdict"
+>;
 
 interface Wiring {
   readonly convergence: ConvergenceCheck;
@@ -42,6 +45,10 @@ function ofAll(parts: readonly (Wiring & { readonly part: string })[]): Converge
     },
     get isDiverged() {
       return parts.some(({ convergence }) => convergence.isDiverged);
+    },
+    get uncompared() {
+      const each = parts.flatMap(({ part, convergence }) => convergence.uncompared.map((one) => ({ ...one, part })));
+      return each.filter(({ keys }) => keys === "all").length === parts.length ? [{ keys: "all" as const }] : each;
     },
     timeToConverge(settledNs) {
       const times = parts.map(({ convergence }) => convergence.timeToConverge(settledNs));

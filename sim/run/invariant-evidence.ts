@@ -3,7 +3,12 @@ import { remark, type Remark } from "../explain/remarks/remark.ts";
 import type { InvariantEvidence } from "../runtime/invariants/evidence.ts";
 
 export const doubtRemarks = ({ name, doubtfulReads = [] }: InvariantEvidence): Remark[] =>
-  doubtfulReads.map((doubt) => remark("invariant.doubt", `${name}: ${doubt.path}`, { invariant: name, ...doubt }));
+  doubtfulReads.map((doubt) =>
+    remark(doubt.isOfPart ? "invariant.partDoubt" : "invariant.doubt", `${name}: ${doubt.path}`, {
+      invariant: name,
+      ...doubt,
+    }),
+  );
 
 /** One run may lack a field or a key that another has, so only what neither run found stays missing or doubtful. */
 export function pooledEvidence(one: InvariantEvidence, other: InvariantEvidence | undefined): InvariantEvidence {

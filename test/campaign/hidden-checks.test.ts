@@ -1,5 +1,6 @@
 /** Broken modules that pass because a check is left out. Every caller must name that check. */
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { verify } from "../../sim/verify.ts";
 import { isNightly } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";
@@ -97,4 +98,18 @@ test("a deadline in `expect` that is later than the guarantee is reported", asyn
     "expect: { progress: { within: 1s } }",
   );
   expect(await output("run")).toContain("extended the deadline of progress to 1s, because `expect` says so");
+  expect(await output("sweep")).toContain("Not tested: the declared deadline of progress (extended to as much as 1s");
+});
+
+test.each([
+  ["onEnd: breach", {}, "guard (it needs 2s"],
+  ["onChange() {}, onEvent: { won: breach }", { runs: 2, workers: 1 }, "skipped onEvent.won of guard"],
+])("verify prints that it left out a hook of { %s }", async (hooks, options, gap) => {
+  const scenario = "version: 1\nprotocol: ./p.js\nduration: 2s\nworkload: { rate: 20/s }\n";
+  const out = folderWith({ "p.js": moduleOf(`watched({ ${hooks} })`), "s.yaml": scenario });
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const { warnings } = await verify(`${out}/s.yaml`, { ...options, out });
+  expect(warn.mock.calls.join()).toContain(`Not tested: ${gap}`);
+  expect(warnings.join()).not.toContain("guard");
 });

@@ -5,7 +5,9 @@ import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";
 
 /** The nodes of `apart` never communicate. Those of `detector` emit `evicted` after 30 s without a heartbeat. */
-const moduleOf = (body: string): string => `import { defineSystem, seconds } from "splitbrain";
+const moduleOf = (
+  body: string,
+): string => `import { defineInvariant, defineSystem, protocols, seconds } from "splitbrain";
 const apart = {
   name: "apart",
   model: "kv",
@@ -45,7 +47,32 @@ async function hunted(body: string, ...flags: string[]): Promise<string> {
 
 const CASES: [RegExp, string, string[]?][] = [
   [/Partly checked: skipped evictions.count in \d runs? with longFaults, because its limit/, "detector"],
-  [/`converged` was never checked, because there were no two replicas/, "{ ...converging, holds: () => false }"],
+  [
+    /`converged` was never checked, because there were no two replicas.*Checked: invariants\./,
+    "{ ...converging, holds: () => false }",
+  ],
+  [
+    /converged for some keys/,
+    '{ ...converging, replicated: ({ values }) => ({ ...values, id: 1 }), holds: (_, key) => key === "id" }',
+  ],
+  [
+    /Not tested: .*converged for the part b/,
+    `defineSystem({ ...converging, replicated: undefined,
+      parts: { a: apart, b: { ...apart, replicated: () => ({ id: 1 }), holds: () => false } } })`,
+  ],
+  [
+    /^(?!.*reads `role`).*“store\/guard” reads `writes`, which was always undefined/,
+    'system({ ...apart, invariants: [defineInvariant("guard", (node) => node.role === "replica" && !node.writes)] })',
+  ],
+  [
+    /Not tested: skipped check \(guard/,
+    '{ ...apart, ...guard({ onReply: () => ({ message: "broken", nodes: ["n1", "n2"] }) }) }',
+    ["s.yaml", "--set", "faults=[{ at: 0s, twin: n1 }]"],
+  ],
+  [
+    /`store\/guard` was never checked, because nothing triggered/,
+    "system({ ...apart, ...guard({ summary: protocols.raft.invariants[0].summary, onReply: noWrites }) })",
+  ],
   [/Not tested: .*store\/converged/, "system(converging)"],
   [/Not tested: .*store\/linearizable/, "system({ ...apart, promisesWith: () => ({ linearizable: true }) })"],
   [/`guard` was never checked, because `versions`/, "{ ...apart, versions: { 2: guard({ onChange: noWrites }) } }"],
@@ -71,6 +98,6 @@ const CASES: [RegExp, string, string[]?][] = [
   [/Partly checked: skipped evictions.count in the walks/, "detector", ["./p.js", "--seed", "32"]],
 ];
 
-test.each(isNightly ? CASES : CASES.slice(0, 3))("a hunt reports %s", async (report, body, flags = ["s.yaml"]) => {
+test.each(isNightly ? CASES : CASES.slice(0, 8))("a hunt reports %s", async (report, body, flags = ["s.yaml"]) => {
   expect(await hunted(body, ...flags)).toMatch(report);
 });

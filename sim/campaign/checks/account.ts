@@ -5,6 +5,7 @@ import { withRemarks } from "../../explain/remarks/fields.ts";
 import { remark } from "../../explain/remarks/remark.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
 import { expectationsOf } from "../../run/lean.ts";
+import { observeReplicas } from "../../run/observers/replicas.ts";
 import type { Run, RunOutcome } from "../../run/run.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
@@ -64,7 +65,7 @@ export function gapsOfRun(run: Run, outcome: RunOutcome, dropped: readonly Check
     ...missing,
     ...extensions(scenario, promised),
     ...partGaps(protocol, options, isEvaluated),
-    ...uncomparedGaps(scenario, result),
+    ...uncomparedGaps(run, result),
     ...undecidedGaps(scenario, result),
   ];
   const isOwn = isOwnProtocol(scenario);
@@ -129,11 +130,15 @@ function extensions(scenario: PlannedScenario, promised: Fields): CheckGap[] {
   return [...planned, ...others];
 }
 
-/** `converged` passes if `replicated` or `holds` leaves only one replica. */
-function uncomparedGaps(scenario: Scenario, { expectations }: RunResult): CheckGap[] {
-  const { verdict, examined } = expectations.find(({ name }) => name === "converged") ?? {};
-  const isVacuous = verdict === "pass" && examined?.count === 1 && isOwnProtocol(scenario);
-  return isVacuous ? [{ name: "converged", reason: "oneReplica" }] : [];
+/** `converged` passes if `replicated` or `holds` leaves only one replica: of everything, of a part, or of some keys. */
+function uncomparedGaps(run: Run, { expectations }: RunResult): CheckGap[] {
+  const name = "converged";
+  const hasHeld = expectations.some((one) => one.name === name && one.verdict === "pass" && !one.harm);
+  if (!hasHeld || !isOwnProtocol(run.scenario)) return [];
+  return run.observer(observeReplicas).uncompared.map(({ part, keys }): CheckGap => {
+    if (keys === "some") return { name, hook: part ? `some keys of ${part}` : "some keys", reason: "oneHolder" };
+    return { name, ...(part && { hook: `the part ${part}` }), reason: "oneReplica" };
+  });
 }
 
 function undecidedGaps(scenario: Scenario, result: RunResult): CheckGap[] {

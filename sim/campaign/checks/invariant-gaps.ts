@@ -2,6 +2,7 @@
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import { quietTimeOf } from "../../run/calm.ts";
 import type { Run } from "../../run/run.ts";
+import { withIgnoredViolation } from "../../runtime/invariants/correct-nodes.ts";
 import { eventHook, unknownHooksOf, type HookUse } from "../../runtime/invariants/hooks.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { formatTime } from "../../text/units.ts";
@@ -30,6 +31,7 @@ export function gapsOfInvariants(run: Run, result: RunResult): CheckGap[] {
     const all = [
       ...(whole ? [whole] : []),
       ...single.map((hook) => ({ hook, ...whyIdle(use, [hook]) })),
+      ...(isOwn && withIgnoredViolation.has(invariant) ? [{ reason: "byzantine" as const }] : []),
       ...(isOwn ? declarationGaps(use) : []),
     ];
     return all.map((why): CheckGap => ({ name: invariant.name, isInvariant: true, ...(isOwn && { isOwn }), ...why }));

@@ -24,6 +24,8 @@ export const isOwnProtocol = ({ protocolName, protocol }: Scenario): boolean =>
 export function isOwnInvariant(invariant: Invariant, protocol: AnyProtocol): boolean {
   if (addedInvariants.has(invariant)) return true;
   const isGenerated = architectureOf(protocol) !== undefined || isBareSearch(protocol.bareSearch);
-  // A system wraps and renames the invariants of its parts, but keeps their summaries.
-  return !isGenerated && !someBundled((one) => one.invariants?.some(({ summary }) => summary === invariant.summary));
+  // A system wraps the invariants of its parts, and prefixes their names.
+  const isSame = ({ name, summary }: Invariant): boolean =>
+    summary === invariant.summary && name.split("/").at(-1) === invariant.name.split("/").at(-1);
+  return !isGenerated && !someBundled((one) => one.invariants?.some(isSame));
 }

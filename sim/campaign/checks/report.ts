@@ -96,7 +96,7 @@ export function propertyGaps(
   const isChosen = ({ reason }: CountedGap): boolean =>
     ["expect", "invariantsOff", "stated", "declared"].includes(reason);
   const checks = lesserGaps(report, isBundled);
-  if (isBundled) return checks.filter((gap) => !isChosen(gap)).map(gapText);
+  if (isBundled) return checks.filter((gap) => !isChosen(gap)).map(untestedText);
   const partly = (report.checkGaps ?? []).filter(
     (gap) => isSelective(gap) || (gap.reason === "exempt" && !gap.isTotal && gap.additional === undefined),
   );
@@ -104,7 +104,7 @@ export function propertyGaps(
   const sizes = why === "unserved" && nodes >= USUAL_NODES ? sizeRows(plan) : [];
   const others = [...sizes, ...timerRows(plan, protocol, report)].map(({ detail }) => detail);
   const first = checks.filter((gap) => !isUnusedFeature(gap));
-  return [...first.map(gapText), ...others, ...[...partly, ...checks.filter(isUnusedFeature)].map(gapText)];
+  return [...first.map(untestedText), ...others, ...[...partly, ...checks.filter(isUnusedFeature)].map(gapText)];
 }
 
 /** One clause for the checks that share a reason and their runs. */
@@ -112,7 +112,7 @@ export function gapTexts(gaps: readonly CountedGap[]): string[] {
   const keyOf = (gap: CountedGap): string => `${whyText(gap)} ${gap.runs} ${gap.withinMs ?? 0}`;
   return [...new Set(gaps.map(keyOf))].map((key) => {
     const same = gaps.filter((gap) => keyOf(gap) === key);
-    return gapText({ ...same[0]!, name: listOf(same.map(checkLabel)), hook: undefined });
+    return untestedText({ ...same[0]!, name: listOf(same.map(checkLabel)), hook: undefined });
   });
 }
 
@@ -121,19 +121,26 @@ function runsText({ runs, additional }: CountedGap): string {
   return `${countOf(runs, "run")}${additional === undefined ? "" : ` with ${additional}`}`;
 }
 
+const extensionText = (gap: CountedGap): string =>
+  `to ${gap.runs > 1 ? "as much as " : ""}${formatDuration(ms(gap.withinMs ?? 0))} in ${runsText(gap)}, because ${whyText(gap)}`;
+
+/** Completes "Not tested: …". */
+const untestedText = (gap: CountedGap): string =>
+  effectOf(gap) === "extended" ? `the declared deadline of ${gap.name} (extended ${extensionText(gap)})` : gapText(gap);
+
 export function gapText(gap: CountedGap): string {
-  const { name, reason, withinMs = 0 } = gap;
+  const { name, reason } = gap;
   const runs = runsText(gap);
   const why = `because ${whyText(gap)}`;
   if (reason === "endedEarly") return `${runs} ended before their full length, ${why}`;
   if (reason === "fields") return `${name} was not checked at every change, ${why}`;
   if (reason === "discarded") return `additional runs with ${name}: ${gap.runs} discarded, ${why}`;
   if (effectOf(gap) === "dropped") return `skipped ${checkLabel(gap)} in ${runs}, ${why}`;
-  return `extended the deadline of ${name} to ${gap.runs > 1 ? "as much as " : ""}${formatDuration(ms(withinMs))} in ${runs}, ${why}`;
+  return `extended the deadline of ${name} ${extensionText(gap)}`;
 }
 
 /** These take the check out of particular runs, which may be just those that would fail. */
-const SELECTIVE: readonly GapReason[] = ["removal", "model", "duration", "quietTime"];
+const SELECTIVE: readonly GapReason[] = ["removal", "model", "duration", "quietTime", "oneHolder", "byzantine"];
 
 function isSelective(gap: CountedGap): boolean {
   const { isTotal, isOwn, reason, additional } = gap;

@@ -35,7 +35,8 @@ export const effectOf = ({ reason }: CheckGap) => gapReasons[reason].effect;
 
 export class GapTally {
   readonly #gaps = new Map<string, CheckGap & { runs: number }>();
-  readonly #evaluated = new Set<string>();
+  /** By check: the runs that made it. */
+  readonly #evaluated = new Map<string, number>();
   readonly #onTime = new Set<string>();
   /** By check, invariant or hook: the runs that dropped it. */
   readonly #droppingRuns = new Map<string, number>();
@@ -52,8 +53,8 @@ export class GapTally {
     if (checked === undefined) return;
     this.#runs += 1;
     for (const name of checked) {
-      const effects = checkGaps.filter((gap) => gap.name === name).map(effectOf);
-      if (!effects.includes("dropped")) this.#evaluated.add(name);
+      const effects = checkGaps.filter((gap) => gap.name === name && gap.hook === undefined).map(effectOf);
+      if (!effects.includes("dropped")) this.#evaluated.set(name, (this.#evaluated.get(name) ?? 0) + 1);
       if (effects.length === 0) this.#onTime.add(name);
     }
     for (const label of new Set(checkGaps.filter((gap) => effectOf(gap) === "dropped").map(checkLabel)))
@@ -107,12 +108,14 @@ export class GapTally {
   #isTotal(gap: CheckGap): boolean {
     if (effectOf(gap) === "note") return false;
     if (effectOf(gap) === "extended") return !this.#onTime.has(gap.name);
-    if (this.#droppingRuns.get(checkLabel(gap)) === this.#runs) return true;
+    const dropping = this.#droppingRuns.get(checkLabel(gap));
+    if (dropping === this.#runs) return true;
+    if (gap.hook !== undefined && !gap.isInvariant) return dropping === this.#evaluated.get(gap.name);
     // Every run has every invariant, but `swarm.guarantees` may add a guarantee to only some of them.
     const { name, isInvariant } = gap;
     const covers = (one: string): boolean =>
       one === name || ([one, name].every((level) => knownLevel(level)) && implies(one, name));
-    return !isInvariant && ![...this.#evaluated].some(covers);
+    return !isInvariant && ![...this.#evaluated.keys()].some(covers);
   }
 }
 
@@ -121,7 +124,14 @@ export const isIdle = ({ reason }: CheckGap): boolean => reason === "noEvent" ||
 /** A scenario about a bundled protocol usually studies one of its guarantees, and leaves out the others on purpose. */
 const CHOSEN: readonly GapReason[] = ["options", "expect", "invariantsOff"];
 /** These drop no guarantee of the system itself, or only under other options or faults. */
-const ALWAYS_LESSER: readonly GapReason[] = ["writtenLimit", "part", "partState", "otherOptions", "fixedSetting"];
+const ALWAYS_LESSER: readonly GapReason[] = [
+  "writtenLimit",
+  "part",
+  "partState",
+  "otherOptions",
+  "fixedSetting",
+  "byzantine",
+];
 /** These occur in some runs of every hunt, so another reason says more. */
 const BY_CHANCE: readonly GapReason[] = ["clientsStop", "noRetries", "undecided", "aborted", "tolerance"];
 

@@ -1,4 +1,5 @@
 /** The report of a hunt that passed, in ten lines: what was checked, and what was not tested. */
+import { neverChecked } from "../../campaign/tally/gaps.ts";
 import type { Operations } from "../../campaign/jobs/job.ts";
 import type { Untested } from "../../campaign/swarm/untested.ts";
 import { countOf, formatCount, formatDuration, formatRatio } from "../../explain/index.ts";
@@ -65,14 +66,16 @@ export function testEvidence(operations: Partial<Operations> = {}): string[] {
 }
 
 /** The expectations, each with its number of runs unless all runs checked it. */
-export function checkedText({ expected = [], checked, runs, remarks = [] }: HuntResult): string {
+export function checkedText({ expected = [], checked, runs, remarks = [], checkGaps }: HuntResult): string {
   if (remarks.some(({ kind }) => kind === "hunt.onlyExceptions")) return "only that no handler throws";
   const withRuns = (name: string, count = runs): string => {
     if (count === runs) return name;
     if (name !== RECOVERS) return `${name} (${countOf(count, "run")})`;
     return `${name} (in ${formatCount(count)} of ${countOf(runs, "run")}; the rest had no fault, or could not show a recovery)`;
   };
-  return expected.map((name) => withRuns(name, checked?.[name])).join(", ");
+  const vacuous = neverChecked({ checkGaps }).filter(({ isInvariant, hook }) => !isInvariant && hook === undefined);
+  const names = expected.filter((name) => !vacuous.some((gap) => gap.name === name));
+  return names.map((name) => withRuns(name, checked?.[name])).join(", ");
 }
 
 function checks(result: HuntResult): string[] {

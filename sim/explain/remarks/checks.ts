@@ -54,6 +54,8 @@ export const gapReasons = {
   version: dropped(() => "`versions` cannot add checks", "declare it in the protocol itself"),
   unknownField: dropped(() => "protocols have no such field", "use `promises` or `invariants`"),
   oneReplica: dropped(() => "there were no two replicas to compare", "check `nodes`, `replicated` and `holds`"),
+  oneHolder: dropped(() => "`holds` gives them fewer than two replicas", "check `holds`"),
+  byzantine: dropped(() => "a violation that names a node with a twin is ignored", "name only nodes of `view.nodes`"),
   noEvent: dropped((events) => `no node emitted ${events}`, "try more runs, or check the names in `onEvent`"),
   noCall: dropped(
     (hooks) => `nothing triggered its ${hooks}`,
@@ -83,7 +85,7 @@ export interface CheckGap {
   /** A guarantee, an invariant, or a kind of additional run. */
   readonly name: string;
   readonly isInvariant?: true | undefined;
-  /** Set if only this hook of the invariant was not called, such as `onEvent.elected`. */
+  /** Set if only this was left out: an invariant's hook, such as `onEvent.elected`, or some of a guarantee's state. */
   readonly hook?: string | undefined;
   /** The user's code declares the check, and not a bundled protocol. */
   readonly isOwn?: true | undefined;
@@ -94,7 +96,8 @@ export interface CheckGap {
   readonly withinMs?: number | undefined;
 }
 
-export const checkLabel = ({ name, hook }: CheckGap): string => (hook === undefined ? name : `${hook} of ${name}`);
+export const checkLabel = ({ name, hook, isInvariant }: CheckGap): string =>
+  hook === undefined ? name : isInvariant ? `${hook} of ${name}` : `${name} for ${hook}`;
 
 export const whyText = ({ reason, detail = "" }: Omit<CheckGap, "name">): string => gapReasons[reason].why(detail);
 

@@ -107,6 +107,12 @@ export const remarkKinds = {
     ...row("warning", "written", (_, doubt: DoubtFigures) => doubtText(doubt)),
     needsEveryRun: true,
   },
+  // A system may not use the feature of its part that the invariant is about.
+  "invariant.partDoubt": {
+    ...row("warning", "written", (_, doubt: DoubtFigures) => doubtText(doubt)),
+    needsEveryRun: true,
+    isOnlyPrinted: true,
+  },
   "invariant.gap": { ...row("warning", "written", quoted), needsEveryRun: true },
 
   "converged.differed": row(

@@ -51,6 +51,10 @@ class ReplicaObserver implements Observer {
     };
   }
 
+  get uncompared(): ConvergenceCheck["uncompared"] {
+    return (this.#late?.check ?? this.#convergence).uncompared;
+  }
+
   /** When the last write or fault ended. */
   get #settledNs(): number {
     return Math.max(this.#lastWrite.endedNs(this.#run.world.now), this.#run.faults.lastChangeNs);

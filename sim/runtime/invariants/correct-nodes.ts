@@ -3,13 +3,19 @@ import type { Breach, Invariant, NodeId, View } from "../../protocol.ts";
 import { breachOf } from "./dispatch.ts";
 import { derivedFrom } from "./evidence.ts";
 
+/** The results of `onCorrectNodes` that have ignored a violation although it also named a correct node. */
+export const withIgnoredViolation = new WeakSet<Invariant>();
+
 export function onCorrectNodes(invariant: Invariant, faulty: readonly NodeId[]): Invariant {
   if (faulty.length === 0) return invariant;
   const isCorrect = (node: NodeId): boolean => !faulty.includes(node);
   const narrowed = (view: View<unknown>): View<unknown> => ({ ...view, nodes: view.nodes.filter(isCorrect) });
   // An invariant can still look up a faulty node by name, such as a leader's follower.
-  const unlessFaulty = (breach: Breach | undefined): Breach | undefined =>
-    breach?.nodes.every(isCorrect) === true ? breach : undefined;
+  const unlessFaulty = (breach: Breach | undefined): Breach | undefined => {
+    if (breach?.nodes.every(isCorrect) === true) return breach;
+    if (breach?.nodes.some(isCorrect) === true) withIgnoredViolation.add(restricted);
+    return undefined;
+  };
   // Each of these hooks takes the memory and the source first, and the view last.
   const guarded =
     (hook: (...all: any[]) => any) =>
@@ -23,7 +29,7 @@ export function onCorrectNodes(invariant: Invariant, faulty: readonly NodeId[]):
       }
     };
   const onEvent = Object.entries(invariant.onEvent ?? {}).map(([event, hook]) => [event, guarded(hook)]);
-  return derivedFrom(invariant, {
+  const restricted = derivedFrom(invariant, {
     ...invariant,
     begin: (nodes) => invariant.begin(nodes.filter(isCorrect)),
     ...(invariant.onChange && { onChange: guarded(invariant.onChange.bind(invariant)) }),
@@ -32,4 +38,5 @@ export function onCorrectNodes(invariant: Invariant, faulty: readonly NodeId[]):
     ...(invariant.onEvent && { onEvent: Object.fromEntries(onEvent) }),
     ...(invariant.onEnd && { onEnd: (memory, view) => unlessFaulty(invariant.onEnd?.(memory, narrowed(view))) }),
   });
+  return restricted;
 }

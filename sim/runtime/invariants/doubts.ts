@@ -18,6 +18,8 @@ export interface DoubtfulRead {
   readonly path: string;
   /** Some keys that did exist there. */
   readonly keys?: readonly string[];
+  /** The invariant belongs to a part of a system. */
+  readonly isOfPart?: true;
 }
 
 /** A path that has been undefined at every read so far. */

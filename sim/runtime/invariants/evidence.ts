@@ -5,6 +5,7 @@ import { StateReader } from "../../data/readable/reader.ts";
 import { Uses } from "../../data/readable/uses.ts";
 import type { Breach, Invariant, View } from "../../protocol.ts";
 import { predicates } from "../../protocol/define-invariant.ts";
+import { partReaders } from "../../protocol/parts.ts";
 import { readableView } from "../../protocol/readable-view.ts";
 import { Checkpoint } from "./checkpoint.ts";
 import { withCloning } from "./cloning.ts";
@@ -83,6 +84,7 @@ export class Evidence {
   readonly #storesOutside: boolean;
   readonly #isOnBundled: boolean;
   readonly #doubts: Doubts;
+  readonly #partOf: ((fields: any) => object | undefined) | undefined;
   #saves = 0;
   #wasOverruled = false;
   #evaluations = 0;
@@ -95,6 +97,7 @@ export class Evidence {
   constructor(invariant: Invariant) {
     this.#isAdded = addedInvariants.has(invariant);
     this.#isPredicate = predicates.has(invariant);
+    this.#partOf = partReaders.get(invariant);
     const sources = sourcesOf(invariant);
     this.#proxiesRecords = this.#isAdded && canProxyRecords(invariant, sources);
     this.#mayCompare = hasOtherInputs(invariant) || sources.some((source) => outerNames(source).length > 0);
@@ -172,7 +175,8 @@ export class Evidence {
   }
 
   /** "Only a leader has `matchIndex`" reads that field only where it is absent, so every state counts. */
-  observe(node: string, state: object | undefined): void {
+  observe(node: string, shown: object | undefined): void {
+    const state = this.#partOf === undefined ? shown : this.#partOf(shown);
     for (const field in state) this.#present.add(field);
     if (state === undefined) return;
     if (this.#isAdded && !this.#proxiesRecords) this.#doubts.followSource(state);
@@ -198,12 +202,13 @@ export class Evidence {
       doubtful.push(...missing.map((path) => ({ kind: "undefined" as const, path })));
       sound.push(...fields.filter((field) => !missing.includes(field)));
     }
+    const doubtfulReads = this.#partOf ? doubtful.map((one) => ({ ...one, isOfPart: true as const })) : doubtful;
     return {
       name,
       evaluations: this.#evaluations,
       fields,
       missingFields: this.#isAdded ? missing : [],
-      ...(doubtful.length > 0 && { doubtfulReads: doubtful }),
+      ...(doubtful.length > 0 && { doubtfulReads }),
       ...(sound.length > 0 && { soundReads: sound }),
     };
   }
