@@ -15,6 +15,7 @@ import {
   lengthenedChecks,
   questionChecks,
   withoutLimits,
+  type Deadlines,
   type HuntRoom,
   type ScenarioChange,
 } from "./written.ts";
@@ -25,7 +26,7 @@ export type CheckRequest =
   | { purpose: "walk"; protocol: AnyProtocol; data: SwarmData }
   | { purpose: ScenarioChange | "question"; scenario: Scenario }
   | { purpose: "addedGuarantees"; scenario: Scenario; room: HuntRoom }
-  | { purpose: "lengthened"; scenario: Scenario; recoveryMs: number }
+  | { purpose: "lengthened"; scenario: Scenario; recoveryMs: number; deadlines: Deadlines }
   | { purpose: "faultsAfterWorkload"; expect: Fields };
 
 export function planChecks(request: CheckRequest): CheckPlan {
@@ -41,7 +42,7 @@ export function planChecks(request: CheckRequest): CheckPlan {
     case "addedGuarantees":
       return addedGuarantees(request.scenario, request.room);
     case "lengthened":
-      return lengthenedChecks(request.scenario, request.recoveryMs);
+      return lengthenedChecks(request.scenario, request.recoveryMs, request.deadlines);
     case "faultsAfterWorkload":
       return drop({ expect: request.expect, gaps: [] }, ["progress"], "clientsStop");
     case "question":

@@ -8,7 +8,6 @@ import { architectureOf } from "../../runtime/architecture.ts";
 import { demandsHarm } from "../../scenario/outcome/harm.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
-import { RECOVERS } from "../../scenario/services/config.ts";
 import { expectationName } from "../audit/audit.ts";
 import { readData, timeOf, timeText } from "../shrink/data.ts";
 import { huntingOf } from "../subject.ts";
@@ -52,11 +51,14 @@ export function withoutLimits(scenario: Scenario, change: ScenarioChange): Check
   return drop({ expect: { ...expect, ...limits }, gaps: [] }, Object.keys(limits), "writtenLimit");
 }
 
+/** The deadlines of the checks that only the subject knows, by name, in nanoseconds. */
+export type Deadlines = Readonly<Record<string, number | undefined>>;
+
 /** For a run of services with long faults. The deadlines in its `expect` were written for short ones. */
-export function lengthenedChecks(scenario: Scenario, recoveryMs: number): CheckPlan {
+export function lengthenedChecks(scenario: Scenario, recoveryMs: number, own: Deadlines): CheckPlan {
   const { expect, gaps } = drop(withoutLimits(scenario, "addedFaults"), ["progress"], "writtenLimit");
   const deadlines = Object.entries({
-    [RECOVERS]: scenario.deployment?.recoversWithinNs,
+    ...own,
     converged: timeOf(Object(expect["converged"]).within),
   }).flatMap(([name, ns]) => (ns === undefined ? [] : { name, ns: ns + ms(recoveryMs) }));
   const later = deadlines.map(({ name, ns }) => [name, { ...Object(expect[name]), within: timeText(ns) }]);

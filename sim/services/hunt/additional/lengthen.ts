@@ -4,6 +4,7 @@ import { faultsOf, readData, timeOf, timeText, type ScenarioData } from "../../.
 import { isFields, time, type Fields } from "../../../campaign/swarm/data.ts";
 import { ms } from "../../../kernel/time.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
+import { RECOVERS } from "../../../scenario/services/config.ts";
 import type { WorkloadConfig } from "../../../world/config.ts";
 import type { AddedFaults } from "./faults.ts";
 
@@ -22,7 +23,12 @@ function restingWorkload(written: ScenarioData["workload"], workload: WorkloadCo
 }
 
 export const checksFor = (scenario: Scenario, { recoveryMs }: AddedFaults) =>
-  planChecks({ purpose: "lengthened", scenario, recoveryMs });
+  planChecks({
+    purpose: "lengthened",
+    scenario,
+    recoveryMs,
+    deadlines: { [RECOVERS]: scenario.deployment?.recoversWithinNs },
+  });
 
 /** When the workload and the run end. `check` keeps at least the time that it had. */
 export function timesOf({ world: { workload, duration } }: Scenario, { rest, endMs, recoveryMs }: AddedFaults) {
