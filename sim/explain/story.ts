@@ -5,9 +5,11 @@ import { LEAVES, type Annotation, type TraceEvent, type TraceSink } from "../tra
 import { lostFileOf, type LostFile } from "../trace/lost-files.ts";
 import { describeDisk, describeLostFiles, describeRecovery } from "./disks.ts";
 import { crashPhrase, describeFault, describeFaultEnd } from "./fault.ts";
+import { crashReasonOf, withoutLogStamps } from "./free-text.ts";
 import { timelineText, type Timeline } from "./meaning.ts";
 import { endpointName, roleName, termName, type Names } from "./names.ts";
 import { outageText } from "./outages.ts";
+import { formatInstant } from "../text/times.ts";
 import { countOf } from "../text/units.ts";
 import { listOf } from "./value.ts";
 import { Waits } from "./wait.ts";
@@ -48,6 +50,14 @@ export interface Moment {
 
 type Facts = Pick<Moment, "part" | "effect" | "topic">;
 
+/** A node that ends by itself again and again for one reason, with no fault in between. It gets one moment. */
+interface CrashLoop {
+  readonly text: string;
+  readonly crash: Moment;
+  restart?: Moment | undefined;
+  repeats: number;
+}
+
 export interface StoryOptions extends WorkloadOptions {
   readonly names: Names;
   readonly timeline?: Timeline | undefined;
@@ -67,6 +77,8 @@ export class Story implements TraceSink {
   readonly #groups = new Map<string, { readonly moment: Moment | undefined; readonly values: string[] }>();
   /** The files that the latest crash has changed. */
   #loss: { cause: number; node: number; files: LostFile[]; moment: Moment | undefined } | undefined;
+  /** By node. */
+  readonly #loops = new Map<number, CrashLoop>();
   #nowNs = 0;
   /** Whether the protocol says who is elected. Of any other, the roles that its nodes show tell who leads. */
   #hasElections = false;
@@ -181,7 +193,24 @@ export class Story implements TraceSink {
     // A fault reports its own crashes. Those of an explicit schedule have no fault.
     if ((event.reason === "" && event.fault >= 0) || event.reason === LEAVES) return;
     const text = `${endpointName(event.node, this.#names)} ${crashPhrase(event.reason)}`;
+    const loop = this.#loops.get(event.node);
+    if (loop && withoutLogStamps(loop.text) === withoutLogStamps(text)) return this.#crashAgain(loop, event.time);
     this.#tell("node", event.time, event.id, text, { effect: "crash" });
+    const crash = this.#nodeMomentOf(event);
+    const { type } = crashReasonOf(event.reason);
+    if (crash && (type === "error" || type === "exit")) this.#loops.set(event.node, { text, crash, repeats: 0 });
+    else this.#loops.delete(event.node);
+  }
+
+  #crashAgain(loop: CrashLoop, timeNs: number): void {
+    loop.repeats += 1;
+    this.#moments.node = this.#moments.node.filter((moment) => moment !== loop.restart);
+    const again = `and ${countOf(loop.repeats, "more time")}, until ${formatInstant(timeNs)}`;
+    Object.assign(loop.crash, { text: `${loop.text} (${again})` });
+  }
+
+  #nodeMomentOf({ id }: TraceEvent): Moment | undefined {
+    return this.#moments.node.findLast(({ event }) => event === id);
   }
 
   /** Only a real program's files are named, and those of one crash together. */
@@ -202,9 +231,12 @@ export class Story implements TraceSink {
   #boot(event: TraceEvent): void {
     if (event.incarnation <= 1) return;
     this.#tell("node", event.time, event.id, `${endpointName(event.node, this.#names)} is back up`, { effect: "restart" });
+    const loop = this.#loops.get(event.node);
+    if (loop) loop.restart = this.#nodeMomentOf(event);
   }
 
   #fault(event: TraceEvent): void {
+    this.#loops.clear();
     const { name } = (event.data ?? {}) as { readonly name?: string };
     // The fault that it ends has its own line.
     const { only, did } = Object(event.data);

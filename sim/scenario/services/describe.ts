@@ -66,8 +66,10 @@ export function lastLines({ logs, relatedLogs = [], story }: TestFailure): strin
   const fromNs = story?.steps[0]?.timeNs ?? 0;
   const isShown = ({ node, atNs, text }: LogLine): boolean =>
     relatedLogs.some((one) => one.node === node && one.atNs === atNs && one.text === text);
-  const isRepeated = ({ node, text }: LogLine, at: number): boolean =>
-    logs[at + 1]?.node === node && logs[at + 1]?.text === text;
+  const isRepeated = ({ node, text }: LogLine, at: number): boolean => {
+    const next = logs.slice(at + 1).find((one) => one.node === node);
+    return next !== undefined && withoutLogStamps(next.text) === withoutLogStamps(text);
+  };
   return logLines({ logs: logs.filter((line, at) => line.atNs >= fromNs && !isShown(line) && !isRepeated(line, at)) });
 }
 
