@@ -53,10 +53,18 @@ function holderText(holder: Holder, take: Take | undefined): string {
     .join(" ");
 }
 
-function consumersText({ state, nodes, request, fault }: Consumers): string {
+function listedText(listed: Consumers["listed"]): string {
+  if (listed === undefined) return "does not return it.";
+  const { attempt } = listed;
+  const then = attempt && ` ${attempt.client} then sends ${quoted(attempt)}, and gets ${shorten(attempt.reply, 72)}.`;
+  return `still returns the job.${then ?? ""}`;
+}
+
+function consumersText({ state, nodes, request, listed, fault }: Consumers): string {
   const subject = `${listOf(nodes)} ${nodes.length === 1 ? "is" : "are"}`;
   const since = fault === undefined ? "" : `, before ${faultText(fault)}`;
-  if (state === "asking") return `${subject} still asking for work with ${quoted(request)}, which does not return it.`;
+  if (state === "asking")
+    return `${subject} still asking for work with ${quoted(request)}, which ${listedText(listed)}`;
   if (state === "stopped")
     return `${subject} no longer asking for work: the last request was ${quoted(request)} ${at(request)}${since}.`;
   return (

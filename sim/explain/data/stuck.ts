@@ -46,6 +46,8 @@ export interface Consumers {
   readonly state: "halfOpen" | "stopped" | "asking";
   readonly nodes: readonly string[];
   readonly request: JobStep;
+  /** Set if their request still lists the job. `attempt` is what one of them sent for the job after that. */
+  readonly listed?: { readonly attempt?: JobStep & { readonly reply: string } };
   readonly fault?: JobFault;
 }
 

@@ -61,3 +61,23 @@ test.each([
   const read = (check: Work) => script.sql(check, `SELECT ${column} FROM w WHERE id = 'order-7'`, rows(column, "2"));
   expect(script.fail("order-7 is wrong", read).pattern).toBe(pattern);
 });
+
+test.each([
+  ["job-2", { attempt: { text: "SET lease:job-2 c NX" } }],
+  [null, undefined],
+])("if the workers' last request returns %s, the stuck job is listed as %j", (last, listed) => {
+  const script = new Script();
+  for (const n of [1, 2]) script.redis(script.work(), `SADD todo job-${n}`, "1");
+  const claim = (job: string | null, token: string, reply: string | null) => {
+    const worker = script.work("job");
+    script.redis(worker, "SRANDMEMBER todo", job);
+    if (job !== null) script.redis(worker, `SET lease:${job} ${token} NX`, reply);
+    return worker;
+  };
+  script.redis(claim("job-1", "a", "OK"), "SREM todo job-1", "1");
+  claim("job-2", "b", "OK");
+  claim(last, "c", null);
+  const job = storyOf(...script.failure("job-2 is wrong", (one) => script.http(one, "GET /")))?.job;
+  expect(job?.consumers?.state).toBe("asking");
+  expect({ listed: job?.consumers?.listed }).toMatchObject({ listed });
+});

@@ -1,6 +1,7 @@
 /** Follows an unfinished job: who took it last, what became of that process or connection, and its last write. */
 import type { Exchange, Fault } from "../../../explain/data/exchange.ts";
 import type { Consumers, Holder, StuckJob, Take } from "../../../explain/data/stuck.ts";
+import { replyText } from "../../../explain/data/words.ts";
 import { endpointName } from "../../../explain/names.ts";
 import { isReceive } from "../../../wire/operation.ts";
 import { replyValues, type Focus } from "../data/focus.ts";
@@ -10,7 +11,7 @@ import { hasGoneWrong } from "../data/suspects.ts";
 import { tokensIn } from "../data/tokens.ts";
 import { pollingFor, type Polling } from "./consumers.ts";
 import { affects, endOfSender, errorOf, faultFact, hasWritten, stepFact } from "./steps.ts";
-import { isName, peersOf } from "./trail.ts";
+import { isName, peersOf, type Trail } from "./trail.ts";
 import type { Unfinished } from "./unfinished.ts";
 
 export interface FollowedJob {
@@ -63,11 +64,22 @@ function holderOf(held: Exchange, { trail, missing }: Unfinished, { recording, f
   };
 }
 
-function consumersOf({ state, requests, fault }: Polling, recording: Recording): Consumers {
+/** Workers may see a job and skip it, for example because a dead process still has its lease. */
+function listingOf({ state, requests }: Polling, { steps, takes }: Trail, recording: Recording): Consumers["listed"] {
+  const poll = requests.find((one) => steps.includes(one) && !takes.includes(one) && one.received !== undefined);
+  if (state !== "asking" || poll === undefined) return undefined;
+  const next = steps.find((one) => one.client === poll.client && one.order > poll.order);
+  return next?.reply === undefined ? {} : { attempt: { ...stepFact(next, recording), reply: replyText(next.reply) } };
+}
+
+function consumersOf(polling: Polling, trail: Trail, recording: Recording): Consumers {
+  const { state, requests, fault } = polling;
+  const listed = listingOf(polling, trail, recording);
   return {
     state,
     nodes: requests.map(({ client }) => endpointName(client, recording.names)).sort(),
     request: stepFact(requests.at(-1) as Exchange, recording),
+    ...(listed && { listed }),
     ...(fault && { fault: faultFact(fault) }),
   };
 }
@@ -98,7 +110,7 @@ export function followJob(job: Unfinished, focus: Focus): FollowedJob {
     id: trail.id,
     ...(take && { take: { ...takeOf(take, job, recording), ...(shared && { sharedKey: shared.sharedKey }) } }),
     ...(held && { holder: holderOf(held, job, focus) }),
-    ...(polling && { consumers: consumersOf(polling, recording) }),
+    ...(polling && { consumers: consumersOf(polling, trail, recording) }),
     lastWrite: stepFact(lastWrite, recording),
     ...(visible !== lastWrite && { visibleWrite: stepFact(visible, recording) }),
     missing: { ...stepFact(missing, recording), source: finished.id === trail.id ? "rerun" : "peer" },
