@@ -40,6 +40,7 @@ export function gistOf(message: string): string {
 
 /** Two numbers that pytest, `node:assert`, vitest or Chai compared. */
 const COMPARISON = /(?<![\w.-])(-?\d+(?:\.\d+)?) (?:[!=]==?|to be|to (?:deeply )?equal) \+?(-?\d+(?:\.\d+)?)(?![\w-])/;
+const BARE_NUMBER = /(?<!\S)\d+(?![\w-])/g;
 /** vitest writes the first two in place of a long value, and pytest spells out 1. */
 const NO_WORDS = new Set(["Array", "Object", "one"]);
 /** With the dots beside it, if it was truncated. */
@@ -48,13 +49,20 @@ const MAX_WORDS = 100;
 
 export type WordCounts = readonly (readonly [word: string, count: number])[];
 
-/**
- * The words of a test's message, without ids, numbers and plural endings. `>` or `<` stands for compared numbers,
- * because `assert 2 == 1` is a duplicate and `assert 0 == 1` is a loss.
- */
-export function wordsOfMessage(message: string): WordCounts {
+/** `>` for a duplicate, as in `assert 2 == 1` or "ran 2 times", and `<` for a loss, as in "has 0 charges". */
+function directionOf(message: string): string | undefined {
   const [, left, right] = COMPARISON.exec(message) ?? [];
-  const counts = new Map(left === undefined ? [] : [[Number(left) > Number(right) ? ">" : "<", 1]]);
+  if (left !== undefined) return Number(left) > Number(right) ? ">" : "<";
+  // Beside another number, a count may be a total that shrinks with the run, as in "4 rows, expected 5".
+  const counted = message.match(BARE_NUMBER)?.length === 1 ? /(?<!\S)(\d+) [a-z]{3,}s\b/ : /(?<!\S)(\d+) times\b/;
+  const count = Number(counted.exec(message)?.[1]);
+  return count > 1 ? ">" : count === 0 ? "<" : undefined;
+}
+
+/** The words of a test's message, without ids, numbers and plural endings. Its direction counts as a word. */
+export function wordsOfMessage(message: string): WordCounts {
+  const direction = directionOf(message);
+  const counts = new Map(direction === undefined ? [] : [[direction, 1]]);
   for (const text of message.match(WORD) ?? []) {
     const word = text.slice(0, 40).replace(/(?<=..)s$/, "");
     if (!/[\p{N}.…]/u.test(text) && !NO_WORDS.has(text)) counts.set(word, (counts.get(word) ?? 0) + 1);
