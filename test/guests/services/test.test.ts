@@ -20,6 +20,16 @@ const folder = folders()({
   "idle.mjs": `import broker from "broker";
     setInterval(() => {}, 1e6);
     for await (const message of broker.messages()) console.log(message);`,
+  // As in TypeScript's output, the source map leaves out the helper on the first line.
+  "node_modules/compiled/index.js": [
+    "function next() { return new Promise(() => {}); }",
+    "exports.messages = { [Symbol.asyncIterator]: () => ({ next }) };",
+    "//# sourceMappingURL=index.js.map",
+  ].join("\n"),
+  "node_modules/compiled/index.js.map": `{ "version": 3, "sources": ["index.ts"], "names": [], "mappings": ";AAAA" }`,
+  "compiled.mjs": `import broker from "compiled";
+    setInterval(() => {}, 1e6);
+    for await (const message of broker.messages) console.log(message);`,
   "late.ts": `let attempts = 0; export function check() { if ((attempts += 1) < 3) throw new Error("not yet"); }`,
   "never.ts": `export function check() { throw new Error("wrong"); }`,
   "stuck.ts": `export const check = () => new Promise(() => {});`,
@@ -68,7 +78,7 @@ test("a promise that never settles is reported with its line, and does not fail 
 });
 
 test("a consumer that waits for its next message in `for await` has no unsettled promise", () => {
-  const both = { ...services, consumer: { run: "idle.mjs" } };
+  const both = { ...services, consumer: { run: "idle.mjs" }, compiled: { run: "compiled.mjs" } };
   const { warnings = [] } = simulate({ services: both, test: "hangs.ts", workload: { script } });
   expect(warnings.filter((one) => one.includes("never settled"))).toEqual([expect.stringContaining("api.mjs:5")]);
 });

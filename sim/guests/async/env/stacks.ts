@@ -55,11 +55,28 @@ function positionOf(frame: NodeJS.CallSite): string {
   return host.sourcePosition(frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1, script);
 }
 
-/** Decoding a package's source map would take longer than the rest of a short run. */
-function ownPositionOf(frame: NodeJS.CallSite): string {
+function isOfPackage(frame: NodeJS.CallSite): boolean {
   const script = frame.getScriptNameOrSourceURL();
-  if (!script?.startsWith(BUNDLE_FILE)) return "";
-  return host.sourcePath(frame.getLineNumber() ?? 1, script).includes("node_modules/") ? "" : positionOf(frame);
+  if (!script?.startsWith(BUNDLE_FILE)) return false;
+  return host.sourcePath(frame.getLineNumber() ?? 1, script).includes("node_modules/");
+}
+
+/** Decoding a package's source map would take longer than the rest of a short run. */
+const ownPositionOf = (frame: NodeJS.CallSite): string => (isOfPackage(frame) ? "" : positionOf(frame));
+
+const untilPackage: Formatter = (error, frames) =>
+  sourceMappedStack(error, frames.some(isOfPackage) ? frames.slice(0, frames.findIndex(isOfPackage)) : frames);
+
+/**
+ * The stack up to the first frame of a package, for an error whose stack has not been read. The usual stack can omit
+ * that frame, because TypeScript's helpers, such as `__asyncGenerator`, are not in a package's source map.
+ */
+export function stackUntilPackage(error: Error): string | undefined {
+  const saved = formatter;
+  formatter = untilPackage;
+  const { stack } = error;
+  formatter = saved;
+  return stack;
 }
 
 const positionsOf: Formatter = (_, frames) => frames.map(ownPositionOf);

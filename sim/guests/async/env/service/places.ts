@@ -5,6 +5,7 @@ import { onReset } from "../reset.ts";
 import { alarmCount, steadyNs } from "../scheduling/loop.ts";
 import { isPending, type SimulatedPromise } from "../scheduling/promise.ts";
 import { watchers } from "../scheduling/tasks.ts";
+import { stackUntilPackage } from "../stacks.ts";
 import { traceOrigins } from "./origins.ts";
 
 const FRAME = /^ +at (?:.*? \()?(.+?:\d+):(\d+)\)?$/gm;
@@ -67,7 +68,7 @@ function remember(promise: object, runExecutor: () => void): void {
 /** The pending promises that the user's own code created. Packages keep some pending for as long as they run. */
 export function unsettled(): Unsettled[] {
   return created.flatMap(({ promise, origin, createdNs }) => {
-    const [place] = isPending(promise) ? placesIn(origin) : [];
+    const [place] = isPending(promise) ? placesIn({ stack: stackUntilPackage(origin) }) : [];
     return place !== undefined && isOwn(place) ? [{ place, ageNs: steadyNs() - createdNs }] : [];
   });
 }
