@@ -128,8 +128,10 @@ async function runAsWritten({ plan, firstSeed }: PlannedHunt, executor: Executor
 export function asItBegan(given: PlannedHunt, settings: CampaignSettings): PlannedHunt {
   const path = journalPath(given, settings);
   const begun = settings.resume ? settings.host.files.readJournal(path)?.header.plan : undefined;
-  // A hunt of services that began without the ordinary faults keeps the order of its turns.
-  const search = begun?.search?.ordinary === undefined && given.plan.search !== undefined && begun?.search;
+  // A hunt of services that began without the ordinary faults, or without resets, keeps its turns.
+  const lacksResets = begun?.search?.targets.clients === undefined && given.plan.search?.targets.clients !== undefined;
+  const isOlder = begun?.search?.ordinary === undefined || lacksResets;
+  const search = isOlder && given.plan.search !== undefined && begun?.search;
   const { savesBoots } = begun ?? given.plan;
   const walks = given.plan.walks && (begun ?? given.plan).walks;
   const predatesLongFaults = begun !== undefined && begun.longFaults === undefined && given.plan.longFaults === "warn";

@@ -11,6 +11,7 @@ import {
   type ProtocolTimer,
 } from "../../explain/remarks/checks.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
+import { seconds } from "../../kernel/time.ts";
 import type { Outcome } from "../jobs/job.ts";
 
 export interface CountedGap extends CheckGap {
@@ -32,6 +33,10 @@ export interface PooledGaps {
 }
 
 export const effectOf = ({ reason }: CheckGap) => gapReasons[reason].effect;
+
+/** A service's timers share names such as `setTimeout`, so only those of a similar length count as one. */
+const timerKey = ({ name, source, service = "", delayNs }: ProtocolTimer): string =>
+  source === undefined ? name : `${name} ${service} ${Math.clz32(delayNs / seconds(1))}`;
 
 export class GapTally {
   readonly #gaps = new Map<string, CheckGap & { runs: number }>();
@@ -67,7 +72,8 @@ export class GapTally {
     }
     this.#longestFaultNs = Math.max(this.#longestFaultNs, longestFaultNs);
     for (const timer of timers)
-      if (expiryNs(timer) >= expiryNs(this.#timers.get(timer.name) ?? timer)) this.#timers.set(timer.name, timer);
+      if (expiryNs(timer) >= expiryNs(this.#timers.get(timerKey(timer)) ?? timer))
+        this.#timers.set(timerKey(timer), timer);
   }
 
   report(): PooledGaps {

@@ -21,7 +21,7 @@ export function serviceTimerText({ name, delayNs, source, service = "the test" }
 function conditionText({ longFault, resetService }: AddedCause): string {
   if (longFault === undefined) return `when connections to the reliable service ${resetService} were reset`;
   if (longFault.source === "recovery") return `when a second fault interrupted a recovery at \`${longFault.name}\``;
-  return `under faults sized to ${serviceTimerText(longFault)}`;
+  return `under faults aimed at ${serviceTimerText(longFault)}`;
 }
 
 export function additionalRunText(_: string, found: AddedCause & { message: string; file?: string }): string {

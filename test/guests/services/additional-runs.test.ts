@@ -162,6 +162,14 @@ test("one warning does not hide another assertion or another cause", () => {
   expect(tally.report().advisories?.map(({ runs }) => runs)).toEqual([2, 1, 1]);
 });
 
+test("an hourly sleep does not hide a lease that no fault outlasted", () => {
+  const tally = new Tally();
+  const job = { index: 0, seed: 1 };
+  const timers = [3600e9, 29e9, 30e9].map((delayNs) => ({ name: "setTimeout", source: "sleep", delayNs }) as const);
+  tally.add({ ...withoutResult(job, { kind: "pass" }), checked: [], timers, longestFaultNs: 5e9 }, job);
+  expect(tally.report().longerTimers?.map(({ delayNs }) => delayNs)).toEqual([3600e9, 30e9]);
+});
+
 const POINTS = {
   "store.mjs": `import { faultPoint } from "splitbrain/assert"; faultPoint("shared"); faultPoint("stored");`,
   "api.mjs": `import { faultPoint } from "splitbrain/assert"; faultPoint("shared"); faultPoint("served");`,
