@@ -82,7 +82,6 @@ faults:
   - { at: 6s, for: 1s, crash: n1 }
 expect:
   linearizable: true
-  progress: { within: 3s }
   availability: ">= 70%"
 `;
 

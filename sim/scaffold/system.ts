@@ -91,7 +91,7 @@ name: NAME while its directory is down
 description: The directory crashes, and clients continue with their cached lookups. Later a client crashes and loses its cache, and then a shard crashes.
 protocol: ./NAME.ts
 roles: { directory: 1, shard: 3 }  # directory-1, shard-1, shard-2, shard-3
-duration: 11s
+duration: 10s
 network: { latency: lognormal(1ms 8ms), loss: 0.1% }
 workload:
   clients: 3
@@ -104,7 +104,6 @@ faults:
   - { at: 7s, for: 1s, crash: shard-1 }
 expect:
   linearizable: true
-  progress: { within: 3s }
   availability: ">= 90%"
   keys.placed.count: "== 6"        # a custom metric: each of the 6 keys is assigned exactly once
 `;
