@@ -1,6 +1,6 @@
 /** Pairs the requests of an HTTP/1 connection with their responses. */
 import { awsActionOf, isSqs, sqsRequest, sqsResponse, verbOfAction } from "./aws.ts";
-import { abridge, MAX_STATEMENT, printable, utf8, withoutIds } from "./bytes.ts";
+import { abridge, isBinary, MAX_STATEMENT, printable, utf8, withoutIds } from "./bytes.ts";
 import type { Access, Decoder, Moment, Operation } from "./operation.ts";
 
 const MAX_BODY = 4_000;
@@ -19,6 +19,8 @@ interface Message {
 }
 
 const isUpgrade = (head: string): boolean => head.startsWith("HTTP/1.1 101") && /^upgrade: *websocket/im.test(head);
+
+const isLegible = ({ head, bytes }: Message): boolean => isSqs(head) || (bytes.length <= MAX_BODY && !isBinary(bytes));
 
 /** One direction of a connection. */
 class MessageReader {
@@ -130,6 +132,7 @@ export class HttpDecoder implements Decoder {
         if (message.isNew) this.#pending.push((this.#sending = this.#operationOf(message)));
         const request = this.#sending as Operation;
         Object.assign(request, this.#contentOf(message));
+        if (!isLegible(message)) request.isUndecoded = true;
         const action = awsActionOf(message.head, message.body);
         if (action !== undefined && isSqs(message.head) && !message.isPartial) {
           this.#responses.maxBody = MAX_SQS_BODY;

@@ -87,6 +87,8 @@ export interface Operation {
   summary?: string;
   /** Lists leave it out. */
   readonly isSetup?: boolean;
+  /** We could not read all its data, which may be encrypted, compressed, binary, too long or of an unknown protocol. */
+  isUndecoded?: boolean;
   /** It need not get a reply. */
   isOneWay?: boolean;
   /** The server sent it unasked, as a broker delivers a message. */
@@ -144,7 +146,7 @@ const MAX_TEXT = 400;
 
 type Facts = Partial<
   Pick<Operation, "accesses" | "values" | "isSetup" | "isOneWay" | "isPushed" | "isPoll" | "receipt"> &
-    Pick<Operation, "publications" | "deliveries" | "acks">
+    Pick<Operation, "isUndecoded" | "publications" | "deliveries" | "acks">
 >;
 
 export function message(

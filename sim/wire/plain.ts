@@ -24,7 +24,8 @@ export class PlainDecoder implements Decoder {
     const access: Access = { store: "service", name: this.#service, verb: "change", where: {} };
     const shape = `${this.#service} ${/[A-Za-z]+/.exec(text)?.[0] ?? ""}`;
     const statement = `port ${this.#port}`;
-    this.#last = { protocol: "tcp", text, shape, statement, accesses: [access], values: [text], isOneWay: true };
+    const facts = { accesses: [access], values: [text], isOneWay: true, isUndecoded: true };
+    this.#last = { protocol: "tcp", text, shape, statement, ...facts };
     return [this.#last];
   }
 

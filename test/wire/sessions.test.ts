@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeValue } from "../../sim/wire/postgres/binary.ts";
+import { abbreviateWith, sqlOperation } from "../../sim/wire/sql/statements.ts";
 import { follow, linesOf, type Piece } from "./support.ts";
 
 const bytesOf = (hex: string): string => Buffer.from(hex, "hex").toString("latin1");
@@ -28,6 +29,33 @@ const VALUES: [number, string, string][] = [
   [1700, "00010002000000000001", "100000000"],
   [1700, "0000000000000000", "0"],
   [1700, "00000000c0000000", "NaN"],
+  [1083, "000000036c8f9110", "04:05:06.25"],
+  [1186, "000000036c9361a0000000030000000e", "1 year 2 mons 3 days 04:05:06.5"],
+  [1186, "00000001ad274800ffffffff00000000", "-1 days +02:00:00"],
+  [1186, "fffffffebe228a000000000000000001", "1 mon -01:30:00"],
+  [1186, "00000053d1ac10000000000000000000", "100:00:00"],
+  [1186, "000000000000000000000000fffffff3", "-1 years -1 mons"],
+  [1009, "0000000100000000000000190000000100000001000000066d61696c2d33", "{mail-3}"],
+  [1009, "000000000000000000000019", "{}"],
+  [
+    1009,
+    "00000001000000010000001900000006000000010000000361206200000000ffffffff000000046e756c6c00000005782c22795c00000002c3a9",
+    String.raw`{"a b","",NULL,"null","x,\"y\\",é}`,
+  ],
+  [
+    1007,
+    "0000000200000000000000170000000200000001000000020000000100000004000000010000000400000002000000040000000300000004fffffffc",
+    "{{1,2},{3,-4}}",
+  ],
+  [1016, "0000000100000000000000140000000200000000000000080000000000000007000000080000000000000008", "[0:1]={7,8}"],
+  [1000, "000000010000000000000010000000020000000100000001010000000100", "{t,f}"],
+  [3807, "000000010000000000000eda000000010000000100000009017b2261223a20317d", String.raw`{"{\"a\": 1}"}`],
+  [
+    1231,
+    "0000000100000000000006a400000002000000010000000c0002000000000002000113880000000a00010000400000000002",
+    "{1.50,-2}",
+  ],
+  [1185, "0000000100000000000004a00000000100000001000000080002f62d06b66800", '{"2026-06-01 10:00:00+00"}'],
 ];
 
 test.each(VALUES)("PostgreSQL's type %d with the bytes %s is %s", (type, hex, text) => {
@@ -38,6 +66,36 @@ test("any bytes of any type give a short text", () => {
   const isShort = ([type]: (typeof VALUES)[number], bytes: Uint8Array): boolean =>
     decodeValue(String.fromCharCode(...bytes), { type, isBinary: true }).length < 600;
   fc.assert(fc.property(fc.constantFrom(...VALUES), fc.uint8Array({ maxLength: 16 }), isShort), { numRuns: 2000 });
+});
+
+test("a damaged array is decoded or reported, and its text stays short", () => {
+  const arrays = fc.constantFrom(...VALUES.filter(([, , text]) => text.endsWith("}")));
+  const edits = fc.array(fc.tuple(fc.nat(60), fc.constantFrom(0, 1, 2, 6, 7, 127, 128, 255)), { maxLength: 3 });
+  const isSafe = ([type, hex]: (typeof VALUES)[number], changes: [number, number][], length: number): boolean => {
+    const bytes = Buffer.from(hex, "hex").subarray(0, length);
+    for (const [at, byte] of changes) bytes[at] = byte;
+    let isUndecoded = false;
+    const text = decodeValue(bytes.toString("latin1"), { type, isBinary: true }, () => (isUndecoded = true));
+    return text.length < 600 && (isUndecoded || !text.startsWith("\\x"));
+  };
+  fc.assert(fc.property(arrays, edits, fc.nat(200), isSafe), { numRuns: 5000, seed: 1 });
+});
+
+test.each([
+  [
+    "WITH next AS (SELECT id FROM q FOR UPDATE), taken AS (UPDATE q SET n = (1) RETURNING *) SELECT * FROM taken",
+    "WITH … UPDATE q SET n = (1) RETURNING * …",
+  ],
+  ["with a as (delete from q) insert into log (a) select ')'", "WITH … delete from q … insert into log (a) select ')'"],
+  [`WITH a AS (SELECT ${"1 + ".repeat(2_000)}1) DELETE FROM q`, "WITH … DELETE FROM q"],
+  ["WITH a AS (SELECT '(UPDATE') SELECT 1", "WITH a AS (SELECT '(UPDATE') SELECT 1"],
+])("WITH statement %# is shortened to the parts that write", (sql, brief) => {
+  expect(abbreviateWith(sqlOperation(sql).text)).toBe(brief);
+});
+
+test("an array of one element selects a row", () => {
+  const whereOf = (ids: string) => sqlOperation("DELETE FROM q WHERE id = ANY($1::int[])", [ids]).accesses[0]?.where;
+  expect([whereOf("{7}"), whereOf("{7,8}")]).toEqual([{ id: "7" }, {}]);
 });
 
 test("PostgreSQL's types come from Parse, or from the server's description", () => {

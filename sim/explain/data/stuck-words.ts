@@ -73,17 +73,29 @@ function consumersText({ state, nodes, request, listed, fault }: Consumers): str
   );
 }
 
-/** One line for each of: the missing write, who took the job, what became of that process, and the last write. */
-export function jobSentences({ id, take, holder, consumers, lastWrite, visibleWrite, missing }: StuckJob): string[] {
-  const source = missing.source === "rerun" ? "In a rerun without faults" : "For a job that finished";
+function lastWriteText({ lastWrite, visibleWrite, undecoded }: StuckJob): string {
+  const write = `${quoted(lastWrite)}, by ${lastWrite.client} ${at(lastWrite)}`;
   const visible =
     visibleWrite && ` The test saw the state that was written ${at(visibleWrite)}, by ${quoted(visibleWrite)}.`;
+  if (undecoded === undefined) return `The job's last write was ${write}.${visible ?? ""}`;
+  const { count, first } = undecoded;
+  return (
+    `The job's last write is unknown. After ${write}, ${countOf(count, "request")} could not be decoded, ` +
+    `starting with ${quoted(first)} from ${first.client} to ${first.server} ${at(first)}.`
+  );
+}
+
+/** One line for each of: the missing write, who took the job, what became of that process, and the last write. */
+export function jobSentences(job: StuckJob): string[] {
+  const { id, take, holder, consumers, undecoded, missing } = job;
+  const source = missing.source === "rerun" ? "In a rerun without faults" : "For a job that finished";
+  const untaken = undecoded ? "No decoded request handed the job to a worker." : "No worker received the job.";
   return [
     `Stuck work: ${id} never finished. ${source}, ${missing.client} sends ${quoted(missing)} to ${missing.server}.`,
-    take ? takeText(take) : holder ? `${holder.node} was running the job.` : "No worker received the job.",
+    take ? takeText(take) : holder ? `${holder.node} was running the job.` : untaken,
     holder && holderText(holder, take),
     consumers && consumersText(consumers),
-    `The job's last write was ${quoted(lastWrite)}, by ${lastWrite.client} ${at(lastWrite)}.${visible ?? ""}`,
+    lastWriteText(job),
   ].filter((line) => line !== undefined);
 }
 

@@ -58,6 +58,8 @@ export interface StuckJob {
   readonly holder?: Holder;
   readonly consumers?: Consumers;
   readonly lastWrite: JobStep;
+  /** Later requests that could not be decoded. Any of them may have taken or changed the job. */
+  readonly undecoded?: { readonly count: number; readonly first: JobStep };
   /** The last write to what the test read, if that is another. */
   readonly visibleWrite?: JobStep;
   /** A write that the job lacks. It is from a rerun without faults, or from another job. */

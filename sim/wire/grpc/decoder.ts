@@ -66,9 +66,11 @@ interface Call {
 
 const messageFramer = (): Framer => new Framer(5, (header) => 5 + new Cursor(header.take().slice(1)).unsigned(4));
 
+const COMPRESSED = "(compressed)";
+
 /** Without its schema, a message shows only its text. */
 const textOf = (framed: string): string =>
-  framed.startsWith("\0") ? printable(framed.slice(5).replace(/[\t-\r]/g, "\0")).replace(/^·|·$/g, "") : "(compressed)";
+  framed.startsWith("\0") ? printable(framed.slice(5).replace(/[\t-\r]/g, "\0")).replace(/^·|·$/g, "") : COMPRESSED;
 
 const percentDecoded = (text: string): string =>
   utf8(text.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCodePoint(Number.parseInt(hex, 16))));
@@ -114,6 +116,7 @@ export class GrpcDecoder implements Decoder {
     const access: Access = { store: "service", name: this.#service, verb, where: {} };
     const statement = isGrpc ? method : withoutIds(method.replace(/\?.*/, ""));
     const operation = message("grpc", `${method} ${text}`, statement, { accesses: [access], values: [text] });
+    if (text === COMPRESSED || !isGrpc) operation.isUndecoded = true;
     // The messages of a stream have no replies of their own.
     if (first !== undefined) first.isOneWay = operation.isOneWay = true;
     call.operation ??= operation;

@@ -99,6 +99,8 @@ function partitionText({ topic, index, offset, records = [] }: Partition): strin
 /** The partitions of each request, until its response says what became of their records. */
 const requested = new WeakMap<Operation, readonly Partition[]>();
 
+const isPlaceholder = ({ bytes, count }: KafkaRecord): boolean => bytes === undefined || count !== undefined;
+
 function operationOf(
   name: string,
   partitions: readonly Partition[],
@@ -116,6 +118,7 @@ function operationOf(
     values: partitions.flatMap(({ records = [] }) => records.map(({ text }) => text)),
     isOneWay,
     isPoll: verb === "read",
+    ...(partitions.some(({ records = [] }) => records.some(isPlaceholder)) && { isUndecoded: true }),
   });
   requested.set(operation, partitions);
   return operation;

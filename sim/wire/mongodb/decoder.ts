@@ -79,7 +79,7 @@ function accessOf(name: string, verb: Access["verb"], [filter, change]: ReturnTy
 }
 
 function operationOf({ opcode, flags, body }: Message): Operation {
-  if (opcode === OP.compressed) return message("mongodb", "a compressed command", "compressed");
+  if (opcode === OP.compressed) return message("mongodb", "a compressed command", "compressed", { isUndecoded: true });
   const [name = "", first] = [...body][0] ?? [];
   if (HOUSEKEEPING.test(name)) return message("mongodb", name || "hello", undefined, { isSetup: true, isOneWay: true });
   const collection = [first, body.get("collection")].find((one) => typeof one === "string") ?? "";

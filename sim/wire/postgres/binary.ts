@@ -1,6 +1,7 @@
 /** PostgreSQL's binary values, as the server would write them in text. */
 import { hexOf, isBinary, utf8 } from "../bytes.ts";
 import { Cursor } from "../cursor.ts";
+import { arrayText, readArray } from "./arrays.ts";
 
 /** How one parameter or column is sent. The type is an OID, or 0 if the connection has not named it. */
 export interface Encoding {
@@ -11,6 +12,7 @@ export interface Encoding {
 const EPOCH_MS = Date.UTC(2000, 0);
 const MAX_HEX_BYTES = 16;
 const MAX_DIGIT_GROUPS = 50;
+const BYTEA = 17;
 
 const viewOf = (bytes: string) => new DataView(Uint8Array.from(bytes, (one) => one.charCodeAt(0)).buffer);
 const integer = (bytes: string): bigint => BigInt.asIntN(8 * bytes.length, BigInt(`0x${hexOf(bytes)}`));
@@ -31,6 +33,25 @@ function timestamp(micros: bigint, zone = ""): string {
   if (Number.isNaN(date.getTime())) return micros < 0 ? "-infinity" : "infinity";
   const decimals = `.${String(fraction).padStart(6, "0")}`.replace(/\.?0*$/, "");
   return date.toISOString().slice(0, -5).replace("T", " ") + decimals + zone;
+}
+
+/** From microseconds. The hours of an interval may exceed 24. */
+function clock(micros: bigint): string {
+  const size = micros < 0 ? -micros : micros;
+  const hours = String(size / 3_600_000_000n).padStart(2, "0");
+  return `${micros < 0 ? "-" : ""}${hours}${timestamp(size % 3_600_000_000n).slice("2000-01-01 00".length)}`;
+}
+
+/** In the server's default style, which gives a positive part a sign if it follows a negative one. */
+function interval(bytes: string): string {
+  const micros = integer(bytes.slice(0, 8));
+  const months = integer(bytes.slice(12));
+  const counts = { year: months / 12n, mon: months % 12n, day: integer(bytes.slice(8, 12)) };
+  const parts = Object.entries(counts).flatMap(([unit, count]) =>
+    count === 0n ? [] : `${count} ${unit}${count === 1n ? "" : "s"}`,
+  );
+  if (micros !== 0n || parts.length === 0) parts.push(clock(micros));
+  return parts.map((part, at) => (parts[at - 1]?.[0] === "-" && part[0] !== "-" ? `+${part}` : part)).join(" ");
 }
 
 /** Its digits are in base 10,000, and `weight` is the exponent of the first. */
@@ -57,21 +78,38 @@ const TYPES: { readonly [oid: number]: readonly [decode: (bytes: string) => unkn
   700: [float4, 4],
   701: [(bytes) => viewOf(bytes).getFloat64(0), 8],
   1082: [(bytes) => timestamp(integer(bytes) * 86_400_000_000n).split(" ")[0], 4],
+  1083: [(bytes) => clock(integer(bytes)), 8],
   1114: [(bytes) => timestamp(integer(bytes)), 8],
   1184: [(bytes) => timestamp(integer(bytes), "+00"), 8],
+  1186: [interval, 16],
   1700: [numeric],
   2950: [uuid, 16],
   3802: [(bytes) => utf8(bytes.slice(1))],
 };
 
-export function decodeValue(bytes: string, encoding: Encoding): string {
-  if (!encoding.isBinary) return utf8(bytes);
-  const [decode, length = bytes.length] = TYPES[encoding.type] ?? [];
+/** Undefined if we cannot read it. */
+function decodeScalar(bytes: string, type: number): string | undefined {
+  const [decode, length = bytes.length] = TYPES[type] ?? [];
   if (decode !== undefined && length === bytes.length) return String(decode(bytes));
   const text = utf8(bytes);
   if (!isBinary(text)) return text;
-  if (encoding.type !== 0) return hex(bytes);
+  if (type !== 0) return undefined;
   // Without a type, the length is the only clue.
   if ([1, 2, 4, 8].includes(bytes.length)) return String(integer(bytes));
-  return bytes.length === 16 ? uuid(bytes) : hex(bytes);
+  return bytes.length === 16 ? uuid(bytes) : undefined;
+}
+
+/** What we cannot read is shown as its first bytes, and reported to `onUndecoded`. */
+export function decodeValue(bytes: string, encoding: Encoding, onUndecoded?: () => void): string {
+  const { type } = encoding;
+  if (!encoding.isBinary) return utf8(bytes);
+  const scalar = (value: string, oid: number): string => {
+    const text = decodeScalar(value, oid);
+    if (text === undefined) onUndecoded?.();
+    return text ?? hex(value);
+  };
+  const array = type === BYTEA || type in TYPES ? undefined : readArray(bytes);
+  if (array === undefined) return scalar(bytes, type);
+  const texts = array.elements.map((one) => (one === null ? null : scalar(one, array.elementType)));
+  return arrayText(array, texts);
 }

@@ -103,8 +103,13 @@ export class PostgresDecoder implements Decoder {
 
   #bind(prepared: Prepared, body: string): Operation {
     const { sql, types } = prepared;
-    const { values, resultFormats: formats } = readBind(body, types);
-    const operation = { ...sqlOperation(sql, values), summary: describeStatement(sql) + describeParameters(values) };
+    const { values, resultFormats: formats, isUndecoded } = readBind(body, types);
+    const summary = describeStatement(sql) + describeParameters(values);
+    const operation = {
+      ...sqlOperation(sql, values),
+      summary,
+      ...((isUndecoded || sql === "") && { isUndecoded: true }),
+    };
     this.#bound.set(operation, { prepared, formats });
     return operation;
   }

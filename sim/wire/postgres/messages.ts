@@ -1,6 +1,7 @@
 /** PostgreSQL's frontend/backend protocol, version 3: its framing, and its messages in words. */
 import { countOf } from "../../text/units.ts";
 import { abridge, isBinary, utf8 } from "../bytes.ts";
+import { abbreviateWith } from "../sql/statements.ts";
 import { decodeValue } from "./binary.ts";
 
 export interface Frame {
@@ -66,8 +67,8 @@ export const typesOfParse = (body: string): number[] => numbersAt(body, afterNam
 /** Without `mayGuess`, a binary value of an unknown type stays as it is. */
 export function readBind(body: string, types: readonly number[], mayGuess = true) {
   const formats = numbersAt(body, afterNames(body), 2);
-  const { values, end } = readValues(body, afterNames(body) + 2 + 2 * formats.length, { types, formats }, mayGuess);
-  return { values, resultFormats: numbersAt(body, end, 2) };
+  const { end, ...read } = readValues(body, afterNames(body) + 2 + 2 * formats.length, { types, formats }, mayGuess);
+  return { ...read, resultFormats: numbersAt(body, end, 2) };
 }
 
 /** The values of a DataRow. */
@@ -78,14 +79,16 @@ function readValues(body: string, at: number, { types, formats }: Layout, mayGue
   const values: (string | null)[] = [];
   const count = int16(body, at);
   let next = at + 2;
+  let isUndecoded = false;
+  const onUndecoded = (): void => void (isUndecoded = true);
   while (values.length < count && next < body.length) {
     const type = types[values.length] ?? 0;
     const encoding = { type, isBinary: (formats[values.length] ?? formats[0]) === 1 && (mayGuess || type !== 0) };
     const length = int32(body, next);
-    values.push(length < 0 ? null : decodeValue(body.slice(next + 4, next + 4 + length), encoding));
+    values.push(length < 0 ? null : decodeValue(body.slice(next + 4, next + 4 + length), encoding, onUndecoded));
     next += 4 + Math.max(0, length);
   }
-  return { values, end: next };
+  return { values, isUndecoded, end: next };
 }
 
 /** The fields of an ErrorResponse by their codes: `M` is the message, `C` the SQLSTATE. */
@@ -117,7 +120,8 @@ export function describeValues(values: readonly (string | null)[]): string {
   return abridge(shown.join(", "), 3 * MAX_VALUE);
 }
 
-export const describeStatement = (sql: string): string => abridge(sql.replace(/^\s*--.*$/gm, ""), MAX_STATEMENT);
+export const describeStatement = (sql: string): string =>
+  abridge(abbreviateWith(sql.replace(/^\s*--.*$/gm, "")), MAX_STATEMENT);
 
 /** The parameters of a Bind, such as ` [7, alice]`. */
 export function describeParameters(values: readonly (string | null)[]): string {

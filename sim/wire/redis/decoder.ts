@@ -7,6 +7,7 @@ import type { Access, Decoder, Moment, Operation, Reply } from "../operation.ts"
 
 /** Only the first elements of a reply are kept. */
 export const MAX_ELEMENTS = 200;
+const MAX_STRING = 2_000;
 
 /** Any other command with a key changes it. */
 const VERBS: readonly (readonly [Access["verb"], RegExp])[] = [
@@ -49,8 +50,15 @@ function lockNsOf(name: string, words: readonly string[]): number | undefined {
 function textOf({ content }: RedisValue): string {
   if (content === null) return "nil";
   if (typeof content !== "string") return `[${content.slice(0, MAX_ELEMENTS).map(textOf).join(", ")}]`;
-  const text = utf8(content.slice(0, 2_000));
+  const text = utf8(content.slice(0, MAX_STRING));
   return isBinary(text) ? text.replace(/[^ -~]+/g, "·") : text;
+}
+
+/** Whether `textOf` leaves something out. */
+function isAbridged({ content }: RedisValue): boolean {
+  if (content === null) return false;
+  if (typeof content !== "string") return content.length > MAX_ELEMENTS || content.some(isAbridged);
+  return content.length > MAX_STRING || isBinary(utf8(content));
 }
 
 const HOUSEKEEPING = /^(HELLO|INFO|CLIENT|AUTH|SELECT|PING|QUIT|COMMAND|SCRIPT|CONFIG|CLUSTER|READONLY|)$/;
@@ -67,6 +75,10 @@ function scriptOf(name: string, [first = "", second = ""]: readonly string[]): P
   if (name.startsWith("EVAL")) return { script: name.startsWith("EVALSHA") ? { digest: first } : { text: first } };
   return name === "SCRIPT" && first.toUpperCase() === "LOAD" ? { script: { text: second } } : {};
 }
+
+/** The source of a script is no data. */
+const hasHiddenData = (name: string, { content }: RedisValue): boolean =>
+  !HOUSEKEEPING.test(name) && Array.isArray(content) && content.slice(SCRIPT.test(name) ? 2 : 1).some(isAbridged);
 
 function operationOf(command: RedisValue): Operation {
   const [first = "", ...words] = Array.isArray(command.content)
@@ -98,6 +110,7 @@ function operationOf(command: RedisValue): Operation {
     })),
     values,
     ...(lockNs !== undefined && { lockNs }),
+    ...(hasHiddenData(name, command) && { isUndecoded: true }),
     ...scriptOf(name, words),
   };
 }

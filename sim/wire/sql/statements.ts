@@ -72,12 +72,21 @@ function after(tokens: readonly Token[], start: number, keyword: string, ...ends
   return is(tokens[at], keyword) ? clause(tokens, at + 1, ...ends) : [];
 }
 
+/** The 7 in `ANY('{7}'::int[])`. */
+function onlyElement(tokens: readonly Token[]): string | undefined {
+  const [any, , array, ...rest] = tokens;
+  const isAny = is(any, "any") && array?.type === "value" && rest.every((one) => is(one, "[", "]", ")"));
+  return isAny ? /^\{([^{}",]+)\}$/.exec(array.text)?.[1] : undefined;
+}
+
 /** The conjuncts of the form `column = value`. */
 function equalities(condition: readonly Token[]): Access["where"] {
   if (clause(condition, 0, "or").length < condition.length) return {};
   const pairs = split(condition, "and").flatMap((part): [string, string][] => {
     if (is(part[0], "(") && is(part.at(-1), ")")) return Object.entries(equalities(clause(part, 1)));
     const [column, sign, value] = part;
+    const only = column?.type === "word" && is(sign, "=") ? onlyElement(part.slice(2)) : undefined;
+    if (only !== undefined) return [[(column as Token).text, only]];
     const isEquality = part.length === 3 && column?.type === "word" && is(sign, "=") && value?.type === "value";
     return isEquality ? [[column.text, value.text]] : [];
   });
@@ -144,6 +153,33 @@ function accessesOf(tokens: readonly Token[]): Access[] {
 
 /** Longer statements are bulk loads, whose start names their table. */
 const MAX_LENGTH = 4_000;
+/** The write of a WITH statement may come last. */
+const MAX_WITH_LENGTH = 16_000;
+const WITH = /^\s*(?:(?:--.*\n|\/\*(?:(?!\*\/)[^])*\*\/)\s*)*WITH\s/i;
+/** Its rows follow in other messages. */
+const COPY = /^\s*COPY\b[^]*\bFROM\s+STDIN\b/i;
+
+/** Only the parts of a WITH statement that write, as in `WITH … UPDATE jobs SET taken = true …`. Any other stays. */
+export function abbreviateWith(sql: string): string {
+  if (!WITH.test(sql.slice(0, MAX_LENGTH))) return sql;
+  const parts: string[] = [];
+  let write: { readonly from: number; readonly depth: number } | undefined;
+  let depth = 0;
+  let previous = "";
+  for (const { 0: text, index } of sql.slice(0, MAX_WITH_LENGTH).matchAll(TOKEN)) {
+    if (isComment(text)) continue;
+    // Unlike the UPDATE of `FOR UPDATE`, a write starts a query of the WITH clause, or follows the last one.
+    const isStart = (previous === "(" && depth === 1) || (previous === ")" && depth === 0);
+    if (isStart && /^(INSERT|UPDATE|DELETE|MERGE)$/i.test(text)) write ??= { from: index, depth };
+    depth += text === "(" ? 1 : text === ")" ? -1 : 0;
+    previous = text;
+    if (write === undefined || depth >= write.depth) continue;
+    parts.push(sql.slice(write.from, index).trim());
+    write = undefined;
+  }
+  if (parts.length === 0 && write === undefined) return sql;
+  return ["WITH", ...parts, write ? sql.slice(write.from) : ""].join(" … ").trim();
+}
 
 const HOUSEKEEPING = /^(SET|SHOW|RESET|DISCARD|DEALLOCATE)\b|^;?$/i;
 
@@ -160,7 +196,8 @@ function maskedOf(sql: string): string | undefined {
 }
 
 export function sqlOperation(sql: string, parameters: readonly (string | null)[] = []): Operation {
-  const filled = sql.slice(0, MAX_LENGTH).replace(TOKEN, (text) => {
+  const read = sql.slice(0, WITH.test(sql.slice(0, MAX_LENGTH)) ? MAX_WITH_LENGTH : MAX_LENGTH);
+  const filled = read.replace(TOKEN, (text) => {
     const value = /^\$\d+$/.test(text) ? parameters[Number(text.slice(1)) - 1] : undefined;
     return isComment(text) ? " " : value === undefined ? text : literalOf(value);
   });
@@ -172,5 +209,6 @@ export function sqlOperation(sql: string, parameters: readonly (string | null)[]
     statement: maskedOf(sql),
     accesses: accessesOf(tokens),
     values: tokens.filter(({ type }) => type === "value").map(({ text }) => text),
+    ...((read.length < sql.length || COPY.test(read)) && { isUndecoded: true }),
   };
 }

@@ -87,7 +87,11 @@ function operationOf(content: Content, isPushed: boolean): Operation {
   }
   const text = textOf(content);
   const type = /"(?:type|event|action|method|op)": ?"([\w.:/-]{1,40})"/.exec(text)?.[1] ?? "message";
-  return message("websocket", `WS ${text}`, withoutIds(type), { ...facts, values: [text] });
+  return message("websocket", `WS ${text}`, withoutIds(type), {
+    ...facts,
+    values: [text],
+    ...(content.isCompressed && { isUndecoded: true }),
+  });
 }
 
 export class WebSocketDecoder implements Decoder {

@@ -1,6 +1,7 @@
 /** Stuck jobs in several kinds of queue, and errors that last. */
 import { expect, test } from "vitest";
 import type { Exchange, Work } from "../../../sim/explain/data/exchange.ts";
+import { headlineOf } from "../../../sim/explain/data/headline.ts";
 import { storyOf, storyOfStall } from "../../../sim/services/cause/data/cause.ts";
 import { rows, Script } from "./recording.ts";
 
@@ -36,6 +37,21 @@ test.each(QUEUES)("in %s, only the job without its last write is stuck", (_, add
     missing: { text: missing.text, source: "peer" },
   });
   expect(jobOf("job-1")).toBeUndefined();
+});
+
+test.each([
+  ["RPUSH q \x01\x02", "The job's last write is unknown"],
+  ["RPUSH q other", "The job's last write was"],
+  ["SISMEMBER q \x01\x02", "The job's last write was"],
+])("after %j, a stuck job's report says: %s", (command, sentence) => {
+  const script = new Script();
+  for (const n of [1, 2]) script.redis(script.work(), `RPUSH todo job-${n}`, "1");
+  const worker = script.work("job");
+  script.redis(worker, "LPOP todo", "job-1");
+  script.redis(worker, "SADD done job-1", "1");
+  script.redis(script.work("job"), command, "1");
+  const story = storyOf(...script.failure("job-2 is wrong", (one) => script.http(one, "GET /")));
+  expect(headlineOf(story!)).toContain(sentence);
 });
 
 test("an error lasts only if its request never succeeds again", () => {

@@ -1,6 +1,7 @@
 /** Turns the requests and jobs that a failure is about into lanes and steps, and weighs each step. */
 import { endpointName } from "../../../explain/names.ts";
 import { abridge } from "../../../wire/bytes.ts";
+import { abbreviateWith } from "../../../wire/sql/statements.ts";
 import {
   writesOf,
   type Exchange,
@@ -190,7 +191,7 @@ export class Teller {
       ...this.#place(exchange),
       weight,
       protocol,
-      text: abridge(text, MAX_TEXT),
+      text: abridge(abbreviateWith(text), MAX_TEXT),
       client: this.name(exchange.client),
       server: this.name(exchange.server),
       order: exchange.order,
@@ -283,7 +284,7 @@ export class Teller {
       work.interruption !== undefined && (work.kind === "job" || !work.end || work.exchanges.length === 0)
         ? work.interruption
         : last;
-    const [text, server] = [abridge(missing.text, MAX_TEXT), this.name(missing.server)];
+    const [text, server] = [abridge(abbreviateWith(missing.text), MAX_TEXT), this.name(missing.server)];
     return [{ type: "missing", event, timeNs, lane, ...this.#place(missing), weight: WEIGHT.role, text, server }];
   }
 

@@ -12,6 +12,7 @@ import { tokensIn } from "../data/tokens.ts";
 import { pollingFor, type Polling } from "./consumers.ts";
 import { affects, endOfSender, errorOf, faultFact, hasWritten, stepFact } from "./steps.ts";
 import { isName, peersOf, type Trail } from "./trail.ts";
+import { undecodedAfter } from "./undecoded.ts";
 import type { Unfinished } from "./unfinished.ts";
 
 export interface FollowedJob {
@@ -106,12 +107,14 @@ export function followJob(job: Unfinished, focus: Focus): FollowedJob {
   // Without a queue, the process that accepted the job runs it.
   const held = take ?? (finished.takes.length === 0 && lastWrite.client === missing.client ? lastWrite : undefined);
   const polling = pollingFor(job, focus);
+  const undecoded = undecodedAfter(lastWrite, job);
   const facts: StuckJob = {
     id: trail.id,
     ...(take && { take: { ...takeOf(take, job, recording), ...(shared && { sharedKey: shared.sharedKey }) } }),
     ...(held && { holder: holderOf(held, job, focus) }),
     ...(polling && { consumers: consumersOf(polling, trail, recording) }),
     lastWrite: stepFact(lastWrite, recording),
+    ...(undecoded[0] && { undecoded: { count: undecoded.length, first: stepFact(undecoded[0], recording) } }),
     ...(visible !== lastWrite && { visibleWrite: stepFact(visible, recording) }),
     missing: { ...stepFact(missing, recording), source: finished.id === trail.id ? "rerun" : "peer" },
   };

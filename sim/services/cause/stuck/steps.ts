@@ -5,12 +5,13 @@ import { replyText } from "../../../explain/data/words.ts";
 import { endpointName } from "../../../explain/names.ts";
 import { abridge } from "../../../wire/bytes.ts";
 import { isReceive } from "../../../wire/operation.ts";
+import { abbreviateWith } from "../../../wire/sql/statements.ts";
 import type { Recording } from "../data/recorder.ts";
 
 const MAX_TEXT = 200;
 const MAX_STATES = 2;
 /** A long list of columns would push the table and the values out of a quotation. */
-const COLUMNS = /(?<=^SELECT )(?:(?! FROM )[\w., "]){30,}(?= FROM )|(?<=^INSERT INTO \S+ \()[^)]{30,}/i;
+const COLUMNS = /(?<=^SELECT )(?:(?! FROM )[\w., "]){30,}(?= FROM )|(?<=^(?:WITH … )?INSERT INTO \S+ \()[^)]{30,}/i;
 const STATE = /^[a-z_]{2,14}$/i;
 
 /** A blocking read is executed when it returns. */
@@ -59,7 +60,7 @@ export function stepFact(step: Exchange, { names }: Recording): JobStep {
   return {
     client: endpointName(step.client, names),
     server: endpointName(step.server, names),
-    text: abridge(step.text.replace(/\s+/g, " ").replace(COLUMNS, "…"), MAX_TEXT),
+    text: abridge(abbreviateWith(step.text).replace(/\s+/g, " ").replace(COLUMNS, "…"), MAX_TEXT),
     atNs: executedAt(step).timeNs,
     ...(states.length > 0 && { states: Object.fromEntries(states) }),
   };
