@@ -1,5 +1,6 @@
 /** The scenario of a run as a file of its own, as it was or changed from a moment on. Only the worker imports this. */
 import { isMap, parseDocument } from "yaml";
+import { remediesOf } from "../sim/campaign/assess/remedies.ts";
 import { formatTime } from "../sim/text/units.ts";
 import { InputError } from "../sim/scenario/reading/diagnostics.ts";
 import { withLuck } from "../sim/scenario/cluster/luck.ts";
@@ -10,7 +11,7 @@ import type { TraceHeader } from "../sim/trace/event.ts";
 import type { Change, Changed, MutantShown } from "./model/wire.ts";
 import { caughtBy } from "./workerBug.ts";
 import { changedServices } from "./workerChangedServices.ts";
-import { optionsShown } from "./workerOptions.ts";
+import { optionsShown, settingChoices } from "./workerOptions.ts";
 import { isKnown, scenarioFrom } from "./workerRun.ts";
 
 /** What a scenario may expect only where enough of the run is left after its last fault. */
@@ -40,6 +41,7 @@ export function changedScenario(
         source: before.source,
         mutant: before.mutant,
         mutants: mutantsOf(before),
+        settings: settingChoices(before),
         hasSchedule: before.world.schedule !== undefined,
         options: optionsShown(before.protocol, before.world.options as { readonly [name: string]: unknown }),
       };
@@ -73,6 +75,8 @@ function overridesOf(change: Change, before: Scenario): Override[] {
       return [{ path: `faults.${before.world.faults.length}`, value: change.fault }];
     case "option":
       return [{ path: `options.${change.path}`, value: change.value }];
+    case "remedy":
+      return [...(remediesOf(before).find(({ name }) => name === change.name)?.overrides ?? [])];
     case "fix":
     case "faultless":
     case "unmutated":

@@ -92,6 +92,17 @@ const core: Core<MultiPaxos> = {
   recovery: "halt",
   durable,
   inspect,
+  live: {
+    // `quorums` is the size of phase 2.
+    noLeader({ nodes, options: chosen, state, reachable }) {
+      const { phase1, phase2 } = quorumsOf(chosen, nodes.length);
+      const running = nodes.filter((node) => reachable(node, [node]).length > 0);
+      const reaching = (count: number): string[] => running.filter((node) => reachable(node, nodes).length >= count);
+      const isStuck = reaching(phase1).length === 0 && reaching(phase2).length > 0;
+      if (!isStuck || reaching(phase2).some((node) => state(node)!.role === "leader")) return undefined;
+      return `Phase 1 needs ${phase1} of ${nodes.length} nodes, and no node reaches so many.`;
+    },
+  },
   drawn: { log: { field: "lastSlot", safe: "commitIndex" }, term: "ballot" },
   unappliedWrites: ({ log, accepted, applied }) =>
     [...log.slice(applied), ...accepted.values()].flatMap(({ command }) => commandsIn(command)),

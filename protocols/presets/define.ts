@@ -1,5 +1,5 @@
 /** Builds a preset from its model. */
-import type { AnyProtocol, Mutant, Preset, Protocol, Shape } from "../../sim/protocol.ts";
+import type { AnyProtocol, LiveFacts, Mutant, Preset, Protocol, Shape } from "../../sim/protocol.ts";
 import { adapted, cached, hosted, type Hosting, type Translate } from "./context.ts";
 
 /** These refer to the model's own options or clients. */
@@ -40,6 +40,8 @@ export function definePreset<State extends object, Settings extends object, C ex
   const whole = { ...inherited, ...own, onRequest: {} } as AnyProtocol;
   const recovery = (settings: Settings) => ({ within: `${Math.ceil((2 * own.sb_preset.failover(settings)) / 1e9)}s` });
   const usual = recovery(defaultsOf<Settings>(own.options!));
+  const { obstacle, noLeader } = whole.live ?? {};
+  const withOptions = (facts: LiveFacts): LiveFacts => ({ ...facts, options: optionsOf(facts.options, facts.nodes) });
   return {
     ...hosted(whole, { context: (state: State, ctx: C) => context(state, translated(ctx)), ...(after && { after }) }),
     boot: (ctx) => whole.boot(translated(ctx)),
@@ -52,8 +54,8 @@ export function definePreset<State extends object, Settings extends object, C ex
     live: {
       nodes: 3,
       ...whole.live,
-      obstacle: (operation, facts) =>
-        whole.live?.obstacle?.(operation, { ...facts, options: optionsOf(facts.options, facts.nodes) }),
+      ...(obstacle && { obstacle: (operation, facts) => obstacle(operation, withOptions(facts)) }),
+      ...(noLeader && { noLeader: (facts) => noLeader(withOptions(facts)) }),
     },
   };
 }

@@ -1,11 +1,31 @@
-/** Why a primary cannot acknowledge a write. */
+/** Why a primary cannot acknowledge a write, and why none is promoted. */
 import type { Live } from "../../sim/protocol.ts";
+import { absenceOf, controllersIn, primariesIn } from "./controllers.ts";
 import { usesStandby, type Options } from "./options.ts";
 import { rules } from "./rules.ts";
 import { isPrimary, type State } from "./state.ts";
 
 export const live: Live<State, Options> = {
   settings: ["replication"],
+  noLeader(cluster) {
+    const controllers = controllersIn(cluster);
+    if (controllers.config === undefined)
+      return primariesIn(cluster).length > 0
+        ? undefined
+        : `The controllers have no majority: ${controllers.shortfall}.`;
+    const { primary } = controllers.config;
+    if (primary !== null) {
+      const absence = absenceOf(primary, controllers, cluster);
+      return absence && `The controllers wait for deadAfter before they replace ${primary}, which ${absence}.`;
+    }
+    const databases = cluster.nodesOf("database");
+    const needed = rules.reportsNeeded(databases.length, cluster.options);
+    const { length } = databases.filter(controllers.isReachedBy);
+    if (length < needed)
+      return `A promotion needs the logs of ${needed} databases, and the controllers reach ${length}.`;
+    const candidate = usesStandby(cluster.options) ? "a database that was in sync" : "the databases";
+    return `The controllers wait for ${cluster.options.fencing ? "the old primary's lease to expire, and for " : ""}${candidate} to report.`;
+  },
   obstacle({ f, client, at: sentTo }, { state, options, nodesOf, reachable, unreachable }) {
     // A preset's client finds the primary by itself.
     const configs = nodesOf("database").flatMap((node) => state(node)?.config ?? []);

@@ -1,11 +1,31 @@
 /** Why an operation waits for a primary, or for its write concern. */
 import type { Live } from "../../sim/protocol.ts";
-import { dataBearing, writeMajority } from "./members.ts";
+import { dataBearing, electable, hasVote, voteMajority, writeMajority } from "./members.ts";
+import { opTimeAt, timeAt } from "./oplog.ts";
 import type { Options } from "./options.ts";
-import type { State } from "./state.ts";
+import { rules } from "./rules.ts";
+import type { Of, State } from "./state.ts";
 
 export const live: Live<State, Options> = {
   settings: ["w"],
+  noLeader(cluster) {
+    const { nodes, state, reachable, list } = cluster;
+    const voters = nodes.filter((node) => hasVote(node, cluster));
+    const needed = voteMajority(cluster);
+    const quorate = nodes.filter(
+      (node) => reachable(node, [node]).length > 0 && reachable(node, voters).length >= needed,
+    );
+    if (quorate.length === 0 || quorate.some((node) => state(node)!.role === "primary")) return undefined;
+    const eligible = electable(cluster).filter((node) => quorate.includes(node));
+    if (eligible.length === 0) return `No member is eligible: ${list(quorate)} are arbiters or have priority 0.`;
+    const canWin = (node: string): boolean => {
+      const { oplog } = state(node)!;
+      const request = { last: opTimeAt(oplog, oplog.length), lastTime: timeAt(oplog, oplog.length) };
+      const grants = (voter: string): boolean => rules.isUpToDate(request as Of<"RequestVotes">, state(voter)!);
+      return reachable(node, voters).filter(grants).length >= needed;
+    };
+    return eligible.some(canWin) ? undefined : `The oplog of every eligible member (${list(eligible)}) is stale.`;
+  },
   obstacle({ f, client }, cluster) {
     const { nodes, options, state, reachable, unreachable } = cluster;
     if (f === "read" && options.readPreference !== "primary") return undefined;

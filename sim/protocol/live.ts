@@ -27,6 +27,11 @@ export interface LiveFacts<State = any, Options = any> {
 export interface Live<State = any, Options = any> {
   /** Why the operation cannot succeed now, in full sentences. Undefined if the protocol knows no reason. */
   obstacle?(operation: LiveOperation, cluster: LiveFacts<State, Options>): string | undefined;
+  /**
+   * Why no leader can be elected now, in full sentences. Undefined if there is a leader, or the protocol knows no reason.
+   * A missing majority, timeouts and split votes need none.
+   */
+  noLeader?(cluster: LiveFacts<State, Options>): string | undefined;
   /** The name of the partition that stores a key. A report names the partitions that an outage hit. */
   partitionOf?(key: string, cluster: LiveFacts<State, Options>): string | undefined;
   /** Sentences for the events that are too frequent for a report's `timeline`. */

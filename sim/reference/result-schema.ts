@@ -9,6 +9,7 @@ import { impactSchema } from "./impact-schema.ts";
 import type { FieldsOf } from "./schema-fields.ts";
 import { alertsSchema, sloSchema } from "./alerts-schema.ts";
 import { fatesSchema, outageLabels } from "./fates-schema.ts";
+import { leaderGapsSchema } from "./leader-gaps-schema.ts";
 
 const verdict = { enum: ["pass", "fail", "unknown"] } as const;
 const nodes = { type: "array", items: { type: "string" } } as const;
@@ -250,6 +251,7 @@ export const resultSchema: object = {
       services,
       outages: { type: "array", items: outage },
       fates: fatesSchema,
+      leaderGaps: leaderGapsSchema,
       schedule: { type: "array", items: { type: "object" }, description: "For a scenario with random faults: the complete list of generated faults. Using it as `faults` gives the same digest." },
       metrics: { type: "object", additionalProperties: { type: ["number", "null"] }, description: "Metrics by name. Durations are in nanoseconds, and their names end in Ns. Null means not measured." },
       courses: { type: "object", additionalProperties: object({ everyNs: { type: "integer" }, unit: { type: "string" }, values: { type: "array", items: { type: ["number", "null"] } }, staleSinceNs: { type: "integer" }, open: count }, ["staleSinceNs", "open"]), description: "A time series for each metric that the protocol declares: the maximum, or the number of events, in each interval of `everyNs`." },
@@ -288,7 +290,8 @@ export const resultSchema: object = {
     } satisfies FieldsOf<RunResult>,
     ["remarks", "revision", "impact", "recoveryCalls", "checksLastWrites",
       "pending", "configuration", "changeStory", "handlerErrors",
-      "mutant", "outputDigest", "cpuTimeMs", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "lostChanges", "ownInvariants", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "lowerBounds", "atLeast", "leaderless", "window",
+      "mutant", "outputDigest", "cpuTimeMs", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "lostChanges", "ownInvariants", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "lowerBounds", "atLeast", "leaderless",
+      "leaderGaps", "window",
       "fates", "utilization", "slices", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
   ),
 };

@@ -24,6 +24,14 @@ export function reasonFor(operation: LiveOperation, world: World): string | unde
   }
 }
 
+export function noLeaderReason(world: World): string | undefined {
+  try {
+    return withoutMachine(() => world.protocol.live?.noLeader?.(factsOf(world)))?.toString();
+  } catch {
+    return undefined;
+  }
+}
+
 export function partitionOf(key: string, world: World): string | undefined {
   try {
     return world.protocol.live?.partitionOf?.(key, factsOf(world));
@@ -50,7 +58,7 @@ function absenceOf(world: World, from: string, to: string): string | undefined {
   return isOpen ? undefined : `is partitioned from ${from}`;
 }
 
-function factsOf(world: World): LiveFacts {
+export function factsOf(world: World): LiveFacts {
   const nodes = world.present.map((node) => world.nameOf(node));
   return {
     nodes,

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { summaryOf } from "../../sim/app/explanation/summary.ts";
@@ -156,4 +157,38 @@ test("a crowded figure and a comparison of two stay under 200 kB, group their no
     expect(svg).toContain(">53 nodes<");
   }
   expect(figure.counts).toMatchObject({ served: 8_000, failed: 8_000, timedOut: 16_000, delayed: 8_000 });
+});
+
+test("faults that overlap all keep their labels, and a long latency has a round tick", () => {
+  const figure = figureFrom(`protocol: raft
+nodes: 5
+duration: 15s
+workload: { rate: 2/s, timeout: 12s }
+faults: [{ at: 1s, crash: n1 }, { at: 1s, pause: n2 }, { at: 1100ms, isolate: n3 }]
+expect: { invariants: true }`);
+  const svg = figureSvg({ ...figure, steps: [] });
+  expect(figure.faults).toHaveLength(3);
+  for (const { text } of figure.faults) expect(svg).toContain(`>${text}</text>`);
+  expect(svg).toContain(">100s</text>");
+  expect(svg).toMatch(/>Why no leader was elected from [^<]*No majority was reachable/);
+});
+
+test("a violation leads, names the sender of the message, and is not followed by reassurance", () => {
+  const text = readFileSync("scenarios/work-queue/worker-wakes-up.yaml", "utf8");
+  const figure = figureFrom(text.replace(/^version: .*$/m, "").replace(/^duration: .*$/m, "duration: 32s"));
+  const sender = /was handling Write from (c\d)\.$/.exec(figure.violation!)?.[1];
+  // Only a worker that has just been paused can be late.
+  expect(figure.steps.findLast(({ kind }) => kind === "fault")!.text).toContain(`${sender} is paused`);
+  expect(figureSvg(figure)).not.toContain("operations were served");
+});
+
+test("a broker's bar names its partitions, or counts them if they are many", () => {
+  const labelsWith = (partitions: number): string[] => {
+    const { spans, endNs } = figureFrom(
+      `protocol: kafka\noptions: { partitions: ${partitions} }\nduration: 2s\nworkload: { rate: 5/s }`,
+    );
+    return spans.flatMap(({ untilNs, label }) => (untilNs === endNs ? label : [])).sort();
+  };
+  expect(labelsWith(3)).toEqual([0, 1, 2].map((partition) => `leader, orders-${partition}`));
+  expect(labelsWith(12)).toEqual(Array(3).fill("leader, 4 partitions"));
 });

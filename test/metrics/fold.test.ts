@@ -54,7 +54,8 @@ describe("the fold", () => {
     expect(kept.result.metrics["writes.lost"]).toBe(0);
     const metrics = { ...kept.result.metrics, "writes.lost": null, "catchUp.timeNs": null };
     const outages = kept.result.outages!.map((outage) => ({ ...outage, place: undefined, reason: undefined }));
-    expect(bare.result).toEqual({ ...kept.result, impact: undefined, fates: undefined, outages, metrics });
+    const omitted = { impact: undefined, fates: undefined, leaderGaps: undefined };
+    expect(bare.result).toEqual({ ...kept.result, ...omitted, outages, metrics });
     expect([kept.history.length > 0, bare.history]).toEqual([true, []]);
     const judged = run(parse(troubled.replace("availability", "linearizable: true, availability")), { history: false });
     expect(judged.result.expectations.find(({ name }) => name === "linearizable")).toMatchObject({ verdict: "pass" });

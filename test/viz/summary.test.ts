@@ -203,7 +203,7 @@ test("a count opens on the first event that it counts, even if only an observer 
   const { summary, opening } = await open(bundled("workflow/activity-runs-twice"));
   const first = summary.course!.values.findIndex((value) => (value ?? 0) > 0);
   expect(Math.floor(opening.time / summary.course!.everyNs)).toBe(first);
-  expect(summary.steps[summary.focus]!.text).toMatch(/attempt 1 takes effect.*duplicated; first of 5$/);
+  expect(summary.steps[summary.focus]!.text).toMatch(/attempt 1 takes effect.*duplicated \(5 such events in all\)$/);
 });
 
 test("a trace that stays on its server has the story that it stores, or else its failure as its only step", async () => {
@@ -295,7 +295,7 @@ test("a counter's steps show a lost response and its retry, and count as many re
   const increments = events.filter(({ kind, name }) => kind === "invoke" && name === "increment").length;
   const total = events.findLast(({ kind, name }) => kind === "ok" && name === "read")!.data as number;
   expect(texts[0]).toMatch(/increment of k1 by 1, but the response is lost$/);
-  expect(texts[1]).toContain(`first of ${total - increments} repeated acknowledgements`);
+  expect(texts[1]).toContain(`(${total - increments} repeated acknowledgements in all)`);
 });
 
 test("lost writes are a sentence, and their steps show the partitioned node that acknowledged them", async () => {

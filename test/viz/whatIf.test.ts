@@ -214,3 +214,18 @@ test("a run with an explicit schedule says so, and can be rerun without its muta
   const { source: fixed } = changedScenario(scheduled, withoutMutant("vote-not-persisted").change) as ScenarioText;
   expect([fixed.includes("mutant:"), fixed.includes("schedule:")]).toEqual([false, true]);
 });
+
+test("a protocol's remedies and main settings are offered, and each reruns with its options", () => {
+  const header = (source: string) => ({ protocol: /protocol: (.*)/.exec(source)![1]!, scenario: "s", seed: 1, source });
+  const offered = (source: string) => {
+    const asIs = changedScenario(header(source), undefined);
+    return "problem" in asIs ? [] : asIs.settings!;
+  };
+  const patroni = "version: 2\nprotocol: patroni\nduration: 5s\n";
+  const [first] = offered(patroni);
+  expect(first!.title).toBe("synchronous_mode: on");
+  expect((changedScenario(header(patroni), first!.change) as ScenarioText).source).toMatch(/synchronous_mode: "?on/);
+  expect(offered(`${patroni}options: { synchronous_mode: true }\n`).map(({ title }) => title)).toContain(
+    "synchronous_mode: off",
+  );
+});

@@ -57,6 +57,8 @@ export type Change =
   | { readonly type: "fault"; readonly name: string; readonly fault: string }
   /** Another value of an option of the protocol, from the beginning. */
   | { readonly type: "option"; readonly name: string; readonly path: string; readonly value: string }
+  /** One of the remedies that the protocol declares, by its name. */
+  | { readonly type: "remedy"; readonly name: string }
   /** The fix of an outage, or the change of a question. */
   | { readonly type: "fix"; readonly name: string }
   /** Services without the scenario's faults. */
@@ -90,6 +92,8 @@ export interface ScenarioText {
 /** The scenario, or why there is none; of one that was not changed, also what could be set otherwise. */
 export type Changed = (ScenarioText & { readonly mutant?: string | undefined;
   readonly mutants?: readonly MutantShown[];
+  /** The changes of configuration that one click tries. */
+  readonly settings?: readonly { readonly title: string; readonly below: string; readonly change: Change }[];
   readonly options?: readonly OptionShown[]; readonly hasSchedule?: boolean; readonly isForCommandLine?: boolean }) | { readonly problem: string };
 
 export type Top = number | "tail" | "parting";

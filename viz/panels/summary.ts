@@ -1,4 +1,5 @@
 /** What happened: the outcome in a sentence, the numbered steps that led to it, and the scenario's description. */
+import { gapText, gapTitle, mainGaps } from "../../sim/explain/leader-gaps.ts";
 import { formatStepTimes } from "../../sim/text/times.ts";
 import { h, setAttribute, setText, withCode } from "../dom.ts";
 import { isNeutral, measurementOf, metricText } from "../model/narrative/outcome.ts";
@@ -32,6 +33,7 @@ export function summaryPanel(view: View, title = "What happened"): Panel | undef
     buttons.length > 0 &&
       h("ol", { class: "steps" }, ...buttons.map((button, at) => stepItem(button, summary.steps[at]!))),
     laterViolationsNote(view, summary),
+    ...leaderGapNotes(view),
     ...remarkElements(summary.remarks, isViolation(summary) ? 0 : undefined),
     staleNote(view),
     impactTables(view),
@@ -130,6 +132,14 @@ function laterViolationsNote({ run, session }: View, { kind }: RunSummary): HTML
     h("button", { type: "button", class: "link", click: () => session.showEvent(event) }, title),
   ]);
   return h("p", { class: "summary-note" }, h("strong", {}, "Also violated: "), ...links);
+}
+
+function leaderGapNotes({ run, session }: View): HTMLElement[] {
+  return mainGaps(run.story.result?.leaderGaps).map((gap) => {
+    const click = (): void => session.showEvent(gap.event);
+    const title = h("button", { type: "button", class: "link", click }, `${gapTitle(gap)}:`);
+    return h("p", { class: "summary-note leader-gap" }, title, ` ${gapText(gap)}`);
+  });
 }
 
 function bottleneckNote({ run: { outcome } }: View): HTMLElement | undefined {

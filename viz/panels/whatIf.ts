@@ -31,12 +31,14 @@ const HAS_SCHEDULE = "This run follows an explicit schedule. To add a crash or a
 
 export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
   const { run, session, link } = view;
+  const settings = h("div", { class: "what-if-settings" });
   const list = h("div");
   const live = h("div");
   const fromBeginning = h("div", { class: "what-if-beginning" });
   const problem = h("p", { class: "menu-note", role: "status" });
   const button = { class: "story-button", title: "Rerun the scenario with a change and compare the outcomes" };
-  const element = menu(button, [h("span", {}, "What if…")], [list, live, fromBeginning, problem], view.closed);
+  const parts = [settings, list, live, fromBeginning, problem];
+  const element = menu(button, [h("span", {}, "What if…")], parts, view.closed);
   element.classList.add("what-if");
   let shown = "";
 
@@ -58,6 +60,7 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
     const asItIs = await link.changed(undefined);
     list.hidden = fromBeginning.hidden = "problem" in asItIs;
     if ("problem" in asItIs) return setText(problem, asItIs.problem);
+    settings.replaceChildren(...(asItIs.settings ?? []).map(offer));
     if ((list.hidden = asItIs.hasSchedule === true)) setText(problem, HAS_SCHEDULE);
     if (!list.hidden && !asItIs.isForCommandLine)
       live.replaceChildren(continueItem(run.story.header, asItIs.source, () => session.timeNs));

@@ -31,6 +31,7 @@ import {
 } from "./settings.ts";
 import { boot, type Context, type State } from "./state.ts";
 import { onSwitchover } from "./switchover.ts";
+import { live } from "./live.ts";
 import { remedies } from "./remedies.ts";
 
 const ETCD = { heartbeat: ms(100), electionTimeout: [ms(900), ms(1900)], preVote: true, checkQuorum: true };
@@ -143,7 +144,7 @@ const preset = definePreset<State, Settings, Context>(model, {
   replicated: unlessDiverged(model),
   logged: (state) => (state.data === "diverged" ? [] : model.logged!(state)),
   drawn: { ...model.drawn, roleNames: { backup: "standby", controller: "etcd" } },
-  live: { settings: ["synchronous_mode", "ttl"] },
+  live,
   events: {
     ...model.events,
     "primary.demoted": "A primary demotes itself, because it cannot reach the DCS.",

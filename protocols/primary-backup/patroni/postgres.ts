@@ -7,7 +7,7 @@ import { backupsOf, commitAndReply, sendEntries } from "../primary.ts";
 import { appliedReport } from "../replica.ts";
 import { isPrimary, type Of } from "../state.ts";
 import { askDcs } from "./dcs.ts";
-import { namedStandbys, rejoins, synchronousAmong, waitsForStandbys } from "./settings.ts";
+import { namedStandbys, rejoins, synchronousAmong, waitsForStandbys, type Settings } from "./settings.ts";
 import type { Context, State } from "./state.ts";
 
 export const context = (state: State, ctx: Context): Context =>
@@ -62,7 +62,7 @@ const lengthOn = (count: number, standbys: readonly NodeId[], { acked }: State):
   count === 0 ? Infinity : (standbys.map((node) => acked[node] ?? 0).sort((a, b) => b - a)[count - 1] ?? 0);
 
 /** Patroni lowers the count to the standbys that there are. */
-export const acknowledgementsOf = (standbys: readonly NodeId[], { options }: Context): number =>
+export const acknowledgementsOf = (standbys: readonly NodeId[], { options }: { readonly options: Settings }): number =>
   Math.min(options.synchronous_node_count, standbys.length);
 
 const confirmedBy = (standbys: readonly NodeId[], state: State, ctx: Context): number =>

@@ -20,6 +20,7 @@ import {
 } from "./sentinel.ts";
 import { options, settings, translate, validate, type Settings } from "./settings.ts";
 import { boot, type Context, type State } from "./state.ts";
+import { live } from "./live.ts";
 import { remedies } from "./remedies.ts";
 
 /** With its default `retryStrategy` and `disconnectTimeout`. */
@@ -112,7 +113,7 @@ export const redisSentinel: AnyProtocol = definePreset<State, Settings, Context>
   // A master that restarts with less data writes other entries at the same positions.
   invariants: invariants.filter((one) => one !== logMatching),
   drawn: { ...model.drawn, roleNames: { backup: "replica", controller: "sentinel" } },
-  live: { settings: ["down-after-milliseconds", "appendonly"] },
+  live,
   events: {
     ...model.events,
     "master.reloaded": "A server restarts as a master. keys: how many it has loaded from its disk.",

@@ -16,7 +16,7 @@ export function buildFigure(
   { scenario, protocol, seed, nodes }: TraceHeader,
   facts: FigureFacts,
   result: FigureResult = {},
-  summary?: Pick<Summary, "headline" | "kind" | "verdict">,
+  summary?: Pick<Summary, "headline" | "kind" | "verdict"> & Partial<Pick<Summary, "focus">>,
 ): RunFigure {
   const byName = groupBy(facts.operations, ({ name }) => name).sort((a, b) => b[1].length - a[1].length);
   const { labels, rowOf } = rowsBySide(facts) ?? rowsByName(byName.map(([name]) => name));
@@ -31,6 +31,8 @@ export function buildFigure(
     ...{ scenario, protocol, seed, nodes, counts },
     headline: summary?.headline ?? "The run has no verdict",
     hasFinding: summary === undefined || summary.kind !== "none" || summary.verdict !== "pass",
+    violation: violationOf(facts, summary),
+    leaderGaps: result.leaderGaps ?? [],
     rows: labels.map((label, row) => ({ label, counts: countsOf(operations.filter((one) => one.row === row)) })),
     operations: groupBy(operations, ({ mark }) => mark).flatMap(([, alike]) => sampled(alike, facts.endNs)),
     staleEvents: operations.flatMap(({ stale, endEvent }) => (stale ? endEvent : [])).sort((a, b) => a - b),
@@ -45,6 +47,14 @@ export function buildFigure(
         isViolated: verdict === "fail" ? symptom !== "absent" : harm === true || event !== undefined,
       })),
   };
+}
+
+function violationOf({ steps, trigger }: FigureFacts, summary: Parameters<typeof buildFigure>[3]): string | undefined {
+  const { kind = "none", verdict, focus = -1 } = summary ?? {};
+  if (kind === "none" || kind === "metric" || (verdict !== "fail" && verdict !== "harm")) return undefined;
+  const failure = steps[focus]?.kind === "harm" ? `Step ${focus + 1}: ${steps[focus].text}.` : "";
+  const input = kind === "violation" && trigger && `${trigger.node} was handling ${trigger.type} from ${trigger.from}.`;
+  return `${failure} ${input || ""}`.trim();
 }
 
 export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): [Key, Item[]][] {

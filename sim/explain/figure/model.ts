@@ -1,6 +1,7 @@
 /** What the figure of a run shows, as plain data. Times are nanoseconds. */
 import type { OperationFate } from "../../metrics/fates/record.ts";
 import type { Impact } from "../../metrics/impact/record.ts";
+import type { LeaderGap } from "../../metrics/leader-gap.ts";
 import type { Outage } from "../../metrics/outages/outage.ts";
 import type { Step } from "../steps/step.ts";
 
@@ -43,6 +44,8 @@ export interface RoleSpan extends Period {
   readonly label: string;
   /** The event that ended it, if it ended because the running node took another role. */
   readonly stepDown?: number;
+  /** It leads partitions, as other nodes may at the same time. */
+  readonly isOfPartitions?: true;
 }
 
 export interface FigureFault extends Period {
@@ -80,6 +83,7 @@ export interface FigureStep extends Pick<Step, "event" | "timeNs" | "kind" | "te
 export interface FigureResult {
   readonly impact?: Impact | undefined;
   readonly outages?: readonly Outage[] | undefined;
+  readonly leaderGaps?: readonly LeaderGap[] | undefined;
   readonly metrics?: { readonly [name: string]: number | null };
   readonly expectations?: readonly {
     readonly name: string;
@@ -99,6 +103,8 @@ export interface FigureFacts {
   readonly losses: readonly DataLoss[];
   readonly steps: readonly FigureStep[];
   readonly operations: readonly DescribedOperation[];
+  /** The message whose handler violated the first invariant. */
+  readonly trigger?: { readonly node: string; readonly from: string; readonly type: string } | undefined;
   /** The operations have only their times and outcomes, because the trace was too long to read. */
   readonly isOutline?: true;
 }
@@ -111,6 +117,8 @@ export interface RunFigure extends FigureFacts {
   /** The verdict in a sentence, and whether that is more than "nothing failed". */
   readonly headline: string;
   readonly hasFinding: boolean;
+  /** If an invariant, a level or a check is violated: how, in full sentences. */
+  readonly violation: string | undefined;
   readonly rows: readonly { readonly label: string; readonly counts: MarkCounts }[];
   /** Of a long run, a sample that covers each row, period and latency. The counts include all. */
   readonly operations: readonly FigureOperation[];
@@ -123,6 +131,7 @@ export interface RunFigure extends FigureFacts {
   readonly medians: readonly { readonly name: string; readonly ns: number }[];
   /** The longest first. */
   readonly outages: readonly Outage[];
+  readonly leaderGaps: readonly LeaderGap[];
   readonly impact: Impact | undefined;
   /** The decided checks that are no metrics. */
   readonly checks: readonly { readonly name: string; readonly isViolated: boolean }[];

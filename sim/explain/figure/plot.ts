@@ -1,21 +1,24 @@
 /** One run on a time axis: its steps, faults, nodes, operations and outages. */
+import { lengthOf } from "../../metrics/outages/outage.ts";
 import { formatInstant } from "../../text/times.ts";
 import { caughtUpNs } from "../impact.ts";
+import { gapLabel } from "../leader-gaps.ts";
 import { outageText } from "../outages.ts";
-import { fitted, LabelLine, textWidth, type Canvas, type Colour } from "./canvas.ts";
+import type { Canvas, Colour } from "./canvas.ts";
 import { MARGIN, type Frame } from "./frame.ts";
 import { drawLanes, lanesOf } from "./lanes.ts";
 import type { FigureStep, Period, RunFigure } from "./model.ts";
+import { arrange, drawPeriods, MOST_LABELS } from "./periods.ts";
 import { drawRows, hasHarm, LABEL_HEIGHT, type Point } from "./rows.ts";
 
 export const MOST_STEPS = 24;
 const STEP_HEIGHT = 18;
 const STEP_WIDTH = 16;
-const MOST_LABELS = 8;
-/** A label is not cut shorter for the sake of the next one. */
-const MIN_LABEL_WIDTH = 230;
 /** A lower plot has one row of operations, and nothing else. */
 export const MIN_LABELLED_HEIGHT = 90;
+
+/** A lower plot has one line of faults, and none of elections. */
+const LOW_HEIGHT = 150;
 
 /** From the most generous to the most compact. */
 const DENSITIES = [
@@ -41,28 +44,43 @@ export interface Targets {
 }
 
 export function drawPlot(canvas: Canvas, frame: Frame, figure: RunFigure, maxHeight = Infinity): Targets {
-  const { faults, outages, rows } = figure;
+  const { faults, outages, rows, leaderGaps } = figure;
   const hasLabels = maxHeight >= MIN_LABELLED_HEIGHT;
   const steps = drawStepNumbers(canvas, frame, figure);
   const top = canvas.y;
-  const labelLines = Math.sign(faults.length) + Math.sign(outages.length) + rows.filter(hasHarm).length;
+  // The faults that are steps matter most.
+  const isStep = ({ fromNs }: Period): number => Number(figure.steps.some(({ timeNs }) => timeNs === fromNs));
+  const ranked = faults.length > MOST_LABELS ? faults.toSorted((a, b) => isStep(b) - isStep(a)) : faults;
+  const faultLines = arrange(frame, ranked, faultLinesIn(maxHeight, faults.length));
+  const gaps = leaderGaps.toSorted((a, b) => lengthOf(b) - lengthOf(a)).map((gap) => ({ ...gap, text: gapLabel(gap) }));
+  const gapLines = maxHeight > LOW_HEIGHT ? arrange(frame, gaps, 1) : [];
+  const outageLines = arrange(
+    frame,
+    outages.map((outage) => ({ ...outage, text: outageText(outage) })),
+    1,
+  );
+  const labelLines = faultLines.length + gapLines.length + outageLines.length + rows.filter(hasHarm).length;
   const room = maxHeight - STEP_HEIGHT - LABEL_HEIGHT * labelLines;
   const density =
     DENSITIES.find(({ lanes, lane, row }) => lanesOf(figure, lanes).length * lane + rows.length * row <= room) ??
     DENSITIES.at(-1)!;
   if (hasLabels) {
-    drawPeriods(canvas, frame, "faults", faults, "fault");
+    drawPeriods(canvas, frame, "faults", faultLines, "fault");
     drawLanes(canvas, frame, figure, lanesOf(figure, density.lanes), density.lane);
+    drawPeriods(canvas, frame, "elections", gapLines, "accent");
   }
   const height = hasLabels ? density.row : maxHeight - STEP_HEIGHT;
   const points = drawRows(canvas, frame, figure, { height, hasLabels });
   canvas.y = Math.max(canvas.y, top + 10);
-  if (hasLabels) {
-    const periods = outages.map((outage) => ({ ...outage, text: outageText(outage) }));
-    drawPeriods(canvas, frame, "outages", periods, "bad");
-  }
+  if (hasLabels) drawPeriods(canvas, frame, "outages", outageLines, "bad");
   canvas.path(frame.boxes(faults, top, canvas.y - top), { fill: "fault", opacity: 0.1 }, "back");
   return { points, steps };
+}
+
+/** A few faults all keep their labels. Of a long series, some labels stand for the rest. */
+function faultLinesIn(maxHeight: number, faults: number): number {
+  if (maxHeight <= LOW_HEIGHT) return 1;
+  return faults > MOST_LABELS ? 2 : Math.min(MOST_LABELS, Math.floor(maxHeight / 60));
 }
 
 /** Numbers that would overlap move aside, and a line leads to their time. */
@@ -82,29 +100,6 @@ function drawStepNumbers(canvas: Canvas, frame: Frame, { steps }: RunFigure): Ta
     canvas.text(String(at + 1), x, y, { size: 9, colour: "panel", isBold: true, anchor: "middle" });
     return { x, y, step };
   });
-}
-
-/** A line of bars, each with its label if there is room. */
-function drawPeriods(
-  canvas: Canvas,
-  frame: Frame,
-  name: string,
-  periods: readonly (Period & { readonly text: string })[],
-  colour: Colour,
-): void {
-  if (periods.length === 0) return;
-  const line = new LabelLine(frame.left, frame.right);
-  const labelled = periods.slice(0, MOST_LABELS);
-  canvas.text(name, MARGIN, canvas.y + 8, { colour: "ink-2" });
-  canvas.path(frame.boxes(periods, canvas.y, 2), { fill: colour });
-  for (const { fromNs, text } of labelled) {
-    const from = frame.x(fromNs) + 2;
-    const next = Math.min(...labelled.map((one) => frame.x(one.fromNs)).filter((x) => x > from + MIN_LABEL_WIDTH));
-    const shown = fitted(text, Math.min(next - from - 8, frame.right - frame.left));
-    const x = line.place(from, textWidth(shown), Math.max(20, from + textWidth(shown) - frame.right + 1));
-    if (x !== undefined) canvas.text(shown, x, canvas.y + 8, { colour });
-  }
-  canvas.y += LABEL_HEIGHT;
 }
 
 /** When the replicas had caught up after the last fault, if they did and no write was lost. */

@@ -1,7 +1,7 @@
 /** Reads what the figure needs in one pass over a trace. */
 import { hasEffect } from "../../faults/kinds.ts";
 import type { Trace } from "../../trace/decode.ts";
-import type { TraceEvent, TraceHeader, TraceSink } from "../../trace/event.ts";
+import type { Annotation, TraceEvent, TraceHeader, TraceSink } from "../../trace/event.ts";
 import { fatesOf } from "../fates.ts";
 import { describeFault, type FaultData } from "../fault.ts";
 import { timelineText, type Timeline } from "../meaning.ts";
@@ -26,13 +26,14 @@ export function readFacts(trace: Pick<Trace, "header" | "footer" | "forEach">, o
   const forEach = (sink: TraceSink): void =>
     trace.forEach({
       event: (event) => void (sink.event(event), roles.event(event), reader.event(event)),
-      annotation: (annotation) => roles.annotation(annotation),
+      annotation: (annotation) => void (roles.annotation(annotation), reader.annotation(annotation)),
     });
   const fates = fatesOf({ header, footer, forEach }, options.model);
-  const { nowNs: endNs, losses, texts, stepNodes } = reader;
+  const { nowNs: endNs, losses, texts, stepNodes, trigger } = reader;
   return {
     endNs,
     losses,
+    trigger,
     spans: roles.spans,
     faults: [...reader.faults.values()].map((fault) => ({ ...fault, untilNs: Math.min(fault.untilNs, endNs) })),
     steps: options.steps.map(({ event, timeNs, kind, text }) => ({
@@ -53,13 +54,19 @@ class FactReader {
   readonly texts = new Map<number, string>();
   /** By event. */
   readonly stepNodes: Map<number, string | undefined>;
+  trigger: FigureFacts["trigger"];
   nowNs = 0;
+  /** The delivery whose handler produces the current events. */
+  #delivery: (NonNullable<FigureFacts["trigger"]> & { readonly id: number }) | undefined;
+  #isViolated = false;
+  readonly #endpoints: readonly string[];
   readonly #nodes: readonly string[];
   readonly #timeline: Timeline;
   readonly #pending = new Map<number, { readonly id: number; readonly input: unknown }>();
 
-  constructor({ nodes }: TraceHeader, { steps, timeline = {} }: ReadOptions) {
+  constructor({ nodes, clients }: TraceHeader, { steps, timeline = {} }: ReadOptions) {
     this.#nodes = nodes;
+    this.#endpoints = [...nodes, ...clients];
     this.#timeline = timeline;
     this.stepNodes = new Map(steps.map(({ event }) => [event, undefined]));
   }
@@ -68,6 +75,9 @@ class FactReader {
     const { id, kind, time: timeNs, name, data, fault } = event;
     const node = this.#nodes[event.node] ?? "";
     this.nowNs = timeNs;
+    if (kind === "deliver")
+      this.#delivery = { id, node: this.#endpoints[event.node]!, from: this.#endpoints[event.peer]!, type: name };
+    else if (event.cause !== this.#delivery?.id) this.#delivery = undefined;
     if (node !== "" && this.stepNodes.has(id)) this.stepNodes.set(id, node);
     if (kind === "invoke" || kind === "ok") this.#describe(event);
     else if (kind === "fault") this.#begin(event);
@@ -78,6 +88,12 @@ class FactReader {
       const text = timelineText(this.#timeline, name, data, node);
       if (text !== undefined) this.losses.push({ timeNs, node, text, isCrash: false });
     }
+  }
+
+  annotation({ type }: Annotation): void {
+    if (type !== "violation" || this.#isViolated) return;
+    this.#isViolated = true;
+    this.trigger = this.#delivery;
   }
 
   #describe({ id, kind, operation, name: f, key, data }: TraceEvent): void {

@@ -1,12 +1,16 @@
 /** Follows which nodes lead, are down or are paused. */
-import { LEAVES, type Annotation, type TraceEvent, type TraceSink } from "../../trace/event.ts";
+import { LEAVES, type Annotation, type FieldChange, type TraceEvent, type TraceSink } from "../../trace/event.ts";
 import { roleName, termName, type Names } from "../names.ts";
 import type { RoleSpan } from "./model.ts";
+
+const MOST_NAMED = 2;
 
 interface NodeState {
   status: "up" | "down" | "left" | "paused";
   role: string;
   term: number | undefined;
+  /** The partitions that it leads, by its own view. */
+  readonly led: Set<string>;
   open?: Omit<RoleSpan, "untilNs"> | undefined;
 }
 
@@ -16,15 +20,33 @@ export function leaderLabel(role: string, term: number | undefined, names: Names
   return `${roleName(role, names)}${term === undefined ? "" : `, ${termName(names)} ${term}`}`;
 }
 
+/** Applies a change of a node's views of its partitions. Internal topics, whose names start with `_`, are left out. */
+export function followLed(led: Set<string>, node: string, change: FieldChange | { readonly type: "log" }): void {
+  if (change.type === "log") return;
+  if (change.type === "set") led.clear();
+  else for (const partition of change.gone) led.delete(partition);
+  for (const [partition, view] of Object.entries(Object(change.type === "set" ? change.value : change.set))) {
+    if (Object(view).leader === node && !partition.startsWith("_")) led.add(partition);
+    else led.delete(partition);
+  }
+}
+
+function ledLabel(led: ReadonlySet<string>): string | undefined {
+  if (led.size === 0) return undefined;
+  return `leader, ${led.size > MOST_NAMED ? `${led.size} partitions` : [...led].sort().join(" and ")}`;
+}
+
 export class RoleRecorder implements TraceSink {
   readonly #names: Names;
   readonly #nodes: readonly NodeState[];
   readonly #ended: RoleSpan[] = [];
+  readonly #partitionsField: string | undefined;
   #nowNs = 0;
 
   constructor(names: Names) {
     this.#names = names;
-    this.#nodes = names.nodes.map(() => ({ status: "up", role: "", term: undefined }));
+    this.#nodes = names.nodes.map(() => ({ status: "up", role: "", term: undefined, led: new Set() }));
+    this.#partitionsField = Object(Object(names.drawn).partitions).field;
   }
 
   /** In order of their start. */
@@ -41,12 +63,18 @@ export class RoleRecorder implements TraceSink {
     else if (kind === "crash") state.status = reason === LEAVES ? "left" : "down";
     else if (kind === "pause") state.status = "paused";
     else return;
+    if (kind === "crash") state.led.clear();
     this.#update(node);
   }
 
   annotation(annotation: Annotation): void {
     if (annotation.type !== "change") return;
     const state = this.#nodes[annotation.node];
+    const partitions = this.#partitionsField === undefined ? undefined : annotation.change[this.#partitionsField];
+    if (state !== undefined && partitions !== undefined) {
+      followLed(state.led, this.#names.nodes[annotation.node]!, partitions);
+      this.#update(annotation.node);
+    }
     const { role, currentTerm, term = currentTerm } = annotation.change;
     if (state === undefined || (role === undefined && term === undefined)) return;
     if (role?.type === "set") state.role = String(role.value);
@@ -56,12 +84,14 @@ export class RoleRecorder implements TraceSink {
 
   #update(node: number, stepDown?: number): void {
     const state = this.#nodes[node]!;
-    const { status, role, term, open } = state;
-    const label = status !== "up" ? status : isLeading(role) ? leaderLabel(role, term, this.#names) : undefined;
+    const { status, role, term, open, led } = state;
+    const label = status !== "up" ? status : isLeading(role) ? leaderLabel(role, term, this.#names) : ledLabel(led);
     if (label === open?.label) return;
     if (open !== undefined)
       this.#ended.push({ ...open, untilNs: this.#nowNs, ...(stepDown !== undefined && { stepDown }) });
     const type = status === "up" ? "leads" : status === "paused" ? "paused" : "down";
-    state.open = label === undefined ? undefined : { node: this.#names.nodes[node]!, type, label, fromNs: this.#nowNs };
+    const span = { node: this.#names.nodes[node]!, type, fromNs: this.#nowNs } as const;
+    const isOfPartitions = status === "up" && !isLeading(role);
+    state.open = label === undefined ? undefined : { ...span, label, ...(isOfPartitions && { isOfPartitions }) };
   }
 }

@@ -23,6 +23,9 @@ const LOOKS: Readonly<Record<Mark, PathStyle & { readonly shape: string }>> = {
 
 const colourOf = (mark: Mark): Colour => (LOOKS[mark].fill ?? LOOKS[mark].stroke)!;
 
+/** A power of ten is no round number of minutes. */
+const tickText = (ns: number): string => (ns >= 1e9 ? `${Math.round(ns / 1e9)}s` : formatDuration(ns));
+
 export interface Point {
   readonly x: number;
   readonly y: number;
@@ -48,8 +51,8 @@ export function drawRows(canvas: Canvas, frame: Frame, figure: RunFigure, { heig
     const points = thinned(all, MOST_POINTS / rows.length);
     const scale = { size: 9, colour: "ink-2", anchor: "end" } as const;
     canvas.text(fitted(row.label, frame.left - MARGIN - 38), MARGIN, top + height / 2, { isBold: true });
-    canvas.text(formatDuration(frame.mostNs), frame.left - 6, top + 6, scale);
-    canvas.text(formatDuration(frame.leastNs), frame.left - 6, top + height - 5, scale);
+    canvas.text(tickText(frame.mostNs), frame.left - 6, top + 6, scale);
+    canvas.text(tickText(frame.leastNs), frame.left - 6, top + height - 5, scale);
     for (const mark of marks) {
       const alike = points.filter(({ operation }) => operation.mark === mark);
       canvas.path(

@@ -12,7 +12,7 @@ const were = (count: number, noun: string): string => `${countOf(count, noun)} $
 const unservedIn = ({ counts }: RunFigure): number => counts.failed + counts.timedOut + counts.delayed;
 const totalIn = ({ counts }: RunFigure): number => Object.values(counts).reduce((sum, count) => sum + count);
 
-/** What the clients saw. Empty for a run without operations. */
+/** What the clients saw. Empty for a run without operations, or with only a violation. */
 export function harmSentence(figure: RunFigure): string {
   const { counts, lostWrites, outages } = figure;
   const [longest] = outages;
@@ -26,7 +26,9 @@ export function harmSentence(figure: RunFigure): string {
     counts.stale > 0 && `${were(counts.stale, "read")} stale`,
   ].filter((text) => typeof text === "string");
   if (harms.length > 0) return harms.map((text) => `${capitalized(text)}.`).join(" ");
-  return totalIn(figure) === 0 ? "" : `${formatCount(counts.served)} of ${were(totalIn(figure), "operation")} served.`;
+  // Beside a violation, that would read as reassurance.
+  if (totalIn(figure) === 0 || figure.violation !== undefined) return "";
+  return `${formatCount(counts.served)} of ${were(totalIn(figure), "operation")} served.`;
 }
 
 interface Difference {

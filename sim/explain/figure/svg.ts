@@ -2,6 +2,7 @@
 import { shorten } from "../../text/shorten.ts";
 import { formatStepTimes } from "../../text/times.ts";
 import { countOf, formatDuration } from "../../text/units.ts";
+import { gapText, gapTitle, mainGaps } from "../leader-gaps.ts";
 import { Canvas, escapeXml } from "./canvas.ts";
 import { Frame, MARGIN } from "./frame.ts";
 import { harmfulMarks, markLabels, type RunFigure } from "./model.ts";
@@ -44,6 +45,10 @@ const brief = (text: string): string => shorten(text, MOST_LETTERS);
 /** What the clients saw, and when the replicas caught up. */
 export const figureSentence = (figure: RunFigure): string => `${harmSentence(figure)} ${catchUpText(figure)}`.trim();
 
+/** For a plot that has no title: a violation comes first. */
+export const leadSentence = (figure: RunFigure): string =>
+  `${figure.violation === undefined ? "" : `${figure.headline}.`} ${figureSentence(figure)}`.trim();
+
 /** The plot alone, for a page that has the sentence and the steps beside it. */
 export function plotDrawing(figure: RunFigure, { width, maxHeight }: PageSpace): Drawing {
   const canvas = new Canvas(true);
@@ -56,7 +61,7 @@ export function plotDrawing(figure: RunFigure, { width, maxHeight }: PageSpace):
     drawLegend(canvas, frame, [figure]);
   }
   return {
-    svg: documentOf(canvas, width, figureSentence(figure) || figure.headline),
+    svg: documentOf(canvas, width, leadSentence(figure) || figure.headline),
     height: canvas.y,
     frame,
     targets,
@@ -73,15 +78,17 @@ export function figureSvg(figure: RunFigure): string {
   const [title, subtitle] = figure.hasFinding || sentence === "" ? [verdict, sentence] : [sentence, verdict];
   canvas.y = MARGIN;
   canvas.paragraph(title, MARGIN, width, { size: 17, isBold: true });
+  const violation = brief(figure.violation ?? "");
+  canvas.paragraph(violation, MARGIN, width, { size: 14, colour: "bad" });
   canvas.paragraph(subtitle, MARGIN, width, { size: 14 });
   canvas.paragraph(originOf(figure), MARGIN, width, { size: 12, colour: "ink-2" });
   canvas.y += 10;
   drawPlot(canvas, frame, figure);
   frame.drawAxis(canvas);
   drawLegend(canvas, frame, [figure]);
-  const lines = [...drawStepList(canvas, figure), ...drawExamples(canvas, figure)];
+  const lines = [...drawStepList(canvas, figure), ...drawGaps(canvas, figure), ...drawExamples(canvas, figure)];
   canvas.y += MARGIN;
-  return documentOf(canvas, DOCUMENT_WIDTH, title, [subtitle, ...lines].join(" "));
+  return documentOf(canvas, DOCUMENT_WIDTH, title, [violation, subtitle, ...lines].filter(Boolean).join(" "));
 }
 
 /** Two runs on the same scales, below what the second gained and paid. */
@@ -99,7 +106,7 @@ export function comparisonDrawing(runs: readonly [LabelledFigure, LabelledFigure
   const targets = runs.map(({ figure, label }) => {
     canvas.y += 10;
     write(brief(label), 13, true);
-    write(brief(`${figureSentence(figure) || `${figure.headline}.`} ${mediansText(figure)}`), 11);
+    write(brief(`${leadSentence(figure) || `${figure.headline}.`} ${mediansText(figure)}`), 11);
     return drawPlot(canvas, frame, figure, maxHeight);
   });
   frame.drawAxis(canvas);
@@ -111,7 +118,7 @@ export function comparisonDrawing(runs: readonly [LabelledFigure, LabelledFigure
       drawStepList(canvas, figure);
     }
   canvas.y += page === undefined ? MARGIN : 0;
-  const description = runs.map(({ figure, label }) => brief(`${label}: ${figureSentence(figure)}`)).join(" ");
+  const description = runs.map(({ figure, label }) => brief(`${label}: ${leadSentence(figure)}`)).join(" ");
   return { svg: documentOf(canvas, width, trade.join(" "), description), height: canvas.y, frame, targets };
 }
 
@@ -140,6 +147,15 @@ function drawStepList(canvas: Canvas, { steps }: RunFigure): string[] {
     canvas.text(times[at]!, MARGIN + 96, canvas.y + 8, { size: 12, colour: "ink-2", anchor: "end" });
     canvas.paragraph(brief(text) || "–", MARGIN + 108, DOCUMENT_WIDTH - 2 * MARGIN - 108, { size: 12 });
     return `${times[at]}: ${brief(text)}.`;
+  });
+}
+
+function drawGaps(canvas: Canvas, { leaderGaps }: RunFigure): string[] {
+  return mainGaps(leaderGaps).map((gap) => {
+    const text = shorten(`${gapTitle(gap)}: ${gapText(gap)}`, 3 * MOST_LETTERS);
+    canvas.y += 8;
+    canvas.paragraph(text, MARGIN, DOCUMENT_WIDTH - 2 * MARGIN, { size: 12 });
+    return text;
   });
 }
 

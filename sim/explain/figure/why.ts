@@ -66,7 +66,10 @@ function lossText({ losses, spans }: RunFigure, { answeredBy, endNs }: FigureOpe
   const later = losses.filter(({ timeNs }) => timeNs >= endNs);
   const own = later.filter(({ node }) => node === answeredBy);
   const drop = own.find(({ isCrash }) => !isCrash) ?? own[0] ?? later.find(({ isCrash }) => !isCrash);
-  const successor = spans.find(({ type, fromNs, node }) => type === "leads" && fromNs >= endNs && node !== answeredBy);
+  const successor = spans.find(
+    ({ type, fromNs, node, isOfPartitions }) =>
+      type === "leads" && !isOfPartitions && fromNs >= endNs && node !== answeredBy,
+  );
   const events = [
     ...(successor ? [{ timeNs: successor.fromNs, text: `${successor.node} takes over as ${successor.label}` }] : []),
     ...(drop ? [drop] : []),

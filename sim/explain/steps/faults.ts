@@ -93,7 +93,7 @@ function overview(faults: readonly FaultOccurrence[]): Candidate {
   }
   const kinds = [...counts].sort((a, b) => b[1] - a[1]).map(([noun, count]) => `${noun} ×${count}`);
   const { id, time } = faults[0]!.start;
-  const text = `the first of ${countOf(faults.length, "fault")}: ${kinds.slice(0, 4).join(", ")}${kinds.length > 4 ? " and others" : ""}`;
+  const text = `a series of ${countOf(faults.length, "fault")} begins: ${kinds.slice(0, 4).join(", ")}${kinds.length > 4 ? " and others" : ""}`;
   return { event: Math.max(0, id - 1), timeNs: time, kind: "fault", text, weight: WEIGHT.fault };
 }
 
@@ -133,6 +133,6 @@ export function diskSteps({ diskEvents, header }: Survey, upTo: number, events: 
   const earlier = diskEvents.filter((id) => id <= upTo);
   const first = events.at(earlier[0] ?? -1);
   if (first === undefined) return [];
-  const text = `${describeEvent(first, header)}${earlier.length > 1 ? `; first of ${earlier.length} disk errors` : ""}`;
+  const text = `${describeEvent(first, header)}${earlier.length > 1 ? ` (${earlier.length} disk errors in all)` : ""}`;
   return [{ event: first.id, timeNs: first.time, kind: "event", text, weight: WEIGHT.effect }];
 }

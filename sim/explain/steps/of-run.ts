@@ -73,7 +73,7 @@ function metricSteps(course: MetricCourse | undefined, sources: Sources, isSubje
       reports.stepOf(
         first,
         weight + 1,
-        metric.value > 1 ? `; first of ${formatCount(metric.value)}` : "",
+        metric.value > 1 ? ` (${formatCount(metric.value)} such events in all)` : "",
         isSubject ? "harm" : "event",
       ),
       ...reports.historyOf(first, isSubject ? WEIGHT.topic + 6 : WEIGHT.context + 4),

@@ -31,10 +31,10 @@ export class Reports {
     return { event, timeNs, kind, text: this.#describe(report) + rest, mentions, weight };
   }
 
-  /** `; first of 12`, if there are more of its name. */
-  firstOf({ name }: Report): string {
+  /** ` (12 such events in all)`, if there are more of its name. */
+  #totalOf({ name }: Report): string {
     const count = this.#survey.emitted.get(name)?.length ?? 1;
-    return count > 1 ? `; first of ${formatCount(count)}` : "";
+    return count > 1 ? ` (${formatCount(count)} such events in all)` : "";
   }
 
   /** One occurrence of each event that is rare, starts with the faults, or is named in the title. The best comes first. */
@@ -69,7 +69,7 @@ export class Reports {
           : WEIGHT.context + 6
         : WEIGHT.filler + matches;
       const weight = base - Math.log2(reports.length) / 2 - (isStriking ? 0 : 3);
-      const rest = report === reports[0] ? this.firstOf(report) : "";
+      const rest = report === reports[0] ? this.#totalOf(report) : "";
       return { report, step: this.stepOf(report, weight, rest) };
     });
     return ranked.sort((a, b) => b.step.weight - a.step.weight).slice(0, 4);
@@ -87,7 +87,7 @@ export class Reports {
     const earlier = history?.filter((one) => one !== report && one.event <= report.event) ?? [];
     return this.#rarestFirst(earlier).map((one, rank) => {
       const alike = earlier.filter(({ name }) => name === one.name);
-      const rest = alike.length > 2 ? `; ${one === alike[0] ? "first" : "last"} of ${alike.length} times` : "";
+      const rest = alike.length > 2 ? (one === alike[0] ? ` (${alike.length} times in all)` : " (the last time)") : "";
       return this.stepOf(one, weight - 4 * rank, rest);
     });
   }

@@ -42,7 +42,7 @@ export function retrySteps(invocations: readonly TraceEvent[], upTo: number, { s
   const mentions = mentionsOf(call);
   const fate = first.isLost ? "is lost" : "does not arrive in time";
   const total = retried.reduce((sum, { repeats }) => sum + repeats, 0);
-  const more = total > 1 ? `; first of ${formatCount(total)} repeated acknowledgements` : "";
+  const more = total > 1 ? ` (${formatCount(total)} repeated acknowledgements in all)` : "";
   return [
     { ...first, text: `${nameOf(first)} executes ${nameOf(call)}'s ${callText(call)}, but the response ${fate}` },
     { ...second, text: `${nameOf(call)} retries it, and ${nameOf(second)} acknowledges it a second time${more}` },

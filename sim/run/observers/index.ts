@@ -13,6 +13,7 @@ import { observeImpact } from "./impact.ts";
 import { observeDrawing, observeInput } from "./input.ts";
 import { observeNamesake } from "./namesake.ts";
 import { observeInvariants } from "./invariants.ts";
+import { observeLeaderGaps } from "./leader-gaps.ts";
 import { observeLimits } from "./limits.ts";
 import { observeLostChanges } from "./lost-changes.ts";
 import { observeMetrics } from "./metrics.ts";
@@ -50,6 +51,7 @@ export const OBSERVERS: readonly Observe[] = [
   observeFates,
   observeImpact,
   observeFailover,
+  observeLeaderGaps,
   observeMonitoring,
   observePending,
   observeWork,

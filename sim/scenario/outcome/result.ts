@@ -16,6 +16,7 @@ import type { Span } from "../../metrics/window.ts";
 import type { WorkBalance } from "../../metrics/work/balance.ts";
 import type { ServicesResult } from "../services/result.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
+import type { LeaderGap } from "../../metrics/leader-gap.ts";
 import type { Leaderless } from "../../metrics/leaderless.ts";
 import type { Utilization } from "../../metrics/utilization.ts";
 import type { PendingCounts } from "../../metrics/pending.ts";
@@ -87,6 +88,8 @@ export interface RunResult {
   readonly outages?: readonly Outage[] | undefined;
   /** Facts about single operations. The runs of hunts and sweeps lack them. */
   readonly fates?: FateNotes | undefined;
+  /** Why no leader was elected. The runs of hunts and sweeps lack them. */
+  readonly leaderGaps?: readonly LeaderGap[] | undefined;
   /** Where the scenario asks for a random schedule: its whole list of faults as it was drawn. In their place it gives the same digest. */
   readonly schedule?: readonly object[] | undefined;
   /** By name; durations in nanoseconds under a name that ends in `Ns`; null where nothing was measured. */

@@ -189,7 +189,7 @@ const parts: { readonly [Name in keyof Required<AnyProtocol>]: Part } = {
   live: {
     isAdded: true,
     check: isRecord,
-    must: "an object with any of `obstacle`, `partitionOf`, `story`, `nodes`, `settings` and `usesNearestNode`",
+    must: "an object with any of `obstacle`, `noLeader`, `partitionOf`, `story`, `nodes`, `settings` and `usesNearestNode`",
   },
   optionalEvents: { check: isTextList, must: "a list of event names" },
   words: { check: isTable, must: "an object of formatting functions by message type" },

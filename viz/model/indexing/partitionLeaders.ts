@@ -1,8 +1,8 @@
 /** Follows which partitions each broker leads, by its own view. */
+import { followLed } from "../../../sim/explain/figure/roles.ts";
 import type { TraceHeader } from "../../../sim/trace/event.ts";
 import type { SkimmedChange } from "../../../sim/trace/skim-changes.ts";
 import { drawnIn } from "../../drawing/drawing.ts";
-import { isRecord } from "../../drawing/fields.ts";
 
 export interface LeaderSpan {
   readonly node: number;
@@ -28,14 +28,7 @@ export class PartitionLeaders {
   field(event: number, node: number, field: string, change: SkimmedChange): void {
     const led = this.#led[node];
     if (field !== this.#field || led === undefined || change.type === "log") return;
-    if (change.type === "set") led.clear();
-    else for (const partition of change.gone) led.delete(partition);
-    const views = change.type === "set" ? change.value : change.set;
-    for (const [partition, view] of Object.entries(isRecord(views) ? views : {})) {
-      const isLeader = isRecord(view) && view["leader"] === this.#names[node];
-      if (isLeader && !partition.startsWith("_")) led.add(partition);
-      else led.delete(partition);
-    }
+    followLed(led, this.#names[node]!, change);
     this.#note(event, node);
   }
 

@@ -1,6 +1,6 @@
 /** The figure of the whole run, which is also the scrubber. It is drawn once; a frame only moves the playhead. */
 import type { RunFigure } from "../../../sim/explain/figure/model.ts";
-import { figureSentence, figureSvg, plotDrawing } from "../../../sim/explain/figure/svg.ts";
+import { figureSvg, leadSentence, plotDrawing } from "../../../sim/explain/figure/svg.ts";
 import { h, isNarrow } from "../../dom.ts";
 import type { Panel, View } from "../../view.ts";
 import { OperationCard } from "./card.ts";
@@ -34,7 +34,7 @@ export class RunPlot implements Panel {
     const head = h(
       "div",
       { class: "plot-head" },
-      h("p", {}, h("strong", {}, figureSentence(figure)), this.#caveat()),
+      h("p", {}, h("strong", {}, leadSentence(figure)), this.#caveat()),
       count > 0 && button("List operations", () => card.list()),
       button("Save SVG", () => saveSvg(figureSvg(figure), figure.scenario)),
     );

@@ -1,0 +1,42 @@
+/** What the controllers know together, for the reasons that reports give. */
+import type { LiveFacts } from "../../sim/protocol.ts";
+import { isPrimary, type Config, type State } from "./state.ts";
+
+type Cluster = LiveFacts<State, unknown>;
+
+/** The running databases that act as the primary, the newest first. */
+export const primariesIn = ({ nodesOf, state }: Cluster): string[] =>
+  nodesOf("database")
+    .filter((node) => state(node) !== undefined && isPrimary(state(node)!))
+    .sort((a, b) => state(b)!.config.epoch - state(a)!.config.epoch);
+
+export interface Controllers {
+  /** Those that reach enough of the others to decide a failover. */
+  readonly deciding: readonly string[];
+  /** Such as `at most 1 of 3 reach each other, and a failover needs 2`. */
+  readonly shortfall: string;
+  /** The newest that a deciding one has. */
+  readonly config: Config | undefined;
+  isReachedBy(node: string): boolean;
+}
+
+export function controllersIn({ nodesOf, reachable, state }: Cluster, atLeast = 0): Controllers {
+  const all = nodesOf("controller");
+  const needed = Math.max(atLeast, Math.floor(all.length / 2) + 1);
+  const reachOf = (node: string): number => (reachable(node, [node]).length === 0 ? 0 : reachable(node, all).length);
+  const deciding = all.filter((node) => reachOf(node) >= needed);
+  return {
+    deciding,
+    shortfall: `at most ${Math.max(0, ...all.map(reachOf))} of ${all.length} reach each other, and a failover needs ${needed}`,
+    config: deciding.map((node) => state(node)!.config).sort((a, b) => b.epoch - a.epoch)[0],
+    isReachedBy: (node) => deciding.some((one) => reachable(one, [node]).length > 0),
+  };
+}
+
+/** Why the node is no working primary, as a predicate. */
+export function absenceOf(node: string, controllers: Controllers, { state, reachable }: Cluster): string | undefined {
+  if (state(node) === undefined) return "is down";
+  if (reachable(node, [node]).length === 0) return "is paused";
+  if (!controllers.isReachedBy(node)) return "is partitioned from them";
+  return isPrimary(state(node)!) ? undefined : "does not act as the primary";
+}

@@ -1,0 +1,89 @@
+/** Wording for why no leader was elected. */
+import type { GapPhase, LeaderGap } from "../metrics/leader-gap.ts";
+import { formatInstant } from "../text/times.ts";
+import { byCount, countOf, formatDuration } from "../text/units.ts";
+import { listOf } from "./value.ts";
+
+const MOST_EXPLAINED = 3;
+const MOST_CANDIDATES = 4;
+/** A phase with a smaller share of its gap explains nothing. */
+const MIN_SHARE = 0.03;
+
+const LOSSES = {
+  down: "went down",
+  paused: "was paused",
+  partitioned: "lost contact with its quorum",
+  steppedDown: "stepped down",
+} as const;
+
+const lengthOf = ({ fromNs, untilNs }: LeaderGap | GapPhase): number => untilNs - fromNs;
+const longestFirst = <Period extends LeaderGap | GapPhase>(periods: readonly Period[]): Period[] =>
+  periods.toSorted((a, b) => lengthOf(b) - lengthOf(a));
+const leaderOf = ({ part }: LeaderGap): string => (part === "" ? "leader" : `leader of ${part}`);
+
+/** The longest, in order of time. */
+export const mainGaps = (gaps: readonly LeaderGap[] = []): LeaderGap[] =>
+  longestFirst(gaps)
+    .slice(0, MOST_EXPLAINED)
+    .sort((a, b) => a.fromNs - b.fromNs);
+
+export function gapTitle(gap: LeaderGap): string {
+  const until = gap.isOpen ? "the end" : formatInstant(gap.untilNs);
+  return `Why no ${leaderOf(gap)} was elected from ${formatInstant(gap.fromNs)} to ${until}`;
+}
+
+/** A few words, for the figure. */
+export function gapLabel(gap: LeaderGap): string {
+  const { cause } = longestFirst(gap.phases)[0]!;
+  const wait = "timer" in cause && cause.timer !== undefined ? ": waiting for a timeout" : ": no candidate";
+  const why = { declared: "", noQuorum: ": no quorum", noCandidate: wait, elections: ": no winner" }[cause.type];
+  return `no new ${leaderOf(gap)} for ${formatDuration(lengthOf(gap))}${why}`;
+}
+
+/** Full sentences. */
+export function gapText(gap: LeaderGap): string {
+  const { lost, successor, phases } = gap;
+  const shown = phases.filter((phase) => lengthOf(phase) >= MIN_SHARE * lengthOf(gap));
+  const ending = successor === lost?.node ? "led again" : "took over";
+  return [
+    lost && `${lost.node} ${LOSSES[lost.how]}.`,
+    ...shown.map((phase) => `${shown.length > 1 ? `From ${formatInstant(phase.fromNs)}: ` : ""}${causeText(phase)}`),
+    successor !== undefined && `Then ${successor} ${ending}.`,
+  ]
+    .filter(Boolean)
+    .join(" ");
+}
+
+function causeText({ cause }: GapPhase): string {
+  switch (cause.type) {
+    case "declared":
+      return cause.text;
+    case "noQuorum": {
+      const { largest, needed, voters } = cause;
+      if (voters === 0) return "No voter was running.";
+      const quorum = needed === Math.floor(voters / 2) + 1 ? "majority" : "quorum";
+      return `No ${quorum} was reachable. It takes ${needed} of ${voters} voters, and no node reached more than ${largest}.`;
+    }
+    case "noCandidate":
+      if (cause.timer !== undefined)
+        return `A timeout was not over yet: the first candidate, ${cause.node}, waited for its “${cause.timer}” timer.`;
+      return `No node that could win was a candidate${cause.node === undefined ? "" : `, until ${cause.node} became one`}.`;
+    case "elections":
+      return electionsText(cause);
+  }
+}
+
+function electionsText(cause: Extract<GapPhase["cause"], { readonly type: "elections" }>): string {
+  const { candidates, started, splitTerms, staleLogs, deniedPreVotes } = cause;
+  const nodes = candidates.length > MOST_CANDIDATES ? countOf(candidates.length, "node") : listOf(candidates);
+  const were = (count: number, noun: string): string => `${countOf(count, noun)} ${byCount(count, "was", "were")}`;
+  const attempts = started > 0 ? `called ${countOf(started, "election")}` : "requested votes";
+  return [
+    candidates.length === 0 ? "No node got past the pre-vote." : `${nodes} ${attempts}.`,
+    splitTerms > 0 && `The vote was split between several candidates in ${countOf(splitTerms, "term")}.`,
+    staleLogs > 0 && `${were(staleLogs, "vote")} denied because the candidate's log was stale.`,
+    deniedPreVotes > 0 && `${were(deniedPreVotes, "pre-vote")} denied, by voters with a newer log or a recent leader.`,
+  ]
+    .filter(Boolean)
+    .join(" ");
+}
