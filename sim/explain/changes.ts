@@ -1,5 +1,6 @@
 /** The story of a change in an architecture: the handlers and calls that its requests led to. */
 import type { CallEnded, CallStarted, HandlerReceived } from "../trace/architecture.ts";
+import { formatInstant } from "../text/times.ts";
 import { countOf, formatDuration } from "../text/units.ts";
 import type { Step } from "./steps/step.ts";
 import { formatValue, listOf } from "./value.ts";
@@ -7,12 +8,27 @@ import { describeFault } from "./fault.ts";
 
 type Called = Pick<CallStarted, "target" | "method" | "key" | "value" | "conditions" | "items">;
 
+/** The call whose write a read returned. */
+export interface SeenWrite {
+  readonly key: string;
+  readonly atNs: number;
+  readonly event: number;
+  readonly node: string;
+  readonly isDelete: boolean;
+  /** Earlier writes stored the same value, and a stale read may have returned one of those. */
+  readonly isLastOfSeveral?: true;
+  /** Unset if the story has no room for its request. */
+  readonly request?: number;
+}
+
 export type ChangeFact =
   | ({ readonly type: "input"; readonly from: string | null } & Pick<HandlerReceived, "handler" | "key" | "value">)
   /** Without `ended`, the call never returned. */
   | ({
       readonly type: "call";
       readonly ended?: Omit<CallEnded, "call"> & { readonly afterNs: number; readonly otherRows?: number };
+      /** For a read, or for each row of a scan, unless the value is an initial one or concurrent writes fit. */
+      readonly saw?: readonly SeenWrite[];
     } & Called)
   | { readonly type: "tick"; readonly handler: string }
   | { readonly type: "retried"; readonly target: string }
@@ -39,6 +55,8 @@ export type ChangeStep = ChangeFact & {
   readonly request: number;
   /** The line of a call: `shop.ts:12`. */
   readonly place?: string | undefined;
+  /** Its request is shown only by the writes that the others read. */
+  readonly isOnlyWrite?: boolean;
 };
 
 export interface ChangeStory {
@@ -46,6 +64,8 @@ export interface ChangeStory {
   readonly check: string;
   readonly key: string;
   readonly requests: number;
+  /** The clients' operations behind those requests. Earlier versions lack it. */
+  readonly operations?: readonly number[];
   readonly steps: readonly ChangeStep[];
 }
 
@@ -69,7 +89,22 @@ export function callText({ target, method, key, value, conditions, items }: Call
   return `calls ${target}.${method}(${[key, ...rest].join(", ")})`;
 }
 
-export function resultText({ target, method, ended }: Extract<ChangeFact, { type: "call" }>): string {
+type CallStep = Extract<ChangeStep, { type: "call" }>;
+
+/** A request's own write needs no remark. */
+function seenText({ saw = [], method, request: reader }: CallStep): string {
+  const parts = saw
+    .filter(({ request }) => request !== reader)
+    .map(({ key, atNs, node, isDelete, isLastOfSeveral, request }) => {
+      const start = `${method === "scan" ? `${key} ` : ""}${isLastOfSeveral ? "last " : ""}`;
+      return `${start}${isDelete ? "deleted" : "written"} by ${request === undefined ? node : letterOf(request)} at ${formatInstant(atNs)}`;
+    });
+  return parts.length === 0 ? "" : ` (${parts.join("; ")})`;
+}
+
+export const resultText = (step: CallStep): string => replyText(step) + seenText(step);
+
+function replyText({ target, method, ended }: CallStep): string {
   if (ended === undefined || target === "sleep") return "";
   const { reply, isRejected, afterNs } = ended;
   if (isRejected) return `: not written (${reply.error})`;
@@ -89,7 +124,7 @@ export function changeStepText(step: ChangeStep): string {
         ? `${node} receives ${step.handler} ${entry(step.key, step.value)} from a client`
         : `${node} receives ${entry(step.key, step.value)} from ${step.from}`;
     case "call":
-      return `${node} ${callText(step)}${resultText(step)}`;
+      return `${node} ${callText(step)}${resultText(step)}${step.isOnlyWrite ? " (other steps omitted)" : ""}`;
     case "tick":
       return `${node} starts its periodic ${step.handler}`;
     case "retried":

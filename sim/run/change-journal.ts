@@ -1,35 +1,18 @@
 /** Records the handlers and calls of an architecture by the request that led to them, for the story of a violation. */
-import type { ChangeFact, ChangeStep } from "../explain/changes.ts";
+import type { ChangeFact, ChangeStep, ChangeStory, SeenWrite } from "../explain/changes.ts";
 import type { ArchitectureFacts } from "../runtime/architecture.ts";
 import type { CallEnded, CallStarted, CallWritten, HandlerEnded, HandlerReceived } from "../trace/architecture.ts";
 import type { TraceEvent } from "../trace/event.ts";
-
-interface Task {
-  readonly input: HandlerReceived;
-  readonly node: number;
-  readonly calls: Call[];
-}
-
-interface Call {
-  readonly task: Task;
-  readonly started: CallStarted;
-  readonly startNs: number;
-  ended?: CallEnded & { readonly afterNs: number };
-}
-
-type Entry = { readonly atNs: number; readonly event: number; readonly node: number } & (
-  | { readonly fact: ChangeFact }
-  | { readonly call: Call }
-);
+import { isCall, isWrite, keysOf, shownOf, shownRows } from "./change-entries.ts";
+import type { Call, CallEntry, Entry, Task } from "./change-entries.ts";
+import { SeenWrites, type RowWrite } from "./seen-writes.ts";
 
 /** These bound the steps that it keeps. Of a longer request it keeps the first and the last steps. */
 const MAX_REQUESTS = 20_000;
 const FIRST_STEPS = 12;
 const LAST_STEPS = 500;
-/** A longer request, such as a job that handles many rows, is reduced to its steps about the followed keys. */
-const SHOWN_STEPS = 24;
-const SHOWN_ROWS = 3;
-const WRITES = ["write", "delete", "add", "next", "batch"];
+/** The requests that a story adds for their writes: in full if they raced or broke off, or else only that write. */
+const MAX_WRITERS = { racing: 3, all: 8 };
 
 interface Entries {
   readonly kept: Entry[];
@@ -38,33 +21,19 @@ interface Entries {
   readonly written: Map<string, number>;
   /** One of its handlers threw or crashed. */
   isBroken: boolean;
+  /** Of a client's request. */
+  operation?: number;
 }
 
-const keysOf = ({ key, items }: CallStarted): string[] => items?.map((one) => one.key) ?? [key];
+const writerOf = ({ entry }: RowWrite): number => entry.call.task.input.cause;
 
-function concerns(entry: Entry, keys: readonly string[]): boolean {
-  if ("fact" in entry) return !("key" in entry.fact) || keys.includes(entry.fact.key);
-  const { started } = entry.call;
-  return started.key === "" || started.method === "scan" || keysOf(started).some((key) => keys.includes(key));
-}
-
-function shownOf(kept: readonly Entry[], keys: readonly string[]): Set<Entry> {
-  const relevant = kept.filter((one, at) => kept.length <= SHOWN_STEPS || at === 0 || concerns(one, keys));
-  const all = relevant.length > 1 ? relevant : kept;
-  return new Set([...all.slice(0, SHOWN_STEPS / 2), ...all.slice(-SHOWN_STEPS / 2)]);
-}
-
-/** A long scan's result is reduced to the rows of the followed keys. */
 function withFewRows(fact: ChangeFact, keys: readonly string[]): ChangeFact {
   if (fact.type !== "call" || fact.method !== "scan" || fact.ended === undefined) return fact;
   const { reply } = fact.ended;
-  if (!Array.isArray(reply.value) || reply.value.length <= SHOWN_ROWS) return fact;
-  const named = reply.value.filter((row) => keys.includes(row?.key));
-  const value = named.length > 0 ? named : reply.value.slice(0, SHOWN_ROWS);
-  return {
-    ...fact,
-    ended: { ...fact.ended, reply: { ...reply, value }, otherRows: reply.value.length - value.length },
-  };
+  if (!Array.isArray(reply.value)) return fact;
+  const value = shownRows(reply.value, keys);
+  const otherRows = reply.value.length - value.length;
+  return value === reply.value ? fact : { ...fact, ended: { ...fact.ended, reply: { ...reply, value }, otherRows } };
 }
 
 export class ChangeJournal {
@@ -75,6 +44,7 @@ export class ChangeJournal {
   readonly #causes = new Map<number, number>();
   readonly #tasks = new Map<number, Task>();
   readonly #calls = new Map<number, Call>();
+  readonly #places = new WeakMap<Task, readonly (string | undefined)[]>();
   readonly #faults = new Map<number, { event: number; atNs: number; fault: string; data: unknown; forNs?: number }>();
 
   constructor(facts: ArchitectureFacts) {
@@ -112,6 +82,7 @@ export class ChangeJournal {
     const isConsumer = this.#facts.layout.arrows.some((one) => one.from === handler && one.to === service);
     const caller = parent === null ? null : (this.#calls.get(parent)?.task.input.service ?? "a service");
     this.#add(cause, event, { fact: { type: "input", from: isConsumer ? handler : caller, handler, key, value } });
+    if (input.operation !== undefined) this.#byCause.get(cause)!.operation = input.operation;
   }
 
   #onEnded(event: TraceEvent, { task, error }: HandlerEnded): void {
@@ -161,7 +132,7 @@ export class ChangeJournal {
     if (this.#byCause.size > MAX_REQUESTS) this.#byCause.delete(this.#byCause.keys().next().value!);
     entries.kept.push({ atNs: time, event: id, node, ...what });
     if ("fact" in what) entries.isBroken ||= what.fact.type === "threw" || what.fact.type === "crashed";
-    else if (WRITES.includes(what.call.started.method))
+    else if (isWrite(what.call))
       for (const key of keysOf(what.call.started)) if (!entries.written.has(key)) entries.written.set(key, id);
     if (entries.kept.length <= FIRST_STEPS + LAST_STEPS) return;
     entries.kept.splice(FIRST_STEPS, 1);
@@ -180,38 +151,91 @@ export class ChangeJournal {
     return this.#causes.get(this.#operations.get(invocation) ?? -1);
   }
 
-  /** In order of time, with the faults up to the event `until`. Empty if a request is too old to be known. */
-  stepsOf(causes: readonly number[], keys: readonly string[], nodes: readonly string[], until: number): ChangeStep[] {
-    const requests = causes.flatMap((cause) => this.#byCause.get(cause) ?? []);
-    if (requests.length < Math.max(1, causes.length)) return [];
-    const steps = requests
-      .sort((a, b) => a.kept[0]!.event - b.kept[0]!.event)
-      .flatMap(({ kept, omitted }, request) => {
-        const shown = shownOf(kept, keys);
-        let count = 0;
-        return kept.flatMap((entry, at): ChangeStep[] => {
-          const where = { atNs: entry.atNs, event: entry.event, node: nodes[entry.node]!, request };
-          count += (at === FIRST_STEPS ? omitted : 0) + Number(!shown.has(entry));
-          if (!shown.has(entry) && at < kept.length - 1) return [];
-          const gap: ChangeStep[] = count > 0 ? [{ ...where, type: "omitted", count }] : [];
-          count = 0;
-          if (!shown.has(entry)) return gap;
-          return [
-            ...gap,
-            { ...where, ...("fact" in entry ? entry.fact : withFewRows(this.#factOf(entry.call), keys)) },
-          ];
-        });
+  /** In order of time, with the faults up to the event `until`. Undefined if a request is too old to be known. */
+  storyOf(
+    causes: readonly number[],
+    keys: readonly string[],
+    nodes: readonly string[],
+    until: number,
+  ): Pick<ChangeStory, "requests" | "operations" | "steps"> | undefined {
+    if (causes.length === 0 || causes.some((cause) => !this.#byCause.has(cause))) return undefined;
+    const writes = new SeenWrites([...this.#byCause.values()].flatMap(({ kept }) => kept));
+    const shown = this.#shownWith(causes, keys, writes);
+    const order = [...shown.keys()].sort((a, b) => this.#keptOf(a)[0]!.event - this.#keptOf(b)[0]!.event);
+    const factOf = (entry: Entry): ChangeFact => {
+      if (!isCall(entry)) return entry.fact;
+      const saw = writes.of(entry.call, keys).map((write) => this.#seenFact(write, order, nodes));
+      return withFewRows({ ...this.#factOf(entry.call), ...(saw.length > 0 && { saw }) }, keys);
+    };
+    const steps = order.flatMap((cause, request) => {
+      const { kept, omitted } = this.#byCause.get(cause)!;
+      const isOnlyWrite = !shown.get(cause)!.has(kept[0]!);
+      let count = 0;
+      return kept.flatMap((entry, at): ChangeStep[] => {
+        const where = { atNs: entry.atNs, event: entry.event, node: nodes[entry.node]!, request };
+        const isShown = shown.get(cause)!.has(entry);
+        count += (at === FIRST_STEPS ? omitted : 0) + Number(!isShown);
+        if (!isShown && (at < kept.length - 1 || isOnlyWrite)) return [];
+        const gap: ChangeStep[] = count > 0 && !isOnlyWrite ? [{ ...where, type: "omitted", count }] : [];
+        count = 0;
+        return isShown ? [...gap, { ...where, ...factOf(entry), ...(isOnlyWrite && { isOnlyWrite }) }] : gap;
       });
+    });
     const faults = [...this.#faults.values()]
       .filter(({ event }) => event <= until)
       .map((one): ChangeStep => ({ ...one, type: "fault", nodes, node: "", request: 0 }));
-    return [...steps, ...faults].sort((a, b) => a.event - b.event);
+    const operations = [...new Set(order.flatMap((cause) => this.#byCause.get(cause)!.operation ?? []))];
+    return { requests: order.length, operations, steps: [...steps, ...faults].sort((a, b) => a.event - b.event) };
   }
 
-  #factOf(call: Call): ChangeFact & Pick<ChangeStep, "place"> {
-    const { task, started, ended } = call;
-    const replies = task.calls.slice(0, task.calls.indexOf(call)).map((one) => one.ended!.reply);
-    const place = this.#facts.placesOf(task.input, replies)[replies.length];
+  #keptOf(cause: number): readonly Entry[] {
+    return this.#byCause.get(cause)!.kept;
+  }
+
+  /** By request: the entries to show. Those of `causes` come with the requests whose writes they read. */
+  #shownWith(causes: readonly number[], keys: readonly string[], writes: SeenWrites): Map<number, Set<Entry>> {
+    const lineOf = (call: Call): string => this.#placeOf(call) ?? `${call.started.target} ${call.started.method}`;
+    const shown = new Map(causes.map((cause) => [cause, shownOf(this.#keptOf(cause), keys, lineOf)]));
+    const reads = (): { read: CallEntry; write: RowWrite }[] =>
+      [...shown.values()]
+        .flatMap((entries) => [...entries].filter(isCall))
+        .sort((a, b) => b.event - a.event)
+        .flatMap((read) => writes.of(read.call, keys).map((write) => ({ read, write })));
+    for (const { read, write } of reads()) {
+      const cause = writerOf(write);
+      const { kept, isBroken } = this.#byCause.get(cause)!;
+      const isRacing = isBroken || kept.at(-1)!.event > read.event;
+      if (isRacing && !shown.has(cause) && shown.size < causes.length + MAX_WRITERS.racing)
+        shown.set(cause, shownOf(kept, [...keys, write.key], lineOf));
+    }
+    for (const { write } of reads()) {
+      const cause = writerOf(write);
+      if (shown.has(cause)) shown.get(cause)!.add(write.entry);
+      else if (shown.size < causes.length + MAX_WRITERS.all) shown.set(cause, new Set([write.entry]));
+    }
+    return shown;
+  }
+
+  #seenFact(write: RowWrite, order: readonly number[], nodes: readonly string[]): SeenWrite {
+    const { atNs, event, node } = write.entry;
+    const request = order.indexOf(writerOf(write));
+    const { key, value, isLastOfSeveral } = write;
+    const optional = { ...(request >= 0 && { request }), ...(isLastOfSeveral && { isLastOfSeveral }) };
+    return { key, atNs, event, node: nodes[node]!, isDelete: value === null, ...optional };
+  }
+
+  #placeOf(call: Call): string | undefined {
+    const { task } = call;
+    if (!this.#places.has(task)) {
+      const replies = task.calls.slice(0, -1).map((one) => one.ended!.reply);
+      this.#places.set(task, this.#facts.placesOf(task.input, replies));
+    }
+    return this.#places.get(task)![task.calls.indexOf(call)];
+  }
+
+  #factOf(call: Call): Extract<ChangeFact, { type: "call" }> & Pick<ChangeStep, "place"> {
+    const { started, ended } = call;
+    const place = this.#placeOf(call);
     const { task: _task, call: _call, ...called } = started;
     const { call: _same, ...outcome } = ended ?? {};
     return { type: "call", ...called, ...(ended && { ended: outcome as typeof ended }), ...(place && { place }) };

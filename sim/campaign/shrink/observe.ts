@@ -17,6 +17,7 @@ import { scenarioFrom } from "./candidate.ts";
 import { faultsOf, type ScenarioData } from "./data.ts";
 import { Recording } from "./record.ts";
 import { isSameFailure } from "./search.ts";
+import { outlineOf, type StoryOutline } from "./story.ts";
 import { judgeRun } from "../jobs/verdict.ts";
 import { driveNow, type Driving } from "../../run/drive.ts";
 import { probe } from "../../run/probe.ts";
@@ -40,6 +41,8 @@ export interface Observation {
   readonly alerts?: AlertGrades | undefined;
   /** So many of the last operations only waited for a recovery. */
   readonly recoveryCalls?: number | undefined;
+  /** Of an architecture's failure. */
+  readonly story?: StoryOutline | undefined;
 }
 
 export interface ObservedOperation {
@@ -167,13 +170,17 @@ export function observationOf({ run, observer, own }: ObservedRun, result: RunRe
   const expectation = result.expectations.find(({ name }) => name === failure.name);
   const failedNs = violation?.atNs ?? expectation?.atNs ?? result.virtualTimeNs;
   const targets = new Map(run.world.supervisor.notes.flatMap((one) => (one.type === "call" ? [[one.operation, one.target]] : [])));
-  const operations = [...observer.operations].filter(([, { f }]) => ownOperationsOf(scenario.protocol)?.includes(f) !== true).map(([id, operation]) =>
+  const invoked = [...observer.operations].filter(([, { f }]) => !ownOperationsOf(scenario.protocol)?.includes(f));
+  const { changeStory } = result;
+  const story = changeStory?.check === failure.name ? outlineOf(changeStory, invoked.map(([id]) => id)) : undefined;
+  const operations = invoked.map(([id, operation]) =>
     // A program decides whom it asks.
     isProgram(scenario.protocol.client) ? { ...operation, id, isOk: observer.succeeded.has(id), to: targets.get(id) ?? "" } : operation,
   );
   const forGood = result.faults.filter(({ did, fault, nodes, untilNs }) => (did || nodes.length > 0) && (fault === "leave" || (untilNs === null && stays(fault))));
   const isPromised = options[target.name] === true || Object.hasOwn(promisesUnder(scenario.protocol, options), target.name);
   return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed, forGood, isPromised, events: result.events,
+    ...(story && { story }),
     elections: observer.elections, alerts: result.alerts, recoveryCalls: result.recoveryCalls, ...own?.finish(run, result, failure.name) };
 }
 

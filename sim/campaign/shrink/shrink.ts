@@ -34,6 +34,7 @@ import { fewerOperations } from "./operations.ts";
 import type { Bench, Pass } from "./pass.ts";
 import { fewerPinnedFaults, fewerPins, likelyOperations, neededPins, pinAll, rounderPins, withoutPins } from "./pins.ts";
 import { fitsInFile, isSameFailure, Search, type Attempt, type Limit } from "./search.ts";
+import { onlyStory } from "./story.ts";
 import { inOrder, lessIdleTime, oneEarlyFault, rounderTimes, shorterFaults, shorterPauses } from "./times.ts";
 import { attemptsOf, localTrials, observationIn, observe, type Limits, type Trials } from "./trial.ts";
 
@@ -95,7 +96,8 @@ const MANY_PINS = 2_400;
 /** Cuts that shift what is drawn: they may try other seeds. */
 const reseeding: readonly Pass[] = [lighterLoad, earlierEnd, calmWorld, earlierEnd, fewerFaults, earlierEnd, plainerRoles, fewerNodes, asScript, fewerOperations];
 /** Cuts that keep the timing of what is left. */
-const pinned: readonly Pass[] = [pinAll, likelyOperations, earlierEnd, fewerPinnedFaults, fewerOperations, earlierEnd, lessIdleTime, fewerPinnedFaults, lessIdleTime];
+const pinned: readonly Pass[] = [pinAll, onlyStory, likelyOperations, earlierEnd,
+  fewerPinnedFaults, fewerOperations, earlierEnd, lessIdleTime, fewerPinnedFaults, lessIdleTime];
 const then: readonly Pass[] = [
   fewerFaults, earlierEnd, calmWorld, asScript, lastOperations, fewerOperations, earlierEnd, plainerRoles, fewerNodes, singleStrikes, explicitFaults, plainerWaits, plainerKinds, fewerVictims, narrowerClogs, shorterFaults, fewerSettings,
   fewerClients, plainerOperations, fewerSteps, smallerValues, shorterPeriods, oneEarlyFault, shorterPauses, rounderTimes, earlierEnd, inOrder, plainerLists, withoutPins, neededPins,
@@ -232,7 +234,7 @@ async function runPasses(bench: Bench, stopsWhenSmall: boolean): Promise<Limit |
     await run(pinned, shares[0], 0);
     await run([withoutPins, fewerPins], shares[1]);
   };
-  await run([onlyWhatFails, foldedHeals], 1);
+  await run([onlyStory, onlyWhatFails, foldedHeals], 1);
   await pinAndCut([0.45, 0.75]);
   // Passes can undo each other, so a round that removes nothing is followed by at most one more.
   for (let idle = 0, before: ScenarioData | undefined; idle < 2 && search.data !== before; ) {

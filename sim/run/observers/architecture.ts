@@ -23,7 +23,8 @@ export function observeArchitecture(run: Run): (Observer & { readonly follows: A
   if (facts === undefined) return undefined;
   const follows = new ArchitectureChecks(run.scenario);
   const hasChecks = follows.evidence().length > 0 || run.scenario.expect.some(({ type }) => type === "consistency");
-  const journal = hasChecks && run.options.lean !== true ? new ChangeJournal(facts) : undefined;
+  const { lean, keepsAccount } = run.options;
+  const journal = hasChecks && (lean !== true || keepsAccount === true) ? new ChangeJournal(facts) : undefined;
   const errors = new Map<string, HandlerErrors>();
   const sleeps = new Map<string, HandlerDoubt>();
   const scans = new FullScans();
@@ -73,8 +74,8 @@ function storyOf(run: Run, journal: ChangeJournal, results: readonly Expectation
     causes: readonly number[],
     until = Infinity,
   ): ChangeStory | undefined {
-    const steps = withoutMachine(() => journal.stepsOf(causes, keys, run.scenario.world.nodes, until));
-    return steps.length === 0 ? undefined : { check, key: keys[0]!, requests: causes.length, steps };
+    const found = withoutMachine(() => journal.storyOf(causes, keys, run.scenario.world.nodes, until));
+    return found && { check, key: keys[0]!, ...found };
   }
   const {
     invariant = "",

@@ -1,0 +1,101 @@
+/** The writes that a story's reads saw, the steps that a long request keeps, and shrinking from the story. */
+import { expect, test } from "vitest";
+import { attempter, shrink } from "../../sim/campaign/shrink/shrink.ts";
+import { changeStepLine } from "../../sim/explain/changes.ts";
+import { defineArchitecture, ms, run } from "../../sim/library.ts";
+
+const eventually = {
+  "no order is free"({ db }: any, check: any) {
+    for (const { key, value } of db.scan("order/")) check(value > 0, `${key} was free`, key);
+  },
+};
+
+const handlers = {
+  *buy({ key }: any, { db }: any): any {
+    yield* db.write(`order/${key}`, (yield* db.read("price")) ?? 0);
+  },
+  *reprice(_: any, { db, sleep }: any): any {
+    yield* db.delete("price");
+    yield* sleep(ms(200));
+    yield* db.write("price", 12);
+  },
+  *giveAway(_: any, { db }: any): any {
+    yield* db.write("price", 0);
+  },
+  *bill(_: any, { db }: any): any {
+    const price = yield* db.read("price");
+    for (let n = 0; n < 20; n += 1) {
+      const discount = yield* db.read(`discount/${n}`);
+      yield* db.write(`order/${n}`, price - discount);
+    }
+  },
+  *discount(_: any, { db }: any): any {
+    yield* db.write("discount/9", 10);
+  },
+};
+
+const shopOf = (db: string): any =>
+  defineArchitecture({
+    name: "shop",
+    uses: { db },
+    initial: { db: { price: 10 } },
+    services: { api: handlers },
+    eventually,
+  } as any);
+
+function textOf(operations: readonly string[], rest = ""): string {
+  const script = operations.map((one, at) => `{ client: c${(at % 4) + 1}, ${one} }`).join();
+  return `{ protocol: shop, duration: 14s, workload: { clients: 4, script: [${script}] }, ${rest} }`;
+}
+
+function linesOf(operations: readonly string[], db = "raft", rest = ""): string[] {
+  const story = run(textOf(operations, rest), { protocols: { shop: shopOf(db) } }).changeStory!;
+  return story.steps.map((step) => changeStepLine(step, story).replace(/ \[.*\]$/, ""));
+}
+
+const readIn = (lines: readonly string[]) => lines.find((line) => line.includes("db.read(price)"));
+
+test("a request that raced with the read is shown in full", () => {
+  const lines = linesOf(["at: 1s, reprice: k", "at: 1.1s, buy: k"]);
+  expect(readIn(lines)).toMatch(/^B: .* returns no value \(deleted by A at 1\.0\d+s\)$/);
+  expect(lines).toContain("A: api-1 calls db.write(price, 12)");
+});
+
+test("of a request that had ended, only the write is shown", () => {
+  const lines = linesOf(["at: 1s, reprice: k", "at: 2s, giveAway: k", "at: 3s, buy: k"]);
+  expect(lines.filter((line) => line.startsWith("A:"))).toEqual([
+    "A: api-1 calls db.write(price, 0) (other steps omitted)",
+  ]);
+  expect(readIn(lines)).toMatch(/returns 0 \(written by A at 2\.0\d+s\)$/);
+});
+
+test("no write is named if two concurrent ones stored the value", () => {
+  expect(readIn(linesOf(["at: 1s, giveAway: k", "at: 1s, giveAway: k", "at: 3s, buy: k"]))).toMatch(/returns 0$/);
+});
+
+test("a stale read is attributed to the write of its value, and of equal writes only the last is named", () => {
+  const lagging = "options: { db: { readFrom: backups, applyLag: 500ms } }";
+  const readAfter = (second: string) =>
+    readIn(linesOf(["at: 2s, giveAway: k", `at: 4s, ${second}: k`, "at: 4.3s, buy: k"], "primary-backup-kv", lagging));
+  expect(readAfter("reprice")).toMatch(/returns 0 \(written by A at 2\.0\d+s\)$/);
+  expect(readAfter("giveAway")).toMatch(/returns 0 \(last written by A at 4\.0\d+s\)$/);
+});
+
+test("a long request keeps the reads of the failed round and those before its loop, and folds the others", () => {
+  const reads = linesOf(["at: 1s, discount: k", "at: 2s, bill: k"]).filter((line) => line.includes("db.read"));
+  expect(reads).toEqual([
+    "B: api-1 calls db.read(price): returns 10",
+    expect.stringMatching(/db\.read\(discount\/9\): returns 10 \(written by A at 1\.0/),
+  ]);
+});
+
+test("the first attempt of shrinking keeps only the story's operations, and drops an unrelated crash", async () => {
+  const others = Array.from({ length: 26 }, (_, n) => `at: ${3000 + 100 * n}ms, buy: k${n + 3}`);
+  const crash = "faults: [{ at: 6s, for: 100ms, crash: api-1 }]";
+  const text = textOf(["at: 1s, reprice: k1", "at: 1.1s, buy: k2", ...others], crash);
+  const protocols = { shop: shopOf("raft") };
+  const attempt = attempter({ text, file: "-", overrides: [], mostEvents: 1e6 }, { protocols });
+  const [target] = (await attempt(text)).failures;
+  const shrunk = await shrink(text, { attempt, protocols, target: target!, mostAttempts: 1 });
+  expect(shrunk).toMatchObject({ attempts: 1, faults: 0, operations: 2 });
+});
