@@ -104,6 +104,7 @@ const listOf = (items: object) => ({ type: "array", items }) as const;
 const userError = { node: text, atNs: nanoseconds("When it happened."), message: text, stack: text } as const;
 
 const story = { type: "object", description: "The requests that wrote what the assertion read, their steps with source lines, and the `pattern` if one fits. "
+  + "A read's `saw` is the write that it returned. `job.blockers` are the taken, unfinished jobs of the job's queue. "
   + "`job` follows a job that never finished, and `lastingError` is the error that requests keep getting." };
 
 const processEnding = object({ type: { enum: ["exit", "signal", "error"] }, code: { type: "number" }, signal: text }, ["code", "signal"]);
@@ -218,7 +219,8 @@ export const resultSchema: object = {
       violations: { type: "array", items: violation },
       changeStory: {
         type: "object",
-        description: "If an architecture violated `follows` or a level: that check, the key, and the requests' steps.",
+        description: "If an architecture violated `follows` or a level: that check, the key, and the requests' steps. "
+          + "A read's `saw` lists the writes that it returned, and `operations` are the clients' operations in it.",
       },
       handlerErrors: {
         type: "array",

@@ -67,7 +67,9 @@ export function shownOf(kept: readonly Entry[], keys: readonly string[], lineOf:
   const shown = [...all.slice(0, SHOWN_STEPS / 2), ...all.slice(-SHOWN_STEPS / 2)];
   const decided = shown
     .filter(isCall)
-    .filter(({ call: { started } }) => started.target === "assert" || keysOf(started).some((one) => keys.includes(one)));
+    .filter(
+      ({ call: { started } }) => started.target === "assert" || keysOf(started).some((one) => keys.includes(one)),
+    );
   const inputs = new Set(decided.flatMap((one) => inputsOf(one, kept, lineOf)));
   return new Set([...shown, ...[...inputs].slice(-SHOWN_STEPS)]);
 }

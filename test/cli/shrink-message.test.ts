@@ -80,12 +80,22 @@ test("a hunt that keeps going writes a file for each other message, and names th
       faults: [{ random: { kinds: [pause] } }] }`,
   });
   const hunt = ["hunt", "s.yaml", "--keep-going", "--runs", "16", "--workers", "1", "--json"];
-  const [failure] = JSON.parse((await splitbrain(hunt, { cwd })).stdout).failures;
+  const { stdout, stderr } = await splitbrain(hunt, { cwd });
+  const [failure] = JSON.parse(stdout).failures;
+  // Each is explained before the first is shrunk.
+  expect(stderr.match(/^before shrinking|shrinking it now/gm)?.lastIndexOf("before shrinking")).toBe(3);
   const stateOf = (text: string) => /task\s+is\s+(\w+)/.exec(text)![1];
   expect(new Set([failure, ...failure.variants].map(({ message }) => stateOf(message))).size).toBe(4);
   expect(failure.unlistedSeeds.length).toBeGreaterThan(0);
   for (const { scenario, message } of failure.variants)
     expect(stateOf((await splitbrain(["run", scenario, "--no-trace"], { cwd })).stdout)).toBe(stateOf(message));
+});
+
+test("once a failure has been explained before shrinking, no report may outlast the limit", () => {
+  const time = new ShrinkTime({ deadlineMs: 100_000, runMs: 2000 }, 2, () => 500_000);
+  time.noteExplained();
+  time.startFailure();
+  expect(time.endsReport).toBe(true);
 });
 
 test("shrinking leaves time for each report, and only the first report may outlast the limit", () => {

@@ -1,7 +1,7 @@
 /** A service's failure as a sequence diagram, with a lifeline for each request and the data between them. */
 import { NO_LINE } from "../../sim/explain/data/report.ts";
 import { heaviest, shownSteps, type DataStep, type DataStory } from "../../sim/explain/data/story.ts";
-import { framesText, readerOf, laneLetter, stepParts } from "../../sim/explain/data/words.ts";
+import { framesText, readerOf, laneLetter, stepParts, withSeen } from "../../sim/explain/data/words.ts";
 import type { Step } from "../../sim/explain/steps/index.ts";
 import type { Lifeline, SequenceRow } from "../model/narrative/story.ts";
 import type { LockWait } from "./lock-waits.ts";
@@ -52,7 +52,7 @@ class Columns {
   }
 }
 
-function rowOf(step: DataStep, { lanes }: DataStory, columns: Columns): SequenceRow {
+function rowOf(step: DataStep, { lanes, steps }: DataStory, columns: Columns): SequenceRow {
   const [action, outcome] = stepParts(step);
   const { event, timeNs, lane, stack, noLine } = step;
   const server = serverOf(step);
@@ -70,7 +70,7 @@ function rowOf(step: DataStep, { lanes }: DataStory, columns: Columns): Sequence
     from,
     to: target ?? from,
     label: readerOf(step) + text,
-    change: outcome,
+    change: withSeen(outcome, step, steps),
     place: framesText(step, true),
     stack,
     site: step.helpers,
@@ -85,7 +85,10 @@ export function dataSequenceOf(story: DataStory, failure?: Step, waits: readonly
   // A sync or a wait for a lock weighs little, but the writes cannot be judged without them.
   const steps = story.steps.filter((step) => heavy.includes(step) || isOnFile(step));
   const columns = new Columns(story, steps);
-  const sequence = steps.map((step): SequenceRow => ({ ...rowOf(step, story, columns), step: numbered.indexOf(step) }));
+  const sequence = steps.map((step): SequenceRow => ({
+    ...rowOf(step, { ...story, steps }, columns),
+    step: numbered.indexOf(step),
+  }));
   for (const { event, timeNs, client, server, statement, lock, blockedBy } of waits) {
     const isDuring = (step: DataStep): boolean =>
       step.type === "exchange" &&

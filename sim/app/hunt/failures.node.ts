@@ -12,6 +12,10 @@ import type { FoundFailure } from "../../campaign/hunt/tally.ts";
 import { RepeatedRequests } from "../../explain/repeated-requests.ts";
 import { WebSocketLog } from "../../explain/services/websockets.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
+import { storyLines } from "../../explain/data/report.ts";
+import { storyFor } from "../../scenario/services/describe.ts";
+import { completeAsync } from "../../platform/generators.ts";
+import { runOnce } from "../run/run.ts";
 import { nextTurn } from "../../platform/next-turn.ts";
 import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import type { Rerun } from "../../services/cause/reruns/servers.ts";
@@ -21,7 +25,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { outsiders } from "../../world/endpoints.ts";
 import { FailureFile, type GivenFile, type Output } from "./failure-file.node.ts";
 import type { PlannedHunt } from "./plan.ts";
-import { confirm, faultFreeIn } from "./reruns.ts";
+import { confirm, faultFreeIn, versionsOnly } from "./reruns.ts";
 import { retryAdvice } from "./retry-advice.ts";
 import type { ShrinkStop } from "./shrinker.ts";
 import { loadSource } from "../load/load-scenario.node.ts";
@@ -113,16 +117,45 @@ interface Writing {
   readonly isAbandoned: () => boolean;
 }
 
-/** Throws a UsageError where a file cannot be written. */
-export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedHunt, "plan" | "registry" | "loaded" | "slug">, settings: FailureSettings, shrink: Shrink, given?: GivenFile): Promise<WrittenFailure> {
+type Planned = Pick<PlannedHunt, "plan" | "registry" | "loaded" | "slug">;
+
+function writingOf(failure: FoundFailure, planned: Planned, settings: FailureSettings, given?: GivenFile): Writing {
   const { plan, registry: protocols } = planned;
   const found = failure.walked === undefined ? scenarioOf(plan, failure.job, protocols)
     : load({ text: failure.walked, file: plan.file, protocols });
   const file = new FailureFile(found, failure.job.seed, planned, settings, given);
-  if (file.name !== file.usualName) settings.say?.(`note: ${file.usualName}.yaml is from another scenario file, so it is not overwritten`);
   const isAbandoned = (): boolean => (hasRealPrograms(found) && settings.isInterrupted?.() === true) ||
     (found.deployment !== undefined && settings.isLate?.() === true);
-  const writing = { failure, plan: planned.plan, protocols: planned.registry, found, file, settings, isAbandoned, cpuLimitMs: planned.loaded.cpuLimitMs };
+  return { failure, plan, protocols, found, file, settings, isAbandoned, cpuLimitMs: planned.loaded.cpuLimitMs };
+}
+
+/** Runs and explains a failure of services as it was found. Undefined if the run was abandoned, or did not fail so. */
+export async function explainAsFound(failure: FoundFailure, planned: Planned, settings: FailureSettings) {
+  const writing = writingOf(failure, planned, settings);
+  const { file, isAbandoned } = writing;
+  const text = asFound(writing);
+  file.write(text);
+  file.discardResults();
+  const { scenario, options, limits, sockets } = await loadWritten(file.textOf(text), writing, { text });
+  // A longer run costs more than all the rest, and is left to the report of the shrunk file.
+  const run = runOnce(scenario, { ...options, history: false, story: undefined, isOutOfTime: () => true }, limits);
+  const { result } = (isAbandoned() ? undefined : await completeAsync(run, nextTurn)) ?? {};
+  if (result?.services === undefined || tracedFailure(result, scenario, failure) === undefined) return undefined;
+  const { longerRun: _cutShort, ...services } = result.services;
+  const story = storyFor(services, failure.name);
+  const lines = (story === undefined ? [] : storyLines(story)).map((line) => `  ${line}`);
+  const heading = `before shrinking: ${failure.name} (seed ${failure.job.seed}): ${failure.message}`;
+  settings.say?.([heading, ...lines].join("\n"));
+  return detailsOf({ ...result, services }, failure.name, sockets).details;
+}
+
+/** Throws a UsageError where a file cannot be written. */
+export async function writeFailure(failure: FoundFailure, planned: Planned, settings: FailureSettings, shrink: Shrink,
+  given?: GivenFile): Promise<WrittenFailure> {
+  const writing = writingOf(failure, planned, settings, given);
+  const { found, file, isAbandoned } = writing;
+  if (file.name !== file.usualName)
+    settings.say?.(`note: ${file.usualName}.yaml is from another scenario file, so it is not overwritten`);
   if (failure.cannotStart && given === undefined) {
     settings.say?.("note: the test failed before it contacted a service, so there is nothing to shrink");
     return writeResult(writing, { text: found.source }, undefined);
@@ -137,7 +170,8 @@ export async function writeFailure(failure: FoundFailure, planned: Pick<PlannedH
       if (given === undefined) file.write(text);
     };
     // Workers start shrinking while this thread repeats the run.
-    const [repeated, shrunk] = await Promise.all([confirm(found, failure, isAbandoned), shrink(found, failure, save)]);
+    const repeat = given?.isContinued === true ? versionsOnly : confirm;
+    const [repeated, shrunk] = await Promise.all([repeat(found, failure, isAbandoned), shrink(found, failure, save)]);
     rerun = repeated;
     return shrunk;
   };

@@ -10,7 +10,7 @@ import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import { UsageError } from "../../input/usage-error.ts";
 import { asItBegan, runCampaign, type HuntCampaign } from "./campaign.node.ts";
 import { ShrinkWorkers } from "./executor.ts";
-import { writeFailure, type FailureSettings, type Shrink, type WrittenFailure } from "./failures.node.ts";
+import { explainAsFound, writeFailure, type FailureSettings, type Shrink, type WrittenFailure } from "./failures.node.ts";
 import { auditMutants } from "./mutants.ts";
 import type { PlannedHunt } from "./plan.ts";
 import { failsAgain, recordedFailure } from "./recorded.ts";
@@ -105,6 +105,23 @@ interface WrittenFailures {
 const advisoryFile = ({ slug }: PlannedHunt, { job: { seed } }: FoundFailure): GivenFile =>
   ({ name: `${slug}-seed${seed}.warning`, origin: `Found by \`splitbrain hunt\` with seed ${seed}` });
 
+/** Shrinking one failure of services can use up the time, so each of several is first explained as it was found. */
+async function explainEach(failures: readonly FoundFailure[], planned: PlannedHunt, settings: FailureSettings,
+  time: ShrinkTime): Promise<Map<FoundFailure, WrittenFailure["details"]>> {
+  const explained = new Map<FoundFailure, WrittenFailure["details"]>();
+  if (planned.scenario.deployment === undefined || failures.length < 2) return explained;
+  for (const failure of failures.filter(({ cannotStart }) => !cannotStart)) {
+    if (settings.isInterrupted?.() === true) break;
+    const own = { ...planned, plan: planFor(planned.plan, failure.job) };
+    const isLate = (): boolean => explained.size > 0 && time.isOver;
+    const details = await explainAsFound(failure, own, { ...settings, isLate });
+    if (details === undefined) continue;
+    time.noteExplained();
+    explained.set(failure, details);
+  }
+  return explained;
+}
+
 /** Ctrl-C ends the search for a smaller scenario, and what there is then is written; a second one does not wait for that. */
 export async function writeFailures({ report, ended, hasForeignRuns }: HuntCampaign, planned: PlannedHunt,
   settings: FailureSettings, caller: Caller, left: TimeLeft = { deadlineMs: Infinity, runMs: 0 },
@@ -124,12 +141,15 @@ export async function writeFailures({ report, ended, hasForeignRuns }: HuntCampa
     isOutOfTime: () => time.isOver, say: caller.note };
   const results = new Map<FoundFailure, WrittenFailure>();
   try {
+    const found = hasForeignRuns === true ? [] : queue.filter((one) => !warnings.has(one));
+    const early = await explainEach(found, planned, writing, time);
     for (const failure of queue) {
       time.startFailure();
       const own = { ...planned, plan: planFor(planned.plan, failure.job) };
-      results.set(failure, hasForeignRuns === true && !failsAgain(planned, failure) ? recordedFailure(failure)
+      const written = hasForeignRuns === true && !failsAgain(planned, failure) ? recordedFailure(failure)
         : await writeFailure(failure, own, writing, shrink,
-          warnings.has(failure) ? advisoryFile(planned, failure) : undefined));
+          warnings.has(failure) ? advisoryFile(planned, failure) : undefined);
+      results.set(failure, written.unconfirmed ? { ...written, details: early.get(failure) } : written);
     }
   } finally {
     caller.progress("");

@@ -8,6 +8,7 @@ import { startRerun, type Rerun } from "../../services/cause/reruns/servers.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { nextTurn } from "../../platform/next-turn.ts";
 import { drive } from "../../run/drive.ts";
+import type { TraceEvent } from "../../trace/event.ts";
 import { inTurns } from "../run/simulate.node.ts";
 
 /** Repeats a failure of real programs from nothing. Undefined for any other, and if it is abandoned. */
@@ -22,6 +23,17 @@ export async function confirm(
   const { options, finish } = startRerun(found, failure);
   const driven = await inTurns(drive(found, options, { isAbandoned }));
   return driven.isAbandoned ? undefined : finish(driven.run);
+}
+
+/** For a file that a hunt has confirmed already: it runs only until the workload starts, for the servers' versions. */
+export async function versionsOnly(found: Scenario, failure: FoundFailure, isAbandoned: () => boolean) {
+  await nextTurn();
+  if (!hasRealPrograms(found) || isAbandoned()) return undefined;
+  const { options, versions } = startRerun(found, failure);
+  let hasStarted = false;
+  const sinks = [...options.sinks, { event: ({ kind }: TraceEvent) => void (hasStarted ||= kind === "ok") }];
+  await inTurns(drive(found, { ...options, sinks }, { isAbandoned: () => hasStarted || isAbandoned() }));
+  return { versions: [...versions], mismatch: undefined } satisfies Rerun;
 }
 
 /** The first of these runs that fails like the target, with as many runs at a time as there are workers. */

@@ -19,6 +19,7 @@ export class ShrinkTime {
   #shrinkUntilMs = Infinity;
   #shrunkAtMs: number | undefined;
   #started = 0;
+  #hasExplained = false;
 
   constructor({ deadlineMs, runMs }: TimeLeft, failures: number, now = () => performance.now()) {
     this.#deadlineMs = deadlineMs;
@@ -39,6 +40,11 @@ export class ShrinkTime {
     this.#started += 1;
   }
 
+  /** A failure has been explained before shrinking. */
+  noteExplained(): void {
+    this.#hasExplained = true;
+  }
+
   startReport(): void {
     this.#shrunkAtMs = this.#now();
   }
@@ -51,8 +57,8 @@ export class ShrinkTime {
     return this.#now() >= this.#deadlineMs + GRACE_MS;
   }
 
-  /** True leaves a failure with only its file. The first is always traced and explained. */
+  /** True leaves a failure with only its file. The first is always explained, before or after shrinking. */
   get endsReport(): boolean {
-    return this.#started > 1 && this.isOver;
+    return (this.#started > 1 || this.#hasExplained) && this.isOver;
   }
 }

@@ -1,5 +1,6 @@
 /** A post-mortem as text for the terminal, as Markdown and as a page. */
 import { experimentOf, fixOf, headlineOf } from "../../explain/data/headline.ts";
+import { withSeen } from "../../explain/data/words.ts";
 import { actionOf, gutterOf, legendOf } from "../../explain/data/report.ts";
 import type { DataStory } from "../../explain/data/story.ts";
 import { longerRunText } from "../../explain/data/stuck-words.ts";
@@ -163,7 +164,7 @@ function storySection(story: DataStory, path: PostMortem["path"]): Section {
   const all = [
     ...story.steps.map((step) => ({
       timeNs: step.timeNs,
-      cells: [gutterOf(step, story), actionOf(step, story).join(" ").trim()],
+      cells: [gutterOf(step, story), withSeen(actionOf(step, story).join(" ").trim(), step, story.steps)],
       source: step.frames.join(" ← "),
     })),
     ...links.map((link) => ({ timeNs: link.timeNs, cells: ["", link.text], source: placeOf(link)! })),

@@ -173,7 +173,8 @@ function sizeSentence({ faults: faultCount, operations, shrinkingStopped, unconf
   const size = `${countOf(faultCount, "fault")}${unconfirmed && operations === 0 ? "" : ` and ${countOf(operations, "operation")}`}`;
   const cut = shrinkingStopped === "time" ? "The hunt's time ran out" : "Shrinking was interrupted";
   if (unconfirmed) return `${cut} at ${size}, and the file has not been run since. ` +
-    `The first command below does that and writes its trace, and the second continues shrinking.`;
+    `The first command below does that and writes its trace, and the second continues shrinking.` +
+    (details === undefined ? "" : " This is the explanation from before shrinking:");
   if (shrinkingStopped !== undefined) return `Shrinking stopped early at ${size}, because ${STOPS[shrinkingStopped]}. The last command below continues it.`;
   const hint = " No attempt with fewer operations or lower options failed the same way. If the bug depends on a constant in the code, make it an option.";
   // Services, CRDT steps and WebSocket messages come with details, which say more than the hint.

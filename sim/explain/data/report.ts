@@ -4,7 +4,7 @@ import { formatInstant } from "../../text/times.ts";
 import { codeLines } from "./code.ts";
 import { experimentOf, fixOf, leadOf } from "./headline.ts";
 import { ESSENTIAL, heaviest, ROUTINE, type DataStep, type DataStory } from "./story.ts";
-import { framesText, laneLetter, laneText, readerOf, stepParts } from "./words.ts";
+import { framesText, laneLetter, laneText, readerOf, seenText, stepParts } from "./words.ts";
 
 /** Like stack frames and commands, these lines do not follow the terminal's width: a statement needs the room. */
 const WIDTH = 116;
@@ -63,13 +63,14 @@ export function actionOf(step: DataStep, story: DataStory): readonly [action: st
 function rowsOf(story: DataStory, steps: readonly DataStep[]): string[] {
   const times = steps.map(({ timeNs }) => formatInstant(timeNs));
   const timeWidth = Math.max(...times.map(({ length }) => length));
-  return steps.map((step, at) => {
+  return steps.flatMap((step, at) => {
     const start = `  ${times[at]?.padStart(timeWidth)}  ${gutterOf(step, story)}  `;
     const [action, outcome] = actionOf(step, story);
     const frames = framesText(step, true);
     const end = `${outcome && ` ${outcome}`}${frames && `  [${frames}]`}`;
     const room = step.type === "fault" ? 2 * WIDTH : Math.max(MIN_ACTION, WIDTH - start.length - end.length);
-    return start + shorten(action, room) + end;
+    const seen = seenText(step, steps);
+    return [start + shorten(action, room) + end, ...(seen === "" ? [] : [`${" ".repeat(start.length)}↳ ${seen}`])];
   });
 }
 

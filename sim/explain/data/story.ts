@@ -1,7 +1,7 @@
 /** A service's failure as plain data: a lane for each request, and their steps in order. A result and a trace store it. */
 import type { Access, MarkId, Moment, Operation, Reply, Work, Fault } from "./exchange.ts";
 import type { Excerpt, StepStack } from "./source.ts";
-import type { LastingError, StuckJob } from "./stuck.ts";
+import type { JobStep, LastingError, StuckJob } from "./stuck.ts";
 
 export interface Lane {
   readonly kind: Work["kind"];
@@ -33,6 +33,14 @@ export interface StepBase extends Moment {
   readonly weight: number;
 }
 
+/** The write whose data a read returned. If it is a step of the story too, that has the same `order`. */
+export interface SeenWrite extends JobStep {
+  readonly order: number;
+  /** The test's `setup` made it. */
+  readonly isOfSetup?: boolean;
+  readonly place?: string;
+}
+
 /** Its time is when the server executed it. */
 export interface ExchangeStep extends StepBase {
   readonly type: "exchange";
@@ -61,6 +69,8 @@ export interface ExchangeStep extends StepBase {
   readonly isIndirect?: boolean;
   /** For a query: a lane whose write to that table was not committed yet. */
   readonly unseenLane?: number;
+  /** For a read, if only one write fits its result. */
+  readonly saw?: SeenWrite;
   /** The line that responded, in the service that it reached. */
   readonly servedAt?: string;
 }

@@ -19,10 +19,9 @@ function faultText(fault: JobFault): string {
   return `the ${faultRecord(name)?.noun ?? name}${nodes.length === 0 ? "" : ` of ${listOf(nodes)}`} ${at(fault)}`;
 }
 
-function takeText(take: Take): string {
+function takeText(take: Take, job = "The job"): string {
   const { client, server, sharedKey, isReceived, lostBefore } = take;
-  const start =
-    sharedKey === undefined ? "The job" : `No worker received the job. It was queued with ${sharedKey}, which`;
+  const start = sharedKey === undefined ? job : `No worker received the job. It was queued with ${sharedKey}, which`;
   const earlier = lostBefore === 0 ? "" : ` That had happened ${countOf(lostBefore, "time")} before.`;
   const loss = isReceived ? "" : ` ${server} executed that, but the reply never reached ${client}.${earlier}`;
   return `${start} was last taken by ${client} ${at(take)}, with ${quoted(take)}.${loss}`;
@@ -51,6 +50,21 @@ function holderText(holder: Holder, take: Take | undefined): string {
   ]
     .filter(Boolean)
     .join(" ");
+}
+
+function blockerSentences(blockers: StuckJob["blockers"]): string[] {
+  if (blockers === undefined) return [];
+  const { count, first } = blockers;
+  const ids = listOf([...first.map(({ id }) => id), ...(count > first.length ? [`${count - first.length} more`] : [])]);
+  const subject = count === 1 ? "another job of its queue, which was" : "other jobs of its queue, which were";
+  return [
+    `It may be waiting behind ${subject} taken and never finished: ${ids}.`,
+    ...first.map(({ id, take, holder, missing }) => {
+      const lack =
+        missing === undefined ? "" : ` It lacks a write that finished jobs have, such as ${quoted(missing)}.`;
+      return `${takeText(take, id)} ${holderText(holder, take)}${lack}`;
+    }),
+  ];
 }
 
 function listedText(listed: Consumers["listed"]): string {
@@ -94,6 +108,7 @@ export function jobSentences(job: StuckJob): string[] {
     `Stuck work: ${id} never finished. ${source}, ${missing.client} sends ${quoted(missing)} to ${missing.server}.`,
     take ? takeText(take) : holder ? `${holder.node} was running the job.` : untaken,
     holder && holderText(holder, take),
+    ...blockerSentences(job.blockers),
     consumers && consumersText(consumers),
     lastWriteText(job),
   ].filter((line) => line !== undefined);

@@ -51,11 +51,22 @@ export interface Consumers {
   readonly fault?: JobFault;
 }
 
+/** Another job of the same queue, which was taken and never finished. */
+export interface Blocker {
+  readonly id: string;
+  readonly take: Take;
+  readonly holder: Holder;
+  /** A write that it lacks, from a job that finished. */
+  readonly missing?: JobStep;
+}
+
 export interface StuckJob {
   /** As the assertion's message has it. */
   readonly id: string;
   readonly take?: Take;
   readonly holder?: Holder;
+  /** Only if no worker received this job. `first` are those that resemble it most. */
+  readonly blockers?: { readonly count: number; readonly first: readonly Blocker[] };
   readonly consumers?: Consumers;
   readonly lastWrite: JobStep;
   /** Later requests that could not be decoded. Any of them may have taken or changed the job. */

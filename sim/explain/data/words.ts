@@ -122,6 +122,19 @@ export function stepParts(step: DataStep, withServer = false): readonly [action:
   return [isNamed ? `${server}: ${text}` : text, outcome];
 }
 
+/** The write that a read saw. One that is among `shown` is named by its lane. Empty if none is known. */
+export function seenText(step: DataStep, shown: readonly DataStep[]): string {
+  if (step.type !== "exchange" || step.saw === undefined) return "";
+  const { order, text, client, atNs, isOfSetup, place } = step.saw;
+  const lane = shown.find((one) => one.type === "exchange" && one.order === order)?.lane;
+  if (lane !== undefined) return `saw ${laneLetter(lane)}'s write at ${formatInstant(atNs)}`;
+  const by = isOfSetup === true ? "the test's setup" : `${client} at ${formatInstant(atNs)}`;
+  return `saw “${shorten(text, 60)}”, by ${by}${place === undefined ? "" : ` (${place})`}`;
+}
+
+export const withSeen = (text: string, step: DataStep, shown: readonly DataStep[]): string =>
+  [text, seenText(step, shown)].filter(Boolean).join("; ");
+
 /** What precedes a step that the assertion saw. Empty for any other. */
 export function readerOf(step: DataStep): string {
   if (step.type !== "exchange" || step.lane !== undefined) return "";

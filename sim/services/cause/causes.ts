@@ -7,6 +7,7 @@ import type { DataRecorder, Recording } from "./data/recorder.ts";
 import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import type { TestFailure } from "../../scenario/services/result.ts";
+import { withSeenWrites } from "./reads/seen.ts";
 import { rerunOf } from "./reruns/experiments.ts";
 import { withLines } from "./reruns/lines.ts";
 import { longerRunOf } from "./reruns/longer-run.ts";
@@ -60,10 +61,11 @@ export function withCauses(result: RunResult, original: Run, data: DataRecorder,
   const withStories = services.failures.map((failure, at): TestFailure => {
     const message = plainText(facts.failures[at]?.quoted ?? failure.message);
     const rerun = facts.isComplete ? rerunOf(failure, original) : undefined;
-    const story = storyOf(recorded(), { ...failure, message }, rerun);
+    const recording = recorded();
+    const story = storyOf(recording, { ...failure, message }, rerun);
     if (story === undefined) return failure;
     const relatedLogs = facts.logs.during(story, failure.atNs);
-    return { ...failure, story: withLines(story, original, failure.stack), relatedLogs };
+    return { ...failure, story: withLines(withSeenWrites(story, recording), original, failure.stack), relatedLogs };
   });
   const longerRun = longerRunFor(withStories, result, original, facts);
   const failures = withStories.map((failure) => withExtraTime(failure, longerRun));

@@ -6,9 +6,10 @@ import { storyOf } from "../../services/cause/data/cause.ts";
 import type { FailedAssertion } from "../../services/cause/data/focus.ts";
 import { experimentOf, fixOf, headlineOf } from "../../explain/data/headline.ts";
 import { DataRecorder } from "../../services/cause/data/recorder.ts";
+import { withSeenWrites } from "./reads/seen.ts";
 import { actionOf } from "../../explain/data/report.ts";
 import { shownSteps, type DataStep, type DataStory } from "../../explain/data/story.ts";
-import { laneLetter, siteOf } from "../../explain/data/words.ts";
+import { laneLetter, siteOf, withSeen } from "../../explain/data/words.ts";
 
 /** The story that the run stored. Without one, it is found in the events, without lines or a pattern. */
 export function storyIn(
@@ -18,14 +19,17 @@ export function storyIn(
   if (failure === undefined || failure.story !== undefined) return failure?.story;
   const recorder = new DataRecorder(trace.header);
   trace.forEach(recorder);
-  return storyOf(recorder.finish(), failure);
+  const recording = recorder.finish();
+  const story = storyOf(recording, failure);
+  return story && withSeenWrites(story, recording);
 }
 
 function stepOf(step: DataStep, story: DataStory): Step {
   const [action, outcome] = actionOf(step, story);
   const [lane, site] = [step.lane === undefined ? "" : `${laneLetter(step.lane)}:`, siteOf(step)];
   const text = [lane, shorten(action, 90), outcome, site && `at ${site}`].filter(Boolean).join(" ");
-  return { event: step.event, timeNs: step.timeNs, kind: step.type === "fault" ? "fault" : "event", text };
+  const kind = step.type === "fault" ? "fault" : "event";
+  return { event: step.event, timeNs: step.timeNs, kind, text: withSeen(text, step, shownSteps(story)) };
 }
 
 /** They end with `failure`, but their focus is the step that did the harm. */

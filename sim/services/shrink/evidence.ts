@@ -3,6 +3,7 @@ import type { Work } from "../../explain/data/exchange.ts";
 import { tokensOf } from "../cause/data/focus.ts";
 import { involvedIn } from "../cause/data/involved.ts";
 import { DataRecorder, type Recording } from "../cause/data/recorder.ts";
+import { stuckOutline, type StuckOutline } from "../cause/stuck/involved.ts";
 import type { Run } from "../../run/run.ts";
 import type { RequestRecord } from "../../runtime/process.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
@@ -40,6 +41,8 @@ export interface Evidence {
   readonly touching: readonly number[];
   /** The faults that affected the suspects, by the `fault` of their events. */
   readonly faults: readonly number[];
+  /** Set if the assertion names a job that a fault has left unfinished. */
+  readonly stuck?: StuckOutline | undefined;
 }
 
 /** A job stands for all calls that filled its queue, which may be many more. */
@@ -82,6 +85,7 @@ export class EvidenceRecorder {
       suspects: (isVague && named.length > 0 ? named : suspects.calls).map(({ operation = -1 }) => operation),
       touching: touching.calls.map(({ operation }) => operation),
       faults: suspects.faults,
+      stuck: failure && stuckOutline(recording, failure),
     };
   }
 }

@@ -6,6 +6,7 @@ import type { Call, Evidence } from "./evidence.ts";
 import { Excerpts, type Choice } from "./excerpt.ts";
 import type { Bench } from "../../campaign/shrink/pass.ts";
 import { MS, roundUp, STEP_NS, callsOf } from "./service-times.ts";
+import { stuckCandidates, withStoryFaults } from "./story.ts";
 
 /** A job or a retry that a call has started may go on for this long. */
 const REACH_NS = { near: 1_000 * MS, far: 5_000 * MS };
@@ -49,6 +50,27 @@ export class Focus {
     ...(call?.iteration !== undefined && this.#mayPinIterations && { iteration: call.iteration }),
     ...(call?.random !== undefined && { random: call.random.map((one) => Math.floor(one * 1e4) / 1e4) }),
   });
+
+  /** Tries the calls and faults in the story of a stuck job. */
+  async onStuckJob(): Promise<boolean> {
+    const { search, observe } = this.#bench;
+    const { data } = search;
+    const seen = observe(data);
+    if (seen?.evidence === undefined) return false;
+    const candidates = (): ScenarioData[] => stuckCandidates(data, seen, seen.evidence!, this.pinsOf).map(this.#fitted);
+    await this.#checkPins(candidates());
+    return search.acceptsOne(candidates());
+  }
+
+  /** If the story's calls do not suffice, its faults still may. */
+  async onStoryFaults(): Promise<void> {
+    const { search, observe } = this.#bench;
+    const seen = observe(search.data);
+    if (seen?.evidence === undefined) return;
+    const candidate = withStoryFaults(search.data, seen, seen.evidence);
+    const { length } = faultsOf(candidate);
+    if (length > 0 && 2 * length <= faultsOf(search.data).length) await search.accepts(this.#fitted(candidate));
+  }
 
   /** Tries the calls that explain the failure, then each kind of interruption, then all that wrote the same data. */
   async onSuspects(): Promise<boolean> {

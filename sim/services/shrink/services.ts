@@ -288,8 +288,9 @@ async function searchForCalls(bench: Bench, timed: Bench, cuts: Cuts, focus: Foc
   const clients: Pass = async (one) =>
     hasPins(search.data) || scriptOf(search.data)?.length === 0 ? undefined : fewerClients(one);
   const hasCalls = (bench.observe(search.data)?.evidence?.calls.length ?? 0) > 0;
-  if (hasCalls && !(await focus.onSuspects()))
+  if (!(await focus.onStuckJob()) && hasCalls && !(await focus.onSuspects()))
     await run(
+      () => focus.onStoryFaults(),
       () => cuts.truncate(2),
       () => focus.onLastCalls(),
       script,

@@ -35,7 +35,7 @@ export function startRerun(scenario: Scenario, { digest, outputDigest }: Digests
     const mismatch = isSame ? undefined : { digest, again: again.digest, divergence: findDivergence(scenario) };
     return { versions: [...versions], mismatch };
   };
-  return { options: { history: false, sinks: [{ event }] }, finish };
+  return { options: { history: false, sinks: [{ event }] }, finish, versions };
 }
 
 /** Undefined if the scenario has no server and no command. */

@@ -1,6 +1,6 @@
 /** Follows an unfinished job: who took it last, what became of that process or connection, and its last write. */
 import type { Exchange, Fault } from "../../../explain/data/exchange.ts";
-import type { Consumers, Holder, StuckJob, Take } from "../../../explain/data/stuck.ts";
+import type { Blocker, Consumers, Holder, StuckJob, Take } from "../../../explain/data/stuck.ts";
 import { replyText } from "../../../explain/data/words.ts";
 import { endpointName } from "../../../explain/names.ts";
 import { isReceive } from "../../../wire/operation.ts";
@@ -9,6 +9,7 @@ import { meet } from "../data/patterns/match.ts";
 import type { Recording } from "../data/recorder.ts";
 import { hasGoneWrong } from "../data/suspects.ts";
 import { tokensIn } from "../data/tokens.ts";
+import { blockersOf, type TakenJob } from "./blockers.ts";
 import { pollingFor, type Polling } from "./consumers.ts";
 import { affects, endOfSender, errorOf, faultFact, hasWritten, stepFact } from "./steps.ts";
 import { isName, peersOf, type Trail } from "./trail.ts";
@@ -33,9 +34,10 @@ function sharedTake({ trail, all }: Unfinished, focus: Focus): { step: Exchange;
   return undefined;
 }
 
-/** `held` is the step with which the process got the job. */
-function holderOf(held: Exchange, { trail, missing }: Unfinished, { recording, failure }: Focus): Holder {
-  const { names, faults, closes, errors } = recording;
+type Held = Pick<TakenJob, "trail" | "missing">;
+
+/** What ended the process, the first other fault that hit it, and its last step for the job. */
+export function faultsOnHolder(held: Exchange, { trail, missing }: Held, { recording, failure }: Focus) {
   const ended = endOfSender(held, recording);
   const end = ended !== undefined && ended.timeNs <= failure.atNs ? ended : undefined;
   const own = trail.steps.filter((one) => one.client === held.client && endOfSender(one, recording) === ended);
@@ -47,8 +49,16 @@ function holderOf(held: Exchange, { trail, missing }: Unfinished, { recording, f
   const untilNs = end?.timeNs ?? failure.atNs;
   const isDuring = (one: Fault): boolean =>
     one !== end?.fault && one.from.timeNs < untilNs && (one.until ?? one.from).timeNs >= last.sent.timeNs;
-  const nodes = [held.client, last.server, missing.server];
-  const fault = faults.find((one) => isDuring(one) && affects(one, nodes, recording));
+  const nodes = [held.client, last.server, (missing ?? last).server];
+  const fault = recording.faults.find((one) => isDuring(one) && affects(one, nodes, recording));
+  return { end: end?.fault, fault, last, untilNs };
+}
+
+/** `held` is the step with which the process got the job. */
+function holderOf(held: Exchange, job: Held, focus: Focus): Holder {
+  const { recording } = focus;
+  const { names, closes, errors } = recording;
+  const { end, fault, last, untilNs } = faultsOnHolder(held, job, focus);
   const close = closes?.get(last.connection ?? -1);
   const isClosed = fault && close?.isByServer === true && fault.from.timeNs <= close.timeNs && close.timeNs < untilNs;
   const logged = errors.find(
@@ -57,7 +67,7 @@ function holderOf(held: Exchange, { trail, missing }: Unfinished, { recording, f
   const error = errorOf(last);
   return {
     node: endpointName(held.client, names),
-    ...(end && { end: faultFact(end.fault) }),
+    ...(end && { end: faultFact(end) }),
     ...(last !== held && hasGoneWrong(last) && { failed: { ...stepFact(last, recording), ...(error && { error }) } }),
     ...(fault && { fault: faultFact(fault) }),
     ...(isClosed && { closed: { server: endpointName(last.server, names), atNs: close.timeNs } }),
@@ -85,10 +95,19 @@ function consumersOf(polling: Polling, trail: Trail, recording: Recording): Cons
   };
 }
 
-function takeOf(step: Exchange, { trail }: Unfinished, recording: Recording): Take {
+function takeOf(step: Exchange, { trail }: Held, recording: Recording): Take {
   const lostBefore = trail.takes.filter((one) => one !== step && one.received === undefined).length;
   return { ...stepFact(step, recording), isReceived: step.received !== undefined, lostBefore };
 }
+
+const MAX_BLOCKERS = 3;
+
+const blockerOf = (job: TakenJob, focus: Focus): Blocker => ({
+  id: job.trail.id,
+  take: takeOf(job.take, job, focus.recording),
+  holder: holderOf(job.take, job, focus),
+  ...(job.missing && { missing: stepFact(job.missing, focus.recording) }),
+});
 
 export function followJob(job: Unfinished, focus: Focus): FollowedJob {
   const { trail, finished, missing } = job;
@@ -108,10 +127,13 @@ export function followJob(job: Unfinished, focus: Focus): FollowedJob {
   const held = take ?? (finished.takes.length === 0 && lastWrite.client === missing.client ? lastWrite : undefined);
   const polling = pollingFor(job, focus);
   const undecoded = undecodedAfter(lastWrite, job);
+  const taken = blockersOf(job, focus);
+  const blockers = taken.slice(0, MAX_BLOCKERS);
   const facts: StuckJob = {
     id: trail.id,
     ...(take && { take: { ...takeOf(take, job, recording), ...(shared && { sharedKey: shared.sharedKey }) } }),
     ...(held && { holder: holderOf(held, job, focus) }),
+    ...(taken.length > 0 && { blockers: { count: taken.length, first: blockers.map((one) => blockerOf(one, focus)) } }),
     ...(polling && { consumers: consumersOf(polling, trail, recording) }),
     lastWrite: stepFact(lastWrite, recording),
     ...(undecoded[0] && { undecoded: { count: undecoded.length, first: stepFact(undecoded[0], recording) } }),
@@ -119,5 +141,6 @@ export function followJob(job: Unfinished, focus: Focus): FollowedJob {
     missing: { ...stepFact(missing, recording), source: finished.id === trail.id ? "rerun" : "peer" },
   };
   const polls = polling === undefined || polling.state === "asking" ? [] : polling.requests.slice(-2);
-  return { facts, steps: [trail.enqueue, ...(take ? [take] : []), visible, lastWrite, ...polls] };
+  const ofBlockers = blockers.flatMap((one) => [one.take, one.trail.steps.findLast(hasWritten) ?? one.take]);
+  return { facts, steps: [trail.enqueue, ...(take ? [take] : []), visible, lastWrite, ...polls, ...ofBlockers] };
 }

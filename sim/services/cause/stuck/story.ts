@@ -41,10 +41,11 @@ const isAbout = (read: DataStep, job: Unfinished | undefined): boolean =>
 export function stuckStory(focus: Focus, job: Unfinished | undefined, error: FoundError | undefined): DataStory {
   const { recording } = focus;
   const followed = job && followJob(job, focus);
-  const { holder, consumers } = followed?.facts ?? {};
+  const { holder, consumers, blockers } = followed?.facts ?? {};
   const mentioned = [...(followed?.steps ?? []), ...(error?.steps ?? [])];
   const shown = inOrder([...new Set([...mentioned, ...(job ? contextOf(job) : [])])]);
-  const blamed = [holder?.end, holder?.fault, consumers?.fault, error?.facts.fault];
+  const holders = [holder, ...(blockers?.first ?? []).map((one) => one.holder)];
+  const blamed = [...holders.flatMap((one) => [one?.end, one?.fault]), consumers?.fault, error?.facts.fault];
   const isBlamed = (name: string, ns: number): boolean => blamed.some((one) => one?.name === name && one.atNs === ns);
   // The queue's server may have lost the job.
   const { enqueue } = job?.trail ?? {};

@@ -25,6 +25,12 @@ const hasAny = (texts: readonly string[], ids: readonly string[]): boolean =>
 const keysOf = ({ accesses }: Exchange): string[] =>
   accesses.flatMap(({ name, where }) => [name, ...Object.values(where)]).flatMap((key) => key.split(/[:/]/));
 
+/** The other jobs that one statement queues, such as `job-8` beside `job-7`. */
+function siblingsIn({ values }: Exchange, id: string): string[] {
+  const formOf = (token: string): string => token.replace(/\d+/g, "0");
+  return tokensIn(values).filter((token) => token !== id && formOf(token) === formOf(id));
+}
+
 /** The ids that first appear when the job is queued, that no other job has, and by which workers select it. */
 function aliasesOf(enqueue: Exchange, id: string, all: readonly Exchange[]): string[] {
   const kind = kindOf(enqueue);
@@ -35,9 +41,10 @@ function aliasesOf(enqueue: Exchange, id: string, all: readonly Exchange[]): str
   );
   const isKey = (token: string): boolean =>
     keysOf(enqueue).includes(token) || all.some((one) => one.values.includes(token) && isBackground(one));
-  return [...new Set(tokensOf(enqueue))].filter(
-    (token) => isName(token) && isKey(token) && !others.some(({ values }) => hasAny(values, [token])),
-  );
+  const siblings = new Set(siblingsIn(enqueue, id));
+  return [...new Set(tokensOf(enqueue))]
+    .filter((token) => isName(token) && !siblings.has(token))
+    .filter((token) => isKey(token) && !others.some(({ values }) => hasAny(values, [token])));
 }
 
 /** `TABLE ID` for each returned row of the job. A serial number means the job only in its table. */
@@ -95,5 +102,6 @@ export function trailOf(id: string, all: readonly Exchange[]): Trail | undefined
 export function peersOf({ id, enqueue }: Trail, all: readonly Exchange[]): string[] {
   const position = tokensOf(enqueue).indexOf(id);
   const alike = all.filter((one) => kindOf(one) === kindOf(enqueue) && hasWritten(one));
-  return [...new Set(alike.flatMap((one) => tokensOf(one)[position] ?? []))].filter((one) => one !== id && isName(one));
+  const ids = [...alike.flatMap((one) => tokensOf(one)[position] ?? []), ...siblingsIn(enqueue, id)];
+  return [...new Set(ids)].filter((one) => one !== id && isName(one));
 }

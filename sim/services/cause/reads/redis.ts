@@ -1,0 +1,54 @@
+/** What Redis commands store, for the reads that return one value or one element. */
+import { overlaps, writesOf, type Access, type Exchange } from "../../../explain/data/exchange.ts";
+import type { Fit, ReadMatcher } from "./fit.ts";
+
+const nameOf = ({ shape }: Exchange): string => shape.split(" ", 1)[0] as string;
+
+function pairedWith(words: readonly string[], name: string | undefined): string | undefined {
+  const at = words.findLastIndex((word, position) => position % 2 === 0 && word === name);
+  return at < 0 ? undefined : words[at + 1];
+}
+
+/** The value of the key or of its member afterwards. Null if it is removed. */
+function storedBy(write: Exchange, { name: key, where: { member } }: Access): { value: string | null } | Fit {
+  const { values: words, reply } = write;
+  const name = nameOf(write);
+  const known = (value: string | null | undefined) => (value === undefined ? "unrelated" : { value });
+  if (/^(P?EXPIRE(AT)?|PERSIST)$/.test(name)) return "unrelated";
+  if (/^(DEL|UNLINK|GETDEL)$/.test(name)) return { value: null };
+  if (/^(SET(NX)?|GETSET|MSET)$/.test(name)) return known(name === "MSET" ? pairedWith(words, key) : words[1]);
+  if (/^P?SETEX$/.test(name)) return known(words[2]);
+  if (/^H?(INCR|DECR)/.test(name) && reply?.type === "value") return { value: reply.value };
+  if (member === undefined) return "unknown";
+  if (/^HM?SET(NX)?$/.test(name)) return known(pairedWith(words.slice(1), member));
+  if (!/^(SADD|SREM|HDEL)$/.test(name)) return "unknown";
+  return words.includes(member, 1) ? { value: name === "SADD" ? member : null } : "unrelated";
+}
+
+function popMatcher(popped: string, { accesses }: Exchange): ReadMatcher {
+  const fitOf = (write: Exchange): Fit => {
+    const [key, ...elements] = write.values;
+    const isPopped = (one: string): boolean => [one, `[${one}]`, `[${key}, ${one}]`].includes(popped);
+    const isPush = /^([LR]PUSHX?|SADD)$/.test(nameOf(write)) && accesses.some(({ name }) => name === key);
+    return isPush && elements.some(isPopped) ? "same" : "unrelated";
+  };
+  return { fitOf, isCollection: true };
+}
+
+export function redisMatcher(read: Exchange): ReadMatcher | undefined {
+  const { reply, accesses } = read;
+  const [access, second] = accesses;
+  const name = nameOf(read);
+  if (reply?.type !== "value" || access === undefined) return undefined;
+  if (/^(B?[LR]POP|SPOP|B?RPOPLPUSH|B?LMOVE)$/.test(name))
+    return reply.value === null ? undefined : popMatcher(reply.value, read);
+  const isTest = /^(H?EXISTS|SISMEMBER)$/.test(name);
+  if (second !== undefined || !(isTest || /^(H?GET|GETDEL)$/.test(name))) return undefined;
+  const fitOf = (write: Exchange): Fit => {
+    if (!writesOf(write).some((one) => overlaps(one, access))) return "unrelated";
+    const stored = storedBy(write, access);
+    if (typeof stored === "string") return stored;
+    return (isTest ? (stored.value === null ? "0" : "1") : stored.value) === reply.value ? "same" : "other";
+  };
+  return { fitOf };
+}

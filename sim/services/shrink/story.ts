@@ -1,0 +1,64 @@
+/** Candidates that have only the faults, or the faults and calls, of a failure's story. */
+import { faultsOf, timeText, without, withFaults, type Fields, type ScenarioData } from "../../campaign/shrink/data.ts";
+import { asItStruck, kindOf } from "../../campaign/shrink/kinds.ts";
+import type { Observation, ObservedFault } from "../../campaign/shrink/observe.ts";
+import { triggerText } from "../../scenario/services/triggers.ts";
+import type { Call, Evidence } from "./evidence.ts";
+import { latestOf, MS, roundUp } from "./service-times.ts";
+
+type Strike = ObservedFault & { readonly fault: Fields };
+
+/** With fewer calls and faults, a worker may get to its job this much later. */
+const SLACK_NS = 3_000 * MS;
+
+const strikesOf = (data: ScenarioData, { faults }: Observation, ids: readonly number[]): Strike[] =>
+  faultsOf(data).flatMap((fault, at) =>
+    (faults[at] ?? []).filter(({ id }) => ids.includes(id)).map((one) => ({ ...one, fault })),
+  );
+
+/** The whole workload, with the faults that affected the story's requests. Times in `seen` are the scenario's. */
+export function withStoryFaults(data: ScenarioData, seen: Observation, { faults }: Evidence): ScenarioData {
+  const timed = strikesOf(data, seen, faults).map((one) => asItStruck(one.fault, one, seen.nodes));
+  return withFaults(data, timed);
+}
+
+/** In a shorter run another instance may take the job, so the fault hits all instances of that service. */
+function onAllInstances(strike: Strike, { nodes }: Observation, { services }: Evidence): Fields {
+  const timed = asItStruck(strike.fault, strike, nodes);
+  const kind = kindOf(timed);
+  const service = services[String(timed[kind])];
+  const instances = Object.keys(services).filter((one) => services[one] === service);
+  return instances.length > 1 ? { ...timed, [kind]: instances } : timed;
+}
+
+/** Ends the worker just before the statement that it never got to, whenever that is. */
+function beforeStatement(strikes: readonly Strike[], { stuck, requests }: Evidence): Fields[] {
+  const { fault: id, statement = "", server } = stuck?.interruption ?? {};
+  const strike = strikes.find((one) => one.id === id);
+  const request = requests.find(({ to, statements }) => to === server && statements.includes(statement));
+  if (strike === undefined || request === undefined) return [];
+  const rest = without(strike.fault, "at", "every", "when", "nth", "after", "between");
+  const when = triggerText({ step: "sending", type: request.type, statement });
+  const between = ["0s", timeText(roundUp(strike.fromNs + latestOf(rest["for"]) + SLACK_NS))];
+  return [{ when, between, ...rest, [kindOf(rest)]: "emitter" }];
+}
+
+/** For a stuck job: its call and its blocker's, with the faults that hit the worker. `duration` is left to the caller. */
+export function stuckCandidates(
+  data: ScenarioData,
+  seen: Observation,
+  evidence: Evidence,
+  pinsOf: (call: Call) => Fields,
+): ScenarioData[] {
+  const { stuck } = evidence;
+  if (stuck === undefined) return [];
+  const calls = evidence.calls.filter(({ operation }) => stuck.calls.includes(operation));
+  const script = calls.map((call) => ({ at: timeText(call.fromNs), client: call.client, ...pinsOf(call) }));
+  const rest = without(data.workload ?? {}, "rate", "think", "bursts", "arrivals", "from");
+  const until = timeText(roundUp(calls.at(-1)?.fromNs ?? 0));
+  const cut = calls.length === 0 ? data : { ...data, workload: { ...rest, until, script } };
+  const strikes = strikesOf(data, seen, stuck.faults);
+  return [beforeStatement(strikes, evidence), strikes.map((one) => onAllInstances(one, seen, evidence))]
+    .filter(({ length }) => length > 0)
+    .map((faults) => withFaults(cut, faults));
+}
