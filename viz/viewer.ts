@@ -32,6 +32,7 @@ import type { BundledScenario } from "./scenarios.ts";
 import { onThemeChange } from "./theme.ts";
 import type { Panel, View } from "./view.ts";
 import { mutantOffer } from "./step/mutant.ts";
+import { useLabelsOf } from "./labels.ts";
 
 /** The address is written when things have settled: browsers limit how often it may change. */
 const ADDRESS_MS = 250;
@@ -82,6 +83,7 @@ export class Viewer implements View {
     this.closed = closed;
     this.#prefix = prefix;
     this.run = new Run(data, (pages) => link.rows(pages));
+    useLabelsOf([this.run.story.header]);
     this.run.pages.onArrival = () => this.#invalidate();
     this.session = new Session(this.run, clock);
     this.palette = new Palette(this.run);
@@ -128,6 +130,7 @@ export class Viewer implements View {
 
   /** To be called when the element stands in the page: at first, and whenever it does again. */
   show(): void {
+    useLabelsOf([this.run.story.header]);
     if (!this.#isStarted && location.hash.length > 1) this.#visit(location.hash);
     this.#isStarted = true;
     this.#address = "";

@@ -45,7 +45,8 @@ export function settingChoices(scenario: Scenario): Choice[] {
       }),
     );
   const offered = remedies.map(({ name, cost }): Choice => {
-    const below = cost === undefined ? "Rerun from the start, and compare" : `Compare the runs. Known cost: ${cost}`;
+    const below =
+      cost === undefined ? "Rerun from the start, and compare" : `Rerun and compare. Expected cost: ${cost}`;
     return { title: name, below, change: { type: "remedy", name } };
   });
   return [...offered, ...others];

@@ -1,5 +1,15 @@
 /** A real client's program sends the model's requests as messages, and so decides on routing and retries itself. */
-import type { ClientCtx, NodeId, Operation, Reply, Request, SortedMap, Value } from "../../sim/protocol.ts";
+import type {
+  ClientCtx,
+  LiveFacts,
+  LiveOperation,
+  NodeId,
+  Operation,
+  Reply,
+  Request,
+  SortedMap,
+  Value,
+} from "../../sim/protocol.ts";
 
 export interface Call {
   readonly type: "Call";
@@ -83,6 +93,15 @@ export function takeExpired(caller: Caller, ctx: Context): Pending[] {
     expired.push(pending);
   }
   return expired;
+}
+
+/** The node to which a client last sent such an operation, for `live.obstacle`. */
+export function targetOf({ f, key, client }: LiveOperation, { state }: LiveFacts): NodeId | undefined {
+  const { pending }: Partial<Caller> = state(client) ?? {};
+  const alike = [...(pending?.values() ?? [])].filter(({ operation }) => operation.f === f && operation.key === key);
+  const targets = new Set(alike.map(({ sentTo }) => sentTo));
+  // Of several, it is not known which one is meant.
+  return targets.size === 1 ? (alike[0]!.sentTo ?? undefined) : undefined;
 }
 
 export const callWords = {

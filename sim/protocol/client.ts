@@ -46,6 +46,8 @@ export interface Operation {
   readonly key: string;
   /** As in a {@link Request}. */
   readonly value: Value;
+  /** For a preset's client: the node that a script's `to` names. */
+  readonly node?: NodeId;
 }
 
 /** Changes an operation of the workload before it is invoked. `below(n)` is a random integer from 0 to n - 1. */

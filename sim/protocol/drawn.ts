@@ -36,6 +36,8 @@ export interface Drawn {
     readonly backup?: string;
     readonly controller?: string;
   };
+  /** By message type: the name that pages and figures show, if the real system has another one. */
+  readonly messageNames?: { readonly [type: string]: string };
 }
 
 /** Copies by key. Of one key at a time it is drawn which version each node has. */

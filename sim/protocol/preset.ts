@@ -90,6 +90,8 @@ export interface Preset<Options = any> {
   readonly nouns?: { readonly leader: string; readonly follower: string; readonly voter?: string };
   /** Otherwise `primary`, `standby` and their like are selectors too. */
   readonly isLeaderless?: true;
+  /** Its client starts at an operation's `node`, so a script may have `to`. */
+  readonly takesNode?: true;
   /** The types of the messages that come back as `Refused` from a machine whose process has ended. */
   readonly refused: readonly string[];
   /** The number of nodes, if the configuration lists them. `given` is the scenario's count. */

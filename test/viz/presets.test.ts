@@ -6,6 +6,9 @@ import { bundledScenarios } from "../../sim/scenario/bundled.ts";
 import { answerLive } from "../../viz/live/worker/answer.ts";
 import { trialOf } from "../../viz/workerConfiguration.ts";
 import { parse } from "../determinism/scenarios.ts";
+import { labeller, labelsOf, sharedLabels } from "../../sim/explain/labels.ts";
+import { LiveSession } from "../../viz/live/worker/session.ts";
+import type { Action, Exported, Setup } from "../../viz/live/wire.ts";
 
 const presets = Object.keys(protocols).filter((name) => protocols[name]!.sb_preset !== undefined);
 
@@ -54,4 +57,60 @@ test("a live session says whether it has a preset, which sets its speed", () => 
   const hasPreset = (protocol: string) =>
     answerLive({ do: "open", recording: { setups: [{ protocol }], actions: [] }, modules: [] }).hasPreset;
   expect([hasPreset("patroni"), hasPreset("raft")]).toEqual([true, false]);
+});
+
+const isolate = (slot: number): Action => ({
+  type: "partition",
+  groups: Array.from({ length: 6 }, (_, at) => Number(at === slot)),
+});
+const call = (f: string, slot: number): Action => ({ type: "call", slot, f, key: "k1" });
+
+/** A number is a wait in seconds. */
+function play(session: LiveSession, ...moves: readonly (Action | number)[]) {
+  for (const move of moves) {
+    if (typeof move === "number") session.advance(move * 1e9);
+    else session.act(move);
+  }
+  return session.frame().steps.findLast(({ outcomes }) => outcomes)?.outcomes![0];
+}
+const sessionOf = (setup: Setup): LiveSession => new LiveSession({ setups: [setup], actions: [] }, () => protocols);
+
+test("Cassandra serves both sides of a partition at LOCAL_ONE, and the exported scenario repeats the session", () => {
+  const session = sessionOf({ protocol: "cassandra", nodes: 3 });
+  play(session, isolate(2));
+  for (const slot of [0, 2, 1, 2]) expect(play(session, call("write", slot), 0.3)?.state).toBe("ok");
+  const [{ source, digest }] = session.export() as [Exported];
+  expect(run(parse(source)).result.digest).toBe(digest);
+});
+
+test.each([
+  [{ protocol: "patroni" }, 42],
+  [{ protocol: "redis-sentinel", options: { "down-after-milliseconds": 2000 } }, 6],
+])("after a failover of %j, the new primary's client reads there", (setup, seconds) => {
+  const session = sessionOf(setup);
+  play(session, call("write", 0), 1, isolate(0), seconds);
+  const promoted = session.frame().sides[0]!.nodes.findLastIndex(({ role }) => role === "primary");
+  expect(promoted).toBeGreaterThan(0);
+  expect(play(session, call("read", promoted), 0.5)).toMatchObject({ state: "ok", text: "read 1" });
+});
+
+test.each([
+  [{ protocol: "patroni" }, 0, 1, "database-1, is partitioned from c2"],
+  [{ protocol: "redis-sentinel" }, 0, 1, "The master, database-1, is partitioned from c2"],
+  [{ protocol: "patroni", options: { synchronous_mode: true } }, 0, 0, "database-1 cannot reach database-2"],
+  [{ protocol: "cassandra", nodes: 3, options: { consistency: "QUORUM" } }, 2, 2, "n3 reaches 1 of them"],
+  [{ protocol: "etcd", nodes: 3 }, 2, 2, "n3 knows no leader"],
+  [{ protocol: "mongodb", nodes: 3 }, 2, 2, "n1, is partitioned from c3"],
+])("a write that %j does not serve has a reason", (setup, isolated, slot, reason) => {
+  const outcome = play(sessionOf(setup), isolate(isolated), call("write", slot), 6)!;
+  expect(outcome.state).not.toBe("ok");
+  expect(outcome.why).toContain(reason);
+});
+
+test("labels replace whole ids, and two systems share none that they label differently", () => {
+  const of = (name: string) => labelsOf({ nodes: ["controller-1", "database-1"], drawn: protocols[name]!.drawn! });
+  const text = "controller-1→database-1 Held, controller-10 Heldx";
+  expect(labeller(of("patroni"))(text)).toBe("etcd-1→database-1 WalAck, controller-10 Heldx");
+  expect(sharedLabels([of("patroni"), of("redis-sentinel")])).toEqual({});
+  expect(of("kafka")).toEqual({});
 });

@@ -18,6 +18,7 @@ import { Side } from "./side.ts";
 import { StripsPanel } from "./strips.ts";
 import { comparisonSummary } from "./summary.ts";
 import { titlePanel, type RunChoice } from "./title.ts";
+import { useLabelsOf } from "../labels.ts";
 
 type Period = { readonly fromNs: number; readonly untilNs: number };
 
@@ -122,6 +123,7 @@ export class Comparison {
   /** To be called when the element stands in the page. */
   show(): void {
     const [a, b] = this.#sides;
+    useLabelsOf([a.run.story.header, b.run.story.header]);
     document.title = `${a.run.story.header.scenario} and ${b.run.story.header.scenario} · Splitbrain`;
     this.#toParting();
     const fault = this.#firstFault();

@@ -1,5 +1,4 @@
 /** Each replica's value, beside the counts, tags or timestamps by which it merges. */
-import { formatTime } from "../../sim/text/units.ts";
 import { listText, plainText } from "../model/layout/plainText.ts";
 import {
   entriesOf,
@@ -11,6 +10,7 @@ import {
   type Snapshot,
   type Table,
 } from "./display.ts";
+import { formatInstant } from "../../sim/text/times.ts";
 
 /** Shortens the replica ids in a tag. */
 type Tag = (id: string) => string;
@@ -76,7 +76,7 @@ const counterNote =
       : `Each replica counts its own updates. A merge keeps the larger count for each replica. ${value}`;
 
 const lastWriter: Columns = {
-  timestamp: ({ time }) => [formatTime(time)],
+  timestamp: ({ time }) => [formatInstant(time)],
   "written at": ({ replica }, tag) => [tag(replica)],
 };
 

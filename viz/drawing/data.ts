@@ -2,6 +2,8 @@
 
 /** A node's copy of the key that is drawn. */
 export interface Copy {
+  /** If it is an opinion about a node: its kind, such as `suspect`. */
+  readonly liveness?: string;
   /** Its value in a few characters; of siblings, one text each. Empty where it holds none. */
   readonly values: readonly string[];
   /**

@@ -1,5 +1,5 @@
 /** Reads what the nodes show as their protocol wants it drawn. */
-import { withReadableTimes } from "../../sim/explain/time-fields.ts";
+import { withRoundedTimes } from "../../sim/explain/time-fields.ts";
 import type { Drawn, DrawnLog } from "../../sim/protocol.ts";
 import type { TraceHeader } from "../../sim/trace/event.ts";
 import { copiesOf } from "./copies.ts";
@@ -8,6 +8,7 @@ import { inWords, isRecord, type Fields, type Known } from "./fields.ts";
 import { logsOf } from "./logs.ts";
 import { queueOf } from "./queues.ts";
 import { briefText } from "../model/layout/plainText.ts";
+import { livenessOf } from "../model/layout/membership.ts";
 
 /** How a protocol wants to be drawn, with its parts, as a trace has it. */
 export type DrawnInTrace = Drawn & { readonly parts?: { readonly [part: string]: Drawn } };
@@ -96,7 +97,7 @@ export function drawingOf(
 
 /** A note that is a string is a label, so it has no quotes. */
 const fieldText = (name: string, value: unknown, isNote: boolean): string =>
-  isNote && typeof value === "string" ? value : briefText(withReadableTimes(value, name), 24);
+  isNote && typeof value === "string" ? value : briefText(withRoundedTimes(value, name), 24);
 
 /** With the names of their fields as the whole shows them. */
 function logsOfParts({ parts = {} }: DrawnInTrace): DrawnLog[] {
@@ -113,7 +114,8 @@ function logsOfParts({ parts = {} }: DrawnInTrace): DrawnLog[] {
 
 /** A bare "dead" below a node would read as that node's own status. */
 function labelled(copy: Copy, member: string | undefined): Copy {
-  return member === undefined ? copy : { ...copy, values: copy.values.map((value) => `${member}: ${value}`) };
+  if (member === undefined) return copy;
+  return { ...copy, values: copy.values.map((value) => `${member}: ${value}`), liveness: livenessOf(copy.values[0]) };
 }
 
 /** Whoever of two leaves the other out, they are no neighbours. */

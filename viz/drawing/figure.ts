@@ -60,7 +60,7 @@ const VALUE_WIDE = 120;
 const SIBLING_WIDE = 34;
 
 /** Its value in a frame that says how new it is; siblings stand side by side. */
-function copyLine({ values, state }: Copy): Line {
+function copyLine({ values, state, liveness }: Copy): Line {
   if (state === "foreign" && values.length === 0) return textLine("no replica", "is-none");
   if (state === "none") return textLine("–", "is-none");
   const told = values.map((text) => shortened(text, values.length > 1 ? SIBLING_WIDE : VALUE_WIDE, SIZE, 500));
@@ -72,12 +72,13 @@ function copyLine({ values, state }: Copy): Line {
         : told;
   const widths = shown.map((text) => Math.max(18, textWidth(text, SIZE, 500) + 10));
   const width = widths.reduce((sum, one) => sum + one, 2 * (shown.length - 1));
+  const tone = liveness === "suspect" || liveness === "dead" ? ` is-${liveness}` : "";
   let left = -width / 2;
   const shapes = shown.flatMap((text, at): Shape[] => {
     const [x, wide] = [left, widths[at] as number];
     left += wide + 2;
     return [
-      { type: "rect", is: `copy is-${state}`, x, y: 1, width: wide, height: CHIP_HIGH },
+      { type: "rect", is: `copy is-${state}${tone}`, x, y: 1, width: wide, height: CHIP_HIGH },
       { type: "text", is: `copy-text is-${state}`, x: x + wide / 2, y: 13, text },
     ];
   });

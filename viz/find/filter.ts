@@ -5,6 +5,7 @@ import type { Run } from "../model/run.ts";
 import { Bits } from "./bits.ts";
 import { readQuery, type Reading, type Vocabulary, type Word } from "./query.ts";
 import type { SoughtWord } from "./wire.ts";
+import { withIds } from "../labels.ts";
 
 /** How many events around each match can be kept. */
 export const neighbourhoods = [0, 3, 20] as const;
@@ -108,7 +109,7 @@ export class Filter {
   }
 
   #read(): void {
-    const reading: Reading = readQuery(this.text, this.vocabulary);
+    const reading: Reading = readQuery(withIds(this.text), this.vocabulary);
     this.problem = reading.type === "wrong" ? reading.message : undefined;
     this.isUnfinished = reading.type === "unfinished";
     // While a word is written, what was looked for last stays.

@@ -1,6 +1,6 @@
 /** The top of the story: what each protocol is, and the scenario that shows it. */
 import { familyOf } from "../../sim/explain/families.ts";
-import { h, icon } from "../dom.ts";
+import { h, icon, withCode } from "../dom.ts";
 import { scenarioOf, scenarios, type BundledScenario } from "../scenarios.ts";
 import type { Player } from "./player.ts";
 import { renderIfChanged } from "./render.ts";
@@ -13,7 +13,8 @@ const FOLDER = "intro/";
 export function introOf(protocol: string): BundledScenario | undefined {
   const family = familyOf(protocol);
   const isOfFamily = ({ id }: BundledScenario) => id.startsWith(FOLDER) && familyOf(id.slice(FOLDER.length)) === family;
-  return scenarioOf(FOLDER + protocol) ?? (family === undefined ? undefined : scenarios.find(isOfFamily));
+  const own = scenarioOf(FOLDER + protocol) ?? scenarioOf(`presets/${protocol}`);
+  return own ?? (family === undefined ? undefined : scenarios.find(isOfFamily));
 }
 
 /** With other options or another seed, the description may be false. */
@@ -53,6 +54,6 @@ export class Intro {
 
   #summary(protocol: string): HTMLElement {
     const summary = this.#player.summaries[protocol];
-    return h("p", {}, h("strong", {}, protocol), summary && `: ${summary}`);
+    return h("p", {}, h("strong", {}, protocol), ...withCode(summary ? `: ${summary}` : ""));
   }
 }

@@ -3,6 +3,7 @@ import type { CarriedModule } from "../model/navigation/carried.ts";
 import { playOf } from "./scenario.ts";
 import type { Command, Frame, LiveAnswer, Recording, Setup, SideOptions } from "./wire.ts";
 import type { LiveState, Look } from "./stateWire.ts";
+import { useLabelsOf } from "../labels.ts";
 
 /** By default a message is in flight for about half a second. */
 export const SPEEDS = [1 / 100, 1 / 25, 1 / 5, 1, 10] as const;
@@ -144,6 +145,7 @@ export class Player {
     this.#fitSpeed(answer);
     this.frame = answer.frame;
     this.states = answer.states ?? this.states;
+    if (command.do === "open") useLabelsOf(this.states.map(({ story }) => story.header));
     if (command.do !== "advance") this.revision += 1;
     if (!this.isPlaying || command.do !== "advance") this.notice = answer.notice;
     if (this.frame.now >= (this.frame.takeover ?? 0)) {

@@ -153,8 +153,13 @@ class ClientsPanel implements Panel {
     const isExpected =
       history.verdict === "fail" &&
       run.story.troubles.some(({ expected, title }) => expected && history.facts.includes(title));
-    setAttribute(this.#chip, "class", `chip is-${isExpected ? "expected" : history.verdict}`);
-    setText(this.#chip, isExpected ? BROKEN_AS_EXPECTED : history.verdict);
+    const [level] = history.facts;
+    // Without a level in the scenario, the picture shows the natural one of the model.
+    const isRequired = run.story.result?.expectations.some(({ name }) => name === level) !== false;
+    const isTolerated = history.verdict === "fail" && !isRequired;
+    const verdict = isTolerated ? "violated, but not required" : history.verdict;
+    setAttribute(this.#chip, "class", `chip is-${isExpected || isTolerated ? "expected" : history.verdict}`);
+    setText(this.#chip, isExpected ? BROKEN_AS_EXPECTED : `${level}: ${verdict}`);
     this.#chip.title = [...history.facts, history.leftOut ?? ""].filter((fact) => fact !== "").join(" · ");
     session.onChange();
   }

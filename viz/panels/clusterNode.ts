@@ -101,7 +101,7 @@ export class NodeMark {
     ]
       .filter((text) => text !== "")
       .join(" ");
-    const rest = [this.#name, statusWords(span), roleWords(span?.role ?? ""), faults].filter(
+    const rest = [this.#name, statusWords(span), roleWords(span?.roleName ?? span?.role ?? ""), faults].filter(
       (text) => !seen.includes(text),
     );
     return [seen, ...rest].join(", ");

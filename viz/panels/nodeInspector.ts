@@ -10,6 +10,7 @@ import type { FieldShown } from "../model/wire.ts";
 import type { StateHeader, StateView } from "../view.ts";
 import { statusSentence } from "./clusterWords.ts";
 import { tree } from "./tree.ts";
+import { labelled } from "../labels.ts";
 
 /** A link to an event, whose text is `before` and the event's time. */
 type LinkTo = (event: number, before: string) => HTMLElement;
@@ -29,12 +30,14 @@ export function nodeParts(view: StateView, linkTo?: LinkTo): HTMLElement[] {
   const node = session.selectedNode ?? -1;
   const span = run.roleAt(node, session.event);
   const version = span?.version === undefined ? "" : `, version ${span.version}`;
-  const sentence = statusSentence(run.nodes[node] ?? "", span) + roleText(span, run.story.header) + version;
+  const id = run.nodes[node] ?? "";
+  const sentence = statusSentence(id, span) + roleText(span, run.story.header) + version;
   const fields = (shown?.node ?? []).map((field) => nodeField(view, field, linkTo));
   const isCrashed = span?.status === "down" && span.away === undefined && fields.length > 0;
   return [
     h("p", { class: "event-sentence" }, sentence),
     ...(span && linkTo ? [h("p", { class: "event-means" }, "since ", linkTo(span.from, ""))] : []),
+    ...(labelled(id) === id ? [] : [h("p", { class: "hint" }, "In scenarios and traces: ", h("code", {}, id))]),
     ...(isCrashed ? [h("p", { class: "hint" }, "These are its last values. Only what is on disk survives.")] : []),
     h("div", { class: "node-fields" }, ...fields),
   ];

@@ -1,5 +1,5 @@
 /** A record of every node as a table: a row a key, a column a node, and what differs between nodes marked. */
-import { withReadableTimes } from "../../sim/explain/time-fields.ts";
+import { withRoundedTimes } from "../../sim/explain/time-fields.ts";
 import { formatCount } from "../../sim/text/units.ts";
 import type { DrawnReplicas } from "../../sim/protocol.ts";
 import { h, setAttribute, setText } from "../dom.ts";
@@ -109,7 +109,7 @@ export class RecordTable implements StateTable {
 
   #textOf(key: string, value: unknown): ReturnType<typeof cellText> {
     const { story, nodes } = this.#view.run;
-    const readable = withReadableTimes(value, /^[a-z]+$/i.test(key) ? key : this.#field);
+    const readable = withRoundedTimes(value, /^[a-z]+$/i.test(key) ? key : this.#field);
     const general = cellText(readable, nodes.length <= NAMED_UP_TO || this.#hasFewKeys);
     const [main, rest = ""] = displayed(story.header, ({ entry }) => entry?.(value, this.#field))?.split("\n") ?? [];
     return main === undefined ? general : { ...general, main, rest };

@@ -4,8 +4,10 @@ import { termToken } from "../model/layout/palette.ts";
 import { violatedAt } from "../model/narrative/evidence.ts";
 import { statusWords } from "../model/narrative/story.ts";
 import { textWidth } from "../theme.ts";
-import type { StateRun, StateView } from "../view.ts";
+import type { StateView } from "../view.ts";
 import { discNames, shortNames } from "../cluster/names.ts";
+import { labelled } from "../labels.ts";
+import { roleName } from "../../sim/explain/names.ts";
 
 /** One way to look at the state. */
 export interface StateTable {
@@ -19,17 +21,19 @@ const END = 3;
 const SHORT = 6;
 /** More columns leave room for the initials alone, as they stand in the cluster. */
 const NAMED_UP_TO = 6;
+/** The live cluster's table is narrower. */
+const NAMED_LIVE_UP_TO = 4;
 
 /** By node. */
-function nameParts({ nodes, endpoints, story }: StateRun): HTMLElement[][] {
+function nameParts({ run: { nodes, endpoints, story }, hasPlainHeads }: StateView): HTMLElement[][] {
   const names = shortNames(nodes);
   if (names.every(({ length }) => length <= SHORT)) return names.map((name) => [h("span", {}, name)]);
-  if (nodes.length > NAMED_UP_TO)
+  if (nodes.length > (hasPlainHeads ? NAMED_LIVE_UP_TO : NAMED_UP_TO))
     return discNames(nodes, endpoints.slice(nodes.length), story.header.drawn).map((name) => [h("span", {}, name)]);
-  return names.map((name) => [
-    h("span", { class: "name-start" }, name.slice(0, -END)),
-    h("span", { class: "name-end" }, name.slice(-END)),
-  ]);
+  return names.map(labelled).map((name) => {
+    const end = /-\d+$/.exec(name)?.[0] ?? name.slice(-END);
+    return [h("span", { class: "name-start" }, name.slice(0, -end.length)), h("span", { class: "name-end" }, end)];
+  });
 }
 
 /** The nodes' names over their columns, with the shape of their role. */
@@ -39,7 +43,7 @@ export class NodeHeads {
 
   constructor(view: StateView) {
     this.#view = view;
-    this.cells = nameParts(view.run).map((name, node) => {
+    this.cells = nameParts(view).map((name, node) => {
       const select = (): void => view.session.select(view.session.selectedNode === node ? undefined : node);
       const parts = [h("i", { class: "lane-dot" }), ...name];
       if (view.hasPlainHeads === true) return h("div", { class: "node-head" }, ...parts);
@@ -57,10 +61,11 @@ export class NodeHeads {
     this.cells.forEach((cell, node) => {
       const span = run.roleAt(node, session.event);
       const role = span === undefined || span.status === "down" ? "down" : span.role || "none";
+      const words = roleName(role, run.story.header);
       const violated = violatedAt(run.story, session.event)?.node === run.nodes[node] ? " is-violated" : "";
       setAttribute(cell, "class", `node-head role-${role}${session.selectedNode === node ? " is-selected" : ""}${violated}`);
       setAttribute(cell, "style", `--term: var(${termToken(span?.term ?? -1)})`);
-      setAttribute(cell, "title", `${run.nodes[node]}: ${role === "none" ? "up" : role === "down" ? statusWords(span) : role}`);
+      setAttribute(cell, "title", `${run.nodes[node]}: ${role === "none" ? "up" : role === "down" ? statusWords(span) : words}`);
     });
   }
 }

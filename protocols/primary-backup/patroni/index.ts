@@ -74,6 +74,7 @@ const preset = definePreset<State, Settings, Context>(model, {
     failover: (given) => seconds(timeoutsOf(given).ttl + timeoutsOf(given).loop_wait + 2 * given.connect_timeout),
     nouns: { leader: "primary", follower: "standby", voter: "etcd member" },
     selectors: { etcd: "role(controller)", dcs: "role(controller)" },
+    takesNode: true,
     refused: ["Call", "Connect", "Append", "GetStatus"],
     forSets: { ...forSets(libpq), replicated: unlessDiverged(primaryBackup) },
   },
@@ -143,7 +144,11 @@ const preset = definePreset<State, Settings, Context>(model, {
   client: clientWith(libpq, "write"),
   replicated: unlessDiverged(model),
   logged: (state) => (state.data === "diverged" ? [] : model.logged!(state)),
-  drawn: { ...model.drawn, roleNames: { backup: "standby", controller: "etcd" } },
+  drawn: {
+    ...model.drawn,
+    roleNames: { backup: "standby", controller: "etcd" },
+    messageNames: { Dcs: "EtcdRequest", DcsReply: "EtcdReply", Held: "WalAck" },
+  },
   live,
   events: {
     ...model.events,

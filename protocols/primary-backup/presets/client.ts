@@ -95,6 +95,15 @@ function changeReader(client: Client, ctx: Context): NodeId {
   return (client.reader = ctx.pick(replicas.length > 0 ? replicas : others));
 }
 
+/** As a host list that begins with this node. It keeps a connection on which a command waits. */
+function startAt(client: Client, node: NodeId, pending: Pending, ctx: Context): void {
+  if (usesReplica(pending, ctx)) return void (client.reader = node);
+  const isBusy = client.primary !== null && forPrimary(client, ctx).some(({ sentTo }) => sentTo !== null);
+  if (isBusy || node === client.primary || node === client.connecting) return;
+  client.primary = null;
+  connect(client, [node, ...client.hosts.filter((host) => host !== node)], ctx);
+}
+
 function begin(client: Client, operation: Operation, ctx: Context): void {
   for (const { sentTo } of takeExpired(client, ctx)) {
     if (sentTo === null) continue;
@@ -102,6 +111,7 @@ function begin(client: Client, operation: Operation, ctx: Context): void {
     if (sentTo === client.primary && ctx.options.reconnectDelay === undefined) disconnect(client, ctx);
   }
   const pending = enqueue(client, operation);
+  if (operation.node !== undefined) startAt(client, operation.node, pending, ctx);
   if (usesReplica(pending, ctx)) call(client, pending, client.reader ?? changeReader(client, ctx), ctx);
   else if (client.primary !== null) call(client, pending, client.primary, ctx);
   else if (client.connecting === null && !client.isWaiting) connect(client, client.hosts, ctx);

@@ -48,6 +48,7 @@ export const redisSentinel: AnyProtocol = definePreset<State, Settings, Context>
     failover: (given) => ms(given["down-after-milliseconds"] + given.connectTimeout) + seconds(3 + 2),
     nouns: { leader: "master", follower: "replica", voter: "Sentinel" },
     selectors: { sentinel: "random(controller)", sentinels: "role(controller)" },
+    takesNode: true,
     refused: ["Call", "Connect", "Close", "Append", "KeepAlive"],
     forSets: forSets(ioredis),
   },
@@ -112,7 +113,11 @@ export const redisSentinel: AnyProtocol = definePreset<State, Settings, Context>
   logged: (state) => (state.isResyncing ? [] : model.logged!(state)),
   // A master that restarts with less data writes other entries at the same positions.
   invariants: invariants.filter((one) => one !== logMatching),
-  drawn: { ...model.drawn, roleNames: { backup: "replica", controller: "sentinel" } },
+  drawn: {
+    ...model.drawn,
+    roleNames: { backup: "replica", controller: "sentinel" },
+    messageNames: { Held: "ReplconfAck" },
+  },
   live,
   events: {
     ...model.events,

@@ -59,6 +59,9 @@ function send(driver: Driver, pending: Pending, error: string, ctx: Context): vo
   // Final reads compare the replicas, so each reader stays with its own node.
   const pinned = ctx.nodes.find((node) => ctx.self === `final-${node}`);
   if (pinned !== undefined && pending.sentTo !== pinned) return call(driver, pending, pinned, ctx);
+  const { node: chosen } = pending.operation;
+  if (chosen !== undefined)
+    return pending.attempt === 0 ? call(driver, pending, chosen, ctx) : finish(driver, pending, failure(error), ctx);
   const open = driver.local.filter((node) => node !== pending.sentTo && (driver.closesAt[node] ?? Infinity) > ctx.now);
   if (open.length === 0) return finish(driver, pending, failure(error), ctx);
   const replicas = replicasIn(preferenceList(ringOf(ctx.nodes, tokens, regions), pending.operation.key), N).filter(
@@ -88,7 +91,7 @@ export const driver: ClientProgram<Driver, any, string, Placed> = {
   onMessage: {
     Return(state, response: Return, node, ctx) {
       const { reply, attempt } = response;
-      state.inFlight[node] = Math.max(0, state.inFlight[node]! - 1);
+      state.inFlight[node] = Math.max(0, (state.inFlight[node] ?? 0) - 1);
       const pending = pendingFor(state, response, ctx);
       if (pending === undefined) return;
       if (reply.type === "fail" && reply.error === "unavailable" && attempt === 1)

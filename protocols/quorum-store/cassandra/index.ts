@@ -7,6 +7,7 @@ import {
   noteOn,
   packetLoss,
   SLOW_DISK,
+  targetOf,
   ENDS_PROCESS,
 } from "../../presets/index.ts";
 import { markDown } from "../failure-detector.ts";
@@ -56,6 +57,7 @@ export const cassandra = definePreset<State & { isDrained?: boolean }, Settings,
     failover: (given) => ms(Math.ceil((convictionTime(given) + given.read_request_timeout) / ms(1000)) * 1000),
     selectors: { replica: "random", replicas: "all" },
     isLeaderless: true,
+    takesNode: true,
     refused: ["Call"],
   },
   options,
@@ -107,7 +109,16 @@ export const cassandra = definePreset<State & { isDrained?: boolean }, Settings,
     DURABILITY_INVARIANTS.includes(one.name) ? whileDurable(one) : one,
   ),
   words: { ...quorumStore.words, ...callWords },
-  live: { story: quorumStore.live!.story!, settings: ["replication", "consistency"] },
+  live: {
+    story: quorumStore.live!.story!,
+    settings: ["replication", "consistency"],
+    obstacle(operation, cluster) {
+      const at = targetOf(operation, cluster);
+      if (at === undefined) return undefined;
+      const absent = cluster.unreachable(operation.client, at, "The coordinator");
+      return absent ?? quorumStore.live!.obstacle!({ ...operation, at }, cluster);
+    },
+  },
   mayDiverge: true,
   limits: [
     packetLoss,

@@ -35,7 +35,8 @@ interface Client extends Caller {
 type Context = ClientCtx<any, string, Settings>;
 
 function send(client: Client, pending: Pending, ctx: Context): void {
-  const ready = client.endpoints.filter((node) => !client.refusing[node]);
+  const { node: chosen } = pending.operation;
+  const ready = (chosen === undefined ? client.endpoints : [chosen]).filter((node) => !client.refusing[node]);
   if (ready.length > 0) call(client, pending, ready[client.turn++ % ready.length]!, ctx);
   else ctx.setTimer("retry", RECONNECT, String(pending.operation.operation));
 }

@@ -17,6 +17,7 @@ import {
   type State,
 } from "./member.ts";
 import { options, settings, translate, validate, type Settings } from "./settings.ts";
+import { live } from "./live.ts";
 import { remedies } from "./remedies.ts";
 
 export const etcd = definePreset<State, Settings, Context>(raft, {
@@ -31,6 +32,7 @@ export const etcd = definePreset<State, Settings, Context>(raft, {
     // The longest election timeout, and another after a split vote.
     failover: (given) => 4 * ms(given["election-timeout"]),
     selectors: { learner: "role(learner)" },
+    takesNode: true,
     refused: ["Call"],
   },
   options,
@@ -66,6 +68,7 @@ export const etcd = definePreset<State, Settings, Context>(raft, {
     Propose: (m) => `Propose ${callWords.Call(m)}`,
     Applied: (m) => `Applied: ${callWords.Return(m)}`,
   },
+  live,
   sentences: raft.sentences!,
   positions: () => ({ first: "leader" }),
   promises: { linearizable: true },

@@ -20,6 +20,8 @@ export interface PendingOperation {
   node: number;
   /** If 0 or more, every retry returns to this node, wherever redirects led. */
   readonly bound?: number;
+  /** Whether a script chose `node`. */
+  readonly isDirected?: boolean;
   /** The requests in flight since the last backoff, including hedges and redirected ones. */
   underWay: readonly { readonly attempt: number; readonly node: number }[];
   /** If nodes are tried in order, those that have been tried. */

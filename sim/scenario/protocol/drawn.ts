@@ -9,7 +9,7 @@ const isRecord = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** `shown`: the name of a field that `inspect` shows; `inner`: of something within it; `text`: any. */
-type Kind = "shown" | "shown, several" | "texts" | "inner" | "inner, or true" | "boolean" | "text";
+type Kind = "shown" | "shown, several" | "texts" | "inner" | "inner, or true" | "boolean" | "text" | "names";
 type KindsOf<What> = { readonly [Name in keyof Required<What>]: Kind };
 
 const kinds: {
@@ -49,6 +49,7 @@ const whole: KindsOf<Omit<Drawn, keyof typeof kinds>> = {
   notes: "texts",
   row: "shown",
   term: "text",
+  messageNames: "names",
 };
 
 const must: { readonly [K in Kind]: string } = {
@@ -59,10 +60,12 @@ const must: { readonly [K in Kind]: string } = {
   "inner, or true": "a field name, or true",
   boolean: "true or false",
   text: "a string",
+  names: "an object of strings",
 };
 
 function isKind(kind: Kind, value: unknown): boolean {
   if (kind === "boolean") return typeof value === "boolean";
+  if (kind === "names") return isRecord(value) && Object.values(value).every((one) => typeof one === "string");
   if (kind === "texts") return Array.isArray(value) && value.every((one) => typeof one === "string");
   if (kind === "inner, or true" && value === true) return true;
   const isText = typeof value === "string" && value !== "";

@@ -91,8 +91,9 @@ export function checkWorkload(file: ScenarioFile, protocol: AnyProtocol, reader:
 }
 
 /** What says how clients ask means nothing to those that are programs. */
-function checkProgram({ workload }: ScenarioFile, { name }: AnyProtocol, reader: Reader): void {
-  const scripted = (workload?.script ?? []).map((_, position) => `script.${position}.to`);
+function checkProgram({ workload }: ScenarioFile, { name, sb_preset }: AnyProtocol, reader: Reader): void {
+  const script = sb_preset?.takesNode ? [] : (workload?.script ?? []);
+  const scripted = script.map((_, position) => `script.${position}.to`);
   for (const path of ["target", "retry", "hedge", ...scripted]) {
     const key = reader.keyAt(`workload.${path}`);
     if (key === undefined) continue;

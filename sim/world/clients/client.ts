@@ -353,6 +353,7 @@ export class Client {
     const pending: PendingOperation = {
       operation, sequence: nth + 1 - this.#begunBefore, process, f, key, value, invokeEvent, timeout,
       impatience: 0, hedge: 0, retry: 0, attempt: 0, node, bound, underWay: [], asked: [], hops: 0, pauses: 0, request: undefined,
+      isDirected: this.#script?.[nth]?.to !== undefined,
     };
     this.requester.add(pending);
     if (this.#program === undefined) this.requester.attempt(pending, invokeEvent);

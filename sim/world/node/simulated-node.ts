@@ -368,9 +368,9 @@ export class SimulatedNode extends Node implements Host {
     this.handle({ type: "disconnect", peer, lost: lostMessages(news) }, originAt(event));
   }
 
-  #onOperation({ operation, sequence, f, key, value, invokeEvent, node }: PendingOperation): void {
+  #onOperation({ operation, sequence, f, key, value, invokeEvent, node, isDirected }: PendingOperation): void {
     const origin = { event: invokeEvent, operation, attempt: 1 };
-    const chosen = this.#world.config.workload.servers && { node: this.#world.nameOf(node) };
+    const chosen = (isDirected || this.#world.config.workload.servers) && { node: this.#world.nameOf(node) };
     const asked = Object.freeze({ operation, sequence, f, key, value, ...chosen });
     this.handle({ type: "operation", operation: asked }, origin);
   }

@@ -89,3 +89,19 @@ browserTest(
   },
   LAPTOP,
 );
+
+browserTest(
+  "a preset's client writes where it is drawn, and Show me plays the preset",
+  async (page) => {
+    await open(page, `${base}#live=cassandra`);
+    await at(page, "n3", "Isolate");
+    for (const name of ["n3", "n1"]) {
+      await at(page, name, "Write k1");
+      await skip(page);
+      expect((await results(page))[0]).toMatch(/^wrote /);
+    }
+    await press(page, "Show me");
+    await page.locator(".live-intro h2", { hasText: "Cassandra: reads at LOCAL_ONE" }).waitFor();
+  },
+  LAPTOP,
+);

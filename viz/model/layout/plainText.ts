@@ -1,5 +1,5 @@
 /** Data as a phrase, such as `epoch 2, nodes (n1, n2)`. Nothing is cut: what does not fit is counted. */
-import { withReadableTimes } from "../../../sim/explain/time-fields.ts";
+import { withRoundedTimes } from "../../../sim/explain/time-fields.ts";
 import { countOf, formatCount } from "../../../sim/text/units.ts";
 import { formatValue } from "../../../sim/explain/value.ts";
 
@@ -19,7 +19,7 @@ export const sizeText = (value: object): string =>
 
 /** `field` is the name under which the value is stored, which says whether a number is a time. */
 export function plainText(value: unknown, field = "", longest = LONGEST): string {
-  const readable = withReadableTimes(value, field);
+  const readable = withRoundedTimes(value, field);
   // A list of sizes, such as `(2 fields), (2 fields)`, says less than its length.
   const shallowest = Array.isArray(readable) && readable.length > 1 && readable.every(hasItems) ? 2 : 1;
   for (let depth = DEEPEST; depth >= shallowest; depth -= 1) {

@@ -12,6 +12,7 @@ import { NEVER } from "../indexing/intervals.ts";
 import type { PairColumns } from "../indexing/pairs.ts";
 import { mergeParts, PartTurns } from "./partTurns.ts";
 import type { Ending, FaultSpan, NodeStatus, Span, Story, Trouble } from "./story.ts";
+import { isLeading } from "../layout/roles.ts";
 
 /** A node as it is now, and since when. */
 interface Now {
@@ -178,7 +179,7 @@ function shapeOf(change: SkimmedChange, before: "scalar" | "record" | "log" | un
   return typeof value === "object" && value !== null && !Array.isArray(value) ? "record" : "scalar";
 }
 
-const leads = (span: Span | undefined): boolean => span?.role === "leader" && span.status !== "down";
+const leads = (span: Span | undefined): boolean => isLeading(span?.role ?? "") && span?.status !== "down";
 
 /** Where a node leads that did not lead just before. What it showed when it went down says nothing. */
 function electionsOf(spans: readonly (readonly Span[])[]): number[] {

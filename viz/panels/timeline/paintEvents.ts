@@ -12,6 +12,7 @@ import { countByColumn } from "./countByColumn.ts";
 import { flightsToDraw, paintTraffic } from "./density.ts";
 import { faultBand } from "./lanes.ts";
 import { LEADER_BAR } from "./paintLanes.ts";
+import { labelled } from "../../labels.ts";
 
 const DOTS_UP_TO = 6000;
 const HEADS_UP_TO = 900;
@@ -152,9 +153,9 @@ function paintNames(picture: Picture, arrows: readonly Arrow[]): void {
     context.lineWidth = 3;
     context.lineJoin = "round";
     context.strokeStyle = picture.color("--panel");
-    context.strokeText(name, 0, -2);
+    context.strokeText(labelled(name), 0, -2);
     context.fillStyle = picture.color(styleOf(picture, arrow).color);
-    context.fillText(name, 0, -2);
+    context.fillText(labelled(name), 0, -2);
     context.restore();
   }
   context.textAlign = "start";
