@@ -47,7 +47,7 @@ export function gapText(gap: LeaderGap): string {
   const ending = successor === lost?.node ? "led again" : "took over";
   return [
     lost && `${lost.node} ${LOSSES[lost.how]}.`,
-    ...shown.map((phase) => `${shown.length > 1 ? `From ${formatInstant(phase.fromNs)}: ` : ""}${causeText(phase)}`),
+    ...shown.map((phase, at) => `${at > 0 ? `From ${formatInstant(phase.fromNs)}: ` : ""}${causeText(phase)}`),
     successor !== undefined && `Then ${successor} ${ending}.`,
   ]
     .filter(Boolean)

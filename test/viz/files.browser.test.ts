@@ -129,5 +129,5 @@ browserTest("a dropped configuration file runs its preset, with its settings, la
   expect(await page.textContent(".operation-card")).toContain("wait for down-after-milliseconds (2000)");
   await page.click(".what-if summary");
   await page.locator(".what-if-settings button").first().click();
-  await expect.poll(() => page.textContent(".compare-figures")).toMatch(/Gained|No clear difference/);
+  await page.locator(".compare-figures svg", { hasText: /Gained: .*lost writes instead of/ }).waitFor();
 });

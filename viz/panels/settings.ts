@@ -3,6 +3,7 @@ import type { SimulatedSetting } from "../../sim/scenario/presets/configuration.
 import { countOf } from "../../sim/text/units.ts";
 import { h } from "../dom.ts";
 import type { View } from "../view.ts";
+import { roleName } from "../../sim/explain/names.ts";
 
 export function settingsTable({ run }: View): HTMLElement | undefined {
   const configuration = run.story.result?.configuration;
@@ -12,7 +13,9 @@ export function settingsTable({ run }: View): HTMLElement | undefined {
   const rows = [...given, ...settings.filter(({ isDefault }) => isDefault)].map((one) =>
     h("tr", {}, h("th", {}, one.name), h("td", {}, String(one.value)), h("td", {}, originOf(one))),
   );
-  const nodes = cluster.map(({ role, count }) => countOf(count, role)).join(", ");
+  const nodes = cluster
+    .map(({ role, count }) => countOf(count, role === "node" ? role : `${roleName(role, run.story.header)} node`))
+    .join(", ");
   const summary = h("summary", {}, h("strong", {}, "Settings"), ` (${system}: ${nodes})`);
   return h("details", { class: "impact settings" }, summary, h("table", {}, ...rows));
 }

@@ -6,6 +6,8 @@ import type { SequenceRow } from "../model/narrative/story.ts";
 import { onLifelines, type Diagram } from "./lifelines.ts";
 
 const CLIENT = "a client";
+/** Of more lifelines, those without a step are left out. */
+const MOST_WITH_IDLE = 6;
 
 /** Its ends are names of boxes, or "" for all of them. */
 type Drawn = Pick<SequenceRow, "type" | "label"> & { from: string; to: string; change?: string };
@@ -65,6 +67,8 @@ export function changeSequenceOf(
   });
   drawn.splice(focus, 0, { type: "note", from: "", to: "", label: "violated" });
   const used = [...new Set([CLIENT, ...drawn.flatMap(({ from, to }) => [from, to])])].filter(Boolean);
+  // A change that is lost never reaches the boxes that matter most.
+  const all = [...new Set([...used, ...names])];
   const rows = drawn.map((row, step) => ({
     change: "",
     ...row,
@@ -73,5 +77,5 @@ export function changeSequenceOf(
     step,
   }));
   const detailOf = (name: string): string => (name === CLIENT ? "" : (boxes[names.indexOf(name)]?.model ?? "service"));
-  return onLifelines(rows, used, (name) => ({ name, detail: detailOf(name) }));
+  return onLifelines(rows, all.length <= MOST_WITH_IDLE ? all : used, (name) => ({ name, detail: detailOf(name) }));
 }
