@@ -111,6 +111,8 @@ export interface Operation {
   /** The Lua script that EVAL runs or SCRIPT LOAD loads, or the digest that EVALSHA names. */
   readonly script?: { readonly text?: string; readonly digest?: string };
   reply?: Reply;
+  /** Up to `MAX_ALL_ROWS` rows, if `reply` has only the first ones; or each element of the list that Redis returned. */
+  allRows?: readonly (readonly (string | null)[])[];
   /** The reply as lists show it. */
   replySummary?: string;
   replied?: Moment;
@@ -130,6 +132,9 @@ export interface Decoder {
   /** Fills in the operations that these bytes answer, and returns them with those that the server pushes. */
   onReply(bytes: string, at: Moment): Operation[];
 }
+
+/** Longer results are not compared between runs. */
+export const MAX_ALL_ROWS = 2_000;
 
 export const isWrite = ({ verb }: Access): boolean => verb !== "read";
 export const writesOf = ({ accesses }: Operation): Access[] => accesses.filter(isWrite);

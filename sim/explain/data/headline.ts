@@ -3,6 +3,7 @@ import { shorten } from "../../text/shorten.ts";
 import { formatInstant } from "../../text/times.ts";
 import { countOf } from "../../text/units.ts";
 import { listOf } from "../value.ts";
+import { differencesText } from "./differences.ts";
 import type { DataStep, DataStory, ExchangeStep, PatternName, Role, Experiment } from "./story.ts";
 import { jobSentences, lastingErrorText } from "./stuck-words.ts";
 import { framesText, laneLetter, replyText, roughly, siteOf } from "./words.ts";
@@ -229,9 +230,25 @@ function overlapText({ steps, lanes, items }: DataStory): string | undefined {
   return undefined;
 }
 
-/** The paragraphs that precede the steps. */
+/** A sentence for each of two patterns that fit. */
+function rivalsText(patterns: readonly PatternName[], steps: readonly DataStep[]): string[] {
+  const sentences = patterns.map((pattern, at) => {
+    const roles = steps.flatMap((step) => (step.roleIn?.[pattern] ? [[step.roleIn[pattern], step] as const] : []));
+    return `(${at + 1}) ${SENTENCES[pattern](Object.fromEntries(roles) as Roles)}`;
+  });
+  return ["Two explanations fit, and the reruns cannot show which of them fails the test.", ...sentences];
+}
+
+/** The paragraphs that precede the steps. The wrong values follow a cause, and come first if there is none. */
 export function leadOf(story: DataStory): string[] {
-  const { pattern, lastingError, job } = story;
+  const { differences, pattern, job, lastingError, hang } = story;
+  const values = differences === undefined ? [] : [differencesText(differences)];
+  return (pattern ?? job ?? lastingError ?? hang) ? [...causeOf(story), ...values] : [...values, ...causeOf(story)];
+}
+
+function causeOf(story: DataStory): string[] {
+  const { pattern, possiblePatterns, lastingError, job } = story;
+  if (possiblePatterns !== undefined) return rivalsText(possiblePatterns, story.steps);
   const stuck = [...(lastingError ? [lastingErrorText(lastingError)] : []), ...(job ? jobSentences(job) : [])];
   return pattern === undefined && stuck.length > 0 ? stuck : [openingOf(story), ...stuck];
 }

@@ -16,7 +16,7 @@ import {
   type Columns,
   type Frame,
 } from "./messages.ts";
-import type { Decoder, Moment, Operation, Reply } from "../operation.ts";
+import { MAX_ALL_ROWS, type Decoder, type Moment, type Operation, type Reply } from "../operation.ts";
 import { splitStatements, sqlOperation } from "../sql/statements.ts";
 import { MAX_ROWS, Transaction } from "../sql/transaction.ts";
 
@@ -163,7 +163,7 @@ export class PostgresDecoder implements Decoder {
     const statement = this.#pending[0] === SYNC ? undefined : this.#pending[0];
     if (type === "K") this.process = int32(body, 0);
     this.#onDescription({ type, body }, statement);
-    if (type === "D" && this.#rows.length < MAX_ROWS) this.#rows.push(this.#rowOf(body, statement));
+    if (type === "D" && this.#rows.length < MAX_ALL_ROWS) this.#rows.push(this.#rowOf(body, statement));
     if (type === "E" || (type === "C" && body.startsWith("ROLLBACK"))) this.#transaction.hasFailed = true;
     if (type === "Z") this.#pending.splice(0, this.#pending.indexOf(SYNC) + 1);
     if (type === "Z" && body === "I") this.#transaction.end(at);
@@ -173,13 +173,14 @@ export class PostgresDecoder implements Decoder {
     this.#transaction.add(statement);
     const reply: Reply =
       type === "E" ? { type: "error", message: fieldsOf(body)["M"] ?? "" } : this.#resultOf(statement, body);
+    if (this.#rows.length > MAX_ROWS) statement.allRows = this.#rows;
     this.#rows = [];
     return Object.assign(statement, { reply, replied: at });
   }
 
   #resultOf({ shape }: Operation, tag: string): Reply {
     const counted = / (\d+)\0$/.exec(tag)?.[1];
-    const [rows, columns] = [this.#rows, this.#columns.get(shape)?.names];
+    const [rows, columns] = [this.#rows.slice(0, MAX_ROWS), this.#columns.get(shape)?.names];
     if (columns !== undefined || rows.length > 0)
       return { type: "rows", columns: columns ?? [], rows, count: Number(counted ?? rows.length) };
     return counted === undefined ? { type: "done" } : { type: "done", count: Number(counted) };

@@ -3,7 +3,7 @@ import { abridge, isBinary, MAX_STATEMENT, utf8, withoutIds } from "../bytes.ts"
 import { streamFacts } from "./streams.ts";
 import { Subscriptions } from "./subscriptions.ts";
 import { describeCommand, readValues, type RedisValue } from "./values.ts";
-import type { Access, Decoder, Moment, Operation, Reply } from "../operation.ts";
+import { MAX_ALL_ROWS, type Access, type Decoder, type Moment, type Operation, type Reply } from "../operation.ts";
 
 /** Only the first elements of a reply are kept. */
 export const MAX_ELEMENTS = 200;
@@ -125,6 +125,9 @@ function complete(command: Operation, value: RedisValue, at: Moment): Operation 
   const name = nameOf(command);
   const isIdle = (isNil && !SCRIPT.test(name) && name !== "GETSET") || (value.content === "0" && COUNTING.test(name));
   if (reply.type === "value" && !isIdle && command.accesses.some(({ verb }) => verb !== "read")) command.applied = at;
+  const { content } = value;
+  if (Array.isArray(content) && content.length <= MAX_ALL_ROWS && command.accesses[0]?.verb === "read")
+    command.allRows = content.map((one) => [textOf(one)]);
   if (reply.type === "value" && name.startsWith("X")) Object.assign(command, streamFacts(name, command.values, value));
   return Object.assign(command, { reply, replied: at });
 }

@@ -1,11 +1,11 @@
 /** Finds the story of a failure: by a pattern, by the requests that hang, or by the data that the assertion read. */
 import type { Work } from "../../../explain/data/exchange.ts";
-import { testMatches, testOverlap, type Finding, type Rerun } from "./experiments.ts";
+import { testOverlap, type Finding, type Rerun } from "./experiments.ts";
 import { ancestryOf, Focus, type FailedAssertion } from "./focus.ts";
 import { hangOf, suspectsOfErrors, suspectsOfHang, type Hang } from "./hangs.ts";
 import { linkedSuspects } from "./links.ts";
-import { matchesIn } from "./patterns/index.ts";
 import type { Recording } from "./recorder.ts";
+import { jointStory, type PatternStory } from "./rivals.ts";
 import { withoutEmptyLanes } from "./roots.ts";
 import { heaviest, type DataStep, type DataStory } from "../../../explain/data/story.ts";
 import { areConcurrent, suspectsOf } from "./suspects.ts";
@@ -14,6 +14,8 @@ import { lastingError } from "../stuck/errors.ts";
 import { followJob } from "../stuck/job.ts";
 import { stuckStory } from "../stuck/story.ts";
 import { unfinishedJob, type Unfinished } from "../stuck/unfinished.ts";
+import { chooseMatch, type Choice } from "../values/choice.ts";
+import { factsOf, subjectsOf } from "../values/compare.ts";
 import { isReceive } from "../../../wire/operation.ts";
 import type { Match } from "./patterns/match.ts";
 
@@ -24,11 +26,39 @@ const MAX_REPEATS = 2;
 export function storyOf(recording: Recording, failure: FailedAssertion, rerun?: Rerun): DataStory | undefined {
   const focus = new Focus(recording, failure);
   const faultFree = faultFreeOnce(recording, rerun);
-  const finding = testMatches(matchesIn(focus), focus, rerun);
+  const choice = chooseMatch(focus, rerun, () => faultFree().passed);
+  const story = storyOfChoice(choice, focus, faultFree, rerun);
+  const differences = factsOf(choice.wrong);
+  return story && { ...story, ...(differences.length > 0 && { differences }) };
+}
+
+/** If the message has no id and no pattern is named, the wrong values select the steps. */
+function refocused(focus: Focus, { finding, wrong }: Choice): Focus {
+  const ids = subjectsOf(wrong);
+  const isNeeded = finding?.experiment === undefined && focus.subjects.length === 0 && ids.length > 0;
+  return isNeeded ? new Focus(focus.recording, focus.failure, ids) : focus;
+}
+
+function storyOfRivals(first: Match, second: Match, focus: Focus): DataStory | undefined {
+  const [one, other] = [first, second].map((match): PatternStory | undefined => {
+    const teller = new Teller(focus, suspectsOf(focus, match, true), match.name);
+    const story = told(teller, focus);
+    return story && { pattern: match.name, story, works: teller.works };
+  });
+  return one && other && jointStory([one, other]);
+}
+
+function storyOfChoice(choice: Choice, given: Focus, faultFree: FaultFree, rerun?: Rerun): DataStory | undefined {
+  const { finding, rival, wrong } = choice;
+  const { recording } = given;
+  if (finding !== undefined && rival !== undefined) return storyOfRivals(finding.match, rival, given);
+  const focus = refocused(given, choice);
+  // A job that never finished explains no surplus.
+  const hasSurplus = wrong.some(({ fact }) => fact.type === "extra" || fact.type === "repeated");
   const pattern = finding?.experiment && finding.match.name;
   const isRepeat = pattern === "duplicate" || pattern === "retry";
   const mayBeStuck = isRepeat || pattern === "partial-write" || (pattern === undefined && hangOf(focus) === undefined);
-  const found = mayBeStuck ? unfinishedJob(focus, () => faultFree().passed) : undefined;
+  const found = mayBeStuck ? unfinishedJob(hasSurplus ? given : focus, () => faultFree().passed) : undefined;
   // Its sentences would blame faults that make no difference.
   const job = found && faultFree().outcome !== "same" ? found : undefined;
   if (job && !(pattern && concernsJob(finding.match, job, focus)))

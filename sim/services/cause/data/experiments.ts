@@ -227,29 +227,85 @@ function repeatsOf({ name, works }: Match, all: readonly Match[], focus: Focus):
   return name === "lost-update" ? new Set(others).size : 0;
 }
 
-/** `matches` has the likeliest first. Undefined if there is none, or if each was shown to make no difference. */
-export function testMatches(matches: readonly Match[], focus: Focus, rerun: Rerun | undefined): Finding | undefined {
-  const candidates = matches.filter(({ name }, at) => matches.findIndex((one) => one.name === name) === at);
-  const outcomes = new Map<string, ReturnType<Rerun>>();
-  const open: Finding[] = [];
-  for (const match of candidates) {
-    let isRefuted = false;
-    const isTestable = rerun !== undefined && touchesAssertion(match, focus);
-    for (const { type, ...change } of isTestable ? DESIGNS[match.name](match, focus, matches) : []) {
-      const key = JSON.stringify(change);
-      if (!outcomes.has(key) && outcomes.size < MAX_TRIALS) outcomes.set(key, (rerun as Rerun)(change));
-      isRefuted = outcomes.get(key) === "same";
-      if (outcomes.get(key) !== "passed") continue;
-      isRefuted = type === "postponed" && failsWithoutSteps(match, focus, rerun as Rerun);
-      if (isRefuted) break;
-      const { delayNs } = change;
-      const control = type === "lossless" ? undefined : controlOf(match, delayNs, focus);
-      const isSupported = type === "lossless" || (control && ["same", "other"].includes((rerun as Rerun)(control)));
-      return { match, ...(isSupported === true && { experiment: { type, delayNs } }) };
-    }
-    const repeats = repeatsOf(match, matches, focus);
-    if (repeats > 0) open.push({ match, repeats });
-    else if (!isRefuted) open.push({ match });
+export const firstOfEachName = (matches: readonly Match[]): Match[] =>
+  matches.filter(({ name }, at) => matches.findIndex((one) => one.name === name) === at);
+
+/** A rerun that passes without a match's steps. */
+export interface PassedTrial {
+  readonly match: Match;
+  readonly experiment: Experiment;
+  readonly recording: Recording | undefined;
+}
+
+/** The reruns for one failure. Several matches may need the same one, which is made once. */
+export class Trials {
+  readonly #matches: readonly Match[];
+  readonly #focus: Focus;
+  readonly #rerun: Rerun | undefined;
+  readonly #reruns = new Map<string, { outcome: ReturnType<Rerun>; recording: Recording | undefined }>();
+  readonly #verdicts = new Map<Match, PassedTrial | "refuted" | "open">();
+  #maxTrials = MAX_TRIALS;
+
+  /** `matches` has the likeliest first. */
+  constructor(matches: readonly Match[], focus: Focus, rerun: Rerun | undefined) {
+    this.#matches = matches;
+    this.#focus = focus;
+    this.#rerun = rerun;
   }
-  return open[0];
+
+  /** For the matches that remain once the wrong values are known. */
+  allowMore(): void {
+    this.#maxTrials = this.#reruns.size + MAX_TRIALS;
+  }
+
+  #resultOf(change: Change, rerun: Rerun) {
+    const key = JSON.stringify(change);
+    if (this.#reruns.has(key) || this.#reruns.size >= this.#maxTrials) return this.#reruns.get(key);
+    let recording: Recording | undefined;
+    const outcome = rerun({ ...change, onRecorded: (one) => void (recording = one) });
+    return this.#reruns.set(key, { outcome, recording: outcome === "passed" ? recording : undefined }).get(key);
+  }
+
+  #test(match: Match): PassedTrial | "refuted" | "open" {
+    const focus = this.#focus;
+    const rerun = this.#rerun;
+    if (rerun === undefined || !touchesAssertion(match, focus)) return "open";
+    let isRefuted = false;
+    for (const { type, ...change } of DESIGNS[match.name](match, focus, this.#matches)) {
+      const result = this.#resultOf(change, rerun);
+      isRefuted = result?.outcome === "same";
+      if (result?.outcome !== "passed") continue;
+      if (type === "postponed" && failsWithoutSteps(match, focus, rerun)) return "refuted";
+      return { match, experiment: { type, delayNs: change.delayNs }, recording: result.recording };
+    }
+    return isRefuted ? "refuted" : "open";
+  }
+
+  /** It makes only the reruns that it needs. */
+  firstPassed(candidates: readonly Match[]): PassedTrial | undefined {
+    for (const match of candidates) {
+      const verdict = this.#verdicts.get(match) ?? this.#test(match);
+      this.#verdicts.set(match, verdict);
+      if (typeof verdict === "object") return verdict;
+    }
+    return undefined;
+  }
+
+  /** The first that no trial has decided. */
+  firstOpen(candidates: readonly Match[]): Finding | undefined {
+    for (const match of candidates) {
+      const repeats = repeatsOf(match, this.#matches, this.#focus);
+      if (repeats > 0) return { match, repeats };
+      if ((this.#verdicts.get(match) ?? "open") === "open") return { match };
+    }
+    return undefined;
+  }
+
+  /** It has the experiment only if the control still fails. */
+  controlled({ match, experiment }: PassedTrial): Finding {
+    if (experiment.type === "lossless") return { match, experiment };
+    const control = controlOf(match, experiment.delayNs, this.#focus);
+    const outcome = control && this.#rerun?.(control);
+    return { match, ...((outcome === "same" || outcome === "other") && { experiment }) };
+  }
 }

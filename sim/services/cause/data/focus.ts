@@ -76,7 +76,8 @@ export class Focus {
   #shapesOfSubjects: Set<string> | undefined;
   #authors: Map<string, Work | undefined> | undefined;
 
-  constructor(recording: Recording, failure: FailedAssertion) {
+  /** `wrongIds` count as identifiers in the message. */
+  constructor(recording: Recording, failure: FailedAssertion, wrongIds: readonly string[] = []) {
     this.recording = recording;
     this.failure = failure;
     this.#words = tokensIn([failure.message.slice(0, 2_000)]);
@@ -91,7 +92,7 @@ export class Focus {
     const writers = this.works.filter((work) => this.isWriter(work));
     // A test may assert on its own variables, which any request can have influenced.
     this.writers = writers.length > 0 ? writers : this.works.filter((work) => work.kind !== "call");
-    this.#weighClues();
+    this.#weighClues(wrongIds);
     this.#findLabels();
   }
 
@@ -170,11 +171,13 @@ export class Focus {
   }
 
   /** A number may be a count that only happens to equal an id, and a word may be part of a path. */
-  #weighClues(): void {
+  #weighClues(wrongIds: readonly string[]): void {
     const works = this.works.filter(({ kind }) => kind !== "call");
-    for (const [at, token] of [...new Set(this.#words)].entries()) {
-      const count = works.filter((work) => this.#tokensOf(work).has(token)).length;
-      const weight = /^\d{1,3}$/.test(token) ? 1 : /\d/.test(token) ? IDENTIFIER : 0.5;
+    for (const [at, token] of [...new Set([...wrongIds, ...this.#words])].entries()) {
+      const count = (wrongIds.includes(token) ? this.works : works).filter((work) =>
+        this.#tokensOf(work).has(token),
+      ).length;
+      const weight = wrongIds.includes(token) || isIdentifier(token) ? IDENTIFIER : /\d/.test(token) ? 1 : 0.5;
       if (count > 0) this.#clues.set(token, weight * (1 + 1 / count + 1 / (10 + at)));
       if (count > 0 && weight === IDENTIFIER && this.subjects.length < MAX_SUBJECTS) this.subjects.push(token);
     }

@@ -1,0 +1,105 @@
+/** Chooses among the matches that an experiment supports. Moving a fault removes all its effects, harmless or not. */
+import type { Exchange } from "../../../explain/data/exchange.ts";
+import { firstOfEachName, Trials, type Finding, type Rerun } from "../data/experiments.ts";
+import { Focus } from "../data/focus.ts";
+import { matchesIn } from "../data/patterns/index.ts";
+import type { Match } from "../data/patterns/match.ts";
+import type { Recording } from "../data/recorder.ts";
+import { isComparable, lastCheckOf, wrongValuesOf } from "./compare.ts";
+import { FAMILIES, fitOf, type Fit } from "./fit.ts";
+import type { WrongValue } from "./results.ts";
+
+export interface Choice {
+  readonly finding?: Finding | undefined;
+  /** Another match that fits as well as that of `finding`. */
+  readonly rival?: Match;
+  readonly wrong: readonly WrongValue[];
+}
+
+interface Fitted {
+  readonly match: Match;
+  /** One for each wrong value. */
+  readonly fits: readonly Fit[];
+}
+
+/** The recording of a rerun without faults, if that passes. */
+type FaultFree = () => Recording | undefined;
+
+/** How many matches of one pattern are compared with the values. */
+const MAX_MATCHES = 200;
+
+const isExact = ({ fits }: Fitted): boolean => fits.includes("yes");
+
+/** Of each pattern, the likeliest match that the values do not contradict. */
+function fitting(matches: readonly Match[], wrong: readonly WrongValue[]): Fitted[] {
+  const all = firstOfEachName(matches).flatMap(({ name }) => {
+    const possible = matches
+      .filter((match) => match.name === name)
+      .slice(0, MAX_MATCHES)
+      .map((match) => ({ match, fits: wrong.map((one) => fitOf(match, one)) }))
+      .filter(({ fits }) => fits.some((fit) => fit !== "no"));
+    return possible.find(isExact) ?? possible[0] ?? [];
+  });
+  return all.sort((a, b) => matches.indexOf(a.match) - matches.indexOf(b.match));
+}
+
+/** Whether the second is another explanation, and not the same steps under another name or a result of the first. */
+function isRival(first: Fitted, second: Fitted): boolean {
+  // How the first fits the values that the second explains.
+  const fits = first.fits.filter((_, at) => second.fits[at] === "yes");
+  if (fits.includes("no")) return true;
+  const family = FAMILIES[first.match.name];
+  const otherFamily = FAMILIES[second.match.name];
+  const steps = Object.values(first.match.roles);
+  if (!isExact(second) || Object.values(second.match.roles).some((one) => steps.includes(one))) return false;
+  if (family === otherFamily) return family === "race" && fits.includes("maybe");
+  const sharesWork = second.match.works.some((work) => first.match.works.includes(work));
+  return !sharesWork || (family === "race" && otherFamily !== "repeat");
+}
+
+const textOf = ({ name, roles }: Match): string =>
+  JSON.stringify([
+    name,
+    Object.values<Exchange>(roles)
+      .map(({ text }) => text)
+      .sort(),
+  ]);
+
+/** Running two requests in sequence also moves one away from a fault. Their race is harmless if a passing run has it. */
+function occursIn(passed: Recording | undefined, match: Match): boolean {
+  const atNs = passed && lastCheckOf(passed)?.start.timeNs;
+  if (passed === undefined || atNs === undefined) return false;
+  const focus = new Focus(passed, { name: "check", node: "", atNs, message: "" });
+  return matchesIn(focus).some((other) => textOf(other) === textOf(match));
+}
+
+/** No pattern is named, but the steps of a match may still be the best to show. */
+function withoutPattern(matches: readonly Match[], trials: Trials, wrong: readonly WrongValue[]): Choice {
+  const possible = wrong.length === 0 ? firstOfEachName(matches) : fitting(matches, wrong).map(({ match }) => match);
+  return { finding: trials.firstOpen(possible), wrong };
+}
+
+export function chooseMatch(focus: Focus, rerun: Rerun | undefined, faultFree: FaultFree): Choice {
+  const matches = matchesIn(focus);
+  const trials = new Trials(matches, focus, rerun);
+  const likeliest = trials.firstPassed(firstOfEachName(matches));
+  if (likeliest === undefined)
+    return withoutPattern(matches, trials, isComparable(focus) ? wrongValuesOf(focus, faultFree()) : []);
+  // A fault that was only moved may have hit other calls, so a run without any is the better baseline.
+  const { recording } = likeliest;
+  const wrong = recording && isComparable(focus) ? wrongValuesOf(focus, faultFree() ?? recording) : [];
+  if (wrong.length === 0) return { finding: trials.controlled(likeliest), wrong };
+  trials.allowMore();
+  const isHarmless = (one: Fitted): boolean => FAMILIES[one.match.name] === "race" && occursIn(faultFree(), one.match);
+  const isSupported = (one: Fitted): boolean => trials.firstPassed([one.match]) !== undefined && !isHarmless(one);
+  const candidates = fitting(matches, wrong);
+  const first = candidates.find(isSupported);
+  const trial = first && trials.firstPassed([first.match]);
+  if (first === undefined || trial === undefined) return withoutPattern(matches, trials, wrong);
+  const later = candidates.slice(candidates.indexOf(first) + 1);
+  const rival = later.find((one) => isRival(first, one) && isSupported(one));
+  // A value that the pattern cannot explain may be the one that failed the test.
+  if (rival === undefined && trial.experiment.type !== "sequence" && first.fits.includes("no")) return { wrong };
+  const finding = trials.controlled(trial);
+  return { finding, ...(rival && finding.experiment && { rival: rival.match }), wrong };
+}

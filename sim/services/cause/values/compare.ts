@@ -1,0 +1,103 @@
+/** Finds the values that were wrong: those that a failed `check` read, and does not read in a rerun that passes. */
+import type { Difference } from "../../../explain/data/differences.ts";
+import type { Exchange, Work } from "../../../explain/data/exchange.ts";
+import { isRead } from "../../../wire/operation.ts";
+import { treeOf, type Focus } from "../data/focus.ts";
+import type { Recording } from "../data/recorder.ts";
+import { tokensIn } from "../data/tokens.ts";
+import { writeTo } from "./amounts.ts";
+import { differencesIn, MAX_VALUES, selectorOf, shortValue, type WrongValue } from "./results.ts";
+import { ComparedRun, includesValue, keyTokensOf } from "./runs.ts";
+import { tablesOf } from "./tables.ts";
+
+/** The test's last reads are the closest to its assertion. */
+const MAX_READS = 200;
+const MAX_FACTS = 3;
+
+const isQuery = (one: Exchange): boolean => one.accesses.length > 0 && isRead(one);
+const lastOfEach = (reads: readonly Exchange[]): Exchange[] => [
+  ...new Map(reads.map((one) => [`${one.server} ${one.text}`, one])).values(),
+];
+const innerReadsOf = ({ handler }: Exchange): Exchange[] =>
+  lastOfEach((handler ? treeOf(handler) : []).flatMap(({ exchanges }) => exchanges).filter(isQuery));
+
+export const lastCheckOf = ({ works }: Recording): Work | undefined =>
+  works.findLast(({ kind, exchanges }) => kind === "check" && exchanges.length > 0);
+
+/** Its result is undefined if the read cannot be compared. */
+function comparerOf(focus: Focus, rerun: Recording): (read: Exchange) => WrongValue[] | undefined {
+  const fromEvent = lastCheckOf(rerun)?.start.event ?? Infinity;
+  const rerunReads = rerun.works.flatMap(({ exchanges }) => exchanges).filter(({ sent }) => sent.event >= fromEvent);
+  const failed = new ComparedRun(focus.recording.works);
+  const passed = new ComparedRun(rerun.works);
+  const fewerCalls = passed.callsBeyond(failed);
+  const moreCalls = failed.callsBeyond(passed);
+  return (read) => {
+    const alike = rerunReads.filter(({ text }) => text === read.text);
+    // After a failover, another server answers.
+    const twin = alike.findLast(({ server }) => server === read.server) ?? alike.at(-1);
+    const tables = tablesOf(read);
+    const rerunTables = twin && tablesOf(twin);
+    if (tables === undefined || twin === undefined || rerunTables === undefined) return undefined;
+    const accesses = [read, ...innerReadsOf(read)].flatMap((one) => one.accesses);
+    // The rerun ends once `check` passes, which may be before background work is done.
+    const late = failed.writes.filter((one) => one.sent.timeNs > twin.sent.timeNs && writeTo(accesses, one));
+    const source = { read, accesses, failed, passed, fewerCalls, moreCalls: moreCalls + late.length };
+    const paths = new Set([...tables.keys(), ...rerunTables.keys()]);
+    return [...paths].flatMap((path) => differencesIn(source, tables.get(path), rerunTables.get(path)));
+  };
+}
+
+/** A message that also has members which are right may be a dump of the result, and selects nothing. */
+function namedIn(message: string, all: readonly WrongValue[]): readonly WrongValue[] {
+  const words = new Set(tokensIn([message]));
+  // A small number may be a count that only happens to equal an id.
+  const isNamed = (id: string): boolean =>
+    includesValue(words, id) && keyTokensOf(id).some((one) => !/^\d{1,3}$/.test(one));
+  const isSelective = ({ ids, otherIds, fact }: WrongValue): boolean =>
+    ids.some(isNamed) && (fact.type === "missing" || !otherIds.some(isNamed));
+  const named = all.filter(isSelective).map((one): WrongValue => {
+    const ids = [...one.ids.filter(isNamed), ...one.ids.filter((id) => !isNamed(id))];
+    const values = ids.slice(0, MAX_VALUES).map(shortValue);
+    return { ...one, ids, fact: one.fact.type === "changed" ? one.fact : { ...one.fact, values } };
+  });
+  return named.length > 0 ? named : all;
+}
+
+/** What a call reads during the run depends on its timing, which a rerun changes. */
+export const isComparable = ({ failed, failure }: Focus): boolean =>
+  failure.name === "check" && failed?.exchanges.some((one) => isQuery(one) && tablesOf(one) !== undefined) === true;
+
+/** Empty if nothing can be compared, or if nothing differs beyond doubt. */
+export function wrongValuesOf(focus: Focus, rerun: Recording | undefined): readonly WrongValue[] {
+  const { failed, failure } = focus;
+  if (rerun === undefined || failed === undefined || !isComparable(focus)) return [];
+  const compare = comparerOf(focus, rerun);
+  const reads = lastOfEach(failed.exchanges.filter(isQuery)).slice(-MAX_READS);
+  const found = reads.flatMap((read) => {
+    const outer = compare(read);
+    if (outer?.every(({ fact }) => fact.type !== "changed")) return outer;
+    // The data behind a service's count or sum says more than that number.
+    const inner = innerReadsOf(read).flatMap((one) => compare(one) ?? []);
+    return inner.some(({ isDoubtful }) => !isDoubtful) ? inner : (outer ?? []);
+  });
+  const withPeers = found.map((one) => {
+    const peers = reads
+      .filter((read) => read !== one.source.read && read.shape === one.source.read.shape)
+      .flatMap(selectorOf);
+    return one.otherIds.length > 0 ? one : { ...one, otherIds: peers };
+  });
+  const wrong = namedIn(failure.message, withPeers);
+  return wrong.some(({ isDoubtful }) => !isDoubtful) ? wrong : [];
+}
+
+/** One of each type comes first, so that many changes of one kind hide no other. */
+export function factsOf(wrong: readonly WrongValue[]): Difference[] {
+  const facts = wrong.flatMap(({ fact, isDoubtful }) => (isDoubtful ? [] : fact));
+  const firsts = facts.filter(({ type }, at) => facts.findIndex((one) => one.type === type) === at);
+  return [...new Set([...firsts, ...facts])].slice(0, Math.max(MAX_FACTS, firsts.length));
+}
+
+/** The first id of each, as a word of a request. */
+export const subjectsOf = (wrong: readonly WrongValue[]): string[] =>
+  wrong.flatMap(({ ids: [id = ""], isDoubtful }) => (isDoubtful || !/\d/.test(id) ? [] : keyTokensOf(id).slice(0, 1)));

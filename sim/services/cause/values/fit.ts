@@ -1,0 +1,144 @@
+/** Whether a match of a pattern explains a wrong value. A repeated insert cannot explain a missing member. */
+import { writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
+import type { PatternName } from "../../../explain/data/story.ts";
+import { treeOf } from "../data/focus.ts";
+import { meet, type Match } from "../data/patterns/match.ts";
+import { tokensIn } from "../data/tokens.ts";
+import { amountOf, computedAmountOf, isOfOtherColumns, writeTo } from "./amounts.ts";
+import type { WrongValue } from "./results.ts";
+import { dataOf, includesValue } from "./runs.ts";
+
+/** `yes`: its steps have that very effect. `no`: they cannot have it. `maybe`: they may lead to it. */
+export type Fit = "yes" | "maybe" | "no";
+
+/** `race`: two requests act on stale reads. `order`: any other wrong order of steps. */
+export type Family = "repeat" | "omission" | "loss" | "race" | "order";
+
+export const FAMILIES: { readonly [name in PatternName]: Family } = {
+  retry: "repeat",
+  duplicate: "repeat",
+  "partial-write": "omission",
+  "early-ack": "omission",
+  "unsynced-write": "loss",
+  "unsynced-response": "loss",
+  "unsynced-rename": "loss",
+  overwrite: "loss",
+  "memory-only": "loss",
+  "lost-write": "loss",
+  "failover-loss": "loss",
+  "replica-lag": "loss",
+  "lost-update": "race",
+  "check-then-insert": "race",
+  "check-then-act": "race",
+  "write-skew": "race",
+  "expired-lock": "order",
+  "shared-transaction": "order",
+  "outside-transaction": "order",
+  "skipped-row": "order",
+  "stale-cache": "order",
+  "stale-message": "order",
+};
+
+/** The step, and those with which a service handled it. */
+const withInner = (step: Exchange): Exchange[] => [
+  step,
+  ...(step.handler ? treeOf(step.handler) : []).flatMap(({ exchanges }) => exchanges),
+];
+
+const stepsOf = (works: readonly Work[]): Exchange[] =>
+  works.flatMap(({ request, exchanges }) => [...(request ? [request] : []), ...exchanges.flatMap(withInner)]);
+
+/** Whether the steps have a wrong member or row, only others, or none. */
+function subjectOf(steps: readonly Exchange[], { ids, otherIds, source }: WrongValue): "wrong" | "other" | "none" {
+  const delivered = tokensIn(steps.flatMap(({ work }) => work.delivery?.values ?? []));
+  const tokens = new Set([...steps.flatMap(dataOf), ...delivered]);
+  if (ids.some((id) => includesValue(tokens, id))) return "wrong";
+  // A word of a response may be the name of a field, which any request can have.
+  const isId = (id: string): boolean => source.read.protocol !== "http" || /\d/.test(id);
+  return otherIds.some((id) => isId(id) && includesValue(tokens, id)) ? "other" : "none";
+}
+
+/** The steps that write the wrong value's key or table. For a number, they must not be about another row or column. */
+function writersOf(steps: readonly Exchange[], wrong: WrongValue): Exchange[] {
+  const { source, number } = wrong;
+  const isElsewhere = (one: Exchange): boolean =>
+    number !== undefined && (isOfOtherColumns(one, number.quantity) || subjectOf([one], wrong) === "other");
+  return steps.filter((one) => writeTo(source.accesses, one) !== undefined && !isElsewhere(one));
+}
+
+const areInserts = (steps: readonly Exchange[]): boolean =>
+  steps.length > 0 && steps.every((one) => writesOf(one).every(({ verb }) => verb === "insert"));
+
+/** `sign` is 1 for writes that were made once too often, and -1 for writes that are lost. */
+function byAmounts(steps: readonly Exchange[], sign: number, { number }: WrongValue): Fit {
+  if (number === undefined) return "maybe";
+  const known = steps.flatMap((one) => amountOf(one, number.quantity) ?? []);
+  if (known.length === 0) return "maybe";
+  return known.some((amount) => sign * amount * number.excess > 0) ? "yes" : "no";
+}
+
+/** Whether the failed run has fewer such writes than the rerun, although it repeated one. */
+function isOutnumbered({ shape }: Exchange, { source: { failed, passed, fewerCalls } }: WrongValue): boolean {
+  const countIn = (writes: readonly Exchange[]): number => writes.filter((one) => one.shape === shape).length;
+  return fewerCalls === 0 && countIn(failed.writes) < countIn(passed.writes);
+}
+
+function fitOfRepeat({ name, roles }: Match, wrong: WrongValue): Fit {
+  const write = roles.write as Exchange;
+  const attempts = [write, roles.otherWrite as Exchange].flatMap(withInner);
+  // Duplicate work repeats its other steps too.
+  const steps = name === "retry" ? attempts : [...attempts, ...stepsOf([write.work])];
+  const writers = writersOf(steps, wrong);
+  const subject = subjectOf(wrong.fact.type === "changed" ? steps : attempts, wrong);
+  if (subject === "other") return "no";
+  const stored = attempts.filter((one) => writesOf(one).length > 0 && !one.handler?.exchanges.length);
+  if (wrong.fact.type === "missing") return areInserts(stored) || writers.length === 0 ? "no" : "maybe";
+  if (wrong.fact.type !== "changed") return subject === "wrong" ? "yes" : "maybe";
+  // Other work may have acted on what was inserted twice.
+  if (writers.length === 0) return subject === "wrong" && areInserts(stored) ? "maybe" : "no";
+  const fit = byAmounts(writers, 1, wrong);
+  return fit === "maybe" && wrong.number && writers.every((one) => isOutnumbered(one, wrong)) ? "no" : fit;
+}
+
+function fitOfLoss({ name, works, roles, missing }: Match, wrong: WrongValue): Fit {
+  const isOmission = FAMILIES[name] === "omission";
+  const write = isOmission ? (roles.failed ?? missing) : (roles.otherWrite ?? roles.write);
+  const own = write === undefined || isOmission || write.protocol === "file" ? stepsOf(works) : [write];
+  const lost = writersOf([...(write ? withInner(write) : []), ...(isOmission ? [] : own)], wrong);
+  const subject = subjectOf(own, wrong);
+  if (subject === "other") return "no";
+  if (wrong.fact.type === "missing") return subject === "wrong" ? "yes" : "maybe";
+  if (wrong.fact.type !== "changed") return areInserts(lost) ? "no" : "maybe";
+  return byAmounts(lost, -1, wrong);
+}
+
+function fitOfLostUpdate({ roles: { read, otherRead = read, otherWrite } }: Match, wrong: WrongValue): Fit {
+  const { number, fact } = wrong;
+  const lost = otherWrite as Exchange;
+  if (fact.type === "missing") return subjectOf([lost], wrong) === "wrong" ? "yes" : "maybe";
+  const amount = number && computedAmountOf(otherRead as Exchange, lost, number.quantity);
+  if (number === undefined || !amount) return "maybe";
+  return amount * number.excess < 0 ? "yes" : "no";
+}
+
+function fitOfRace(match: Match, wrong: WrongValue): Fit {
+  const { name, works, roles } = match;
+  const subject = subjectOf(stepsOf(works), wrong);
+  if (subject === "other") return "no";
+  const racing = [roles.write, roles.otherWrite].filter((one) => one !== undefined);
+  const writers = writersOf(racing, wrong).filter((one) => meet(writesOf(one), wrong.source.accesses));
+  if (writers.length === 0) return "maybe";
+  if (name === "lost-update") return fitOfLostUpdate(match, wrong);
+  if (FAMILIES[name] !== "race") return "maybe";
+  // Both requests went ahead, where one would have held back.
+  if (wrong.fact.type === "changed") return byAmounts(writers, 1, wrong);
+  if (wrong.fact.type === "missing") return areInserts(writers) ? "no" : "maybe";
+  return subject === "wrong" ? "yes" : "maybe";
+}
+
+export function fitOf(match: Match, wrong: WrongValue): Fit {
+  if (wrong.isDoubtful === true) return "maybe";
+  const family = FAMILIES[match.name];
+  if (family === "repeat") return fitOfRepeat(match, wrong);
+  return family === "omission" || family === "loss" ? fitOfLoss(match, wrong) : fitOfRace(match, wrong);
+}
