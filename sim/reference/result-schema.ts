@@ -104,6 +104,7 @@ const listOf = (items: object) => ({ type: "array", items }) as const;
 const userError = { node: text, atNs: nanoseconds("When it happened."), message: text, stack: text } as const;
 
 const story = { type: "object", description: "The requests that wrote what the assertion read, their steps with source lines, and the `pattern` if one fits. "
+  + "`differences` compares what `check` read with a rerun that passes; `possiblePatterns` are two that both fit. "
   + "A read's `saw` is the write that it returned. `job.blockers` are the taken, unfinished jobs of the job's queue. "
   + "`job` follows a job that never finished, and `lastingError` is the error that requests keep getting." };
 

@@ -72,7 +72,7 @@ const summaryOf = ({ summary, lostChanges = [], story, longerRun }: PostMortem):
       1,
       0,
       ...lostChanges.map((lost) => `${lostChangeText(lost)}.`),
-      ...(story && (story.pattern ?? story.job ?? story.lastingError)
+      ...(story && (story.pattern ?? story.job ?? story.lastingError ?? story.differences)
         ? [headlineOf(story), experimentOf(story) ?? []].flat()
         : []),
       ...(longerRun ? [longerRunText(longerRun)] : []),

@@ -246,7 +246,8 @@ export function leadOf(story: DataStory): string[] {
   return (pattern ?? job ?? lastingError ?? hang) ? [...causeOf(story), ...values] : [...values, ...causeOf(story)];
 }
 
-function causeOf(story: DataStory): string[] {
+/** The lead without the wrong values. */
+export function causeOf(story: DataStory): string[] {
   const { pattern, possiblePatterns, lastingError, job } = story;
   if (possiblePatterns !== undefined) return rivalsText(possiblePatterns, story.steps);
   const stuck = [...(lastingError ? [lastingErrorText(lastingError)] : []), ...(job ? jobSentences(job) : [])];

@@ -1,4 +1,5 @@
 /** A service's failure as plain data: a lane for each request, and their steps in order. A result and a trace store it. */
+import type { Difference } from "./differences.ts";
 import type { Access, MarkId, Moment, Operation, Reply, Work, Fault } from "./exchange.ts";
 import type { Excerpt, StepStack } from "./source.ts";
 import type { JobStep, LastingError, StuckJob } from "./stuck.ts";
@@ -29,6 +30,8 @@ export interface StepBase extends Moment {
   readonly noLine?: "library" | "noDebugInfo" | "unreadable" | "diverged";
   /** How many of them are in helpers that send other things too. */
   readonly helpers?: number;
+  /** Its part in each of the story's `possiblePatterns`. */
+  readonly roleIn?: { readonly [pattern in PatternName]?: Role | "missing" | "response" };
   /** A short report shows the heaviest steps. */
   readonly weight: number;
 }
@@ -110,6 +113,10 @@ export interface DataStory {
   readonly pattern?: PatternName;
   /** What supports the pattern. Earlier versions named patterns without one. */
   readonly experiment?: Experiment;
+  /** In place of `pattern`: two that both fit the wrong values, and that the reruns support. */
+  readonly possiblePatterns?: readonly PatternName[];
+  /** How what the test read differs from a rerun that passes. */
+  readonly differences?: readonly Difference[];
   /** Without a pattern: how many other requests take the same steps, which one experiment cannot all change. */
   readonly repeats?: number;
   /** An instance that does not respond, and how many requests wait there. */
