@@ -246,8 +246,7 @@ export function leadOf(story: DataStory): string[] {
   return (pattern ?? job ?? lastingError ?? hang) ? [...causeOf(story), ...values] : [...values, ...causeOf(story)];
 }
 
-/** The lead without the wrong values. */
-export function causeOf(story: DataStory): string[] {
+function causeOf(story: DataStory): string[] {
   const { pattern, possiblePatterns, lastingError, job } = story;
   if (possiblePatterns !== undefined) return rivalsText(possiblePatterns, story.steps);
   const stuck = [...(lastingError ? [lastingErrorText(lastingError)] : []), ...(job ? jobSentences(job) : [])];

@@ -2,7 +2,7 @@
 import { leadingWords, shorten } from "../../text/shorten.ts";
 import { formatInstant } from "../../text/times.ts";
 import { codeLines } from "./code.ts";
-import { causeOf, experimentOf, fixOf, leadOf } from "./headline.ts";
+import { experimentOf, fixOf, leadOf } from "./headline.ts";
 import { ESSENTIAL, heaviest, ROUTINE, type DataStep, type DataStory } from "./story.ts";
 import { framesText, laneLetter, laneText, readerOf, seenText, stepParts } from "./words.ts";
 
@@ -82,8 +82,8 @@ function partsOf(story: DataStory): { head: string[]; steps: DataStep[]; tail: s
     wrapped(experimentOf(story) ?? "").filter(Boolean),
     fix === undefined ? [] : `Usual fix: ${fix}`,
   ].flat();
-  const causeLines = story.job ? 2 : causeOf(story).flatMap(wrapped).length;
-  const room = (story.pattern === undefined ? LINES.unnamed : LINES.named) - causeLines - 1 - tail.length;
+  const room =
+    (story.pattern === undefined ? LINES.unnamed : LINES.named) - (story.job ? 2 : head.length) - 1 - tail.length;
   const essential = story.steps.filter(({ weight }) => weight >= ESSENTIAL).length;
   const kept = heaviest(story.steps, Math.max(room, Math.min(essential, MAX_ESSENTIAL))).filter(
     ({ weight }) => weight > ROUTINE,
