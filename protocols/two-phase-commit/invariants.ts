@@ -1,4 +1,4 @@
-import type { Invariant, NodeId } from "../../sim/protocol.ts";
+import { changedEntries, entryOf, type Invariant } from "../../sim/protocol.ts";
 import type { State } from "./index.ts";
 
 export const atomicity: Invariant<State, null> = {
@@ -7,18 +7,12 @@ export const atomicity: Invariant<State, null> = {
   fields: ["transactions"],
   begin: () => null,
   onChange(_memory, node, view) {
-    const before = view.before(node)?.transactions ?? {};
-    const conflict = (id: number, phase: string, other: NodeId): boolean =>
-      view.shown(other)?.transactions[id] === (phase === "committed" ? "aborted" : "committed");
-    for (const [key, phase] of Object.entries(view.shown(node)?.transactions ?? {})) {
-      const id = Number(key);
-      if (before[id] === phase || (phase !== "committed" && phase !== "aborted")) continue;
-      const other = view.nodes.find((one) => conflict(id, phase, one));
+    for (const [id, phase] of changedEntries("transactions", view.shown(node) ?? {}, view.before(node))) {
+      if (phase !== "committed" && phase !== "aborted") continue;
+      const opposite = phase === "committed" ? "aborted" : "committed";
+      const other = view.nodes.find((one) => entryOf("transactions", view.shown(one), id) === opposite);
       if (other !== undefined)
-        return {
-          message: `${node} ${phase} transaction ${id}, which ${other} ${view.shown(other)?.transactions[id]}`,
-          nodes: [node, other],
-        };
+        return { message: `${node} ${phase} transaction ${id}, which ${other} ${opposite}`, nodes: [node, other] };
     }
     return undefined;
   },

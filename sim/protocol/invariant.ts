@@ -1,7 +1,7 @@
 /** Properties of what nodes and clients show. */
 import type { ClientId, NodeId, Reply, Request } from "../protocol.ts";
 
-export { changedEntries, recordValues } from "../data/noted-record.ts";
+export { changedEntries, entryOf, recordValues } from "../data/noted-record.ts";
 
 /** What an invariant may see: what every node showed last through `inspect`. */
 export interface View<Shown> {

@@ -8,14 +8,17 @@ import { runAlone } from "../../sim/app/run/run.ts";
 import { PRESET_MODELS } from "../../sim/explain/families.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { load } from "../../sim/scenario/load.ts";
+import type { Scenario } from "../../sim/scenario/scenario.ts";
 
 const FAMILIES = ["raft", "chain", "crdt-or-set", "lww-register", "two-phase-commit", "kafka", "work-queue"];
 const ORDINARY = { keys: 100, nodes: 1, rate: 20, duration: 30, outage: 2 };
 const SIZES = Object.keys(ORDINARY) as (keyof typeof ORDINARY)[];
 const GOAL = 1.5;
+const REPEAT_MICROS = 2_000_000;
 const LIMIT_MS = 900_000;
 
 interface Cost {
+  readonly micros: number;
   readonly microsPerEvent: number;
   readonly bytesPerEvent: number;
   readonly peakMiB: number;
@@ -42,46 +45,58 @@ function rolesOf(protocol: string, factor: number): string {
   return `roles: { ${roles[0]}: ${roles.filter((role) => role === roles[0]).length * factor} }`;
 }
 
-function costOf(protocol: string, size: string, repeats = 1): Cost {
-  const scenario = scenarioOf(protocol, size);
-  const total = { micros: 0, events: 0, bytes: 0, peakMiB: 0 };
-  const onProgress = () => void (total.peakMiB = Math.max(total.peakMiB, process.memoryUsage().heapUsed / 2 ** 20));
-  for (let run = 0; run < repeats; run += 1) {
-    const before = process.cpuUsage();
-    const { events, metrics } = runAlone(scenario, { write: () => {} }, { onProgress }).result;
-    const { user, system } = process.cpuUsage(before);
-    onProgress();
-    total.micros += user + system;
-    total.events += events;
-    total.bytes += metrics["bytes.sent"] ?? 0;
-  }
-  return {
-    microsPerEvent: total.micros / total.events,
-    bytesPerEvent: total.bytes / total.events,
-    peakMiB: total.peakMiB,
-  };
+function costOfOneRun(scenario: Scenario): Cost {
+  let peakMiB = 0;
+  const onProgress = () => void (peakMiB = Math.max(peakMiB, process.memoryUsage().heapUsed / 2 ** 20));
+  const before = process.cpuUsage();
+  const { events, metrics } = runAlone(scenario, { write: () => {} }, { onProgress }).result;
+  const { user, system } = process.cpuUsage(before);
+  onProgress();
+  const micros = user + system;
+  return { micros, microsPerEvent: micros / events, bytesPerEvent: (metrics["bytes.sent"] ?? 0) / events, peakMiB };
 }
 
-function cellText(protocol: string, size: string, ordinary: Cost): string {
+/**
+ * The fastest of several runs. V8's compiler threads count as CPU time, and can triple that of a short run, which would
+ * hide the growth.
+ */
+function costOf(protocol: string, size: string): Cost {
+  const scenario = scenarioOf(protocol, size);
+  let best = costOfOneRun(scenario);
+  for (let spent = best.micros; spent < REPEAT_MICROS;) {
+    const next = costOfOneRun(scenario);
+    spent += next.micros;
+    if (next.micros < best.micros) best = next;
+  }
+  return best;
+}
+
+/** Undefined if the protocol refuses that size. */
+function grownCost(protocol: string, size: string): Cost | undefined {
   try {
-    const grown = costOf(protocol, size);
-    const ratio = grown.microsPerEvent / ordinary.microsPerEvent;
-    const bytes = ratio > GOAL ? ` (bytes ×${(grown.bytesPerEvent / ordinary.bytesPerEvent).toFixed(1)})` : "";
-    return `×${ratio.toFixed(1)}${bytes}, ${grown.peakMiB.toFixed(0)} MiB`;
+    return costOf(protocol, size);
   } catch (error) {
-    if (error instanceof InputError) return "refused";
+    if (error instanceof InputError) return undefined;
     throw error;
   }
 }
 
+function cellText(grown: Cost | undefined, ordinary: Cost): string {
+  if (grown === undefined) return "refused";
+  const ratio = grown.microsPerEvent / ordinary.microsPerEvent;
+  const bytes = ratio > GOAL ? ` (bytes ×${(grown.bytesPerEvent / ordinary.bytesPerEvent).toFixed(1)})` : "";
+  return `×${ratio.toFixed(1)}${bytes}, ${grown.peakMiB.toFixed(0)} MiB`;
+}
+
 /**
- * In its own process. It warms up with a long run, so that compiling does not favour the larger sizes. A forced garbage
- * collection would discard compiled code, so the peak includes garbage.
+ * In its own process. The ordinary run is timed last, when the code is fastest, so an error favours no larger size. A
+ * forced garbage collection would discard compiled code, so the peak includes garbage.
  */
 export function printGrowthRow(protocol: string): void {
-  costOf(protocol, "duration");
-  const ordinary = costOf(protocol, "", 3);
-  const cells = SIZES.map((size) => cellText(protocol, size, ordinary));
+  costOf(protocol, ""); // Warms up.
+  const grown = SIZES.map((size) => grownCost(protocol, size));
+  const ordinary = costOf(protocol, "");
+  const cells = grown.map((cost) => cellText(cost, ordinary));
   console.log(`| \`${protocol}\` | ${ordinary.microsPerEvent.toFixed(0)} µs | ${cells.join(" | ")} |`);
 }
 
