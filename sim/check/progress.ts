@@ -27,12 +27,20 @@ interface Waiting {
   firstOperation: number;
   /** That operation has ended without an answer. */
   gaveUp: boolean;
+  /** When that operation got a prompt error, or else -1. */
+  errorNs: number;
+  /** How many operations it has started since that moment. */
+  tries: number;
   /** When it first had an operation answered that had begun after that moment; -1 where it had none. */
   answeredNs: number;
   /** Its last answer, and the last one before `answeredNs`; -1 where there was none. */
   lastNs: number;
   lastBeforeNs: number;
 }
+
+const NO_ATTEMPT = {
+  firstNs: -1, firstEvent: -1, firstOperation: -1, gaveUp: false, errorNs: -1, tries: 0, answeredNs: -1,
+};
 
 export interface Recovery {
   readonly ns: number;
@@ -184,6 +192,12 @@ export class Progress implements TraceSink {
     if (blocked?.failure !== undefined && this.#servesEveryKey()) return { ...base, verdict: "fail", ...blocked };
     const since = this.#sinceText(format);
     if (asked.length === 0) return { ...base, verdict: "unknown", detail: `no client started an operation after ${since}` };
+    const untried = asked.find(([, client]) => this.#hasTriedOnce(client));
+    if (untried !== undefined) {
+      const attempt = `its only attempt after ${since} failed at ${format(untried[1].errorNs)}`;
+      const detail = `${clientOf(untried[0])} may have recovered: ${attempt} (to decide it, raise the rate)`;
+      return { ...base, verdict: "unknown", detail };
+    }
     const isFailing = stalled !== undefined || asked.some(([, { gaveUp }], index) => gaveUp && fates[index] === "open");
     if (isFailing || !fates.includes("on") || (isShort && fates.includes("open"))) {
       const detail = `the run ended at ${format(endNs)}, before every client had had ${format(withinNs)} to complete an operation after ${since}`;
@@ -223,6 +237,7 @@ export class Progress implements TraceSink {
     this.#kindStalls.invoke(event.name, event);
     const client = this.#client(event.node);
     client.open += 1;
+    client.tries += 1;
     if (client.firstNs >= 0) return;
     client.firstNs = event.time;
     client.firstEvent = event.id;
@@ -240,7 +255,10 @@ export class Progress implements TraceSink {
       this.#keys.end(event);
       this.#kindStalls.end(event.name, event, isAnswer);
     }
-    if (!isAnswer && event.operation === client.firstOperation) client.gaveUp = true;
+    if (!isAnswer && event.operation === client.firstOperation) {
+      client.gaveUp = true;
+      if (event.reason !== "timeout" && event.time - client.firstNs < LONG_WAIT_NS) client.errorNs = event.time;
+    }
     if (!isAnswer) return;
     if (client.answeredNs < 0) {
       if (event.operation >= this.#firstOperation) client.answeredNs = event.time;
@@ -253,12 +271,12 @@ export class Progress implements TraceSink {
   #client(endpoint: number): Waiting {
     let client = this.#clients.get(endpoint);
     if (client === undefined) {
-      client = { round: -1, open: 0, openBefore: 0, firstNs: -1, firstEvent: -1, firstOperation: -1, gaveUp: false, answeredNs: -1, lastNs: -1, lastBeforeNs: -1 };
+      client = { ...NO_ATTEMPT, round: -1, open: 0, openBefore: 0, lastNs: -1, lastBeforeNs: -1 };
       this.#clients.set(endpoint, client);
     }
     if (client.round === this.#round) return client;
     const { open, lastNs } = client;
-    return Object.assign(client, { round: this.#round, openBefore: open, firstNs: -1, firstEvent: -1, firstOperation: -1, gaveUp: false, answeredNs: -1, lastBeforeNs: lastNs });
+    return Object.assign(client, NO_ATTEMPT, { round: this.#round, openBefore: open, lastBeforeNs: lastNs });
   }
 
   /** The clients that went on: they began something after the last fault, or are waiting still for what they began before. */
@@ -267,7 +285,15 @@ export class Progress implements TraceSink {
     return all.filter(([, { firstNs, openBefore }]) => firstNs >= 0 || openBefore > 0);
   }
 
-  #fate({ firstNs, answeredNs, gaveUp }: Waiting, withinNs: number, endNs: number): Fate {
+  /** One prompt error, as on a connection to a former primary, is no stall if other clients were served afterwards. */
+  #hasTriedOnce({ errorNs, tries }: Waiting): boolean {
+    if (errorNs < 0 || tries > 1 || this.#isScripted) return false;
+    return [...this.#clients.values()].some(({ lastNs }) => lastNs > errorNs);
+  }
+
+  #fate(client: Waiting, withinNs: number, endNs: number): Fate {
+    if (this.#hasTriedOnce(client)) return "open";
+    const { firstNs, answeredNs, gaveUp } = client;
     const waitsSinceNs = Math.max(this.#sinceNs, firstNs);
     if (answeredNs >= 0) return answeredNs - waitsSinceNs <= withinNs ? "on" : "late";
     if (waitsSinceNs + withinNs <= endNs) return "late";

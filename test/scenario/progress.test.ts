@@ -55,6 +55,14 @@ describe("progress after the last fault", () => {
     expect(judged([invoke(490, C1, 0), faultEnd(500), ok(505, C1, 0), invoke(510, C1, 1), ok(590, C1, 1)])).toEqual(["pass", 90]);
   });
 
+  it("one prompt error decides nothing if another client is served later, but a second error or a timeout does", () => {
+    const error = [faultEnd(500), invoke(510, C2, 0), info(515, C2, 0, "disconnected")];
+    const served = [invoke(520, C1, 1), ok(530, C1, 1)];
+    expect(judged([...error, ...served])[0]).toBe("unknown");
+    expect(judged([...error, ...served, invoke(540, C2, 2), info(545, C2, 2, "disconnected")])[0]).toBe("fail");
+    expect(judged([faultEnd(500), invoke(510, C2, 0), info(515, C2, 0), ...served])[0]).toBe("fail");
+  });
+
   it("one client of two that gets nothing is enough to fail", () => {
     expect(judged([faultEnd(500), invoke(510, C1, 0), ok(520, C1, 0), invoke(510, C2, 1)])).toEqual(["fail", null]);
   });
