@@ -1,5 +1,6 @@
 /** A queue over HTTP whose jobs get stuck in several ways. The scenario's fault is the known cause. */
 import { expect, test } from "vitest";
+import { attempter, shrink } from "../../../sim/campaign/shrink/shrink.ts";
 import { run } from "../../../sim/run/run.ts";
 import { detailLines } from "../../../sim/scenario/outcome/thrown.ts";
 import { folders } from "../async/support.ts";
@@ -92,6 +93,23 @@ test("a job is followed to the worker that died with it, and a longer run does n
   });
   expect(longerRun?.failedNs).toBeGreaterThan(360e9);
   expect(text).toMatch(/Stuck work: job-7 .* of worker at 1\.200s.* A longer run does not recover/);
+});
+
+test("shrinking first tries the call and the fault of the job's story", async () => {
+  const services = { queue: { run: "./queue.js" }, mail: { run: "./mail.js" }, worker: { run: "./worker.js" } };
+  const pauses = [2, 3, 4, 5, 6, 7].map((n) => ({ at: `${n * 400 + 1000}ms`, for: "10ms", pause: "mail" }));
+  const { source, protocol } = parse({
+    services: { ...services, worker: { ...services.worker, after: "queue" } },
+    test: "./test.js",
+    workload: { clients: 1, script: [{ at: "1s", client: "c1" }], until: "2s" },
+    faults: [{ at: "1200ms", for: "100ms", kill: "worker" }, ...pauses],
+  });
+  const protocols = { [protocol.name]: protocol };
+  const attempt = attempter({ text: source, file: "-", overrides: [], mostEvents: 1e6 }, { protocols });
+  const [target] = (await attempt(source)).failures;
+  // The other attempt is the control without faults.
+  const { text, faults } = await shrink(source, { attempt, protocols, target: target!, mostAttempts: 2 });
+  expect([faults, text]).toEqual([1, expect.stringContaining("kill: worker")]);
 });
 
 test("a longer run brackets a recovery that takes 310 s", () => {
