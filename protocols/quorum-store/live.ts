@@ -19,8 +19,9 @@ export const live: Live<State, Options> = {
     );
     const suffice = (nodes: readonly string[]): boolean => isReached(level, nodes, { replicas, coordinator: at, N });
     const placed = `${key} is stored on ${list(replicas)}.`;
-    const needed = `${option}=${level} needs ${countsPerDataCentre(level) ? "others" : blockFor(level, N)}`;
     const reached = reachable(at, replicas);
+    const more = reached.length === 0 ? "at least one" : "others";
+    const needed = `${option}=${level} needs ${countsPerDataCentre(level) ? more : blockFor(level, N)}`;
     if (!suffice(reached)) return `${placed} ${at} reaches ${reached.length || "none"} of them, and ${needed}.`;
     const trusted = replicas.filter((node) => isUp(coordinator, node));
     if (suffice(trusted)) return undefined;

@@ -7,6 +7,7 @@ import { lostAppend } from "../check/lost-append.ts";
 import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";
 import { replayDrawn } from "./idle.ts";
 import { syntheticTrace } from "./open.ts";
+import { FIRST_VISIT } from "./panes.ts";
 
 let base = "";
 beforeAll(async () => {
@@ -117,17 +118,21 @@ slowBrowserTest("what cannot be opened is named, with what would open it, and wh
   await expect.poll(() => page.textContent(".run-title h1")).toBe("A made-up run");
 });
 
-browserTest("a dropped configuration file runs its preset, with its settings, labels and remedies", async (page) => {
-  await openStartPage(page);
-  await drop(page, "sentinel.conf", "sentinel monitor m 10.0.0.1 6379 2\nsentinel down-after-milliseconds m 2000\n");
-  await replayDrawn(page);
-  await page.click(".settings summary");
-  expect(await page.locator(".settings tr", { hasText: "down-after" }).innerText()).toMatch(/2000\s+default 30000/);
-  expect(await page.innerText("#app")).not.toMatch(/controller-\d|ctl\d/);
-  expect(await page.textContent(".jump-leader .jump-count")).toMatch(/^\d+\/2$/);
-  await page.click("text=Why no leader?");
-  expect(await page.textContent(".operation-card")).toContain("wait for down-after-milliseconds (2000)");
-  await page.click(".what-if summary");
-  await page.locator(".what-if-settings button").first().click();
-  await page.locator(".compare-figures svg", { hasText: /Gained: .*lost writes instead of/ }).waitFor();
-});
+browserTest(
+  "a dropped configuration file runs its preset, with its settings, labels and remedies",
+  async (page) => {
+    await openStartPage(page);
+    await drop(page, "sentinel.conf", "sentinel monitor m 10.0.0.1 6379 2\nsentinel down-after-milliseconds m 2000\n");
+    await replayDrawn(page);
+    await page.click(".settings summary");
+    expect(await page.locator(".settings tr", { hasText: "down-after" }).innerText()).toMatch(/2000\s+default 30000/);
+    expect(await page.innerText("#app")).not.toMatch(/controller-\d|ctl\d/);
+    expect(await page.textContent(".jump-leader .jump-count")).toMatch(/^\d+\/2$/);
+    await page.click("text=Why no leader?");
+    expect(await page.textContent(".operation-card")).toContain("wait for down-after-milliseconds (2000)");
+    await page.click(".what-if summary");
+    await page.locator(".what-if-settings button").first().click();
+    await page.locator(".compare-figures svg", { hasText: /Gained: .*lost writes instead of/ }).waitFor();
+  },
+  FIRST_VISIT,
+);

@@ -44,7 +44,8 @@ export class Intro {
     const { protocol } = setup;
     const intro = introOf(protocol);
     if (intro === undefined) return [this.#summary(protocol)];
-    if (isFresh && isUnchanged(setup, intro)) return [h("h2", {}, intro.title), h("p", {}, intro.description)];
+    if (isFresh && isUnchanged(setup, intro))
+      return [h("h2", {}, intro.title), h("p", {}, ...withCode(intro.description))];
     const click = (): void => void this.#player.playScenario(setupOfScenario(intro.source));
     const label = intro.protocol === protocol ? "Show me" : `Show me ${intro.protocol}`;
     const button = h("button", { type: "button", class: "live-button", click }, icon("play"), label);

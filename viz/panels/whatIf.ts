@@ -36,10 +36,7 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
   const live = h("div");
   const fromBeginning = h("div", { class: "what-if-beginning" });
   const problem = h("p", { class: "menu-note", role: "status" });
-  const button = { class: "story-button", title: "Rerun the scenario with a change and compare the outcomes" };
-  const parts = [settings, list, live, fromBeginning, problem];
-  const element = menu(button, [h("span", {}, "What if…")], parts, view.closed);
-  element.classList.add("what-if");
+  const element = menuOf([settings, list, live, fromBeginning, problem], view);
   let shown = "";
 
   const ask = async (change: Change | undefined, use: (scenario: Runnable) => void): Promise<void> => {
@@ -81,6 +78,13 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
     list.replaceChildren(...choicesNow(view, offer));
   }
   return { element, update };
+}
+
+function menuOf(parts: readonly HTMLElement[], { closed }: View): HTMLDetailsElement {
+  const button = { class: "story-button", title: "Rerun the scenario with a change and compare the outcomes" };
+  const element = menu(button, [h("span", {}, "What if…")], parts, closed);
+  element.classList.add("what-if");
+  return element;
 }
 
 function item(title: string, below: string, click: () => void): HTMLElement {

@@ -8,6 +8,7 @@ import { scenarioFrom } from "../../../viz/workerRun.ts";
 import { browserTest, serveViewer } from "../browser.ts";
 import { drawn } from "../idle.ts";
 import { at, LAPTOP, open, press, results, skip } from "./hands.ts";
+import { fragmentOf } from "../../../viz/live/address.ts";
 
 let base = "";
 beforeAll(async () => {
@@ -93,7 +94,8 @@ browserTest(
 browserTest(
   "a preset's client writes where it is drawn, and Show me plays the preset",
   async (page) => {
-    await open(page, `${base}#live=cassandra`);
+    const setups = [{ protocol: "cassandra", nodes: 3 }];
+    await open(page, `${base}#${await fragmentOf({ setups, actions: [] })}`);
     await at(page, "n3", "Isolate");
     for (const name of ["n3", "n1"]) {
       await at(page, name, "Write k1");
