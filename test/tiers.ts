@@ -55,6 +55,7 @@ export const LONG = `
   cli/run-unpersisted guests/async/network protocols/harm-counted scenario/empty-checks
   protocols/work-queue/pollers guests/services/consumers campaign/design/certainty
   scenario/every-protocol cli/version-2 cli/assess campaign/assess
+  guests/services/wrong-values
   explain/advice cli/preset-files cli/namesake protocols/crdt/fanout
   architecture/models campaign/additional-runs campaign/papers campaign/shrink-declared walk/walks
 `

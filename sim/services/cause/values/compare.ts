@@ -12,7 +12,9 @@ import { tablesOf } from "./tables.ts";
 
 /** The test's last reads are the closest to its assertion. */
 const MAX_READS = 200;
-const MAX_FACTS = 3;
+/** Each is compared with each match. */
+const MAX_WRONG = 12;
+const MAX_FACTS = 4;
 
 const isQuery = (one: Exchange): boolean => one.accesses.length > 0 && isRead(one);
 const lastOfEach = (reads: readonly Exchange[]): Exchange[] => [
@@ -64,6 +66,13 @@ function namedIn(message: string, all: readonly WrongValue[]): readonly WrongVal
   return named.length > 0 ? named : all;
 }
 
+/** One of each type comes first, so that many differences of one type hide no other. */
+function firstOf(wrong: readonly WrongValue[], count: number): WrongValue[] {
+  const kindOf = ({ fact, isDoubtful = false }: WrongValue): string => `${fact.type} ${isDoubtful}`;
+  const firsts = wrong.filter((one, at) => wrong.findIndex((other) => kindOf(other) === kindOf(one)) === at);
+  return [...new Set([...firsts, ...wrong])].slice(0, count);
+}
+
 /** What a call reads during the run depends on its timing, which a rerun changes. */
 export const isComparable = ({ failed, failure }: Focus): boolean =>
   failure.name === "check" && failed?.exchanges.some((one) => isQuery(one) && tablesOf(one) !== undefined) === true;
@@ -87,16 +96,15 @@ export function wrongValuesOf(focus: Focus, rerun: Recording | undefined): reado
       .flatMap(selectorOf);
     return one.otherIds.length > 0 ? one : { ...one, otherIds: peers };
   });
-  const wrong = namedIn(failure.message, withPeers);
+  const wrong = firstOf(namedIn(failure.message, withPeers), MAX_WRONG);
   return wrong.some(({ isDoubtful }) => !isDoubtful) ? wrong : [];
 }
 
-/** One of each type comes first, so that many changes of one kind hide no other. */
-export function factsOf(wrong: readonly WrongValue[]): Difference[] {
-  const facts = wrong.flatMap(({ fact, isDoubtful }) => (isDoubtful ? [] : fact));
-  const firsts = facts.filter(({ type }, at) => facts.findIndex((one) => one.type === type) === at);
-  return [...new Set([...firsts, ...facts])].slice(0, Math.max(MAX_FACTS, firsts.length));
-}
+export const factsOf = (wrong: readonly WrongValue[]): Difference[] =>
+  firstOf(
+    wrong.filter(({ isDoubtful }) => !isDoubtful),
+    MAX_FACTS,
+  ).map(({ fact }) => fact);
 
 /** The first id of each, as a word of a request. */
 export const subjectsOf = (wrong: readonly WrongValue[]): string[] =>
