@@ -18,6 +18,8 @@ export class Group {
   readonly #part: string;
   #leader: string | undefined;
   #showsRoles = false;
+  /** At the last review. */
+  #roles: ReadonlyMap<string, string> = new Map();
   /** Roles alone do not show that a leader needs votes: a lock or an operator may appoint it. */
   #hasVoters: boolean;
 
@@ -33,8 +35,21 @@ export class Group {
     return new Electorate(this.#world, this.#part).shortfallOf(node) === undefined;
   }
 
-  review(event: number, nowNs: number): void {
+  /** During a gap of a protocol that has no election events: whether the node has taken another role. */
+  hasNewRole(node: number): boolean {
+    if (this.open === undefined || this.reportsElections || node >= this.#world.nodes.length) return false;
+    const { id, acting } = this.#world.node(node);
+    try {
+      return this.#roles.has(id) && Object(acting?.show()).role !== this.#roles.get(id);
+    } catch {
+      return false;
+    }
+  }
+
+  /** `origin`: the timer from which the event descends. */
+  review(event: number, nowNs: number, origin?: { readonly node: string; readonly timer: string }): void {
     const electorate = new Electorate(this.#world, this.#part);
+    this.#roles = electorate.roles;
     // Without roles, nothing shows who leads.
     this.#showsRoles ||=
       electorate.leaders.length > 0 || [...electorate.roles.values()].some((role) => ELECTING.includes(role));
@@ -56,7 +71,9 @@ export class Group {
       text !== undefined ? { type: "declared", text } : this.#hasVoters ? electorate.shortfall : undefined,
       nowNs,
     );
-    if (!this.reportsElections) for (const node of candidates.filter(isQuorate)) phases.stand(node, nowNs);
+    if (this.reportsElections) return;
+    for (const node of candidates.filter(isQuorate))
+      phases.stand(node, nowNs, origin?.node === node ? origin.timer : undefined);
   }
 
   close(nowNs: number, isOpen: boolean): void {

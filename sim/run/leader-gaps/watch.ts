@@ -56,7 +56,10 @@ export class LeaderGapWatch implements TraceSink {
     else if (kind === "emit" && this.#changesRoles(name)) {
       if (withinPart(name) === "election.started") this.#onElection(event);
       else this.#review(id, time);
-    } else if (time >= this.#nextNs && this.#disturbance === undefined) this.#review(id, time);
+    } else if (this.#disturbance === undefined) {
+      const hasNewRole = this.#isInGap && kind === "send" && this.#groups.get("")?.hasNewRole(event.node);
+      if (hasNewRole || time >= this.#nextNs) this.#review(id, time);
+    }
   }
 
   annotation(annotation: Annotation): void {
@@ -106,7 +109,7 @@ export class LeaderGapWatch implements TraceSink {
   #review(event: number, nowNs: number, andThen?: () => void): void {
     if ((this.#reviewsLeft -= 1) < 0) return this.#stop();
     try {
-      for (const group of this.#groups.values()) group.review(event, nowNs);
+      for (const group of this.#groups.values()) group.review(event, nowNs, this.#origins.get(event));
       andThen?.();
     } catch {
       // The run reports an `inspect` or a `quorums` that throws.
