@@ -21,12 +21,30 @@ function checkedKey(key: unknown, call: string): string {
   );
 }
 
+interface Scan {
+  readonly prefix: string;
+  readonly keys: readonly string[];
+}
+
+const MAX_SCANNED = 4;
+
+/** The first rows that one scan of a prefix has and another lacks. If there are none, all rows of a small result. */
+function keysBehind(scans: readonly Scan[]): string[] {
+  const lacking = scans.flatMap(({ prefix, keys }) => {
+    const peers = scans.filter((other) => other.prefix === prefix).map((other) => new Set(other.keys));
+    return keys.filter((key) => peers.some((peer) => !peer.has(key)));
+  });
+  const all = [...new Set(scans.flatMap(({ keys }) => keys))];
+  return lacking.length > 0 ? lacking.slice(0, MAX_SCANNED) : all.length <= MAX_SCANNED ? all : [];
+}
+
 class Evaluation {
   checks = 0;
   readonly failures: { readonly message: string; readonly keys: readonly string[] }[] = [];
   readonly #opened = new Map<string, FinalStore>();
   /** The keys that the rule has read with `get` since its last check. */
   #read: string[] = [];
+  readonly #scans: Scan[] = [];
   /** The keys of writes to a user's store that have no response. */
   readonly #uncertain = new Set<string>();
 
@@ -59,7 +77,11 @@ class Evaluation {
         this.#read.push(checkedKey(key, `${use.name}.get`));
         return valueOf(key);
       },
-      scan: (prefix = "") => keys.filter((key) => key.startsWith(prefix)).map((key) => ({ key, value: valueOf(key) })),
+      scan: (prefix = "") => {
+        const found = keys.filter((key) => key.startsWith(prefix));
+        this.#scans.push({ prefix, keys: found });
+        return found.map((key) => ({ key, value: valueOf(key) }));
+      },
     };
     return new Proxy(store, {
       get(_, name) {
@@ -79,9 +101,12 @@ class Evaluation {
         'For example: check(order !== null, "the order is missing", key)',
       );
     const read = this.#read.splice(0);
+    const scans = this.#scans.splice(0);
     if ([...named, ...read].some((key) => this.#uncertain.has(key))) return;
     this.checks += 1;
-    if (!holds) this.failures.push({ message, keys: [...new Set(named.length > 0 ? named : read)] });
+    if (holds) return;
+    const keys = named.length > 0 ? named : read.length > 0 ? read : keysBehind(scans);
+    this.failures.push({ message, keys: [...new Set(keys)] });
   }
 }
 

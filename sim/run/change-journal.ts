@@ -6,6 +6,7 @@ import type { TraceEvent } from "../trace/event.ts";
 import { isCall, isWrite, keysOf, shownOf, shownRows } from "./change-entries.ts";
 import type { Call, CallEntry, Entry, Task } from "./change-entries.ts";
 import { SeenWrites, type RowWrite } from "./seen-writes.ts";
+import { scansPast } from "./skipped-rows.ts";
 
 /** These bound the steps that it keeps. Of a longer request it keeps the first and the last steps. */
 const MAX_REQUESTS = 20_000;
@@ -144,6 +145,12 @@ export class ChangeJournal {
     return [...this.#byCause]
       .filter(([, { written }]) => keys.some((key) => written.has(key) && written.get(key)! <= until))
       .map(([cause, { isBroken }]) => ({ cause, isBroken }));
+  }
+
+  /** The requests whose scans went past the row of this key. */
+  skippersOf(key: string): number[] {
+    const entries = [...this.#byCause.values()].flatMap(({ kept }) => kept);
+    return scansPast(key, entries).map(({ call }) => call.task.input.cause);
   }
 
   /** Undefined if the request never reached a service. */

@@ -99,3 +99,38 @@ test("the first attempt of shrinking keeps only the story's operations, and drop
   const shrunk = await shrink(text, { attempt, protocols, target: target!, mostAttempts: 1 });
   expect(shrunk).toMatchObject({ attempts: 1, faults: 0, operations: 2 });
 });
+
+test("a rule that only compares two scans follows the missing row, and the scans that went past it", () => {
+  const invoices = defineArchitecture({
+    name: "invoices",
+    uses: { db: "raft", books: "raft" },
+    services: {
+      shop: {
+        *bill({ value }: any, { db, sleep }: any): any {
+          if (value === 1) yield* sleep(ms(1000));
+          yield* db.write(`invoice/${value}`, value);
+        },
+      },
+      exporter: {
+        *copy(_: any, { db, books }: any): any {
+          for (const { key, value } of yield* db.scan("invoice/", { after: yield* books.read("cursor") }))
+            yield* books.batch([
+              { write: key, value },
+              { write: "cursor", value: key },
+            ]);
+        },
+      },
+    },
+    every: { "exporter.copy": ms(400) },
+    eventually: {
+      "all are copied": ({ db, books }: any, check: any) =>
+        check(db.scan("invoice/").length === books.scan("invoice/").length, "one is missing"),
+    },
+  } as any);
+  const text = textOf(["at: 1s, bill: k, value: 1", "at: 1.1s, bill: k, value: 2"], "roles: { db: 1, books: 1 }");
+  const story = run(text, { protocols: { shop: invoices as any } }).changeStory!;
+  expect(story.key).toBe("invoice/1");
+  expect(story.steps.map((step) => changeStepLine(step, story)).join("\n")).toMatch(
+    /db\.scan.*returns \[\{key: invoice\/2[^]*db stores invoice\/1[^]*after: invoice\/2.*returns \[\]/,
+  );
+});

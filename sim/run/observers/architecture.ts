@@ -87,7 +87,8 @@ function storyOf(run: Run, journal: ChangeJournal, results: readonly Expectation
     const writers = followed.keys || isAssertion ? journal.writersOf(keys, event!) : [];
     // An assertion often fails because an earlier request left its work half done.
     const related = isAssertion ? writers.filter(({ isBroken }) => isBroken).slice(-MAX_RELATED) : writers;
-    return story(invariant, keys, [...new Set([...causes, ...related.map(({ cause }) => cause)])], event);
+    const skippers = followed.keys && !isAssertion ? journal.skippersOf(key) : [];
+    return story(invariant, keys, [...new Set([...causes, ...related.map(({ cause }) => cause), ...skippers])], event);
   }
   const levels = run.scenario.expect.flatMap((one) => (one.type === "consistency" ? [one.level] : []));
   const level = results.find(({ name, key }) => key !== undefined && levels.includes(name));

@@ -202,7 +202,19 @@ export interface DeploymentOptions {
   readonly endingDelayNs?: number;
   /** In a rerun that looks for a slow recovery: `durationNs` of the run that failed. */
   readonly originalDurationNs?: number;
+  /** In a lengthened rerun: the original's limit, because a later start would make it another run. */
+  readonly startupLimitNs?: number;
 }
+
+/** How long the test waits for services that are neither listening nor idle, and for a first leader. */
+export const startupLimitOf = ({ startupLimitNs, durationNs }: DeploymentOptions): number =>
+  startupLimitNs ?? durationNs / 3;
+
+export const lengthenedBy = (options: DeploymentOptions, addedNs: number): DeploymentOptions => ({
+  ...options,
+  durationNs: options.durationNs + addedNs,
+  startupLimitNs: startupLimitOf(options),
+});
 
 /** What the services' own source files show, without their packages. */
 export interface CodeFacts {

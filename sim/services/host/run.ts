@@ -2,6 +2,7 @@
 import { ms, seconds } from "../../kernel/time.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
 import {
+  startupLimitOf,
   TEST_MACHINE,
   type Condition,
   type DeploymentOptions,
@@ -279,6 +280,6 @@ export class RunningServices implements ServicesRun {
   /** Whether each service is listening or idle. The wait for a `run` service takes at most a third of the run. */
   get isReady(): boolean {
     const { now } = this.orchestrator;
-    return [...this.members.values()].every((member) => member.isReady(now, this.options.durationNs / 3));
+    return [...this.members.values()].every((member) => member.isReady(now, startupLimitOf(this.options)));
   }
 }

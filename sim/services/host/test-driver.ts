@@ -5,7 +5,7 @@ import type { AnyMessage, Completion, Operation } from "../../protocol.ts";
 import { ACTION, type TestAction } from "../../runtime/process.ts";
 import type { CallOutcome, Orchestrator, Oversights, TestStage, UserError } from "../../runtime/process.ts";
 import { FINAL } from "../../runtime/program.ts";
-import { DEQUEUED, LEADER_TIMER, TEST_MACHINE } from "../../scenario/services/config.ts";
+import { DEQUEUED, LEADER_TIMER, startupLimitOf, TEST_MACHINE } from "../../scenario/services/config.ts";
 import type { ServiceReport, TestError, TestOutcome } from "../../guests/async/service-bridge.ts";
 import { CHECK, CheckSchedule } from "./check-schedule.ts";
 import { factsOf } from "./code-facts.ts";
@@ -192,7 +192,7 @@ export class TestDriver {
 
   /** Calls may overlap, because one that asks a paused instance never returns. */
   #askLeader(): void {
-    const patienceNs = Math.min(FIRST_LEADER_NS, this.#run.options.durationNs / 3);
+    const patienceNs = Math.min(FIRST_LEADER_NS, startupLimitOf(this.#run.options));
     if (!this.#hasStarted && this.#orchestrator.now - this.#setupEndNs >= patienceNs) this.#start();
     this.#orchestrator.setTimer(TEST_MACHINE, LEADER_TIMER, (this.leadership as LeaderWatch).nextPollNs());
     this.#call({ stage: "leader" }, { nodes: this.#run.options.deployment.cluster?.instances });

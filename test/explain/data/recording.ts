@@ -90,9 +90,9 @@ export class Script {
     for (const work of this.#works) if (names.nodes[work.node] === node) work.interruption ??= from;
   }
 
-  /** Fails a check that does `read`. */
-  failure(message: string, read: (check: Work) => unknown) {
-    const check = this.work("check");
+  /** Fails a check, or a call of `client`, that does `read`. */
+  failure(message: string, read: (check: Work) => unknown, name = "check") {
+    const check = this.work(name === "check" ? "check" : "call");
     read(check);
     check.end = this.#tick();
     const recording = {
@@ -104,7 +104,7 @@ export class Script {
       links: this.links,
       lastEventAt: () => check.end!.event,
     };
-    return [recording, { name: "check", node: "test", atNs: check.end.timeNs, message }] as const;
+    return [recording, { name, node: "test", atNs: check.end.timeNs, message }] as const;
   }
 
   /** A script cannot be rerun, so its best match is taken to be supported. */

@@ -9,11 +9,11 @@ import { rows, Script } from "./recording.ts";
 type Read = (script: Script, check: Work, isFailing: boolean) => unknown;
 
 /** `play` makes the steps of the failing run, or those of a rerun. A control delays a call or `check`, and fails. */
-function explained(play: (script: Script, isFailing: boolean) => void, read: Read, message = "wrong") {
+function explained(play: (script: Script, isFailing: boolean) => void, read: Read, message = "wrong", name = "check") {
   const runOf = (isFailing: boolean) => {
     const script = new Script();
     play(script, isFailing);
-    return script.failure(message, (check) => read(script, check, isFailing));
+    return script.failure(message, (check) => read(script, check, isFailing), name);
   };
   const rerun: Rerun = ({ onRecorded, advanced }) => {
     onRecorded?.(runOf(false)[0]);
@@ -153,4 +153,80 @@ test.each([
     for (const work of works) script.sql(work, "UPDATE t SET n = 8 WHERE id = 1");
   };
   expect(explained(play, sql("SELECT n FROM t", rows("n", failing), rows("n", passing))).pattern).toBe(pattern);
+});
+
+const upsert =
+  (assignment: string): Write =>
+  (script, work, n) =>
+    script.sql(
+      work,
+      `INSERT INTO t (job, state) VALUES ('job-${n}', 'new') ON CONFLICT (job) DO UPDATE SET ${assignment}`,
+    );
+
+test.each([
+  ["tries = t.tries + 1", undefined],
+  ["due = t.due + 1", "retry"],
+])("for a count of paid rows that is too low, a repeated upsert of %s has the pattern %s", (assignment, pattern) => {
+  const read = sql("SELECT count(*) AS n FROM t WHERE due = 0", rows("n", "2"), rows("n", "3"));
+  expect(explained(repeating(upsert(assignment), false), read).pattern).toBe(pattern);
+});
+
+test("a missing member selects the steps although it has no digit", () => {
+  const play = (script: Script): void => {
+    for (const word of ["ash", "pine", "elm", "fir", "oak"]) script.http(script.work("job"), `POST /add/${word}`);
+    script.kill("db");
+  };
+  const { text } = explained(play, http(["ash", "elm", "fir", "oak"], ["ash", "pine", "elm", "fir", "oak"]));
+  expect(text.match(/POST \/add\/\w+/g)).toEqual(["POST /add/pine"]);
+});
+
+test("the steps include the write that a job overwrote after its read", () => {
+  const play = (script: Script): void => {
+    const pay = (n: number) => script.sql(script.work(), `UPDATE t SET state = 'paid' WHERE job = 'job-${n}'`);
+    const review = script.work("job");
+    script.sql(review, "SELECT job FROM t WHERE state = 'new'", rows("job", "job-8"));
+    for (const n of [8, 9, 10, 11]) pay(n);
+    script.sql(review, "UPDATE t SET state = 'reviewed' WHERE job = 'job-8'");
+    pay(12);
+  };
+  const { text } = explained(
+    play,
+    sql("SELECT count(*) FROM t WHERE state = 'paid'", rows("count", "4"), rows("count", "5")),
+  );
+  expect(text).toMatch(/'new'.*'paid' WHERE job = 'job-8'.*'reviewed'/);
+});
+
+test("a repeat without which the test still fails leaves the pattern of the missing member", () => {
+  const runOf = (isRepeating: boolean, isDying: boolean) => {
+    const script = new Script();
+    repeatingAndDying(script, isDying);
+    const jobs = ["job-5", ...(isRepeating ? ["job-5"] : []), "job-7", ...(isDying ? [] : ["job-40"])];
+    return script.failure("wrong", (check) => script.sql(check, "SELECT job FROM t", rows("job", ...jobs)));
+  };
+  const [recording, failure] = runOf(true, true);
+  const [reset, kill] = recording.faults;
+  const rerun: Rerun = ({ onRecorded, advanced, isFaultFree, postponed }) => {
+    onRecorded?.(runOf(!isFaultFree, false)[0]);
+    return isFaultFree || advanced || postponed?.includes(1) ? "passed" : "same";
+  };
+  const story = storyOf({ ...recording, faults: [reset!, { ...kill!, fault: 1 }] }, failure, rerun);
+  expect(story?.pattern).toBe("partial-write");
+});
+
+test.each([
+  ["whose pop got no reply", true, undefined],
+  ["that is still queued", false, "retry"],
+])("if `client` fails, a missing job %s leaves the pattern: lost %s, %s", (_, isLost, pattern) => {
+  const play = (script: Script, isFailing: boolean): void => {
+    script.redis(script.work("setup"), "RPUSH q job-5 job-40", "2");
+    const worker = script.work("job");
+    const first = insert(script, worker, 5);
+    if (!isFailing) return void insert(script, worker, 40);
+    if (isLost) delete script.redis(worker, "LPOP q", "job-40").received;
+    loseReply(script, first);
+    insert(script, worker, 5);
+  };
+  const read = sql("SELECT job FROM t", rows("job", "job-5", "job-5"), rows("job", "job-5", "job-40"));
+  const story = explained(play, read, "wrong", "client");
+  expect([story.pattern, story.text.includes("lacks job-40")]).toEqual([pattern, isLost]);
 });

@@ -35,6 +35,11 @@ const { parse } = project(
         if (method === "POST") sent.push(url.slice(1));
         response.end(method === "POST" ? "ok" : JSON.stringify(sent));
       }).listen(80);`,
+    "late.js": `import { createServer } from "node:http"; setTimeout(() => createServer().listen(80), 1e7);`,
+    // It passes if the workload starts after 3.5 s.
+    "early.js": `import assert from "node:assert"; let startMs;
+      export const client = async () => void (startMs ??= Date.now() % 60_000);
+      export const check = async () => assert.ok(startMs > 3500, "too early");`,
     // Redis's side of the wire: a restart forgets the scripts.
     "scripts.js": `import { createServer } from "node:net"; let isLoaded = false;
       createServer((socket) => socket.once("data", (data) => {
@@ -117,6 +122,14 @@ test("a longer run brackets a recovery that takes 310 s", () => {
   expect(longerRun?.failedNs).toBeLessThan(311.6e9);
   expect(longerRun?.recoveredNs).toBeGreaterThan(311.5e9);
   expect(longerRun!.recoveredNs! / longerRun!.failedNs).toBeLessThan(1.3);
+});
+
+test("a longer run waits as long as the original for a service that does not listen", () => {
+  const services = { late: { run: "./late.js" } };
+  const workload = { clients: 1, script: [{ at: "100ms", client: "c1" }], until: "1s" };
+  const faults = [{ at: "200ms", for: "10ms", pause: "late" }];
+  const { result } = run(parse({ services, test: "./early.js", duration: "3s", workload, faults }), { explains: true });
+  expect(result.services!.longerRun).toEqual({ name: "check", failedNs: expect.any(Number) });
 });
 
 test.each([

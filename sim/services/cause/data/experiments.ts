@@ -291,6 +291,11 @@ export class Trials {
     return undefined;
   }
 
+  /** Whether the test has failed in the same words in a rerun without its steps. */
+  isRefuted(match: Match): boolean {
+    return this.#verdicts.get(match) === "refuted";
+  }
+
   /** The first that no trial has decided. */
   firstOpen(candidates: readonly Match[]): Finding | undefined {
     for (const match of candidates) {

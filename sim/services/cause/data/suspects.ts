@@ -11,6 +11,7 @@ import {
   type Fault,
 } from "../../../explain/data/exchange.ts";
 import { ancestryOf, replyValues, treeOf, type Focus } from "./focus.ts";
+import { overwrittenIn } from "./overwritten.ts";
 import type { Match } from "./patterns/match.ts";
 import type { LoggedError } from "./recorder.ts";
 import { tokensIn } from "./tokens.ts";
@@ -245,7 +246,11 @@ export function suspectsOf(focus: Focus, match: Match | undefined, isNarrow = fa
   const first = match === undefined ? likeliest(focus) : isShown ? match.works : [...match.works, reader];
   const others = isNarrow
     ? []
-    : [...disturbersOf(first, focus), ...(match ? directWriters(focus) : overtakerOf(first, focus))];
+    : [
+        ...(match ? [] : overwrittenIn(first, focus)),
+        ...disturbersOf(first, focus),
+        ...(match ? directWriters(focus) : overtakerOf(first, focus)),
+      ];
   const works = [...new Set([...first, ...others])].slice(0, MAX_WORKS + 1);
   const ofRestart =
     works

@@ -5,7 +5,7 @@ import { DataRecorder } from "../data/recorder.ts";
 import type { TraceEvent } from "../../../trace/event.ts";
 import { outsiders } from "../../../world/endpoints.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
-import type { DeploymentOptions } from "../../../scenario/services/config.ts";
+import { lengthenedBy, type DeploymentOptions } from "../../../scenario/services/config.ts";
 import type { TestFailure } from "../../../scenario/services/result.ts";
 import type { FaultConfig } from "../../../world/config.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
@@ -47,7 +47,7 @@ function changed({ scenario, world: { schedules, postponement } }: Run, change: 
   });
   const old = world.options as unknown as DeploymentOptions;
   const addedNs = delayNs + extraNs;
-  const options = { ...old, checkFromNs: old.checkFromNs + delayNs, durationNs: old.durationNs + addedNs };
+  const options = { ...lengthenedBy(old, addedNs), checkFromNs: old.checkFromNs + delayNs };
   return { ...scenario, world: { ...world, faults, options, withheld: hold, duration: world.duration + addedNs } };
 }
 

@@ -5,7 +5,7 @@ import { rerun, type Run } from "../../../run/run.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
 import { FINAL } from "../../../runtime/program.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
-import type { DeploymentOptions } from "../../../scenario/services/config.ts";
+import { lengthenedBy, type DeploymentOptions } from "../../../scenario/services/config.ts";
 import type { TimedNote } from "../../../world/node/supervisor.ts";
 
 const MAX_EXTRA_NS = seconds(1_200);
@@ -25,7 +25,7 @@ function prolonged(scenario: Scenario, name: LongerRun["name"]): Scenario {
     return { ...scenario, ...(deployment && { deployment: { ...deployment, recoversWithinNs } }) };
   }
   const old = world.options as unknown as DeploymentOptions;
-  const options = { ...old, durationNs: old.durationNs + MAX_EXTRA_NS, originalDurationNs: old.durationNs };
+  const options = { ...lengthenedBy(old, MAX_EXTRA_NS), originalDurationNs: old.durationNs };
   return { ...scenario, world: { ...world, options, duration: world.duration + MAX_EXTRA_NS } };
 }
 

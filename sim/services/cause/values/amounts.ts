@@ -32,12 +32,27 @@ function ofRedis({ shape, values }: Exchange): number | undefined {
 
 const summedIn = ({ shape }: Exchange): string | undefined => /\bsum \( (\w+) \)/.exec(shape)?.[1];
 
+/** Whether the query uses none of the columns that the statement's SET assigns. */
+function assignsUnread({ shape }: Exchange, read: Exchange): boolean {
+  const assigned = / set (.*?)(?: where | returning |$)/.exec(shape)?.[1]?.match(/(?<=^|, )\w+(?= =)/g) ?? [];
+  const used = read.shape.replaceAll("count ( * )", "").split(/[ .]/);
+  return read.protocol === "sql" && assigned.length > 0 && ![...assigned, "*"].some((one) => used.includes(one));
+}
+
+/** Whether it is an upsert whose repeat finds the first attempt's row, and changes nothing that the query uses. */
+export function isIdempotentFor(write: Exchange, read: Exchange): boolean {
+  const [, inserted = "", target] = /^insert (.*) on conflict \( (.*?) \) do update /.exec(write.shape) ?? [];
+  const isKeyed = target?.split(" , ").every((column) => inserted.split(" ").includes(column)) === true;
+  return isKeyed && assignsUnread(write, read);
+}
+
 /** Whether it is an UPDATE that does not have the number's column. An alias hides which column that is. */
-export function isOfOtherColumns({ shape }: Exchange, quantity: Quantity): boolean {
+export function isOfOtherColumns(write: Exchange, quantity: Quantity): boolean {
   const { read, column } = quantity;
+  const { shape } = write;
   const isPlain = read.protocol === "sql" && !/^select .*(\b(as|count|min|max|avg)\b|[-+]).* from /.test(read.shape);
   const isUsed = shape.split(" ").includes(summedIn(read) ?? column);
-  return isPlain && column !== "" && shape.startsWith("update ") && !isUsed;
+  return shape.startsWith("update ") && ((isPlain && column !== "" && !isUsed) || assignsUnread(write, read));
 }
 
 function ofSql({ text }: Exchange, { verb, where }: Access, { read, column }: Quantity): number | undefined {

@@ -98,8 +98,11 @@ export function chooseMatch(focus: Focus, rerun: Rerun | undefined, faultFree: F
   if (first === undefined || trial === undefined) return withoutPattern(matches, trials, wrong);
   const later = candidates.slice(candidates.indexOf(first) + 1);
   const rival = later.find((one) => isRival(first, one) && isSupported(one));
-  // A value that the pattern cannot explain may be the one that failed the test.
-  if (rival === undefined && trial.experiment.type !== "sequence" && first.fits.includes("no")) return { wrong };
+  // A value that the pattern cannot explain may have failed the test, unless that fails without its cause too.
+  const isTolerated = (at: number): boolean =>
+    candidates.some(({ match, fits }) => fits[at] === "yes" && trials.isRefuted(match));
+  const isPartial = first.fits.some((fit, at) => fit === "no" && !isTolerated(at));
+  if (rival === undefined && trial.experiment.type !== "sequence" && isPartial) return { wrong };
   const finding = trials.controlled(trial);
   return { finding, ...(rival && finding.experiment && { rival: rival.match }), wrong };
 }

@@ -1,4 +1,4 @@
-/** Finds the values that were wrong: those that a failed `check` read, and does not read in a rerun that passes. */
+/** Finds the values that were wrong: those that a failed assertion read, and does not read in a rerun that passes. */
 import type { Difference } from "../../../explain/data/differences.ts";
 import type { Exchange, Work } from "../../../explain/data/exchange.ts";
 import { isRead } from "../../../wire/operation.ts";
@@ -6,6 +6,7 @@ import { treeOf, type Focus } from "../data/focus.ts";
 import type { Recording } from "../data/recorder.ts";
 import { tokensIn } from "../data/tokens.ts";
 import { writeTo } from "./amounts.ts";
+import { lostSoFar } from "./midway.ts";
 import { differencesIn, MAX_VALUES, selectorOf, shortValue, type WrongValue } from "./results.ts";
 import { ComparedRun, includesValue, keyTokensOf } from "./runs.ts";
 import { tablesOf } from "./tables.ts";
@@ -28,7 +29,8 @@ export const lastCheckOf = ({ works }: Recording): Work | undefined =>
 
 /** Its result is undefined if the read cannot be compared. */
 function comparerOf(focus: Focus, rerun: Recording): (read: Exchange) => WrongValue[] | undefined {
-  const fromEvent = lastCheckOf(rerun)?.start.event ?? Infinity;
+  const isFinal = focus.failure.name === "check";
+  const fromEvent = isFinal ? (lastCheckOf(rerun)?.start.event ?? Infinity) : 0;
   const rerunReads = rerun.works.flatMap(({ exchanges }) => exchanges).filter(({ sent }) => sent.event >= fromEvent);
   const failed = new ComparedRun(focus.recording.works);
   const passed = new ComparedRun(rerun.works);
@@ -37,7 +39,8 @@ function comparerOf(focus: Focus, rerun: Recording): (read: Exchange) => WrongVa
   return (read) => {
     const alike = rerunReads.filter(({ text }) => text === read.text);
     // After a failover, another server answers.
-    const twin = alike.findLast(({ server }) => server === read.server) ?? alike.at(-1);
+    const last = alike.findLast(({ server }) => server === read.server) ?? alike.at(-1);
+    const twin = isFinal ? last : (alike.find(({ sent }) => sent.timeNs >= read.sent.timeNs) ?? last);
     const tables = tablesOf(read);
     const rerunTables = twin && tablesOf(twin);
     if (tables === undefined || twin === undefined || rerunTables === undefined) return undefined;
@@ -73,9 +76,8 @@ function firstOf(wrong: readonly WrongValue[], count: number): WrongValue[] {
   return [...new Set([...firsts, ...wrong])].slice(0, count);
 }
 
-/** What a call reads during the run depends on its timing, which a rerun changes. */
 export const isComparable = ({ failed, failure }: Focus): boolean =>
-  failure.name === "check" && failed?.exchanges.some((one) => isQuery(one) && tablesOf(one) !== undefined) === true;
+  failure.name !== "setup" && failed?.exchanges.some((one) => isQuery(one) && tablesOf(one) !== undefined) === true;
 
 /** Empty if nothing can be compared, or if nothing differs beyond doubt. */
 export function wrongValuesOf(focus: Focus, rerun: Recording | undefined): readonly WrongValue[] {
@@ -96,7 +98,8 @@ export function wrongValuesOf(focus: Focus, rerun: Recording | undefined): reado
       .flatMap(selectorOf);
     return one.otherIds.length > 0 ? one : { ...one, otherIds: peers };
   });
-  const wrong = firstOf(namedIn(failure.message, withPeers), MAX_WRONG);
+  const named = namedIn(failure.message, withPeers);
+  const wrong = firstOf(failure.name === "check" ? named : lostSoFar(named, failure.atNs), MAX_WRONG);
   return wrong.some(({ isDoubtful }) => !isDoubtful) ? wrong : [];
 }
 
@@ -106,6 +109,8 @@ export const factsOf = (wrong: readonly WrongValue[]): Difference[] =>
     MAX_FACTS,
   ).map(({ fact }) => fact);
 
-/** The first id of each, as a word of a request. */
+/** The first id of each, as a word of a request. The name of a changed value may be a field, which any request has. */
 export const subjectsOf = (wrong: readonly WrongValue[]): string[] =>
-  wrong.flatMap(({ ids: [id = ""], isDoubtful }) => (isDoubtful || !/\d/.test(id) ? [] : keyTokensOf(id).slice(0, 1)));
+  wrong.flatMap(({ ids: [id = ""], isDoubtful, fact }) =>
+    isDoubtful || (fact.type === "changed" && !/\d/.test(id)) ? [] : keyTokensOf(id).slice(0, 1),
+  );

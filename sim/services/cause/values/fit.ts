@@ -4,7 +4,7 @@ import type { PatternName } from "../../../explain/data/story.ts";
 import { treeOf } from "../data/focus.ts";
 import { meet, type Match } from "../data/patterns/match.ts";
 import { tokensIn } from "../data/tokens.ts";
-import { amountOf, computedAmountOf, isOfOtherColumns, writeTo } from "./amounts.ts";
+import { amountOf, computedAmountOf, isIdempotentFor, isOfOtherColumns, writeTo } from "./amounts.ts";
 import type { WrongValue } from "./results.ts";
 import { dataOf, includesValue } from "./runs.ts";
 
@@ -88,7 +88,9 @@ function fitOfRepeat({ name, roles }: Match, wrong: WrongValue): Fit {
   const attempts = [write, roles.otherWrite as Exchange].flatMap(withInner);
   // Duplicate work repeats its other steps too.
   const steps = name === "retry" ? attempts : [...attempts, ...stepsOf([write.work])];
-  const writers = writersOf(steps, wrong);
+  const isHarmless = (one: Exchange): boolean =>
+    isIdempotentFor(one, wrong.source.read) && attempts.filter(({ text }) => text === one.text).length > 1;
+  const writers = writersOf(steps, wrong).filter((one) => !isHarmless(one));
   const subject = subjectOf(wrong.fact.type === "changed" ? steps : attempts, wrong);
   if (subject === "other") return "no";
   const stored = attempts.filter((one) => writesOf(one).length > 0 && !one.handler?.exchanges.length);

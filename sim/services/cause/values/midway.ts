@@ -1,0 +1,24 @@
+/** Which differences count if `client` or `always` fails. Most then only show that work is still in progress. */
+import { hasGoneWrong } from "../data/suspects.ts";
+import { MAX_VALUES, shortValue, type WrongValue } from "./results.ts";
+import { dataOf, includesValue, type ComparedRun } from "./runs.ts";
+
+/** Whether the last write that had the member was a pop whose reply was lost, or one whose process then died. */
+function isDropped(id: string, { writes }: ComparedRun, atNs: number): boolean {
+  const [last] = writes
+    .filter((one) => one.sent.timeNs <= atNs && includesValue(new Set(dataOf(one)), id))
+    .sort((a, b) => b.order - a.order);
+  if (last === undefined || !last.accesses.some(({ verb }) => verb === "take")) return false;
+  return hasGoneWrong(last) || (last.work.interruption?.timeNs ?? Infinity) <= atNs;
+}
+
+/** The members that were dropped, and beside them the repeated ones. Empty if none was dropped. */
+export function lostSoFar(all: readonly WrongValue[], atNs: number): WrongValue[] {
+  const lost = all.flatMap((one): WrongValue[] => {
+    if (one.fact.type !== "missing") return [];
+    const ids = one.ids.filter((id) => isDropped(id, one.source.failed, atNs));
+    const fact = { ...one.fact, values: ids.slice(0, MAX_VALUES).map(shortValue), count: ids.length };
+    return ids.length === 0 ? [] : [{ ...one, ids, fact }];
+  });
+  return lost.length === 0 ? [] : [...lost, ...all.filter(({ fact }) => fact.type === "repeated")];
+}
