@@ -1,5 +1,5 @@
 /** The labels of what the page shows now. `dom.ts` applies them to every text that is not code. */
-import { labeller, labelsOf, sharedLabels } from "../sim/explain/labels.ts";
+import { changesText, labeller, labelsOf, sharedLabels } from "../sim/explain/labels.ts";
 import type { Names } from "../sim/explain/names.ts";
 
 let toLabels = labeller({});
@@ -13,5 +13,11 @@ export function useLabelsOf(headers: readonly Pick<Names, "nodes" | "drawn">[]):
 
 export const labelled = (text: string): string => toLabels(text);
 
-/** For what the user types. */
-export const withIds = (text: string): string => toIds(text);
+/** Returns to the ids if the labels would change a key or a value that the user has entered. */
+export function keepAsWritten(own: unknown): void {
+  if (changesText(toLabels, own)) useLabelsOf([]);
+}
+
+/** For a query. A key is the user's own text, and is never shown under a label. */
+export const withIds = (text: string): string =>
+  text.replace(/\S+/g, (term) => (/^-?key:/.test(term) ? term : toIds(term)));

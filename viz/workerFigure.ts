@@ -18,7 +18,7 @@ export function figureOf(
   const hasStaleReads = Boolean(result?.metrics?.["staleness.share"]);
   const model = modelOfRun(trace, []).model ?? (hasStaleReads ? recognise(eventsOf(trace)) : undefined);
   const facts = readFacts(trace, { steps: summary?.steps ?? [], timeline: protocol?.timeline, model });
-  return buildFigure(trace.header, facts, result, summary);
+  return buildFigure(trace.header, { ...facts, refusals: protocol?.refusals }, result, summary);
 }
 
 /** Undefined if a block is damaged. Such a trace must still open, with the figure that its index gives. */

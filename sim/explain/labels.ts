@@ -8,6 +8,7 @@ import { roleName, type Names } from "./names.ts";
 export type Labels = { readonly [id: string]: string };
 
 export function labelsOf({ nodes, drawn }: Pick<Names, "nodes" | "drawn">): Labels {
+  if (drawn?.keepsIds === true) return {};
   const ofNodes = nodes.map((node) => [
     node,
     node.replace(/^controller(?=-\d+$)/, (role) => roleName(role, { drawn })),
@@ -21,6 +22,16 @@ export const sharedLabels = (all: readonly Labels[]): Labels =>
   Object.fromEntries(
     all.flatMap((one) => Object.entries(one)).filter(([id, label]) => all.every((other) => other[id] === label)),
   );
+
+/**
+ * Labels replace words in finished sentences, which may quote the user's text. If they would change any string in
+ * `own`, a run must be shown with its ids.
+ */
+export function changesText(label: (text: string) => string, own: unknown): boolean {
+  if (typeof own === "string") return label(own) !== own;
+  if (typeof own !== "object" || own === null) return false;
+  return Object.entries(own).some(([key, value]) => label(key) !== key || changesText(label, value));
+}
 
 /** Replaces whole words. */
 export function labeller(labels: Labels): (text: string) => string {

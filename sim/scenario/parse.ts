@@ -1,6 +1,7 @@
 /** From a scenario's text to a {@link Scenario}, or to every mistake in it at once. */
 import type { Node } from "yaml";
 import { isMap, isScalar } from "yaml";
+import { labelsOf } from "../explain/labels.ts";
 import { declareMetrics } from "../metrics/index.ts";
 import type { AnyProtocol } from "../protocol.ts";
 import { withMutant } from "../protocol.ts";
@@ -333,11 +334,12 @@ function checkWhole(file: ScenarioFile, protocol: AnyProtocol | undefined, reade
 }
 
 /** What selectors may name beside nodes and zones. */
-function namedBy(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): Pick<Cast, "clientNames" | "roles" | "partitions"> {
+function namedBy(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): Pick<Cast, "clientNames" | "roles" | "partitions" | "labels"> {
   const hasOptions = !reader.diagnostics.length;
   const partitions = protocol?.partitions && (hasOptions ? protocol.partitions.names(file.options ?? {}) : "unknown");
   return { clientNames: file.clientNames, roles: [...(file.deployment?.services.map(({ name }) => name) ?? Object.keys(protocol?.roles ?? file.services ?? {})),
-    ...countedKinds(protocol).map(([kind]) => kind)], partitions };
+    ...countedKinds(protocol).map(([kind]) => kind)], partitions,
+    labels: labelsOf({ nodes: file.nodes ?? [], drawn: protocol?.drawn }) };
 }
 
 /** As the text runs: the file first, then what the command line put in. */

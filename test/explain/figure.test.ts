@@ -192,3 +192,53 @@ test("a broker's bar names its partitions, or counts them if they are many", () 
   expect(labelsWith(3)).toEqual([0, 1, 2].map((partition) => `leader, orders-${partition}`));
   expect(labelsWith(12)).toEqual(Array(3).fill("leader, 4 partitions"));
 });
+
+test("an aborted transaction is drawn as refused, with the protocol's reason", () => {
+  const figure = figureFrom(`protocol: two-phase-commit
+nodes: 3
+duration: 4s
+faults: [{ at: 1s, crash: n3 }]
+workload:
+  script:
+    - { at: 500ms, client: c1, write: k, value: 1, to: n1 }
+    - { at: 2s, client: c1, write: k, value: 2, to: n1 }
+expect: { invariants: true }`);
+  expect(harmSentence(figure)).toContain("1 of 2 operations were refused.");
+  expect(whyOf(figure, "refused").Why).toContain(protocols["two-phase-commit"]!.refusals!["aborted"]);
+  expect(figureSvg(figure)).toContain("Example (refused): c1: write k 2");
+});
+
+test("the figure says that clients stayed with a dead primary after the failover", () => {
+  const figure = figureFrom(`protocol: redis-sentinel
+options: { down-after-milliseconds: 2000 }
+duration: 12s
+workload: { rate: 5/s, timeout: 1s }
+faults: [{ at: 3s, crash: primary }]
+expect: { invariants: true }`);
+  const svg = figureSvg(figure);
+  expect(svg).toContain("It was sent only to database-1, which was down.");
+  expect(svg).toMatch(/which was down, although database-[23] had taken over/);
+});
+
+test("of a long failure, the figure lists the steps just before the violation", () => {
+  const steps = Array.from(
+    { length: 40 },
+    (_, at) => ({ event: at, timeNs: at, kind: "event", text: `(${at + 1})` }) as const,
+  );
+  const figure = { ...figureFrom("protocol: raft\nduration: 200ms\nexpect: { invariants: true }"), steps };
+  const listed = (svg: string): number[] => [1, 39, 40].filter((step) => svg.includes(`>(${step})</text>`));
+  expect(listed(figureSvg({ ...figure, violation: "" }))).toEqual([39, 40]);
+  expect(listed(figureSvg(figure))).toEqual([1, 40]);
+});
+
+test("one failover is not counted as two leader changes", () => {
+  const { steps } = figureFrom(`protocol: patroni
+options: { ttl: 20, loop_wait: 5, retry_timeout: 5 }
+duration: 26s
+workload: { rate: 1/s }
+faults: [{ at: 2s, crash: primary }]
+expect: { invariants: true }`);
+  expect(steps.map(({ text }) => text)).toEqual(
+    expect.arrayContaining(["the leader lock expires", expect.stringMatching(/is promoted to primary$/)]),
+  );
+});

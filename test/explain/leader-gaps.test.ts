@@ -83,3 +83,11 @@ test.each([
   const duration = rest.includes("synchronous_mode") ? "45s" : "6s";
   expect(gapsOf(protocol, `duration: ${duration}\n${rest}`).map(gapText).join(" ")).toMatch(reason);
 });
+
+test("MongoDB's members without a vote count for no majority", () => {
+  const members = "options: { members: { 3: { votes: 0, priority: 0 }, 4: { votes: 0, priority: 0 } } }";
+  const after = (down: string): readonly LeaderGap[] =>
+    gapsOf("mongodb", `nodes: 5\n${members}\nduration: 4s\nfaults: [{ at: 2s, crash: [${down}] }]`);
+  expect(after("n3, n4, n5")).toEqual([]);
+  expect(after("n1, n2").at(-1)!.phases[0]!.cause).toEqual({ type: "noQuorum", largest: 1, needed: 2, voters: 3 });
+});

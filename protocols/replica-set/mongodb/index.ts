@@ -32,6 +32,7 @@ export const mongodb = definePreset<State, Settings, Context>(replicaSet, {
   name: "mongodb",
   summary: "A MongoDB replica set with `rs.conf()`, a connection string and their defaults. A preset of `replica-set`.",
   resembles: ["MongoDB"],
+  quorums: (_, nodes, { members }) => [{ voters: nodes.filter((_, at) => members?.[at]?.votes !== 0) }],
   sb_preset: {
     model: "replica-set",
     system: "MongoDB 8.3.7",

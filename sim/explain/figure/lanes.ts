@@ -8,6 +8,8 @@ import type { RoleSpan, RunFigure } from "./model.ts";
 const MOST_LAG_POINTS = 150;
 /** A label with less room says nothing. */
 const MIN_NOTE_WIDTH = 70;
+/** One write in flight must not fill a lane. */
+const MIN_LAG_SCALE = 7;
 const MOST_LABELS = 12;
 
 export interface Lane {
@@ -51,7 +53,7 @@ export function drawLanes(
   lanes: readonly Lane[],
   height: number,
 ): void {
-  const mostBehind = Math.max(1, ...lanes.map(({ behind }) => Math.max(0, ...behind)));
+  const mostBehind = Math.max(MIN_LAG_SCALE, ...lanes.map(({ behind }) => Math.max(0, ...behind)));
   for (const lane of lanes) {
     const middle = canvas.y + height / 2;
     const line = new LabelLine(frame.left, frame.right);

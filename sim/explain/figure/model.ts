@@ -7,13 +7,24 @@ import type { Step } from "../steps/step.ts";
 import type { Labels } from "../labels.ts";
 
 /** How an operation is drawn. Where operations overlap, the later kind is shown. */
-export const marks = ["served", "pending", "delayed", "timedOut", "failed", "stale", "discarded", "lost"] as const;
+export const marks = [
+  "served",
+  "pending",
+  "refused",
+  "delayed",
+  "timedOut",
+  "failed",
+  "stale",
+  "discarded",
+  "lost",
+] as const;
 export type Mark = (typeof marks)[number];
 export type MarkCounts = Readonly<Record<Mark, number>>;
 
 export const markLabels: Readonly<Record<Mark, string>> = {
   served: "served",
   pending: "in flight at the end",
+  refused: "refused",
   delayed: "delayed",
   timedOut: "timed out",
   failed: "failed",
@@ -23,12 +34,13 @@ export const markLabels: Readonly<Record<Mark, string>> = {
 };
 
 /** The worst first. */
-export const harmfulMarks: readonly Mark[] = ["lost", "discarded", "stale", "failed", "timedOut", "delayed"];
+export const harmfulMarks: readonly Mark[] = ["lost", "discarded", "stale", "failed", "timedOut", "delayed", "refused"];
 
-export function markOf({ fate, isLost, discarded, stale }: OperationFate): Mark {
+export function markOf({ fate, error, isLost, discarded, stale }: OperationFate): Mark {
   if (isLost) return "lost";
   if (discarded !== undefined) return "discarded";
   if (stale !== undefined) return "stale";
+  if (fate === "served" && error !== undefined) return "refused";
   return fate === "inFlight" ? "pending" : fate;
 }
 
@@ -104,6 +116,8 @@ export interface FigureFacts {
   readonly losses: readonly DataLoss[];
   readonly steps: readonly FigureStep[];
   readonly operations: readonly DescribedOperation[];
+  /** By error: what the protocol means by that refusal. */
+  readonly refusals?: { readonly [error: string]: string } | undefined;
   /** The message whose handler violated the first invariant. */
   readonly trigger?: { readonly node: string; readonly from: string; readonly type: string } | undefined;
   /** The operations have only their times and outcomes, because the trace was too long to read. */
@@ -141,3 +155,9 @@ export interface RunFigure extends FigureFacts {
 
 /** An operation that takes no time still needs a place on a logarithmic scale. */
 export const plottedLatency = ({ sentNs, endNs }: OperationFate): number => Math.max(1_000, endNs - sentNs || 0);
+
+/** Those that fit, with their positions. A violation is the last step, and the steps just before it matter most. */
+export function shownSteps({ steps, violation }: RunFigure, most: number): [at: number, step: FigureStep][] {
+  const all = [...steps.entries()];
+  return violation === undefined ? all.slice(0, most) : all.slice(Math.max(0, all.length - most));
+}

@@ -7,7 +7,7 @@ import { outageText } from "../outages.ts";
 import type { Canvas, Colour } from "./canvas.ts";
 import { MARGIN, type Frame } from "./frame.ts";
 import { drawLanes, lanesOf } from "./lanes.ts";
-import type { FigureStep, Period, RunFigure } from "./model.ts";
+import { shownSteps, type FigureStep, type Period, type RunFigure } from "./model.ts";
 import { arrange, drawPeriods, MOST_LABELS } from "./periods.ts";
 import { drawRows, hasHarm, LABEL_HEIGHT, type Point } from "./rows.ts";
 
@@ -84,20 +84,20 @@ function faultLinesIn(maxHeight: number, faults: number): number {
 }
 
 /** Numbers that would overlap move aside, and a line leads to their time. */
-function drawStepNumbers(canvas: Canvas, frame: Frame, { steps }: RunFigure): Targets["steps"] {
-  const shown = steps.slice(0, Math.min(MOST_STEPS, Math.floor((frame.right - frame.left) / STEP_WIDTH)));
+function drawStepNumbers(canvas: Canvas, frame: Frame, figure: RunFigure): Targets["steps"] {
+  const shown = shownSteps(figure, Math.min(MOST_STEPS, Math.floor((frame.right - frame.left) / STEP_WIDTH)));
   if (shown.length === 0) return [];
   const y = canvas.y + 8;
   let previous = -Infinity;
   canvas.text("steps", MARGIN, y, { colour: "ink-2" });
   canvas.y += STEP_HEIGHT;
-  return shown.map((step, at) => {
+  return shown.map(([position, step], at) => {
     const last = frame.right - STEP_WIDTH * (shown.length - 1 - at);
     const x = (previous = Math.round(Math.min(last, Math.max(previous + STEP_WIDTH, frame.x(step.timeNs)))));
     const stroke = STEP_COLOURS[step.kind];
     canvas.path(`M${x} ${y + 5}L${Math.round(frame.x(step.timeNs))} ${y + 10}`, { stroke });
     canvas.path(`M${x} ${y}h0`, { stroke, width: 14 });
-    canvas.text(String(at + 1), x, y, { size: 9, colour: "panel", isBold: true, anchor: "middle" });
+    canvas.text(String(position + 1), x, y, { size: 9, colour: "panel", isBold: true, anchor: "middle" });
     return { x, y, step };
   });
 }

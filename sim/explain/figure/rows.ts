@@ -13,6 +13,7 @@ export const LABEL_HEIGHT = 14;
 const LOOKS: Readonly<Record<Mark, PathStyle & { readonly shape: string }>> = {
   served: { shape: "h0", stroke: "good", width: 3.4, opacity: 0.6 },
   pending: { shape: "m-2 0h4", stroke: "ink-2", width: 1.5 },
+  refused: { shape: "m-3 2h6l-3-5z", stroke: "accent", width: 1.2 },
   delayed: { shape: "m0-3v6", stroke: "warn", width: 2 },
   timedOut: { shape: "m-3 0a3 3 0 1 1 0 .1", stroke: "warn", width: 1.2 },
   failed: { shape: "m-2-2h4v4h-4z", stroke: "ink-2" },

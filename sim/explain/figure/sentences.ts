@@ -23,6 +23,7 @@ export function harmSentence(figure: RunFigure): string {
     counts.discarded > 0 && `${were(counts.discarded, "acknowledged write")} discarded in conflicts`,
     longest && outageText(longest, "past") + among,
     !longest && unserved > 0 && `${formatCount(unserved)} of ${were(totalIn(figure), "operation")} not served in time`,
+    counts.refused > 0 && `${formatCount(counts.refused)} of ${were(totalIn(figure), "operation")} refused`,
     counts.stale > 0 && `${were(counts.stale, "read")} stale`,
   ].filter((text) => typeof text === "string");
   if (harms.length > 0) return harms.map((text) => `${capitalized(text)}.`).join(" ");
@@ -46,7 +47,10 @@ export function tradeSentences(before: RunFigure, after: RunFigure): string[] {
     ...countDifference("unserved operation", unservedIn(before), unservedIn(after)),
     ...(before.isOutline || after.isOutline
       ? []
-      : countDifference("stale read", before.counts.stale, after.counts.stale)),
+      : [
+          ...countDifference("refused operation", before.counts.refused, after.counts.refused),
+          ...countDifference("stale read", before.counts.stale, after.counts.stale),
+        ]),
     ...latencyDifferences(before, after),
   ];
   if (differences.length === 0)

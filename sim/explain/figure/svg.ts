@@ -3,9 +3,10 @@ import { shorten } from "../../text/shorten.ts";
 import { formatStepTimes } from "../../text/times.ts";
 import { countOf, formatDuration } from "../../text/units.ts";
 import { gapText, gapTitle, mainGaps } from "../leader-gaps.ts";
+import { groupBy } from "./build.ts";
 import { Canvas, escapeXml } from "./canvas.ts";
 import { Frame, MARGIN } from "./frame.ts";
-import { harmfulMarks, markLabels, type RunFigure } from "./model.ts";
+import { harmfulMarks, markLabels, shownSteps, type FigureOperation, type RunFigure } from "./model.ts";
 import { catchUpText, drawPlot, MIN_LABELLED_HEIGHT, MOST_STEPS, STEP_COLOURS, type Targets } from "./plot.ts";
 import { drawLegend } from "./rows.ts";
 import { harmSentence, tradeSentences } from "./sentences.ts";
@@ -19,6 +20,8 @@ const FOOT_HEIGHT = 32;
 const MIN_STACKED_HEIGHT = 150;
 /** Of one text, which may be a user's. */
 const MOST_LETTERS = 300;
+/** Of the operations with one mark. */
+const MOST_EXAMPLES = 3;
 const FONT = "Inter, 'Segoe UI', Roboto, Helvetica, Arial, sans-serif";
 
 export interface Drawing {
@@ -133,10 +136,12 @@ const originOf = (figure: RunFigure): string =>
     `${figure.scenario} · ${figure.protocol} · ${countOf(figure.nodes.length, "node")} · seed ${figure.seed}. ${mediansText(figure)}`,
   );
 
-function drawStepList(canvas: Canvas, { steps }: RunFigure): string[] {
+function drawStepList(canvas: Canvas, figure: RunFigure): string[] {
+  const { steps } = figure;
   const times = formatStepTimes(steps.map(({ timeNs }) => timeNs));
-  // The last step of a failure is the failure.
-  const shown = [...steps.entries()].filter(([at]) => at < MOST_STEPS || at === steps.length - 1);
+  const shown = shownSteps(figure, MOST_STEPS);
+  // The last step is the outcome.
+  if (shown.length > 0 && shown.at(-1)![0] < steps.length - 1) shown.push([steps.length - 1, steps.at(-1)!]);
   canvas.y += 6;
   return shown.map(([at, { kind, text }]) => {
     canvas.text(`${at + 1}`, MARGIN + 14, canvas.y + 8, {
@@ -160,19 +165,33 @@ function drawGaps(canvas: Canvas, { leaderGaps }: RunFigure): string[] {
   });
 }
 
+/** Operations that were not served get one for each frequent reason, because a long outage may have several causes. */
+function examplesOf(figure: RunFigure, alike: readonly FigureOperation[]): FigureOperation[] {
+  const isInFault = ({ sentNs }: FigureOperation): boolean =>
+    figure.faults.some(({ fromNs, untilNs }) => fromNs <= sentNs && sentNs < untilNs);
+  const best = (some: readonly FigureOperation[]): FigureOperation =>
+    some.find(({ reason }) => reason) ?? some.find(isInFault) ?? some[0]!;
+  if (alike.length === 0) return [];
+  if (!["failed", "timedOut", "delayed", "refused"].includes(alike[0]!.mark)) return [best(alike)];
+  return groupBy(alike, (one) => reasonOf(figure, one))
+    .sort((a, b) => b[1].length - a[1].length)
+    .filter(([, some], at) => at === 0 || (at < MOST_EXAMPLES && 10 * some.length >= alike.length))
+    .map(([, some]) => best(some))
+    .sort((a, b) => a.sentNs - b.sentNs);
+}
+
 function drawExamples(canvas: Canvas, figure: RunFigure): string[] {
   canvas.y += 8;
-  return harmfulMarks.flatMap((mark) => {
-    const alike = figure.operations.filter((one) => one.mark === mark);
-    const isInFault = (timeNs: number): boolean =>
-      figure.faults.some(({ fromNs, untilNs }) => fromNs <= timeNs && timeNs < untilNs);
-    const example = alike.find(({ reason }) => reason) ?? alike.find(({ sentNs }) => isInFault(sentNs)) ?? alike[0];
-    if (example === undefined) return [];
-    const error = example.error ? ` (${brief(example.error)})` : "";
-    const text = `Example (${markLabels[mark]}): ${brief(operationTitle(example))}${error}. ${brief(reasonOf(figure, example))}`;
-    canvas.paragraph(text, MARGIN, DOCUMENT_WIDTH - 2 * MARGIN, { size: 12, colour: "ink-2" });
-    return text;
-  });
+  const byMark = harmfulMarks.map((mark) => figure.operations.filter((one) => one.mark === mark));
+  return byMark
+    .flatMap((alike) => examplesOf(figure, alike))
+    .map((example) => {
+      const error = example.error ? ` (${brief(example.error)})` : "";
+      const title = `Example (${markLabels[example.mark]}): ${brief(operationTitle(example))}${error}`;
+      const text = `${title}. ${brief(reasonOf(figure, example))}`;
+      canvas.paragraph(text, MARGIN, DOCUMENT_WIDTH - 2 * MARGIN, { size: 12, colour: "ink-2" });
+      return text;
+    });
 }
 
 function documentOf(canvas: Canvas, width: number, title: string, description = ""): string {

@@ -31,12 +31,28 @@ export function reasonOf(figure: RunFigure, operation: FigureOperation): string 
     return related === undefined
       ? "It lost a conflict, but no acknowledged write has a later timestamp."
       : `It lost to ${related.client}'s ${related.text}, which has a later timestamp. ${acknowledgement(related, "the winner")}.`;
+  if (mark === "refused") return refusalText(figure, operation);
   const down = mark === "timedOut" ? downTarget(figure, operation) : undefined;
-  if (down !== undefined) return `It was sent only to ${down}, which was down.`;
+  if (down !== undefined) return `It was sent only to ${down}, which was down${successorText(figure, down, sentNs)}.`;
   if (reason !== undefined || mark === "served" || mark === "pending") return reason ?? "";
   const outage = figure.outages.find(({ fromNs, untilNs }) => fromNs <= endNs && sentNs <= untilNs);
   if (outage === undefined) return "The run recorded no reason.";
   return `It ran during an outage: ${outageText(outage, "past")}. ${reasonText(outage) ?? ""}`.trim();
+}
+
+function refusalText({ refusals = {} }: RunFigure, { error = "", reason = "" }: FigureOperation): string {
+  const meaning = Object.hasOwn(refusals, error) ? refusals[error] : "The protocol declares this a normal reply.";
+  return `${meaning} ${reason}`.trim();
+}
+
+/** A client may stay with a dead leader after the failover. */
+function successorText({ spans }: RunFigure, down: string, sentNs: number): string {
+  const terms = spans.filter(
+    ({ type, isOfPartitions, fromNs }) => type === "leads" && !isOfPartitions && fromNs <= sentNs,
+  );
+  const current = terms.findLast(({ node, untilNs }) => node !== down && sentNs < untilNs);
+  if (current === undefined || !terms.some(({ node }) => node === down)) return "";
+  return `, although ${current.node} had taken over at ${formatInstant(current.fromNs)}`;
 }
 
 /** The node that received every attempt while it was down. A recorded reason may describe a later fault instead. */
@@ -84,7 +100,7 @@ function outcomeText({ fate, error, answeredBy, sentNs, endNs }: FigureOperation
   const cause = error === undefined || error === "" ? "" : ` (${error})`;
   if (fate === "timedOut") return `Unknown${after}${cause}. It may have taken effect.`;
   const by = answeredBy === undefined ? "" : `, answered by ${answeredBy}`;
-  return `${fate === "failed" ? "Failed" : "Completed"}${after}${cause}${by}.`;
+  return `${fate === "failed" ? "Failed" : cause === "" ? "Completed" : "Refused"}${after}${cause}${by}.`;
 }
 
 function attemptsText({ attempts }: FigureOperation): string {

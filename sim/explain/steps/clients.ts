@@ -57,17 +57,19 @@ export function clusterSteps(survey: Survey, upTo: number, anchor: number, isVio
       .filter((one) => (kind === "node" ? isEarlier(one) : one.event <= upTo))
       .sort((a, b) => Math.abs(a.event - anchor) - Math.abs(b.event - anchor));
   const leaders = near("leader");
-  const changes = leaders.filter(({ event, part }) => event > firstFault && part === leaders[0]!.part).length;
+  const later = leaders.filter(({ event, part }) => event > firstFault && part === leaders[0]!.part);
+  // A decision, such as the expiry of a lock, changes no leader.
+  const changes = later.filter(({ effect }) => effect === "election").length;
   // Without the last election, the reader does not know who leads in the end.
   const last = leaders.filter(({ part }) => part === leaders[0]!.part).sort((a, b) => b.event - a.event)[0];
-  const isSeries = !isViolation && changes > 1 && last!.event > firstFault;
+  const isSeries = !isViolation && later.length > 1 && last!.event > firstFault;
   const shown = isSeries ? [...new Set([leaders[0]!, last!, ...leaders])] : leaders;
   // The elections of a script are what its faults are for.
   const isScript = phasesOf([...survey.faults.values()]) !== undefined;
   const elections = shown.slice(0, isScript ? 5 : 3).map(({ event, timeNs, text, part, effect }, rank): Candidate => {
     const matters = event > firstFault || (isViolation && leaders.filter((one) => one.part === part).length > 1);
     const base = !matters ? WEIGHT.filler : part === undefined ? WEIGHT.topic + 2 : WEIGHT.context + 8;
-    const isLast = isSeries && event === last!.event && effect === "election";
+    const isLast = isSeries && changes > 1 && event === last!.event && effect === "election";
     const more = isLast ? ` (the last of ${changes} leader changes)` : "";
     const weight = base - rank * (isScript ? 1 : isViolation ? 8 : 16);
     return { event, timeNs, kind: "event", text: text + quorumText(event, survey) + more, weight };

@@ -133,6 +133,8 @@ export interface Cast {
   readonly clientNames?: readonly string[] | undefined;
   /** The declared roles and kinds of client. */
   readonly roles?: readonly string[];
+  /** By node: the name under which pages show it, if that differs. */
+  readonly labels?: { readonly [node: string]: string };
   /** `unknown` while the options that name them have errors. */
   readonly partitions?: readonly string[] | "unknown" | undefined;
 }
@@ -189,6 +191,11 @@ function checkName(reader: Reader, spot: Spot, name: string, cast: Cast): void {
   const { nodes, clients, clientNames, zones } = cast;
   if (nodes === undefined || nodes.includes(name)) return;
   const [part] = spot.where.split(".");
+  const id = nodes.find((node) => cast.labels?.[node] === name);
+  if (id !== undefined) {
+    const hint = `pages and figures show ${id} as ${name}, but a scenario needs the id`;
+    return reader.report(spot, suggesting(`there is no node ${quote(name)}`, id), hint);
+  }
   if (name === VICTIM && part === "faults" && reader.at("services") !== undefined) return;
   if (name === EMITTER && part === "faults") return checkEmitter(reader, spot);
   const index = clientIndex(name, clientNames);

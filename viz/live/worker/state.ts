@@ -53,11 +53,18 @@ function newestLeader(nodes: readonly Values[], field: string): Leader | undefin
   return newest && all.every(({ last }) => last <= Math.max(newest.term, newest.last)) ? newest : undefined;
 }
 
-/** A node that runs parts is named by those. Leading a controller's log is not leading the data. */
-function partCaption({ part, role, term }: Span, values: Values, nodes: readonly Values[]): Caption {
+/**
+ * A node that runs parts is named by those, or by `title`, a preset's word for its role. Leading a controller's log is
+ * not leading the data.
+ */
+function partCaption({ part, role, term }: Span, values: Values, nodes: readonly Values[], title?: string): Caption {
   if (part === undefined) return {};
   if (!/-\d+$/.test(part))
-    return { role: `${part} ${role}`, note: isLeading(role) && term >= 0 ? `term ${term}` : "", isLeading: false };
+    return {
+      role: `${title ?? part} ${role}`,
+      note: isLeading(role) && term >= 0 ? `term ${term}` : "",
+      isLeading: false,
+    };
   const fields = Object.keys(values).filter((field) => field.endsWith("/role") && values[field] === "leader");
   const claimed = fields.map((field) => field.split("/")[0]!);
   const isReplaced = (one: string): boolean =>
@@ -99,7 +106,7 @@ export function stateOf(cluster: LiveCluster, key: string, look: Look | undefine
     leader: newestLeader(nodes, seen.field ?? ""),
     shown: shownIn({ ...seen, event: world.events, key, crashed }, source),
     captions: nodes.map((state, node) => ({
-      ...partCaption(spans[node]!, state, nodes),
+      ...partCaption(spans[node]!, state, nodes, Object(drawn?.["roleNames"])[roles?.[node] ?? ""]),
       ...displayed(header, ({ caption }) => caption?.(members[node]!, members, header)),
     })),
   };
