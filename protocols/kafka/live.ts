@@ -50,10 +50,11 @@ export const live: Live<State, Options> = {
     const absent = unreachable(client, leader, `The leader of ${partition}`);
     if (absent !== undefined) return absent;
     const { inFlight = {} } = (state(client) ?? {}) as Partial<Sender>;
+    // A partitioned former leader may still receive requests, which it cannot commit.
+    const isSilent = (broker: string): boolean =>
+      reachable(client, [broker]).length === 0 || reachable(broker, [leader]).length === 0;
     const silent = Object.keys(inFlight).find(
-      (broker) =>
-        inFlight[broker]?.some(({ partitions }) => partitions.includes(partition)) &&
-        reachable(client, [broker]).length === 0,
+      (broker) => inFlight[broker]?.some(({ partitions }) => partitions.includes(partition)) && isSilent(broker),
     );
     if (silent !== undefined)
       return `${client} still waits for ${silent}, the former leader, to respond. It retries after requestTimeout.`;

@@ -242,3 +242,13 @@ expect: { invariants: true }`);
     expect.arrayContaining(["the leader lock expires", expect.stringMatching(/is promoted to primary$/)]),
   );
 });
+
+test("after Kafka's failover, the figure says that the producer still waits for the isolated leader", () => {
+  const figure = figureFrom(`protocol: kafka
+options: { brokerSessionTimeout: 3s, requestTimeout: 9s }
+duration: 14s
+workload: { rate: 5/s, from: 1s, until: 13s, timeout: 30s }
+faults: [{ at: 2s, isolate: broker-1 }]
+expect: { invariants: true }`);
+  expect(figureSvg(figure)).toContain("still waits for broker-1, the former leader");
+});
