@@ -4,7 +4,14 @@ export interface Names {
   readonly clients: readonly string[];
   readonly protocol?: string | undefined;
   /** The protocol's `drawn`, as a trace's header has it. */
-  readonly drawn?: { readonly [Field in "term" | "roleNames" | "messageNames" | "keepsIds"]?: unknown } | undefined;
+  readonly drawn?:
+    | {
+        readonly term?: unknown;
+        readonly roleNames?: unknown;
+        readonly messageNames?: unknown;
+        readonly keepsIds?: unknown;
+      }
+    | undefined;
 }
 
 /** What the protocol calls a term, such as `ballot`. */
