@@ -39,8 +39,9 @@ export function cached<Settings extends object, Options>(
 ): Translate<Settings, Options> {
   const known = new WeakMap<Settings, { readonly nodes: readonly NodeId[]; readonly options: Options }>();
   return (settings, nodes) => {
-    if (known.get(settings)?.nodes !== nodes) known.set(settings, { nodes, options: translate(settings, nodes) });
-    return known.get(settings)!.options;
+    const last = known.get(settings);
+    if (last !== undefined && (last.nodes === nodes || last.nodes.join() === nodes.join())) return last.options;
+    return known.set(settings, { nodes, options: translate(settings, nodes) }).get(settings)!.options;
   };
 }
 

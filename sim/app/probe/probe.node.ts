@@ -3,7 +3,6 @@ import type { Remark } from "../../explain/remarks/remark.ts";
 import type { Registry } from "../../scenario/load.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { plannedModules, registryOf, type LoadedScenario } from "../load/loaded.ts";
-import { openModules } from "../load/open-modules.ts";
 import { probeChecks, probedChecks } from "./probe.ts";
 
 export async function probeModules(
@@ -12,6 +11,8 @@ export async function probeModules(
   runs: number,
 ): Promise<Remark[]> {
   if (probedChecks(loaded.scenario).length === 0) return [];
+  // Loading it takes a tenth of a short run's time.
+  const { openModules } = await import("../load/open-modules.ts");
   const registry = registryOf(await openModules(plannedModules(loaded)));
   return probeChecks((index) => scenarioAt(registry, index), runs);
 }
