@@ -40,8 +40,10 @@ export function cached<Settings extends object, Options>(
   const known = new WeakMap<Settings, { readonly nodes: readonly NodeId[]; readonly options: Options }>();
   return (settings, nodes) => {
     const last = known.get(settings);
-    if (last !== undefined && (last.nodes === nodes || last.nodes.join() === nodes.join())) return last.options;
-    return known.set(settings, { nodes, options: translate(settings, nodes) }).get(settings)!.options;
+    if (last?.nodes === nodes) return last.options;
+    const options = last?.nodes.join() === nodes.join() ? last.options : translate(settings, nodes);
+    known.set(settings, { nodes, options });
+    return options;
   };
 }
 
