@@ -134,12 +134,10 @@ function laterViolationsNote({ run, session }: View, { kind }: RunSummary): HTML
   return h("p", { class: "summary-note" }, h("strong", {}, "Also violated: "), ...links);
 }
 
-function leaderGapNotes({ run, session }: View): HTMLElement[] {
-  return mainGaps(run.story.result?.leaderGaps).map((gap) => {
-    const click = (): void => session.showEvent(gap.event);
-    const title = h("button", { type: "button", class: "link", click }, `${gapTitle(gap)}:`);
-    return h("p", { class: "summary-note leader-gap" }, title, ` ${gapText(gap)}`);
-  });
+function leaderGapNotes({ run }: View): HTMLElement[] {
+  return mainGaps(run.story.result?.leaderGaps).map((gap) =>
+    h("p", { class: "summary-note leader-gap" }, h("strong", {}, `${gapTitle(gap)}: `), gapText(gap)),
+  );
 }
 
 function bottleneckNote({ run: { outcome } }: View): HTMLElement | undefined {

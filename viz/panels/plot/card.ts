@@ -2,7 +2,6 @@
 import { harmfulMarks, markLabels } from "../../../sim/explain/figure/model.ts";
 import type { FigureOperation, Mark, RunFigure } from "../../../sim/explain/figure/model.ts";
 import { explainOperation, operationTitle } from "../../../sim/explain/figure/why.ts";
-import { gapText, gapTitle, mainGaps } from "../../../sim/explain/leader-gaps.ts";
 import { formatCount, formatDuration } from "../../../sim/text/units.ts";
 import { h, iconButton } from "../../dom.ts";
 import type { Session } from "../../model/navigation/session.ts";
@@ -60,19 +59,6 @@ export class OperationCard {
     this.#select(operation);
     const row = list.querySelector<HTMLElement>("[aria-current=true]");
     list.scrollTop = (row?.offsetTop ?? 0) - list.clientHeight / 2;
-  }
-
-  /** In place of the operations: why no leader was elected. */
-  explainGaps(): void {
-    const close = iconButton("cross", "Close the explanation", "", () => this.close());
-    const notes = mainGaps(this.#figure.leaderGaps).map((gap) =>
-      h("p", {}, h("strong", {}, `${gapTitle(gap)}: `), gapText(gap)),
-    );
-    const body = h("div", { class: "operation-why is-wide", tabindex: 0 }, ...notes);
-    this.element.replaceChildren(h("strong", {}, "Elections"), close, body);
-    this.element.hidden = false;
-    this.#onSelect(undefined);
-    close.focus();
   }
 
   close(): void {

@@ -35,7 +35,6 @@ export class RunPlot implements Panel {
       "div",
       { class: "plot-head" },
       h("p", {}, h("strong", {}, leadSentence(figure)), this.#caveat()),
-      figure.leaderGaps.length > 0 && button("Why no leader?", () => card.explainGaps()),
       count > 0 && button("List operations", () => card.list()),
       button("Save SVG", () => saveSvg(figureSvg(figure), figure.scenario)),
     );
