@@ -11,7 +11,7 @@ export async function probeModules(
   runs: number,
 ): Promise<Remark[]> {
   if (probedChecks(loaded.scenario).length === 0) return [];
-  // Loading it takes a tenth of a short run's time.
+  // It imports the services' host and Babel's parser, which most runs do not need.
   const { openModules } = await import("../load/open-modules.ts");
   const registry = registryOf(await openModules(plannedModules(loaded)));
   return probeChecks((index) => scenarioAt(registry, index), runs);
