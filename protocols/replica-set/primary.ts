@@ -11,6 +11,8 @@ import type { Awaited, Context, Of, Progress, State, Write } from "./state.ts";
 export const MAX_BATCH = 200;
 /** MongoDB replicates over TCP, which resends a lost packet after about this long. */
 const RETRANSMISSION = ms(200);
+/** After this many resends without progress, a secondary gets one entry at a time until it acknowledges one. */
+const FULL_RESENDS = 2;
 
 export function becomePrimary(state: State, ctx: Context): void {
   const progress = { matched: 0, next: state.oplog.length, committed: 0, heardAt: ctx.now, checked: null };
@@ -38,15 +40,26 @@ export function replicate(state: State, ctx: Context): void {
   serveReads(state, ctx);
 }
 
-function send({ term, oplog, committed }: State, to: NodeId, from: number, isCatchUp: boolean, ctx: Context): void {
+function send(state: State, to: NodeId, from: number, isCatchUp: boolean, ctx: Context, limit = MAX_BATCH): void {
+  const { term, oplog, committed } = state;
   if (isArbiter(to, ctx)) {
     // It only needs to know that there is a primary.
     if (isCatchUp)
       ctx.send(to, { type: "Oplog", term, from: 0, previousTerm: 0, entries: [], committed: 0, isCatchUp });
     return;
   }
-  const entries = oplog.slice(from, Math.min(oplog.length, from + MAX_BATCH));
+  const entries = oplog.slice(from, Math.min(oplog.length, from + limit));
   ctx.send(to, { type: "Oplog", term, from, previousTerm: termAt(oplog, from), entries, committed, isCatchUp });
+}
+
+const isStalled = ({ resends = 0 }: Progress): boolean => resends > FULL_RESENDS;
+
+/** A real secondary fetches the oplog, so one that is unreachable does not cost its whole backlog at every resend. */
+function resend(state: State, peer: NodeId, ctx: Context): void {
+  const known = state.progress[peer]!;
+  if (known.next < state.oplog.length && !isStalled(known))
+    state.progress[peer] = { ...known, resends: (known.resends ?? 0) + 1 };
+  send(state, peer, known.next, true, ctx, isStalled(state.progress[peer]!) ? 1 : MAX_BATCH);
 }
 
 export function onHeartbeat(state: State, ctx: Context): void {
@@ -56,7 +69,7 @@ export function onHeartbeat(state: State, ctx: Context): void {
   );
   if (reachable.length + 1 < voteMajority(ctx)) return becomeSecondary(state, ctx);
   ctx.setTimer("heartbeat", ctx.options.heartbeatInterval);
-  for (const [peer, { next }] of Object.entries(state.progress)) send(state, peer, next, true, ctx);
+  for (const peer of Object.keys(state.progress)) resend(state, peer, ctx);
 }
 
 /** Resends to a secondary that is behind and has made no progress since the last check. */
@@ -66,8 +79,8 @@ export function onRetransmit(state: State, ctx: Context): void {
   for (const [peer, progress] of Object.entries(state.progress)) {
     const reached = progress.matched + progress.committed;
     const isBehind = !isArbiter(peer, ctx) && reached < state.oplog.length + state.committed;
-    if (isBehind && reached === progress.checked) send(state, peer, progress.next, true, ctx);
     state.progress[peer] = { ...progress, checked: isBehind ? reached : null };
+    if (isBehind && reached === progress.checked) resend(state, peer, ctx);
   }
 }
 
@@ -80,8 +93,11 @@ export function onUpdatePosition(state: State, position: Of<"UpdatePosition">, s
   const matched = Math.max(Math.min(known.matched, resumeFrom ?? Infinity), position.matched);
   const next = Math.min(state.oplog.length, Math.max(matched, resumeFrom ?? (matched > 0 ? 0 : known.next)));
   const committed = Math.max(known.committed, position.committed);
-  state.progress[secondary] = { ...known, matched, next, committed, heardAt: ctx.now };
-  if (resumeFrom !== undefined && next !== known.next) send(state, secondary, next, true, ctx);
+  const hasMoved = next !== known.next;
+  const resends = hasMoved ? 0 : (known.resends ?? 0);
+  state.progress[secondary] = { ...known, matched, next, committed, resends, heardAt: ctx.now };
+  const needsMore = resumeFrom !== undefined || (isStalled(known) && next < state.oplog.length);
+  if (hasMoved && needsMore) send(state, secondary, next, true, ctx);
   advanceCommitPoint(state, ctx);
   handOff(state, ctx);
 }

@@ -57,6 +57,8 @@ export interface Progress {
   readonly next: number;
   readonly committed: number;
   readonly heardAt: number;
+  /** How often the entries from `next` on have been sent again. */
+  readonly resends?: number;
   /** `matched + committed` at the last check for lost messages, or null if nothing was outstanding then. */
   readonly checked: number | null;
 }
