@@ -51,7 +51,7 @@ export function includes(context: Context, other: Context): boolean {
   return true;
 }
 
-export function joinVectors(a: Vector, b: Vector): Vector {
+export function joinVectors(a: Vector, b: Vector): Record<ReplicaId, number> {
   const joined: Record<ReplicaId, number> = { ...a };
   for (const replica in b) joined[replica] = Math.max(joined[replica] ?? 0, b[replica]!);
   return joined;
@@ -59,7 +59,7 @@ export function joinVectors(a: Vector, b: Vector): Vector {
 
 /** What stands apart joins the others as soon as the gap before it is closed. */
 export function joinContexts(a: Context, b: Context): Context {
-  const upTo: Record<ReplicaId, number> = { ...joinVectors(a.upTo, b.upTo) };
+  const upTo = joinVectors(a.upTo, b.upTo);
   const apart: Record<Dot, true> = {};
   const dots = Object.keys({ ...a.apart, ...b.apart })
     .map(partsOf)
@@ -69,5 +69,6 @@ export function joinContexts(a: Context, b: Context): Context {
     if (nth === last + 1) upTo[replica] = nth;
     else if (nth > last) apart[dotOf(replica, nth)] = true;
   }
-  return { upTo, apart };
+  // Observers read a frozen vector only once, and it can have an entry for each of a thousand nodes.
+  return { upTo: Object.freeze(upTo), apart };
 }

@@ -22,7 +22,9 @@ export function onGossipTimeout(state: State, ctx: CrdtCtx): void {
 
 function tellAll(state: State, ctx: CrdtCtx): void {
   const { objects, context, time } = state;
-  for (const peer of gossipPeers(state, ctx)) ctx.send(peer, { type: "Whole", objects, context, time });
+  // The trace encodes a message once if all peers get the same object.
+  const whole: Whole = { type: "Whole", objects, context, time };
+  for (const peer of gossipPeers(state, ctx)) ctx.send(peer, whole);
 }
 
 export function onWhole(state: State, whole: Whole, from: NodeId, ctx: CrdtCtx): void {

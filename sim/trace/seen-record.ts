@@ -18,6 +18,8 @@ export class SeenRecord {
   #count = 0;
   /** How many the look under way has found. */
   #found = 0;
+  /** The record of the last look, if it was large and could not change. */
+  #frozen: Plain | undefined = undefined;
 
   constructor(keys: string[], values: unknown[], hasGrown: boolean) {
     this.#keys = keys;
@@ -36,6 +38,7 @@ export class SeenRecord {
 
   /** Takes the record as it is now, and counts the keys that were set. -1 where keys have gone or moved: this is of no more use then. */
   follow(record: Plain): number {
+    if (record === this.#frozen) return 0;
     this.#hasGaps = false;
     this.#found = 0;
     let place = 0;
@@ -43,6 +46,7 @@ export class SeenRecord {
     if (this.#hasGrown) for (const key of Object.keys(record)) place = this.#step(place, key, record[key]);
     else place = this.#walk(record);
     if (this.#found > 0) this.#count = this.#found;
+    this.#frozen = place === this.size && place > VERY_FEW && Object.isFrozen(record) ? record : undefined;
     return place === this.size ? this.#found : -1;
   }
 

@@ -22,7 +22,12 @@ const tagsOf = (tags: readonly Dot[]): Tags => Object.fromEntries(tags.map((tag)
 
 function joinTags(a: Tagged, b: Tagged): Tagged {
   const added: Record<string, Tags> = { ...a.added };
-  for (const element in b.added) added[element] = { ...added[element], ...b.added[element] };
+  for (const element in b.added) {
+    const ours = added[element];
+    const theirs = b.added[element]!;
+    // Replicas share an element's tags where they can, so that later joins and comparisons skip them.
+    if (ours !== theirs) added[element] = ours === undefined ? theirs : { ...ours, ...theirs };
+  }
   return { added, removed: { ...a.removed, ...b.removed } };
 }
 

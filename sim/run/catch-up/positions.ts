@@ -12,6 +12,8 @@ export class PositionReader implements ReplicaReader {
   /** By log, partition or writer: the highest position that any node has shown. */
   readonly #acknowledged = new Map<string, number>();
   readonly #held: Positions[] = [];
+  /** Reused until a position advances, because it remembers each replica's count. */
+  #mark: Mark | undefined;
 
   constructor(run: Run, unit: LagUnit, fields: readonly string[]) {
     this.unit = unit;
@@ -41,17 +43,23 @@ export class PositionReader implements ReplicaReader {
   #acknowledge(positions: Positions): void {
     for (const stream in positions) {
       const position = positions[stream];
-      if (typeof position === "number" && position > (this.#acknowledged.get(stream) ?? 0))
+      if (typeof position === "number" && position > (this.#acknowledged.get(stream) ?? 0)) {
         this.#acknowledged.set(stream, position);
+        this.#mark = undefined;
+      }
     }
   }
 
   mark(): Mark | undefined {
+    return this.isMeasured ? (this.#mark ??= this.#newMark()) : undefined;
+  }
+
+  #newMark(): Mark {
     const targets = [...this.#acknowledged];
     // A replica needs the updates of every writer, but only the logs and partitions that it hosts.
     const ifAbsent = this.unit === "update" ? 0 : Infinity;
     const counted = new WeakMap<Positions, number>();
-    const mark: Mark = (replica) => {
+    return (replica) => {
       const held = this.#held[replica] ?? {};
       let behind = counted.get(held);
       if (behind !== undefined) return behind;
@@ -63,7 +71,6 @@ export class PositionReader implements ReplicaReader {
       counted.set(held, behind);
       return behind;
     };
-    return this.isMeasured ? mark : undefined;
   }
 }
 
