@@ -1,7 +1,8 @@
 /** The queue: it stores jobs, tracks their leases, and retries or dead-letters the jobs that workers do not complete. */
 import { ms, seconds } from "../../sim/protocol.ts";
+import { headsOf } from "./heads.ts";
 import { countAttempt, wakeLongPolls } from "./receive.ts";
-import { firstOf, heads, inFlight, keyOf, nameOf } from "./rules.ts";
+import { firstOf, inFlight, keyOf, nameOf } from "./rules.ts";
 import { storeOf, type Job, type Lease, type Node, type Of, type Receipt, type State } from "./state.ts";
 
 export const SWEEP_INTERVAL = ms(50);
@@ -134,7 +135,7 @@ export function sweep(state: State, ctx: Node): void {
   }
   state.expired = inFlight(state).filter((name) => state.leases[name]!.until <= ctx.now);
   ctx.persist();
-  const oldest = heads(state).reduce((time, name) => Math.min(time, state.jobs.get(name)!.enqueuedAt), ctx.now);
+  const oldest = Math.min(headsOf(state).times.first()?.[0] ?? Infinity, ctx.now);
   ctx.emit("queue.measured", { depth: state.jobs.size, age: ctx.now - oldest });
   wakeLongPolls(state, ctx);
 }

@@ -1,5 +1,6 @@
 /** ReceiveMessage: the queue leases a visible job to a worker, waits for one (long polling), or responds that it has none. */
-import { firstOf, heads, inFlight, keyOf, numberOf } from "./rules.ts";
+import { headsOf } from "./heads.ts";
+import { firstOf, inFlight, numberOf } from "./rules.ts";
 import type { Job, Lease, Node, Of, Receive, State } from "./state.ts";
 
 const workerOf = ({ client, worker }: Receive): string => `${client} ${worker}`;
@@ -55,9 +56,14 @@ function removePoll(state: State, worker: string, ctx: Node): void {
 
 /** The oldest visible job of the key, or of any key. */
 function nextJob(state: State, key: string | null, ctx: Node): string | undefined {
-  const keys = key === null ? heads(state).map(keyOf) : [key];
-  const visible = keys.flatMap((one) => ctx.rules.next(state, one, ctx.now, ctx.options) ?? []);
-  return visible.sort((a, b) => numberOf(a) - numberOf(b))[0];
+  if (key !== null) return ctx.rules.next(state, key, ctx.now, ctx.options) ?? undefined;
+  let oldest: string | undefined;
+  for (const [number, one] of headsOf(state).keys) {
+    if (oldest !== undefined && numberOf(oldest) < number) break; // The remaining keys have only newer jobs.
+    const name = ctx.rules.next(state, one, ctx.now, ctx.options);
+    if (name && (oldest === undefined || numberOf(name) < numberOf(oldest))) oldest = name;
+  }
+  return oldest;
 }
 
 function tryDeliver(state: State, receive: Receive, ctx: Node): boolean {

@@ -16,17 +16,6 @@ export const jobsOf = ({ jobs }: State, key: string): ReturnType<State["jobs"]["
 
 export const firstOf = (state: State, key: string): string | undefined => jobsOf(state, key).next().value?.[0];
 
-/** The name of the oldest job of each key. */
-export function heads({ jobs }: State): string[] {
-  const names: string[] = [];
-  let name = jobs.keys().next().value;
-  while (name !== undefined) {
-    names.push(name);
-    name = jobs.from(`${keyOf(name)}0`).next().value?.[0];
-  }
-  return names;
-}
-
 export const inFlight = ({ leases }: State): string[] =>
   Object.keys(leases).filter((name) => leases[name]!.ended === 0);
 

@@ -8,6 +8,7 @@
  * total-queue assumes that a message is redelivered if its dequeue did not complete. A dequeue that acknowledges the message itself
  * breaks that assumption, and the history marks it with `mayConsume`. Each of those can explain one missing message of its queue.
  */
+import { groupBy } from "../../data/group-by.ts";
 import { UNKNOWN } from "../beginnings.ts";
 import { CheckError } from "../check-error.ts";
 import { mustFit, type Operation } from "../history.ts";
@@ -88,7 +89,10 @@ interface Gap {
 
 /** In the order of their first messages in `missing`. */
 function gapsOf(missing: readonly Operation[], operations: readonly Operation[]): Gap[] {
-  const drains = new Map([...new Set(missing.map(({ key }) => key))].map((key) => [key, drainOf(key, operations)]));
+  const byKey = groupBy(operations, ({ key }) => key);
+  const since = new Map(operations.toReversed().map(({ client, invoked }) => [client, invoked]));
+  const keys = new Set(missing.map(({ key }) => key));
+  const drains = new Map([...keys].map((key) => [key, drainOf(byKey.get(key)!, since)]));
   const gaps = new Map<string, Gap & { readonly puts: Operation[] }>();
   for (const put of missing) {
     const gap = gaps.get(put.key) ?? { puts: [], drain: drains.get(put.key)! };
@@ -182,14 +186,14 @@ interface Drain {
   readonly unknown: number;
 }
 
-function drainOf(key: string, operations: readonly Operation[]): Drain {
-  const takes = operations.filter((one) => one.f === "dequeue" && one.key === key);
+/** `operations` are those of one queue. `since` has the start of each client's session. */
+function drainOf(operations: readonly Operation[], since: ReadonlyMap<string, number>): Drain {
+  const takes = operations.filter((one) => one.f === "dequeue");
   const findsNothing = (take: Operation): boolean => take.outcome === "ok" && !isDelivery(take);
   const open = takes.findLast(({ outcome }) => outcome === "info");
-  // Who was not answered may have been sent a message, which comes again only after a while. A new session shows that somebody has waited.
-  const since = new Map(operations.toReversed().map(({ client, invoked }) => [client, invoked]));
   // An empty result that carries a version says that messages may remain, in flight or blocked.
   const showsEmpty = (take: Operation): boolean => findsNothing(take) && take.version === undefined;
+  // A consumer without a reply may hold a message until its redelivery. A new session shows that this time has passed.
   const last = takes.findLast(
     (take) => showsEmpty(take) && (open === undefined || (since.get(take.client) as number) > open.invoked),
   );
@@ -197,7 +201,7 @@ function drainOf(key: string, operations: readonly Operation[]): Drain {
   // A run of ours records who found nothing; and it ends when its time is over, drained or not.
   const isOurs = final !== undefined && final.invokeEvent >= 0;
   // With a separate `ack`, a dequeue removes nothing.
-  const hasAcks = operations.some((one) => one.f === "ack" && one.key === key);
+  const hasAcks = operations.some((one) => one.f === "ack");
   return {
     last,
     unknown: hasAcks ? 0 : takes.filter(({ notes }) => notes?.consumed === null).length,

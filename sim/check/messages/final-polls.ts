@@ -2,6 +2,7 @@
  * Final reads of a log. A message that was never polled may only be late, so it counts as lost only if a consumer read
  * its partition to the end after the sends were over.
  */
+import { groupBy } from "../../data/group-by.ts";
 import type { Operation } from "../history.ts";
 import { valueText } from "../models/model.ts";
 import type { Whole } from "../whole.ts";
@@ -16,7 +17,8 @@ export interface Missing {
 }
 
 export class FinalPolls {
-  readonly #polls: readonly Poll[];
+  /** By key. Those under "" may cover any partition. */
+  readonly #polls: ReadonlyMap<string, readonly Poll[]>;
   readonly #isPlain: (operation: Operation) => boolean;
 
   /** `isPlain` tells a protocol's poll of one log from a Jepsen consumer's poll of its assigned partitions. */
@@ -26,7 +28,8 @@ export class FinalPolls {
     // A session that is still running the workload may have asked a replica that lags.
     const isLate = (poll: Operation): boolean =>
       (isPlain(poll) ? (sessionStarts.get(poll.client) ?? -1) : poll.invoked) > lastSend;
-    this.#polls = pollsOf(operations).filter(({ operation }) => operation.notes?.isFinal === true || isLate(operation));
+    const polls = pollsOf(operations).filter(({ operation }) => operation.notes?.isFinal === true || isLate(operation));
+    this.#polls = groupBy(polls, ({ operation }) => operation.key);
     this.#isPlain = isPlain;
   }
 
@@ -59,7 +62,10 @@ export class FinalPolls {
       if (isWholeLog && this.#isPlain(poll)) return batch === undefined || hasOneStart || batch.last === batch.reached;
       return poll.returned >= lastNews && (batch === undefined || poll.notes?.isFinal === true);
     };
-    return this.#polls.flatMap(({ operation, covers }) => (covers(key) && isAtEnd(operation) ? [operation] : []));
+    return [...new Set([key, ""])]
+      .flatMap((one) => this.#polls.get(one) ?? [])
+      .flatMap(({ operation, covers }) => (covers(key) && isAtEnd(operation) ? [operation] : []))
+      .sort((a, b) => a.invoked - b.invoked);
   }
 }
 
@@ -72,17 +78,21 @@ interface Poll {
 /** A subscriber may not own a partition, so it covers only those that its polls have named since it subscribed. */
 function pollsOf(operations: readonly Operation[]): Poll[] {
   const hasAssignments = operations.some(({ f }) => f === "assign" || f === "subscribe");
-  const owned = new Map<number, ReadonlySet<string>>();
+  /** By process and partition: the number of the first poll that covers it. */
+  const owned = new Map<number, Map<string, number>>();
   const polls: Poll[] = [];
   for (const operation of operations) {
     const { f, process, input, key, outcome } = operation;
-    if (f === "assign" || f === "subscribe") owned.set(process, new Set(f === "assign" ? keysIn(input) : []));
+    if (f === "assign" || f === "subscribe")
+      owned.set(process, new Map(f === "assign" ? keysIn(input).map((one) => [one, 0]) : []));
     const named = outcome === "ok" ? polledKeys(operation) : undefined;
     if (named === undefined) continue;
-    const before = owned.get(process) ?? new Set<string>();
-    const keys = named.every((one) => before.has(one)) ? before : new Set([...before, ...named]);
+    const keys = owned.get(process) ?? new Map<string, number>();
+    const number = polls.length;
+    for (const one of named) if (!keys.has(one)) keys.set(one, number);
     owned.set(process, keys);
-    polls.push({ operation, covers: (one) => (key === "" ? !hasAssignments || keys.has(one) : one === key) });
+    const owns = (one: string): boolean => (keys.get(one) ?? Infinity) <= number;
+    polls.push({ operation, covers: (one) => (key === "" ? !hasAssignments || owns(one) : one === key) });
   }
   return polls;
 }
