@@ -38,7 +38,8 @@ export function lanesOf({ nodes, spans, impact, steps }: RunFigure, most: number
   const rest = lanes.toSorted((a, b) => weightOf(b) - weightOf(a)).slice(most - 1);
   const samples = Math.max(...rest.map(({ behind }) => behind.length));
   const others: Lane = {
-    label: countOf(rest.length, "node"),
+    // A result keeps the lag of only a few replicas, so a count would deny that the others were behind too.
+    label: impact?.lag?.omitted ? "others" : countOf(rest.length, "node"),
     nodes: rest.flatMap((lane) => lane.nodes),
     spans: rest.flatMap((lane) => lane.spans),
     behind: Array.from({ length: samples }, (_, at) => Math.max(...rest.map(({ behind }) => behind[at] ?? 0))),
