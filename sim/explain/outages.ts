@@ -30,20 +30,29 @@ const isUniform = (outage: Outage): boolean => outage.longestNs >= 0.95 * length
 /** `no write succeeded after 2.000s`, for an outage that never ended. */
 export function openOutageText(outage: Outage): string {
   const [symptom, start] = [outageSymptom(outage, "past"), formatInstant(outage.fromNs)];
+  if (outage.servedLast !== undefined)
+    return `${symptom} for ${formatDuration(outage.longestNs)} after ${start}${endingText(outage)}`;
   if (outage.scope === "some" || isUniform(outage)) return `${symptom} after ${start}`;
   return `${symptom} for up to ${formatDuration(outage.longestNs)} at a time after ${start}`;
 }
 
 /** `no write succeeds for 2m`, or `outage of 53s: no operation succeeds for up to 1.6s at a time` */
 export function outageText(outage: Outage, tense: Tense = "present"): string {
-  const { scope, longestNs, isOpen, clients = 1 } = outage;
+  const { scope, longestNs, clients = 1 } = outage;
   const [length, symptom] = [formatDuration(lengthOf(outage)), outageSymptom(outage, tense)];
-  const ending = !isOpen ? "" : outage.isOnlyDelay ? ", until the workload's end" : ", without recovery";
+  const ending = endingText(outage);
   const place = placeText(outage);
   const silence = silenceText(outage, tense);
   if (isUniform(outage)) return `${symptom} for ${clients > 1 ? "up to " : ""}${length}${place}${ending}${silence}`;
   const longest = formatDuration(longestNs);
   return `outage of ${length}${ending}: ${symptom} for ${scope === "some" ? longest : `up to ${longest} at a time`}${place}${silence}`;
+}
+
+function endingText({ isOpen, isOnlyDelay, servedLast }: Outage): string {
+  if (!isOpen) return "";
+  if (servedLast !== undefined)
+    return `, recovery unconfirmed (the last ${servedLast === 1 ? "one" : servedLast} succeeded)`;
+  return isOnlyDelay ? ", until the workload's end" : ", without recovery";
 }
 
 /** The name of a partial outage would hide that it was total for a while. */

@@ -11,6 +11,11 @@ export const outageLabels = {
     minimum: 0,
     description: "In a partial outage: the longest time in which no operation succeeded, if that was at least 1 s.",
   },
+  servedLast: {
+    type: "integer",
+    minimum: 1,
+    description: "In an open outage: the last so many operations of its scope were served, too few to show a recovery.",
+  },
   isOnlyDelay: { const: true, description: "Set if every operation completed in the end." },
   place: {
     ...record({ type: { enum: ["partition", "zone", "client", "key", "node"] }, names: list(text) }, ["type", "names"]),

@@ -136,6 +136,21 @@ test("an outage that lasts to the end is open, and its fault has no recovery", (
   expect(metrics.faultCost(0).recoveryNs).toBeNull();
 });
 
+test("an outage that stays open for one client names the other clients' last successes", () => {
+  const events = [
+    ...Array.from({ length: 30 }, (_, at) => operation(at, at * S, at * S + MS, at < 10 ? "ok" : "fail", { node: 5 })),
+    // Client 5 keeps failing for a while, and then sends nothing more.
+    ...Array.from({ length: 10 }, (_, at) => {
+      const fromNs = (30 + at / 2) * S;
+      const isFailing = at < 7 && at % 2 === 0;
+      return operation(30 + at, fromNs, fromNs + MS, isFailing ? "fail" : "ok", { node: isFailing ? 5 : 6 });
+    }),
+  ].flat();
+  const metrics = new Metrics({ nodes: 5, fromNs: 0, untilNs: 35 * S });
+  for (const event of byTime(events)) metrics.event(event);
+  expect(texts(metrics)).toEqual([expect.stringContaining("recovery unconfirmed (the last 3 succeeded)")]);
+});
+
 test("an outage that never ended does not deny the successes within it", () => {
   const outage = { scope: "all", fromNs: 2e9, untilNs: 9e9, event: 0, endEvent: 1, isOpen: true } as const;
   expect([7e9, 4e9].map((longestNs) => openOutageText({ ...outage, longestNs }))).toEqual([

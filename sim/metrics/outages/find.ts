@@ -1,4 +1,5 @@
 /** The one definition of an outage. The metrics, the report, the alerts' grades, `explain` and the replay all use it. */
+import { groupBy } from "../../data/group-by.ts";
 import { MIN_AFFECTED } from "../../trace/outage.ts";
 import type { Fates } from "../fates/fates.ts";
 import type { FateLog } from "../fates/log.ts";
@@ -28,9 +29,9 @@ export function findOutages(fates: Fates, nowNs: number): Outage[] {
   add("all", sent, sent.silences(rows, MIN_PARTIAL_NS));
   add("all", strict, strict.silences(rows, MIN_OUTAGE_NS));
   if (sent.hasUnserved) {
-    for (const [kind, group] of groupsOf(rows, (row) => kindOf(log.names[row]!)))
+    for (const [kind, group] of groupBy(rows, (row) => kindOf(log.names[row]!)))
       add(kind, sent, sent.silences(group, MIN_PARTIAL_NS));
-    const byClient = [...groupsOf(rows, (row) => log.clients[row]!).values()];
+    const byClient = [...groupBy(rows, (row) => log.clients[row]!).values()];
     const ofClients = byClient.flatMap((group) => sent.silences(group, MIN_PARTIAL_NS));
     add("client", sent, ofClients);
     add("some", sent, sent.stretches(rows));
@@ -73,16 +74,6 @@ export function failoverWaits(fates: Fates): Outage[] {
 const firstSuccessNs = (log: FateLog): number =>
   log.endsNs.reduce((first, ns, row) => (log.isCompleted(row) ? Math.min(first, ns) : first), Infinity);
 
-export function groupsOf<Label>(rows: readonly number[], labelOf: (row: number) => Label): Map<Label, number[]> {
-  const groups = new Map<Label, number[]>();
-  for (const row of rows) {
-    const label = labelOf(row);
-    if (groups.has(label)) groups.get(label)!.push(row);
-    else groups.set(label, [row]);
-  }
-  return groups;
-}
-
 /** The unserved operations of a period that no earlier part explains. */
 function outside(parts: readonly Part[], { fromNs, untilNs, unserved }: Period, log: FateLog): number[] {
   const near = parts.filter((part) => part.untilNs >= fromNs && part.fromNs - MIN_PARTIAL_NS <= untilNs);
@@ -108,6 +99,13 @@ function clustered(parts: readonly Part[]): Part[][] {
   return clusters;
 }
 
+/** How many operations of a scope were sent after its last unserved one, and served. */
+function servedAtEnd({ fates: { log }, missed }: Sent, scope: OutageScope): number {
+  const isInScope = (row: number): boolean => scope === "all" || kindOf(log.names[row]!) === scope;
+  const rows = log.rowsBetween(0).filter((row) => missed[row]! >= 0 && isInScope(row));
+  return rows.length - 1 - rows.findLastIndex((row) => missed[row]! > 0);
+}
+
 /** It is named after the widest part that is nearly the longest. */
 function outageOf(parts: readonly Part[], sent: Sent): Outage {
   const { log } = sent.fates;
@@ -121,6 +119,7 @@ function outageOf(parts: readonly Part[], sent: Sent): Outage {
   const isOpen = parts.some((part) => part.isOpen);
   const hasFailures = parts.some((part) => part.unserved.some((row) => !log.isCompleted(row)));
   const silenceNs = parts.reduce((most, part) => (part.scope === "all" ? Math.max(most, lengthOf(part)) : most), 0);
+  const servedLast = isOpen && !named.isOpen ? servedAtEnd(sent, scope) : 0;
   return {
     scope,
     fromNs: first.fromNs,
@@ -131,6 +130,7 @@ function outageOf(parts: readonly Part[], sent: Sent): Outage {
     longestNs: lengthOf(named),
     resolutionNs: Math.round(lengthOf(named) / named.unserved.length),
     ...(scope !== "all" && silenceNs >= MIN_PARTIAL_NS && { silenceNs }),
+    ...(servedLast > 0 && { servedLast }),
     ...(!hasFailures && { isOnlyDelay: true }),
     ...(scope === "client" && { clients: new Set(own.map((part) => log.clients[part.unserved[0]!])).size }),
     ...(scope === "some" && { share: Math.min(1, named.unserved.length / Math.max(1, inside.length)) }),

@@ -1,7 +1,7 @@
 /** What an outage hit, and why. Labels never decide whether there is an outage. */
+import { groupBy } from "../../data/group-by.ts";
 import type { Fates } from "../fates/fates.ts";
 import { isUnserved } from "../fates/record.ts";
-import { groupsOf } from "./find.ts";
 import type { Outage, OutagePlace, OutageReason } from "./outage.ts";
 
 const MIN_GROUP = 5;
@@ -21,7 +21,7 @@ export function labelled(outage: Outage, fates: Fates, { places, reasons }: Labe
   const deadlineNs = (row: number) => Math.min(fates.deadlineNs(row), fates.slowNs(row, outage.longestNs / 10));
   const unserved = new Set(sent.filter((row) => isUnserved(fates.of(row, deadlineNs(row)))));
   const place = (outage.scope === "all" ? [] : places)
-    .map(([type, nameOf]) => ({ type, names: confinedTo(groupsOf(sent, nameOf), unserved) }))
+    .map(([type, nameOf]) => ({ type, names: confinedTo(groupBy(sent, nameOf), unserved) }))
     .find(({ names }) => names.length > 0);
   const reason = commonest([...unserved].filter((row) => reasons.has(row)).map((row) => reasons.get(row)));
   return { ...outage, ...(place && { place }), ...(reason && { reason }) };

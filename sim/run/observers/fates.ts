@@ -3,7 +3,7 @@ import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { FateLog } from "../../metrics/fates/log.ts";
 import { MOST_NOTES, type FateNotes } from "../../metrics/fates/record.ts";
 import { metricInfo } from "../../metrics/index.ts";
-import { groupsOf } from "../../metrics/outages/find.ts";
+import { groupBy } from "../../data/group-by.ts";
 import { labelled, type Labels } from "../../metrics/outages/labels.ts";
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import { withoutMachine } from "../../platform/guard.ts";
@@ -75,7 +75,7 @@ function notesOf(run: Run, { byRow }: Reasons): FateNotes {
   const lost = run.observer(observeHistory).lostWrites;
   const discarded = run.observer(observeConflicts)?.discarded?.() ?? [];
   const late = [...log.late].map((row) => ({ id: log.ids[row]!, ending: log.endings[row]!, endNs: log.endsNs[row]! }));
-  const byText = groupsOf(explained.slice(0, MOST_NOTES), (row) => byRow.get(row)!);
+  const byText = groupBy(explained.slice(0, MOST_NOTES), (row) => byRow.get(row)!);
   return {
     rules: Object.fromEntries(Object.entries(rules).filter(([, value]) => value !== undefined && value !== Infinity)),
     refusals: Object.keys(protocol.refusals ?? {}),
