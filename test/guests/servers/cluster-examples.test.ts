@@ -22,7 +22,7 @@ const reports: { readonly [name: string]: readonly RegExp[] } = {
   "hashicorp-raft": [
     /✓ raft .* log matching held/,
     /✓ raft .*✗ linearizable/,
-    /✗ settles kv-\d kept installing snapshots.* logs diverge at index/,
+    /logs diverge at index.*✗ settles kv-\d kept installing snapshots/,
   ],
   // Fewer than all: a consumer that never started would miss the first record too.
   kafka: [/✗ check .* acknowledged records were lost, from order-1-[1-9]/, /✓ check/],
