@@ -44,4 +44,15 @@ const lateExpiry: ModelLimit<Options> = ({ options: { lease, renew, work }, expe
     ? "a lease ends 50 to 100 ms late, so jobs that outlast `lease` by less are not redelivered, unlike on SQS"
     : undefined;
 
-export const limits = [poisonAge, bestEffortOrder, lateExpiry];
+/** With so few keys, random dequeues soon reach every job. */
+const FEW_KEYS = 20;
+
+const sparseKeys: ModelLimit<Options> = ({ options, metrics, keys }) => {
+  const accepted = metrics["jobs.accepted.count"] ?? 0;
+  return options.workers === 0 && keys > accepted && 2 * (metrics["jobs.time.count"] ?? 0) < accepted && keys > FEW_KEYS
+    ? "a `dequeue` receives only from its own key, and most keys have no job; lower `workload.keys`, or set " +
+        "`options.workers` to poll all keys"
+    : undefined;
+};
+
+export const limits = [poisonAge, bestEffortOrder, lateExpiry, sparseKeys];
