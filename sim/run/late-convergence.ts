@@ -9,7 +9,7 @@ import type { World } from "../world/world.ts";
 import { convergenceOf, type ConvergenceCheck } from "./convergence.ts";
 import { withoutMachine } from "../platform/guard.ts";
 
-const OVERTIME_NS = seconds(10);
+const LEAST_OVERTIME_NS = seconds(10);
 /** An exchange of messages may never end, so the copy gets ten steps for each of the run's events, or this many. */
 const LEAST_STEPS = 200_000;
 
@@ -18,6 +18,7 @@ export class LateConvergence {
   readonly #original: World;
   readonly #world: World;
   readonly #isWriting: () => boolean;
+  readonly #overtimeNs: number;
   #stepsLeft: number;
   #isForbidden = false;
 
@@ -27,6 +28,8 @@ export class LateConvergence {
     const options = { ...told, sinks: [writes], watches: false, strict: original.isStrict };
     this.check = convergence;
     this.#original = original;
+    const neededNs = original.protocol.sb_convergesWithin?.(original.config.options, original.nodes.length) ?? 0;
+    this.#overtimeNs = Math.min(Math.max(LEAST_OVERTIME_NS, neededNs), Number.MAX_SAFE_INTEGER - original.now - 1);
     this.#isWriting = () => writes.pending > 0;
     this.#stepsLeft = Math.max(LEAST_STEPS, 10 * original.events);
     this.#world = withoutMachine(() => original.copy(options));
@@ -40,7 +43,7 @@ export class LateConvergence {
 
   /** How long after the end of the run the replicas were last compared, if they never agreed. */
   get waitedNs(): number {
-    return this.#stepsLeft > 0 ? OVERTIME_NS : this.now - this.#original.now;
+    return this.#stepsLeft > 0 ? this.#overtimeNs : this.now - this.#original.now;
   }
 
   /** If a handler threw, its node is down, and the agreement of the others means nothing. */
@@ -70,7 +73,7 @@ export class LateConvergence {
 
   get #isOver(): boolean {
     const { now, nextEventAt } = this.#world;
-    if (this.#isForbidden || this.#stepsLeft <= 0 || nextEventAt > this.#original.now + OVERTIME_NS) return true;
+    if (this.#isForbidden || this.#stepsLeft <= 0 || nextEventAt > this.#original.now + this.#overtimeNs) return true;
     return nextEventAt > now && !this.#isWriting() && this.check.convergedAt !== null;
   }
 }

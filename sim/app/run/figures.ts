@@ -146,6 +146,8 @@ export function clusterRows(result: Figures): string[][] {
     ...row("inboxes", [...queued("inbox"), ...part("messages.shed", "shed")]),
     ...row("disks", [...counted("disk.errors", "I/O error"), ...counted("disk.damaged", "corrupted location"), ...corruption]),
     ...row("convergence", when(isShown("convergence.time") && !hasConverged,
-      `${result.lowerBounds?.["convergence.time"] ? "nodes still differed" : "all nodes agreed"} ${text("convergence.time")} after the last write or fault`)),
+      result.lowerBounds?.["convergence.time"]
+        ? "nodes still differed when the run ended"
+        : `all nodes agreed ${text("convergence.time")} after the last write or fault`)),
   ];
 }

@@ -16,13 +16,15 @@ function costliestSetting({ virtualTimeNs, durationNs, operations, scenario }: M
     workload.think === undefined
       ? `\`workload.rate\` (${formatCount(Math.round(rate))}/s)`
       : `\`workload.clients\` (${formatCount(workload.clients)})`;
+  const lacksFanout = "sb_fanout" in (scenario.protocol.options ?? {}) && !Object(scenario.world.options).sb_fanout;
+  const orFanout = lacksFanout ? ", or set `options.fanout`" : "";
   const settings = [
     { factor: durationNs / ORDINARY.durationNs, text: `\`duration\` (${formatDuration(durationNs)})` },
     { factor: workload.script === undefined ? rate / ORDINARY.rate : 0, text: load },
     {
       factor: scenario.deployment === undefined ? nodes.length / ORDINARY.nodes : 0,
       // With roles, the count is not the value of `nodes`.
-      text: `${roles === undefined ? "`nodes`" : "the number of nodes"} (${formatCount(nodes.length)})`,
+      text: `${roles === undefined ? "`nodes`" : "the number of nodes"} (${formatCount(nodes.length)})${orFanout}`,
     },
   ].filter(({ factor }, at) => at === 0 || factor > 1);
   return settings.reduce((most, one) => (one.factor > most.factor ? one : most)).text;

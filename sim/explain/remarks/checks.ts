@@ -107,7 +107,9 @@ export interface NeverChecked extends Omit<CheckGap, "name"> {
 
 export function neverCheckedText(_: string, gap: NeverChecked): string {
   const names = `${listOf(gap.names.map((name) => `\`${name}\``))} ${gap.names.length === 1 ? "was" : "were"}`;
-  return `${names} never checked, because ${whyText(gap)} (${gapReasons[gap.reason].remedy})`;
+  // `progress` needs clients after the faults, which a longer run alone may not have.
+  const also = gap.reason === "duration" && gap.names.includes("progress") ? ", and `workload.until` if it is set" : "";
+  return `${names} never checked, because ${whyText(gap)} (${gapReasons[gap.reason].remedy}${also})`;
 }
 
 /** For a single run. */

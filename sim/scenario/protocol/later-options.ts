@@ -8,6 +8,12 @@ import type { ScenarioDocument } from "../reading/document.ts";
 
 const PREFIX = "sb_";
 
+/** The name under which a scenario writes a declared option. */
+export function writtenOption(name: string, { options = {} }: AnyProtocol): string {
+  const short = name.startsWith(PREFIX) ? name.slice(PREFIX.length) : name;
+  return Object.hasOwn(options, short) ? name : short;
+}
+
 export function prefixLaterOptions(document: ScenarioDocument, protocol: AnyProtocol | undefined): void {
   const map = isMap(document.root) ? document.resolve(document.root.get("options", true)) : null;
   const declared = protocol?.options ?? {};

@@ -110,12 +110,16 @@ const isDelay = (shape: Shape): shape is Extract<Shape, { readonly type: "durati
 const longest = (time: unknown): number =>
   Array.isArray(time) ? Number(time.at(-1)) : typeof time === "number" ? time : 0;
 
+/** The end of virtual time. A longer deadline could not be read back. */
+const LONGEST_DEADLINE_MS = Math.floor(Number.MAX_SAFE_INTEGER / NS_PER_MS);
+
 function stretched(name: string, value: Value, slower: number): unknown {
   if ((name !== "converged" && name !== "progress") || value === false) return value;
   const { within } = typeof value === "object" ? (value as { readonly within?: unknown }) : {};
   const usual =
     typeof within === "string" ? parseDuration(within) : name === "converged" ? CONVERGED_WITHIN : PROGRESS_WITHIN;
-  return { within: formatDuration(Math.ceil((usual * slower) / NS_PER_MS) * NS_PER_MS) };
+  const withinMs = Math.min(Math.ceil((usual * slower) / NS_PER_MS), LONGEST_DEADLINE_MS);
+  return { within: formatDuration(withinMs * NS_PER_MS) };
 }
 
 export function nameOf(expectation: Exclude<Expectation, { readonly type: "invariants" }>): string {

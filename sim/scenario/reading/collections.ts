@@ -172,7 +172,7 @@ function unknownKey(
   const listed = keysHint(name, where, shape, (other ?? meant) !== undefined);
   reader.report(key, suggesting(unknown, other ?? meant), shape.fields[ours ?? ""]?.summary ?? listed);
   if (other !== undefined) return undefined;
-  return meant !== undefined && !present.has(meant) ? meant : undefined;
+  return meant !== undefined && !present.has(meant) && shapeFor(shape, meant) !== undefined ? meant : undefined;
 }
 
 const isOnlyChoice = (key: string, group: readonly string[], present: ReadonlySet<string>): boolean =>

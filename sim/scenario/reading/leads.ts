@@ -124,10 +124,10 @@ export function relatedKeys(name: string, keys: readonly string[], aliases: Fiel
 export function keysHint(
   name: string,
   section: string,
-  { fields, aliases, suggested }: FieldsShape,
+  { fields, aliases, suggested, noun }: FieldsShape,
   hasLead: boolean,
 ): string | undefined {
-  const names = Object.keys(fields);
+  const names = (noun === "option" && suggested) || Object.keys(fields);
   if (names.length === 0) return "no keys are allowed here";
   const isShort = names.length <= MOST_LISTED;
   if (hasLead) return isShort ? `expected ${oneOf(names)}` : undefined;

@@ -79,7 +79,13 @@ export function withFullDuration(file: ScenarioFile, protocol: AnyProtocol, read
   const quiet = Math.max(quietFor({ ...file, test: undefined as never }), timeForFinalReads(file, protocol, reader));
   // A test's `check` gets the last third of the run.
   const duration = file.test === undefined ? until + quiet : roundUp(Math.max(1.5 * until, until + quiet));
-  return { ...file, duration };
+  if (duration <= Number.MAX_SAFE_INTEGER) return { ...file, duration };
+  reader.report(
+    reader.spotOf("options"),
+    "to outlast the workload, the faults and the recovery, the run would need over 104 days, the limit of virtual time",
+    "shorten the longest period or timeout, or set `duration`",
+  );
+  return { ...file, duration: undefined as never };
 }
 
 /** Applies the defaults of the file's version. A file without faults keeps the usual length of a test of services. */

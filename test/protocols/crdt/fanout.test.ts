@@ -35,6 +35,28 @@ test("an invalid period is an input error", () => {
   expect(() => run(scenario("crdt-g-set", 3, "gossipPeriod: often", "expect: { converged: true }"))).toThrow("often");
 });
 
+test("a period that needs more than all of virtual time is an input error", () => {
+  expect(() =>
+    run("{ version: 2, protocol: crdt-g-set, options: { gossipPeriod: 30d }, expect: { converged: true } }"),
+  ).toThrow("104 days");
+});
+
+test("a guarantee's deadline beyond the end of virtual time is not missed", () => {
+  expect(run(scenario("crdt-g-set", 3, "gossipPeriod: 30d", "workload: { rate: 5/s }")).verdict).not.toBe("fail");
+});
+
+test("a misspelt `fanout` is suggested as a scenario writes it", () => {
+  expect(() => run(scenario("crdt-g-set", 3, "fanot: 2"))).toThrow("`fanout`");
+});
+
+test.each(["lww-register", "crdt-g-counter"])("by default, %s gets its rounds of 30 s after the run", (name) => {
+  const resultWith = (more: string) =>
+    run(scenario(name, 8, "fanout: 2, gossipPeriod: 30s", `workload: { rate: 5/s }, ${more}`));
+  const differed = expect.objectContaining({ kind: "converged.differed" });
+  expect(resultWith("").expectations).toContainEqual(expect.objectContaining({ name: "converged", verdict: "pass" }));
+  expect(resultWith("network: { loss: 100% }").remarks).toContainEqual(differed);
+});
+
 test("a variant's own `fanout` does not change the bundled gossip", () => {
   const base: any = protocols["crdt-g-set"];
   const own = { ...base, name: "own", options: { ...base.options, fanout: { type: "text", default: "wide" } } };
