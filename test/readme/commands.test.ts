@@ -2,6 +2,7 @@
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { wordsOf as shellWords } from "../../sim/services/compose/values.ts";
 import { isNightly } from "../cases.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 import { read, ROOT } from "../house/source.ts";
@@ -9,12 +10,7 @@ import { blocksOf, textsOf, userPages } from "./pages.ts";
 
 const linesOf = (block: string): string[] => block.split("\n").filter((line) => line.trim() !== "");
 const commandsOf = (page: string): string[] => textsOf(page, "sh").flatMap(linesOf);
-const wordsOf = (line: string): string[] =>
-  line
-    .replace(/\s+#.*/, "")
-    .replace(/^npx /, "")
-    .trim()
-    .split(/\s+/);
+const wordsOf = (line: string): string[] => shellWords(line.replace(/\s+#.*/, "").replace(/^npx /, ""));
 
 const moduleName = (block: string): string | undefined => /^\/\/ ([\w-]+\.ts)\n/.exec(block)?.[1];
 

@@ -99,6 +99,7 @@ test("a hunt lists the actions that it never called, and warns only of one that 
     { dimension: "actions", items: ["picky", "print", "refused"] },
     { dimension: "faults" },
     { dimension: "opt-in faults", items: ["deploy"] },
+    { dimension: "checks", items: [expect.stringContaining("extended the deadline of recovers")] },
   ]);
   const { actions, warnings } = await hunt(20, "test=picky.mjs");
   const picky = actions.find(({ name }: { name: string }) => name === "picky");
