@@ -11,7 +11,8 @@ const folder = mkdtempSync(join(tmpdir(), "splitbrain-test-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function nightly(...args: readonly string[]): { readonly code: number | null; readonly stdout: string; readonly stderr: string } {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [script, "--runs", "2", "--seed", "5", "--nodes", "none", "--no-browser", "--references", "none", "--cases", "0", ...args], { encoding: "utf8" });
+  const small = ["--parts", "digests", "--runs", "2", "--seed", "5", "--nodes", "none", "--no-browser", "--cases", "0"];
+  const { status, stdout, stderr } = spawnSync(process.execPath, [script, ...small, ...args], { encoding: "utf8" });
   return { code: status, stdout, stderr };
 }
 
