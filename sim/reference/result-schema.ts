@@ -280,7 +280,10 @@ export const resultSchema: object = {
         description: "How the operations that were pending at the end would end. For `inFlight`, that is not known.",
       },
       window: { ...object({ fromNs: count, untilNs: count }), description: "The period that rates and costs cover." },
-      utilization: listOf(object({ resource: { enum: ["cpu", "disk", "link"] }, of: text, share: { type: "number" } })),
+      utilization: listOf(object({
+        resource: { enum: ["cpu", "disk", "link"] }, of: text, share: { type: "number" },
+        saturated: listOf(object({ fromNs: count, untilNs: count })),
+      }, ["saturated"])),
       slices: listOf(object({ name: text, region: text, clients: nodes, fromNs: count, untilNs: count }, ["region", "clients"])),
       caveats: { type: "object", additionalProperties: object({ text: { type: "string" }, isLowerBound: { type: "boolean" } }), description: "By metric that the question's answer quotes: what its figure leaves out." },
       alerts: alertsSchema,

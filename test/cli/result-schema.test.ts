@@ -32,7 +32,7 @@ async function expectDescribed(words: readonly string[], cwd = emptyFolder()): P
   expect(validate(result) ? [] : validate.errors).toEqual([]);
 }
 
-const SAMPLE = ["replica-set/rollback", "crdt/counts-while-apart", "architectures/dual-write"];
+const SAMPLE = ["replica-set/rollback", "crdt/counts-while-apart", "architectures/dual-write", "raft/saturated-leader"];
 
 test.each(isNightly ? [...new Set([...SAMPLE, ...Object.keys(bundledScenarios)])] : SAMPLE)("%s", (name) =>
   expectDescribed([name]),
