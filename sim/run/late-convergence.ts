@@ -29,6 +29,7 @@ export class LateConvergence {
     this.check = convergence;
     this.#original = original;
     const neededNs = original.protocol.sb_convergesWithin?.(original.config.options, original.nodes.length) ?? 0;
+    // Timers beyond the end of virtual time all fire at its last instant, so the copy stops before that.
     this.#overtimeNs = Math.min(Math.max(LEAST_OVERTIME_NS, neededNs), Number.MAX_SAFE_INTEGER - original.now - 1);
     this.#isWriting = () => writes.pending > 0;
     this.#stepsLeft = Math.max(LEAST_STEPS, 10 * original.events);
