@@ -52,6 +52,7 @@ class ImpactObserver implements Observer, TraceSink {
   readonly #tracker: LagTracker | undefined;
   /** In the order of the result's `faults`. */
   readonly #faults = new Map<number, Pick<Occurrence, "source" | "sides">>();
+  readonly #withoutTarget = new Set<number>();
   /** By part: its first election, if that came before any fault. */
   readonly #electedNs = new Map<string, number>();
   #groups: readonly FaultGroup[] = [];
@@ -66,6 +67,9 @@ class ImpactObserver implements Observer, TraceSink {
 
   event(event: TraceEvent): void {
     const { time, kind } = event;
+    if (kind === "fault") this.#noteFault(event);
+    // Such a fault must not shift the times at which the replicas are read.
+    if ((kind === "fault" || kind === "faultEnd") && this.#withoutTarget.has(event.fault)) return;
     // An event is recorded before its handler runs, so the nodes are still as the previous instant left them.
     if (this.#tracker !== undefined && time > this.#tracker.dueNs) this.#tracker.advance(this.#nowNs, time);
     this.#nowNs = time;
@@ -93,11 +97,17 @@ class ImpactObserver implements Observer, TraceSink {
     }
   }
 
-  #beginFault({ fault, name, data, time }: TraceEvent): void {
-    const { nodes = [], groups, command } = data as FaultData;
-    const { world, scenario } = this.#run;
-    const source = world.schedules.positions[fault] ?? -1;
+  #noteFault({ fault, name, data }: TraceEvent): void {
+    const { nodes = [], groups, did } = data as FaultData;
+    const source = this.#run.world.schedules.positions[fault] ?? -1;
     this.#faults.set(fault, { source, sides: name === "partition" && groups !== undefined ? groups : [nodes] });
+    if (did === false && nodes.length === 0 && groups === undefined) this.#withoutTarget.add(fault);
+  }
+
+  #beginFault({ fault, name, data, time }: TraceEvent): void {
+    const { command } = data as FaultData;
+    const { scenario } = this.#run;
+    const { source } = this.#faults.get(fault)!;
     const isInstant = command === undefined && (!stays(name) || isClockJump(scenario.world.faults[source]));
     if (isInstant) this.#tracker?.endFault(time);
     else this.#tracker?.beginFault();
