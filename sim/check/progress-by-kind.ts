@@ -86,6 +86,12 @@ export class ProgressByKind {
     });
   }
 
+  /** The delayed kind that completed last, if that was well after `afterNs`. */
+  lastToRecover(afterNs: number, endNs: number): Attempts | undefined {
+    const late = this.delayed(endNs).filter(({ completedNs }) => completedNs - afterNs >= LONG_WAIT_NS);
+    return late.sort((a, b) => b.completedNs - a.completedNs)[0];
+  }
+
   /** The first kind that made no progress in time. */
   stalled(withinNs: number, endNs: number): Attempts | undefined {
     return [...this.#attempts.values()].find((attempts) => this.#isStalled(attempts, withinNs, endNs));

@@ -210,7 +210,11 @@ export class Progress implements TraceSink {
     const gap = abandoned && `no \`${abandoned}\` was attempted after that, although they were common before`;
     const warning = blocked?.detail ?? this.#declined(sentence);
     const evidence = { count: asked.length, noun: "client", gap, warning, ...(blocked && { isOfBlockedKeys: true }) };
-    return { ...base, verdict: "pass", evidence, detail: `every ${idle > 0 ? "active " : ""}client completed an operation within ${format(wholeMs)} of ${since}` };
+    const who = idle > 0 ? "every active client" : "every client";
+    const detail = `${who} completed an operation within ${format(wholeMs)} of ${since}`;
+    const last = this.#kinds.lastToRecover(this.#sinceNs + tookNs, endNs);
+    const but = last && `, but no new \`${last.f}\` completed until ${format(last.completedNs)}`;
+    return { ...base, verdict: "pass", evidence, detail: detail + (but ?? "") };
   }
 
   #begin(since: "fault" | "faultEnd", event: TraceEvent): void {

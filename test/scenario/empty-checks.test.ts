@@ -28,7 +28,7 @@ describe("progress of each kind of operation", () => {
         },
       },
     });
-  const progress = (protocol: AnyProtocol, duration = "5s") =>
+  const progress = (protocol: AnyProtocol, duration = "5s", within = "1s") =>
     verdictOn(
       run({
         protocol,
@@ -36,7 +36,7 @@ describe("progress of each kind of operation", () => {
         duration,
         workload: { timeout: "300ms" },
         faults: [{ at: "500ms", for: "500ms", pause: "n1" }],
-        expect: { progress: { within: "1s" } },
+        expect: { progress: { within } },
       }),
       "progress",
     );
@@ -55,6 +55,14 @@ describe("progress of each kind of operation", () => {
       "fail",
       "fail",
     ]);
+  });
+
+  test("a pass says so if writes recovered long after reads", () => {
+    expect(progress(register(500, 4000, true), "8s", "5s")).toMatchObject({
+      verdict: "pass",
+      detail: expect.stringMatching(/, but no new `write` completed until 4\.\d+s/),
+    });
+    expect(progress(register(500, 1000, true), "8s", "5s")?.detail).not.toContain("but");
   });
 
   test("writes must recover within the limit", () => {
