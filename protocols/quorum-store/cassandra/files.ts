@@ -35,7 +35,7 @@ function interpret({ syntax, name, text, beside }: FileEntry): FileMeaning[] {
 export const files: PresetFiles = {
   formats: ["cql", "hocon"],
   markers:
-    /^(\S*\.)?(num_tokens|commitlog_|seed_provider|endpoint_snitch|hinted_handoff|CASSANDRA_|datastax-java-driver|replication\.class|gc_grace)/,
+    /^(\S*\.)?(num_tokens|(read|write)_request_timeout|commitlog_|seed_provider|endpoint_snitch|hinted_handoff|CASSANDRA_|datastax-java-driver|replication\.class|gc_grace)/,
   interpret,
   notInFiles: [],
   otherNames: ["racks"],

@@ -62,7 +62,8 @@ function interpret(entry: FileEntry): FileMeaning[] {
 
 export const files: PresetFiles = {
   formats: ["mongosh"],
-  markers: /^(\S*\.)?(members\.\d|replication\.replSetName|replSet |storage\.dbPath|MONGO(DB)?_)| mongodb(\+srv)?:\/\//,
+  markers:
+    /^(\S*\.)?(members\.\d|electionTimeoutMillis |replication\.replSetName|replSet |storage\.dbPath|MONGO(DB)?_)| mongodb(\+srv)?:\/\//,
   interpret,
   notInFiles: [],
 };

@@ -7,6 +7,7 @@ import { UsageError } from "../../input/usage-error.ts";
 import { systemsOf } from "../../scenario/presets/recognize.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import { slugOf } from "../../text/slug.ts";
+import { isScenario } from "../load/configuration-file.ts";
 import { findScenario } from "../load/namesake.node.ts";
 import { bundledScenarios, type ScenarioSource } from "../load/scenario-source.node.ts";
 import { readText } from "../load/text-file.node.ts";
@@ -18,16 +19,6 @@ export interface AssessedSource extends ScenarioSource {
 }
 
 const isFile = (name: string): boolean => statSync(name, { throwIfNoEntry: false })?.isFile() === true;
-
-/** A Compose file also has `version` and `services`, but its version is no plain integer beside a `test`. */
-const isScenario = (text: string): boolean =>
-  (/^\W{0,3}protocol["']?\s*:\s*(?!https?\b)\S/m.test(text) &&
-    /^\W{0,3}(version|nodes|faults|workload|options)\b/m.test(text)) ||
-  (/^version:\s*[12]\s*$/m.test(text) &&
-    /^(services|compose):/m.test(text) &&
-    systemsOf(text, protocols).length === 0) ||
-  (/^version:\s*[12]\s*$/m.test(text) && /^(test|faults|workload|expect|experiment):/m.test(text)) ||
-  /^\s*\{[^]*\bversion\b[^]*\bprotocol\b/.test(text);
 
 function generated(protocol: string, files: readonly string[]): AssessedSource {
   const slug = slugOf(basename(files[0] ?? protocol).replace(/(?<=.)\.\w+$/, "")) || "files";

@@ -15,6 +15,7 @@ import { UsageError } from "../../input/usage-error.ts";
 import type { ModuleReference, ProtocolModule } from "./module.node.ts";
 import { notAScenario } from "../../input/kinds.ts";
 import { isModuleName } from "../../input/module-name.ts";
+import { configurationFileError } from "./configuration-file.ts";
 import { findScenario } from "./namesake.node.ts";
 import { readBeside, type ScenarioSource } from "./scenario-source.node.ts";
 import { modulePathIn } from "../../scenario/services/state.ts";
@@ -48,7 +49,9 @@ export async function loadSource(source: ScenarioSource, options: LoadOptions): 
     const scenario = withOrigin(loaded.scenario, loaded, source.folder);
     return { ...loaded, scenario: source.namesake ? { ...scenario, namesake: source.namesake } : scenario };
   } catch (error) {
-    throw notAScenario(error, source.text, source.file);
+    const named = notAScenario(error, source.text, source.file);
+    if (named !== error || !(error instanceof InputError)) throw named;
+    throw configurationFileError(source.text, source.file) ?? error;
   }
 }
 
