@@ -18,16 +18,17 @@ export const calmWorld: Pass = async ({ search, seeds }) => {
   await search.acceptsOne(noises.map((key) => ({ ...rest, network: { latency: "5ms", [key]: network[key] } })), seeds);
 };
 
-/** Each setting by itself. */
-export const fewerSettings: Pass = async ({ search }) => {
-  for (const part of ["network", "clocks", "disk", "cpu", "options", "workload"]) {
+/** Each setting by itself. A preset keeps its options: a failure with the defaults says nothing about the user's. */
+export const fewerSettings: Pass = async ({ search, protocol }) => {
+  const keepsOptions = protocol?.sb_preset !== undefined;
+  for (const part of ["network", "clocks", "disk", "cpu", ...(keepsOptions ? [] : ["options"]), "workload"]) {
     const kept = part === "options" ? ["mutant"] : part === "workload" ? ["script", "clients"] : [];
     if (part !== "workload" && (await search.accepts(withOnly(search.data, part, kept)))) continue;
     for (const key of Object.keys((search.data[part] ?? {}) as Fields)) {
       if (!kept.includes(key)) await search.accepts(withPart(search.data, part, without(search.data[part] as Fields, key)));
     }
   }
-  await fewerOptionsOfParts(search);
+  if (!keepsOptions) await fewerOptionsOfParts(search);
   await evenLatency(search.data, (candidate) => search.accepts(candidate));
 };
 

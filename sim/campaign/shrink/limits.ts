@@ -27,6 +27,7 @@ interface Limit {
 }
 
 function limitsOf(protocol: AnyProtocol | undefined, data: ScenarioData): Limit[] {
+  if (protocol?.sb_preset !== undefined) return [];
   const within = (shapes: { readonly [name: string]: Shape }, written: Fields, prefix: string[]): Limit[] =>
     Object.entries(shapes).flatMap(([name, declared]) => {
       const [path, given] = [[...prefix, name], written[name]];
