@@ -18,6 +18,11 @@ import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import { parseOverride } from "../load/options.ts";
+import { withConfigurationPaths } from "./configuration-paths.ts";
+
+const COPIED_SETTINGS =
+  "note: it has its own copy of the settings. To test your configuration files as they change, replace its `options` " +
+  "with `options: { properties: [FILE] }`, with paths that start at its folder.";
 
 /** Where the file's paths start. One that was downloaded from CI is no longer in the folder in which a hunt wrote it. */
 function homeOf({ text, file, folder }: ScenarioSource): string {
@@ -55,14 +60,16 @@ export async function keep(args: Args, terminal: Terminal): Promise<number> {
   const folder = args.text("out") ?? KEPT_FOLDER;
   const path = join(folder, `${name}.yaml`);
   // That comment lets a later hunt overwrite the file, and its path starts at the old folder.
-  const text = explicitText(
+  const moved = explicitText(
     { source: withSettings(source.text.replace(/^# source: .*\r?\n/m, ""), failure, args), file: failure },
     homeOf(source),
     folder,
   );
+  const withFiles = withConfigurationPaths(moved, homeOf(source), folder);
+  const text = withFiles ?? moved;
   const removeFolder = prepareFolder(folder);
   const options = { seed: undefined, mutant: undefined, overrides: [] };
-  await loadSource({ ...source, text, folder }, options).catch((error: unknown) => {
+  const { scenario } = await loadSource({ ...source, text, folder }, options).catch((error: unknown) => {
     removeFolder();
     throw error;
   });
@@ -77,5 +84,6 @@ export async function keep(args: Args, terminal: Terminal): Promise<number> {
   const command = `${programName()} regressions${folder === KEPT_FOLDER ? "" : ` ${shellQuoted(folder)}`}`;
   const steps = `Wrote ${path}. Commit it. This runs all kept failures, and fails until the bug is fixed:\n\n  ${command}`;
   terminal.print(args.flag("json") ? JSON.stringify({ version: 1, file: path }, null, 2) : steps);
+  if (scenario.configuration !== undefined && withFiles === undefined) terminal.say(COPIED_SETTINGS);
   return exitCodes.pass;
 }
