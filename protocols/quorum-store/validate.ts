@@ -69,9 +69,10 @@ function checkDataCentres(N: ReplicationFactor, { coordinators, regions, names }
   const known = unique([...coordinators.map((node) => regionOf(node, regions)), ...coordinators.map(zoneOf)]).filter(
     (name) => name !== "",
   );
+  const sizes = Object.entries(N).map(([name, replicas]) => `${name}: ${Math.max(1, replicas)}`);
   const hint =
     known.length === 0
-      ? "place nodes in data centres with `nodes: { eu: 3, us: 3 }`"
+      ? `place nodes in data centres with \`nodes: { ${sizes.join(", ")} }\``
       : `regions and zones: ${known.join(", ")}`;
   return Object.keys(N)
     .filter((name) => name === "" || !used.includes(name))

@@ -292,7 +292,10 @@ function catchUpText(group: FaultImpact, facts: ImpactFacts): string {
   const late = catchUp.filter(({ afterNs }) => afterNs === null);
   const names = namesText(late.map(({ replica }) => replica));
   if (late.some(({ isCutOff }) => isCutOff)) return `${names} could not catch up while the earlier fault lasted`;
-  return `${names} had not caught up when the run ended, ${formatDuration(virtualTimeNs - untilNs)} after the fault`;
+  const when = `when the run ended, ${formatDuration(virtualTimeNs - untilNs)} after the fault`;
+  // Replicas that have all lost a write may agree, and have nobody to catch up with.
+  if (lag.unit === "write" && late.length === catchUp.length) return `${names} lacked an acknowledged write ${when}`;
+  return `${names} had not caught up ${when}`;
 }
 
 /** `isNarrow`: the slowest operations get a row of their own. */
