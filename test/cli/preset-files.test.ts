@@ -81,6 +81,7 @@ async function hunts(protocol: string) {
   write("s.yaml", scenario('expect: { messages.sent: "< 1" }\n'));
   await command("shrink s.yaml --out shrunk", [1]);
   const failure = readdirSync(join(cwd, "shrunk")).find((file) => file.endsWith(".yaml"))!;
+  if (protocol !== "kafka") expect(readFileSync(join(cwd, "shrunk", failure), "utf8")).toMatch(/1725|ttl: 69/);
   rmSync(join(cwd, name));
   await command(`keep shrunk/${failure} kept`);
   expect(await command("regressions --nearby 0", [1])).toContain("messages.sent");
@@ -90,6 +91,39 @@ test("every preset has a file here", () => {
   const presets = Object.entries<any>(protocols).filter(([, one]) => one.sb_preset ?? one.properties?.modelled);
   expect(presets.map(([name]) => name)).toEqual(expect.arrayContaining(Object.keys(FILES)));
   expect(presets.filter(([name, one]) => one.sb_preset && !(name in FILES))).toEqual([]);
+});
+
+test.each(Object.keys(FILES))(
+  "%s's file in place of a scenario gets one error, without its password",
+  async (protocol) => {
+    const { cwd, name } = project(protocol);
+    const { code, stderr } = await splitbrain(["run", name], { cwd });
+    expect([code, stderr.includes(SECRET)]).toEqual([2, false]);
+    expect(stderr).toContain(`a configuration file of ${protocol}, not a scenario`);
+  },
+);
+
+test("a scenario that has a preset's settings but no protocol keeps its own errors", async () => {
+  const { cwd, write } = project("etcd");
+  write("s.yaml", "options:\n  election-timeout: 2000\n");
+  expect((await splitbrain(["run", "s.yaml"], { cwd })).stderr).toContain("the key `protocol` is missing");
+});
+
+test.each(["etcd", "kafka"])("a kept scenario of %s follows its file", async (protocol) => {
+  const { name, write, scenario, command } = project(protocol);
+  write("s.yaml", scenario("expect: { invariants: true }\n"));
+  await command("keep s.yaml kept");
+  write(name, FILES[protocol]![1](2_375));
+  expect(await command("run regressions/kept.yaml --no-trace")).toContain("2375");
+});
+
+test("the headers of a run, a hunt and a sweep show the values of --set", async () => {
+  const { write, scenario, command } = project("etcd");
+  write("s.yaml", scenario("expect: { invariants: true }\n"));
+  for (const line of ["run s.yaml", "hunt s.yaml --runs 1 --workers 1", "sweep s.yaml --runs 1 --workers 1"]) {
+    const report = await command(`${line} --set network.latency=3ms --set nodes=3`, [0, 3]);
+    expect(report.split("\n\n")[0], line).toContain("\nwith network.latency=3ms, nodes=3");
+  }
 });
 
 for (const protocol of Object.keys(FILES)) {

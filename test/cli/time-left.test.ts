@@ -21,6 +21,17 @@ test("a cluster with roles has more nodes than `nodes` says", () => {
   expect(text).toContain("lower the number of nodes (10)");
 });
 
+test.each([
+  ["{}", true],
+  ["{ fanout: 3 }", false],
+])("a large gossip cluster with the options %s is told of `fanout`: %s", (options, isTold) => {
+  const text = `{ version: 1, protocol: crdt-g-set, nodes: 500, options: ${options} }`;
+  const scenario = load({ text, file: "-", protocols });
+  const durationNs = scenario.world.duration;
+  const left = timeLeftText({ scenario, durationNs, virtualTimeNs: durationNs / 10, operations: 1 }, 1_000);
+  expect(left.includes("`options.fanout`")).toBe(isTold);
+});
+
 test("without a terminal, the time left is printed after five seconds, and then once a minute", () => {
   const said: string[] = [];
   let nowMs = 0;

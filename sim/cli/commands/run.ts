@@ -53,7 +53,7 @@ async function runAndReport(args: Args, terminal: Terminal): Promise<number> {
     const { paint, columns } = terminal;
     const { rerunWordsOf } = await import("../debug/offer.ts");
     const rerunWords = rerunWordsOf(args.text("scenario") as string, args, result.files.trace);
-    const input = { ...outcome, rerunWords, isVerbose: args.flag("verbose") };
+    const input = { ...outcome, rerunWords, isVerbose: args.flag("verbose"), set: args.texts("set") };
     const style = { paint, columns, program: programName() };
     terminal.print(args.flag("quiet") ? formatVerdictLine(outcome, paint) : formatReport(input, style));
   }

@@ -14,6 +14,8 @@ export interface HuntSettings extends CampaignSettings {
   readonly reporter: Reporter;
   readonly quiet: boolean;
   readonly verbose?: boolean;
+  /** The values of `--set`. */
+  readonly set?: readonly string[] | undefined;
 }
 
 /** Where neither --runs nor --time is given: as much as a person waits for. */
@@ -45,6 +47,7 @@ export function huntSettings(args: Args): HuntSettings {
     reporter: reporterOf(args),
     quiet: args.flag("quiet"),
     verbose: args.flag("verbose"),
+    set: args.texts("set"),
     folder: args.text("out") ?? DEFAULT_FOLDER,
     command: commandOf(args),
   };

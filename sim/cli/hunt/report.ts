@@ -15,6 +15,7 @@ import { huntRemarkLines } from "../../app/hunt/remarks.ts";
 import type { HuntFailure, HuntResult } from "../../app/hunt/result.ts";
 import { actedText, holes, mutantTable, needsText } from "./mutants-report.ts";
 import { fitRows, paragraph } from "../output/terminal.ts";
+import { overrideLines } from "../output/overrides.ts";
 import { cpuText } from "../../platform/cpu-time.node.ts";
 import { explanationLines } from "../../explain/steps/text.ts";
 import { whyUntested } from "./untested.ts";
@@ -24,16 +25,18 @@ import { timerText } from "../../explain/remarks/checks.ts";
 import { additionalRunNote, isOfServices } from "../../explain/remarks/additional-runs.ts";
 
 /** `isVerbose`: with the coverage, which uses the protocol's internal names. */
-export function formatHunt(result: HuntResult, style: ReportStyle, isVerbose = false): string {
+export function formatHunt(result: HuntResult, style: ReportStyle, isVerbose = false, set?: readonly string[]): string {
+  const heading = (): string => [header(result, style), ...overrideLines(set, style)].join("\n");
   const assertions = (): string => section("Assertions", assertionLines(result.assertions ?? [], style, isVerbose), style);
   if (result.verdict === "pass" && !isVerbose) {
     const brief = briefReport(result, conclusion(result, style), summaryLine(result), style);
     const undecided = withoutVerdict(result, style, MAX_TOLERATED_SHOWN);
-    return [auditSection(result, style), assertions(), undecided, advisories(result, style), brief]
+    const top = set?.length ? heading() : "";
+    return [top, auditSection(result, style), assertions(), undecided, advisories(result, style), brief]
       .filter((text) => text !== "").join("\n\n");
   }
   const verdict = (): string => conclusion(result, style, isVerbose);
-  const sections = [header, verdict, failures, advisories, withoutVerdict, missing, auditSection, assertions, runs,
+  const sections = [heading, verdict, failures, advisories, withoutVerdict, missing, auditSection, assertions, runs,
     ...(isVerbose ? [faults, actions, statements, events, conditions, unreached] : []), untested];
   return [...sections.map((one) => one(result, style)).filter((text) => text !== ""), summaryLine(result)].join("\n\n");
 }

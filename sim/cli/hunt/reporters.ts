@@ -8,8 +8,12 @@ import type { HuntResult } from "../../app/hunt/result.ts";
 import { programName } from "../../platform/program.ts";
 import type { Terminal } from "../output/terminal.ts";
 
-export function report(result: HuntResult, { reporter, quiet, verbose }: Pick<HuntSettings, "reporter" | "quiet" | "verbose">, terminal: Terminal): void {
-  const { paint, columns } = terminal;
+export function report(
+  result: HuntResult,
+  { reporter, quiet, verbose, set }: Pick<HuntSettings, "reporter" | "quiet" | "verbose" | "set">,
+  terminal: Terminal,
+): void {
+  const style = { paint: terminal.paint, columns: terminal.columns, program: programName() };
   switch (reporter) {
     case "json":
       return terminal.print(JSON.stringify(result, null, 2));
@@ -22,7 +26,7 @@ export function report(result: HuntResult, { reporter, quiet, verbose }: Pick<Hu
       return terminal.print(summaryLine(result));
     case "text":
       if (!quiet && result.files.page !== undefined) terminal.say(`Wrote the hunt's page to ${result.files.page}`);
-      return terminal.print(quiet ? summaryLine(result) : formatHunt(result, { paint, columns, program: programName() }, verbose));
+      return terminal.print(quiet ? summaryLine(result) : formatHunt(result, style, verbose, set));
   }
 }
 

@@ -20,6 +20,7 @@ import { sliceLines, slicesTitle } from "./slices.ts";
 import { expectationLines, marksOf, paintVerdict, verdictSentence } from "./verdict.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import { alignRows, fitRows, paragraph, type Paint } from "../output/terminal.ts";
+import { overrideLines } from "../output/overrides.ts";
 import { debugCommands } from "../debug/offer.ts";
 import { cpuText } from "../../platform/cpu-time.node.ts";
 import type { ScenarioRun } from "../../app/run/run.node.ts";
@@ -30,6 +31,8 @@ export interface ReportInput extends ScenarioRun {
   /** The scenario and the options that repeat this run. */
   readonly rerunWords?: readonly string[] | undefined;
   readonly isVerbose?: boolean;
+  /** The values of `--set`. */
+  readonly set?: readonly string[] | undefined;
   /** Further sections, shown after the figures. */
   readonly sections?: readonly (readonly [title: string, lines: readonly string[]])[];
 }
@@ -143,10 +146,11 @@ function heading(text: string, { paint, columns }: ReportStyle): string {
   return painted(text, columns, (line) => paint.bold(paint.cyan(line)));
 }
 
-function header({ scenario: { world }, result }: ReportInput, { paint, columns }: ReportStyle): string {
+function header({ scenario: { world }, result, set }: ReportInput, { paint, columns }: ReportStyle): string {
   const mutant = result.mutant === undefined ? "" : ` with the mutant ${result.mutant}`;
   const facts = `${result.protocol}${mutant} · ${nodesText(world)} · ${countOf(world.workload.clients, "client")} · seed ${result.seed}${result.host === "real" ? " · real processes" : ""}`;
-  return `${painted(result.scenario, columns, paint.bold)}\n${painted(facts, columns, paint.dim)}`;
+  const title = painted(result.scenario, columns, paint.bold);
+  return [title, painted(facts, columns, paint.dim), ...overrideLines(set, { paint, columns })].join("\n");
 }
 
 /** `5 nodes`, `4 nodes (2 more join later)` */

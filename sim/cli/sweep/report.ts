@@ -12,6 +12,7 @@ import { sweepNotes, type NoteText } from "../../campaign/sweep/notes.ts";
 import type { ShownUnit } from "../../metrics/index.ts";
 import type { SweepCampaign } from "../../app/sweep/campaign.node.ts";
 import { alignRows, fitRows, wrap, type Paint } from "../output/terminal.ts";
+import { overrideLines } from "../output/overrides.ts";
 import { isDesignSweep } from "../../campaign/design/design.ts";
 import { runOverrides } from "../../campaign/design/winner.ts";
 import { designNotes, factsOf } from "../../campaign/design/words.ts";
@@ -31,6 +32,8 @@ export interface SweepReportInput {
   readonly comparisons: readonly Comparison[];
   readonly besides: readonly Beside[];
   readonly json: SweepJson;
+  /** The values of `--set`. */
+  readonly set?: readonly string[] | undefined;
   /** The command that repeats a run without a verdict. */
   readonly rerun?: (cell: SweptCell, seed: number, kind: OutcomeKind, more?: readonly Override[]) => string;
 }
@@ -60,7 +63,10 @@ export function formatSweep(input: SweepReportInput, style: Style): string {
   return sections.filter((section) => section !== "").join("\n\n");
 }
 
-function header({ planned: { scenario, sweep, protocol }, campaign: { report, elapsedMs } }: SweepReportInput, { paint, columns }: Style): string {
+function header(
+  { planned: { scenario, sweep, protocol }, campaign: { report, elapsedMs }, set }: SweepReportInput,
+  { paint, columns }: Style,
+): string {
   const { runs, events } = report.campaign;
   const mutant = scenario.mutant === undefined ? "" : ` with the mutant ${scenario.mutant}`;
   const cells = countOf(sweep.cells.length, "cell");
@@ -70,7 +76,8 @@ function header({ planned: { scenario, sweep, protocol }, campaign: { report, el
     `${countOf(runs, "run")} · ${countOf(events, "event")} in ${formatDuration(elapsedMs * NS_PER_MS)}`,
   ];
   const about = scenario.description === "" ? [] : [wrap(scenario.description.replace(/\s+/g, " ").trim(), columns)];
-  return [paint.bold(scenario.name), ...about, ...facts.map((line) => paint.dim(line))].join("\n");
+  const overrides = overrideLines(set, { paint, columns });
+  return [paint.bold(scenario.name), ...about, ...facts.map((line) => paint.dim(line)), ...overrides].join("\n");
 }
 
 function simulated({ planned, campaign }: SweepReportInput, { paint, columns }: Style): string {

@@ -29,7 +29,8 @@ export async function sweepScenario(name: string, args: Args, terminal: Terminal
       runCommand(command, planned.experiment.axes, cell, seed, more),
       ...limitFlags(kind, mostEvents, settings.command).map((word) => shellQuoted(word)),
     ].join(" ");
-  terminal.print(args.flag("json") ? JSON.stringify(json, null, 2) : formatSweep({ ...swept, rerun }, style));
+  const input = { ...swept, rerun, set: command.set };
+  terminal.print(args.flag("json") ? JSON.stringify(json, null, 2) : formatSweep(input, style));
   return json;
 }
 
