@@ -73,8 +73,9 @@ export function measure(cell: string, side: "real" | "model", seed: number): Fig
       if (one.type === "log" && pair.takeover?.test(one.text)) leaders.push({ time: nowNs, node: one.node });
     },
   };
-  const { faults, metrics, violations } = run(scenario, { sinks: [sink] }).result;
-  if (violations.length > 0 || !faults[0]?.did) throw new Error(`${cell}: ${violations[0]?.message ?? "no fault"}`);
+  const { faults, metrics, violations, expectations } = run(scenario, { sinks: [sink] }).result;
+  if (violations.length > 0) throw new Error(`${cell}: ${violations[0]!.message}`);
+  if (!faults[0]?.did) throw new Error(`${cell} had no fault: ${JSON.stringify(expectations)}`);
   const since = (time: number): number => (time - faults[0]!.fromNs) / 1e9;
   const isLate = ({ fromNs }: Operation): boolean =>
     since(fromNs) > 0.6 * pair.length && since(fromNs) < 0.83 * pair.length;

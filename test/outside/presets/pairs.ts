@@ -1,4 +1,5 @@
 /** Each preset beside its real program: the settings, the workload and the faults that both get. */
+import { clientPath, findProgram } from "../../../sim/services/servers/programs.ts";
 type Fields = { readonly [key: string]: any };
 
 export interface Targets {
@@ -134,7 +135,14 @@ const patroni: Pair = {
     dcs: {
       command: `${ETCD} --heartbeat-interval 500 --election-timeout 2500 --advertise-client-urls http://dcs:2379`,
     },
-    db: { count: 3, after: "dcs", ports: 8008, command: ["sh", "patroni.sh"] },
+    db: {
+      count: 3,
+      after: "dcs",
+      ports: 8008,
+      command: ["sh", "patroni.sh"],
+      // Patroni calls pg_controldata and pg_rewind, which Debian does not put on the PATH.
+      env: { PATH: clientPath(findProgram("postgres")) },
+    },
   }),
 };
 
