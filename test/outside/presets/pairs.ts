@@ -22,6 +22,8 @@ export interface Pair {
   readonly settle: number;
   /** The workload cannot resolve a shorter outage. */
   readonly floor: number;
+  /** For every three writes. The default is one. */
+  readonly reads?: number;
   readonly workload: Fields;
   readonly model: Targets;
   readonly real: Targets;
@@ -153,7 +155,9 @@ const cassandra: Pair = {
   length: 10,
   settle: 14,
   floor: 2,
-  workload: { clients: 1, rate: "4/s", timeout: "2s" },
+  // The driver sends a third of its requests to a dead coordinator, so `reads` needs more than two late attempts.
+  workload: { clients: 1, rate: "8/s", timeout: "2s" },
+  reads: 5,
   model: numbered("n"),
   real: numbered("db-"),
   services: () => ({ db: { count: 3, command: ["sh", "cassandra.sh"], ports: 9042 } }),
@@ -252,6 +256,7 @@ export function scenarioOf(pair: Pair, side: "real" | "model", fault: string): F
   // A real run's time starts with its clients. A preset's clients start after 1 s.
   const at = pair.floor + (side === "real" ? 1 : 2);
   const until = at + pair.length + pair.settle;
+  const read = pair.reads ?? 1;
   const workload = { clients: 2, arrivals: "regular", inTurn: true, until: `${until}s`, ...pair.workload };
   return {
     version: 1,
@@ -262,7 +267,7 @@ export function scenarioOf(pair: Pair, side: "real" | "model", fault: string): F
       ? {
           services: pair.services(pair.options),
           test: `./${pair.preset}.js`,
-          workload: { ...workload, service: pair.service, keys: 1, operations: { add: 3, read: 1 } },
+          workload: { ...workload, service: pair.service, keys: 1, operations: { add: 3, read } },
         }
       : {
           protocol: pair.preset,
@@ -270,7 +275,7 @@ export function scenarioOf(pair: Pair, side: "real" | "model", fault: string): F
           workload: {
             ...workload,
             keys: { count: 9999, distribution: "sequential" },
-            operations: { write: 3, read: 1 },
+            operations: { write: 3, read },
           },
         }),
   };
