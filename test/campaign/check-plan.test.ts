@@ -108,7 +108,9 @@ test.each(names)("a check of %s that is called and cannot fail is reported, and 
   });
   const own = [checking("able", (boots) => boots > 0), checking("unable", (boots) => boots < 0)];
   const variant = { ...protocol, invariants: [...(protocol.invariants ?? []), ...own] };
-  const { remarks = [] } = run({ protocol: variant, duration: "300ms", expect: { invariants: true } }, { probe: true });
+  // Only a pass is probed, and Kafka completes no operation in its first 300 ms.
+  const duration = name === "kafka" ? "1500ms" : "300ms";
+  const { remarks = [] } = run({ protocol: variant, duration, expect: { invariants: true } }, { probe: true });
   expect(calls).toBeGreaterThan(0);
   expect(remarks.filter(({ kind }) => kind === "checks.cannotFail").map(({ subject }) => subject)).toEqual(["unable"]);
 });
