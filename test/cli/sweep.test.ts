@@ -162,7 +162,8 @@ describe("splitbrain sweep", () => {
     const cwd = folderWith({ "losses.yaml": `${text}expect: { messages.perOperation: "< 5" }\n` });
     const { code, stdout } = await splitbrain(["sweep", "losses.yaml", "--runs", "2"], { cwd });
     expect(code).toBe(1);
-    expect(stdout.replace(/\s+/g, " ")).toMatch(/✗ messages\.perOperation: Measured .*, but expected .* \(6 of 12 runs, first with seed 11 and 0%, 20ms\)/);
+    expect(stdout.replace(/\s+/g, " ")).toMatch(/✗ messages\.perOperation: Measured .*, but expected .* \(6 of 12 /);
+    expect(stdout.replace(/\s+/g, " ")).toContain("first with seed 11 and network.loss=0%, options.gossipPeriod=20ms)");
     // With the shorter period too many messages are sent, whatever the loss.
     expect(stdout).toMatch(/ {2}network\.loss {2}options\.gossipPeriod {2}passed\n {2}0% +20ms +0 of 2\n {2}10% +20ms +0 of 2\n {2}50% +20ms +0 of 2\n\n/);
     expect(stdout).toContain("FAIL: 12 runs (6 passed, 6 failed)");

@@ -103,7 +103,8 @@ function advisories({ advisories: found = [] }: HuntResult, style: ReportStyle):
 }
 
 const longFaultNote = (timer: NonNullable<HuntFailure["longFault"]>): string =>
-  timer.isFailover ? `The fault of this run outlasts ${timerText(timer)}. \`splitbrain assess\` compares the remedies.` :
+  timer.isFailover ? `The hunt found this with a fault that outlasted ${timerText(timer)}, though a shorter one may ` +
+  "be enough. `splitbrain assess` compares the remedies." :
   `The faults of this run were sized to ${timerText(timer)}. If the design assumes that no outage lasts that long, ` +
   'make that time an option with `weakens: true`, or add "longFaults" to `swarm.without`.';
 

@@ -146,7 +146,9 @@ const kindWords: { readonly [Kind in OutcomeKind]: string } = {
 function outcomes({ campaign: { report }, rerun }: SweepReportInput, { paint, columns }: Style): string {
   const { campaign, cells } = report;
   const lines = campaign.failures.map(({ name, message, runs, job }) => {
-    const settings = settingsOf(cells[job.index % cells.length]?.settings ?? {}).join(", ");
+    const settings = Object.entries(cells[job.index % cells.length]?.settings ?? {})
+      .map(([path, value]) => `${path}=${value}`)
+      .join(", ");
     const where = `${formatCount(runs)} of ${countOf(campaign.runs, "run")}, first with seed ${job.seed}${settings === "" ? "" : ` and ${settings}`}`;
     return `  ${paint.red("✗")} ${wrap(`${name}: ${message} (${where})`, columns - 4, "    ")}`;
   });
