@@ -117,13 +117,38 @@ test.each(["etcd", "kafka"])("a kept scenario of %s follows its file", async (pr
   expect(await command("run regressions/kept.yaml --no-trace")).toContain("2375");
 });
 
-test("the headers of a run, a hunt and a sweep show the values of --set", async () => {
+test("keep says when a preset's scenario follows no file", async () => {
+  const { cwd, write, scenario } = project("etcd");
+  write("file.yaml", scenario(""));
+  write("copy.yaml", "version: 1\nprotocol: etcd\noptions: { election-timeout: 2000 }\nduration: 8s\n");
+  expect((await splitbrain(["keep", "copy.yaml"], { cwd })).stderr).toContain("reads no configuration file");
+  expect(await splitbrain(["keep", "file.yaml"], { cwd })).toMatchObject({ code: 0, stderr: "" });
+});
+
+test("the hint for missing data centres names those of Cassandra's keyspace", async () => {
+  const { cwd, write } = project("cassandra");
+  write("k.cql", "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'east': 3, 'west': 2};");
+  write("s.yaml", "version: 2\nprotocol: cassandra\noptions: { properties: k.cql }\n");
+  expect((await splitbrain(["run", "s.yaml"], { cwd })).stderr).toContain("`nodes: { east: 3, west: 2 }`");
+});
+
+test("replicas that all lost a write in a power cut are not said to lag", async () => {
+  const { write, scenario, command } = project("cassandra");
+  // By default, Cassandra syncs its commit log every 10 s.
+  write("s.yaml", scenario("faults: [{ at: 4s, for: 1s, crash: all }]\n"));
+  const report = await command("run s.yaml --no-trace --set workload.keys=100 --set workload.rate=5/s", [0, 1]);
+  expect(report).toContain("lacked an acknowledged write");
+});
+
+test("the headers of a run, a hunt, a sweep and a post-mortem show the values of --set", async () => {
   const { write, scenario, command } = project("etcd");
   write("s.yaml", scenario("expect: { invariants: true }\n"));
   for (const line of ["run s.yaml", "hunt s.yaml --runs 1 --workers 1", "sweep s.yaml --runs 1 --workers 1"]) {
     const report = await command(`${line} --set network.latency=3ms --set nodes=3`, [0, 3]);
     expect(report.split("\n\n")[0], line).toContain("\nwith network.latency=3ms, nodes=3");
   }
+  const postMortem = await command("explain s.yaml --runs 0 --set nodes=3");
+  expect(postMortem.split("\n\n")[0]).toContain("with nodes=3");
 });
 
 for (const protocol of Object.keys(FILES)) {

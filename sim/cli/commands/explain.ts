@@ -71,7 +71,7 @@ export const explainCommand: Command = {
       const style = { paint: terminal.paint, columns: terminal.columns, program: programName() };
       const words = rerunWordsOf(args.text("what") as string, args, postMortem.trace);
       const commands = debugCommands(style.program, words, debug).map(([, command]) => command);
-      terminal.print(formatPostMortem(postMortem, format, style, commands));
+      terminal.print(formatPostMortem(postMortem, format, style, commands, args.texts("set")));
     }
     return exitCodeOf(verdict);
   },

@@ -11,6 +11,7 @@ import { linesBesides, shortened } from "../../explain/remarks/words.ts";
 import { formatStepTimes } from "../../text/times.ts";
 import { withPolicy } from "../../../viz/policy.node.ts";
 import { shellQuoted } from "../../platform/program.ts";
+import { overrideText } from "../output/overrides.ts";
 import { fitRows, paragraph, wrap, type Paint } from "../output/terminal.ts";
 import type { PathStep } from "../../app/explain/path.ts";
 import { answerRows, notesOf, stepRows } from "../../explain/steps/text.ts";
@@ -34,12 +35,13 @@ interface Section {
   readonly note?: string | undefined;
 }
 
-/** `debug` are the commands that enter its real programs. */
+/** `debug` are the commands that enter its real programs, and `set` the values of `--set`. */
 export function formatPostMortem(
   told: PostMortem,
   format: Format,
   style: Style,
   debug: readonly string[] = [],
+  set: readonly string[] = [],
 ): string {
   const sections = [remarkSection(told), ...sectionsOf(told)].filter(
     ({ rows, note }) => rows.length > 0 || note !== undefined,
@@ -49,8 +51,9 @@ export function formatPostMortem(
     { heading: "Replay", lines: [replay] },
     { heading: "Debug", lines: debug },
   ].filter(({ lines }) => lines.length > 0);
+  const facts = set.length === 0 ? factsOf(told) : `${factsOf(told)} · ${overrideText(set)}`;
   return { text: asText, markdown: asMarkdown, html: asPage }[format](
-    { title: `Post-mortem: ${told.scenario}`, facts: factsOf(told), summary: summaryOf(told), sections, commands },
+    { title: `Post-mortem: ${told.scenario}`, facts, summary: summaryOf(told), sections, commands },
     style,
   );
 }

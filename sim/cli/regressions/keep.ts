@@ -21,7 +21,7 @@ import { parseOverride } from "../load/options.ts";
 import { withConfigurationPaths } from "./configuration-paths.ts";
 
 const COPIED_SETTINGS =
-  "note: it has its own copy of the settings. To test your configuration files as they change, replace its `options` " +
+  "note: it reads no configuration file. To test your own files as they change, replace its `options` " +
   "with `options: { properties: [FILE] }`, with paths that start at its folder.";
 
 /** Where the file's paths start. One that was downloaded from CI is no longer in the folder in which a hunt wrote it. */
