@@ -58,6 +58,7 @@ export const LONG = `
   guests/services/wrong-values
   explain/advice cli/preset-files cli/namesake protocols/crdt/fanout
   architecture/models campaign/additional-runs campaign/papers campaign/shrink-declared walk/walks
+  explain/figure explain/sides cli/result-schema architecture/stories viz/presets
 `
   .trim()
   .split(/\s+/)
