@@ -1,4 +1,7 @@
 /** The JSON Schema of a result's `configuration`. */
+import type { Configuration } from "../scenario/presets/configuration.ts";
+import type { FieldsOf } from "./schema-fields.ts";
+
 const text = { type: "string" } as const;
 const count = { type: "integer", minimum: 0 } as const;
 const flag = { type: "boolean" } as const;
@@ -9,6 +12,17 @@ const listOf = (properties: object, required: readonly string[], description: st
   items: { type: "object", properties, required },
   description,
 });
+
+const FINDINGS: Record<Configuration["findings"][number]["type"], true> = {
+  ignored: true,
+  unread: true,
+  listed: true,
+  include: true,
+  services: true,
+  chart: true,
+  member: true,
+  size: true,
+};
 
 export const configurationSchema = {
   type: "object",
@@ -26,7 +40,7 @@ export const configurationSchema = {
     ),
     findings: listOf(
       {
-        type: { enum: ["ignored", "unread", "include", "chart", "member", "size"] },
+        type: { enum: Object.keys(FINDINGS) },
         file: text,
         line: count,
         name: text,
@@ -41,5 +55,21 @@ export const configurationSchema = {
       ["type", "file", "line"],
       "What was not read from the files, or not as they have it. The remarks repeat these.",
     ),
-  },
+    sizesAt: {
+      type: "object",
+      additionalProperties: { type: "object", properties: { file: text, line: count }, required: ["file", "line"] },
+      description: "By role: where its number of nodes is given.",
+    },
+    unknownFiles: listOf(
+      { file: text, resources: { type: "array", items: text } },
+      ["file", "resources"],
+      "The files that were not understood, with the kinds of their Kubernetes resources.",
+    ),
+    conflicts: { type: "array", items: text, description: "The settings that have several values in the files." },
+    weakening: {
+      type: "object",
+      additionalProperties: text,
+      description: "The settings that can weaken durability, and are not modelled.",
+    },
+  } satisfies FieldsOf<Configuration>,
 };

@@ -16,7 +16,13 @@ async function expectDescribed(words: readonly string[], cwd = emptyFolder()): P
 }
 
 /** The release check validates the other bundled scenarios, in test/releases/compare.test.ts. */
-const SAMPLE = ["replica-set/rollback", "crdt/counts-while-apart", "architectures/dual-write", "raft/saturated-leader"];
+const SAMPLE = [
+  "replica-set/rollback",
+  "crdt/counts-while-apart",
+  "architectures/dual-write",
+  "raft/saturated-leader",
+  "alerts/dead-consumer",
+];
 
 test.each(SAMPLE)("%s", (name) => expectDescribed([name]));
 

@@ -4,7 +4,7 @@ import { expect } from "vitest";
 import { read } from "../house/source.ts";
 
 export const schema = JSON.parse(read(".dist/schema/result.json"));
-const validate = new Ajv({ allowUnionTypes: true }).compile(schema);
+const ajv = new Ajv({ allowUnionTypes: true });
 
 /** An object without `properties`, such as a story, is described as a whole. */
 export function undescribed(value: any, of: any, path = ""): string[] {
@@ -16,7 +16,8 @@ export function undescribed(value: any, of: any, path = ""): string[] {
   });
 }
 
-export function expectInSchema(result: unknown): void {
-  expect([...new Set(undescribed(result, schema))]).toEqual([]);
+export function expectInSchema(result: unknown, of = schema): void {
+  const validate = ajv.compile(of);
+  expect([...new Set(undescribed(result, of))]).toEqual([]);
   expect(validate(result) ? [] : validate.errors).toEqual([]);
 }

@@ -10,6 +10,7 @@ import { entriesOf } from "../../../sim/scenario/presets/files.ts";
 import { FileProblem } from "../../../sim/scenario/presets/formats/text.ts";
 import { systemsOf } from "../../../sim/scenario/presets/recognize.ts";
 import { cases } from "../../cases.ts";
+import { expectInSchema, schema } from "../../cli/result-schema.ts";
 import { loadPreset } from "./support.ts";
 
 const SECRET = "hunter2";
@@ -18,6 +19,7 @@ const withFile = (preset: string, file: string, others = {}, more = "", version 
 
 /** `NAME=VALUE@LINE` of the settings from files, and `TYPE NAME@LINE` of the findings. */
 function summaryOf({ configuration }: ReturnType<typeof withFile>): string[] {
+  expectInSchema(configuration, schema.properties.configuration);
   const { settings, findings } = configuration!;
   return [
     ...settings.flatMap(({ name, value, line }) => (line === undefined ? [] : `${name}=${value}@${line}`)),
