@@ -38,6 +38,7 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
     writeFileSync(join(home, "package.json"), '{ "name": "somebody", "private": true, "type": "module" }\n');
     const install = spawnSync("npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", join(folder, tarball)], { cwd: home, env: { ...plainEnvironment(), NODE_EXTRA_CA_CERTS: process.env["NODE_EXTRA_CA_CERTS"] }, encoding: "utf8" });
     expect(install.status, install.stderr).toBe(0);
+    expect(splitbrain("new", "protocol", "mine").status).toBe(0);
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -136,7 +137,6 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
   });
 
   it("runs a protocol of the user's own in TypeScript, which its types accept", () => {
-    expect(splitbrain("new", "protocol", "mine").status).toBe(0);
     expect(splitbrain("run", "mine.yaml", "--quiet").status).toBe(0);
     symlinkSync(join(root, "node_modules/vitest"), join(home, "node_modules/vitest"));
     const compilerOptions = { strict: true, noEmit: true, allowImportingTsExtensions: true, skipLibCheck: true, target: "es2022", module: "nodenext", types: [] };
