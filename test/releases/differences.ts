@@ -23,6 +23,11 @@ const warningsOf = ({ remarks = [] }: any = {}): string[] =>
 const verdictsOf = ({ verdict, expectations = [] }: any = {}): Map<string, string> =>
   new Map([["verdict", verdict], ...expectations.map((one: any) => [one.name, one.verdict])]);
 
+const changedMetrics = (before: any, now: any): string[] =>
+  Object.entries(before?.metrics ?? {})
+    .filter(([name, value]) => typeof (value ?? 0) === "number" && now?.metrics?.[name] !== value)
+    .map(([name, value]) => `metric ${name}: ${value} → ${now?.metrics?.[name]}`);
+
 /** These hold a run's data or its wording's figures, so their keys and items change with the digest. */
 const VARYING = /^\.(remarks\[\]\.figures|schedule|failures\[\]\.|moments|coverage|faults\.|sometimes\.)/;
 
@@ -37,9 +42,8 @@ export function differences(before: Observed, now: Observed): string[] {
       .filter(([name, verdict]) => verdicts.get(name) !== verdict)
       .map(([name, verdict]) => `${name}: ${verdict} → ${verdicts.get(name)}`),
     ...new Set(warningsOf(now.result).flatMap((kind) => (warnings.includes(kind) ? [] : `new warning ${kind}`))),
-    ...Object.entries(before.result?.metrics ?? {})
-      .filter(([name, value]) => typeof (value ?? 0) === "number" && now.result?.metrics?.[name] !== value)
-      .map(([name, value]) => `metric ${name}: ${value} → ${now.result?.metrics?.[name]}`),
+    ...changedMetrics(before.result, now.result),
+    ...changedMetrics(before.result?.cured, now.result?.cured),
     // A missing field implies its own fields.
     ...missing
       .filter((path) => !missing.some((outer) => path.startsWith(`${outer}.`) || path.startsWith(`${outer}[`)))
