@@ -25,6 +25,8 @@ const LONG_FROM_SECONDS = 4;
 const ESSENTIAL = /^test\/(cli\/(run|node-only|assess|explain|explore|export-data|mutate|view|docs)|metrics\/impact)\./;
 const isLong = (file: string): boolean => (cpuSecondsOf(file) ?? 0) >= LONG_FROM_SECONDS && !ESSENTIAL.test(file);
 
+export const recordedLongFiles = [...RECORDED.keys()].filter((file) => isLong(file!));
+
 const GROUPS: readonly Group[] = [
   {
     part: "real-time",

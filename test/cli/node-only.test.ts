@@ -1,9 +1,9 @@
 /** What Node.js alone can test of the commands whose other tests are in `npm run test:full`. */
-import { readdirSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { commands } from "../../sim/cli/commands/index.ts";
-import { coreFiles, cpuSecondsOf, fullGroups } from "../tiers.ts";
+import { coreFiles, cpuSecondsOf, fullGroups, recordedLongFiles } from "../tiers.ts";
 import { emptyFolder, root, splitbrain } from "./cli.ts";
 import { isWindows } from "../platform.ts";
 
@@ -63,6 +63,10 @@ test("every command is in that session, or has a test file in the tier that is l
 
 test("nearly every file of `npm test` has a recorded time: otherwise, update test/cpu-seconds.txt", () => {
   expect(coreFiles.filter((file) => cpuSecondsOf(file) === undefined).slice(40)).toEqual([]);
+});
+
+test("every long file in test/cpu-seconds.txt exists: a renamed one would join `npm test`", () => {
+  expect(recordedLongFiles.filter((file) => !existsSync(join(root, file!)))).toEqual([]);
 });
 
 test("maelstrom passes a correct node and fails a broken one", async () => {
