@@ -41,6 +41,7 @@ jobs:
       - run: .ci/fetch-data "$RUNNER_TEMP/data" >> "$GITHUB_ENV"
       # .ci/run gets Compose, MongoDB and Temporal from conda-forge.
       - uses: mamba-org/setup-micromamba@v3
+        if: contains(fromJSON('["programs", "servers", "outside"]'), matrix.parts)
       - name: Download TLC's official release and the Raft specification
         if: matrix.parts == 'outside'
         run: |
