@@ -10,7 +10,7 @@ import { isNightly } from "../cases.ts";
 import { emptyFolder, plainEnvironment } from "../cli/cli.ts";
 import { runHere } from "../cli/here.ts";
 import { read, ROOT } from "../house/source.ts";
-import { corrected, differences, isCorrected, type Observed } from "./differences.ts";
+import { ADVICE, corrected, differences, isCorrected, type Observed } from "./differences.ts";
 import { onPreviousRelease, previousRelease } from "./previous.ts";
 import { expectInSchema } from "../cli/result-schema.ts";
 
@@ -74,9 +74,21 @@ describe.runIf(isNightly)("the previous release's", { timeout: 1_800_000 }, () =
     const found = Object.entries(before).flatMap(([step, observed]) =>
       differences(observed, now[step] ?? { code: null }).map((difference) => ({ step, difference })),
     );
-    expect(found.filter(({ difference }) => !isCorrected(name, difference))).toEqual([]);
+    expect(
+      found.filter(({ difference }) => !isCorrected(name, difference)),
+      ADVICE,
+    ).toEqual([]);
     if (now["run"]?.result !== undefined) expectInSchema(now["run"].result);
   }
+
+  test("METRICS_VERSION is raised if a metric was corrected", () => {
+    const [then, today] = [previous, ROOT].map((root) => {
+      const source = readFileSync(join(root, "sim/campaign/journal/stored-outcome.ts"), "utf8");
+      return Number(/METRICS_VERSION = (\d+)/.exec(source)![1]);
+    });
+    const isRedefined = corrected.some(({ difference }) => difference.includes("metric "));
+    expect(today).toBeGreaterThanOrEqual(then! + Number(isRedefined));
+  });
 
   test.each(filesIn("scenarios", /\.ya?ml$/))("scenario %s", (file) =>
     compare(file, async ({ command }) => ({

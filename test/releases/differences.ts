@@ -55,5 +55,7 @@ export const corrected: { programs: string; difference: string; changelog: strin
   read("test/releases/corrected.json"),
 );
 
+export const ADVICE = "Restore the old behavior, or see “Compatibility” in test/README.md if the old result was wrong";
+
 export const isCorrected = (program: string, difference: string): boolean =>
   corrected.some((one) => new RegExp(one.programs).test(program) && new RegExp(one.difference).test(difference));

@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import { describe, expect, test } from "vitest";
 import { isNightly } from "../cases.ts";
 import { ROOT } from "../house/source.ts";
-import { isCorrected } from "./differences.ts";
+import { ADVICE, isCorrected } from "./differences.ts";
 import { previousRelease } from "./previous.ts";
 
 const libraryOf = (root: string) => import(/* @vite-ignore */ pathToFileURL(join(root, ".dist/index.js")).href);
@@ -17,15 +17,17 @@ const before = isNightly ? await libraryOf(previousRelease()) : now;
 const SHORT = { version: 1, duration: "3s", expect: { invariants: true } };
 const added = (then: object = {}, today: object = {}) => Object.keys(today).filter((name) => !(name in then));
 
-/** Wraps each hook and rule, and returns the verdict and the types that each returned. */
+/** Wraps each hook and rule, and returns the verdict and the types and fields that each returned. */
 function wrappedRun(library: any, base: any) {
   const types: Record<string, Set<string>> = {};
+  const fields: Record<string, Set<string>> = {};
   const wrap = (name: string, hook: Function) =>
     function (this: unknown, ...given: unknown[]) {
       const result = hook.apply(this, given);
       const collection = ["SortedMap", "Log"].find((one) => result instanceof library[one]);
       if (result !== undefined && result !== null)
         (types[name] ??= new Set()).add(collection ?? (Array.isArray(result) ? "array" : typeof result));
+      if (result?.constructor === Object) for (const key of Object.keys(result)) (fields[name] ??= new Set()).add(key);
       return result;
     };
   const wrapAll = (table: object, prefix: string) => {
@@ -34,18 +36,25 @@ function wrappedRun(library: any, base: any) {
   };
   const protocol = { ...wrapAll(base, ""), name: "mine", ...(base.rules && { rules: wrapAll(base.rules, "rules.") }) };
   const { verdict } = library.run({ ...SHORT, protocol, faults: [{ at: "1500ms", for: "500ms", crash: "random" }] });
-  return { verdict, types };
+  return { verdict, types, fields };
 }
 
 function changedTypes(then: ReturnType<typeof wrappedRun>, today: ReturnType<typeof wrappedRun>): string[] {
-  return Object.entries(then.types).flatMap(([hook, types]) =>
+  const changed = Object.entries(then.types).flatMap(([hook, types]) =>
     [...(today.types[hook] ?? [])].filter((type) => !types.has(type)).map((type) => `${hook} returns ${type}`),
   );
+  const missing = Object.entries(then.fields).flatMap(([hook, fields]) =>
+    [...fields]
+      .filter((field) => today.types[hook] && !today.fields[hook]?.has(field))
+      .map((field) => `${hook} returns no ${field}`),
+  );
+  return [...changed, ...missing];
 }
 
-test("a hook that returns another type is noticed", () => {
+test("a hook that returns another type or loses a field is noticed", () => {
   const returning = (value: unknown) => wrappedRun(now, { ...now.protocols.abd, replicated: () => value });
   expect(changedTypes(returning({}), returning(now.SortedMap.of()))).toEqual(["replicated returns SortedMap"]);
+  expect(changedTypes(returning({ a: 1 }), returning({ b: 1 }))).toEqual(["replicated returns no a"]);
 });
 
 /** Returns what a variant reads from its own option of that name. */
@@ -105,7 +114,10 @@ describe.runIf(isNightly)("a program for the previous release works if it", () =
     const today = wrappedRun(now, now.protocols[name]);
     expect(then.types).toHaveProperty("boot");
     expect(today.verdict).toBe(then.verdict);
-    expect(changedTypes(then, today).filter((one) => !isCorrected(`wrapped ${name}`, one))).toEqual([]);
+    expect(
+      changedTypes(then, today).filter((one) => !isCorrected(`wrapped ${name}`, one)),
+      ADVICE,
+    ).toEqual([]);
   });
 
   test.each(newIn(({ options }) => options))("gives %s its own option %s", (name, option) => {

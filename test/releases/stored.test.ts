@@ -3,6 +3,7 @@ import { copyFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { readJournal } from "../../sim/campaign/journal/journal.ts";
 import { buildFigure } from "../../sim/explain/figure/build.ts";
 import { readFacts } from "../../sim/explain/figure/read.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
@@ -36,13 +37,30 @@ test.each(named(/\.trace$/))("%s is exported as a figure", async (name) => {
   expect(stdout).toContain(".svg");
 });
 
+const linesOf = (name: string) => readFileSync(join(STORED, name), "utf8").trim().split("\n");
+const storedRuns = (name: string) => linesOf(name).flatMap((line) => JSON.parse(line).entry.outcome ?? []);
+const readRuns = (name: string) => [...readJournal(linesOf(name), name).outcomes.values()];
+
 test.each(named(/\.(hunt|sweep)\.jsonl$/))("%s is merged with all its runs", async (name) => {
-  const entries = readFileSync(join(STORED, name), "utf8")
-    .trim()
-    .split("\n")
-    .map((line) => JSON.parse(line).entry);
   const { stdout, stderr } = await open("merge", name, "--json");
-  expect(JSON.parse(stdout).runs, stderr).toBe(entries.filter((entry) => "outcome" in entry).length);
+  expect(JSON.parse(stdout).runs, stderr).toBe(storedRuns(name).length);
+  const kept = ({ seed, kind, digest, metrics, failures }: any) => ({ seed, kind, digest, metrics, failures });
+  expect(readRuns(name).map(kept)).toEqual(storedRuns(name).map(kept));
+});
+
+test.each(["0.6-twice-seed1.hunt.jsonl", "0.7-unsynced-seed1.hunt.jsonl"])(
+  "%s keeps the evidence that it stored as coverage",
+  (name) => {
+    const stored = storedRuns(name).flatMap(({ covered }) =>
+      covered.filter((key: string) => key.startsWith("checked ")),
+    );
+    expect(stored).not.toEqual([]);
+    expect(readRuns(name).flatMap(({ checked = [] }) => checked.map((one) => `checked ${one}`))).toEqual(stored);
+  },
+);
+
+test("the runs of 0.13 are marked, because it defined `writes.lost` differently", () => {
+  expect(readRuns("0.13-till-faults-seed1.sweep.jsonl")[0]).toMatchObject({ hasOtherMetrics: true });
 });
 
 test.each(named(/\.failure\.history\.jsonl$/))("%s still shows its violation", async (name) => {
