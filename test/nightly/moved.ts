@@ -24,7 +24,7 @@ const repeated = new Map<string, [number, number][]>();
 export async function skipIfRepeated({ task, skip }: TestContext): Promise<void> {
   const { file, location, name, tags } = task;
   if (location === undefined || tags?.includes("slow") || Object.hasOwn(moved[file.name] ?? {}, name)) return;
-  const { unseededLines } = await import("./seeded.ts");
+  const { unseededLines } = await import("./seeded.mjs");
   if (!repeated.has(file.name)) repeated.set(file.name, unseededLines(file.filepath));
   if (repeated.get(file.name)!.some(([first, last]) => first <= location.line && location.line <= last)) skip();
 }

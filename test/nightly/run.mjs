@@ -20,58 +20,21 @@ import { spawn, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { parseArgs } from "node:util";
 import { build } from "esbuild";
 import { compareAsyncNodes } from "./async-nodes.mjs";
-import { NIGHTLY_PARTS, PARTS, TEST_PARTS, testPart } from "./parts.mjs";
+import { end, optionsOf, partsOf } from "./options.mjs";
 import { runParts } from "./schedule.mjs";
+import { testPart } from "./tests.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 /** The fetched versions stay here; what one run makes is in a folder of its own. */
 const work = join(root, ".dist/nightly");
 const own = join(work, `run-${process.pid}`);
-const MS_PER_DAY = 86_400_000;
-
-const usage = `npm run nightly -- [--runs N] [--seed N] [--nodes LIST|none] [--node PATH]… [--no-browser]
-  [--references LIST|all|none] [--cases N] [--parts LIST] [--vitest=FLAG]…`;
 
 class Unavailable extends Error {}
 
 const values = optionsOf(process.argv.slice(2));
-
-function optionsOf(args) {
-  /** @satisfies {NonNullable<import("node:util").ParseArgsConfig["options"]>} */
-  const options = {
-    runs: { type: "string", default: "200" },
-    seed: { type: "string", default: String(Math.floor(Date.now() / MS_PER_DAY)) },
-    nodes: { type: "string", default: "20.19.0,20,22,24" },
-    node: { type: "string", multiple: true, default: [] },
-    "no-browser": { type: "boolean", default: false },
-    references: { type: "string", default: "all" },
-    cases: { type: "string", default: "2" },
-    parts: { type: "string", default: NIGHTLY_PARTS.join(",") },
-    vitest: { type: "string", multiple: true, default: [] },
-    help: { type: "boolean", short: "h", default: false },
-  };
-  try {
-    const { values: given } = parseArgs({ args, options });
-    if (given.help) end(0, usage);
-    for (const name of ["runs", "seed", "cases"]) if (!/^\d{1,15}$/.test(given[name])) end(2, `error: --${name} takes a whole number, not ${given[name]}`);
-    if (Number(given.runs) === 0) end(2, "error: --runs takes at least 1");
-    if (Number(given.cases) === 1) end(2, "error: --cases takes 0, or at least 2, because 1 skips the slow tests");
-    const unknown = given.parts.split(",").find((part) => !PARTS.includes(part));
-    if (unknown !== undefined) end(2, `error: --parts takes ${PARTS.join(", ")}, not ${unknown}`);
-    return given;
-  } catch (error) {
-    return end(2, `error: ${error instanceof Error ? error.message : error}\n  ${usage}`);
-  }
-}
-
-/** @returns {never} */
-function end(code, text) {
-  (code === 0 ? console.log : console.error)(text);
-  process.exit(code);
-}
+const parts = partsOf(values);
 
 /** The package that holds the program of this machine's kind, and no script. */
 const particular = `node-${process.platform === "win32" ? "win" : process.platform}-${process.arch}`;
@@ -237,9 +200,6 @@ function updateBuild() {
   if (status !== 0) end(2, `error: the build failed\n${stderr}`);
 }
 
-const isLeftOut = (part) =>
-  TEST_PARTS.includes(part) ? values.cases === "0" : part === "references" && values.references === "none";
-
 async function runHere(part) {
   console.log(`Part ${part}, with seed ${values.seed}`);
   const begun = Date.now();
@@ -248,8 +208,6 @@ async function runHere(part) {
   return { part, code, ms: Date.now() - begun };
 }
 
-const parts = PARTS.filter((part) => values.parts.split(",").includes(part) && !isLeftOut(part));
-if (parts.length === 0) end(2, "error: these options leave no part to run");
 const begun = Date.now();
 updateBuild();
 // The seed is passed on, because a part may start after midnight.

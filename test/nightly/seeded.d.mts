@@ -1,0 +1,1 @@
+export function unseededLines(path: string, source?: string): [number, number][];
