@@ -166,7 +166,7 @@ const WITH_LONG_TIMERS = ["kafka", "workflow"];
 test.each(Object.keys(bundled))("%s survives long faults", slow, (name) => {
   const plan = { ...swarmPlan(name, bundled), longFaults: "fail" as const };
   const outcomes = Array.from({ length: cases(8) }, (_, index) => {
-    const seed = 1_000 * (dated(1) % 1_000) + 1 + index;
+    const seed = dated(1_001) + index;
     const outcome = runJob(plan, { index, seed, lean: true }, { protocols: bundled });
     expect(outcome.failures, `splitbrain hunt ${name} --long-faults --seed ${seed} --runs 1`).toEqual([]);
     return outcome;

@@ -14,7 +14,7 @@ test.each(cells)("%s agrees with its recording", (cell) => {
 });
 
 // All cells take 20 CPU minutes, so each night runs a fifth of them.
-test.for(cells.filter((_, at) => at % 5 === dated(0) % 5))(
+test.for(cells.filter((_, at) => at % 5 === (dated(0) / 1000) % 5))(
   "the real program repeats %s",
   { ...slow, timeout: 900_000 },
   (cell, { skip }) => {
