@@ -49,8 +49,8 @@ export class Runtime {
   readonly #environment: Environment;
   readonly #topology: Topology;
   readonly #host: Host;
-  readonly #parts: PartClient;
-  readonly #forwarder: Forwarder;
+  #parts: PartClient;
+  #forwarder: Forwarder;
   #actor: Acting;
   #protocol: AnyProtocol;
   #version: number;
@@ -94,7 +94,19 @@ export class Runtime {
     return hasHandler(this.#protocol, handler);
   }
 
-  /** Undefined if the protocol has no parts. */
+  /** Returns a function that goes back to the present queries and routes, any number of times. */
+  saveRouting(): (() => void) | undefined {
+    if (this.#protocol.parts === undefined) return undefined;
+    const place = [this.#topology, this.#environment.index, this.#host] as const;
+    const parts = new PartClient(...place, this.#parts);
+    const forwarder = new Forwarder(...place, this.#forwarder);
+    return () => {
+      this.#parts = new PartClient(...place, parts);
+      this.#forwarder = new Forwarder(...place, forwarder);
+    };
+  }
+
+  /** A view without times, which the next step changes. Undefined if the protocol has no parts. */
   routing(): Routing | undefined {
     return this.#protocol.parts && { asks: this.#parts.save(), forwards: this.#forwarder.save() };
   }

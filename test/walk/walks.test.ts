@@ -200,7 +200,7 @@ test.each(["correct", "removes", "slow"] as const)("walks do not fail gossip tha
   expect(walked[0]!.checks[0]!.checked).toContain("converged");
 });
 
-test.each(isNightly ? walkable : ["raft", "work-queue"])(
+test.each(isNightly ? walkable : ["raft", "work-queue", "primary-backup"])(
   "a branch of %s ends as its moves do from the start",
   (name) => {
     const { setup } = clusterOf(protocols[name]!, 1)!;
