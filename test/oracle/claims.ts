@@ -113,10 +113,13 @@ function theory({ protocol, expect }: Ordinary, { result, calls }: Observed): st
   const hasFailures = calls.some(({ isCompleted, isCut }) => !isCompleted && !isCut);
   const isOneDead = struck.size === 1 && faults.every(({ fault }) => fault === "crash");
   const isTolerated = [...CONSENSUS, ...GOSSIP].includes(protocol) && isOneDead;
+  const powerCut = faults.find(({ fault, nodes }) => fault === "crash" && nodes.length === 3);
   // Viewstamped Replication keeps its state in memory, so it does not survive a power cut.
-  const mayLose =
-    protocol === "viewstamped" && faults.some(({ fault, nodes }) => fault === "crash" && nodes.length === 3);
-  const isPhantom = GOSSIP.includes(protocol) && !hasFailures && all.some(({ scope }) => scope === "all");
+  const mayLose = protocol === "viewstamped" && powerCut !== undefined;
+  const whileOneRuns = all.filter(
+    ({ fromNs, untilNs }) => !powerCut || untilNs < powerCut.fromNs || fromNs > (powerCut.untilNs ?? Infinity),
+  );
+  const isPhantom = GOSSIP.includes(protocol) && !hasFailures && whileOneRuns.some(({ scope }) => scope === "all");
   return [
     ...unless(
       !CONSENSUS.includes(protocol) || !(metrics["staleness.share"] || (metrics["writes.lost"] && !mayLose)),
