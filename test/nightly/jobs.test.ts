@@ -25,7 +25,7 @@ test.each([
   ["tools|servers", /\b(program|redis|slowRedis)Test\b|\bPYTHON\b/],
   ["servers", /\bserverTest\b|"promtool"/],
 ])("`.ci/run nightly` installs the %s for each part that has a test with %s", (kind, use) => {
-  const lines = read(".ci/run").matchAll(new RegExp(`^needs_(?:${kind})\\(.*nightly '(.*)'`, "gm"));
+  const lines = read(".ci/run").matchAll(new RegExp(`^needs_(?:${kind})\\([^}]*nightly '(.*)'`, "gm"));
   const installing = [...lines].flatMap(([, parts]) => parts!.split("|"));
   const filesIn = (part: string) => Object.values<string[]>(selected[part]).flat();
   const needing = TEST_PARTS.filter((part: string) => filesIn(part).some((file) => use.test(read(file))));
