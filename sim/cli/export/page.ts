@@ -6,11 +6,9 @@ import { carriedIds, type CarriedModule, type CarriedRun } from "../../../viz/mo
 import { formatBytes, formatCount } from "../../explain/index.ts";
 import { UsageError } from "../exit.ts";
 import { viewerFolder } from "../../platform/package.node.ts";
-import { hashOf, withPolicy } from "../../../viz/policy.node.ts";
-import { packedViewer } from "./packed-viewer.ts";
-import { workerWithSources } from "./protocol-sources.ts";
+import { withPolicy } from "../../../viz/policy.node.ts";
 import type { LoadedScenario } from "../../app/load/loaded.ts";
-import { builtViewer, compressedOnce } from "./viewer-files.ts";
+import { pageViewer, type PageViewer } from "./viewer-files.ts";
 
 /** What a mail takes along, and a chat shows. */
 const MOST_BYTES = 2_500_000;
@@ -30,28 +28,25 @@ export function carriedRun({ scenario, module, model, invariants }: LoadedScenar
 }
 
 /** By the protocol whose source it has. */
-const packed = new Map<string | undefined, string>();
+const packed = new Map<string | undefined, PageViewer>();
 
 /** With the source of `protocol`, if it is bundled and fits. Throws a UsageError if the page would be too large. */
 export function pageOf(run: CarriedRun, protocol?: string): string {
   const folder = viewerFolder();
-  const { style, worker, code, workerPath } = builtViewer(folder);
-  const withSources = protocol === undefined ? undefined : workerWithSources(worker, workerPath, protocol);
-  const key = withSources && protocol;
-  if (!packed.has(key))
-    packed.set(key, packedViewer(compressedOnce(JSON.stringify({ style, worker: withSources ?? worker, code }), key)));
+  if (!packed.has(protocol)) packed.set(protocol, pageViewer(join(folder, "assets"), protocol));
+  const { elements, codeHash, styleHash } = packed.get(protocol)!;
   const whole = withRun(readFileSync(join(folder, "index.html"), "utf8"), run)
     .replace(STYLE, "")
     .replace(SCRIPT, "")
-    .replace("</body>", () => `${packed.get(key)}</body>`);
+    .replace("</body>", () => `${elements}</body>`);
   const page = withPolicy(whole, {
-    "script-src": [hashOf(code)],
-    "style-src": [hashOf(style)],
+    "script-src": [codeHash],
+    "style-src": [styleHash],
     "worker-src": ["blob:"],
   });
   const bytes = Buffer.byteLength(page);
   if (bytes < MOST_BYTES) return page;
-  if (withSources !== undefined) return pageOf(run);
+  if (protocol !== undefined) return pageOf(run);
   throw new UsageError(
     `the page would be ${formatCount(bytes)} bytes, and the limit is ${formatCount(MOST_BYTES - 1)}`,
     `The scenario, its tables and its modules account for ${formatCount(runIn(run).length)} bytes, compressed. --to site has no limit.`,
