@@ -25,7 +25,8 @@ export class SavedBytes {
   #ofOneLog(before: Capture, after: Capture): number | undefined {
     let bytes: number | undefined;
     let defined = 0;
-    for (const field in after) {
+    // With `for…in`, Node.js 26 assumes that both captures have one shape, and recompiles each time that they differ.
+    for (const field of Object.keys(after)) {
       const now = after[field];
       const old = before[field];
       if (now !== undefined) defined += 1;
