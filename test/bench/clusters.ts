@@ -1,6 +1,6 @@
 /** Virtual seconds per CPU second of a real cluster at 20 operations a second, counting the simulator and all servers. */
 import { copyFileSync, readFileSync } from "node:fs";
-import { expectManyRuns } from "../../sim/app/run/engine.node.ts";
+import { expectShortRuns } from "../../sim/app/run/engine.node.ts";
 import { cpuMs } from "../../sim/platform/cpu-time.node.ts";
 import { Loader } from "../../sim/services/host/loader.ts";
 import { servicesProtocol } from "../../sim/services/host/protocol.ts";
@@ -25,7 +25,7 @@ function supervisorsMs(): number {
 }
 
 export function printClusters(root: string): void {
-  expectManyRuns();
+  expectShortRuns();
   copyFileSync(`${root}.dist/node-environment.js`, `${root}.dist/bench/node-environment.js`);
   for (const [name, goal] of Object.entries(goals)) {
     const folder = `${root}sim/services/servers/examples/${name}`;

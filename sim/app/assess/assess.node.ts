@@ -12,7 +12,7 @@ import { explicitText } from "../files/scenario-file.node.ts";
 import type { CampaignSettings } from "../hunt/settings.ts";
 import { loadSource, type LoadOptions } from "../load/load-scenario.node.ts";
 import { located, plannedModules, type LoadedScenario } from "../load/loaded.ts";
-import { expectManyRuns } from "../run/engine.node.ts";
+import { expectShortRuns } from "../run/engine.node.ts";
 import { runSweep } from "../sweep/campaign.node.ts";
 import { assessOn, type Assessor } from "./assess.ts";
 import { planFor, USUAL_SEEDS } from "./plan.ts";
@@ -67,7 +67,7 @@ function setAsideIfOlder(path: string, caller: Caller): boolean {
 
 /** Throws before anything is written if the input is wrong. */
 export async function assess(target: AssessTarget, settings: CampaignSettings, caller: Caller): Promise<Assessed> {
-  expectManyRuns();
+  expectShortRuns();
   const source = await findSubject(target.names, target.protocol, target.overrides);
   // Services are refused, so their images are not needed.
   const loaded = await loadSource(source, { ...target, images: undefined });

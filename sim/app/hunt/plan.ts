@@ -3,7 +3,7 @@ import { UsageError } from "../../input/usage-error.ts";
 import { loadSource } from "../load/load-scenario.node.ts";
 import { findScenario } from "../load/namesake.node.ts";
 import { readBeside } from "../load/scenario-source.node.ts";
-import { expectManyRuns } from "../run/engine.node.ts";
+import { expectShortRuns } from "../run/engine.node.ts";
 import { namesProtocol, planSwarm } from "./swarm.node.ts";
 import { planScenarioHunt, type HuntTarget, type PlannedHunt } from "./scenario-plan.ts";
 
@@ -11,7 +11,7 @@ export type { HuntTarget, PlannedHunt };
 
 /** Throws an InputError with every mistake in the scenario, or a UsageError where there is none, or no room for random faults in it. */
 export async function planHunt(name: string, target: HuntTarget): Promise<PlannedHunt> {
-  expectManyRuns();
+  expectShortRuns();
   if (namesProtocol(name) || target.vary === true) return planSwarm(name, target);
   if (target.defaultOptions === true)
     throw new UsageError(

@@ -7,7 +7,7 @@ import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { UsageError } from "../../input/usage-error.ts";
 import { DEFAULT_FOLDER } from "../files/output.node.ts";
-import { expectManyRuns } from "../run/engine.node.ts";
+import { expectShortRuns } from "../run/engine.node.ts";
 import { ShrinkWorkers } from "./executor.ts";
 import { writeFailure } from "./failures.node.ts";
 import { failureJson, type HuntFailure } from "./result.ts";
@@ -54,7 +54,7 @@ export async function shrink(
     isInterrupted ? "interrupted" : performance.now() >= deadlineMs ? "time" : undefined;
   const workers = new ShrinkWorkers({ ...plan, ...plannedModules(loaded) }, settings);
   try {
-    expectManyRuns();
+    expectShortRuns();
     const planned = { plan, registry: loaded.registry, loaded, slug };
     const smaller = shrinker(planned, caller, stop, false, workers.get);
     const file = { name, origin: "Written by `splitbrain shrink`", isContinued: isFailureFile };

@@ -3,7 +3,7 @@ import { run, type ScenarioRun } from "../../app/run/run.node.ts";
 import { DEFAULT_FOLDER } from "../../app/files/output.node.ts";
 import { loadScenario } from "../../app/load/load-scenario.node.ts";
 import type { LoadedScenario } from "../../app/load/loaded.ts";
-import { expectShortRun } from "../../app/run/engine.node.ts";
+import { expectShortRuns } from "../../app/run/engine.node.ts";
 import type { Args } from "../command.ts";
 import { budgetOf, loadOptionsOf, runCallerOf } from "../load/options.ts";
 import { LogPrinter } from "./log-printer.ts";
@@ -24,7 +24,7 @@ export async function runScenario(
   terminal: Terminal,
   onLoaded?: (loaded: LoadedScenario) => void,
 ): Promise<ScenarioRun> {
-  expectShortRun();
+  expectShortRuns();
   const printers: LogPrinter[] = [];
   const settings = {
     folder: args.text("out") ?? DEFAULT_FOLDER,
