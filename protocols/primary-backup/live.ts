@@ -1,9 +1,9 @@
 /** Why a primary cannot acknowledge a write, and why none is promoted. */
 import type { Live } from "../../sim/protocol.ts";
 import { absenceOf, controllersIn, primariesIn } from "./controllers.ts";
-import { usesStandby, type Options } from "./options.ts";
+import { hasReplicas, usesStandby, type Options } from "./options.ts";
 import { rules } from "./rules.ts";
-import { isPrimary, type State } from "./state.ts";
+import type { State } from "./state.ts";
 
 export const live: Live<State, Options> = {
   settings: ["replication"],
@@ -26,17 +26,24 @@ export const live: Live<State, Options> = {
     const candidate = usesStandby(cluster.options) ? "a database that was in sync" : "the databases";
     return `The controllers wait for ${cluster.options.fencing ? "the old primary's lease to expire, and for " : ""}${candidate} to report.`;
   },
-  obstacle({ f, client, at: sentTo }, { state, options, nodesOf, reachable, unreachable }) {
-    // A preset's client finds the primary by itself.
-    const configs = nodesOf("database").flatMap((node) => state(node)?.config ?? []);
-    const at = sentTo === client ? configs.toSorted((a, b) => b.epoch - a.epoch)[0]?.primary : sentTo;
-    if (!at) return undefined;
-    const absent = sentTo === client && f !== "read" ? unreachable(client, at, "The primary") : undefined;
+  obstacle({ f, client, at: sentTo }, cluster) {
+    const { state, options, nodesOf, reachable, unreachable } = cluster;
+    if (f === "read" && hasReplicas(options)) return undefined;
+    // Any other node redirects the request to the primary.
+    const primaries = primariesIn(cluster);
+    const at = primaries.includes(sentTo) ? sentTo : primaries[0];
+    if (at === undefined) return undefined;
+    const absent = unreachable(client, at, "The primary");
     if (absent !== undefined) return absent;
-    const primary = state(at);
-    if (f === "read" || primary === undefined || !isPrimary(primary) || primary.isDegraded) return undefined;
-    const { standby } = primary.config;
-    if (usesStandby(options)) return standby && unreachable(at, standby, "The synchronous standby");
+    const { config, isDegraded, committed, inherited, waiting } = state(at)!;
+    // A primary that holds requests may still have its lease.
+    if (options.fencing && waiting.length === 0 && !controllersIn(cluster).isReachedBy(at))
+      return `The primary, ${at}, reaches no majority of the controllers, so it cannot renew its lease.`;
+    // A new primary serves reads once it has replicated the log that it inherited.
+    if (isDegraded || (f === "read" && committed >= inherited)) return undefined;
+    if (config.standby !== undefined) return unreachable(at, config.standby, "The synchronous standby");
+    if (options.replication === "synchronous-standby-strict") return `The primary, ${at}, has no synchronous standby.`;
+    if (usesStandby(options)) return undefined;
     const databases = nodesOf("database");
     const needed = rules.backupsNeeded(databases.length, options) + 1;
     const { length } = reachable(at, databases);

@@ -45,13 +45,14 @@ export function describeFault(kind: string, data: unknown, nodes: readonly strin
 
 /** How a fault's end reads: it undoes itself alone, so what it undid may still hold for another reason. */
 export function describeFaultEnd(kind: string, data: unknown): string {
-  const { name, nodes = [], answer } = (data ?? {}) as FaultData & { readonly answer?: Answer | null };
+  const { name, nodes = [], groups = [], answer } = (data ?? {}) as FaultData & { readonly answer?: Answer | null };
   if (answer !== undefined) return answerPhrase(name ?? commandText(kind, data as FaultData), answer);
   const noun = faultRecord(kind)?.noun ?? kind;
   const called = name === undefined ? `the ${noun}` : `the ${noun} “${name}”`;
   const isPartition = noun.endsWith("partition");
   const ends = isPartition ? "heals" : "ends";
-  if (nodes.length === 0 || (isPartition && name !== undefined)) return `${called} ${ends}`;
+  const hasManySides = kind === "partition" && groups.filter((group) => group.length > 0).length > 2;
+  if (nodes.length === 0 || hasManySides || (isPartition && name !== undefined)) return `${called} ${ends}`;
   if (name !== undefined) return `${called} ends on ${listOf(nodes)}`;
   return `${called} ${hasEffect(kind, "partition", "freeze") ? "of" : "on"} ${listOf(nodes)} ${ends}`;
 }

@@ -47,7 +47,7 @@ export interface ImpactText {
 export const IMPACT_LEGEND = "share of operations that succeeded, median latency";
 
 const MOST_NAMES = 5;
-const namesText = (names: readonly string[], most = MOST_NAMES): string =>
+export const namesText = (names: readonly string[], most = MOST_NAMES): string =>
   listOf(names.length <= most ? names : [...names.slice(0, most - 1), `${names.length - most + 1} more`]);
 
 export const lagText = (count: number, unit: LagUnit): string =>

@@ -1,5 +1,6 @@
 /** Wording for why no leader was elected. */
 import type { GapPhase, LeaderGap } from "../metrics/leader-gap.ts";
+import { lengthOf, overlapOf } from "../metrics/outages/outage.ts";
 import { formatInstant } from "../text/times.ts";
 import { byCount, countOf, formatDuration } from "../text/units.ts";
 import { listOf } from "./value.ts";
@@ -16,8 +17,9 @@ const LOSSES = {
   steppedDown: "stepped down",
 } as const;
 
-const lengthOf = ({ fromNs, untilNs }: LeaderGap | GapPhase): number => untilNs - fromNs;
-const longestFirst = <Period extends LeaderGap | GapPhase>(periods: readonly Period[]): Period[] =>
+type Period = Pick<LeaderGap, "fromNs" | "untilNs">;
+
+const longestFirst = <One extends Period>(periods: readonly One[]): One[] =>
   periods.toSorted((a, b) => lengthOf(b) - lengthOf(a));
 const leaderOf = ({ part }: LeaderGap): string => (part === "" ? "leader" : `leader of ${part}`);
 
@@ -52,6 +54,16 @@ export function gapText(gap: LeaderGap): string {
   ]
     .filter(Boolean)
     .join(" ");
+}
+
+/** Why operations waited during this period, if a long gap covers most of it. */
+export function gapReason(gaps: readonly LeaderGap[], period: Period, leastNs: number): string | undefined {
+  const gap = gaps.find((one) => one.part === "" && 2 * overlapOf(one, period) > lengthOf(period));
+  if (gap === undefined || lengthOf(gap) < leastNs) return undefined;
+  const [phase] = gap.phases.toSorted((a, b) => overlapOf(b, period) - overlapOf(a, period));
+  const fact = gap.isOpen ? "No leader is elected." : `There is no working leader until ${formatInstant(gap.untilNs)}.`;
+  // Split and denied votes are as often a symptom, such as of a stalled disk.
+  return phase === undefined || phase.cause.type === "elections" ? fact : `${fact} ${causeText(phase)}`;
 }
 
 function causeText({ cause }: GapPhase): string {

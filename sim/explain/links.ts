@@ -38,9 +38,9 @@ export function linkPhrase(kind: string, data: FaultData, nodes: readonly string
 
 /** All links of some nodes, or those between two sides. */
 function where({ nodes = [], groups, link }: FaultData): string {
-  if (link === undefined || groups === undefined) return `to and from ${listOf(nodes)}`;
-  const [near = [], far = []] = groups;
-  return isSameGroup(near, far) ? `among ${listOf(near)}` : `between ${listOf(near)} and ${listOf(far)}`;
+  const [near = [], far = []] = groups ?? [];
+  if (isSameGroup(near, far)) return `among ${listOf(near)}`;
+  return link && groups ? `between ${listOf(near)} and ${listOf(far)}` : `to and from ${listOf(nodes)}`;
 }
 
 function clogPhrase(data: FaultData): string {

@@ -174,7 +174,10 @@ const records = {
   },
   throttle: {
     noun: "bandwidth limit",
-    phrase: ({ nodes, parameter }) => `the bandwidth of ${nodes} falls to ${parameter("kbps")} kbit/s`,
+    phrase: ({ nodes, parameter }) => {
+      const kbps = Number(parameter("kbps"));
+      return `the bandwidth of ${nodes} falls to ${kbps >= 1000 ? `${kbps / 1000}Mbps` : `${parameter("kbps")}kbps`}`;
+    },
     effect: "delay",
     needs: "message",
     random: "never",

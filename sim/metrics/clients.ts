@@ -77,6 +77,10 @@ export class ClientMetrics {
   }
 
   get understatesStaleness(): boolean {
+    return this.#hasOnlyTotals || this.#updates.hidesRemoves;
+  }
+
+  get #hasOnlyTotals(): boolean {
     return this.#config.model === "counter" && !this.#hasRecordedAges;
   }
 
@@ -275,7 +279,7 @@ export class ClientMetrics {
     const { log } = this;
     const { between, period } = slice;
     const figures = new SliceFigures(slice);
-    if (this.understatesStaleness) figures.reads = [];
+    if (this.#hasOnlyTotals) figures.reads = [];
     const { fromNs, untilNs } = between
       ? shift(between, this.delayNs)
       : { fromNs: this.warmupEndNs, untilNs: Infinity };

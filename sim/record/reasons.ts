@@ -13,13 +13,16 @@ export type AttemptFate = "down" | "partitioned" | "dropped" | "paused" | "redir
 
 export type Reason =
   | { readonly type: AttemptFate; readonly nodes: readonly string[] }
-  /** From the protocol's `live.obstacle` or `quorums`. `isExample`: other operations had other sentences. */
+  /** From the protocol's `live.obstacle`, `quorums` or roles. `isExample`: other operations had other sentences. */
   | { readonly type: "declared"; readonly text: string; readonly isExample?: true };
+
+/** `atNs`: when it was first seen. */
+type Stage = { readonly atNs: number; readonly ns: number };
 
 /** One operation's wait. Each list covers all of it that was seen, also the parts without a reason. */
 export interface Waiting {
-  readonly attempts: { readonly fate: AttemptFate | undefined; readonly node: string; readonly ns: number }[];
-  readonly samples: { readonly text: string | undefined; readonly ns: number }[];
+  readonly attempts: (Stage & { readonly fate: AttemptFate | undefined; readonly node: string })[];
+  readonly samples: (Stage & { readonly text: string | undefined })[];
 }
 
 const MOST = 0.5;
@@ -37,12 +40,13 @@ function longestOf<Part extends { readonly ns: number }, Key>(
   return known.sort((a, b) => b.share - a.share)[0];
 }
 
-/** The reason that holds for more than the share `least` of the time that these operations waited, if one does. */
+/** The reason that holds for more than the share `least` of the time that these operations waited before `untilNs`. */
 export function mainReason(
   waits: readonly Waiting[],
-  least = MOST,
+  { least = MOST, untilNs = Infinity } = {},
 ): { readonly reason: Reason; readonly share: number } | undefined {
-  const samples = waits.flatMap((one) => one.samples);
+  const isEarly = ({ atNs }: Stage): boolean => atNs < untilNs;
+  const samples = waits.flatMap((one) => one.samples.filter(isEarly));
   const declared = longestOf(samples, ({ text }) => text);
   if (declared && declared.share > least)
     return { reason: { type: "declared", text: declared.key }, share: declared.share };
@@ -50,7 +54,7 @@ export function mainReason(
   if (declared && totalNs(samples.filter(({ text }) => text !== undefined)) > least * totalNs(samples))
     return { reason: { type: "declared", text: declared.key, isExample: true }, share: declared.share };
   const own = longestOf(
-    waits.flatMap((one) => one.attempts),
+    waits.flatMap((one) => one.attempts.filter(isEarly)),
     ({ fate }) => fate,
   );
   if (own === undefined || !(own.share > least)) return undefined;

@@ -194,7 +194,7 @@ export const resultSchema: object = {
       cpuTimeMs: { type: "number", minimum: 0, description: "With real programs: the CPU time of all processes." },
       interrupted: { type: "boolean", description: "True if the run was interrupted." },
       host: { enum: ["real"], description: "Present if the nodes were real processes. The seed then does not reproduce the run." },
-      understatesStaleness: { type: "boolean", description: "For a counter: reads may be staler than measured." },
+      understatesStaleness: { type: "boolean", description: "Reads of a counter or set may be staler than measured." },
       givenUp: { type: "string", description: "Why the run was aborted: it exceeded its limit on events, memory or output." },
       stopped: { type: "string", description: "The event that ended the run early, as configured by the scenario's `stop`." },
       expectations: { type: "array", items: expectation },

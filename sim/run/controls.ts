@@ -28,7 +28,12 @@ type Control = (spans: readonly FaultSpan[]) => Run | undefined;
 
 const logOf = (run: Run): FateLog => run.observer(observeMetrics).fold.clients.log;
 
-export function withControls(run: Run, found: readonly Disrupted[]): Disruption[] {
+/** `findBeside` finds the disruptions again, given the operations of a run without faults. */
+export function withControls(
+  run: Run,
+  found: readonly Disrupted[],
+  findBeside: (healthy: FateLog) => Disrupted[],
+): Disruption[] {
   const { scenario, options, world } = run;
   const plain = found.map(({ disruption }) => disruption);
   if (options.control === undefined || (scenario.random ?? scenario.world.schedule) || !run.isOver) return plain;
@@ -43,15 +48,12 @@ export function withControls(run: Run, found: readonly Disrupted[]): Disruption[
     return options.control!(changed, Math.max(LEAST_STEPS, LONGER * world.steps()));
   };
   const written = pinned.map(({ spans }) => spans).filter((spans) => spans.some(isEffective));
-  const blamed =
-    withBlame(
-      run,
-      found,
-      written.sort((a, b) => a[0]!.index - b[0]!.index),
-      without,
-    ) ?? plain;
-  const hasLateWork = plain.some(({ type }) => type === "work") && run.events <= MOST_EVENTS;
-  const healthy = hasLateWork ? without(run.faults.all) : undefined;
+  written.sort((a, b) => a[0]!.index - b[0]!.index);
+  const hasStaleReads = written.length > 0 && logOf(run).lags.size > 0 && scenario.world.workload.script === undefined;
+  const mayBeUsual = hasStaleReads || plain.some(({ type }) => type === "work");
+  const healthy = mayBeUsual && run.events <= MOST_EVENTS ? without(run.faults.all) : undefined;
+  const own = healthy && hasStaleReads ? findBeside(logOf(healthy)) : found;
+  const blamed = withBlame(run, own, written, without) ?? own.map(({ disruption }) => disruption);
   return blamed.map((one) => (one.type === "work" && healthy ? withUsualLateness(one, run, healthy) : one));
 }
 

@@ -1,5 +1,6 @@
 /** Why an operation cannot succeed: what happened to its request, or what its protocol declares. */
 import { listOf } from "../explain/value.ts";
+import { floorsFor } from "../metrics/outages/outage.ts";
 import type { LiveFacts, LiveOperation } from "../protocol.ts";
 import { declaredQuorums } from "./cluster-view.ts";
 import { withoutMachine } from "../platform/guard.ts";
@@ -20,7 +21,7 @@ export function reasonFor(operation: LiveOperation, world: World): string | unde
   try {
     const { client, at } = operation;
     const isAbsent = at !== client && absenceOf(world, client, at) !== undefined;
-    return quorumOnNoSide(world) ?? (isAbsent ? undefined : obstacleIn(operation, world));
+    return quorumOnNoSide(world) ?? (isAbsent ? obstacleEverywhere(operation, world) : obstacleIn(operation, world));
   } catch {
     return undefined;
   }
@@ -50,12 +51,35 @@ function obstacleIn(operation: LiveOperation, world: World): string | undefined 
   const facts = factsOf(world);
   const declared = live?.obstacle && withoutMachine(() => live.obstacle!(operation, facts))?.toString();
   const obstacle = live?.obstacle === undefined ? missingQuorum(operation, world, facts) : declared;
-  return obstacle ?? retransmission(operation, world);
+  return obstacle ?? retransmission(operation, world) ?? saturation(operation, world);
+}
+
+/** A lost request is not the cause if no other node could have served it. */
+function obstacleEverywhere(operation: LiveOperation, world: World): string | undefined {
+  const facts = factsOf(world);
+  let first: string | undefined;
+  for (const at of facts.reachable(operation.client, facts.nodes)) {
+    const text = withoutMachine(() => world.protocol.live?.obstacle?.({ ...operation, at }, facts))?.toString();
+    if (text === undefined) return undefined;
+    first ??= text;
+  }
+  return first;
 }
 
 function retransmission({ operation }: LiveOperation, world: World): string | undefined {
   const link = operation === undefined ? undefined : world.post.transport?.stalled(operation);
   return link && `TCP is retransmitting lost packets from ${world.nameOf(link.from)} to ${world.nameOf(link.to)}.`;
+}
+
+/** At the node that has the request, or at a leader. */
+function saturation({ at }: LiveOperation, world: World): string | undefined {
+  const { cards } = world.post;
+  if (cards === undefined) return undefined;
+  const { totalNs } = floorsFor(world.config.workload.timeout);
+  const full = world.nodes
+    .filter(({ isRunning, index }) => isRunning && cards.backlogNs(index) >= totalNs)
+    .find((node) => node.index === world.endpoint(at) || node.standing().role === "leader");
+  return full && `Messages queue at ${world.nameOf(full.index)}, whose bandwidth is saturated.`;
 }
 
 function absenceOf(world: World, from: string, to: string): string | undefined {

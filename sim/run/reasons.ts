@@ -45,10 +45,10 @@ export class Reasons implements TraceSink {
     this.#world = world;
   }
 
-  of(rows: readonly number[], least?: number): ReturnType<typeof mainReason> {
+  of(rows: readonly number[], limits?: Parameters<typeof mainReason>[1]): ReturnType<typeof mainReason> {
     return mainReason(
       rows.flatMap((row) => this.waits.get(row) ?? []),
-      least,
+      limits,
     );
   }
 
@@ -106,8 +106,8 @@ export class Reasons implements TraceSink {
     const fate = (one.fate ?? "unanswered") === "unanswered" && this.#isPaused(one.at) ? "paused" : one.fate;
     const node = this.#world().nameOf(one.at);
     const at = one.attempts.findIndex((other) => other.fate === fate && other.node === node);
-    if (at < 0) one.attempts.push({ fate, node, ns });
-    else one.attempts[at] = { fate, node, ns: ns + one.attempts[at]!.ns };
+    if (at < 0) one.attempts.push({ fate, node, ns, atNs: one.sentNs });
+    else one.attempts[at] = { ...one.attempts[at]!, ns: ns + one.attempts[at]!.ns };
     one.sentNs = nowNs;
   }
 
@@ -148,7 +148,7 @@ export class Reasons implements TraceSink {
       { f: log.names[one.row]!, key: log.keys[one.row]!, client, operation: one.operation, at: world.nameOf(one.at) },
       world,
     );
-    one.samples.push({ text, ns: Math.max(1, nowNs - one.sampledNs) });
+    one.samples.push({ text, atNs: nowNs, ns: Math.max(1, nowNs - one.sampledNs) });
     one.sampledNs = nowNs;
   }
 }

@@ -21,6 +21,7 @@ import { parseDuration } from "../scenario/values/quantities.ts";
 import type { Ending } from "./calm.ts";
 import { hasMissedAllFaults } from "./unfired.ts";
 import type { WorkDone } from "./work.ts";
+import { namesText } from "../explain/impact.ts";
 import { staleAgeText } from "../explain/disruptions.ts";
 
 export interface Aftermath {
@@ -33,6 +34,9 @@ export interface Aftermath {
   readonly isEveryNodeDown: boolean;
   /** The lasting partitions only drop what nodes that are down have sent, as in the losses of `survive`. */
   readonly blocksOnlyDownNodes: boolean;
+  readonly understatesStaleness: boolean;
+  /** The nodes that are down at the end. */
+  readonly down: readonly string[];
   readonly wipes: readonly Wipe[];
   readonly faults: readonly FaultResult[];
 }
@@ -175,7 +179,7 @@ function staleReads(run: Aftermath, isLinearizable: boolean): UncheckedHarm[] {
   if (!share || run.expectations.some(({ name }) => Object.hasOwn(stalenessMetrics, name))) return [];
   const isBroken = isLinearizable && !run.expectations.some(({ name }) => isLevel(name));
   const bound = run.facts.lowerBounds?.["staleness.share"] === undefined ? "" : "≥";
-  const age = staleAgeText(staleNs ?? 0, bound !== "" || run.scenario.model === "counter");
+  const age = staleAgeText(staleNs ?? 0, bound !== "" || run.understatesStaleness);
   const text = (): string => `${bound}${formatRatio(share)} of the reads were stale, ${age}`;
   return harmIf(isBroken || (staleNs ?? 0) > longNs(run), "staleness.time.max", text);
 }
@@ -197,22 +201,30 @@ function divergence(run: Aftermath, guarantee: unknown): UncheckedHarm[] {
 }
 
 /** The work has its own rules for a backlog. */
-function lags(run: Aftermath): UncheckedHarm[] {
+function lags(run: Aftermath, converges: boolean): UncheckedHarm[] {
   const { metrics = {}, work } = run.scenario.protocol;
   // A replica that `survive` removed lags for ever.
   if (run.blocksOnlyDownNodes && run.ending.lasting.includes("block")) return [];
+  // So does one that is down, which is no harm while several others are up to date.
+  const isOfDownNodes = (): boolean => {
+    if (!converges || run.down.length === 0) return false;
+    const now = run.facts.convergence(longNs(run));
+    const { verdict, evidence } = now.verdict === "pass" ? now : (run.facts.lateConvergence?.() ?? now);
+    return verdict === "pass" && (evidence?.count ?? 0) > 1;
+  };
+  const down = run.down.length === 0 ? "" : ` (with ${namesText(run.down)} down)`;
   return Object.entries(work === undefined ? metrics : {}).flatMap(([family, metric]) => {
     const isLag = metric.harm === "values" && kindOf(metric) === "gauge" && metric.unit === "duration";
     const [name, lagNs] = [`${family}.last`, run.facts.metrics[`${family}.last`] ?? 0];
     const isHarm = isLag && lagNs > longNs(run) && !expects(run, name, `${family}.max`);
-    return harmIf(isHarm, name, () => `${family} was ${formatDuration(lagNs)} at the end`);
+    return harmIf(isHarm && !isOfDownNodes(), name, () => `${family} was ${formatDuration(lagNs)} at the end${down}`);
   });
 }
 
 /** What shows without a checker. */
 function anomalies(run: Aftermath): UncheckedHarm[] {
   const { linearizable, converged } = promisesUnder(run.scenario.protocol, run.scenario.world.options ?? {});
-  return [...divergence(run, converged), ...lags(run), ...staleReads(run, linearizable === true)];
+  return [...divergence(run, converged), ...lags(run, Boolean(converged)), ...staleReads(run, linearizable === true)];
 }
 
 /** An event that ends work is named with that work, where a later redrive takes it back. */

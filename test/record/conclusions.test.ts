@@ -5,18 +5,8 @@ import { disruptionMoments } from "../../sim/explain/disruptions.ts";
 import { withinLimit, type Moment } from "../../sim/explain/story.ts";
 import { run } from "../../sim/library.ts";
 import { floorsFor } from "../../sim/metrics/outages/outage.ts";
-import { splitbrain } from "../cli/cli.ts";
-import { folderWith } from "../cli/hunting.ts";
 import { simulate } from "../laws/compare.ts";
-
-const resultOf = (fields: object) => simulate({ version: 2, ...fields }, true).result;
-
-async function printed(fields: object, ...words: string[]) {
-  const cwd = folderWith({ "s.yaml": JSON.stringify({ version: 2, ...fields }) });
-  const [command = "run", ...flags] = words;
-  const { stdout, code } = await splitbrain([command, "s.yaml", ...flags], { cwd });
-  return { code, text: stdout.replace(/\s+/g, " ") };
-}
+import { printed, resultOf } from "./reports.ts";
 
 test("a heal does not hide a failure detector's later false alarms", () => {
   const alarmsWith = (...faults: object[]) =>

@@ -20,5 +20,8 @@ export function connectionObstacle(
   if (!primary)
     return absent ?? (connecting ? unreachable(client, connecting, "The host that it tries first") : undefined);
   if (primary === newest) return absent;
-  return unreachable(client, primary, `The former ${noun} that the client is connected to`);
+  return (
+    unreachable(client, primary, `The former ${noun} that the client is connected to`) ??
+    `The client is still connected to the former ${noun}, ${primary}.`
+  );
 }

@@ -84,7 +84,7 @@ export function clientRows(result: Figures, onlyHarm = false): string[][] {
   const why = (name: string): string => (lowerBounds[name] === undefined ? "" : ` (${lowerBounds[name]})`);
   const hasDurability = isShown("writes.lost") && (!onlyHarm || number("writes.lost") > 0 || scope !== "");
   const staleNote =
-    why("staleness.share") || (result.understatesStaleness ? " (or more: a total hides which updates it lacks)" : "");
+    why("staleness.share") || (result.understatesStaleness ? " (or more: a value can hide a missed update)" : "");
   const harms = [
     ...row("durability", when(hasDurability, `acknowledged writes lost: ${text("writes.lost")}${scope}`)),
     ...row("conflicts", when(isShown("writes.discarded"), `${discarded} discarded by last write wins`)),

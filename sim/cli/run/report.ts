@@ -128,9 +128,11 @@ const isNotable = ({ verdict, harm }: ExpectationResult): boolean => verdict !==
 const isFirstStated = ({ expectations, violations: [first] }: RunResult): boolean =>
   expectations.some(({ name, event }) => name === "invariants" && event === first?.event);
 
-/** Those that the scenario names, or that a check or a remark is about. */
+/** Those that the scenario names, or that a check or a remark is about, and detections if there is no work to show. */
 const askedMetrics = ({ scenario, result }: ReportInput): string[] => [
   ...(scenario.namedMetrics ?? []),
+  ...Object.entries(scenario.protocol.metrics ?? {}).flatMap(([name, { detects }]) =>
+    detects && scenario.protocol.work === undefined ? `${name}.max` : []),
   ...(scenario.experiment?.measure ?? []),
   ...result.expectations.map(({ name }) => name),
   ...remarksOf(result).map(({ subject }) => subject),

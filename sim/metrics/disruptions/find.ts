@@ -1,6 +1,7 @@
 /** Counts what clients saw between each change of the faults and the next. It blames no fault. */
 import { countBelow } from "../../data/count-below.ts";
 import { groupBy } from "../../data/group-by.ts";
+import { sum } from "../../data/sum.ts";
 import type { FateLog } from "../../record/operations.ts";
 import type { Fates } from "../fates/fates.ts";
 import { hasMoreRefusals, hasSlowerMedian, isStaler } from "../impact/compare.ts";
@@ -28,11 +29,18 @@ interface Episode {
 const RECOVERED = 20;
 /** More episodes in one stretch are scattered harm, as under packet loss, and are counted together. */
 const MOST_EPISODES = 2;
+const STALER = 1.5;
+const MORE_STALE = 3;
 
 const mostOf = (values: readonly number[]): number => values.reduce((most, one) => Math.max(most, one), 0);
 
-/** In order of time. `outages` includes those of the warm-up. */
-export function findDisruptions(fates: Fates, outages: readonly Outage[], measuresStaleness: boolean): Disrupted[] {
+/** In order of time. `outages` includes those of the warm-up. `healthy`: the same run without its faults. */
+export function findDisruptions(
+  fates: Fates,
+  outages: readonly Outage[],
+  measuresStaleness: boolean,
+  healthy?: FateLog,
+): Disrupted[] {
   const { log, record } = fates;
   const stretches = stretchesOf(fates);
   const before = stretches[0]!.rows.filter((row) => log.startsNs[row]! >= record.readyNs);
@@ -42,16 +50,18 @@ export function findDisruptions(fates: Fates, outages: readonly Outage[], measur
     episodeOf(outage, episodes, fates)?.outages.push(outage);
   // The symptoms since the latest fault began.
   const told = new Set<Symptom["type"]>();
-  const others = stretches.slice(1).flatMap((stretch) => {
+  const others = stretches.slice(1).flatMap((stretch, at) => {
     if (stretch.startsFault) told.clear();
     const rows = stretch.rows.filter((row) => log.isCompleted(row));
     const isHarmed = stretch.rows.some((row) => harms.has(row));
-    const found = symptomsOf(fates, before, rows, harms, measuresStaleness, told);
+    const found = symptomsOf(fates, before, rows, harms, measuresStaleness, told, healthy);
     for (const [{ type }] of found) told.add(type);
     if (stretch.startsFault && !isHarmed && found.length === 0 && rows.length > 0)
       found.push([{ type: "served", sent: rows.length, slowestNs: mostOf(rows.map((row) => log.waitOf(row))) }, rows]);
     return found.map(([symptom, own]) => {
       if (symptom.type === "stale") return fromFirstStale(symptom, own, rows, log);
+      if (symptom.type === "refused" && own.every((row) => log.endsNs[row]! > (stretches[at + 2]?.fromNs ?? Infinity)))
+        return { disruption: { ...symptom, ...repliesOf(own, log) }, rows: own };
       const times = { fromNs: stretch.fromNs, untilNs: Math.max(stretch.fromNs, log.startsNs[rows.at(-1)!]!) };
       return { disruption: { ...symptom, ...times, event: stretch.event }, rows: own };
     });
@@ -62,11 +72,26 @@ export function findDisruptions(fates: Fates, outages: readonly Outage[], measur
 
 /** Stale reads may begin long after their fault, as after a failover. The line stands where the first one returned. */
 function fromFirstStale(symptom: Symptom & { type: "stale" }, stale: number[], all: number[], log: FateLog): Disrupted {
-  const first = stale.reduce((a, b) => (log.endEvents[b]! < log.endEvents[a]! ? b : a));
-  const event = log.endEvents[first]!;
-  const reads = all.filter((row) => log.names[row] === log.names[first] && log.endEvents[row]! >= event);
-  const times = { fromNs: log.endsNs[first]!, untilNs: mostOf(reads.map((row) => log.endsNs[row]!)), event };
-  return { disruption: { ...symptom, reads: reads.length, ...times }, rows: stale };
+  const { event } = repliesOf(stale, log);
+  const reads = all.filter((row) => log.names[row] === log.names[stale[0]!] && log.endEvents[row]! >= event);
+  return { disruption: { ...symptom, reads: reads.length, ...repliesOf(reads, log) }, rows: stale };
+}
+
+/** From the first reply to the last. */
+export function repliesOf(rows: readonly number[], { endEvents, endsNs }: FateLog) {
+  const first = rows.reduce((a, b) => (endEvents[b]! < endEvents[a]! ? b : a));
+  return { fromNs: endsNs[first]!, untilNs: mostOf(rows.map((row) => endsNs[row]!)), event: endEvents[first]! };
+}
+
+/** Whether their ages add up to clearly more than without faults, and they are more or older than chance makes them. */
+function isStalerThan(healthy: FateLog, log: FateLog, rows: readonly number[]): boolean {
+  const ages = rows.flatMap((row) => log.lags.get(row)?.ns ?? []);
+  const twins = healthy.rowsBetween(log.startsNs[rows[0]!]!, log.startsNs[rows.at(-1)!]! + 1);
+  const usual = twins.flatMap((row) => healthy.lags.get(row)?.ns ?? []);
+  if (sum(ages) <= STALER * sum(usual)) return false;
+  return (
+    ages.length >= usual.length + MORE_STALE || mostOf(ages) > mostOf(Array.from(healthy.lags.values(), ({ ns }) => ns))
+  );
 }
 
 /** The median of the successes among the last operations before a time. An earlier fault may have raised it. */
@@ -237,6 +262,7 @@ function symptomsOf(
   harms: ReadonlyMap<number, Harm>,
   measuresStaleness: boolean,
   told: ReadonlySet<Symptom["type"]>,
+  healthy: FateLog | undefined,
 ): [Symptom, number[]][] {
   const { log } = fates;
   const all = countOperations(fates, { before, during, after: [], blocked: [] }, measuresStaleness);
@@ -258,13 +284,12 @@ function symptomsOf(
   for (const { during: now, before: then } of all) {
     const isOlder = (now.staleNs ?? 0) > Math.max(fates.floors.partialNs, 2 * (then.staleNs ?? 0));
     const isClear = isStaler(now, then) || isOlder;
-    if (!isClear && !isNew("stale", now.stale, then.stale)) continue;
+    if (!now.stale || !(isClear || isNew("stale", now.stale, healthy ? 0 : then.stale))) continue;
+    if (healthy && !isStalerThan(healthy, log, during)) continue;
     const shareBefore = then.succeeded === 0 ? null : then.stale! / then.succeeded;
     const stale = { stale: now.stale!, reads: now.succeeded, ageNs: now.staleNs ?? 0, shareBefore };
-    found.push([
-      { type: "stale", ...stale, ...(!isClear && !fates.rules.isScript && { readsBefore: then.succeeded }) },
-      during.filter((row) => log.lags.has(row)),
-    ]);
+    const sample = !isClear && !then.stale && !fates.rules.isScript && { readsBefore: then.succeeded };
+    found.push([{ type: "stale", ...stale, ...sample }, during.filter((row) => log.lags.has(row))]);
   }
   const refused = during.filter((row) => log.endings[row] === "refused");
   if (

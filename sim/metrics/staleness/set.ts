@@ -55,6 +55,8 @@ export class SetHistory implements KeyHistory {
  * if the remove is known to have seen it: its node had added or returned the element, or such a node no longer has it.
  */
 export class AddWinsHistory implements KeyHistory {
+  /** Whether a read returned a removed element, and may have been stale for that. */
+  hasDoubt = false;
   #set = new SetHistory();
   /** By element: the node that last added it. */
   #adders = new Map<unknown, number>();
@@ -81,8 +83,10 @@ export class AddWinsHistory implements KeyHistory {
     if (!Array.isArray(list)) return undefined;
     const returned = new Set(list.map(identityOf));
     for (const [element, holders] of this.#mayHaveWon) {
-      if (returned.has(element) === holders.includes(node)) continue;
-      if (returned.has(element)) this.#mayHaveWon.set(element, [...holders, node]);
+      const isReturned = returned.has(element);
+      this.hasDoubt ||= isReturned;
+      if (isReturned === holders.includes(node)) continue;
+      if (isReturned) this.#mayHaveWon.set(element, [...holders, node]);
       else this.#mayHaveWon.delete(element);
     }
     this.#returned.set(node, returned);
@@ -91,6 +95,7 @@ export class AddWinsHistory implements KeyHistory {
 
   copy(): AddWinsHistory {
     const copy = new AddWinsHistory();
+    copy.hasDoubt = this.hasDoubt;
     copy.#set = this.#set.copy();
     copy.#adders = new Map(this.#adders);
     copy.#returned = new Map(this.#returned);

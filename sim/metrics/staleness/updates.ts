@@ -43,6 +43,13 @@ export class Updates {
     return this.#keys.size > 0 && (this.#reads.matched > 0 || this.#reads.unmatched === 0);
   }
 
+  /** Whether stale reads of a set may also lack removes, which look like adds that won. */
+  get hidesRemoves(): boolean {
+    return (
+      this.#reads.stale > 0 && [...this.#keys.values()].some((one) => one instanceof AddWinsHistory && one.hasDoubt)
+    );
+  }
+
   /** Why reads may be staler than their results show, as a clause. A run without a stale read has no such doubt. */
   get ambiguity(): string | undefined {
     if (this.#reads.stale === 0) return undefined;

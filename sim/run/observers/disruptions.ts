@@ -2,7 +2,7 @@
 import { groupBy } from "../../data/group-by.ts";
 import { hasEffect } from "../../faults/kinds.ts";
 import type { Disrupted } from "../../metrics/disruptions/disruption.ts";
-import { findDisruptions } from "../../metrics/disruptions/find.ts";
+import { findDisruptions, repliesOf } from "../../metrics/disruptions/find.ts";
 import { withControls } from "../controls.ts";
 import { hasReport } from "../options.ts";
 import type { Run } from "../run.ts";
@@ -19,22 +19,30 @@ import type { RunResult } from "../../scenario/outcome/result.ts";
 import { floorsFor, totalOf } from "../../metrics/outages/outage.ts";
 import { TOLERATED } from "../unchecked.ts";
 import type { FaultSpan } from "../../record/faults.ts";
+import type { FateLog } from "../../record/operations.ts";
+import type { Reason } from "../../record/reasons.ts";
+import { gapReason } from "../../explain/leader-gaps.ts";
+import { observeLeaderGaps } from "./leader-gaps.ts";
 
 export function observeDisruptions(run: Run): Observer | undefined {
   if (!hasReport(run.options) || runningOf(run.scenario.protocol) !== protocolRunning) return undefined;
   let found: Disrupted[] = [];
+  const find = (healthy?: FateLog): Disrupted[] => {
+    const { downtime, clients, warmupEndNs } = run.observer(observeMetrics).fold;
+    const ofClients = findDisruptions(downtime.fates, downtime.allOutages, clients.measuresStaleness, healthy);
+    return [...ofClients.map((one) => explained(one, run)), ...lostWrites(run), ...lateWork(run)]
+      .filter(({ disruption }) => disruption.untilNs >= Math.min(warmupEndNs, run.faults.firstNs))
+      .sort((a, b) => a.disruption.fromNs - b.disruption.fromNs);
+  };
   return {
     report() {
-      const { downtime, clients, warmupEndNs } = run.observer(observeMetrics).fold;
-      const ofClients = findDisruptions(downtime.fates, downtime.allOutages, clients.measuresStaleness);
-      found = [...ofClients.map((one) => explained(one, run)), ...lostWrites(run), ...lateWork(run)]
-        .filter(({ disruption }) => disruption.untilNs >= Math.min(warmupEndNs, run.faults.firstNs))
-        .sort((a, b) => a.disruption.fromNs - b.disruption.fromNs);
+      found = find();
+      const { understatesStaleness } = run.observer(observeMetrics).fold.clients;
       const disruptions = found.map(({ disruption }) => disruption);
-      return { disruptions, ...(clients.understatesStaleness && { understatesStaleness: true }) };
+      return { disruptions, ...(understatesStaleness && { understatesStaleness }) };
     },
     remarks: (result) => delayRemarks(result, run),
-    explain: (result) => ({ ...result, disruptions: withControls(run, found) }),
+    explain: (result) => ({ ...result, disruptions: withControls(run, found, find) }),
   };
 }
 
@@ -71,8 +79,41 @@ function explained({ disruption, rows }: Disrupted, run: Run): Disrupted {
   if (disruption.type !== "unserved") return { disruption, rows };
   const failed = rows.filter((row) => reasons.log.endings[row] === "failed");
   const errors = [...new Set((failed.length > 0 ? failed : rows).flatMap((row) => reasons.errors.get(row) || []))];
-  const { reason } = reasons.of(rows) ?? {};
+  const reason = reasonOf({ disruption, rows }, run);
   return { disruption: { ...disruption, errors, ...(reason && { reason }) }, rows };
+}
+
+/** A share of the operations, or of their waiting, that deserves a reason although it is not most. */
+const MANY = 0.25;
+
+/** Operations may wait into the next change of the faults, which does not explain why they began to wait. */
+function reasonOf({ disruption: { fromNs, untilNs }, rows }: Disrupted, run: Run): Reason | undefined {
+  const { reasons } = run.observer(observeFates)!;
+  const { log } = reasons;
+  const nextNs = (edge: "fromNs" | "untilNs"): number =>
+    run.faults.effective.reduce((ns, fault) => (fault[edge] > untilNs ? Math.min(ns, fault[edge]) : ns), Infinity);
+  const [startNs, endNs] = [nextNs("fromNs"), nextNs("untilNs")];
+  const of = (some: readonly number[]): Reason | undefined => {
+    const whole = reasons.of(some, { untilNs: startNs })?.reason;
+    const isClear = whole !== undefined && !("isExample" in whole);
+    return isClear || startNs <= endNs ? whole : (reasons.of(some, { untilNs: endNs })?.reason ?? whole);
+  };
+  const failed = rows.filter((row) => log.endings[row] === "failed");
+  const ofAll = of(rows);
+  if (ofAll?.type === "declared") return ofAll;
+  // Failures are quick, so the slow operations outweigh them.
+  const ofFailed = failed.length >= MANY * rows.length ? of(failed) : undefined;
+  if (ofFailed?.type === "declared") return ofFailed;
+  const lastNs = rows.reduce((ns, row) => Math.max(ns, log.endsNs[row]!), untilNs);
+  const text = gapReason(
+    run.observer(observeLeaderGaps)?.gaps() ?? [],
+    { fromNs, untilNs: Math.min(lastNs, startNs, run.world.now) },
+    floorsFor(run.scenario.world.workload.timeout).partialNs,
+  );
+  if (text !== undefined) return { type: "declared", text };
+  if (ofAll !== undefined) return ofAll;
+  const partial = reasons.of(rows, { least: MANY, untilNs: startNs })?.reason;
+  return partial?.type === "declared" ? { ...partial, isExample: true } : undefined;
 }
 
 /** Those that were acknowledged between the start of one fault and the next are listed together. */
@@ -86,12 +127,7 @@ function lostWrites(run: Run): Disrupted[] {
   return Array.from(groupBy(lost, (row) => countBelow(starts, log.endEvents[row]!)).values(), (rows) => {
     const responders = [...new Set(rows.map((row) => log.responders[row]!))];
     const nodes = responders.includes(-1) ? [] : responders.map((node) => run.world.nameOf(node));
-    const times = {
-      fromNs: log.endsNs[rows[0]!]!,
-      untilNs: log.endsNs[rows.at(-1)!]!,
-      event: log.endEvents[rows[0]!]!,
-    };
-    return { disruption: { type: "lost", count: rows.length, nodes, ...times }, rows: [] };
+    return { disruption: { type: "lost", count: rows.length, nodes, ...repliesOf(rows, log) }, rows: [] };
   });
 }
 

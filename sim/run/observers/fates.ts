@@ -39,7 +39,7 @@ export function observeFates(run: Run): (Observer & { readonly reasons: Reasons 
       const { downtime } = run.observer(observeMetrics).fold;
       const labels = {
         places: placesOf(run, reasons.log),
-        reasonOf: (rows: number[]) => worded(reasons, rows) ?? worded(reasons, rows, 0),
+        reasonOf: (rows: number[]) => worded(reasons, rows) ?? worded(reasons, rows, { least: 0 }),
       };
       downtime.allOutages = withoutMachine(() =>
         downtime.allOutages.map((one) => labelled(one, downtime.fates, labels)),
@@ -95,8 +95,8 @@ function placesOf({ world, options }: Run, log: FateLog): Labels["places"] {
   ];
 }
 
-function worded(reasons: Reasons, rows: readonly number[], least?: number): OutageReason | undefined {
-  const found = reasons.of(rows, least);
+function worded(reasons: Reasons, rows: readonly number[], limits?: { least: number }): OutageReason | undefined {
+  const found = reasons.of(rows, limits);
   return found && { text: describeReason(found.reason), share: found.share };
 }
 

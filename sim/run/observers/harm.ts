@@ -13,7 +13,7 @@ import { observeWork } from "./work.ts";
 export function observeHarm(run: Run): Observer | undefined {
   if (!run.seesHarm && !run.options.isGenerated) return undefined;
   return {
-    remarks({ verdict, expectations, faults }) {
+    remarks({ verdict, expectations, faults, understatesStaleness = false }) {
       if (verdict !== "pass") return [];
       const facts = run.observer(observeExpectations).facts();
       // A lean run counts its lost writes if a check needs the history anyway.
@@ -27,6 +27,8 @@ export function observeHarm(run: Run): Observer | undefined {
         observed: run.observer(observeMetrics).fold.observed(run.runEnd),
         work: run.observer(observeWork).done(),
         wipes: run.observer(observeHistory).wipes,
+        understatesStaleness,
+        down: world.present.filter((node) => !world.isUp(node)).map((node) => world.nameOf(node)),
         ending: run.ending,
         isEveryNodeDown: run.world.nodes.every(({ isUp }) => !isUp),
         blocksOnlyDownNodes: faults

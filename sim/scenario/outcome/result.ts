@@ -69,7 +69,7 @@ export interface RunResult {
   readonly warnings?: readonly string[] | undefined;
   /** Set if a run of a user's module failed after such a crash. Also among the warnings. */
   readonly lostChanges?: readonly LostChange[] | undefined;
-  /** Set for a counter: a total does not show which updates a read missed, so `staleness.time.*` assume the latest. */
+  /** A counter's total or an add-wins set can hide which updates a read missed, so `staleness.*` may be too low. */
   readonly understatesStaleness?: true;
   /** Limits of the protocol's model that affect this run. */
   readonly notes?: readonly string[] | undefined;

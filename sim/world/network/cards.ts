@@ -56,6 +56,12 @@ export class Cards {
     return true;
   }
 
+  /** How long a new message would wait, in the busier direction. */
+  backlogNs(node: number): number {
+    const busy = Object.values(this.#queues[node]!).filter(({ messages }) => messages.first);
+    return Math.max(0, ...busy.map((one) => one.endNs - this.#world.now + this.#timeOf(node, one.waitingBytes)));
+  }
+
   onEvent({ node, direction }: CardEvent): void {
     const queue = this.#queues[node]![direction];
     const { flight } = queue.messages.shift()!;

@@ -1,4 +1,5 @@
 /** A time axis that folds a mechanism's long waits, so that 5 ms of messages stay legible after 9 s of silence. */
+import { sum } from "../../../data/sum.ts";
 import type { Period } from "../model.ts";
 import type { Mechanism } from "./model.ts";
 
@@ -15,7 +16,6 @@ export interface AxisSegment extends Period {
 }
 
 const lengthOf = ({ fromNs, untilNs }: Period): number => untilNs - fromNs;
-const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 
 function periodsOf({ messages, syncs, timer, timeNs, operations }: Mechanism, flightNs: number) {
   const periods = [...messages.filter(({ role }) => role !== "missing"), ...syncs, ...(timer ? [timer] : [])];

@@ -1,0 +1,100 @@
+/** Reports whose main fact follows from the scenario's construction. */
+import { expect, test } from "vitest";
+import { printed, resultOf } from "./reports.ts";
+
+const base = { seed: 501, duration: "6s", workload: { rate: "10/s" } };
+const reasonsOf = (fields: object): string[] =>
+  resultOf({ ...base, ...fields }).disruptions!.flatMap((one) =>
+    one.type === "unserved" ? JSON.stringify(one.reason ?? "") : [],
+  );
+const reportOf = async (fields: object): Promise<string> =>
+  (await printed({ ...base, ...fields }, "run", "--no-trace")).text;
+const crash = (nodes: unknown) => [{ at: "2s", crash: nodes }];
+
+test("each line's reason counts the replicas that were up at its time", () => {
+  const faults = [
+    { at: "2s", for: "3s", kill: "n1" },
+    { at: "3s", for: "1s", kill: "n2" },
+  ];
+  const reasons = reasonsOf({ protocol: "cassandra", options: { consistency: "ALL" }, faults });
+  expect(reasons.map((text) => /reaches (\d) of them, and .=ALL/.exec(text)?.[1])).toEqual(["2", "1", "2"]);
+});
+
+test.each([
+  ["majority replication needs 2", { protocol: "primary-backup-kv", faults: crash("database-1") }],
+  [
+    "has no synchronous standby",
+    {
+      protocol: "primary-backup-kv",
+      options: { replication: "synchronous-standby-strict" },
+      faults: crash("database-1"),
+    },
+  ],
+  ["cannot renew its lease", { protocol: "primary-backup-kv", faults: crash("role(controller)") }],
+  ["R=ALL needs 3", { protocol: "quorum-store", options: { R: "ALL" }, faults: crash("n1") }],
+  ["n3 reaches only 1 of 3", { protocol: "epaxos", faults: crash(["n1", "n2"]) }],
+  ["No leader is elected", { protocol: "raft", options: { electionTimeout: "1h..2h" } }],
+  [
+    "TCP is retransmitting",
+    { protocol: "etcd", duration: "20s", network: { loss: "30%" }, workload: { rate: "5/s", from: "4s" } },
+  ],
+])("a reason says: %s", (text, fields) => expect(reasonsOf(fields)[0]).toContain(text));
+
+test("a client that stays with a deposed master is the reason for its errors", () => {
+  const options = { "min-replicas-to-write": 1, "min-replicas-max-lag": 3, "down-after-milliseconds": 1000 };
+  const faults = [{ at: "2s", isolate: "database-1" }];
+  expect(reasonsOf({ protocol: "redis-sentinel", duration: "9s", options, faults })[0]).toContain("former master");
+});
+
+test("a throttle is printed in its unit, and explains the wait", async () => {
+  const faults = [{ at: "1s", for: "1s", throttle: { nodes: "leader", bandwidth: "1Mbps" } }];
+  const workload = { rate: "20/s", values: { size: "16KiB" } };
+  expect(await reportOf({ protocol: "etcd", duration: "3s", workload, faults })).toMatch(
+    /falls to 1Mbps.*bandwidth is saturated/,
+  );
+});
+
+test("a dead node's lag is harm only if it leaves a single replica", async () => {
+  const fields = { protocol: "redis-sentinel", faults: [{ at: "2s", kill: "database-2" }] };
+  expect(await reportOf(fields)).toMatch(/^(?!.*replication\.lag).*PASS/);
+  expect(await reportOf({ ...fields, nodes: 2 })).toMatch(/replication\.lag was .* \(with database-2 down\)/);
+});
+
+test("a fault on links that carry nothing gets a warning", async () => {
+  const withLoss = (protocol: string, where: object) =>
+    reportOf({ protocol, faults: [{ at: "2s", flaky: { ...where, loss: "50%" } }] });
+  expect(await withLoss("abd", { nodes: "all" })).toMatch(/messages among .*had no effect.*link: \[c1, n1\]/);
+  expect(await withLoss("abd", { link: ["c1", "n1"] })).toMatch(/^(?!.*had no effect).*between c1 and n1/);
+  expect(await withLoss("etcd", { nodes: "all" })).not.toContain("had no effect");
+});
+
+test("a failure detector's report has a detection for each survivor", async () => {
+  expect(await reportOf({ protocol: "gossip-swim", nodes: 5, workload: undefined, faults: crash("n2") })).toContain(
+    "detection 4 ",
+  );
+});
+
+test("stale reads get a line only if the fault made them worse", () => {
+  const typesWith = (fault: object) =>
+    resultOf({ ...base, protocol: "lww-register", workload: { rate: "50/s" }, faults: [fault] }).disruptions!.map(
+      ({ type }) => type,
+    );
+  expect(typesWith({ at: "1s", for: "4s", slow: { nodes: "n1", by: "1us" } })).toEqual(["served"]);
+  expect(typesWith({ at: "3s", for: "900ms", isolate: "all" })).toContain("stale");
+});
+
+test("an add-wins set's staleness is a lower bound, and a three-way split is no single side's", async () => {
+  const text = await reportOf({
+    protocol: "crdt-or-set",
+    workload: { rate: "50/s" },
+    nodes: 3,
+    faults: [{ at: "2s", for: "3s", partition: ["n1", "n2", "n3"] }],
+  });
+  expect(text).toMatch(/stale, some by \S+ or more.*the partition heals/);
+});
+
+test("no refusal is listed while every node is down", () => {
+  const faults = [{ at: "2s", for: "1s", crash: "all" }];
+  const { disruptions } = resultOf({ ...base, protocol: "sharded-transactions", faults });
+  expect(disruptions!.find(({ type }) => type === "refused")!.fromNs).toBeGreaterThanOrEqual(3e9);
+});
