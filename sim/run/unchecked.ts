@@ -139,19 +139,23 @@ function downtime(run: Aftermath): UncheckedHarm[] {
   const name = "availability";
   if (servesClients && values["operations.invoked"] === 0)
     return [{ name: "operations.invoked", text: "no client invoked an operation" }];
+  const downNs = values["unavailable.total"] ?? 0;
+  const workloadNs = workloadEndNs - scenario.world.workload.from;
+  const isCovered = expects(run, name, "unavailable.total");
+  const text = (): string => `outages took up ${formatDuration(downNs)} of a ${formatDuration(workloadNs)} workload`;
+  const totalIfLong = (ns: number): UncheckedHarm[] =>
+    harmIf(!isCovered && ns > Math.max(observed.floors.partialNs, TOLERATED * workloadNs), "unavailable.total", text);
   const open = observed.outages.findLast((one) => one.isOpen && lengthOf(one) >= observed.floors.partialNs);
   // An outage looks open if the workload ends just after its fault. A check of progress has told the two apart.
   if (open !== undefined && (observed.end.isFaultActive || open.scope !== "some" || !expects(run, "progress")))
-    return [{ name: "progress", text: openOutageText(open) }];
+    return [{ name: "progress", text: openOutageText(open) }, ...totalIfLong(downNs - lengthOf(open))];
   if (isEveryNodeDown) return [{ name: "progress", text: "every node was down at the end" }];
   const idle = servesClients ? withoutClients(observed) : undefined;
   if (idle !== undefined) return [{ name: "progress", text: idle }];
-  if (expects(run, name, "unavailable.total")) return [];
-  const [share, downNs] = [values[name] ?? 1, values["unavailable.total"] ?? 0];
+  if (isCovered) return [];
+  const share = values[name] ?? 1;
   if (share < 1 - TOLERATED) return [{ name, text: `only ${formatRatio(share)} of the operations completed` }];
-  const workloadNs = workloadEndNs - scenario.world.workload.from;
-  const text = (): string => `outages took up ${formatDuration(downNs)} of a ${formatDuration(workloadNs)} workload`;
-  return harmIf(downNs > Math.max(observed.floors.partialNs, TOLERATED * workloadNs), "unavailable.total", text);
+  return totalIfLong(downNs);
 }
 
 /** A refusal counts as a response, so availability hides a system that refuses everything. */

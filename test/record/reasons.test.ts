@@ -98,3 +98,13 @@ test("no refusal is listed while every node is down", () => {
   const { disruptions } = resultOf({ ...base, protocol: "sharded-transactions", faults });
   expect(disruptions!.find(({ type }) => type === "refused")!.fromNs).toBeGreaterThanOrEqual(3e9);
 });
+
+test("a short outage at the end does not hide a longer one before it", async () => {
+  const faults = [
+    { at: "2s", for: "4s", crash: "all" },
+    { at: "10s", crash: ["n1", "n2"] },
+  ];
+  expect(await reportOf({ protocol: "raft", nodes: 3, duration: "12s", faults })).toMatch(
+    /PASS, but no operation succeeded after 10\S+ and outages took up/,
+  );
+});

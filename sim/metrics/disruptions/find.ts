@@ -152,7 +152,8 @@ function harmsOf(fates: Fates, early: readonly number[], before: readonly number
     const limitNs = Math.min(fates.deadlineNs(row), fates.slowNs(row, Math.max(fates.floors.totalNs, floorNs)));
     const fate = fates.of(row, limitNs);
     if (fate === "served" || fate === "inFlight") continue;
-    if ((log.late.has(row) && fates.of(row) !== "served") || log.endings[row] === "pending") harms.set(row, "pending");
+    const hasWaitedPastEnd = log.late.has(row) && (inOutage.has(row) || fates.of(row) !== "served");
+    if (hasWaitedPastEnd || log.endings[row] === "pending") harms.set(row, "pending");
     else harms.set(row, fate === "delayed" ? "slow" : fate === "failed" ? "failed" : "unknown");
   }
   return harms;
