@@ -59,10 +59,7 @@ function sparedClients(
     nodes[one] instanceof SimulatedNode &&
     nodes.every(({ index }) => !network.wasUsed(one, index) && !network.wasUsed(index, one));
   if (!endpoints.every(isUnused)) return [];
-  const text =
-    `the fault \`${name}\` had no effect: \`nodes\` selects only the links between nodes, which carried no message; ` +
-    `for a client's link, write \`link: [c1, ${world.nameOf(endpoints[0]!)}]\``;
-  return [remark("fault.ignored", `${name}.nodes`, text)];
+  return [remark("fault.sparedClients", name, { node: world.nameOf(endpoints[0]!) })];
 }
 
 /** A key counts if it differs from its default. */
