@@ -20,7 +20,7 @@ export const live: Live<State, Options> = {
     const suffice = (nodes: readonly string[]): boolean => isReached(level, nodes, { replicas, coordinator: at, N });
     const placed = `${key} is stored on ${list(replicas)}.`;
     const reached = reachable(at, replicas);
-    const more = reached.length === 0 ? "at least one" : "others";
+    const more = `${level === "LOCAL_ONE" ? "one" : "a majority"} in ${level === "EACH_QUORUM" ? "each" : "its"} data centre`;
     const needed = `${option}=${level} needs ${countsPerDataCentre(level) ? more : blockFor(level, N)}`;
     if (!suffice(reached)) return `${placed} ${at} reaches ${reached.length || "none"} of them, and ${needed}.`;
     const trusted = replicas.filter((node) => isUp(coordinator, node));

@@ -88,7 +88,8 @@ function unservedText(one: Unserved, floors: OutageFloors): string {
   // An outage that lasts beyond the next fault's start has its other operations on the next line.
   if (outage.untilNs - untilNs > Math.max(floors.totalNs, 8 * (outage.resolutionNs ?? 0)) && outage.fromNs <= fromNs)
     return `${text}; of those sent until ${formatInstant(untilNs)}, ${harms(false)}`;
-  const isAll = outage.fromNs - fromNs < floors.partialNs && untilNs - outage.untilNs < floors.partialNs;
+  const startsTogether = outage.fromNs - fromNs < Math.min(floors.partialNs, lengthOf(outage));
+  const isAll = startsTogether && untilNs - outage.untilNs < floors.partialNs;
   return isAll ? `${text}: ${harms(false)}` : `${until}${harms(true)}; from ${formatInstant(outage.fromNs)}, ${text}`;
 }
 

@@ -91,9 +91,14 @@ function withBlame(
     });
     // Random loss hits other operations in a rerun, so the twins may be relieved while the period is as bad.
     const needed = relieving.filter((at) => hasLessHarm(one, log, controls[at]!)).map((at) => written[at]!);
-    if (needed.length === 0 && relieving.length > 0) return disruption;
     // Without a fault that moved the leader, a later fault on `leader` hits a follower, which shows nothing.
-    const direct = needed.filter((spans) => spans === needed.at(-1) || !movers.includes(spans));
+    const begun = written.flat().filter(({ fromNs }) => fromNs <= disruption.fromNs);
+    const isCurrent = (span: FaultSpan): boolean =>
+      begun.includes(span) && begun.every(({ fromNs }) => fromNs <= span.untilNs);
+    const direct = needed.filter(
+      (spans) => !movers.includes(spans) || (spans === needed.at(-1) && spans.some(isCurrent)),
+    );
+    if (direct.length === 0 && relieving.length > 0) return disruption;
     const latest = direct.flatMap((spans) => spans.findLast(({ fromNs }) => fromNs <= disruption.fromNs) ?? spans[0]!);
     // A fault that was over may only have moved the leader to the node that the next one hit.
     const lastNs = Math.max(...latest.map(({ fromNs }) => fromNs));

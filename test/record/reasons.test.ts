@@ -108,3 +108,22 @@ test("a short outage at the end does not hide a longer one before it", async () 
     /PASS, but no operation succeeded after 10\S+ and outages took up/,
   );
 });
+
+test("a fault that only moved the leader is not blamed for that leader's crash", async () => {
+  const text = await reportOf({
+    version: 2,
+    protocol: "raft",
+    seed: 150004,
+    nodes: { eu: 2, us: 2, ap: 2 },
+    network: { zones: { "eu-us": "10ms", "eu-ap": "40ms", "us-ap": "30ms" } },
+    options: { reads: "readIndex" },
+    duration: "15s",
+    workload: { rate: "10/s", clients: 4, at: { eu: 2, us: 2 }, until: "12s" },
+    faults: [
+      { at: "3s", for: "1s", isolate: "follower" },
+      { at: "5s", for: "2s", crash: "leader" },
+    ],
+  });
+  expect(text).toMatch(/steps down.*Requests to \S+ are lost while it is down/);
+  expect(text).not.toContain("needs the isolation");
+});

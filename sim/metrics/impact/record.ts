@@ -11,7 +11,9 @@ export const impactMetrics: Readonly<Record<string, MetricInfo>> = {
     isRelative: true,
     summary:
       "The longest time from a fault's end until every replica had the writes that were acknowledged before that end.",
-    ifUnmeasured: "It needs a fault that ends, an earlier write, and a protocol whose `replicated` has values by key.",
+    ifUnmeasured:
+      "It needs a fault that ends, an earlier write, and a protocol whose `replicated` has values by key. " +
+      "Any fault that begins during that one must end too.",
   },
 };
 
