@@ -127,3 +127,18 @@ test("a fault that only moved the leader is not blamed for that leader's crash",
   expect(text).toMatch(/steps down.*Requests to \S+ are lost while it is down/);
   expect(text).not.toContain("needs the isolation");
 });
+
+test("a script that ends during its fault mentions the skipped check of progress only after a failure", async () => {
+  const faults = [{ at: "1s", for: "4s", crash: "n1" }];
+  const writingWith = (W: string) =>
+    reportOf({
+      version: 2,
+      protocol: "quorum-store",
+      nodes: 3,
+      options: { W },
+      faults,
+      workload: { script: [{ at: "2s", client: "c1", to: "n2", write: "x", value: 1 }] },
+    });
+  expect(await writingWith("ALL")).toContain("– progress");
+  expect(await writingWith("ONE")).not.toContain("progress");
+});

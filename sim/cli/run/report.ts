@@ -109,9 +109,9 @@ function checkLines({ scenario, result, isVerbose }: ReportInput, style: ReportS
     !isVerbose && warning === undefined && ROUTINE.includes(name) &&
     !scenario.expect.some(({ type }) => type === "progress");
   const routine = held.filter(isRoutine).length === ROUTINE.length ? held.filter(isRoutine) : [];
-  // A script that ends before its faults do is not about the recovery.
+  // A script that ends before its faults do is not about the recovery, unless it saw something to recover from.
   const { workload } = scenario.world;
-  const isScriptOver = workload.script !== undefined &&
+  const isScriptOver = workload.script !== undefined && result.metrics["availability"] === 1 &&
     result.faults.some(({ untilNs }) => lastOperationNs(workload) < (untilNs ?? 0));
   const notAsked = (result.notAsked ?? []).filter(({ name }) => isVerbose || !isScriptOver || name !== "progress");
   return [
