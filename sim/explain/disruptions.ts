@@ -1,5 +1,5 @@
 /** Wording for what clients and consumers saw. The report's timeline and the replay's steps share it. */
-import { faultRecord } from "../faults/kinds.ts";
+import { faultRecord, hasEffect } from "../faults/kinds.ts";
 import { HARMS, type Disruption, type Harm, type HarmCounts } from "../metrics/disruptions/disruption.ts";
 import { floorsFor, type OutageFloors, lengthOf } from "../metrics/outages/outage.ts";
 import { formatInstant } from "../text/times.ts";
@@ -96,7 +96,7 @@ function unservedText(one: Unserved, floors: OutageFloors): string {
 export const staleAgeText = (ageNs: number, isBound: boolean): string =>
   isBound ? `some by ${formatDuration(ageNs)} or more` : `by up to ${formatDuration(ageNs)}`;
 
-function symptomText(one: Disruption, { lowerBounds, understatesStaleness, fates }: DisruptionFacts): string {
+function symptomText(one: Disruption, { lowerBounds, understatesStaleness, fates, faults }: DisruptionFacts): string {
   const until = `until ${formatInstant(one.untilNs)}`;
   switch (one.type) {
     case "unserved":
@@ -112,7 +112,8 @@ function symptomText(one: Disruption, { lowerBounds, understatesStaleness, fates
       const usual = one.shareBefore
         ? formatRatio(one.shareBefore)
         : one.readsBefore && `0 of ${formatCount(one.readsBefore)}`;
-      const before = usual ? ` (before any fault: ${usual})` : "";
+      const comparison = one.isUsual ? "about the same without faults" : usual && `before any fault: ${usual}`;
+      const before = comparison ? ` (${comparison})` : "";
       const reads = `${formatCount(one.stale)} of the next ${countOf(one.reads, "read")} ${byCount(one.stale, "is", "are")} stale`;
       const isBound = lowerBounds?.["staleness.share"] !== undefined;
       if (one.reads === 1)
@@ -128,7 +129,9 @@ function symptomText(one: Disruption, { lowerBounds, understatesStaleness, fates
     case "work":
       return `${countOf(one.count, one.noun)} ${one.verb.replace(/^were\b/, byCount(one.count, "is", "are"))} late, after up to ${formatDuration(one.slowestNs)}`;
     case "served": {
-      const idle = one.dropsNothing ? "no message crosses the partition; " : "";
+      const isPartition = faults.some(({ fault, fromNs }) => fromNs === one.fromNs && hasEffect(fault, "partition"));
+      const links = isPartition ? "the partition" : "these links (`nodes` leaves out those of clients)";
+      const idle = one.dropsNothing ? `no message crosses ${links}; ` : "";
       return `${idle}the next ${byCount(one.sent, "operation completes in", `${formatCount(one.sent)} operations complete, each within`)} ${formatDuration(one.slowestNs)}`;
     }
   }

@@ -28,6 +28,7 @@ export const disruptionsSchema = (outage: object) => ({
         ),
         slowestNs: count,
         readsBefore: count,
+        isUsual: { const: true },
         outages: list(outage),
         silence: record({ fromNs: count, untilNs: count }),
         errors: list(text),

@@ -2,6 +2,7 @@
  * Decides which of several faults a disruption needs, by running the scenario again without each. In an open loop no
  * arrival moves, so each operation has a twin. No verdict or metric depends on this.
  */
+import { sum } from "../data/sum.ts";
 import { hasEffect } from "../faults/kinds.ts";
 import type { Disrupted, Disruption } from "../metrics/disruptions/disruption.ts";
 import { isEffective, type FaultSpan } from "../record/faults.ts";
@@ -20,6 +21,8 @@ const LONGER = 4;
 const LEAST_STEPS = 50_000;
 /** A fault is needed if this share of the operations is relieved without it. */
 const RELIEVED = 2 / 3;
+const STALER = 1.5;
+const MORE_STALE = 3;
 
 const UNCHECKED = { expect: [], promised: [], sometimes: undefined, monitoring: undefined, invariants: "off" } as const;
 
@@ -28,12 +31,7 @@ type Control = (spans: readonly FaultSpan[]) => Run | undefined;
 
 const logOf = (run: Run): FateLog => run.observer(observeMetrics).fold.clients.log;
 
-/** `findBeside` finds the disruptions again, given the operations of a run without faults. */
-export function withControls(
-  run: Run,
-  found: readonly Disrupted[],
-  findBeside: (healthy: FateLog) => Disrupted[],
-): Disruption[] {
+export function withControls(run: Run, found: readonly Disrupted[]): Disruption[] {
   const { scenario, options, world } = run;
   const plain = found.map(({ disruption }) => disruption);
   if (options.control === undefined || (scenario.random ?? scenario.world.schedule) || !run.isOver) return plain;
@@ -49,12 +47,27 @@ export function withControls(
   };
   const written = pinned.map(({ spans }) => spans).filter((spans) => spans.some(isEffective));
   written.sort((a, b) => a[0]!.index - b[0]!.index);
-  const hasStaleReads = written.length > 0 && logOf(run).lags.size > 0 && scenario.world.workload.script === undefined;
-  const mayBeUsual = hasStaleReads || plain.some(({ type }) => type === "work");
+  const comparesReads = written.length > 0 && scenario.world.workload.script === undefined;
+  const mayBeUsual = plain.some(({ type }) => type === "work" || (type === "stale" && comparesReads));
   const healthy = mayBeUsual && run.events <= MOST_EVENTS ? without(run.faults.all) : undefined;
-  const own = healthy && hasStaleReads ? findBeside(logOf(healthy)) : found;
-  const blamed = withBlame(run, own, written, without) ?? own.map(({ disruption }) => disruption);
-  return blamed.map((one) => (one.type === "work" && healthy ? withUsualLateness(one, run, healthy) : one));
+  // The library makes no control runs. So they add facts to a line, and never add or remove one.
+  return (withBlame(run, found, written, without) ?? plain).map((one, at) => {
+    if (healthy && one.type === "work") return withUsualLateness(one, run, healthy);
+    const isUsual = healthy && one.type === "stale" && !isStalerThan(logOf(healthy), logOf(run), found[at]!, run);
+    return isUsual ? { ...one, isUsual, needs: [] } : one;
+  });
+}
+
+/** Whether the ages add up to clearly more than without faults, and the reads are more or older than by chance. */
+function isStalerThan(healthy: FateLog, log: FateLog, { disruption, rows }: Disrupted, { faults }: Run): boolean {
+  const sentNs = log.startsNs[rows[0]!]!;
+  const changesNs = faults.effective.flatMap(({ fromNs, untilNs }) => [fromNs, untilNs]).filter((ns) => ns <= sentNs);
+  const twins = healthy.rowsBetween(changesNs.length === 0 ? sentNs : Math.max(...changesNs), disruption.untilNs);
+  const ages = rows.map((row) => log.lags.get(row)!.ns);
+  const usual = twins.flatMap((row) => healthy.lags.get(row)?.ns ?? []);
+  if (sum(ages) <= STALER * sum(usual)) return false;
+  const oldestNs = [...healthy.lags.values()].reduce((most, { ns }) => Math.max(most, ns), 0);
+  return ages.length >= usual.length + MORE_STALE || ages.some((ns) => ns > oldestNs);
 }
 
 /** `written`: the occurrences of each fault. Undefined if the run gets no controls. */

@@ -30,7 +30,7 @@ export function ignoredFaults(world: World, { protocol, random }: Scenario): Rem
     const config = world.config.faults[index]!;
     if (config === undefined || random?.isGenerated[index] === true || config.isCommand === true) return [];
     return needsOf(config).flatMap(({ resource, key }) => {
-      if (resource === "message") return sparedClients(config, endpoints, world);
+      if (resource === "message") return [];
       // A disk or a clock matters if one node uses it. Each node that ignores a signal loses work.
       const unaffected = endpoints.filter((endpoint) => !uses(endpoint, resource));
       if (unaffected.length === 0 || (resource !== "signal" && unaffected.length < endpoints.length)) return [];
@@ -43,23 +43,6 @@ export function ignoredFaults(world: World, { protocol, random }: Scenario): Rem
     });
   });
   return [...new Map(warnings.map((one) => [one.text, one])).values()].slice(0, MOST_NAMED);
-}
-
-/** `nodes` selects the links between nodes, which carry nothing where the clients run the protocol. */
-function sparedClients(
-  { kind, name = kind, params }: FaultConfig,
-  endpoints: readonly number[],
-  world: World,
-): Remark[] {
-  const { nodes, network } = world;
-  const hasLinks =
-    Object(faults[kind]?.params).fields?.link !== undefined && Object(params["value"]).nodes !== undefined;
-  if (!hasLinks || !world.topology.hasPrograms || endpoints.length === 0) return [];
-  const isUnused = (one: number): boolean =>
-    nodes[one] instanceof SimulatedNode &&
-    nodes.every(({ index }) => !network.wasUsed(one, index) && !network.wasUsed(index, one));
-  if (!endpoints.every(isUnused)) return [];
-  return [remark("fault.sparedClients", name, { node: world.nameOf(endpoints[0]!) })];
 }
 
 /** A key counts if it differs from its default. */

@@ -60,12 +60,12 @@ test("a dead node's lag is harm only if it leaves a single replica", async () =>
   expect(await reportOf({ ...fields, nodes: 2 })).toMatch(/replication\.lag was .* \(with database-2 down\)/);
 });
 
-test("a fault on links that carry nothing gets a warning", async () => {
+test("a fault on links that carry nothing says so", async () => {
   const withLoss = (protocol: string, where: object) =>
     reportOf({ protocol, faults: [{ at: "2s", flaky: { ...where, loss: "50%" } }] });
-  expect(await withLoss("abd", { nodes: "all" })).toMatch(/messages among .*had no effect.*link: \[c1, n1\]/);
-  expect(await withLoss("abd", { link: ["c1", "n1"] })).toMatch(/^(?!.*had no effect).*between c1 and n1/);
-  expect(await withLoss("etcd", { nodes: "all" })).not.toContain("had no effect");
+  expect(await withLoss("abd", { nodes: "all" })).toMatch(/messages among .*no message crosses these links/);
+  expect(await withLoss("abd", { link: ["c1", "n1"] })).toMatch(/^(?!.*no message crosses).*between c1 and n1/);
+  expect(await withLoss("etcd", { nodes: "all" })).not.toContain("no message crosses");
 });
 
 test("a failure detector's report has a detection for each survivor", async () => {
@@ -74,13 +74,13 @@ test("a failure detector's report has a detection for each survivor", async () =
   );
 });
 
-test("stale reads get a line only if the fault made them worse", () => {
-  const typesWith = (fault: object) =>
-    resultOf({ ...base, protocol: "lww-register", workload: { rate: "50/s" }, faults: [fault] }).disruptions!.map(
-      ({ type }) => type,
+test("stale reads are marked unless the fault made them worse", () => {
+  const marksWith = (fault: object) =>
+    resultOf({ ...base, protocol: "lww-register", workload: { rate: "50/s" }, faults: [fault] }).disruptions!.flatMap(
+      (one) => (one.type === "stale" ? (one.isUsual ?? false) : []),
     );
-  expect(typesWith({ at: "1s", for: "4s", slow: { nodes: "n1", by: "1us" } })).toEqual(["served"]);
-  expect(typesWith({ at: "3s", for: "900ms", isolate: "all" })).toContain("stale");
+  expect(marksWith({ at: "1ms", for: "4s", slow: { nodes: "n1", by: "1us" } })).toEqual([true]);
+  expect(marksWith({ at: "1s", for: "4s", isolate: "all" })[0]).toBe(false);
 });
 
 test("an add-wins set's staleness is a lower bound, and a three-way split is no single side's", async () => {

@@ -32,6 +32,8 @@ export type Symptom =
       readonly shareBefore: number | null;
       /** Set if none of them was stale, and they are too few to show that this is more than chance. */
       readonly readsBefore?: number;
+      /** A control run without faults is about as stale. */
+      readonly isUsual?: true;
     }
   | { readonly type: "refused"; readonly refused: number; readonly sent: number }
   /** Writes that `nodes` acknowledged. Its times are those of the acknowledgements. */
@@ -44,7 +46,7 @@ export type Symptom =
       readonly count: number;
       readonly slowestNs: number;
     }
-  /** A fault began, and no operation failed or was slow. `dropsNothing`: it is a partition that no message crossed. */
+  /** A fault began, and no operation failed or was slow. `dropsNothing`: no message used the links that it hit. */
   | { readonly type: "served"; readonly sent: number; readonly slowestNs: number; readonly dropsNothing?: boolean };
 
 export type Disruption = Symptom & {

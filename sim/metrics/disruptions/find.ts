@@ -1,7 +1,6 @@
 /** Counts what clients saw between each change of the faults and the next. It blames no fault. */
 import { countBelow } from "../../data/count-below.ts";
 import { groupBy } from "../../data/group-by.ts";
-import { sum } from "../../data/sum.ts";
 import type { FateLog } from "../../record/operations.ts";
 import type { Fates } from "../fates/fates.ts";
 import { hasMoreRefusals, hasSlowerMedian, isStaler } from "../impact/compare.ts";
@@ -29,18 +28,11 @@ interface Episode {
 const RECOVERED = 20;
 /** More episodes in one stretch are scattered harm, as under packet loss, and are counted together. */
 const MOST_EPISODES = 2;
-const STALER = 1.5;
-const MORE_STALE = 3;
 
 const mostOf = (values: readonly number[]): number => values.reduce((most, one) => Math.max(most, one), 0);
 
-/** In order of time. `outages` includes those of the warm-up. `healthy`: the same run without its faults. */
-export function findDisruptions(
-  fates: Fates,
-  outages: readonly Outage[],
-  measuresStaleness: boolean,
-  healthy?: FateLog,
-): Disrupted[] {
+/** In order of time. `outages` includes those of the warm-up. */
+export function findDisruptions(fates: Fates, outages: readonly Outage[], measuresStaleness: boolean): Disrupted[] {
   const { log, record } = fates;
   const stretches = stretchesOf(fates);
   const before = stretches[0]!.rows.filter((row) => log.startsNs[row]! >= record.readyNs);
@@ -54,7 +46,7 @@ export function findDisruptions(
     if (stretch.startsFault) told.clear();
     const rows = stretch.rows.filter((row) => log.isCompleted(row));
     const isHarmed = stretch.rows.some((row) => harms.has(row));
-    const found = symptomsOf(fates, before, rows, harms, measuresStaleness, told, healthy);
+    const found = symptomsOf(fates, before, rows, harms, measuresStaleness, told);
     for (const [{ type }] of found) told.add(type);
     if (stretch.startsFault && !isHarmed && found.length === 0 && rows.length > 0)
       found.push([{ type: "served", sent: rows.length, slowestNs: mostOf(rows.map((row) => log.waitOf(row))) }, rows]);
@@ -81,17 +73,6 @@ function fromFirstStale(symptom: Symptom & { type: "stale" }, stale: number[], a
 export function repliesOf(rows: readonly number[], { endEvents, endsNs }: FateLog) {
   const first = rows.reduce((a, b) => (endEvents[b]! < endEvents[a]! ? b : a));
   return { fromNs: endsNs[first]!, untilNs: mostOf(rows.map((row) => endsNs[row]!)), event: endEvents[first]! };
-}
-
-/** Whether their ages add up to clearly more than without faults, and they are more or older than chance makes them. */
-function isStalerThan(healthy: FateLog, log: FateLog, rows: readonly number[]): boolean {
-  const ages = rows.flatMap((row) => log.lags.get(row)?.ns ?? []);
-  const twins = healthy.rowsBetween(log.startsNs[rows[0]!]!, log.startsNs[rows.at(-1)!]! + 1);
-  const usual = twins.flatMap((row) => healthy.lags.get(row)?.ns ?? []);
-  if (sum(ages) <= STALER * sum(usual)) return false;
-  return (
-    ages.length >= usual.length + MORE_STALE || mostOf(ages) > mostOf(Array.from(healthy.lags.values(), ({ ns }) => ns))
-  );
 }
 
 /** The median of the successes among the last operations before a time. An earlier fault may have raised it. */
@@ -263,7 +244,6 @@ function symptomsOf(
   harms: ReadonlyMap<number, Harm>,
   measuresStaleness: boolean,
   told: ReadonlySet<Symptom["type"]>,
-  healthy: FateLog | undefined,
 ): [Symptom, number[]][] {
   const { log } = fates;
   const all = countOperations(fates, { before, during, after: [], blocked: [] }, measuresStaleness);
@@ -283,13 +263,14 @@ function symptomsOf(
   }));
   if (medians.length > 0) found.push([{ type: "slower", medians }, slower.flatMap((one) => named(one.operation))]);
   for (const { during: now, before: then } of all) {
-    const isOlder = (now.staleNs ?? 0) > Math.max(fates.floors.partialNs, 2 * (then.staleNs ?? 0));
+    // A fault's first line needs less than a further one.
+    const leastNs = then.stale && !told.has("stale") ? fates.floors.totalNs : fates.floors.partialNs;
+    const isOlder = (now.staleNs ?? 0) > Math.max(leastNs, 2 * (then.staleNs ?? 0));
     const isClear = isStaler(now, then) || isOlder;
-    if (!now.stale || !(isClear || isNew("stale", now.stale, healthy ? 0 : then.stale))) continue;
-    if (healthy && !isStalerThan(healthy, log, during)) continue;
+    if (!now.stale || !(isClear || isNew("stale", now.stale, then.stale))) continue;
     const shareBefore = then.succeeded === 0 ? null : then.stale! / then.succeeded;
     const stale = { stale: now.stale!, reads: now.succeeded, ageNs: now.staleNs ?? 0, shareBefore };
-    const sample = !isClear && !then.stale && !fates.rules.isScript && { readsBefore: then.succeeded };
+    const sample = !isClear && !fates.rules.isScript && { readsBefore: then.succeeded };
     found.push([{ type: "stale", ...stale, ...sample }, during.filter((row) => log.lags.has(row))]);
   }
   const refused = during.filter((row) => log.endings[row] === "refused");

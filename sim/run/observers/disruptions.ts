@@ -1,6 +1,6 @@
 /** What clients and consumers saw, for the timeline. */
 import { groupBy } from "../../data/group-by.ts";
-import { hasEffect } from "../../faults/kinds.ts";
+import { faultRecord, hasEffect } from "../../faults/kinds.ts";
 import type { Disrupted } from "../../metrics/disruptions/disruption.ts";
 import { findDisruptions, repliesOf } from "../../metrics/disruptions/find.ts";
 import { withControls } from "../controls.ts";
@@ -19,7 +19,6 @@ import type { RunResult } from "../../scenario/outcome/result.ts";
 import { floorsFor, totalOf } from "../../metrics/outages/outage.ts";
 import { TOLERATED } from "../unchecked.ts";
 import type { FaultSpan } from "../../record/faults.ts";
-import type { FateLog } from "../../record/operations.ts";
 import type { Reason } from "../../record/reasons.ts";
 import { gapReason } from "../../explain/leader-gaps.ts";
 import { observeLeaderGaps } from "./leader-gaps.ts";
@@ -27,22 +26,19 @@ import { observeLeaderGaps } from "./leader-gaps.ts";
 export function observeDisruptions(run: Run): Observer | undefined {
   if (!hasReport(run.options) || runningOf(run.scenario.protocol) !== protocolRunning) return undefined;
   let found: Disrupted[] = [];
-  const find = (healthy?: FateLog): Disrupted[] => {
-    const { downtime, clients, warmupEndNs } = run.observer(observeMetrics).fold;
-    const ofClients = findDisruptions(downtime.fates, downtime.allOutages, clients.measuresStaleness, healthy);
-    return [...ofClients.map((one) => explained(one, run)), ...lostWrites(run), ...lateWork(run)]
-      .filter(({ disruption }) => disruption.untilNs >= Math.min(warmupEndNs, run.faults.firstNs))
-      .sort((a, b) => a.disruption.fromNs - b.disruption.fromNs);
-  };
   return {
     report() {
-      found = find();
-      const { understatesStaleness } = run.observer(observeMetrics).fold.clients;
+      const { downtime, clients, warmupEndNs } = run.observer(observeMetrics).fold;
+      const ofClients = findDisruptions(downtime.fates, downtime.allOutages, clients.measuresStaleness);
+      found = [...ofClients.map((one) => explained(one, run)), ...lostWrites(run), ...lateWork(run)]
+        .filter(({ disruption }) => disruption.untilNs >= Math.min(warmupEndNs, run.faults.firstNs))
+        .sort((a, b) => a.disruption.fromNs - b.disruption.fromNs);
+      const { understatesStaleness } = clients;
       const disruptions = found.map(({ disruption }) => disruption);
       return { disruptions, ...(understatesStaleness && { understatesStaleness }) };
     },
     remarks: (result) => delayRemarks(result, run),
-    explain: (result) => ({ ...result, disruptions: withControls(run, found, find) }),
+    explain: (result) => ({ ...result, disruptions: withControls(run, found) }),
   };
 }
 
@@ -62,18 +58,25 @@ function delayRemarks({ verdict, expectations, outages = [] }: RunResult, run: R
     : [];
 }
 
-/** Whether it is a partition in a run in which none dropped a message. Ordered links retransmit without a drop. */
-function isIdlePartition({ kind }: FaultSpan, run: Run): boolean {
-  if (run.options.host !== undefined || run.scenario.world.network.fifo || run.world.post.transport?.wasUsed)
-    return false;
-  return hasEffect(kind, "partition") && !run.observer(observeFates)!.reasons.dropsAtPartition;
+/** Whether it is a fault of links that no message used, or a partition in a run in which none dropped a message. */
+function isIdle({ kind, data: { groups } }: FaultSpan, run: Run): boolean {
+  const { world } = run;
+  if (run.options.host !== undefined) return false;
+  if (!hasEffect(kind, "partition")) {
+    if (faultRecord(kind)?.needs !== "message" || groups?.length !== 2) return false;
+    const [near, far] = groups.map((names) => names.map((name) => world.endpoint(name)));
+    return near!.every((a) => far!.every((b) => !world.network.wasUsed(a, b) && !world.network.wasUsed(b, a)));
+  }
+  // Ordered links retransmit without a drop.
+  if (run.scenario.world.network.fifo || world.post.transport?.wasUsed) return false;
+  return !run.observer(observeFates)!.reasons.dropsAtPartition;
 }
 
 function explained({ disruption, rows }: Disrupted, run: Run): Disrupted {
   const { reasons } = run.observer(observeFates)!;
   if (disruption.type === "served") {
     const begun = run.faults.effective.filter(({ fromNs }) => fromNs === disruption.fromNs);
-    const dropsNothing = begun.every((fault) => isIdlePartition(fault, run));
+    const dropsNothing = begun.every((fault) => isIdle(fault, run));
     return { disruption: { ...disruption, ...(dropsNothing && { dropsNothing }) }, rows };
   }
   if (disruption.type !== "unserved") return { disruption, rows };
@@ -133,7 +136,7 @@ function lostWrites(run: Run): Disrupted[] {
 
 /** Each item is listed after the last fault that began before it was late. */
 function lateWork(run: Run): Disrupted[] {
-  const faults = run.faults.effective.filter((fault) => !isIdlePartition(fault, run));
+  const faults = run.faults.effective.filter((fault) => !isIdle(fault, run));
   return run.observer(observeWork).sinks.flatMap((watch) => {
     const { noun, verb, items, limitNs, promptNs } = watch.late();
     const byFault = groupBy(items, ({ sinceNs }) => faults.findLast(({ fromNs }) => fromNs <= sinceNs + limitNs));
