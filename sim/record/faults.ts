@@ -55,6 +55,13 @@ export const hasNoEnd = (kind: string): boolean =>
 
 export const isEffective = ({ did, prolongs, isRepair }: FaultSpan): boolean => (did || prolongs) && !isRepair;
 
+/** A partition into many sides hits all but its largest, like their isolation. Its `nodes` name only one side. */
+function targetsOf({ holds, sides, data }: FaultSpan): readonly string[] {
+  if (holds.length > 0) return holds;
+  const groups = sides.filter((side) => side.length > 0).toSorted((a, b) => a.length - b.length);
+  return groups.length > 2 ? groups.slice(0, -1).flat() : (data.nodes ?? []);
+}
+
 export class FaultSpans implements TraceSink {
   readonly takesRoutine = false;
   /** In order of their start. */
@@ -84,7 +91,7 @@ export class FaultSpans implements TraceSink {
   isOn(name: string, nowNs: number): boolean {
     const current =
       this.lastEndNs === nowNs ? this.all.filter(({ untilNs }) => untilNs >= nowNs) : [...this.#open.values()];
-    return current.some(({ holds, data }) => (holds.length > 0 ? holds : data.nodes)?.includes(name));
+    return current.some((span) => targetsOf(span).includes(name));
   }
 
   /** Returns the faults that end with this event. */

@@ -142,3 +142,12 @@ test("a script that ends during its fault mentions the skipped check of progress
   expect(await writingWith("ALL")).toContain("– progress");
   expect(await writingWith("ONE")).not.toContain("progress");
 });
+
+test("a partition into three sides has the false alarms of two isolations", () => {
+  const metricsWith = (fault: object) =>
+    resultOf({ protocol: "gossip-swim", nodes: 5, duration: "20s", faults: [{ at: "2s", for: "8s", ...fault }] })
+      .metrics;
+  const isolated = metricsWith({ isolate: ["n1", "n2"] })["suspicion.falseAlarms"];
+  expect(isolated).toBeGreaterThan(0);
+  expect(metricsWith({ partition: ["n1", "n2", "rest"] })["suspicion.falseAlarms"]).toBe(isolated);
+});
