@@ -33,8 +33,11 @@ test("harm after one fault's end is put under the fault that lasts", () => {
   expect(disruptions!.find(({ fromNs }) => fromNs >= 4e9)).toMatchObject({ type: "unserved", needs: [1] });
 });
 
-test("a backlog is not put under a placebo", () => {
-  const faults = [{ at: "2s", for: "4s", slow: { nodes: "n1", by: "1us" } }];
+test.each([
+  ["on links that clients use", { link: ["c1", "n1"] }, [{ needs: [] }]],
+  ["on unused links, which needs no control run", { nodes: "n1" }, []],
+])("a backlog is not put under a placebo %s", (_, where, lines) => {
+  const faults = [{ at: "2s", for: "4s", slow: { ...where, by: "1us" } }];
   const result = resultOf({
     protocol: "work-queue",
     seed: 2,
@@ -44,7 +47,7 @@ test("a backlog is not put under a placebo", () => {
     workload: { rate: "10/s", keys: 50, timeout: "500ms" },
     faults,
   });
-  expect(result.disruptions!.filter(({ type }) => type === "work")).toMatchObject([{ needs: [] }]);
+  expect(result.disruptions!.filter(({ type }) => type === "work")).toMatchObject(lines);
   expect(disruptionMoments(result)!.map(({ effect }) => effect)).toEqual(["served"]);
 });
 
