@@ -9,6 +9,7 @@ import type { ExpectationResult, RunResult } from "../scenario/outcome/result.ts
 import { didYouMean, inputError } from "../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { outsiders } from "../world/endpoints.ts";
+import { floorsFor } from "../metrics/outages/outage.ts";
 
 export interface WorkDone {
   readonly balances: readonly WorkBalance[];
@@ -26,7 +27,7 @@ export class RunWork {
     const { protocol, world } = (this.#scenario = scenario);
     const clients = outsiders(world).slice(0, world.workload.clients);
     this.sinks = Object.entries(protocol.work ?? {}).map(
-      ([name, work]) => new WorkWatch(name, work, world.options, clients),
+      ([name, work]) => new WorkWatch(name, work, world.options, clients, floorsFor(world.workload.timeout).partialNs),
     );
   }
 

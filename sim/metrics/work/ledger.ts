@@ -26,7 +26,8 @@ export class Ledger {
   readonly #ended = new Map<string, { readonly event: string; readonly item: Item }>();
   readonly #endings = new Map<string, Ending>();
   readonly #times = new Histogram();
-  /** The completed items that took over a second. */
+  readonly #lateNs: number;
+  /** The completed items that took longer than that. */
   readonly #slow: (Item & { readonly doneNs: number })[] = [];
   /** When the latest of the others was accepted. */
   #promptNs = 0;
@@ -34,7 +35,8 @@ export class Ledger {
   #completed = 0;
   #completedNs = 0;
 
-  constructor(name: string, work: Work) {
+  constructor(name: string, work: Work, lateNs = MIN_OVERDUE_NS) {
+    this.#lateNs = lateNs;
     this.#name = name;
     this.#work = work;
     for (const outcome of BAD_OUTCOMES)
@@ -76,7 +78,7 @@ export class Ledger {
     if (item === undefined) return false;
     if (event === this.#work.completed) {
       if (this.#open.has(key)) this.#times.add(Math.max(0, nowNs - item.sinceNs));
-      if (nowNs - item.sinceNs > MIN_OVERDUE_NS) this.#slow.push({ ...item, doneNs: nowNs });
+      if (nowNs - item.sinceNs > this.#lateNs) this.#slow.push({ ...item, doneNs: nowNs });
       else this.#promptNs = Math.max(this.#promptNs, item.sinceNs);
       this.#completed += item.count;
       this.#completedNs = nowNs;
@@ -108,8 +110,8 @@ export class Ledger {
     this.#endings.set(event, { ...ending, count: ending.count + change });
   }
 
-  /** The items that completed after over a second, and four times as long as the fastest tenth. */
-  late(limitNs = Math.max(MIN_OVERDUE_NS, ABNORMAL * (this.#times.percentile(100) ?? 0))) {
+  /** The items that completed after over `lateNs`, and four times as long as the fastest tenth. */
+  late(limitNs = Math.max(this.#lateNs, ABNORMAL * (this.#times.percentile(100) ?? 0))) {
     const items = this.#slow.filter(({ sinceNs, doneNs }) => doneNs - sinceNs > limitNs);
     return { noun: this.#work.noun, verb: this.#work.verb ?? "completed", limitNs, items, promptNs: this.#promptNs };
   }

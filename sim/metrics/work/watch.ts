@@ -36,12 +36,12 @@ export class WorkWatch implements TraceSink {
   #strayEvent: string | undefined;
   #problem: string | undefined;
 
-  constructor(name: string, work: Work, options: unknown, clients: readonly string[]) {
+  constructor(name: string, work: Work, options: unknown, clients: readonly string[], lateNs?: number) {
     this.takesRoutine = work.durable === true;
     this.#name = name;
     this.#work = work;
     this.#options = options;
-    this.#ledger = new Ledger(name, work);
+    this.#ledger = new Ledger(name, work, lateNs);
     this.#guard(() => (this.#memory = work.derivedBy?.begin(options, clients)));
   }
 
