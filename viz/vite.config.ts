@@ -1,6 +1,7 @@
 /** Builds the viewer into .dist/viewer: a folder of static files with relative addresses, which needs no network. */
 import { join } from "node:path";
 import { defineConfig, type Plugin } from "vite";
+import { packWorker } from "./packedWorker.node.ts";
 import { withPolicy } from "./policy.node.ts";
 import { sourceIndexOf } from "./step/sourceIndex.ts";
 import { BUNDLED_SOURCES } from "./step/wire.ts";
@@ -46,10 +47,12 @@ const protocolSources: Plugin = {
   },
 };
 
+const packedWorker: Plugin = { name: "packed-worker", writeBundle: ({ dir }) => packWorker(dir!) };
+
 export default defineConfig({
   root: import.meta.dirname,
   base: "./",
-  plugins: [policy, protocolSources],
+  plugins: [policy, protocolSources, packedWorker],
   build: { outDir: "../.dist/viewer", emptyOutDir: true, target: "es2022", cssTarget: ["chrome123", "firefox120", "safari17.5"], chunkSizeWarningLimit: 2000,
     sourcemap: "hidden" },
   worker: { format: "es", plugins: () => [scenariosFromPage, withoutImportMeta] },

@@ -51,10 +51,10 @@ function loadCarried(): Mapped[] {
 
 /** The live page expects its answers in order, so the request is synchronous. */
 function loadBundled(): Mapped[] {
-  if (!ownScript.startsWith("http")) return loadCarried();
+  if (!globalThis.location?.href.startsWith("http")) return loadCarried();
   try {
     const request = new XMLHttpRequest();
-    request.open("GET", ownScript.replace(/\.js$/, BUNDLED_SOURCES), false);
+    request.open("GET", location.href.replace(/\.js$/, BUNDLED_SOURCES), false);
     request.send();
     return [{ script: ownScript, start: 1, index: JSON.parse(request.responseText) }];
   } catch {

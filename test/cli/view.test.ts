@@ -62,6 +62,8 @@ describe("splitbrain view", () => {
     expect((await fetch(new URL("../../package.json", manual))).status).toBe(404);
     const script = /<script[^>]+src="\.?\/?([^"]+\.js)"/.exec(html)?.[1] as string;
     expect((await fetch(new URL(script, url))).headers.get("content-type")).toBe("text/javascript; charset=utf-8");
+    const [worker] = /worker-[\w-]{8}\.js/.exec(await (await fetch(new URL(script, url))).text())!;
+    expect(await (await fetch(new URL(`assets/${worker}`, url))).text()).toContain("Part of this trace is damaged");
     const bytes = Buffer.from(await (await fetch(new URL("trace", url))).arrayBuffer());
     expect(bytes.equals(trace)).toBe(true);
     const piece = await fetch(new URL("trace", url), { headers: { range: "bytes=8-11" } });

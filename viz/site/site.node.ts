@@ -7,6 +7,7 @@ import { llmsText } from "./llms.ts";
 import { readManual, type Manual } from "./manual.node.ts";
 import { EMBEDDED, PLAYGROUND } from "./paths.ts";
 import { sidebarOf } from "./sidebar.ts";
+import { unpackWorker } from "../packedWorker.node.ts";
 
 /** Returns the errors. An earlier site in `out` is replaced only if there are none. */
 export async function buildSite(root: string, source: string, out: string): Promise<string[]> {
@@ -57,6 +58,7 @@ function writeFiles(folder: string, files: readonly (readonly [string, string | 
 function addPlayground(root: string, site: string): void {
   const page = join(site, PLAYGROUND);
   cpSync(join(root, ".dist/viewer"), dirname(page), { recursive: true });
+  unpackWorker(dirname(page));
   const html = readFileSync(page, "utf8");
   writeFileSync(page, html.replace("</head>", '<link rel="help" href="../index.html" /></head>'));
   // The home page has its own header, and one button. The viewer's security policy forbids inline styles.

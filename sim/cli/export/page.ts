@@ -33,7 +33,7 @@ const packed = new Map<string | undefined, PageViewer>();
 /** With the source of `protocol`, if it is bundled and fits. Throws a UsageError if the page would be too large. */
 export function pageOf(run: CarriedRun, protocol?: string): string {
   const folder = viewerFolder();
-  if (!packed.has(protocol)) packed.set(protocol, pageViewer(join(folder, "assets"), protocol));
+  if (!packed.has(protocol)) packed.set(protocol, pageViewer(folder, protocol));
   const { elements, codeHash, styleHash } = packed.get(protocol)!;
   const whole = withRun(readFileSync(join(folder, "index.html"), "utf8"), run)
     .replace(STYLE, "")

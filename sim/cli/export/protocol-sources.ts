@@ -1,6 +1,7 @@
 /** The source of one bundled protocol, with which an exported page shows the handlers of a step. */
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
+import { workerCode } from "../../../viz/packedWorker.node.ts";
 import { BUNDLED_SOURCES, CARRIED_SOURCES, type SourceIndex } from "../../../viz/step/wire.ts";
 import { protocolFolder } from "../../reference/protocol-folder.node.ts";
 
@@ -9,14 +10,14 @@ const RELATIVE_IMPORT = /\bfrom "(\.\.\/[^"]+)"/g;
 /** `raft` for `protocols/raft/log.ts`. */
 const folderOf = (path: string): string | undefined => /^protocols\/([^/]+)\//.exec(path)?.[1];
 
-/** The worker's code, followed by the protocol's source. Undefined if the protocol is not bundled. */
-export function workerWithSources(code: string, workerPath: string, protocol: string): string | undefined {
+/** The protocol's source, as a line to append to the worker's code. Empty if the protocol is not bundled. */
+export function sourcesAfter(workerPath: string, protocol: string): string {
   const folder = protocolFolder(protocol);
-  if (folder === undefined) return undefined;
+  if (folder === undefined) return "";
   const all: SourceIndex = JSON.parse(readFileSync(workerPath.replace(/\.js$/, BUNDLED_SOURCES), "utf8"));
   const index = JSON.stringify(restrictedTo(withImports(folder, all), all));
-  const lines = code.split("\n").length;
-  return `${code}\n;self.${CARRIED_SOURCES} = { end: new Error(), lines: ${lines}, index: ${JSON.stringify(index)} };`;
+  const lines = workerCode(workerPath).toString("latin1").split("\n").length;
+  return `\n;self.${CARRIED_SOURCES} = { end: new Error(), lines: ${lines}, index: ${JSON.stringify(index)} };`;
 }
 
 /** A protocol also runs the handlers of those that it has as parts. */

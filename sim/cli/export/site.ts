@@ -2,6 +2,7 @@
 import { cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
+import { unpackWorker } from "../../../viz/packedWorker.node.ts";
 import { UsageError } from "../exit.ts";
 import { discard, systemReason } from "../../app/files/output.node.ts";
 import { viewerFolder } from "../../platform/package.node.ts";
@@ -15,6 +16,7 @@ export function writeSite(folder: string, run: CarriedRun, trace?: string): stri
   try {
     rmSync(part, { recursive: true, force: true });
     cpSync(viewerFolder(), part, { recursive: true });
+    unpackWorker(part);
     if (trace !== undefined) cpSync(trace, join(part, "trace"), { dereference: true });
     const index = join(part, "index.html");
     writeFileSync(index, withRun(readFileSync(index, "utf8"), run));

@@ -1,14 +1,10 @@
-/**
- * The built viewer, packed for one page. The package has only its plain files, which any static host can serve. Packing
- * takes most of a second, so the user's cache keeps the last result without a protocol's source, and the last with one.
- */
-import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { deflateRawSync } from "node:zlib";
+/** The built viewer, packed for one page. */
+import { readFileSync } from "node:fs";
+import { deflateSync } from "node:zlib";
+import { assetOf, packedPath } from "../../../viz/packedWorker.node.ts";
 import { hashOf } from "../../../viz/policy.node.ts";
-import { cacheFolder, shortHash } from "../../guests/programs/cache.ts";
 import { packedViewer } from "./packed-viewer.ts";
-import { workerWithSources } from "./protocol-sources.ts";
+import { sourcesAfter } from "./protocol-sources.ts";
 
 export interface PageViewer {
   readonly elements: string;
@@ -17,37 +13,13 @@ export interface PageViewer {
   readonly styleHash: string;
 }
 
-/** `folder` has the viewer's assets. Includes the source of `protocol`, if it is bundled. */
+/** Includes the source of `protocol`, if it is bundled. */
 export function pageViewer(folder: string, protocol: string | undefined): PageViewer {
-  const names = readdirSync(folder);
-  const build = names.map((name) => [name, statSync(join(folder, name)).mtimeMs]);
-  const key = JSON.stringify([folder, build, protocol]);
-  const text = cached(protocol === undefined ? "viewer" : "viewer-with-source", key, () => {
-    const pathOf = (pattern: RegExp): string => `${folder}/${names.find((name) => pattern.test(name))}`;
-    const style = readFileSync(pathOf(/^index-.*\.css$/), "utf8");
-    const code = readFileSync(pathOf(/^index-.*\.js$/), "utf8");
-    const workerPath = pathOf(/^worker-.*\.js$/);
-    const plain = readFileSync(workerPath, "utf8");
-    const worker = (protocol && workerWithSources(plain, workerPath, protocol)) || plain;
-    const elements = packedViewer(deflateRawSync(JSON.stringify({ style, worker, code }), { level: 9 }));
-    return JSON.stringify({ elements, codeHash: hashOf(code), styleHash: hashOf(style) } satisfies PageViewer);
-  });
-  return JSON.parse(text);
-}
-
-/** The first line of an entry is a hash of its key and its text, so an outdated or damaged entry is made again. */
-function cached(name: string, key: string, make: () => string): string {
-  const [hash, kept = ""] = ifPossible(() => readFileSync(join(cacheFolder(), name), "latin1").split("\n")) ?? [];
-  if (hash === shortHash(key + kept)) return kept;
-  const text = make();
-  ifPossible(() => writeFileSync(join(cacheFolder(), name), `${shortHash(key + text)}\n${text}`));
-  return text;
-}
-
-function ifPossible<Result>(act: () => Result): Result | undefined {
-  try {
-    return act();
-  } catch {
-    return undefined;
-  }
+  const style = readFileSync(assetOf(folder, "index", ".css"), "utf8");
+  const code = readFileSync(assetOf(folder, "index", ".js"), "utf8");
+  const worker = assetOf(folder, "worker", ".js");
+  const sources = protocol === undefined ? "" : sourcesAfter(worker, protocol);
+  const rest = deflateSync(JSON.stringify({ style, code, sources }));
+  const elements = packedViewer(readFileSync(packedPath(worker)), rest);
+  return { elements, codeHash: hashOf(code), styleHash: hashOf(style) };
 }

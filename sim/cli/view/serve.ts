@@ -5,6 +5,7 @@ import { isIP, isIPv6 } from "node:net";
 import { extname, join, normalize, sep } from "node:path";
 import { pipeline } from "node:stream";
 import { DEBUG_HEADER } from "../../../viz/model/indexing/served.ts";
+import { plainWorker } from "../../../viz/packedWorker.node.ts";
 import { UsageError } from "../exit.ts";
 import { programName, shellQuoted } from "../../platform/program.ts";
 import { watchedText, type WatchStatus } from "./reload.ts";
@@ -131,6 +132,8 @@ function answer(request: IncomingMessage, response: ServerResponse, viewer: stri
   const file = join(viewer, name);
   // The path begins at the root and is normalised, so that nothing above the viewer can be named; the check is for certainty.
   if (!file.startsWith(viewer + sep)) return refuse(response, 403);
+  const worker = plainWorker(file);
+  if (worker !== undefined) return void response.writeHead(200, { "content-type": types[".js"] }).end(worker);
   sendFile(request, response, file, types[extname(file)] ?? "application/octet-stream");
 }
 

@@ -1,4 +1,4 @@
-/** The user's cache: the shim and supervisor, empty PostgreSQL clusters, jobs' results, and the compressed viewer. */
+/** The user's cache: the compiled shim and supervisor, empty PostgreSQL clusters, and the results of jobs. */
 import { builtin } from "../../platform/machine.ts";
 import { ProgramError } from "./errors.ts";
 
