@@ -8,6 +8,7 @@ import type { AnyProtocol } from "../sim/protocol.ts";
 import type { RunResult } from "../sim/scenario/outcome/result.ts";
 import { TraceError, type Trace } from "../sim/trace/decode.ts";
 import { eventsOf, modelOfRun } from "./workerHistory.ts";
+import { floorsFor } from "../sim/metrics/outages/outage.ts";
 import { WorkItems } from "../sim/metrics/work/items.ts";
 import { isOfWorkload } from "./model/indexing/clientLanes.ts";
 
@@ -23,7 +24,8 @@ export function figureOf(
   const clients = trace.header.clients.filter(isOfWorkload);
   // The events of an old trace, whose result has no work, may have had other fields.
   const declared = Object.entries((result?.work && protocol?.work) ?? {});
-  const work = declared.map(([name, one]) => new WorkItems(name, one, options, clients));
+  const lateNs = floorsFor(result?.fates?.rules?.timeoutNs).partialNs;
+  const work = declared.map(([name, one]) => new WorkItems(name, one, options, clients, lateNs));
   const facts = readFacts(trace, { steps: summary?.steps ?? [], timeline: protocol?.timeline, model, work });
   return buildFigure(trace.header, { ...facts, refusals: protocol?.refusals }, result, summary);
 }

@@ -201,6 +201,18 @@ test("a violation leads, names the sender of the message, and is not followed by
   expect(figureSvg(figure)).not.toContain("operations were served");
 });
 
+test("with a short timeout, a job that waited under a second is drawn as late", () => {
+  const { work } = figureFrom(`protocol: work-queue
+options: { lease: 10ms, work: 1ms, wait: 5ms }
+nodes: 2
+duration: 900ms
+network: { latency: 50us }
+workload: { clients: 4, rate: 400/s, keys: 1, operations: { enqueue: 1, dequeue: 4 }, timeout: 20ms }
+faults: [{ every: 150ms, between: [100ms, 700ms], for: 100ms, pause: all }]`);
+  const waited = work!.items.filter(({ fate, sentNs, endNs }) => fate === "served" && endNs - sentNs > 100e6);
+  expect(waited.map(({ mark }) => mark)).toContain("delayed");
+});
+
 test("a broker's bar names its partitions, or counts them if they are many", () => {
   const labelsWith = (partitions: number): string[] => {
     const { spans, endNs } = figureFrom(

@@ -51,6 +51,18 @@ test.each([
   expect(disruptionMoments(result)!.map(({ effect }) => effect)).toEqual(["served"]);
 });
 
+test("records that waited before a fault, and on through it, count as late", () => {
+  // The group's first rebalance ends after 6s, and then its fetches wait for the isolated broker.
+  const { disruptions } = resultOf({
+    ...{ protocol: "kafka", seed: 2, options: { minInsyncReplicas: 2 }, duration: "36s" },
+    workload: { rate: "5/s", until: "33s" },
+    faults: [{ at: "6s", for: "12s", isolate: "broker-2" }],
+  });
+  // Counted in the history: 12 sends succeeded from 4.017s on, and were first polled at about 13.21s.
+  const [late] = disruptions!.filter((one) => one.type === "work");
+  expect([late!.count, late!.slowestNs / 1e9]).toEqual([12, expect.closeTo(9.2, 1)]);
+});
+
 test("every record that a deposed leader truncates is lost, and none stays open", () => {
   const { metrics, work } = resultOf({
     ...{ protocol: "kafka", options: { acks: 1, enableIdempotence: false }, duration: "30s" },

@@ -28,9 +28,9 @@ export class WorkItems implements TraceSink {
   /** Whether an event accepted several items at once, so that they cannot be listed. */
   hasBatches = false;
 
-  constructor(name: string, work: Work, options: unknown, clients: readonly string[]) {
+  constructor(name: string, work: Work, options: unknown, clients: readonly string[], lateNs?: number) {
     this.#work = work;
-    this.watch = new WorkWatch(name, work, options, clients);
+    this.watch = new WorkWatch(name, work, options, clients, lateNs);
     this.watch.onItem = (event, key, at, count) => {
       this.hasBatches ||= count !== 1;
       this.#note(event, key, at);

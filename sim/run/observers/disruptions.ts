@@ -134,17 +134,20 @@ function lostWrites(run: Run): Disrupted[] {
   });
 }
 
-/** Each item is listed after the last fault that began before it was late. */
+/**
+ * Each item is listed after the last fault that began before it was late. An item that was late before any fault joins
+ * the first one's line, if it waited on. It starts no line, since it shows no harm by itself.
+ */
 function lateWork(run: Run): Disrupted[] {
   const faults = run.faults.effective.filter((fault) => !isIdle(fault, run));
   return run.observer(observeWork).sinks.flatMap((watch) => {
     const { noun, verb, items, limitNs, promptNs } = watch.late();
     const byFault = groupBy(items, ({ sinceNs }) => faults.findLast(({ fromNs }) => fromNs <= sinceNs + limitNs));
     return [...byFault].flatMap(([fault, all]): Disrupted[] => {
-      const own = all
-        .filter(({ doneNs }) => doneNs - (fault?.fromNs ?? Infinity) > limitNs)
-        .sort((a, b) => a.sinceNs - b.sinceNs);
-      if (fault === undefined || own.length === 0) return [];
+      const waitedOn = ({ doneNs }: { doneNs: number }): boolean => doneNs - fault!.fromNs > limitNs;
+      if (fault === undefined || !all.some(waitedOn)) return [];
+      const earlier = fault.fromNs === faults[0]!.fromNs ? (byFault.get(undefined) ?? []) : [];
+      const own = [...earlier, ...all].filter(waitedOn).sort((a, b) => a.sinceNs - b.sinceNs);
       // A backlog that never drains may grow without any fault. The balance of the work shows it.
       if (promptNs < own.at(-1)!.sinceNs && fault.untilNs < Infinity) return [];
       const count = own.reduce((sum, one) => sum + one.count, 0);
