@@ -149,13 +149,13 @@ function showLive(): void {
 }
 
 /** Opens a run in a worker of its own, and shows it beside those that are open, unless the reader has gone elsewhere meanwhile. */
-async function load(title: string, originOf: () => Origin | Promise<Origin>, wanted: Wanted, worker = startWorker(), debugTrace?: string): Promise<void> {
+async function load(title: string, originOf: () => Origin | Promise<Origin>, wanted: Wanted,
+  link = new Link(startWorker()), debugTrace?: string): Promise<void> {
   const isShown = besideIn(location.hash) === undefined;
   const address = addressOf(wanted);
   const wantsPlay = new URLSearchParams(location.search).has("play") && !matchMedia("(prefers-reduced-motion)").matches;
   const loading = loadingPage(title);
   const left = turnTo(() => loading.element);
-  const link = new Link(worker);
   const loaded = new AbortController();
   left.addEventListener("abort", () => link.close(), { signal: loaded.signal });
   let wantsEnd = false;
@@ -331,16 +331,16 @@ async function open(wanted: Wanted): Promise<void> {
       if (trace !== undefined) return load("Reading the trace", async () => ({ type: "open", trace: await trace() }), wanted);
       if (run !== undefined && run.isRecorded !== true) return load(`Running “${run.scenario}”`, () => ({ type: "run", ...run }), wanted);
       // It loads while the trace is looked for.
-      const worker = startWorker();
+      const link = new Link(startWorker());
       const asked = page;
       const served = await findServed("./trace");
       // A file was opened meanwhile.
-      if (page !== asked) return worker.terminate();
+      if (page !== asked) return link.close();
       if (served !== undefined) {
         const origin = async () => ({ type: "open", trace: await served.read(), modules: allServedModules() }) as const;
-        return load("Reading the trace", origin, wanted, worker, served.debugTrace);
+        return load("Reading the trace", origin, wanted, link, served.debugTrace);
       }
-      worker.terminate();
+      link.close();
       return welcome();
     }
   }

@@ -12,23 +12,32 @@ export const packedPath = (script: string): string => script.replace(/\.js$/, ".
 /** The path of a file of the built viewer. Its name also has a hash. */
 export function assetOf(viewer: string, name: "index" | "worker", extension: ".js" | ".css"): string {
   const assets = join(viewer, "assets");
-  return `${assets}/${readdirSync(assets).find((file) => file.startsWith(`${name}-`) && file.endsWith(extension))}`;
+  const found = readdirSync(assets).find((file) => file.startsWith(`${name}-`) && file.endsWith(extension));
+  if (found === undefined) throw new Error(`${assets} has no ${name}-*${extension}; reinstall the package`);
+  return join(assets, found);
 }
 
 /** The page sends its first messages at once, so they wait for the worker's own handler. */
 const starter = (file: string): string => `const early = [];
 self.onmessage = (event) => early.push(event);
+let cause = "the request failed";
 async function start() {
   const response = await fetch("${file}");
-  if (!response.ok) throw new Error("HTTP " + response.status);
+  cause = response.ok ? "it is truncated or damaged" : "the host returned HTTP " + response.status;
   const code = await new Response(response.body.pipeThrough(new DecompressionStream("deflate"))).arrayBuffer();
-  await import(URL.createObjectURL(new Blob([code], { type: "text/javascript" })));
+  await import(URL.createObjectURL(new Blob([code], { type: "text/javascript" }))).catch((error) => {
+    cause = error.message + ". If the host has a content-security policy, it must allow blob: in script-src";
+    throw error;
+  });
+}
+function fail() {
+  throw new Error("assets/${file} could not be loaded: " + cause + ".");
 }
 // Only an error that is thrown outside a promise reaches the page.
-start().then(() => early.splice(0).forEach((event) => self.dispatchEvent(event)), ({ message }) => setTimeout(() => {
-  throw new Error("assets/${file} could not be loaded (" + message + "). " +
-    "The host must serve it unchanged, and allow scripts from blob: URLs.");
-}));
+start().then(
+  () => early.splice(0).forEach((event) => self.dispatchEvent(event)),
+  () => setTimeout((self.onmessage = fail)),
+);
 `;
 
 export function packWorker(viewer: string): void {

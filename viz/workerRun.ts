@@ -88,5 +88,7 @@ export function deferredStory(scenario: Scenario, recorded: RunResult) {
 
 /** What to tell people about a scenario that cannot be run. */
 export function complaintOf(error: unknown): string | undefined {
+  if (error instanceof EvalError)
+    return "This run has its own module. The host's content-security policy must allow 'unsafe-eval' in script-src.";
   return error instanceof InputError ? formatDiagnostics(error.diagnostics, { color: false }) : undefined;
 }

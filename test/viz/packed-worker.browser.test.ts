@@ -14,8 +14,13 @@ browserTest("a hosted viewer names its worker's file if that is truncated", asyn
   truncateSync(packedPath(assetOf(folder, "worker", ".js")), 100_000);
   // An error in the first page's console would fail the test.
   const failing = await page.context().newPage();
-  await failing.goto(`${await serveViewer({}, folder)}?scenario=raft/figure-8`);
-  await expect.poll(() => failing.textContent("#app")).toMatch(/assets\/worker-\S+\.bin could not be loaded/);
+  const failed = failing.waitForEvent("pageerror");
+  // The trace arrives after the failure.
+  await failing.route("**/trace", (route) => failed.then(() => route.continue()));
+  await failing.goto(`${await serveViewer({ run: Buffer.from("unread") }, folder)}run/`);
+  await expect.poll(() => failing.textContent("#app")).toMatch(/worker-\S+\.bin could not be loaded: it is truncated/);
+  await failing.getByText("Open a live cluster").click();
+  await expect.poll(() => failing.textContent(".live")).toContain("it is truncated");
 });
 
 browserTest("an exported site runs on a host that allows only its own scripts", async (page) => {
@@ -25,7 +30,10 @@ browserTest("an exported site runs on a host that allows only its own scripts", 
     const headers = { "content-type": "text/javascript", "content-security-policy": "default-src 'self'" };
     await route.fulfill({ response: await route.fetch(), headers });
   });
-  await page.goto(await serveViewer({}, join(cwd, "raft-figure-8-seed1-site")));
+  const site = await serveViewer({}, join(cwd, "raft-figure-8-seed1-site"));
+  await page.goto(site);
   await replayDrawn(page);
   expect(await page.title()).toMatch(/figure.8/i);
+  await page.goto(`${site}?scenario=architectures/dual-write`);
+  await expect.poll(() => page.textContent("#app")).toContain("must allow 'unsafe-eval'");
 });

@@ -54,7 +54,9 @@ export class Player {
     this.#worker = worker;
     this.#modulesOf = modulesOf;
     worker.addEventListener("message", ({ data }) => this.#waiting.shift()?.(data));
-    worker.addEventListener("error", () => this.fail("The background worker stopped. Reload the page to continue."));
+    worker.addEventListener("error", ({ message }) =>
+      this.fail(`The background worker stopped. ${message || "Reload the page to continue."}`),
+    );
   }
 
   get recording(): Recording {

@@ -27,19 +27,23 @@ export type Opened = Extract<Answer, { type: "opened" }>;
 export class Link {
   readonly #worker: Worker;
   readonly #waiting = new Map<number, { readonly resolve: (answer: any) => void; readonly mayBeEmpty: boolean }>();
+  /** The worker can fail before `open`, while the trace is downloaded. */
+  readonly #failure: Promise<ErrorEvent>;
   #ticket = 0;
   /** Told when a run that is open can be asked no more, as when the server of its trace has gone. */
   onLost: (title: string, message: string) => void = () => {};
 
   constructor(worker: Worker) {
     this.#worker = worker;
+    this.#failure = new Promise((resolve) => (worker.onerror = resolve));
   }
 
   /** Reads the trace, or runs the scenario. To be asked once. */
   open(origin: Origin, onProgress: (events: number, share: number) => void): Promise<Opened> {
     let isOpen = false;
     return new Promise((resolve, reject) => {
-      this.#worker.onerror = (event) => reject(new OpenError("The background worker stopped", event.message || "It could not be started."));
+      void this.#failure.then(({ message }) =>
+        reject(new OpenError("The background worker stopped", message || "It could not be started.")));
       this.#worker.onmessage = ({ data: answer }: MessageEvent<Answer>) => {
         if (answer.type === "progress") onProgress(answer.events, answer.share);
         else if (answer.type === "opened") {
