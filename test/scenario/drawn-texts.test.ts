@@ -3,6 +3,8 @@ import { describe, expect, test } from "vitest";
 import { readReference } from "../../sim/campaign/sweep/reference.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { readTable } from "../../sim/scenario/values/tables.ts";
+import { Source } from "../../sim/scenario/reading/document.ts";
+import { documentsOf } from "../../sim/services/compose/document.ts";
 import { sampled } from "../cases.ts";
 import { mistakesIn } from "./support.ts";
 
@@ -91,6 +93,14 @@ describe("a text of any kind is a scenario or a table, or is refused with a sent
     (piece) => {
       const many = piece.repeat(LENGTH / piece.length);
       expect([many, `name: "${many}`, `faults: [${many}`].map(readAll)).toHaveLength(3);
+    },
+  );
+
+  test.each(["? ".repeat(30), "? - ".repeat(30), `name: ${"{".repeat(40)}${"}".repeat(40)}`])(
+    "keys within keys are refused: %s",
+    (text) => {
+      expect(JSON.stringify(mistakesIn(head + text))).toContain("nested too deeply");
+      expect(() => documentsOf(new Source("compose.yaml", text), {}, () => {})).toThrow("nest too deeply");
     },
   );
 

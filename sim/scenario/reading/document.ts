@@ -6,6 +6,7 @@ import { compactJsonTree } from "./compact-json.ts";
 import { messageAbout, type Diagnostic, type Message } from "./diagnostics.ts";
 import { InputError } from "./diagnostics.ts";
 import { expandMergeKeys } from "./merge-keys.ts";
+import { overnestedKey } from "./nested-keys.ts";
 import { slipsOrElse } from "./slips.ts";
 import { openBefore } from "./unclosed.ts";
 import { expandShortForms } from "./short-forms.ts";
@@ -146,6 +147,8 @@ export function parse(source: Source): Document.Parsed {
     mistakes.push(source.diagnostic(0, 5, "this file declares another YAML version; scenarios must be YAML 1.2"));
   }
   if (mistakes.length > 0) throw new InputError(slipsOrElse(source, mistakes));
+  const nested = overnestedKey(document.contents);
+  if (nested !== undefined) throw tooDeep(source, nested.range?.[0] ?? 0);
   if (!text.includes("<<")) return document;
   expandMergeKeys(document.contents, {
     aliases: aliasesOf(document.contents),

@@ -5,6 +5,7 @@ import type { Source } from "../../scenario/reading/document.ts";
 import { errorAt, type Place } from "./files.ts";
 import { interpolated, type VariableProblem } from "./interpolate.ts";
 import { fieldsOf, listOf, type Fields, type Variables } from "./values.ts";
+import { overnestedKey } from "../../scenario/reading/nested-keys.ts";
 
 export interface ComposeDocument {
   readonly data: Fields;
@@ -26,6 +27,8 @@ export function documentsOf(source: Source, variables: Variables, onProblem: OnP
     const [error] = document.errors;
     if (error !== undefined)
       throw new InputError([source.diagnostic(...error.pos, `cannot read this file as YAML: ${error.message}`)]);
+    const [from, to] = overnestedKey(document.contents)?.range ?? [];
+    if (from !== undefined) throw errorAt({ source, from, to: to! }, "cannot read this file: its keys nest too deeply");
     const converter = new Converter(source, variables, onProblem);
     const anchors = new Map<string, Node>();
     visit(document, {
