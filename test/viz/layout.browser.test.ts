@@ -55,6 +55,9 @@ function measure(panels: readonly string[]) {
     const { data } = canvas.getContext("2d")!.getImageData(0, 0, canvas.width, canvas.height);
     for (const pixel of new Uint32Array(data.buffer)) if (colours.size < 10) colours.add(pixel);
   }
+  // A selected step is drawn as SVG, in place of the canvas.
+  const labels = [...document.querySelectorAll(".timeline .folded svg text")].filter((one) => one.checkVisibility());
+  const hasTimeline = colours.size >= 10 || labels.length >= 5;
   const shapes = document.querySelectorAll(".cluster svg *, .cluster canvas").length;
   const texts = ["state", "inspector", "transcript"].filter(
     (name) => document.querySelector<HTMLElement>(`.panel.${name}`)?.textContent.match(/\d/) != null,
@@ -62,7 +65,7 @@ function measure(panels: readonly string[]) {
   const [red = 0] = getComputedStyle(document.body).backgroundColor.match(/\d+/g)!.map(Number);
   return {
     boxes: Object.fromEntries(panels.map((name) => [name, boxOf(name)])),
-    filled: [...texts, ...(colours.size >= 10 ? ["timeline"] : []), ...(shapes > 0 ? ["cluster"] : [])],
+    filled: [...texts, ...(hasTimeline ? ["timeline"] : []), ...(shapes > 0 ? ["cluster"] : [])],
     theme: red < 128 ? "dark" : "light",
     width: innerWidth,
     height: innerHeight,
