@@ -27,9 +27,9 @@ export default defineArchitecture({
     },
     cron: {
       *expire(_, { db, provider, now }) {
-        const cutoff = (yield* now()) - ms(500);
+        const time = yield* now(); // This clock may lag the shop's, so orders from the future expire too.
         for (const { key, value } of yield* db.scan("order/", { limit: 1000 })) {
-          if (value.status !== "pending" || value.at > cutoff) continue;
+          if (value.status !== "pending" || Math.abs(time - value.at) < ms(500)) continue;
           const status = (yield* provider.cancel(key)) === "charged" ? "paid" : "cancelled";
           yield* db.write(key, { status }, { ifValue: value });
         }

@@ -52,6 +52,12 @@ test("an event overtakes the outbox's sweeper, and the story has the request tha
   expect((await resultOf("overtaken-outbox-fixed")).verdict).toBe("pass");
 });
 
+test("the fixed job settles an order although its clock is an hour behind", async () => {
+  const faults = "[{ at: 0s, skew: { nodes: cron-1, by: -1h } }, { at: 1s, for: 1s, crash: hooks-1 }]";
+  const args = ["run", "architectures/expired-order-fixed", "--set", `faults=${faults}`, "--json"];
+  expect(JSON.parse((await splitbrain(args, { cwd: emptyFolder() })).stdout).verdict).toBe("pass");
+});
+
 const EXAMPLES = [
   "dual-write",
   "retry-queue",
