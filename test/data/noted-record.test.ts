@@ -85,6 +85,13 @@ test("a large record reads and changes as any other, and each of its versions st
   fc.assert(alike, { numRuns: 60 });
 });
 
+test("a key that is deleted and set again follows the keys that were added in between", () => {
+  const { noted } = pair();
+  delete noted["k1"];
+  Object.assign(noted, { added: 1, k1: 1 });
+  expect(Object.keys((versionOf(noted) as RecordVersion).toJSON()).slice(-2)).toEqual(["added", "k1"]);
+});
+
 test("what is frozen says so behind its proxy as well", () => {
   const { noted } = pair();
   Object.freeze(noted);
