@@ -81,6 +81,15 @@ describe("order", () => {
     );
   });
 
+  test("has no gap if a clog ends during a partition", () => {
+    const faults = [
+      fault("clog", sel("n2"), { at: 0, for: ms(50) }),
+      fault("partition", groups("n1", "rest"), { at: ms(40), for: ms(60) }),
+    ];
+    const script: Script = { n1: [[ms(10), say("a")], [ms(200), say("b")]] };
+    expect(outcome(script, faults).heard).toEqual([["a", 100], ["b", 201]]);
+  });
+
   test("of one direction is none of the other", () => {
     const both: Script = { n1: [[ms(10), (_, ctx) => void [0, 1, 2, 3, 4, 5, 6, 7].forEach((text) => ctx.send("n2", note(text)))]], n2: [[ms(10), (_, ctx) => void [0, 1, 2, 3, 4, 5, 6, 7].forEach((text) => ctx.send("n1", note(text)))]] };
     const { seen } = run(puppet(both), { network: { latency: uniform(ms(1), ms(50)), links: [{ from: ["n1"], to: ["n2"], link: { fifo: true } }] } });

@@ -7,7 +7,7 @@ import { chooseLinks, eachDirection, linkFields } from "./links.ts";
  * Nothing arrives over the struck links, in both directions, until the fault ends; then all that was held arrives at
  * once, in its order. Nothing is lost by it: nodes hear nothing for a while, and then the past. What is held meets cuts
  * and nodes that are down when it goes on, as if it came then. Of a struck node all links to other nodes are clogged;
- * clients reach it unless they are struck too.
+ * clients reach it unless they are struck too. On an ordered connection, held messages wait until a partition heals.
  */
 export const clog: FaultDefinition = {
   kind: "clog",

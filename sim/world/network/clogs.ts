@@ -1,4 +1,5 @@
 import type { Flight } from "./message.ts";
+import type { Network } from "./network.ts";
 
 /** A clog of one direction that holds only some of its messages. */
 export interface MessageFilter {
@@ -24,6 +25,8 @@ interface Duplicator {
  * goes on when nobody clogs its direction any more, after what came before it. Nothing is lost by that alone.
  */
 export class Clogs {
+  /** Whether only a partition kept some message from its release. */
+  awaitsRepair = false;
   /** How many endpoints there are. */
   readonly #width: number;
   /** By direction: who clogs it. None stands here for nobody. */
@@ -89,10 +92,13 @@ export class Clogs {
     return filter.copiedBy === undefined;
   }
 
-  /** Takes out what may go on, oldest first. */
-  release(): Flight[] {
-    const free = this.#held.filter((flight) => !this.isClogged(flight));
-    this.#held = this.#held.filter((flight) => this.isClogged(flight));
+  /** Takes out what may go on, oldest first. An ordered connection has no gaps, so its messages wait out a partition. */
+  release(network: Network): Flight[] {
+    const isCut = ({ from, to }: Flight) => network.cutBy(from, to) >= 0 && network.link(from, to).config.fifo;
+    const waits = (flight: Flight): boolean => this.isClogged(flight) || isCut(flight);
+    const free = this.#held.filter((flight) => !waits(flight));
+    this.#held = this.#held.filter(waits);
+    this.awaitsRepair = this.#held.some((flight) => !this.isClogged(flight));
     return free;
   }
 
@@ -109,6 +115,7 @@ export class Clogs {
     const copy = new Clogs(this.#width);
     for (const [direction, holders] of this.#holders) copy.#holders.set(direction, holders);
     copy.#held = this.#held.slice();
+    copy.awaitsRepair = this.awaitsRepair;
     copy.#filters = this.#filters;
     copy.#filtered = this.#filtered.slice();
     return copy;
