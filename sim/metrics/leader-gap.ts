@@ -44,3 +44,10 @@ export interface LeaderGap {
   /** In order. Of many, the longest. */
   readonly phases: readonly GapPhase[];
 }
+
+/** The leader returned, and no election was seen. The protocol may have none, as with a fixed primary. */
+export const isOnlyAbsence = ({ isOpen, lost, successor, phases }: LeaderGap): boolean =>
+  !isOpen &&
+  lost !== undefined &&
+  successor === lost.node &&
+  phases.every(({ cause }) => cause.type === "noCandidate" && cause.timer === undefined);

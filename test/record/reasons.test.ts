@@ -1,6 +1,7 @@
 /** Reports whose main fact follows from the scenario's construction. */
 import { expect, test } from "vitest";
 import { printed, resultOf } from "./reports.ts";
+import { emptyFolder, splitbrain } from "../cli/cli.ts";
 
 const base = { seed: 501, duration: "6s", workload: { rate: "10/s" } };
 const reasonsOf = (fields: object): string[] =>
@@ -150,4 +151,11 @@ test("a partition into three sides has the false alarms of two isolations", () =
   const isolated = metricsWith({ isolate: ["n1", "n2"] })["suspicion.falseAlarms"];
   expect(isolated).toBeGreaterThan(0);
   expect(metricsWith({ partition: ["n1", "n2", "rest"] })["suspicion.falseAlarms"]).toBe(isolated);
+});
+
+test("a fixed primary's outage is explained by its crash, and not by an election", async () => {
+  const cwd = emptyFolder();
+  await splitbrain(["new", "protocol", "mine"], { cwd });
+  const { disruptions } = JSON.parse((await splitbrain(["run", "mine.yaml", "--json"], { cwd })).stdout);
+  expect(disruptions.at(-1).reason).toEqual({ type: "down", nodes: ["n1"] });
 });

@@ -16,6 +16,7 @@ import { runningOf } from "../subject.ts";
 import { protocolRunning } from "../protocol-judge.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
+import { isOnlyAbsence } from "../../metrics/leader-gap.ts";
 import { floorsFor, totalOf } from "../../metrics/outages/outage.ts";
 import { TOLERATED } from "../unchecked.ts";
 import type { FaultSpan } from "../../record/faults.ts";
@@ -108,8 +109,9 @@ function reasonOf({ disruption: { fromNs, untilNs }, rows }: Disrupted, run: Run
   const ofFailed = failed.length >= MANY * rows.length ? of(failed) : undefined;
   if (ofFailed?.type === "declared") return ofFailed;
   const lastNs = rows.reduce((ns, row) => Math.max(ns, log.endsNs[row]!), untilNs);
+  const gaps = run.observer(observeLeaderGaps)?.gaps() ?? [];
   const text = gapReason(
-    run.observer(observeLeaderGaps)?.gaps() ?? [],
+    gaps.filter((gap) => ofAll === undefined || !isOnlyAbsence(gap)),
     { fromNs, untilNs: Math.min(lastNs, startNs, run.world.now) },
     floorsFor(run.scenario.world.workload.timeout).partialNs,
   );
