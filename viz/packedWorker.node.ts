@@ -1,5 +1,5 @@
 /**
- * The worker is three quarters of the viewer's code. The build compresses it once, so that an exported page only copies it.
+ * The worker is three quarters of the viewer's code. The build compresses it once, and an exported page copies it.
  * A small script takes its place, and unpacks it on a static host.
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -57,7 +57,7 @@ export function plainWorker(file: string): Buffer | undefined {
   }
 }
 
-/** For a copy that is published. Browsers can cache a plain script's compiled code, and `script-src 'self'` allows it. */
+/** For a published copy. Browsers can cache a plain script's compiled code, and `script-src 'self'` allows it. */
 export function unpackWorker(viewer: string): void {
   const script = assetOf(viewer, "worker", ".js");
   writeFileSync(script, workerCode(script));

@@ -92,7 +92,7 @@ export class Clogs {
     return filter.copiedBy === undefined;
   }
 
-  /** Takes out what may go on, oldest first. An ordered connection has no gaps, so its messages wait out a partition. */
+  /** Takes out what may go on, oldest first. An ordered connection has no gaps, so it waits out a partition. */
   release(network: Network): Flight[] {
     const isCut = ({ from, to }: Flight) => network.cutBy(from, to) >= 0 && network.link(from, to).config.fifo;
     const waits = (flight: Flight): boolean => this.isClogged(flight) || isCut(flight);
