@@ -9,6 +9,7 @@ import { expect, onTestFinished, vi } from "vitest";
 import { slow } from "../../cases.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
 import { programTest } from "../../programs.ts";
+import { serveViewer } from "../browser.ts";
 import { sourceOf } from "./runs.ts";
 
 interface Driver {
@@ -107,6 +108,10 @@ async function checkPages({ open, run }: Driver): Promise<void> {
   }
   await run(`document.querySelector(".fate").click()`);
   await expect.poll(() => textOf(".folded")).toContain("x = old, stale");
+  // On a static host, the worker unpacks itself.
+  const { digest } = JSON.parse((await splitbrain(["run", "crdt/cart-lost", "--json"], { cwd })).stdout);
+  await open(`${await serveViewer({})}?scenario=crdt/cart-lost`);
+  await expect.poll(() => textOf(".digest, .callout")).toBe(digest);
 }
 
 programTest(
