@@ -1,7 +1,7 @@
 /** YAML allows a map as a key. The text of such a key doubles with each level, so thirty levels exhaust the memory. */
 import { isCollection, isMap, isSeq, type Node } from "yaml";
 
-/** `{{ name }}`, a template that was not rendered, has one level, and gets a message of its own later. */
+/** An unrendered template such as `{{ name }}` has one level. A later check reports it with a better message. */
 const MAX_LEVELS = 4;
 
 /** The first key that lies within too many other keys. */
