@@ -24,6 +24,8 @@ export async function parseCommandLine(argv: readonly string[], tasks: readonly 
       const given = withRest(values, command);
       checkArguments(given, command);
       chosen = () => command.run(new Args(given), terminal);
+      // yargs now lays out the command's help, in case it fails later. Without the options, that is quick.
+      for (const name of Object.keys(command.options)) parser.hide(name);
     };
     parser.command(command.usage, command.summary, (y) => describe(y, command), choose);
   }

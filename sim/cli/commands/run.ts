@@ -4,6 +4,8 @@ import { budgetOptions, imageOptions, options } from "../command.ts";
 import { ranWithLargerHeap } from "./heap.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { programName } from "../../platform/program.ts";
+import { rerunWordsOf } from "../debug/offer.ts";
 
 export const runCommand: Command = {
   name: "run",
@@ -49,9 +51,7 @@ async function runAndReport(args: Args, terminal: Terminal): Promise<number> {
   if (args.flag("json")) terminal.print(JSON.stringify(result, null, 2));
   else {
     const { formatReport, formatVerdictLine } = await import("../run/report.ts");
-    const { programName } = await import("../../platform/program.ts");
     const { paint, columns } = terminal;
-    const { rerunWordsOf } = await import("../debug/offer.ts");
     const rerunWords = rerunWordsOf(args.text("scenario") as string, args, result.files.trace);
     const input = { ...outcome, rerunWords, isVerbose: args.flag("verbose"), set: args.texts("set") };
     const style = { paint, columns, program: programName() };
