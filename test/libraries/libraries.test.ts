@@ -37,10 +37,12 @@ describe.runIf(isNightly)("published libraries", () => {
   });
 
   for (const command of commands) {
-    serverTest(`${command} fails`, async () => {
+    const findsBug = async () => {
       const { stdout } = await splitbrain([...command.split(" "), "--time", "10m", "--json"], { cwd });
       expect(JSON.parse(stdout).failures).toMatchObject([{ reproduced: true }]);
-    });
+    };
+    // The search may take its ten minutes, and shrinking follows.
+    serverTest(`${command} fails`, findsBug, { timeout: 1_200_000 });
   }
 
   for (const [command, anomaly] of Object.entries(anomalies)) {
