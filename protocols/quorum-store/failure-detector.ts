@@ -16,7 +16,7 @@ export function startFailureDetector(ctx: StoreCtx): void {
 
 export function onHeardFrom(state: State, node: NodeId, ctx: StoreCtx): void {
   state.heardFrom[node] = true;
-  // The outage is over, and the next one has a hint window of its own.
+  // The outage is over, and the next one starts a new hint window.
   if (state.unresponsiveSince[node] !== undefined) delete state.unresponsiveSince[node];
   if (state.missedPings[node] === undefined) return;
   if (!isUp(state, node)) ctx.emit("replica.up", { node });

@@ -34,7 +34,7 @@ export function spareNodes(state: State, key: string, ctx: StoreCtx): readonly N
     .filter((node) => !replicas.includes(node) && state.next.includes(node) && isUp(state, node));
 }
 
-/** Gives each missing replica a spare node of its own. A level that counts by data centre needs one in the same. */
+/** Gives each missing replica a different spare node, from its data centre if the level counts by data centre. */
 export function pairUp(missing: readonly NodeId[], spare: readonly NodeId[], level: string, ctx: StoreCtx): Fallback[] {
   const { N, regions } = ctx.options;
   const placeOf = (node: NodeId): string => (countsPerDataCentre(level) ? dataCentreOf(node, N, regions) : "");

@@ -10,7 +10,7 @@ export const isTombstone = (item: Item): boolean => item.value === null;
 export const isOutdated = (item: Item, ctx: StoreCtx): boolean =>
   isTombstone(item) && item.stamp + (ctx.options.grace ?? 0) <= ctx.now;
 
-/** Each tombstone has a timer of its own, so that it is gone as soon as its grace period is over. */
+/** Each tombstone has a separate timer, so that it is gone as soon as its grace period is over. */
 export function purgeWhenDue(key: string, item: Item, ctx: StoreCtx): void {
   if (!isTombstone(item)) return;
   const left = Math.min(0, item.stamp - ctx.now) + (ctx.options.grace ?? 0);

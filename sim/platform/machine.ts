@@ -38,7 +38,7 @@ export function displayPath(path: string): string {
   return short !== "" && !short.startsWith("..") ? short : path;
 }
 
-/** A context of its own, because under Jest our `globalThis` is not that of `runInThisContext`. */
+/** A separate context, because under Jest our `globalThis` is not that of `runInThisContext`. */
 let caller: { readonly script: Script; readonly context: { act?: (() => unknown) | undefined } } | undefined;
 type Script = { runInContext(context: object, options: object): unknown };
 

@@ -19,7 +19,7 @@ export function resumedSlug(slug: string, file: string, headerOf: (slug: string)
     if (older.length === 0 || headerOf(slug) !== undefined) return slug;
     return older.find((one) => lastPart(headerOf(one)?.plan.file ?? "") === lastPart(file)) ?? slug;
   } catch (error) {
-    // The campaign reports a damaged journal of its own when it opens it.
+    // The campaign reports the damage later, when it opens the journal.
     if (error instanceof JournalError) return slug;
     throw error;
   }

@@ -15,7 +15,7 @@ import { COLLECTED_MOMENTS, type Moment } from "./moment.ts";
 export interface Declarations extends Pick<MetricsConfig, "declared" | "refusals" | "ownOperations"> {
   readonly timeline?: Timeline | undefined;
   readonly meanings?: Meanings | undefined;
-  /** It has no `timeline` of its own, so its events get a step if they first occur after a fault. */
+  /** The protocol declares no `timeline`, so its events get a step if they first occur after a fault. */
   readonly showsNewEvents?: boolean;
   /** It is a counter that may apply one update twice. */
   readonly mayOvercount?: boolean;

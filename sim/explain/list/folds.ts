@@ -28,7 +28,7 @@ const withCount = (first: Moment, count: number, latest: Moment, noun = ""): Mom
 /** The occurrences of one event, from one fault's start to the next one's. */
 export class EventSeries {
   readonly #subjects = new Map<string, Alike>();
-  /** An event without a sentence of its own gets one step, however often it occurs. */
+  /** An event without a declared sentence gets one step, however often it occurs. */
   readonly #isOneStep: boolean;
   #count = 0;
   #previous: Moment | undefined;

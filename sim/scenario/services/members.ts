@@ -79,7 +79,7 @@ export function requirePorts(peers: readonly string[], all: readonly ServiceConf
     );
 }
 
-/** The services of one cluster are each other's peers. Those without a `peers` of their own share the first. */
+/** The services of one cluster are each other's peers. Those that omit `peers` use the first one given. */
 export function withPeers(file: ScenarioFile, cluster: readonly string[], reader: Reader): ServiceConfig[] {
   const all = file.deployment?.services ?? [];
   const members = all.filter(({ instances }) => cluster.includes(instances[0]!));

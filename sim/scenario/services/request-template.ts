@@ -54,7 +54,7 @@ export function filledRequest(request: StoreRequest, values: Placeholders): Stor
   return { ...request, url, headers, ...(request.body !== undefined && { body: fill(request.body) }) };
 }
 
-/** A shell, `awk` and `curl -w` have braces of their own, so only a near miss is an error. */
+/** A shell, `awk` and `curl -w` also use braces, so only a near miss is an error. */
 export function problemWithPlaceholders(text: string): TemplateProblem | undefined {
   for (const [whole, prefix, name = ""] of text.matchAll(/([$%]?)\{(\w+)\}/g)) {
     const isKnown = PLACEHOLDERS.some((one) => one === name);

@@ -4,7 +4,7 @@ import type { ExpectationResult, UncheckedHarm } from "../../scenario/outcome/re
 import { isServer } from "../../scenario/services/kinds.ts";
 import type { ServicesFacts } from "./facts.ts";
 
-/** The primary may be a program of its own, which is not found as part of the cluster. */
+/** The primary may be a different program, which is not found as part of the cluster. */
 function adviceOnOthers({ scenario: { deployment }, services }: ServicesFacts): string {
   const members = deployment?.cluster?.instances ?? [];
   const others = services.filter((one) => !one.isJob && !isServer(one) && !members.includes(one.instances[0]!));

@@ -61,7 +61,7 @@ export class Sender {
     return (this.#lastId += 1);
   }
 
-  /** The test's process cannot be called while it reports an outcome, so each request has an event of its own. */
+  /** The test's process cannot be called while it reports an outcome, so each request is a separate event. */
   send(request: NodeRequest, onEnd: OnOutcome): void {
     const { machine } = request;
     this.#queued.set(machine, [...(this.#queued.get(machine) ?? []), (ctx) => this.#start(ctx, request, onEnd)]);

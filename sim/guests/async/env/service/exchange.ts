@@ -1,4 +1,4 @@
-/** Sends one request of a template, on a connection of its own. The host decides what the reply means. */
+/** Sends one request of a template, on a new connection. The host decides what the reply means. */
 import type { NetworkRequest } from "../../../../scenario/services/request-template.ts";
 import type { TestOutcome } from "../../service-bridge.ts";
 import { loadModule } from "../modules.ts";
