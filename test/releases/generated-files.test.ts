@@ -19,7 +19,7 @@ faults: [{ at: 2s, for: 1s, pause: database-2 }]
 expect: { latency.p50: "< 50ms" }
 `,
   "故障.yaml": `version: 2
-protocol: lww-register
+protocol: abd
 duration: 3s
 workload: { rate: 5/s }
 experiment: { repeat: 2, vary: { nodes: [2, 3] } }
@@ -49,7 +49,7 @@ options: { mutant: double-vote }
 /** The arguments with which each command writes its files. */
 const WRITERS: Record<string, string[]> = {
   run: ["сеть.yaml"],
-  hunt: ["故障.yaml --runs 2", "stale.yaml --runs 2", "quorum-store --runs 2"],
+  hunt: ["故障.yaml --runs 2", "stale.yaml --runs 2", "quorum-store --runs 2", "abd --runs 2"],
   sweep: ["故障.yaml"],
   shrink: ["preset.yaml DATAGRAMS"],
   explore: ["model.yaml --timeouts 2"],

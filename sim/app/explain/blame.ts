@@ -47,7 +47,9 @@ export async function blameFor(
   // An outage at another time is not this one.
   if (rerun === undefined || blame.type === "none" || blame.type === "untested" || trouble.kind === "wait")
     return blame;
-  const runs = [...simultaneousRuns(rerun.scenario), ...reseededRuns(rerun.scenario).slice(1)];
+  // A step's `returns` presumes the script's order: any protocol may miss a write that starts with the read.
+  const together = trouble.name === "returns" ? [] : simultaneousRuns(rerun.scenario);
+  const runs = [...together, ...reseededRuns(rerun.scenario).slice(1)];
   const affordable = runs.slice(0, Math.floor(MAX_FAULT_FREE_EVENTS / result.events));
   const faultFree = await firstFailing(affordable, async ({ data }) => ({
     isFailed: await rerun.recursIn(data, trouble, result),

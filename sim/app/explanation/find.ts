@@ -31,6 +31,9 @@ const MOST_EVENTS = { quick: 2_000, usual: 50_000, patient: 2_000_000 };
 /** The replay would take too long to repeat a run of more events. */
 const LONGEST_DEFERRED = 200_000;
 
+/** A script with `returns` cannot be shrunk, so background traffic can bury its few operations. */
+const MOST_STEPS_OF_SCRIPT = 25;
+
 /** Undefined unless a protocol's run violates an invariant, a level or a check. */
 export function failureStory(run: Run, result: RunResult, host: FindOptions = {}): FailureStory | undefined {
   const { scenario, options } = run;
@@ -56,7 +59,10 @@ export function failureStory(run: Run, result: RunResult, host: FindOptions = {}
   return withoutConsole(() => {
     try {
       const recorded = recordFailure(run, result, { ...reported, invocations }, host.guard);
-      return recorded ? explanationOf(recorded, result, host) : without("a rerun did not repeat the failure");
+      if (!recorded) return without("a rerun did not repeat the failure");
+      const story = explanationOf(recorded, result, host);
+      const isBuried = reported.name === "returns" && story.steps.length > MOST_STEPS_OF_SCRIPT && effort !== "patient";
+      return isBuried ? without("there are many. Run `splitbrain explain` to see them") : story;
     } catch {
       // A broken `inspect` or `replicated` may be the failure itself. The verdict must not be lost with the story.
       return without("a rerun that records them failed");
