@@ -115,7 +115,10 @@ function withBlame(
     const latest = direct.flatMap((spans) => spans.findLast(({ fromNs }) => fromNs <= disruption.fromNs) ?? spans[0]!);
     // A fault that was over may only have moved the leader to the node that the next one hit.
     const lastNs = Math.max(...latest.map(({ fromNs }) => fromNs));
-    return { ...disruption, needs: latest.filter(({ untilNs }) => untilNs >= lastNs).map(({ index }) => index) };
+    // Under random loss, it may only have changed which packets are lost. One control cannot rule that out.
+    const isLossy = latest.some(({ kind, untilNs }) => hasEffect(kind, "messages") && untilNs > disruption.fromNs);
+    const sinceNs = isLossy ? Math.max(lastNs, disruption.fromNs) : lastNs;
+    return { ...disruption, needs: latest.filter(({ untilNs }) => untilNs >= sinceNs).map(({ index }) => index) };
   });
 }
 

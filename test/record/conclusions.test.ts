@@ -33,6 +33,16 @@ test("harm after one fault's end is put under the fault that lasts", () => {
   expect(disruptions!.find(({ fromNs }) => fromNs >= 4e9)).toMatchObject({ type: "unserved", needs: [1] });
 });
 
+test("harm under random loss is not put under a latency that has ended", () => {
+  const faults = [
+    { at: "6s", flaky: { nodes: "primary", loss: "10%" } },
+    { at: "9s", for: "18s", slow: { nodes: "replica", by: "200ms" } },
+  ];
+  const settings = { protocol: "mongodb", seed: 2, options: { w: "majority" }, workload: { rate: "10/s", keys: 10 } };
+  const later = resultOf({ ...settings, duration: "62s", faults }).disruptions!.filter(({ fromNs }) => fromNs > 27e9);
+  expect(later.map(({ needs }) => needs)).toEqual([[0]]);
+});
+
 test.each([
   ["on links that clients use", { link: ["c1", "n1"] }, [{ needs: [] }]],
   ["on unused links, which needs no control run", { nodes: "n1" }, []],
