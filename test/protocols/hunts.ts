@@ -183,6 +183,31 @@ export const hunts: { readonly [mutant: string]: Hunt } = {
   ...shardedTransactionsHunts,
 };
 
+/** One of each family, for families.test.ts. */
+export const coreMutants: readonly string[] = [
+  "raft/no-up-to-date-check",
+  "multi-paxos/promise-not-persisted",
+  "epaxos/single-ballot",
+  "viewstamped/one-backup-is-enough",
+  "hotstuff/lock-ignored",
+  "abd/reads-store-nothing",
+  "chain/head-answers",
+  "primary-backup/promotes-asynchronous-standby",
+  "replica-set/follows-deposed-primary",
+  "lww-register/last-heard-wins",
+  "quorum-store/one-acknowledgement-short",
+  "quorum-store-siblings/everything-was-seen",
+  "causal-store/read-dependencies-omitted",
+  "crdt-or-set/causes-ignored",
+  "gossip-swim/old-suspicion-counts",
+  "two-phase-commit/aborts-in-doubt",
+  "sharded-transactions/participant-aborts-alone",
+  "kafka/truncates-to-high-watermark",
+  "work-queue/old-token-settles",
+  "outbox/writes-to-both",
+  "workflow/old-attempt-accepted",
+];
+
 /** The seed to try first, where seed 1 misses the mutant. This only saves time: the other seeds are tried after it. */
 const likelySeeds: { readonly [mutant: string]: number } = {
   "raft/votes-carried-over": 2,
@@ -209,10 +234,10 @@ const likelySeeds: { readonly [mutant: string]: number } = {
   "sharded-transactions/no-rollback-record": 3,
 };
 
-/** The first seed with which one of the mutant's checks fails. */
-export function seedThatCatches(mutant: string): number | undefined {
+/** The first seed with which one of the mutant's checks fails. A `lean` run computes only its verdict, as in a hunt. */
+export function seedThatCatches(mutant: string, options: { readonly lean: boolean }): number | undefined {
   const { scenario, by } = hunts[mutant]!;
   const seeds = Array.from({ length: seedsOf(scenario) }, (_, index) => index + 1);
   const inOrder = [...new Set([likelySeeds[mutant] ?? 1, ...seeds])];
-  return inOrder.find((seed) => isCaught(scenario, { seed, mutant }, by));
+  return inOrder.find((seed) => isCaught(scenario, { seed, mutant }, by, options));
 }

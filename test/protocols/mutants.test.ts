@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { ownMutants } from "../../sim/protocol/parts.ts";
-import { hunts, seedsOf, seedThatCatches } from "./hunts.ts";
+import { coreMutants, hunts, seedsOf, seedThatCatches } from "./hunts.ts";
 import { runFile } from "./running.ts";
 import { isNightly, sampled } from "../cases.ts";
 import { presetMutants } from "./presets/support.ts";
@@ -22,7 +22,8 @@ describe("mutants", () => {
   });
 
   it.each(Object.entries(hunts))("%s is caught", (name, { by }) => {
-    expect(seedThatCatches(name), `no seed violates ${by.join(" or ")}`).toBeDefined();
+    const lean = !isNightly && !coreMutants.includes(name);
+    expect(seedThatCatches(name, { lean }), `no seed violates ${by.join(" or ")}`).toBeDefined();
   });
 });
 

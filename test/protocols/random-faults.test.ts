@@ -3,7 +3,7 @@
  * Figure 8, a leader that does not know it leads no more) are caught by the bundled storm, and Raft itself stands it.
  */
 import { describe, expect, it } from "vitest";
-import { faultsFound, runFile } from "./running.ts";
+import { isCaught, runFile } from "./running.ts";
 import { sampled, slow } from "../cases.ts";
 
 const storm = "scenarios/raft/random-faults.yaml";
@@ -12,7 +12,7 @@ const quorum = "scenarios/raft/random-quorum.yaml";
 /** The first seed at which it is caught by one of these; undefined within `seeds`. */
 function caughtAt(mutant: string, by: readonly string[], seeds: number, kinds?: readonly string[]): number | undefined {
   for (let seed = 1; seed <= seeds; seed += 1) {
-    if (faultsFound(runFile(storm, { seed, mutant, kinds })).some((what) => by.includes(what))) return seed;
+    if (isCaught(storm, { seed, mutant, kinds }, by, { lean: true })) return seed;
   }
   return undefined;
 }

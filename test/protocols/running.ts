@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { readdirSync, readFileSync } from "node:fs";
 import { protocols } from "../../protocols/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { Run, run } from "../../sim/run/run.ts";
+import { Run, run, type RunOptions } from "../../sim/run/run.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 
@@ -27,8 +27,8 @@ export function load(file: string, { kinds, ...how }: How = {}): Scenario {
   return parseScenario(text, { file, protocols: (name) => protocols[name], protocolNames: Object.keys(protocols), ...how });
 }
 
-export function runFile(file: string, how: How = {}): RunResult {
-  return run(load(file, how)).result;
+export function runFile(file: string, how: How = {}, options: RunOptions = {}): RunResult {
+  return run(load(file, how), options).result;
 }
 
 /** What a run was caught at: the invariants that broke, and the other expectations that failed. */
@@ -38,8 +38,8 @@ export function faultsFound(result: RunResult): string[] {
 }
 
 /** Whether one of the invariants or expectations in `by` fails. The run ends as soon as such an invariant is violated. */
-export function isCaught(file: string, how: How, by: readonly string[]): boolean {
-  const running = new Run(load(file, how));
+export function isCaught(file: string, how: How, by: readonly string[], options: RunOptions = {}): boolean {
+  const running = new Run(load(file, how), options);
   while (running.advance(1000)) {
     if (running.world.watch.violations.some(({ invariant }) => by.includes(invariant))) return true;
   }
