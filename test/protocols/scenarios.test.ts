@@ -35,6 +35,10 @@ describe("the bundled scenarios", () => {
     expect(remarks.filter(({ kind }) => kind.startsWith("fault."))).toEqual([]);
   });
 
+  it("keep the digest of release f731555 under random faults on Raft, so that stored journals resume", () => {
+    expect(resultOf("raft/random-faults").digest).toBe("babcd908f8f44677");
+  });
+
   it("show every kind of fault, each striking somebody", () => {
     const shown = new Set(names.flatMap((name) => resultOf(name).faults.filter(({ did }) => did).map(({ fault }) => fault)));
     // These are for `services`, which no bundled scenario has. test/services/host runs each.
@@ -58,7 +62,7 @@ describe("a scenario that tells what happens otherwise is right", () => {
     ["raft/transactions", "follower-reads", "strictSerializable"],
     ["raft/transactions", "latest-sequence-only", "strictSerializable"],
   ])("%s fails with the mutant %s: %s", (name, mutant, expectation) => {
-    const { expectations } = runFile(`scenarios/${name}.yaml`, { mutant });
+    const { expectations } = runFile(`scenarios/${name}.yaml`, { mutant }, { lean: true });
     expect(expectations.find((one) => one.name === expectation)?.verdict).toBe("fail");
   });
 
@@ -71,10 +75,12 @@ describe("a scenario that tells what happens otherwise is right", () => {
     const { violations } = runFile("scenarios/raft/figure-8.yaml", { mutant: "commit-old-term" });
     expect(violations[0]?.invariant).toBe("leaders commit in their own term");
     expect(violations[1]?.invariant).toBe("leader completeness");
+    expect(violations[1]?.nodes).toEqual(["n5"]);
     expect(violations[1]?.message).toMatch(/^n5 was elected in term 4 without entry \d+ of term 1, which had been committed in term 3$/);
   });
 
-  it.each([1, 2, 3, 4, 5, 6])("Figure 8 happens under seed %i too", (seed) => {
-    expect(runFile("scenarios/raft/figure-8.yaml", { seed, mutant: "commit-old-term" }).violations[1]?.nodes).toEqual(["n5"]);
+  it.each([2, 3, 4, 5, 6])("Figure 8 happens under seed %i too", (seed) => {
+    const { violations } = runFile("scenarios/raft/figure-8.yaml", { seed, mutant: "commit-old-term" }, { lean: true });
+    expect(violations[1]?.nodes).toEqual(["n5"]);
   });
 });
