@@ -67,12 +67,24 @@ const ofLeaders = ({ parts }: AnyProtocol): Expectation[] =>
 const ofDelivery = ({ promises = {} }: AnyProtocol): Expectation[] =>
   "delivered" in promises ? [{ type: "consistency", level: "delivered", holds: true }] : [];
 
-/** Each expectation that passed, with its reason. */
-function passing(scenario: Scenario, expectations: readonly Expectation[]): string[] {
-  const { result } = run({ ...scenario, expect: expectations, promised: undefined });
-  return result.expectations
+const resultWith = (scenario: Scenario, expected: readonly Expectation[]): RunResult =>
+  run({ ...scenario, expect: expected, promised: undefined }).result;
+
+/**
+ * Each expectation that passes, with its reason, and each limit that passes without a qualification. Fewer limits cover
+ * less harm, so one more run, with only the limits that passed, decides for each of them.
+ */
+function passing(scenario: Scenario, expected: readonly Expectation[], limits?: readonly Expectation[]): string[] {
+  const { expectations } = resultWith(scenario, [...(limits ?? []), ...expected]);
+  const passed = expectations
+    .slice(limits?.length)
     .filter(({ verdict }) => verdict === "pass")
     .map(({ name, detail }) => `${name}: ${detail}`);
+  if (limits === undefined) return passed;
+  const met = limits.filter((_, at) => expectations[at]?.verdict === "pass");
+  const { verdict, unchecked, expectations: judged } = resultWith(scenario, met);
+  const unqualified = verdict === "pass" && unchecked === undefined ? judged : [];
+  return [...passed, ...unqualified.map(({ name }) => `${name}: no qualification`)];
 }
 
 /** For every metric that the healthy run measures, the tightest limits that it meets and that demand no harm. */
@@ -83,16 +95,6 @@ function limitsOf(healthy: Scenario, { metrics: measured }: RunResult): Expectat
     const atLeast = { ...atMost(name, value), comparison: ">=" } as Expectation;
     return [...(isWelcome ? [] : [atMost(name, value)]), ...(isHarmful ? [] : [atLeast])];
   });
-}
-
-/** The limits that pass without a qualification. Fewer limits cover less harm, so one run decides for each of them. */
-function unqualified(scenario: Scenario, limits: readonly Expectation[]): string[] {
-  const resultWith = (expected: readonly Expectation[]) =>
-    run({ ...scenario, expect: expected, promised: undefined }).result;
-  const { expectations } = resultWith(limits);
-  const passed = limits.filter((_, at) => expectations[at]?.verdict === "pass");
-  const { verdict, unchecked, expectations: judged } = resultWith(passed);
-  return verdict === "pass" && unchecked === undefined ? judged.map(({ name }) => name) : [];
 }
 
 const ofBadEvents = (protocol: AnyProtocol): Expectation[] =>
@@ -122,38 +124,26 @@ describe.each(testedProtocols)("%s", (name) => {
   let known: RunResult | undefined;
   const healthyResult = (): RunResult => (known ??= run(healthy).result);
   const hasClients = healthy.world.workload.clients > 0;
+  const checksLimits = isNightly || protocol.metrics !== undefined;
+  const tightLimits = () => (checksLimits ? limitsOf(healthy, healthyResult()) : undefined);
   const all = [...ofService(protocol), ...ofDelivery(protocol)];
 
   // `delivered` may hold here, because consumers may have received every message that was acknowledged.
   test("with all nodes down, nothing about service or leaders passes", () => {
     const expectations = [...ofService(protocol), ...ofLeaders(protocol)];
-    expect(passing(scenarioOf(name, {}, { crash: "all" }), expectations)).toEqual([]);
+    expect(passing(scenarioOf(name, {}, { crash: "all" }), expectations, tightLimits())).toEqual([]);
   });
 
   test.runIf(hasClients)("with the clients cut off, nothing about service passes", () => {
-    expect(passing(scenarioOf(name, {}, { isolate: clientsOf(healthy) }), ofService(protocol))).toEqual([]);
+    const isolated = scenarioOf(name, {}, { isolate: clientsOf(healthy) });
+    expect(passing(isolated, ofService(protocol), isNightly ? tightLimits() : undefined)).toEqual([]);
   });
 
   test("without clients, nothing about service or delivery passes", () => {
     const idle = scenarioOf(name, { rate: undefined, clients: 0 });
     const counts = hasClients ? ofBadEvents(protocol) : [];
-    expect(passing(idle, [...all, ...counts])).toEqual([]);
+    expect(passing(idle, [...all, ...counts], hasClients ? tightLimits() : undefined)).toEqual([]);
   });
-
-  test.runIf(isNightly || protocol.metrics !== undefined)(
-    "dead or idle, no limit passes without a qualification",
-    () => {
-      const limits = limitsOf(healthy, healthyResult());
-      const consumers = consumersOf(healthy);
-      const broken = [
-        scenarioOf(name, {}, { crash: "all" }),
-        ...(hasClients ? [scenarioOf(name, { rate: undefined, clients: 0 })] : []),
-        ...(hasClients && isNightly ? [scenarioOf(name, {}, { isolate: clientsOf(healthy) })] : []),
-        ...(consumers.length > 0 ? [scenarioOf(name, {}, { crash: consumers })] : []),
-      ];
-      expect(broken.flatMap((scenario) => unqualified(scenario, limits))).toEqual([]);
-    },
-  );
 
   test.runIf(isProgram(protocol.client))("with every client program down, nothing about service passes", () => {
     expect(passing(scenarioOf(name, {}, { crash: clientsOf(healthy) }), ofService(protocol))).toEqual([]);
@@ -171,24 +161,22 @@ describe.each(testedProtocols)("%s", (name) => {
     const broken = scenarioOf(name, {}, { crash: consumersOf(healthy) });
     const isClientsWork = consumersOf(healthy).some((one) => clientsOf(healthy).includes(one));
     const others = isClientsWork ? [progress] : [];
-    expect(passing(broken, [...limits, ...ofBadEvents(protocol), ...ofDelivery(protocol), ...others])).toEqual([]);
+    const expectations = [...limits, ...ofBadEvents(protocol), ...ofDelivery(protocol), ...others];
+    expect(passing(broken, expectations, tightLimits())).toEqual([]);
   });
 
   // Otherwise a check that is always unknown would pass the tests above.
-  test.runIf(hasClients && (isNightly || protocol.metrics !== undefined))(
-    "when healthy, everything that is measured passes",
-    () => {
-      const limits = [...ofService(protocol), ...ofLeaders(protocol), ...ofBadEvents(protocol)].map((one) =>
-        one.type === "metric" && one.comparison === "<=" ? atMost(one.metric, seconds(60)) : one,
-      );
-      const { result } = run({ ...healthy, expect: limits, promised: undefined });
-      const absent = Object.keys(protocol.work ?? {}).filter((one) => !result.work?.some(({ name }) => name === one));
-      const applies = (metric: string): boolean => !absent.includes(metricsFor(protocol)[metric]?.work ?? "");
-      const short = result.expectations.filter(
-        ({ name, verdict, detail }) => verdict !== "pass" && applies(name) && !detail.startsWith("Not measured"),
-      );
-      expect(short.map((one) => `${one.name}: ${one.detail}`)).toEqual([]);
-      expect(healthyResult().unchecked).toBeUndefined();
-    },
-  );
+  test.runIf(hasClients && checksLimits)("when healthy, everything that is measured passes", () => {
+    const limits = [...ofService(protocol), ...ofLeaders(protocol), ...ofBadEvents(protocol)].map((one) =>
+      one.type === "metric" && one.comparison === "<=" ? atMost(one.metric, seconds(60)) : one,
+    );
+    const result = resultWith(healthy, limits);
+    const absent = Object.keys(protocol.work ?? {}).filter((one) => !result.work?.some(({ name }) => name === one));
+    const applies = (metric: string): boolean => !absent.includes(metricsFor(protocol)[metric]?.work ?? "");
+    const short = result.expectations.filter(
+      ({ name, verdict, detail }) => verdict !== "pass" && applies(name) && !detail.startsWith("Not measured"),
+    );
+    expect(short.map((one) => `${one.name}: ${one.detail}`)).toEqual([]);
+    expect(healthyResult().unchecked).toBeUndefined();
+  });
 });
