@@ -5,18 +5,23 @@ import { metrics } from "../../sim/metrics/index.ts";
 import { cases } from "../cases.ts";
 import { changes } from "./recount/changes.ts";
 import { differences, recount, valueOf } from "./recount/index.ts";
-import { record } from "./recount/recording.ts";
+import { record, reportOf } from "./recount/recording.ts";
 import { families, type Case } from "./recount/scenarios.ts";
 
 /** The metrics that no recount has compared with a value other than 0 so far. Three families have their own tests. */
 const unconfirmed = new Set(Object.keys(metrics).filter((name) => !/^(brokered|catchUp|failover)\./.test(name)));
 
+/** The search for unconfirmed metrics starts with the seed of the properties, and would repeat their cases. */
+const compared = new Set<string>();
+
 async function compareWithRecount(given: Case): Promise<void> {
+  if (compared.has(JSON.stringify(given))) return;
   const { recording, reported } = await record(given);
   const expected = recount(recording);
   const names = Object.keys(expected).filter((name) => expected[name] !== undefined);
   expect(differences(reported, expected, names)).toEqual([]);
   for (const name of names) if (valueOf(expected[name])) unconfirmed.delete(name);
+  compared.add(JSON.stringify(given));
 }
 
 test.each(families)("every metric equals its recount: %s", (_, family) =>
@@ -35,9 +40,9 @@ test.each(changes)("no metric depends on $name", (change) => {
     .noBias(fc.oneof(...families.map(([, family]) => family)))
     .filter((given) => JSON.stringify(change.apply(given)) !== JSON.stringify(given));
   const isUnchanged = async (given: Case): Promise<void> => {
-    const [before, after] = [await record(given), await record(change.apply(given))];
-    const names = Object.keys({ ...before.reported, ...after.reported }).filter((name) => !change.except?.test(name));
-    expect(differences(after.reported, before.reported, names)).toEqual([]);
+    const [before, after] = [await reportOf(given), await reportOf(change.apply(given))];
+    const names = Object.keys({ ...before, ...after }).filter((name) => !change.except?.test(name));
+    expect(differences(after, before, names)).toEqual([]);
   };
   return fc.assert(fc.asyncProperty(affected, isUnchanged), { numRuns: cases(3), endOnFailure: true });
 });
@@ -74,7 +79,7 @@ test("an alert on a later crash does not detect one that a restart has repaired"
     { at: 606, restart: "eu-a-1" },
     { at: 1503, for: 600, crash: "eu-a-1" },
   ];
-  const { reported } = await record({ ...found, faults, alert: { for: 200, hasBlindRule: false } });
+  const reported = await reportOf({ ...found, faults, alert: { for: 200, hasBlindRule: false } });
   // The second crash is scraped at 1.6 s, so the alert fires at 1.8 s.
   expect(reported).toMatchObject({ "alerts.undetectedFaults": 1, "alerts.detection.max": 297e6 });
 });

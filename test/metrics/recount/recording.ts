@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { protocols } from "../../../protocols/index.ts";
 import { loadSource } from "../../../sim/app/load/load-scenario.node.ts";
 import { defineProtocol, ms, type AnyProtocol } from "../../../sim/protocol.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run, type RunOptions } from "../../../sim/run/run.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import type { Scenario } from "../../../sim/scenario/scenario.ts";
 import { World } from "../../../sim/world/world.ts";
@@ -78,6 +78,24 @@ async function scenarioOf(given: Case) {
   return (await loadSource(source, { seed: undefined, mutant: undefined, overrides: [] })).scenario;
 }
 
+function reportedBy(scenario: Scenario, sinks?: RunOptions["sinks"]): Figures {
+  const { result } = run(scenario, { sinks, history: true, measuresConvergence: true });
+  const reported = Object.entries({ ...result.metrics, ...result.atLeast }).map(([key, value]) => {
+    const name = key.replace(/Ns$/, "");
+    return [name, value === null || result.lowerBounds?.[name] === undefined ? value : { atLeast: value }];
+  });
+  return Object.fromEntries(reported);
+}
+
+const reports = new Map<string, Figures>();
+
+/** What Splitbrain says about a case, without a recording. Each case runs once. */
+export async function reportOf(given: Case): Promise<Figures> {
+  const key = JSON.stringify(given);
+  if (!reports.has(key)) reports.set(key, reportedBy(await scenarioOf(given)));
+  return reports.get(key)!;
+}
+
 /** Runs a case. `reported` is what Splitbrain says about it. */
 export async function record(given: Case): Promise<{ readonly recording: Recording; readonly reported: Figures }> {
   const scenario = await scenarioOf(given);
@@ -97,18 +115,14 @@ export async function record(given: Case): Promise<{ readonly recording: Recordi
     if (one.type === "change") update(one.node, { shown: applyChange(now[one.node]?.shown, one.change) });
     if (one.type === "log") lines.push(one.text);
   };
-  const { result } = run(scenario, { sinks: [{ event, annotation }], history: true, measuresConvergence: true });
+  const reported = reportedBy(scenario, [{ event, annotation }]);
   const names = [...nodes, "c1", "c2", "c3"];
   const operations = operationsIn(events, names, Object.keys(scenario.protocol.refusals ?? {}), ms(given.duration));
   const isCut = given.protocol !== "services" && operations.some(({ outcome }) => outcome === "pending");
   const finished = isCut ? inLongerRun(scenario, names, operations.length) : operations;
-  const reported = Object.entries({ ...result.metrics, ...result.atLeast }).map(([key, value]) => {
-    const name = key.replace(/Ns$/, "");
-    return [name, value === null || result.lowerBounds?.[name] === undefined ? value : { atLeast: value }];
-  });
   return {
     recording: { given, names, nodeCount: nodes.length, events, states, operations, finished, lines },
-    reported: Object.fromEntries(reported),
+    reported,
   };
 }
 
