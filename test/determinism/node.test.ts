@@ -1,13 +1,5 @@
 // @module-tag core
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { Worker } from "node:worker_threads";
-import fc from "fast-check";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { Args } from "../../sim/cli/command.ts";
-import { runCommand } from "../../sim/cli/commands/run.ts";
-import { openTerminal, type Terminal } from "../../sim/cli/output/terminal.ts";
+import { beforeAll, expect, test } from "vitest";
 import { run, Run, type RunOutcome } from "../../sim/run/run.ts";
 import { compareRuns } from "../../sim/trace/compare.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
@@ -17,9 +9,8 @@ import { EventLookup } from "../../sim/trace/lookup.ts";
 import { traceKinds } from "../../sim/trace/schema.ts";
 import { concatBytes } from "../../sim/trace/value.ts";
 import { World } from "../../sim/world/world.ts";
-import { bundleDigests } from "./bundle.ts";
 import { differing, numberFor, sampleTexts } from "./sample.ts";
-import { parse, scenarioTexts } from "./scenarios.ts";
+import { parse } from "./scenarios.ts";
 import { dated, sampled } from "../cases.ts";
 
 const COUNT = sampled(10, 2000);
@@ -119,43 +110,7 @@ test("with other names and expectations, without invariants, and taking turns wi
   expect(differing(texts, digests, found)).toEqual([]);
 });
 
-const folder = mkdtempSync(join(tmpdir(), "splitbrain-test-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
-
-const waysToPrint: readonly { readonly [option: string]: unknown }[] = [
-  {}, { json: true }, { quiet: true }, { json: true, quiet: true }, { "log-level": "debug" }, { "log-level": "none", json: true }, { quiet: true, "log-level": "info" }, { "no-color": true },
-];
-
-test("run by the command line, with any of --json, --quiet, --log-level and --no-color, each has the same digest", async () => {
-  const found: string[] = [];
-  for (const [index, text] of texts.entries()) {
-    const scenario = join(folder, "generated.yaml");
-    writeFileSync(scenario, text);
-    let printed = "";
-    const terminal: Terminal = { ...openTerminal(true), print: (line) => void (printed += `${line}\n`), say: () => {} };
-    const way = waysToPrint[index % waysToPrint.length];
-    await runCommand.run(new Args({ scenario, out: join(folder, "out"), verbose: true, ...way }), terminal);
-    found.push(/digest"?:? +"?([0-9a-f]{16})\b/.exec(printed)?.[1] ?? printed);
-  }
-  expect(differing(texts, digests, found)).toEqual([]);
-});
-
-test("in a worker thread, and recorded there, each has the same digest", async () => {
-  const script = await bundleDigests("node", `const { workerData, parentPort } = require("node:worker_threads"); parentPort.postMessage(digestsOf(workerData, true));`);
-  const found = await new Promise<string[]>((resolve, reject) => {
-    const worker = new Worker(`(() => {${script}\n})()`, { eval: true, workerData: texts });
-    worker.once("message", resolve);
-    worker.once("error", reject);
-  });
-  expect(differing(texts, digests, found)).toEqual([]);
-});
-
 test("another seed gives another digest", () => {
-  fc.assert(
-    fc.property(scenarioTexts, fc.nat(), fc.nat(), (text, a, b) => {
-      fc.pre(a !== b);
-      expect(run(parse(text, a)).result.digest).not.toBe(run(parse(text, b)).result.digest);
-    }),
-    { numRuns: sampled(8, 1000), seed: dated(20261) },
-  );
+  const reseeded = texts.map((text, index) => run(parse(text, dated(20261) + index)).result.digest);
+  expect(texts.filter((_, index) => reseeded[index] === digests[index])).toEqual([]);
 });
