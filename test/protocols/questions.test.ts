@@ -4,7 +4,7 @@ import { bundledScenarios } from "../../sim/scenario/bundled.ts";
 import { withAnswer } from "../../sim/scenario/outcome/question.ts";
 import { bundled, runFile } from "./running.ts";
 import { parse, record, type Recording } from "./wire.ts";
-import { isNightly } from "../cases.ts";
+import { isNightly, slowCases } from "../cases.ts";
 
 type Receipt = { name: string; token: number };
 type Change = { key: string; version: number };
@@ -151,26 +151,25 @@ function checkedAnswers(name: string, ...settings: string[]): { verdict: string;
 const all = ["work-queue", "outbox"].flatMap(bundled);
 const questions = all.filter((name) => parse(bundledScenarios[name]!).question !== undefined);
 
+/** CI runs these once, without their change. The first and the third are also counted below, in shorter runs. */
+const LONG = [
+  "outbox/crash-between-two-writes",
+  "work-queue/sqs-visibility-timeout",
+  "work-queue/dies-after-the-work",
+  "work-queue/new-field-breaks-old-workers",
+  "work-queue/one-poison-message",
+  "work-queue/order-by-key-with-retries",
+];
+const counted = questions.filter((name) => isNightly || !LONG.includes(name));
+
 describe("the bundled questions", () => {
   it("all have an independent count", () => expect(questions.toSorted()).toEqual(Object.keys(figures).sort()));
 
-  // The first and the third are also counted below, in shorter runs.
-  const long = [
-    "outbox/crash-between-two-writes",
-    "work-queue/sqs-visibility-timeout",
-    "work-queue/dies-after-the-work",
-    "work-queue/new-field-breaks-old-workers",
-    "work-queue/one-poison-message",
-    "work-queue/order-by-key-with-retries",
-  ];
-  it.each(questions.filter((name) => isNightly || !long.includes(name)))(
-    "%s quotes true figures, and its change gives a different answer",
-    (name) => {
-      const { verdict, answer, changed } = checkedAnswers(name);
-      expect(verdict).toBe("pass");
-      expect(changed).not.toBe(answer);
-    },
-  );
+  it.each(counted)("%s quotes true figures, and its change gives a different answer", (name) => {
+    const { verdict, answer, changed } = checkedAnswers(name);
+    expect(verdict).toBe("pass");
+    expect(changed).not.toBe(answer);
+  });
 
   it.each([
     ["work-queue/dies-after-the-work", "faults=[] workload.until=8s duration=18s", /^It did in this run/],
@@ -182,10 +181,10 @@ describe("the bundled questions", () => {
   });
 });
 
-// primary-backup/questions.test.ts runs the questions of that protocol.
-const checkedElsewhere = ["primary-backup/what-a-failover-costs", "primary-backup/one-backup-stops-all"];
+// primary-backup/questions.test.ts runs the questions of that protocol, the second only in the nightly.
+const checkedElsewhere = ["primary-backup/one-backup-stops-all", ...slowCases("primary-backup/what-a-failover-costs")];
 const others = [...all, ...bundled("primary-backup")].filter(
-  (name) => ![...questions, ...checkedElsewhere].includes(name),
+  (name) => ![...counted, ...checkedElsewhere].includes(name),
 );
 
 it.each(others)("%s passes", (name) => {
