@@ -20,20 +20,17 @@ import type { TraceHeader } from "../../sim/trace/event.ts";
 import { figureOf } from "../../viz/workerFigure.ts";
 import { parse } from "../determinism/scenarios.ts";
 
-function figureFrom(text: string): RunFigure {
+function simulate(text: string) {
   const chunks: Uint8Array[] = [];
   const scenario = parse(`version: 1\n${text}`);
   const { result } = run(scenario, { write: (bytes) => void chunks.push(bytes) });
   const trace = readTrace(Buffer.concat(chunks));
   const protocol = protocols[trace.header.protocol];
-  return figureOf(
-    trace,
-    result,
-    summaryOf(trace, result, { protocol, counterexample: () => [] }),
-    protocol,
-    scenario.world.options,
-  );
+  const summary = summaryOf(trace, result, { protocol, counterexample: () => [] });
+  return { figure: figureOf(trace, result, summary, protocol, scenario.world.options), metrics: result.metrics };
 }
+
+const figureFrom = (text: string): RunFigure => simulate(text).figure;
 
 function whyOf(figure: RunFigure, mark: Mark): Record<string, string> {
   return Object.fromEntries(
@@ -326,8 +323,8 @@ duration: 60s
 workload: { clients: { producer: 1, consumer: 1 }, rate: 5/s, until: 12s }
 faults: [{ at: 7900ms, for: 3s, crash: consumer-1 }]
 expect: { invariants: true }`;
-  const { items } = figureFrom(text).work!;
-  const { metrics } = run(parse(`version: 1\n${text}`)).result;
+  const { figure, metrics } = simulate(text);
+  const { items } = figure.work!;
   const during = items.filter(({ sentNs }) => sentNs > 7.9e9 && sentNs < 9.9e9);
   expect(new Set(during.map(({ mark, endNs }) => `${mark} ${endNs > 10.9e9}`))).toEqual(new Set(["delayed true"]));
   expect(metrics["records.duplicated.count"]).toBeGreaterThan(0);

@@ -24,18 +24,19 @@ const incident = {
 const complete = (value: ReturnType<typeof run>) => ({ ...value, wallTimeMs: 0, files: {} });
 
 describe("a scenario that stands for a public outage", () => {
-  test("is run as it was and with the cure", () => {
-    const { verdict, expectations, cured } = run({
-      ...scenario,
-      incident: {
-        ...incident,
-        reported: { availability: "75%", note: "people looked for the cause" },
-        cured: { invariants: true },
-      },
-    });
+  test("is run as it was and with the cure, and has the published figures in the units of their metrics", () => {
+    const reported = { "unavailable.longest": "6m", availability: "75%", note: "people looked for the cause" };
+    const result = run({ ...scenario, incident: { ...incident, reported, cured: { invariants: true } } });
+    const { verdict, expectations, cured, warnings } = result;
     expect([verdict, cured?.verdict]).toEqual(["pass", "pass"]);
     expect(expectations[0]?.detail).toMatch(/^As expected, “plans never go back” was violated/);
-    expect(cured?.violations).toEqual([]);
+    expect([cured?.violations, warnings]).toEqual([[], undefined]);
+    expect(result.incident).toEqual({
+      date: "2025-10-20",
+      source: "https://example.org/report",
+      note: reported.note,
+      reported: { "unavailable.longest": 360e9, availability: 0.75 },
+    });
   });
 
   test("fails where the cure does not help", () => {
@@ -48,26 +49,9 @@ describe("a scenario that stands for a public outage", () => {
     expect([verdict, expectations[0]?.verdict, cured?.verdict]).toEqual(["fail", "pass", "fail"]);
   });
 
-  test("has the published figures in the units of their metrics", () => {
-    const { incident: told } = run({
-      ...scenario,
-      incident: {
-        ...incident,
-        reported: { "unavailable.longest": "6m", availability: "75%" },
-        cured: { invariants: true },
-      },
-    });
-    expect(told).toEqual({
-      date: "2025-10-20",
-      source: "https://example.org/report",
-      reported: { "unavailable.longest": 360e9, availability: 0.75 },
-    });
-  });
-
   test("runs with a warning where its date is none", () => {
     const warningsOf = (date: string) => run({ ...scenario, incident: { ...incident, date } }).warnings;
-    expect(["2025-10-20", "yesterday", "2025-20-10"].map(warningsOf)).toEqual([
-      undefined,
+    expect(["yesterday", "2025-20-10"].map(warningsOf)).toEqual([
       ["`incident.date` is `yesterday`, which is not a date in the form 2020-11-02"],
       ["`incident.date` is `2025-20-10`, which is not a date in the form 2020-11-02"],
     ]);
@@ -126,16 +110,18 @@ test.each([
   expect(load(`scenarios/outages/${name}.yaml`).incident?.fitted).toHaveProperty([metric]);
 });
 
-test.each([40, 80])("the report marks a fitted figure, and fits %i columns", (columns) => {
+test("the report marks a fitted figure, and fits 40 and 80 columns", () => {
   const notes = { fitted: { "operations.invoked": "the rate" }, differences: "It is shorter" };
   const result = run({ ...scenario, incident: { ...incident, reported: { "operations.invoked": 170 }, ...notes } });
   expect(result.incident).toMatchObject(notes);
   const parsed = { ...load("scenarios/outages/aws-dynamodb-2025.yaml").incident!, ...result.incident };
-  const style = { paint: paintFor(false, {}, true), columns, program: "splitbrain" };
-  const text = incidentLines(complete(result), parsed, style).join("\n");
-  expect(text).toContain(`${result.metrics["operations.invoked"]} (fitted)`);
-  expect(text.replace(/\s+/g, " ")).toContain(
-    "Fitted, not predicted: we chose the rate to match operations.invoked. Differences: It is shorter.",
-  );
-  expect(text.split("\n").filter((line) => line.length > columns)).toEqual([]);
+  for (const columns of [40, 80]) {
+    const style = { paint: paintFor(false, {}, true), columns, program: "splitbrain" };
+    const text = incidentLines(complete(result), parsed, style).join("\n");
+    expect(text).toContain(`${result.metrics["operations.invoked"]} (fitted)`);
+    expect(text.replace(/\s+/g, " ")).toContain(
+      "Fitted, not predicted: we chose the rate to match operations.invoked. Differences: It is shorter.",
+    );
+    expect(text.split("\n").filter((line) => line.length > columns)).toEqual([]);
+  }
 });

@@ -149,8 +149,9 @@ test.each([1, 501])("MongoDB elects an emptied member only after its initial syn
       `{ at: 5s, for: 100ms, crash: n1, lose: disk }${more}`,
       `seed: ${seed}\nduration: 70s`,
     );
-  expect(run("").lost).toBe(0);
-  expect(run("").outage).toBeLessThan(30);
+  const { lost, outage } = run("");
+  expect(lost).toBe(0);
+  expect(outage).toBeLessThan(30);
   expect(run(", { at: 5s, for: 30s, pause: n2 }").lost).toBe(0);
 });
 
