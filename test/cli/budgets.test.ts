@@ -2,7 +2,8 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
-import { emptyFolder, outcomeOf, printed, splitbrain, start } from "./cli.ts";
+import { emptyFolder, splitbrain } from "./cli.ts";
+import { viewHere } from "./viewing.ts";
 
 const scenario = `version: 1
 protocol: lww-register
@@ -39,20 +40,15 @@ describe.each([
 });
 
 it("view shows the part that ran, says that it was aborted, and exits 3", async () => {
-  const child = start(["view", "s.yaml", "--run-events", "10", "--no-open", "--port", "0", "--quiet"], {
-    cwd: folder(),
-  });
-  const ended = outcomeOf(child);
-  await printed(child, "stdout", /http:/);
-  child.kill("SIGINT");
-  expect(await ended).toMatchObject({
+  const { stop } = await viewHere(["s.yaml", "--run-events", "10", "--no-open", "--quiet"], folder());
+  expect(await stop()).toMatchObject({
     code: 3,
     stderr: expect.stringMatching(/^warning: the run was aborted at .*--run-events/) as string,
   });
 });
 
 it("explain says why the run in a trace was aborted, and does not take an aborted rerun for a changed program", async () => {
-  const cwd = folder();
+  const cwd = folder(scenario.replace("10s", "1s"));
   await splitbrain(["run", "s.yaml", "--run-events", "10", "--out", "short"], { cwd });
   await splitbrain(["run", "s.yaml", "--set", 'expect={ latency.p50: "< 1ns" }', "--out", "whole"], { cwd });
   for (const args of [["short/s-seed1.trace"], ["whole/s-seed1.trace", "--run-events", "10"]]) {

@@ -13,6 +13,8 @@ export interface HereOptions {
   readonly program: string;
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
+  /** Called with each write to standard output. */
+  readonly onOutput?: (text: string) => void;
 }
 
 /** esbuild's own process is started once, here: in the folder of a test it would soon stand in none, and find nothing. */
@@ -28,9 +30,12 @@ export function runHere(args: readonly string[], options: HereOptions): Promise<
   return outcome;
 }
 
-async function runAlone(args: readonly string[], { program, cwd, env }: HereOptions): Promise<Outcome> {
+async function runAlone(args: readonly string[], { program, cwd, env, onOutput }: HereOptions): Promise<Outcome> {
   const said = { stdout: "", stderr: "" };
-  const restore = [...replaceStreams(said), ...replaceProcess([process.execPath, program, ...args], cwd, env)];
+  const restore = [
+    ...replaceStreams(said, onOutput),
+    ...replaceProcess([process.execPath, program, ...args], cwd, env),
+  ];
   try {
     runs += 1;
     await shareWorkers(program, args);
@@ -44,11 +49,13 @@ async function runAlone(args: readonly string[], { program, cwd, env }: HereOpti
 
 type Undo = () => void;
 
-function replaceStreams(said: { stdout: string; stderr: string }): Undo[] {
+function replaceStreams(said: { stdout: string; stderr: string }, onOutput: HereOptions["onOutput"]): Undo[] {
   const undo = (["stdout", "stderr"] as const).map((name): Undo => {
     const { write } = process[name];
     process[name].write = (text: string | Uint8Array) => {
-      said[name] += typeof text === "string" ? text : Buffer.from(text).toString();
+      const written = typeof text === "string" ? text : Buffer.from(text).toString();
+      said[name] += written;
+      if (name === "stdout") onOutput?.(written);
       return true;
     };
     return () => void (process[name].write = write);

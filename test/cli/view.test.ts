@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { connect, type AddressInfo } from "node:net";
@@ -6,7 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { readTrace } from "../../sim/trace/decode.ts";
-import { emptyFolder, outcomeOf, plainEnvironment, printed, program, splitbrain, start } from "./cli.ts";
+import { emptyFolder, outcomeOf, printed, splitbrain, start } from "./cli.ts";
+import { viewHere } from "./viewing.ts";
 import { hasSignals } from "../platform.ts";
 
 const small = "version: 1\nprotocol: raft\nnodes: 3\nduration: 1s\nworkload: { clients: 1, rate: 50/s, operations: { read: 1, write: 1 } }\n";
@@ -40,10 +40,10 @@ function rawRequest(url: string, path: string, host: string): Promise<string> {
 }
 
 describe("splitbrain view", () => {
-  beforeAll(() => {
+  beforeAll(async () => {
     const cwd = mkdtempSync(join(tmpdir(), "splitbrain-test-"));
     writeFileSync(join(cwd, "small.yaml"), small);
-    spawnSync(process.execPath, [program, "run", "small.yaml", "--quiet"], { cwd, env: plainEnvironment() });
+    await splitbrain(["run", "small.yaml", "--quiet"], { cwd });
     trace = readFileSync(join(cwd, ".splitbrain/small-seed1.trace"));
     rmSync(cwd, { recursive: true });
   });
@@ -74,13 +74,13 @@ describe("splitbrain view", () => {
   });
 
   it("gives nothing outside the viewer, and nothing to a page that came by another name", async () => {
-    const { url, stop } = await view(["small.trace"], folderWithTrace());
+    const { url, stop } = await viewHere(["small.trace"], folderWithTrace());
     const { host } = new URL(url);
     for (const path of ["/../cli.js", "/..%2fcli.js", "/%2e%2e/cli.js", "/assets/../../cli.js", "/..%5ccli.js", "//etc/passwd", "/%00", "/%"]) {
       expect(await rawRequest(url, path, host), path).toMatch(/^HTTP\/1\.1 (400|403|404) /);
     }
     expect(await rawRequest(url, "/trace", "evil.example")).toMatch(/^HTTP\/1\.1 403 /);
-    expect(await stop()).toBe(hasSignals ? 0 : null);
+    expect((await stop()).code).toBe(0);
   });
 
   it("shows the newest trace of the output folder where none is named", async () => {
@@ -89,7 +89,7 @@ describe("splitbrain view", () => {
     writeFileSync(join(cwd, ".splitbrain/old.trace"), "this is not looked at");
     utimesSync(join(cwd, ".splitbrain/old.trace"), 1, 1);
     writeFileSync(join(cwd, ".splitbrain/new.trace"), trace);
-    const { url, stop } = await view([], cwd);
+    const { url, stop } = await viewHere([], cwd);
     expect(Buffer.from(await (await fetch(new URL("trace", url))).arrayBuffer()).equals(trace)).toBe(true);
     await stop();
   });
@@ -99,14 +99,14 @@ describe("splitbrain view", () => {
     const { stdout } = await splitbrain(["run", "small.yaml", "--no-trace"], { cwd });
     expect(stdout).toContain("splitbrain view .splitbrain/small-seed1.yaml");
     expect(readdirSync(join(cwd, ".splitbrain")).sort()).toEqual(["small-seed1.history.jsonl", "small-seed1.yaml"]);
-    const { url, stop } = await view([], cwd);
+    const { url, stop } = await viewHere([], cwd);
     const shown = readTrace(new Uint8Array(await (await fetch(new URL("trace", url))).arrayBuffer()));
     expect(shown.footer.digest).toBe(readTrace(trace).footer.digest);
     await stop();
   });
 
   it("serves the viewer's welcome where there is no trace at all", async () => {
-    const { url, stop } = await view([], emptyFolder());
+    const { url, stop } = await viewHere([], emptyFolder());
     expect((await fetch(url)).status).toBe(200);
     expect((await fetch(new URL("trace", url))).status).toBe(204);
     await stop();
@@ -114,15 +114,15 @@ describe("splitbrain view", () => {
 
   it("runs a scenario first and shows its trace", async () => {
     const cwd = folderWithTrace();
-    const { url, stop } = await view(["small.yaml"], cwd);
+    const { url, stop } = await viewHere(["small.yaml"], cwd);
     const bytes = Buffer.from(await (await fetch(new URL("trace", url))).arrayBuffer());
     expect(bytes.equals(readFileSync(join(cwd, ".splitbrain/small-seed1.trace")))).toBe(true);
     await stop();
   });
 
   it("prints its address as one JSON document with --json", async () => {
-    const child = start(["view", "small.trace", "--port", "0", "--json"], { cwd: folderWithTrace() });
-    const text = await printed(child, "stdout", /\n/);
+    const { stop } = await viewHere(["small.trace", "--json"], folderWithTrace());
+    const { stdout: text } = await stop();
     expect(JSON.parse(text)).toEqual({ version: 1, url: expect.stringMatching(/^http:\/\/127\.0\.0\.1:\d+\/$/) as string, trace: "small.trace" });
   });
 
@@ -131,8 +131,7 @@ describe("splitbrain view", () => {
     ["300ms", "#t=300000000"],
     ["0.25s", "#t=250000000"],
   ])("opens at the moment that --at %s names", async (moment, address) => {
-    const child = start(["view", "small.trace", "--port", "0", "--at", moment, "--json"], { cwd: folderWithTrace() });
-    const { url } = JSON.parse(await printed(child, "stdout", /\n/)) as { url: string };
+    const { url } = await viewHere(["small.trace", "--at", moment, "--json"], folderWithTrace());
     expect(new URL(url).hash).toBe(address);
     expect((await fetch(url)).status).toBe(200);
   });
@@ -152,11 +151,11 @@ describe("splitbrain view", () => {
   it("shows what is whole of a trace that was cut short, and says so", async () => {
     const cwd = folderWithTrace();
     writeFileSync(join(cwd, "killed.trace.part"), trace.subarray(0, trace.length - 100));
-    const child = start(["view", "killed.trace.part", "--port", "0"], { cwd });
-    expect(await printed(child, "stdout", /http:\S+/)).toMatch(/killed\.trace\.part is truncated: its footer is missing after \d+ complete block.* The replay shows the intact part/);
-    const ended = outcomeOf(child);
-    child.kill("SIGINT");
-    expect((await ended).code).toBe(hasSignals ? 0 : null);
+    const { code, stdout } = await (await viewHere(["killed.trace.part"], cwd)).stop();
+    expect(stdout).toMatch(
+      /killed\.trace\.part is truncated: its footer is missing after \d+ complete block.* The replay shows the intact part/,
+    );
+    expect(code).toBe(0);
   });
 
   it.each<[string, (bytes: Buffer) => Buffer, RegExp]>([

@@ -63,7 +63,7 @@ test.each(["", "// export default systems", "export { systems };", "export defau
   async (ending) => {
     const script = `import "splitbrain"; const systems = [{ name: "etcd" }]; console.log("executed");\n${ending}`;
     const cwd = folderWith({ "smoke.mjs": script, "s.yaml": "protocol: etcd\nduration: 3s\nworkload: { rate: 5/s }" });
-    const { stdout, stderr, code } = await splitbrain(["run", "s.yaml", "--no-trace"], { cwd, isApart: true });
+    const { stdout, stderr, code } = await splitbrain(["run", "s.yaml", "--no-trace"], { cwd });
     expect([code, (stdout + stderr).includes("executed")]).toEqual([0, false]);
   },
 );
