@@ -1,13 +1,20 @@
 // @module-tag core
 /** Each command once, with nothing but Node.js. Their other tests are in `npm run test:full`. */
-import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { commands } from "../../sim/cli/commands/index.ts";
-import { emptyFolder, printed, root, splitbrain, start } from "./cli.ts";
+import { emptyFolder, root, splitbrain } from "./cli.ts";
 import { folderWith, moduleWith, withModule } from "./hunting.ts";
+import { viewHere } from "./viewing.ts";
 import { isWindows } from "../platform.ts";
 
+const SCENARIO = `version: 1
+protocol: lww-register
+duration: 1s
+workload: { rate: 40/s, keys: 1 }
+faults: [{ at: 0s, isolate: n1 }]
+expect: [linearizable]
+experiment: { measure: [p90] }`;
 const TRACE = ".splitbrain/s-seed1.trace";
 
 /** A command line, its exit code, and part of its output. Each may use the files of those before it. */
@@ -21,29 +28,22 @@ const SESSION: readonly (readonly [string, number, string])[] = [
   [`diff ${TRACE} ${TRACE}`, 0, "events"],
   ["sweep s.yaml --runs 1", 1, "latency.p90"],
   ["shrink s.yaml", 1, "linearizable"],
-  [`explain ${TRACE}`, 1, "linearizable"],
+  [`explain ${TRACE} --runs 2`, 1, "linearizable"],
   [`export ${TRACE} --to link`, 0, "#"],
   ["explore abd --mutant reads-store-nothing", 1, "linearizable"],
   ["hunt lww-register --runs 1 --out shard", 0, "PASS"],
   ["merge shard", 0, "PASS"],
-  ["assess abd --runs 1 --workers 1 --no-remedies", 0, "power cut"],
+  ["hunt s.yaml --runs 1 --out found", 1, "linearizable"],
+  ["keep found/s-seed1.failure.yaml", 0, "regressions"],
+  ["regressions", 1, "linearizable"],
+  ["assess abd --runs 1 --no-remedies --workers 1 --set workload.rate=2/s", 0, "power cut"],
 ];
 
 /** These need more than one line, and have a test below. */
-const OTHERS = ["keep", "regressions", "images", "maelstrom", "mutate", "view", "debug", "worker"];
+const OTHERS = ["images", "maelstrom", "mutate", "view", "debug", "worker"];
 
 test("the commands of a short session work on each other's files", async () => {
-  const cwd = emptyFolder();
-  writeFileSync(
-    join(cwd, "s.yaml"),
-    `version: 1
-protocol: lww-register
-duration: 1s
-workload: { rate: 40/s, keys: 1 }
-faults: [{ at: 0s, isolate: n1 }]
-expect: [linearizable]
-experiment: { measure: [p90] }`,
-  );
+  const cwd = folderWith({ "s.yaml": SCENARIO });
   for (const [line, code, part] of SESSION)
     expect
       .soft(await splitbrain(line.split(" "), { cwd }), line)
@@ -52,19 +52,20 @@ experiment: { measure: [p90] }`,
 
 test("every command is tested here", () => {
   const tested = [...SESSION.map(([line]) => line.split(" ")[0]), ...OTHERS];
-  expect(tested.toSorted()).toEqual(commands.map(({ name }) => name).toSorted());
+  expect([...new Set(tested)].toSorted()).toEqual(commands.map(({ name }) => name).toSorted());
 });
 
 test("view serves the replay", async () => {
-  const address = /http:\/\/\S+/;
-  const text = await printed(start(["view", "raft/steady", "--port", "0"], { cwd: emptyFolder() }), "stdout", address);
-  expect(await (await fetch(address.exec(text)![0])).text()).toContain("<title>Splitbrain");
+  const { url } = await viewHere(["s.yaml"], folderWith({ "s.yaml": SCENARIO }));
+  expect(await (await fetch(url)).text()).toContain("<title>Splitbrain");
 });
 
 test("mutate reports which check catches a mutant", async () => {
   const source = moduleWith("if (request.attempt < 0) throw new Error('no attempt is negative');");
   const cwd = folderWith({ "mine.js": source, "mine.yaml": withModule });
-  const { stdout } = await splitbrain("mutate mine.yaml --runs 1 --workers 1 --json".split(" "), { cwd });
+  const { stdout } = await splitbrain("mutate mine.yaml --file mine.js:10 --runs 1 --workers 1 --json".split(" "), {
+    cwd,
+  });
   const caught = { by: expect.any(String), message: expect.stringContaining("no attempt is negative") };
   expect(JSON.parse(stdout).mutants).toContainEqual(
     expect.objectContaining({ caught: expect.objectContaining(caught) }),
@@ -78,23 +79,6 @@ test("maelstrom passes a correct node and fails a broken one", async () => {
     splitbrain(["maelstrom", "test", "--bin", node, ...flags, ...more], { cwd: emptyFolder() });
   expect(await run()).toMatchObject({ code: 0 });
   expect(await run("broken")).toMatchObject({ code: 1 });
-});
-
-test("a kept failure fails `regressions`", async () => {
-  const cwd = emptyFolder();
-  const scenario = {
-    version: 1,
-    protocol: "lww-register",
-    nodes: 3,
-    duration: "10s",
-    workload: { rate: "50/s", keys: { count: 1 }, clients: 3 },
-    expect: { linearizable: true },
-  };
-  writeFileSync(join(cwd, "s.yaml"), JSON.stringify(scenario));
-  expect(await splitbrain(["hunt", "s.yaml", "--runs", "3", "--out", "found"], { cwd })).toMatchObject({ code: 1 });
-  const found = (end: string) => `found/${readdirSync(join(cwd, "found")).find((name) => name.endsWith(end))}`;
-  expect(await splitbrain(["keep", found(".failure.yaml")], { cwd })).toMatchObject({ code: 0 });
-  expect(await splitbrain(["regressions"], { cwd })).toMatchObject({ code: 1 });
 });
 
 test.skipIf(isWindows)("images lists an empty cache", async () => {
