@@ -7,7 +7,6 @@ import { runJob } from "../../sim/campaign/jobs/run-job.ts";
 import { poolExecutor, type PoolOptions } from "../../sim/campaign/workers/pool.ts";
 import { protocols } from "../../protocols/index.ts";
 import { emptyFolder, root } from "../cli/cli.ts";
-import { withLongerLimits } from "../time-limits.ts";
 import { slow } from "../cases.ts";
 
 const raft: CampaignPlan = {
@@ -46,7 +45,7 @@ describe("the pool of workers", () => {
     expect(outcomes).toEqual(jobs.map((job) => JSON.parse(JSON.stringify(runJob(raft, job, { protocols }))) as Outcome));
   });
 
-  it("reports a worker that ends itself, with its exit code, and does the next job", async () => {
+  it("reports a worker that ends itself, with its exit code, and does the next job", slow, async () => {
     // The module is evaluated anew in each worker, and the first two each end at their first read.
     const plan = planWith("process.exit(7)");
     const executor = open(plan);
@@ -62,12 +61,6 @@ describe("the pool of workers", () => {
     const outcome = await outcomeOf(read, { memoryMiB: 48 });
     expect([outcome?.kind, outcome?.message]).toEqual(["died", "the worker exceeded its memory limit of 48 MiB (--run-memory)"]);
   });
-
-  it("reports a handler that loops for ever, and how far the run was", () => withLongerLimits(async (scale) => {
-    const outcome = await outcomeOf("for (;;);", { stallMs: 250 * scale });
-    expect(outcome?.kind).toBe("died");
-    expect(outcome?.message).toMatch(new RegExp(`^a handler did not return within ${0.25 * scale}s: n1's onRequest\\.read, after \\d+ events, at \\d+(\\.\\d+)?ms of virtual time$`));
-  }));
 
   it("reports a worker that is killed from outside", slow, async () => {
     const outcome = await outcomeOf('process.kill(process.pid, "SIGKILL"); for (;;);');

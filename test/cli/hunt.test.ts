@@ -3,11 +3,13 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import type { HuntResult } from "../../sim/app/hunt/result.ts";
+import { formatHunt } from "../../sim/cli/hunt/report.ts";
+import { paintFor } from "../../sim/cli/output/terminal.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import { withLongerLimits } from "../time-limits.ts";
-import { emptyFolder, outcomeOf, splitbrain, start } from "./cli.ts";
+import { emptyFolder, splitbrain } from "./cli.ts";
 import { hasFirstRuns, startHeld } from "./held.ts";
-import { broken, folderWith, huntJson, moduleWith, quick, sometimes, withModule, withoutTime, type Hunted } from "./hunting.ts";
+import { broken, folderWith, huntJson, moduleWith, quick, withModule, withoutTime, type Hunted } from "./hunting.ts";
 import { isNightly, slow } from "../cases.ts";
 
 describe("splitbrain hunt", () => {
@@ -41,15 +43,6 @@ describe("splitbrain hunt", () => {
     const run = JSON.parse(again.stdout) as RunResult;
     expect([again.code, run.verdict, run.metrics["operations.invoked"]]).toEqual([1, "fail", failure?.operations]);
     expect(run.violations.map(({ invariant, message }) => [invariant, message])).toContainEqual([failure?.name, failure?.message]);
-  });
-
-  it("finds the same with one worker as with two, and on --keep-going each kind of failure once", async () => {
-    const args = ["mine.yaml", "--runs", "30", "--keep-going", "--workers"];
-    const [one, two] = (await Promise.all(["1", "2"].map((workers) => huntJson([...args, workers], folderWith(sometimes))))) as [Hunted, Hunted];
-    expect(withoutTime(two.result)).toEqual(withoutTime(one.result));
-    const { failures, outcomes, runs, ended } = one.result;
-    expect([one.code, runs, ended, failures.map(({ message }) => /left|right/.exec(message)?.[0]).sort()]).toEqual([1, 30, "runs", ["left", "right"]]);
-    expect(failures.reduce((sum, failure) => sum + failure.runs, 0)).toBe(outcomes.fail);
   });
 
   it("finds the same violations of Raft's invariants with one worker as with three", slow, async () => {
@@ -145,6 +138,13 @@ describe("a hunt over a module of one's own", () => {
       "15 died: the worker exited with code #",
       "16 endless: still running after # events# at #ms of virtual time; its last inputs were mostly n#'s timer spin",
     ]);
+    const [loop, exit] = result.withoutVerdict.map(({ message }) => message);
+    expect(loop).toContain(`within ${0.4 * scale}s: n1's onRequest.read, after `);
+    expect(exit).toBe("the worker exited with code 3");
+
+    const text = formatHunt(result, { paint: paintFor(false, {}, false), columns: 80, program: "splitbrain" });
+    const again = await splitbrain(/rerun +.*?splitbrain (run .*)/.exec(text)![1]!.split(" "), { cwd });
+    expect(again.stderr.replace(/\s+/g, " ")).toContain(/n1's onRequest\.read, after \d+ events/.exec(loop!)![0]);
   }));
 
   it("whose module reads the machine's clock says where, as `run` does, with the seed", async () => {
@@ -191,9 +191,9 @@ describe("a hunt's reporters", () => {
 
   it("github: a notice, the summary line, and the page of the workflow's run", async () => {
     const cwd = folderWith({ "quick.yaml": quick });
-    const child = start(["hunt", "quick.yaml", "--runs", "2", "--workers", "1", "--reporter", "github"], { cwd, env: { GITHUB_STEP_SUMMARY: join(cwd, "summary.md") } });
-    child.stdin?.end();
-    const { stdout } = await outcomeOf(child);
+    await splitbrain(["hunt", "quick.yaml", "--runs", "2"], { cwd });
+    const env = { GITHUB_STEP_SUMMARY: join(cwd, "summary.md") };
+    const { stdout } = await splitbrain(["merge", ".splitbrain", "--reporter", "github"], { cwd, env });
     const [warning, ...rest] = stdout.split(/(?<=\n)/);
     expect(warning).toContain("::warning title=splitbrain hunt::`progress` was never checked");
     expect(rest.join("")).toMatch(/^::notice title=splitbrain hunt::Quick: pass, no failure in 2 runs [^\n]*\nhunt: verdict=pass [^\n]*\n$/);

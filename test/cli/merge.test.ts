@@ -39,10 +39,13 @@ function madeUp(shard: Shard, runs: number): string {
 const file = (shard: Shard): string => `quick-seed1.${shardName(shard)}.hunt.jsonl`;
 
 describe("splitbrain merge", { timeout: 180_000 }, () => {
-  it("reports what one machine reports, with every failure's files", async () => {
+  it("reports what one machine with two workers reports: each kind of failure once, with its files", async () => {
     const args = ["mine.yaml", "--runs", "30", "--keep-going"];
-    const one = await huntJson([...args, "--workers", "1"], folderWith(sometimes));
-    expect(one.result.failures).toHaveLength(2);
+    const one = await huntJson([...args, "--workers", "2"], folderWith(sometimes));
+    const { failures, outcomes, runs, ended } = one.result;
+    const kinds = failures.map(({ message }) => /left|right/.exec(message)?.[0]).sort();
+    expect([one.code, runs, ended, kinds]).toEqual([1, 30, "runs", ["left", "right"]]);
+    expect(failures.reduce((sum, failure) => sum + failure.runs, 0)).toBe(outcomes.fail);
     const cwd = folderWith(sometimes);
     await huntShards(args, ["2/2", "1/2"], cwd);
     const merged = await mergeJson([".splitbrain"], cwd);

@@ -11,15 +11,6 @@ import { slow, slowCases } from "../../cases.ts";
 
 const ONE_RUN = ["mine.yaml", "--runs=1", "--workers", "1"];
 
-test("the printed command repeats an endless loop", () =>
-  withLongerLimits(async (scale) => {
-    const cwd = folderWith({ "mine.js": moduleWith("if (state.reads === 3) for (;;);"), "mine.yaml": withModule });
-    const { code, stdout } = await splitbrain(["hunt", ...ONE_RUN, `--run-timeout=${300 * scale}ms`], { cwd });
-    const again = await splitbrain(/rerun +.*?splitbrain (run .*)/.exec(stdout)![1]!.split(" "), { cwd });
-    const place = (text: string) => /n1's onRequest\.read, after \d+ events/.exec(text.replace(/\s+/g, " "))![0];
-    expect([code, place(again.stderr)]).toEqual([3, place(stdout)]);
-  }));
-
 test("an endless exchange leaves a command in every report, and its run names the messages", async () => {
   const echo = `onMessage: {
     Ping: (state, message, from, ctx) => ctx.send(from, { type: "Pong" }),

@@ -75,7 +75,7 @@ async function sweeps(protocol: string) {
 async function hunts(protocol: string) {
   const { cwd, name, write, scenario, command } = project(protocol);
   write("s.yaml", scenario("expect: { invariants: true }\n"));
-  await command("hunt s.yaml --runs 2 --workers 2", [0, 3]);
+  await command("hunt s.yaml --runs 2", [0, 3]);
   await command("hunt s.yaml --runs 1 --vary", [0, 3]);
   // No run sends so few messages, so the scenario always fails.
   write("s.yaml", scenario('expect: { messages.sent: "< 1" }\n'));

@@ -17,7 +17,7 @@ experiment: { vary: { faults.0.for: [5s, 20s] } }
 
 test("a sweep says what it simulated, gives its cells one length, and keeps its columns", async () => {
   const cwd = folderWith({ "s.yaml": zoned(2) });
-  const { stdout } = await splitbrain(["sweep", "s.yaml", "--runs", "1", "--workers", "2", "--out", "."], { cwd });
+  const { stdout } = await splitbrain(["sweep", "s.yaml", "--runs", "1", "--workers", "1", "--out", "."], { cwd });
   const report = oneLine(stdout);
   expect(report).toContain("nodes 3 nodes (2 in us, 1 in eu) network round trips of 2ms between zones");
   expect(report).toContain(

@@ -35,7 +35,7 @@ function project(more: string) {
 test("a trace, a hunt's failure and a shrunk scenario do not need the table's file", async () => {
   const { cwd, files, command, json, removeTable } = project("expect: { linearizable: true }\n");
   const first = await json("run", "s.yaml");
-  expect((await command("hunt", "s.yaml", "--runs", "4", "--workers", "2")).code).toBe(1);
+  expect((await command("hunt", "s.yaml", "--runs", "4")).code).toBe(1);
   removeTable();
   const { header } = readTrace(readFileSync(join(cwd, first.files.trace)));
   writeFileSync(join(cwd, "copy.yaml"), header.source);
