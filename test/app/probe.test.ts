@@ -82,10 +82,16 @@ const CALLERS: Record<string, (sources: string[]) => Promise<string>> = {
   hunt: (sources) => commandOutput(["hunt", "--runs", "3", "--workers", "1"], sources),
 };
 
+/** CI tries each form from each origin with one caller. */
+const CALLER_IN_CI: Record<string, Record<string, string>> = {
+  short: { own: "hunt", added: "run", part: "property" },
+  full: { own: "run", added: "library", part: "run" },
+};
+
 const combinations = Object.entries(FORMS).flatMap(([form, write]) =>
   Object.entries(ORIGINS).flatMap(([origin, place]) =>
     Object.keys(CALLERS)
-      .filter((caller) => isNightly || caller === "run" || (form === "full" && origin === "part"))
+      .filter((caller) => isNightly || caller === CALLER_IN_CI[form]![origin])
       .map((caller) => ({ form, origin, caller, sourcesFor: (role: string) => place(write(role)) })),
   ),
 );

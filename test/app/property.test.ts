@@ -20,8 +20,9 @@ afterEach(() => void vi.restoreAllMocks());
 const quick = { runs: 2, nodes: [3], mostFaults: 2, duration: "1s", expect: { invariants: true } };
 const json = async (cwd: string, ...words: string[]) =>
   JSON.parse((await splitbrain([...words, "--json"], { cwd })).stdout);
-const moduleOf = (body: string): string =>
-  `import { defineInvariant } from "splitbrain";\nexport default [defineInvariant("mine", (node) => ${body})];`;
+const moduleOf = (body: string, options = "{}"): string =>
+  `import { defineInvariant } from "splitbrain";
+export default [defineInvariant("mine", (node) => ${body}, ${options})];`;
 
 test("a false property is shrunk to its one operation, and its files replay it", async () => {
   const out = folderWith({ "mine.ts": moduleOf("(node.values.k1 ?? 0) >= 0") });
@@ -101,7 +102,8 @@ test("an added rule gets a warning only if nothing calls it", () => {
 
 test("a hunt of a bundled scenario takes a variant from the current folder, and names both mistakes", async () => {
   const cwd = folderWith({
-    "mine.ts": moduleOf("!node.log.at(-1)"),
+    // Without the option, each command would also try this check on 3,000 damaged states.
+    "mine.ts": moduleOf("!node.log.at(-1)", "{ mayNeverFail: true }"),
     "variant.ts":
       'import { protocols } from "splitbrain";\nexport default { ...protocols.raft, rules: { ...protocols.raft.rules, isUptoDate: () => true } };',
   });
