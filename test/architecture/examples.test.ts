@@ -13,9 +13,12 @@ async function created(name: string): Promise<string> {
   return cwd;
 }
 
+const results = new Map<string, string>();
+
 async function resultOf(example: string): Promise<any> {
   const args = ["run", `architectures/${example}`, "--json", "--no-trace"];
-  return JSON.parse((await splitbrain(args, { cwd: emptyFolder() })).stdout);
+  if (!results.has(example)) results.set(example, (await splitbrain(args, { cwd: emptyFolder() })).stdout);
+  return JSON.parse(results.get(example)!);
 }
 
 /** The text of the line that a place names. */

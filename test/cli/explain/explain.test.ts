@@ -2,6 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { PostMortem } from "../../../sim/app/explain/postmortem.ts";
+import { formatPostMortem } from "../../../sim/cli/explain/format.ts";
+import { paintFor } from "../../../sim/cli/output/terminal.ts";
 import { emptyFolder, splitbrain } from "../cli.ts";
 
 const scenario = `version: 1
@@ -115,14 +117,19 @@ describe("splitbrain explain", () => {
 
     const again = await splitbrain(["explain", told.trace, "--runs", "8", "--chances", "2", "--json"], { cwd });
     expect(JSON.parse(again.stdout)).toEqual(told);
+
+    const style = { paint: paintFor(false, {}, false), columns: 80, program: "splitbrain" };
+    expect(formatPostMortem(told, "markdown", style)).not.toContain("<b>");
+    expect(formatPostMortem(told, "html", style)).not.toMatch(/<b>|src=|href=/);
   });
 
   it("writes Markdown and a page in which names stay text", async () => {
     const cwd = folder();
-    const [markdown, page] = [
-      await splitbrain(["explain", "stale.yaml", "--runs", "0", "--format", "markdown"], { cwd }),
-      await splitbrain(["explain", "stale.yaml", "--runs", "1", "--format", "html"], { cwd }),
-    ];
+    const short = ["duration=1s", "faults=[]", "workload={ rate: 5/s }", 'expect={ messages.sent: "< 1" }'];
+    const explain = (...flags: string[]) =>
+      splitbrain(["explain", "stale.yaml", ...short.map((setting) => `--set=${setting}`), ...flags], { cwd });
+    const markdown = await explain("--runs", "0", "--format", "markdown");
+    const page = await explain("--runs", "1", "--format", "html");
     expect(markdown.stdout).toContain("# Post-mortem: A \\<b\\>stale\\</b\\> read \\| of a leader");
     expect(markdown.stdout).toContain("No change was tried: --runs is 0.");
     expect(page.stdout).toContain("<h1>Post-mortem: A &lt;b&gt;stale&lt;/b&gt; read | of a leader</h1>");

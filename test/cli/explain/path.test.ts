@@ -59,7 +59,8 @@ expect: { linearizable: true }
 
 describe("the causal path", () => {
   it("of a stale read has the new leader's election, the write it missed, and the line that replied", async () => {
-    const { path, trouble } = await explained({}, "raft/stale-reads", "--runs", "0");
+    const short = ["--set=duration=6s", "--set=workload.until=5s", "--set=workload.rate=25/s"];
+    const { path, trouble } = await explained({}, "raft/stale-reads", ...short, "--runs", "0");
     const [, stale, missed] = /returned (\d+) .* write of (\d+)/.exec(trouble?.message ?? "") ?? [];
     const find = (text: RegExp): PathStep => path.find((step) => text.test(step.text)) as PathStep;
     const steps = [
@@ -105,26 +106,23 @@ describe("the causal path", () => {
 });
 
 describe("a remedy", () => {
-  it("gives a suspect only once it is confirmed", async () => {
+  it("is confirmed on 20 seeds, and only then gives a suspect", async () => {
     const files = { "tally.ts": tally, "s.yaml": retried };
-    expect((await explained(files, "s.yaml", "--runs", "2")).suspect).toBeUndefined();
-    expect((await explained(files, "s.yaml")).suspect?.text).toContain(
-      "Here it leaves counts[k1] = 2; with dedupe=true, it leaves counts[k1] = 1.",
-    );
-  });
-
-  it("is confirmed on 20 seeds, and is unconfirmed with fewer runs", async () => {
-    const files = { "tally.ts": tally, "s.yaml": retried };
-    const dedupe = async (...args: string[]) =>
-      (await explained(files, "s.yaml", ...args)).remedies.find(({ what }) => what === "with dedupe=true");
-    expect(await dedupe()).toMatchObject({
+    const dedupe = ({ remedies }: PostMortem) => remedies.find(({ what }) => what === "with dedupe=true");
+    const confirmed = await explained(files, "s.yaml");
+    expect(dedupe(confirmed)).toMatchObject({
       outcome: "gone",
       seeds: 20,
       failingSeeds: 20,
       detail: expect.stringContaining("20 seeds"),
     });
+    expect(confirmed.suspect?.text).toContain(
+      "Here it leaves counts[k1] = 2; with dedupe=true, it leaves counts[k1] = 1.",
+    );
     // Two changes with the run's seed, then two more seeds for both and for the unchanged scenario.
-    expect(await dedupe("--runs", "8")).toMatchObject({ outcome: "unconfirmed", seeds: 3 });
+    const unconfirmed = await explained(files, "s.yaml", "--runs", "8");
+    expect(dedupe(unconfirmed)).toMatchObject({ outcome: "unconfirmed", seeds: 3 });
+    expect(unconfirmed.suspect).toBeUndefined();
   });
 
   /** Fails when its coin shows 0. The option `shift` only uses up one random number. */

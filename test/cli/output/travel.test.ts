@@ -111,8 +111,10 @@ test.each([
 
 test("a bundled architecture keeps its name in a trace and in a kept file", async () => {
   const author = project({});
-  await splitbrain(["run", "architectures/retry-queue", "--no-trace", "--seed", "2"], { cwd: author });
-  await splitbrain(["run", "architectures/retry-queue"], { cwd: author });
+  const short = ["--set=duration=200ms", "--set=faults=[]", "--set=workload={ rate: 10/s }"];
+  const run = ["run", "architectures/retry-queue", ...short];
+  await splitbrain([...run, "--no-trace", "--seed", "2"], { cwd: author });
+  await splitbrain(run, { cwd: author });
   const { folder, file, json } = colleagueOf(author, {});
   expect(await json("export", file(".trace"))).not.toHaveProperty("hasTrace");
   const kept = join(folder, "docs", (await json("keep", file(".yaml"))).file);
