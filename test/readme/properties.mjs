@@ -1,4 +1,7 @@
-/** For `.ci/new-project`: runs the manual's property tests, true and false, with the current folder's packages. */
+/**
+ * For `.ci/new-project`: runs the manual's property tests, true and false, with the current folder's packages.
+ * With a number as its argument, the true tests have that many runs, and 1,000 steps of walks for each.
+ */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -6,13 +9,18 @@ import { basename } from "node:path";
 
 const PAGES = { readme: "README.md", guide: "scenarios/manual/protocols/invariants.md" };
 const INVARIANT = "node.lastApplied <= node.commitIndex";
+const [runs] = process.argv.slice(2);
+
+function shortened(source) {
+  return source.replace(/(runs|numRuns): \d+/, `$1: ${runs}`).replace(/steps: [\d_]+/, `steps: ${1000 * Number(runs)}`);
+}
 
 for (const [name, page] of Object.entries(PAGES)) {
   const blocks = readFileSync(new URL(`../../${page}`, import.meta.url), "utf8").match(/(?<=^```ts\n)[^]*?(?=^```)/gm);
   const library = name === "guide" ? '"fast-check"' : '"vitest"';
   const source = blocks?.find((block) => block.includes(INVARIANT) && block.includes(library));
   assert.ok(source, `${page} has no test of ${INVARIANT} that imports ${library}`);
-  writeFileSync(`${name}.true.test.ts`, source);
+  writeFileSync(`${name}.true.test.ts`, runs === undefined ? source : shortened(source));
   writeFileSync(`${name}.false.test.ts`, source.replace(INVARIANT, "node.commitIndex < 1"));
 }
 
