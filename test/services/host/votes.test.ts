@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { splitbrain } from "../../cli/cli.ts";
 import { folders } from "../../guests/async/support.ts";
-import { slowCases } from "../../cases.ts";
+import { isNightly, slowCases } from "../../cases.ts";
 
 /** Raft's elections among three nodes, without a log. */
 const SERVER = `import fs from "node:fs"; import { createServer } from "node:http";
@@ -46,11 +46,14 @@ const cwd = folders()({
   }),
 });
 
+/** Seeds 1 to 14 do not lose a vote at the right moment, so CI skips them. */
+const HUNT = `hunt s.yaml --seed ${isNightly ? 1 : 15} --runs 32 --workers 1 --json`.split(" ");
+
 test.each([["forgotten", [expect.stringContaining("election safety")]], ...slowCases(["stored", []])])(
   "a hunt finds two leaders in one term only if a restart loses the vote: %s",
   async (vote, expected) => {
-    const flags = ["--runs", "32", "--workers", "1", "--set", `services.kv.env.VOTE=${vote}`, "--json"];
-    const { failures } = JSON.parse((await splitbrain(["hunt", "s.yaml", ...flags], { cwd })).stdout);
+    const args = [...HUNT, "--set", `services.kv.env.VOTE=${vote}`];
+    const { failures } = JSON.parse((await splitbrain(args, { cwd })).stdout);
     expect(failures.map(({ message }: { message: string }) => message)).toEqual(expected);
     for (const { scenario } of failures) {
       const fixed = await splitbrain(["run", scenario, "--set", "services.kv.env.VOTE=stored", "--json"], { cwd });
