@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { dated, isNightly, slow } from "../../cases.ts";
 import { findProgram } from "../../programs.ts";
-import { differences, measure, pairOf, presetFigures, PROGRAMS, recorded, typical } from "./measure.ts";
+import { differences, measure, pairOf, PROGRAMS, recorded, typical } from "./measure.ts";
 
 /** Each is on its preset's page. */
 const KNOWN: { readonly [cell: string]: readonly string[] } = {
@@ -20,7 +20,11 @@ const isFirst = (cell: string): boolean => cell === cells.find((other) => pairOf
 test.each(cells.filter((cell, at) => isNightly || at % 3 === 0 || isFirst(cell)))(
   "%s agrees with its recording",
   (cell) => {
-    expect(differences(cell, typical(Object.values(recorded[cell]!)), presetFigures(cell))).toEqual(KNOWN[cell] ?? []);
+    const real = typical(Object.values(recorded[cell]!));
+    const runs = [1, 2].map((seed) => measure(cell, "model", seed));
+    // The median of three runs lies between any two, so it agrees if both of those do.
+    if (isNightly || runs.some((one) => differences(cell, real, one).length > 0)) runs.push(measure(cell, "model", 3));
+    expect(differences(cell, real, typical(runs))).toEqual(KNOWN[cell] ?? []);
   },
 );
 
