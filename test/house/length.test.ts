@@ -1,6 +1,6 @@
 import { parseSync, Visitor } from "vite";
 import { expect, test } from "vitest";
-import { read, sourceFiles } from "./source.ts";
+import { codeOf, read, sourceFiles } from "./source.ts";
 
 /** A function fits a screen. */
 const SCREEN = 50;
@@ -39,10 +39,14 @@ function functionsIn(file: string, text: string): Piece[] {
 
 const functionsOf = (file: string): Piece[] => functionsIn(file, read(file));
 
+const hasLongStatement = (file: string): boolean =>
+  codeOf(file).split(/^(?=(?:export|const|function|async function|class|interface|type|import) )/m)
+    .some((statement) => statement.trimEnd().split("\n").length > SCREEN);
+
 const files = sourceFiles("sim", "protocols", "viz");
 
 test(`no function is longer than ${SCREEN} lines: split it by idea`, () => {
-  const long = files.filter((file) => read(file).split("\n").length > SCREEN).flatMap(functionsOf)
+  const long = files.filter(hasLongStatement).flatMap(functionsOf)
     .filter(({ length }) => length > SCREEN);
   expect(long.map(({ file, line, name, length }) => `${file}:${line} ${name} has ${length} lines`)).toEqual([]);
 });

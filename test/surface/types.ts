@@ -31,7 +31,9 @@ function emitDeclarations(entries: readonly string[], folder: string): void {
   };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(project));
   const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
-  execFileSync(process.execPath, [tsc, "-p", folder, "--singleThreaded"], { stdio: "inherit" });
+  // As in the build: tsc keeps most of what it allocates, so frequent garbage collection is wasted.
+  const env = { GOGC: "400", ...process.env };
+  execFileSync(process.execPath, [tsc, "-p", folder, "--singleThreaded"], { stdio: "inherit", env });
   cpSync(join(ROOT, AMBIENT), join(folder, AMBIENT));
 }
 
