@@ -14,10 +14,13 @@ const KNOWN: { readonly [cell: string]: readonly string[] } = {
 
 const cells = Object.keys(recorded);
 
-/** CI takes every third cell, and at least the first of each preset. */
+/** It showed that a restarted Redis replica continues from its first snapshot. */
+const REGRESSION = "sentinel-min followers-restart";
+
+/** CI takes that cell, every third one, and at least the first of each preset. */
 const isFirst = (cell: string): boolean => cell === cells.find((other) => pairOf(other).preset === pairOf(cell).preset);
 
-test.each(cells.filter((cell, at) => isNightly || at % 3 === 0 || isFirst(cell)))(
+test.each(cells.filter((cell, at) => isNightly || at % 3 === 0 || isFirst(cell) || cell === REGRESSION))(
   "%s agrees with its recording",
   (cell) => {
     const real = typical(Object.values(recorded[cell]!));
