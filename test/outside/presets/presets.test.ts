@@ -14,22 +14,14 @@ const KNOWN: { readonly [cell: string]: readonly string[] } = {
 
 const cells = Object.keys(recorded);
 
-/** It showed that a restarted Redis replica continues from its first snapshot. */
-const REGRESSION = "sentinel-min followers-restart";
-
-/** CI takes that cell, every third one, and at least the first of each preset. */
-const isFirst = (cell: string): boolean => cell === cells.find((other) => pairOf(other).preset === pairOf(cell).preset);
-
-test.each(cells.filter((cell, at) => isNightly || at % 3 === 0 || isFirst(cell) || cell === REGRESSION))(
-  "%s agrees with its recording",
-  (cell) => {
-    const real = typical(Object.values(recorded[cell]!));
-    const runs = [1, 2].map((seed) => measure(cell, "model", seed));
-    // The median of three runs lies between any two, so it agrees if both of those do.
-    if (isNightly || runs.some((one) => differences(cell, real, one).length > 0)) runs.push(measure(cell, "model", 3));
-    expect(differences(cell, real, typical(runs))).toEqual(KNOWN[cell] ?? []);
-  },
-);
+// CI takes every cell, because a preset's bug often shows in only one.
+test.each(cells)("%s agrees with its recording", (cell) => {
+  const real = typical(Object.values(recorded[cell]!));
+  const runs = [1, 2].map((seed) => measure(cell, "model", seed));
+  // The median of three runs lies between any two, so it agrees if both of those do.
+  if (isNightly || runs.some((one) => differences(cell, real, one).length > 0)) runs.push(measure(cell, "model", 3));
+  expect(differences(cell, real, typical(runs))).toEqual(KNOWN[cell] ?? []);
+});
 
 // All cells take 20 CPU minutes, so each night runs a fifth of them.
 test.for(cells.filter((_, at) => at % 5 === (dated(0) / 1000) % 5))(
