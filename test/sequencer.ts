@@ -1,7 +1,9 @@
 /** The order in which test files start. */
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { finishedAt, nightOf } from "./nightly/results.mjs";
-import { cpuSecondsOf } from "./tiers.mjs";
+import { cpuSecondsOf, filesOfParts } from "./tiers.mjs";
+
+const PROGRAMS = new Set(filesOfParts(["programs"]));
 
 function sorted(files: TestSpecification[], rankOf: (file: string) => number): TestSpecification[] {
   const group = ({ project }: TestSpecification): number => project.config.sequence.groupOrder;
@@ -11,11 +13,13 @@ function sorted(files: TestSpecification[], rankOf: (file: string) => number): T
 
 /**
  * No worker is then left with a slow file while the others are idle. vitest does this itself from the times of the last
- * run, but a fresh clone has none and goes by file size.
+ * run, but a fresh clone has none and goes by file size. Each file of real programs ends the warm workers that the
+ * others share (cli/shared-workers.ts), so those files all run first.
  */
 export class SlowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return sorted(await super.sort(files), (file) => -(cpuSecondsOf(file) ?? 0));
+    const slowFirst = sorted(await super.sort(files), (file) => -(cpuSecondsOf(file) ?? 0));
+    return sorted(slowFirst, (file) => Number(!PROGRAMS.has(file)));
   }
 }
 

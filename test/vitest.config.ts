@@ -44,8 +44,10 @@ function filesOfMode(mode: string): readonly string[] {
     const changed = changedFiles(process.env["SPLITBRAIN_TEST_SINCE"] ?? "main");
     return testFiles.filter((file) => reaches(changed, file));
   }
-  const files = filesOfParts(mode.split(","));
-  return files.length > 0 ? files : testFiles;
+  if (mode === "test" || mode === "nightly") return testFiles;
+  const unknown = mode.split(",").find((part) => !CI_PARTS.includes(part));
+  if (unknown !== undefined) throw new Error(`--mode takes quick, full, changed, ${CI_PARTS.join(", ")}, not ${unknown}`);
+  return filesOfParts(mode.split(","));
 }
 
 export default defineConfig(({ mode }) => {
