@@ -85,6 +85,10 @@ function replicaFor(state: State, replicas: readonly NodeId[], ctx: StoreCtx): N
   return replicas.includes(ctx.self) || replicas.length === 0 ? ctx.self : ctx.pick(live.length > 0 ? live : replicas);
 }
 
+/** A delete without a context reads first. */
+const onDelete: typeof onWrite = (state, request, ctx) =>
+  (request.value === null ? onRead : onWrite)(state, request, ctx);
+
 export const quorumStoreSiblings = defineProtocol<State, Message, Timer, Options, SiblingRules, Shown>({
   ...store,
   name: "quorum-store-siblings",
@@ -112,12 +116,8 @@ export const quorumStoreSiblings = defineProtocol<State, Message, Timer, Options
     saveDot: (ctx) => ctx.persist(),
     coordinatorOf: replicaFor,
   },
-  onRequest: {
-    read: onRead,
-    replace: onWrite,
-    delete: (state, request, ctx) => (request.value === null ? onRead : onWrite)(state, request, ctx),
-  },
-  sb_requests: { ...requests, optIn: ["delete"] },
+  onRequest: { read: onRead, replace: onWrite, delete: onDelete },
+  sb_requests: { ...requests, optIn: { delete: onDelete } },
   drawn: { replicas: { field: "items", value: "value", version: "context", siblings: true, hints: "hints" } },
   model: "mv-register",
   promisesWith: ({ antiEntropy }) => (antiEntropy === 0 ? { converged: undefined } : {}),

@@ -39,6 +39,20 @@ export function withOwnHandlers(variant: AnyProtocol): AnyProtocol {
   return client === variant.client ? whole : { ...whole, client: client as AnyProtocol["client"] & {} };
 }
 
+/** An opt-in operation is an ordinary one if the variant has a different handler, which does not call the bundled one. */
+export function withOwnRequests(variant: AnyProtocol): AnyProtocol {
+  const all = Object.entries(variant.sb_requests?.optIn ?? {});
+  const bundled = all.filter(([name, handler]) => {
+    const own = variant.onRequest[name];
+    return own === undefined || own === handler || wraps(own, "onRequest", name);
+  });
+  if (bundled.length === all.length) return variant;
+  return { ...variant, sb_requests: { ...variant.sb_requests, optIn: Object.fromEntries(bundled) } };
+}
+
+const wraps = (handler: object, table: string, name: string): boolean =>
+  factsOf(handler).accesses.some(({ keys }) => keys.at(-2) === table && keys.at(-1) === name);
+
 function separated<Of extends Program>(variant: Of): Of {
   const added = (variant as { [ADDED]?: AddedHandlers & { readonly origin: Program } })[ADDED];
   if (added === undefined) return variant;
@@ -67,8 +81,8 @@ function isOwnHandler(table: TableName, name: string, variant: Program, origin: 
   const handler: object | undefined = variant[table]?.[name];
   if (typeof handler !== "function" || handler === origin[table]![name]) return false;
   if (movedName(name) in variant[table]!) return true;
+  if (wraps(handler, table, name)) return false;
   const { accesses, escapes } = factsOf(handler);
-  if (accesses.some(({ keys }) => keys.at(-2) === table && keys.at(-1) === name)) return false;
   const code = ownCode(variant as AnyProtocol, origin as AnyProtocol);
   if (code.some((one) => literalNamesIn(one)[table].includes(name))) return true;
   // A helper may be the sender. A wrapper passes the state on, and a handler that only mutes ours does nothing.

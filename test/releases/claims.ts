@@ -44,7 +44,7 @@ function variantOf(base: object, table: string, name: string, seen: unknown[]): 
 }
 
 /** What the author of the variant observes. `path` is a table of the protocol, or of its `client`. */
-export function claimed(library: any, protocol: string, path: string, name: string, settings: any = {}): unknown {
+export function claimed(library: any, protocol: string, path: string, name: string, settings: any = {}): any {
   const base = library.protocols[protocol];
   const seen: unknown[] = [];
   const table = path.replace("client.", "");
@@ -59,7 +59,8 @@ export function claimed(library: any, protocol: string, path: string, name: stri
     options: { ...settings.options, ...(kindOf(table) === "options" && { [name]: "own" }) },
   });
   const values = seen.map((one) => (typeof one === "function" ? one() : one));
-  return { verdict, events, ok: metrics["operations.ok"], values };
+  const kindsOfOperation = Object.keys(metrics).filter((key) => /^latency\.\w+\.p50Ns$/.test(key)).length;
+  return { verdict, events, ok: metrics["operations.ok"], kindsOfOperation, values };
 }
 
 /** A protocol may use a name only after a fault, or with some option. */

@@ -72,7 +72,7 @@ function newNames(protocol: string): [table: string, name: string][] {
 }
 
 /** Where it is undefined, the release refused the program, which is then no break. */
-function unlessRefused(library: any, program: () => unknown): unknown {
+function unlessRefused(library: any, program: () => unknown): any {
   try {
     return program();
   } catch (error) {
@@ -89,7 +89,10 @@ function expectOwnName(protocol: string, path: string, name: string, settings: o
   const own = outcome(now, name);
   const neutral = outcome(now, NEUTRAL);
   if (isDeepStrictEqual(own, neutral)) return;
-  if (outcome(before, name) !== undefined) expect.soft(own, label).toEqual(neutral);
+  const then = outcome(before, name);
+  // A copied handler need not make a correct program. Then only its workload must stay.
+  if (then?.verdict === "fail") expect.soft(own?.kindsOfOperation, label).toBe(then.kindsOfOperation);
+  else if (then !== undefined) expect.soft(own, label).toEqual(neutral);
 }
 
 test.each([
