@@ -34,6 +34,8 @@ export function optionsOf(args) {
       end(2, `error: --minutes takes a number below 10000, not ${given.minutes}`);
     if (Number(given.runs) === 0) end(2, "error: --runs takes at least 1");
     if (Number(given.cases) === 1) end(2, "error: --cases takes 0, or at least 2, because 1 skips the slow tests");
+    if (given.vitest.some((flag) => flag.startsWith("--reporter")))
+      end(2, "error: --vitest=--reporter would replace the reporter that stores the results");
     const unknown = given.parts.split(",").find((part) => !PARTS.includes(part));
     if (unknown !== undefined) end(2, `error: --parts takes ${PARTS.join(", ")}, not ${unknown}`);
     return given;
