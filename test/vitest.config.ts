@@ -46,7 +46,8 @@ function filesOfMode(mode: string): readonly string[] {
   }
   if (mode === "test" || mode === "nightly") return testFiles;
   const unknown = mode.split(",").find((part) => !CI_PARTS.includes(part));
-  if (unknown !== undefined) throw new Error(`--mode takes quick, full, changed, ${CI_PARTS.join(", ")}, not ${unknown}`);
+  if (unknown !== undefined)
+    throw new Error(`--mode takes quick, full, changed, ${CI_PARTS.join(", ")}, not ${unknown}`);
   return filesOfParts(mode.split(","));
 }
 

@@ -39,7 +39,7 @@ export function withOwnHandlers(variant: AnyProtocol): AnyProtocol {
   return client === variant.client ? whole : { ...whole, client: client as AnyProtocol["client"] & {} };
 }
 
-/** An opt-in operation is an ordinary one if the variant has a different handler, which does not call the bundled one. */
+/** An opt-in operation becomes an ordinary one if the variant has a handler that does not call the bundled one. */
 export function withOwnRequests(variant: AnyProtocol): AnyProtocol {
   const all = Object.entries(variant.sb_requests?.optIn ?? {});
   const bundled = all.filter(([name, handler]) => {
