@@ -1,4 +1,4 @@
-/** Runs `view` in the test's process. A process of its own takes longer to start than a test's requests. */
+/** Runs `view` in the test's process. A separate process takes longer to start than a test's requests. */
 import { onTestFinished } from "vitest";
 import { plainEnvironment, program, type Outcome } from "./cli.ts";
 import { runHere } from "./here.ts";
