@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { needsPages, reaches } from "../reach.ts";
+import config from "../vitest.config.ts";
 
 const CLOCK = "test/world/clock.test.ts";
 const COMMAND = "test/cli/arguments.test.ts";
@@ -24,4 +25,8 @@ test("a page of the manual reaches the tests of pages, and no test of the simula
 test("only a test of a page makes the viewer be rebuilt", () => {
   const view = "test/cli/view.test.ts";
   expect([CLOCK, "test/cli/merge.test.ts", view, BROWSER].filter(needsPages)).toEqual([view, BROWSER]);
+});
+
+test("a misspelt mode is refused, and does not just leave its files out", () => {
+  expect(() => config({ mode: "long,browsers", command: "serve" })).toThrow(/--mode takes .*, not browsers$/);
 });

@@ -49,6 +49,8 @@ test("an option that it does not know, or that is no number, is said in a line, 
   expect(nightly("--runs", "0")).toEqual({ code: 2, stdout: "", stderr: "error: --runs takes at least 1\n" });
   expect(nightly("--parts", "hunt")).toMatchObject({ code: 2, stderr: expect.stringContaining("hunts, ") });
   expect(nightly("--parts", "hunts")).toMatchObject({ code: 2, stderr: expect.stringContaining("no part to run") });
+  const withReporter = nightly("--vitest=--reporter=json");
+  expect(withReporter).toMatchObject({ code: 2, stderr: expect.stringContaining("that stores the results") });
   expect(nightly("--help")).toMatchObject({ code: 0, stdout: expect.stringMatching(/^npm run nightly -- /) as string });
 });
 
