@@ -1,5 +1,5 @@
 /** Wording for why operations waited or failed. */
-import type { Cause } from "../record/causes.ts";
+import type { Symptom } from "../metrics/disruptions/disruption.ts";
 import type { Reason } from "../record/reasons.ts";
 import { byCount } from "../text/units.ts";
 import { causeText } from "./causes/words.ts";
@@ -27,7 +27,7 @@ export function describeReason(reason: Reason): string {
  * What the protocol or the cluster's state shows, else what the operations were waiting for, else what became of their
  * requests. Failed elections are always named.
  */
-export function whyUnserved({ reason, cause }: { reason?: Reason | undefined; cause?: Cause | undefined }): string[] {
+export function whyUnserved({ reason, cause, counts }: Extract<Symptom, { type: "unserved" }>): string[] {
   const stated = reason === undefined ? [] : [describeReason(reason)];
   if (cause === undefined) return stated;
   if (cause.type === "lateElection" || cause.type === "splitVote") {
@@ -36,6 +36,9 @@ export function whyUnserved({ reason, cause }: { reason?: Reason | undefined; ca
   }
   // The fate of the requests covers all operations, and the cause only one.
   const isSame = reason !== undefined && cause.type === "missing" && cause.missing.isOfClient;
+  // If most operations never ended because their requests were lost, what the others waited for is a side issue.
+  const fewEnded = counts.reduce((sum, one) => sum + one.pending - one.failed - one.unknown - one.slow, 0) > 0;
+  if (isSame && fewEnded && reason.type === "declared" && reason.isExample) return [causeText(cause, true)];
   // A sample of the stalled connections may not be the one that an operation waited for.
   const isStalled = cause.type === "slow" ? cause.hops[0]!.isRetransmitted : cause.missing?.fate === "retransmitted";
   const isDeclared = reason?.type === "declared" && !(reason.isExample && isStalled);

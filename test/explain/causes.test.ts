@@ -168,3 +168,15 @@ test.each(Object.keys(protocols))("the replay of %s finds each cause of its repo
   expect(drawn.length).toBeGreaterThan(0);
   for (const one of drawn) expect(mechanismSvg(withAllLanes(run), one, "", {})).not.toMatch(/NaN|Infinity|undefined/);
 });
+
+test("operations that never end are explained by their lost requests, and the result keeps the reason", async () => {
+  const faults = [{ at: "5s", for: "20s", crash: "primary" }];
+  const fields = { ...base, protocol: "mongodb", options: { w: "majority" }, duration: "35s", faults };
+  const result = resultOf(fields);
+  expect(unserved(result)[0]!.reason).toMatchObject({
+    type: "declared",
+    text: expect.stringMatching(/primary.* down/),
+  });
+  const { text } = await printed(fields, "run", "--no-trace");
+  expect(text).toMatch(/pending at the end.* messages from c\d to (n\d) were dropped \(\1 was down\)/);
+});

@@ -102,14 +102,7 @@ function explained({ disruption, rows }: Disrupted, run: Run, trace: CausalTrace
   const cause =
     (votes && causeOfElections(trace, votes.fromNs, Math.min(votes.untilNs, lastNs))) ??
     causeOfOperations(trace, invokes);
-  // If most operations never ended because their requests were lost, what the others waited for is a side issue.
-  const isAside =
-    found?.type === "declared" &&
-    found.isExample &&
-    cause?.type === "missing" &&
-    cause.missing.isOfClient &&
-    2 * disruption.counts.reduce((sum, { pending }) => sum + pending, 0) > rows.length;
-  const reason = isSymptom || isAside ? undefined : found;
+  const reason = isSymptom ? undefined : found;
   return { disruption: { ...disruption, errors, ...(reason && { reason }), ...(cause && { cause }) }, rows };
 }
 
