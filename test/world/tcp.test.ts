@@ -161,7 +161,9 @@ describe("a connection", () => {
       };
       expect(timesWith("0.000001%")).toEqual(timesWith("0%"));
     });
-    fc.assert(property, { numRuns: cases(20) });
+    // Jitter makes the sender probe here, and the probe is slower than the next message.
+    const probing = { count: 30, bytes: 50_667, isEchoed: true } as const;
+    fc.assert(property, { numRuns: cases(20), examples: [[probing, 2_147_483_645]] });
   });
 
   test("has the throughput of Mathis's formula, within a factor of 1.5", () => {
