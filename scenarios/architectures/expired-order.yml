@@ -5,7 +5,7 @@ description: >-
 protocol: ./expired-order.ts
 roles: { db: 1, intents: 1 }
 duration: 10s
-workload: { rate: 5/s, from: 1s, until: 4s }
+workload: { rate: 10/s, from: 1s, until: 4s }
 faults:
   - { when: intents/call.written, after: 0s, for: 500ms, crash: hooks-1 }
 expect: { invariants: true }
