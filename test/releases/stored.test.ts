@@ -138,3 +138,8 @@ test("a hunt's warning of 0.15 still has the instance that cannot start again", 
     expect.objectContaining({ name: "recovers", verdict: "fail", detail: expect.stringContaining("kv-2") }),
   );
 });
+
+test("a history of 0.15 keeps its delete, which explains the later read of no siblings", async () => {
+  const { stdout, stderr } = await open("check", "0.15-dynamo-seed1.history.jsonl", "--model", "mv-register", "--json");
+  expect(JSON.parse(stdout), stderr).toMatchObject({ verdict: "pass", operations: 7 });
+});
