@@ -120,6 +120,29 @@ browserTest(
   LAPTOP,
 );
 
+browserTest(
+  "the panel scrolls to a chosen step that was below its edge",
+  async (page) => {
+    await viewing(page, emptyFolder(), ["raft/figure-8", "--mutant", "commit-old-term"], async (url) => {
+      await page.goto(url);
+      await replayDrawn(page);
+      const last = page.locator(".step:visible").last();
+      const overhang = async () => {
+        const step = (await last.boundingBox())!;
+        const body = (await page.locator(".summary-body").boundingBox())!;
+        return step.y + step.height - (body.y + body.height);
+      };
+      await page.locator(".row-heading").first().click();
+      await drawn(page);
+      expect(await overhang()).toBeGreaterThan(1);
+      // Playwright's own click would scroll the step into view.
+      await last.dispatchEvent("click");
+      await expect.poll(overhang).toBeLessThanOrEqual(1);
+    });
+  },
+  LAPTOP,
+);
+
 browserTest("the replay explains a module that declares nothing", async (page) => {
   const cwd = emptyFolder();
   writeFileSync(join(cwd, "store.ts"), store(WRITE));
