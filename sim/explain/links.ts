@@ -41,9 +41,11 @@ export function linkPhrase(kind: string, data: FaultData, nodes: readonly string
 export const isCutLink = (kind: string, { link, groups, loss }: FaultData): boolean =>
   kind === "flaky" && Boolean(link) && groups !== undefined && loss === 1;
 
+export const CUT_LINK = "cut link";
+
 /** A fault's name in a sentence. */
 export const faultNoun = (kind: string, isCut = false): string =>
-  isCut ? "cut link" : (faultRecord(kind)?.noun ?? kind);
+  isCut ? CUT_LINK : (faultRecord(kind)?.noun ?? kind);
 
 /** `the link between n1 and n2 is` */
 export const linksOf = (data: FaultData): string =>

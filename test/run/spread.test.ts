@@ -285,3 +285,16 @@ test("a sum without a version vector is not followed", () => {
   const script = [1, 2].map((value) => ({ at: "2s", client: `c${value}`, increment: "k", value }));
   expect(follow({ protocol: "counter", duration: "3s", workload: { script } }).spreads).toEqual([undefined, undefined]);
 });
+
+test.each([
+  ["cut link", { link: ["n1", "n3"], loss: "100%" }],
+  ["packet loss", { nodes: "n3", loss: "100%" }],
+])("a message that carried the write is said to be dropped by a %s", (reason, flaky) => {
+  const { spreads } = follow({
+    protocol: "quorum-store",
+    nodes: 3,
+    faults: [{ at: "1s", for: "3s", flaky }],
+    workload: { script: [{ at: "1100ms", client: "c1", to: "n1", write: "x", value: MARK }] },
+  });
+  expect(textOf(spreads[0])).toMatch(new RegExp(`dropped[^(]*\\(${reason}\\)`));
+});

@@ -8,6 +8,7 @@ import type { TraceEvent } from "../../trace/event.ts";
 import type { DataStory } from "../../explain/data/story.ts";
 import type { LongerRun } from "../../explain/data/stuck.ts";
 import { countOf, formatCount, formatInstant, listOf } from "../../explain/index.ts";
+import { CUT_LINK } from "../../explain/links.ts";
 import { turnsBefore } from "../../explain/reading.ts";
 import type { FailureStory, Step, Summary } from "../../explain/steps/index.ts";
 import type { Told } from "../../explain/way.ts";
@@ -278,9 +279,10 @@ function howItCame(
     : `It traces back to ${needed.length} faults, and disappears without any one of them: ${needed.join("; ")}.`;
 }
 
-function faultPhrase({ name, fault, nodes, fromNs }: FaultResult): string {
+function faultPhrase({ name, fault, nodes, fromNs, isCutLink }: FaultResult): string {
   const targets = nodes.length === 0 ? "" : `on ${listOf(nodes)} `;
-  return `${name === fault ? `the ${fault} fault` : `the fault “${name}”`} ${targets}at ${formatInstant(fromNs)}`;
+  const kind = isCutLink ? CUT_LINK : `${fault} fault`;
+  return `${name === fault ? `the ${kind}` : `the fault “${name}”`} ${targets}at ${formatInstant(fromNs)}`;
 }
 
 /** A sentence with more of them is a list. */

@@ -2,6 +2,7 @@
 import { firstWhere } from "../../record/copies/notes.ts";
 import { ELECTED, withinPart } from "../../record/leaders.ts";
 import type { EventKind, TraceEvent, TraceSink } from "../../trace/event.ts";
+import { CUT_LINK, isCutLink } from "../links.ts";
 import { endpointName, type Names } from "../names.ts";
 
 /** Later events are left out. These take about 30 MB. */
@@ -50,6 +51,8 @@ export class CausalTrace implements TraceSink {
   #times = new Float64Array(4096);
   readonly #kinds: EventKind[] = [];
   readonly #eventNames: string[] = [];
+  /** The faults that cut a link. The trace records their drops as ordinary packet loss. */
+  readonly #cutLinks = new Set<number>();
   readonly #reasons = new Map<number, string>();
   /** By pair of endpoints: the events at which a packet between them was lost. */
   readonly #losses = new Map<number, number[]>();
@@ -88,7 +91,8 @@ export class CausalTrace implements TraceSink {
   }
 
   #note({ id, kind, node, peer, name, reason, fault, data }: TraceEvent): void {
-    if (kind === "drop") this.#reasons.set(id, reason);
+    if (kind === "fault" && isCutLink(name, Object(data))) this.#cutLinks.add(fault);
+    if (kind === "drop") this.#reasons.set(id, reason === "loss" && this.#cutLinks.has(fault) ? CUT_LINK : reason);
     else if (kind === "fault") this.faults.set(fault, id);
     else if (kind === "send" && Object(data).type === REDIRECT) this.#reasons.set(id, REDIRECT);
     else if (kind === "crash" || kind === "pause" || kind === "resume") this.stops.push(this.at(id)!);
