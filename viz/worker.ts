@@ -101,7 +101,6 @@ async function open(file: TraceFile, modules?: readonly CarriedModule[]): Promis
 }
 
 async function begin(ask: Extract<Ask, { type: "open" | "run" }>): Promise<void> {
-  const began = performance.now();
   try {
     if (ask.type === "open") useModules(ask.modules);
     const isExported = location.protocol === "blob:";
@@ -109,7 +108,7 @@ async function begin(ask: Extract<Ask, { type: "open" | "run" }>): Promise<void>
       : isExported ? joined(chunksOf(ask, reportProgress)) : traceOf(ask, reportProgress);
     const data = await open(made ?? (ask as Extract<Ask, { type: "open" }>).trace, ask.modules);
     const { activity, flights, operations, rows, time } = data;
-    send({ type: "opened", data, tookMs: performance.now() - began, trace: made }, buffersOf(time, flights, operations, activity, ...rows));
+    send({ type: "opened", data, trace: made }, buffersOf(time, flights, operations, activity, ...rows));
   } catch (error) {
     send({ type: "failed", title: titleOf(error, ask.type), message: complaintOf(error) ?? (error instanceof Error ? error.message : String(error)) });
   }

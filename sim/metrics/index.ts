@@ -35,7 +35,6 @@ export * from "./catalogue.ts";
 export type { Cost, CostLine, Prices } from "./cost.ts";
 export { declaredInfos, declareMetrics, DECLARED_METRIC, labelledInfo, type Course, type Series } from "./declared.ts";
 export { PART_METRIC, partInfos } from "./parts.ts";
-export type { FaultCost } from "./faults.ts";
 export type { MetricInfo, MetricMoment, MetricUnit, MetricValues } from "./metric.ts";
 
 const ofOutages = Object.entries(metrics).filter(([, { kind }]) => kind === "outage");

@@ -28,7 +28,7 @@ import { isClockJump } from "../world/faults/skew.ts";
 import { listFaults, type ListedFault } from "../scenario/cluster/fault-list.ts";
 import { groupBy } from "../data/group-by.ts";
 
-export type { RunHost, RunOptions } from "./options.ts";
+export type { RunOptions } from "./options.ts";
 
 export interface RunOutcome {
   /** What `run --json` prints, but for the wall time and the files. */

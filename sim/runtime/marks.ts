@@ -51,11 +51,6 @@ export interface Mark extends MarkId {
   readonly connection?: number | undefined;
 }
 
-export const idOf = ({ node, boot, index, process, thread, call, atNs }: MarkId): MarkId => ({
-  ...{ node, boot, index },
-  ...{ process, thread, call, atNs },
-});
-
 export interface StackFrame {
   /** For the user's code, relative to the scenario's folder if it is there. Empty if the program does not say. */
   readonly file: string;

@@ -41,7 +41,7 @@ export type Ask =
 /** Worker to page. */
 export type Answer =
   | { readonly type: "progress"; readonly events: number; readonly share: number }
-  | { readonly type: "opened"; readonly data: RunData; readonly tookMs: number; /** Of a run that was made here: its trace file. */ readonly trace:
+  | { readonly type: "opened"; readonly data: RunData; /** Of a run that was made here: its trace file. */ readonly trace:
       Blob | Uint8Array<ArrayBuffer> | undefined }
   | { readonly type: "failed"; readonly title: string; readonly message: string; /** Of the question that will have no answer. */ readonly unanswered?: number }
   | { readonly type: "compared"; readonly compared: Compared }

@@ -138,7 +138,7 @@ const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = 
   "shared-transaction": ({ write, end }) =>
     `Shared transaction: ${who(write)}'s write ${at(write)} ran on a connection whose transaction ${who(end)} ${write.fate === "rolledBack" ? "rolled back" : "committed"} ${at(end)}.`,
   "outside-transaction": ({ write, failed }) =>
-    `Write outside its transaction: ${who(write)} wrote ${itemOf(write)} at ${framesText(write, true)} on another connection, so that stayed when its transaction, which wrote ${itemOf(failed)} ${at(failed)}, ${failed.fate === "rolledBack" ? "was rolled back" : "did not commit"}.`,
+    `Write outside its transaction: ${who(write)} wrote ${itemOf(write)} at ${framesText(write)} on another connection, so that stayed when its transaction, which wrote ${itemOf(failed)} ${at(failed)}, ${failed.fate === "rolledBack" ? "was rolled back" : "did not commit"}.`,
   "skipped-row": ({ read, otherWrite }) =>
     `Cursor skipped a row: ${who(read)} read ${itemOf(read)} ${at(read)} before the row that ${who(otherWrite)} had inserted ${at(otherWrite)} was committed. Later reads began further on, and never returned it.`,
   retry: retryText,

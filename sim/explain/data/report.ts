@@ -67,7 +67,7 @@ function rowsOf(story: DataStory, steps: readonly DataStep[]): string[] {
   return steps.flatMap((step, at) => {
     const start = `  ${times[at]?.padStart(timeWidth)}  ${gutterOf(step, story)}  `;
     const [action, outcome] = actionOf(step, story);
-    const frames = framesText(step, true);
+    const frames = framesText(step);
     const end = `${outcome && ` ${outcome}`}${frames && `  [${frames}]`}`;
     const room = step.type === "fault" ? 2 * WIDTH : Math.max(MIN_ACTION, WIDTH - start.length - end.length);
     const seen = seenText(step, steps);

@@ -158,8 +158,8 @@ function briefFrames(frames: readonly string[], helpers: number): readonly strin
 }
 
 /** `db.js:4 ← api.js:15 ← api.js:28`: each line is called from the next. A folder is not repeated. */
-export function framesText({ frames, helpers = 0 }: DataStep, isBrief = false): string {
-  const shown = isBrief ? briefFrames(frames, helpers) : frames;
+export function framesText({ frames, helpers = 0 }: DataStep): string {
+  const shown = briefFrames(frames, helpers);
   const folder = shown[0]?.replace(/[^/]*$/, "") ?? "";
   return shown
     .map((frame, at) => (at > 0 && frame.startsWith(folder) ? frame.slice(folder.length) : frame))

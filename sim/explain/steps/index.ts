@@ -20,7 +20,6 @@ import { Survey } from "./survey.ts";
 
 export type { MetricCourse } from "./course.ts";
 export type {
-  Limit,
   MetricSubject,
   RowLine,
   RunFacts,

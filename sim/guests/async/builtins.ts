@@ -128,9 +128,6 @@ export const refusedMembers: { readonly [module: string]: string } = {
 
 export const withoutPrefix = (name: string): string => (name.startsWith("node:") ? name.slice("node:".length) : name);
 
-export const isSupported = (name: string): name is SupportedModule =>
-  (supportedModules as readonly string[]).includes(name);
-
 /** Without the modules that need the prefix `node:`. */
 export const builtinModules: ReadonlySet<string> = new Set(
   [...supportedModules, ...Object.keys(refusedMembers)].filter((name) => name !== "sqlite" && name !== "test").sort(),

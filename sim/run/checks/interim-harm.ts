@@ -10,14 +10,12 @@ export interface Harm {
   readonly name: string;
   readonly metric: EventMetric;
   readonly count: number;
-  readonly firstNs: number;
 }
 
 export class InterimHarm implements TraceSink {
   readonly takesRoutine = false;
   readonly #metrics: readonly (readonly [string, EventMetric])[];
   readonly #declared: Declared;
-  readonly #firstNs = new Map<string, number>();
 
   constructor({ protocol, world }: Scenario) {
     this.#metrics = Object.entries(protocol.metrics ?? {}).filter(
@@ -30,14 +28,12 @@ export class InterimHarm implements TraceSink {
     if (this.#metrics.length === 0 || (event.kind !== "emit" && event.kind !== "crash")) return;
     if (event.kind === "emit") this.#declared.emit(event);
     else this.#declared.follow("crash", event);
-    for (const [name] of this.#metrics)
-      if (!this.#firstNs.has(name) && this.#declared.countOf(name) > 0) this.#firstNs.set(name, event.time);
   }
 
   found(): Harm[] {
     return this.#metrics.flatMap(([name, metric]) => {
-      const firstNs = this.#firstNs.get(name);
-      return firstNs === undefined ? [] : [{ name, metric, count: this.#declared.countOf(name), firstNs }];
+      const count = this.#declared.countOf(name);
+      return count === 0 ? [] : [{ name, metric, count }];
     });
   }
 }

@@ -54,7 +54,7 @@ test("a POST is a read only if its path names one", () => {
 });
 
 test("the short form of a stack keeps the caller of a wrapper around a shared helper", () => {
-  const brief = (frames: string): string => framesText({ frames: frames.split(" "), helpers: 1 } as never, true);
+  const brief = (frames: string): string => framesText({ frames: frames.split(" "), helpers: 1 } as never);
   expect(brief("db.js:6 api.js:5 api.js:16 db.js:15")).toBe("db.js:6 ← api.js:5 ← api.js:16");
   expect(brief("db.js:6 api.js:19 http.js:9")).toBe("db.js:6 ← api.js:19");
 });

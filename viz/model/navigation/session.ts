@@ -40,7 +40,6 @@ export class Session {
   #chosenStep = -1;
   /** The id of the operation whose card is open. */
   operation: number | undefined;
-  hoveredEvent: number | undefined;
   readonly mechanisms: Mechanisms;
   /** What the selected step or operation needs explained, until the moment leaves it. */
   #query: MechanismQuery | undefined;

@@ -71,7 +71,7 @@ function rowOf(step: DataStep, { lanes, steps }: DataStory, columns: Columns): S
     to: target ?? from,
     label: readerOf(step) + text,
     change: withSeen(outcome, step, steps),
-    place: framesText(step, true),
+    place: framesText(step),
     stack,
     site: step.helpers,
     noLine: noLine && NO_LINE[noLine],

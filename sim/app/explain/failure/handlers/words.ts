@@ -103,11 +103,11 @@ function readLines(call: Call, { slice, events }: Wording): string[] {
   return writes.length === 0 ? [["no change", ...read].join("; ")] : read;
 }
 
-function changeLines(call: Call, { protocol }: Wording, writes = call.writes): string[] {
+function changeLines(call: Call, { protocol }: Wording): string[] {
   const { durable = [] } = codeOf(protocol, call);
   const loss = (write: Write): string =>
     !isLost(write, call) ? "" : durable.includes(write.field) ? " (lost: not on disk)" : " (lost: volatile)";
-  return writes.map((write) => changeText(write) + loss(write));
+  return call.writes.map((write) => changeText(write) + loss(write));
 }
 
 export function replyText({ type, value, error, to, ...rest }: { readonly [field: string]: any }): string {
