@@ -1,11 +1,11 @@
 /** Applies each run's checks to the other run too, and finds the settings that differ. Only the worker imports this. */
 import { equal } from "../../sim/data/equal.ts";
 import { driveToEnd } from "../../sim/run/drive.ts";
+import { expectationsOf } from "../../sim/run/lean.ts";
 import { upgradedResult } from "../../sim/scenario/outcome/stored-result.ts";
 import { isLevel } from "../../sim/scenario/format/index.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import { flowText } from "../../sim/scenario/reading/written.ts";
-import type { Expectation, Scenario } from "../../sim/scenario/scenario.ts";
 import type { Trace } from "../../sim/trace/decode.ts";
 import type { TraceHeader } from "../../sim/trace/event.ts";
 import type { Check } from "../model/narrative/outcome.ts";
@@ -87,8 +87,3 @@ function rerunWith(name: string, own: TraceHeader, other: TraceHeader, { digest 
     return undefined;
   }
 }
-
-const expectationsOf = ({ expect, promised = [] }: Scenario): Expectation[] => [
-  ...expect,
-  ...promised.map(({ expectation }) => expectation),
-];

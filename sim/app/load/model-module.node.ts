@@ -3,6 +3,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname, extname, resolve } from "node:path";
 import type { PlannedModule } from "../../campaign/jobs/job.ts";
 import { defineModel, type Model, type ModelDefinition } from "../../check/index.ts";
+import { isOwnModel } from "../../scenario/protocol/own-model.ts";
 import { didYouMean, InputError } from "../../scenario/reading/diagnostics.ts";
 import { UsageError } from "../../input/usage-error.ts";
 import { moduleExtensions } from "../../input/module-name.ts";
@@ -49,20 +50,16 @@ function modelOf(exports: Exports, bundle: Bundle): Model {
   const complain = (message: string, hint?: string): never => {
     throw new InputError([diagnosticAt(undefined, bundle, message, hint)]);
   };
-  const names = Object.hasOwn(exports, "default") ? ["default"] : Object.keys(exports).filter((name) => isModel(exports[name]) || isDefinition(exports[name]));
+  const names = Object.hasOwn(exports, "default") ? ["default"] : Object.keys(exports).filter((name) => isOwnModel(exports[name]) || isDefinition(exports[name]));
   const found = exports[names[0] ?? ""];
   if (names.length > 1) return complain(`the module exports several models: ${names.join(", ")}`, "Make one of them the default export.");
-  if (isModel(found)) return found;
+  if (isOwnModel(found)) return found;
   if (found === undefined) return complain("the module exports no model", "Export one: export default defineModel({ name, initial, next(state, operation) { return [ … ] } })");
   try {
     return defineModel(found as ModelDefinition);
   } catch (error) {
     return complain((error as Error).message, "A model is { name, initial, next(state, operation) { return [ … ] } }.");
   }
-}
-
-function isModel(value: unknown): value is Model {
-  return typeof value === "object" && value !== null && "specify" in value && "misfit" in value;
 }
 
 function isDefinition(value: unknown): boolean {

@@ -1,5 +1,6 @@
 /** A time axis that folds a mechanism's long waits, so that 5 ms of messages stay legible after 9 s of silence. */
 import { sum } from "../../../data/sum.ts";
+import { lengthOf } from "../../../metrics/outages/outage.ts";
 import { spreadSegments } from "../../spread/axis.ts";
 import type { Period } from "../model.ts";
 import { FEW_MISSING, type Mechanism } from "./model.ts";
@@ -18,8 +19,6 @@ export interface AxisSegment extends Period {
   readonly start: number;
   readonly end: number;
 }
-
-const lengthOf = ({ fromNs, untilNs }: Period): number => untilNs - fromNs;
 
 function periodsOf(mechanism: Mechanism, flightNs: number) {
   const { messages, syncs, timers, timeNs, operations, cause, isLostElection } = mechanism;
