@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { headlineOfFacts, inOrderOfImportance, inWordsOfFacts } from "../../sim/explain/facts/headline.ts";
 import type { Fact } from "../../sim/explain/facts/kinds.ts";
+import { stateText } from "../../sim/explain/facts/state.ts";
 import { leaderSteps } from "../../sim/explain/list/folds.ts";
 import { inOrder, type Moment } from "../../sim/explain/list/moment.ts";
 import { harmRemark } from "../../sim/explain/remarks/remark.ts";
@@ -199,4 +200,20 @@ test("a headline names no state without a fault that reruns found necessary", as
 test("a paused member that is declared dead does not pass for another node", () => {
   const fields = { protocol: "gossip-swim", nodes: 4, workload: undefined, faults: [during({ pause: "n4" })] };
   expect(headlineOf(fields)).toBe("1 running node was declared dead");
+});
+
+test("of two successive leaders that are down together, only the later has the title", () => {
+  const faults = [
+    { at: "1s", for: "4s", crash: "leader" },
+    { at: "3s", for: "2s", crash: "leader" },
+  ];
+  const result = resultOf({ ...base, protocol: "raft", nodes: 3, faults });
+  const [first, second] = result.faults.map(({ nodes }) => nodes[0]!);
+  const names = [first, `${second} (leader)`].sort().join(" and ");
+  expect(headlineOfFacts(result.facts!).text).toContain(`while ${names} were down`);
+});
+
+test("two nodes that both led when their condition began have no title", () => {
+  const conditions = [{ type: "paused", nodes: ["n1", "n2"], titles: { n1: "leader", n2: "leader" } }];
+  expect(stateText({ conditions })).toBe(", while n1 and n2 were paused");
 });

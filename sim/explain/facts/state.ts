@@ -1,4 +1,5 @@
 /** The cluster's state when operations were harmed. It says what held at the time, and names no cause. */
+import { groupBy } from "../../data/group-by.ts";
 import { faultRecord } from "../../faults/kinds.ts";
 import { byCount, countOf, formatCount } from "../../text/units.ts";
 import { listOf } from "../value.ts";
@@ -80,10 +81,22 @@ function merged(conditions: readonly Condition[]): Condition[] {
   return [...byType.values()];
 }
 
+/** A title that several nodes had stays with the node of the latest condition, unless two nodes shared it then. */
+function withUniqueTitles(conditions: readonly Condition[]): Condition[] {
+  const holders = new Map<string, string | undefined>();
+  for (const { titles } of conditions)
+    for (const [title, nodes] of groupBy(Object.keys(titles), (node) => titles[node]!))
+      holders.set(title, nodes.length === 1 ? nodes[0] : undefined);
+  return conditions.map((one) => {
+    const titles = Object.entries(one.titles).filter(([node, title]) => holders.get(title) === node);
+    return { ...one, titles: Object.fromEntries(titles) };
+  });
+}
+
 /** `, while n1 (leader) was down`, or nothing. `some` introduces a state that not all operations met. */
 export function stateText(state: ClusterState | undefined, some?: string): string {
   if (state === undefined) return "";
-  const clauses = merged(state.conditions).map(conditionText);
+  const clauses = merged(withUniqueTitles(state.conditions)).map(conditionText);
   const text = clauses.length > MOST_CLAUSES ? `${state.conditions.length} faults were active` : clauses.join(", and ");
   return `, ${state.count === undefined ? "" : `${some ?? `${formatCount(state.count)} of them`} `}while ${text}`;
 }
