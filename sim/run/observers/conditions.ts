@@ -5,6 +5,7 @@ import { withoutMachine } from "../../platform/guard.ts";
 import { unfinishedChanges, type Conditions } from "../../record/conditions.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
+import type { TraceEvent } from "../../trace/event.ts";
 import { InSyncWatch } from "../conditions/in-sync.ts";
 import { formerReplicas, heldDeadIn, membersOf } from "../conditions/members.ts";
 import { SplitVoteWatch } from "../conditions/split-votes.ts";
@@ -22,8 +23,14 @@ export function observeConditions(run: Run): Observer | undefined {
   let watches: readonly [InSyncWatch, SplitVoteWatch, UnusedSideWatch] | undefined;
   let founders: readonly string[] = [];
   let conditions: Conditions = {};
+  // This runs for every event. Each watch has its own call, which the engine can then inline.
+  const event = (one: TraceEvent): void => {
+    watches?.[0].event(one);
+    watches?.[1].event(one);
+    watches?.[2].event(one);
+  };
   return {
-    sinks: [{ takesAnnotations: false, event: (event) => watches?.forEach((watch) => watch.event(event)) }],
+    sinks: [{ takesAnnotations: false, event }],
     start() {
       const { world } = run;
       const { faults } = run.observer(observeMetrics).fold.clients.record;
