@@ -16,6 +16,10 @@ export class LongestWaits {
   /** The clocks that have had such a refusal and no success since. A conflict does not end their wait. */
   #blocked = new Set<"all" | "reads" | "writes" | number>();
 
+  get pending(): number {
+    return this.#all.pending;
+  }
+
   /** The end of the warm-up and of the workload. Call it before the first operation. */
   measure(fromNs: number, untilNs: number): void {
     Object.assign(this.#all, { fromNs, untilNs });
