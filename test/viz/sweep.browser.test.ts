@@ -79,6 +79,17 @@ describe("the page of a sweep", () => {
     await expect.poll(async () => (await ticks()).at(-1)).toBe("5ms");
   });
 
+  browserTest("ends the axis of a share at 100%, and mentions an interval only if it draws one", async (page) => {
+    const data = pageOf(plot, [[1, 1], [1, 1]], [["a", "b"], ["only"]]);
+    const metrics = { time: { ...data.metrics["time"]!, unit: "ratio" as const } };
+    await open(page, { ...data, metrics });
+    expect((await page.locator(".axis.left text").allTextContents()).at(-1)).toBe("100%");
+    expect(await page.innerText("body")).toContain("runs, with its 95% confidence interval.");
+    const cells = data.cells.map((cell) => ({ ...cell, figures: { time: { ...cell.figures["time"]!, ci95: null } } }));
+    await open(page, { ...data, metrics, cells });
+    expect(await page.innerText("body")).not.toContain("with its 95% confidence interval");
+  });
+
   browserTest("can be read on a telephone: a drawing is scrolled, and not made tiny", async (page) => {
     await open(page, pageOf(plot, [ms(1, 2), ms(2, 3)], [["1%", "2%"], ["a"]]));
     expect((await page.locator("svg.plot").boundingBox())?.width).toBeGreaterThan(700);

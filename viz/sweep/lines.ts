@@ -41,7 +41,7 @@ export function drawLines(page: SweepPage, plot: PlotData): HTMLElement {
 
   const hasRuns = showsRuns(page, plot);
   const runsOf = ({ figures }: Point): readonly number[] => (hasRuns && figures ? figures.curve.values : []);
-  const y = upwards(curves, plot.y === "log", all.flatMap(runsOf));
+  const y = upwards(curves, plot.y === "log", all.flatMap(runsOf), unit === "ratio");
   curves.forEach(({ points: centred, colour }, at) => {
     const shift = hasRuns ? Math.min(DODGE, (3 * DODGE) / curves.length) * (at - (curves.length - 1) / 2) : 0;
     const points = centred.map((point) => ({ ...point, x: point.x + shift }));
@@ -138,7 +138,7 @@ function curvesOf(page: SweepPage, { metric, by }: PlotData, { placeOf }: Across
   return shown.map(([name, points], at) => ({ name, colour: curveColour(at, shown.length), points: points.sort((a, b) => order(a) - order(b)) }));
 }
 
-function upwards(curves: readonly Curve[], isLog: boolean, runs: readonly number[]): NumberScale {
+function upwards(curves: readonly Curve[], isLog: boolean, runs: readonly number[], isShare: boolean): NumberScale {
   const all = curves.flatMap(({ points }) => points.flatMap(({ figures }) => (figures === null ? [] : endsOf(figures))));
   const [from, to] = [min([...all, ...runs]) ?? 0, max([...all, ...runs]) ?? 1];
   const range = [HEIGHT - MARGIN.bottom, MARGIN.top];
@@ -149,7 +149,8 @@ function upwards(curves: readonly Curve[], isLog: boolean, runs: readonly number
   // A scale from nothing shows how much there is; what hardly varies far from it gets one of its own.
   const fromZero = from >= 0 && from < to * 0.7;
   const room = (to - from || Math.abs(to) || 1) * 0.08;
-  return scaleLinear([fromZero ? 0 : from - room, to + room], range).nice();
+  const low = fromZero || (isShare && from === 0) ? 0 : from - room;
+  return scaleLinear([low, isShare && to <= 1 ? Math.min(1, to + room) : to + room], range).nice();
 }
 
 function follow(box: Frame, page: SweepPage, { metric }: PlotData, curves: readonly Curve[], places: readonly number[]): void {

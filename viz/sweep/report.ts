@@ -5,7 +5,7 @@ import { drawBars, slicesOf } from "./bars.ts";
 import { drawCdf } from "./cdf.ts";
 import type { PlotData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
 import { distributionCsv, estimatesCsv, rankingCsv } from "./csv.ts";
-import { estimateName } from "./format.ts";
+import { estimateName, estimateOf } from "./format.ts";
 import { drawHeat } from "./heat.ts";
 import { drawLines, showsRuns } from "./lines.ts";
 import { fitsOverview, overviewTable } from "./overview.ts";
@@ -81,11 +81,13 @@ function plotSection(page: SweepPage, plot: PlotData): HTMLElement {
   const short = isShort ? " It ends below 100% if some runs have no value, or only a lower bound." : "";
   const order = against === undefined ? "" : ` A curve follows the values of ${page.axes[plot.by[0]!]!.path}.`;
   const scale = plot.x === "log" || plot.y === "log" ? " The scale is logarithmic." : "";
+  const hasInterval = page.cells.some(({ figures }) => figures[metric] && estimateOf(figures[metric]).ci95[0] !== null);
+  const interval = hasInterval ? ", with its 95% confidence interval" : "";
   const abouts = {
     cdf: `Each curve is the cumulative distribution over a cell's runs, with markers at the quartiles.${short}`,
-    line: `Each point is the ${estimate}, with its 95% confidence interval.${showsRuns(page, plot) ? " The dots beside it are its runs." : order}`,
+    line: `Each point is the ${estimate}${interval}.${showsRuns(page, plot) ? " The dots beside it are its runs." : order}`,
     heat: `Each field is the ${estimate}${plot.by.length < page.axes.length ? ", averaged over the other settings" : ""}.`,
-    bars: `Each bar is the ${estimate}, with its 95% confidence interval.${scale}`,
+    bars: `Each bar is the ${estimate}${interval}.${scale}`,
   } as const;
   const figure = section(
     titles[plot.kind],
