@@ -32,9 +32,14 @@ const regionsOf = (page: Page): Promise<DOMRect[]> =>
     all.map((one) => one.getBoundingClientRect().toJSON()),
   );
 
+/** By run and step: the role that takes no part, so that its nodes have no lanes. */
+const IDLE_ROLES: Record<string, Record<number, string>> = {
+  kafka: { 1: "controller", 2: "controller", 13: "broker", 14: "controller" },
+};
+
 async function checkEveryStep(page: Page, name: string): Promise<void> {
   await open(page, name);
-  const { nodes } = readTrace(journeyTrace(name)).header;
+  const { nodes, roles } = readTrace(journeyTrace(name)).header;
   const regions = await regionsOf(page);
   const steps = await page.locator(".step").all();
   const problems = new Map<string, number>();
@@ -44,7 +49,10 @@ async function checkEveryStep(page: Page, name: string): Promise<void> {
     await step.dispatchEvent("click");
     await settled(page);
     expect(await regionsOf(page)).toEqual(regions);
-    if ((await page.evaluate(nodesInLanes, nodes)) !== nodes.length) problems.set("a node has no lane", at + 1);
+    const idle = nodes.filter((_, node) => roles !== undefined && roles[node] === IDLE_ROLES[name]?.[at + 1]);
+    const shown = nodes.filter((node) => !idle.includes(node));
+    if ((await page.evaluate(nodesInLanes, shown)) !== shown.length) problems.set("a node has no lane", at + 1);
+    if ((await page.evaluate(nodesInLanes, idle)) > 0) problems.set("an idle node has a lane", at + 1);
     for (const problem of await page.evaluate(illegibleTexts)) problems.set(problem, at + 1);
   }
   expect([...problems].map(([problem, step]) => `step ${step}, ${problem}`)).toEqual([]);

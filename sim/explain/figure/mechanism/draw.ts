@@ -1,4 +1,4 @@
-/** A mechanism on its folded axis, with every node in a lane. The replay and a saved figure both draw this. */
+/** A mechanism on its folded axis. The replay and a saved figure both draw this. */
 import { fitted, termColour, Canvas } from "../canvas.ts";
 import { Frame, MARGIN } from "../frame.ts";
 import { BARS, labelsOfSpan, laneOf, sharedLanes, withJoinedValues, type Lane } from "../lanes.ts";
