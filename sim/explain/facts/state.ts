@@ -65,7 +65,7 @@ function conditionText({ type, nodes, others = [], titles }: Condition): string 
   }
   if (IMPAIRMENTS.has(type)) return `${who} had ${IMPAIRMENTS.get(type)}`;
   const links = LINKS.get(type);
-  if (links !== undefined) return `${nodes.length === 1 ? `the links of ${who}` : "some links"} ${links}`;
+  if (links !== undefined) return `${nodes.length > 0 ? `the links of ${who}` : "some links"} ${links}`;
   const where = nodes.length > 0 && nodes.length <= 2 ? ` on ${who}` : "";
   return `the ${faultRecord(type)?.noun ?? type}${where} was active`;
 }

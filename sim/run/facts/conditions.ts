@@ -22,6 +22,14 @@ interface Held {
 
 const keyOf = ({ condition: { type, nodes, others } }: Held): string => `${type} ${nodes} ${others}`;
 
+/** A fault on n2 adds nothing to one of the same kind on all nodes, and they share a clause. */
+const implies = (wide: Condition, narrow: Condition): boolean =>
+  wide.type === narrow.type &&
+  (wide.others ?? narrow.others) === undefined &&
+  narrow.nodes.length > 0 &&
+  narrow.nodes.length < wide.nodes.length &&
+  narrow.nodes.every((node) => wide.nodes.includes(node));
+
 /** Each set of conditions that held at the same time in a period, the earliest first. */
 function statesIn(all: readonly Held[], period: Span): Map<string, Condition>[] {
   const met = all.filter(({ fromNs, untilNs }) => fromNs <= period.untilNs && period.fromNs < untilNs);
@@ -131,9 +139,11 @@ export class Conditions implements TraceSink {
     if (met === undefined || met.size === 0) return {};
     // It would pass for the cause, which reruns found elsewhere.
     if (needed?.length && !held.some((one) => needed.includes(one.fault) && met.has(keyOf(one)))) return {};
-    const hasAll = (state: typeof met): boolean => [...met.keys()].every((key) => state.has(key));
+    const stated = [...met].filter(([, narrow]) => ![...met.values()].some((wide) => implies(wide, narrow)));
+    const hasAll = (state: typeof met): boolean =>
+      stated.every(([key, narrow]) => state.has(key) || [...state.values()].some((wide) => implies(wide, narrow)));
     const count = groups.reduce((sum, one) => sum + (one.states.some(hasAll) ? one.count : 0), 0);
     if (!start && 2 * count <= periods.length) return {};
-    return { state: { conditions: [...met.values()], ...(count < periods.length && { count }) } };
+    return { state: { conditions: stated.map(([, one]) => one), ...(count < periods.length && { count }) } };
   }
 }
