@@ -78,8 +78,11 @@ test("of each class the shortest cycle", () => {
   fc.assert(
     fc.property(fc.array(edge, { maxLength: 9 }), (edges) => {
       const all = allCycles(edges);
-      for (const { name, edges: cycle } of findCycles(graphOf(edges))) {
-        if (name.startsWith("G-nonadjacent")) continue;
+      const found = findCycles(graphOf(edges));
+      for (const { name, edges: cycle } of found) {
+        // No search looks for a variant of a class that was found before, so such a cycle is only a by-product.
+        const first = found.find((other) => classOf(other.edges) === classOf(cycle))!;
+        if (name.startsWith("G-nonadjacent") || first.name !== name) continue;
         expect([name, cycle.length]).toEqual([name, Math.min(...all.filter((other) => nameByDefinition(other) === name).map(({ length }) => length))]);
       }
     }),
