@@ -217,3 +217,22 @@ test("two nodes that both led when their condition began have no title", () => {
   const conditions = [{ type: "paused", nodes: ["n1", "n2"], titles: { n1: "leader", n2: "leader" } }];
   expect(stateText({ conditions })).toBe(", while n1 and n2 were paused");
 });
+
+test("a fault inside a wider one of its kind does not narrow the period that a headline counts", () => {
+  const lossy = (nodes: string, length: string) => ({ at: "2.5s", for: length, flaky: { nodes, loss: "30%" } });
+  const faults = [lossy("n2", "2s"), lossy("all", "3s")];
+  const file = { version: 2, seed: 20821128, protocol: "gossip-plumtree", duration: "10s", workload: { rate: "15/s" } };
+  const { state } = resultOf({ ...file, faults }).facts!.find(({ kind }) => kind === "stale") as any;
+  expect(state.conditions.map(({ nodes }: any) => nodes)).toEqual([["n1", "n2", "n3"]]);
+});
+
+test("a write whose concurrent rival it never met was not replaced by a later write", () => {
+  const script = [
+    { at: "1s", client: "c1", to: "n1", write: "x", value: 1 },
+    { at: "1001ms", client: "c2", to: "n2", write: "x", value: 2 },
+  ];
+  const faults = [{ at: "500ms", isolate: "n1" }];
+  const file = { version: 2, protocol: "lww-register", duration: "2s", network: { latency: "5ms" }, faults };
+  const { fates } = resultOf({ ...file, workload: { script } });
+  expect([fates!.discarded.length, fates!.overwritten]).toEqual([1, undefined]);
+});

@@ -2,6 +2,7 @@
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { FateLog } from "../../record/operations.ts";
 import { MOST_NOTES, type FateNotes } from "../../metrics/fates/record.ts";
+import { kindOf } from "../../metrics/operations.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import { groupBy } from "../../data/group-by.ts";
 import { labelled, type Labels } from "../../metrics/outages/labels.ts";
@@ -102,6 +103,20 @@ function worded(reasons: Reasons, rows: readonly number[], limits?: { least: num
   return found && { text: describeReason(found.reason), share: found.share };
 }
 
+/** How many of the discarded writes lost to a write that began after their acknowledgement. */
+function countOverwritten(discarded: FateNotes["discarded"], log: FateLog, hasCopies: boolean): number {
+  if (discarded.length === 0) return 0;
+  const writes = log.rowsBetween(0).filter((row) => kindOf(log.names[row]!) === "writes");
+  const lastByKey = new Map(writes.map((row) => [log.keys[row], log.ids[row]!]));
+  return discarded.filter(({ id, winner }) => {
+    const row = log.rowOf(id) ?? -1;
+    // With the replicas' states, a write without a winner was never compared with another. Either a later one replaced
+    // it, or the run ended before it met a concurrent one.
+    const rival = winner ?? (hasCopies ? lastByKey.get(log.keys[row]) : undefined);
+    return rival !== undefined && rival > log.endEvents[row]!;
+  }).length;
+}
+
 function notesOf(run: Run, reasons: Reasons): FateNotes {
   const byRow = new Map(Array.from(reasons.waits.keys(), (row) => [row, worded(reasons, [row])?.text]));
   const { protocol } = run.scenario;
@@ -112,10 +127,7 @@ function notesOf(run: Run, reasons: Reasons): FateNotes {
   const late = [...log.late].map((row) => ({ id: log.ids[row]!, ending: log.endings[row]!, endNs: log.endsNs[row]! }));
   const byText = groupBy(explained.slice(0, MOST_NOTES), (row) => byRow.get(row)!);
   const copies = copiesOf(run, log);
-  // With the replicas' states, a write without a winner was never compared with another: a later one replaced it.
-  const overwritten = discarded.filter(({ id, winner }) =>
-    winner === undefined ? copies !== undefined : winner > log.endEvents[log.rowOf(id) ?? -1]!,
-  ).length;
+  const overwritten = countOverwritten(discarded, log, copies !== undefined);
   const ranges = (ids: readonly number[]) => rangesOf(ids, (id) => log.rowOf(id));
   return {
     rules: Object.fromEntries(Object.entries(rules).filter(([, value]) => value !== undefined && value !== Infinity)),
