@@ -60,7 +60,7 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
     const others = ["sim", "viz", "test"].flatMap((name) => readdirSync(join(installed, name), { recursive: true, encoding: "utf8" }))
       .filter((name) => name.includes(".") && !/^(guests\/programs\/native|services\/servers\/examples)\//.test(name));
     expect(new Set(others.map((name) => basename(name).replace(/.*\.(png|svg)$/, "a picture").replace(/.*\.md$/, "a page")))).toEqual(new Set(["a page", "protocol.ts", "swarm.ts",
-      "client.ts", "drawn.ts", "live.ts", "metric.ts", "work.ts",
+      "client.ts", "drawn.ts", "live.ts", "metric.ts", "timeline.ts", "work.ts",
       "client-side.ts", "sentences.ts", "shape.ts", "a picture", "assessment.css", "document.css", "tokens.css"]));
   });
 
