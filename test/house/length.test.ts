@@ -2,7 +2,7 @@ import { parseSync, Visitor } from "vite";
 import { expect, test } from "vitest";
 import { codeOf, read, sourceFiles } from "./source.ts";
 
-/** A function fits a screen. */
+/** A function fits a screen. Every limit counts only lines with code: comments and blank lines are free. */
 const SCREEN = 50;
 /** A file holds one idea. */
 const FILE = 500;
@@ -17,15 +17,29 @@ interface Piece {
   readonly length: number;
 }
 
+/** For each line of a source, whether it has anything besides comments and white space. */
+function linesWithCode(file: string, text: string): boolean[] {
+  let code = "";
+  for (const { start, end } of parseSync(file, text).comments) {
+    code += text.slice(code.length, start) + text.slice(start, end).replace(/[^\n]/g, " ");
+  }
+  code += text.slice(code.length);
+  return code.split("\n").map((line) => line.trim() !== "");
+}
+
+const lengthOf = (file: string): number => linesWithCode(file, read(file)).filter(Boolean).length;
+
 /** Named functions, methods and functions assigned to a name. The length includes the signature, wrapped or not. */
 function functionsIn(file: string, text: string): Piece[] {
   const starts = [0, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)];
   const lineAt = (offset: number): number => starts.findLastIndex((start) => start <= offset) + 1;
+  const hasCode = linesWithCode(file, text);
   const found: Piece[] = [];
   const add = (name: any, body: any): void => {
     if (name == null || !/^(Arrow)?Function(Declaration|Expression)$/.test(body?.type ?? "")) return;
     const line = lineAt(name.start);
-    found.push({ file, line, name: text.slice(name.start, name.end), length: lineAt(body.end) - line + 1 });
+    const length = hasCode.slice(line - 1, lineAt(body.end)).filter(Boolean).length;
+    found.push({ file, line, name: text.slice(name.start, name.end), length });
   };
   new Visitor({
     FunctionDeclaration: (node) => add(node.id, node),
@@ -52,8 +66,8 @@ test(`no function is longer than ${SCREEN} lines: split it by idea`, () => {
 });
 
 test(`no file is longer than ${FILE} lines: split it by idea`, () => {
-  const long = files.map((file) => ({ file, length: read(file).split("\n").length })).filter(({ length }) => length > FILE);
-  expect(long.map(({ file, length }) => `${file} has ${length} lines`)).toEqual([]);
+  const long = files.filter((file) => read(file).split("\n").length > FILE && lengthOf(file) > FILE);
+  expect(long.map((file) => `${file} has ${lengthOf(file)} lines`)).toEqual([]);
 });
 
 test("the measure finds functions and methods", () => {
@@ -67,8 +81,13 @@ test("the measure includes wrapped signatures", () => {
   expect(found).toEqual([["a", 4], ["b", 4], ["constructor", 2]]);
 });
 
+test("the measure ignores comments and blank lines, but not a string that looks like a comment", () => {
+  const text = "function a() {\n  // é\n\n  /* b\n   */\n  f(); // c\n  return `\n// d\n`;\n}";
+  expect(functionsIn("sample.ts", text).map(({ length }) => length)).toEqual([6]);
+});
+
 test(`no verifier is longer than ${VERIFIER} lines`, () => {
   const verifiers = files.filter((file) => VERIFIERS.test(file));
   expect(verifiers).toEqual(expect.arrayContaining(["sim/check/verify/order.ts", "sim/check/transactions/verify.ts", "sim/check/messages/verify.ts"]));
-  expect(verifiers.filter((file) => read(file).split("\n").length >= VERIFIER)).toEqual([]);
+  expect(verifiers.filter((file) => lengthOf(file) >= VERIFIER)).toEqual([]);
 });

@@ -2,6 +2,9 @@
  * `npm run lint`: runs oxlint and checks the formatting of every source file, except those in unformatted.txt, which are
  * older than both tools. If you move one of those, change its line there.
  *
+ * oxlint-readable.json has three more rules, for every file but those in exempt.txt. That list only shrinks: remove a
+ * file from it when you rewrite the file, and never add one.
+ *
  *     --list          prints the file names and exits
  *     --format        rewrites the files with the formatter (`npm run format`)
  *
@@ -43,8 +46,15 @@ function runTool(name, args, files) {
 
 const format = (files, mode) => runTool("oxfmt", ["-c", here("../../.oxfmtrc.json"), mode], files);
 
+const oxlint = (files, config) => runTool("oxlint", ["-c", here(config), "--deny-warnings"], files);
+
+const listedIn = (list) => new Set(readFileSync(`test/house/${list}`, "utf8").split(/\r?\n/));
+
 function lint(files) {
-  const linted = runTool("oxlint", ["-c", here("oxlint.json"), "--deny-warnings"], files);
+  const exempt = listedIn("exempt.txt");
+  const readable = files.filter((file) => !exempt.has(file));
+  const linted = Math.max(oxlint(files, "oxlint.json"), oxlint(readable, "oxlint-readable.json"));
+
   const formatted = format(files, "--list-different");
   if (formatted === 1) console.error("\nThe files above are not formatted. Run `npm run format`.");
   return Math.max(linted, formatted);
@@ -57,7 +67,7 @@ try {
       format: { type: "boolean", default: false },
     },
   });
-  const old = new Set(readFileSync("test/house/unformatted.txt", "utf8").split(/\r?\n/));
+  const old = listedIn("unformatted.txt");
   const files = sourcesIn(".").filter((file) => !old.has(file));
   if (values.list) for (const file of files) console.log(file);
   else if (files.length > 0) process.exitCode = values.format ? format(files, "--write") : lint(files);
