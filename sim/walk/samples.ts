@@ -1,6 +1,7 @@
 /** Converts a timed walk into the samples that make the simulator repeat it. */
 import type { Topology } from "../runtime/topology.ts";
-import { choiceOf, timerOf, type Sample, type SampleListener } from "../world/timing.ts";
+import { choiceOf, timerOf } from "../world/pinned-streams.ts";
+import type { Sample, SampleListener } from "../world/timing.ts";
 import type { Pending } from "./agenda.ts";
 import type { Transcript } from "./moves.ts";
 

@@ -1,5 +1,5 @@
 /** Turns the samples of a run into pins, so that a run with fewer operations or faults keeps the timing of the rest. */
-import { subjectKey, type Sample, type SampleListener, type Subject } from "../../world/timing.ts";
+import { subjectKey, type Sample, type SampleListener, type SampleSubject } from "../../world/timing.ts";
 import { timeText, type Fields } from "./data.ts";
 
 /** How far a pin reaches from its sample, at most. Within that, it reaches halfway to the subject's next sample. */
@@ -22,7 +22,7 @@ export interface Loss {
 }
 
 export class Recording {
-  readonly #tracks = new Map<string, { readonly subject: Subject; readonly instants: Instant[] }>();
+  readonly #tracks = new Map<string, { readonly subject: SampleSubject; readonly instants: Instant[] }>();
 
   readonly listener: SampleListener = (subject, timeNs, sample) => {
     const key = subjectKey(subject);
@@ -82,7 +82,7 @@ function withResetsMerged(instants: readonly Instant[]): Instant[] {
   return merged.reverse();
 }
 
-function fieldsOf(subject: Subject, { value, isLost, duplicateNs }: Sample): Fields {
+function fieldsOf(subject: SampleSubject, { value, isLost, duplicateNs }: Sample): Fields {
   const { node } = subject;
   switch (subject.kind) {
     case "message":

@@ -3,7 +3,7 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { isProgram } from "../../runtime/program.ts";
 import { OPERATOR } from "../../runtime/topology.ts";
 import { lookerAt } from "../../world/endpoints.ts";
-import type { Pin, Subject } from "../../world/timing.ts";
+import type { Pin, SampleSubject } from "../../world/timing.ts";
 import type { ScenarioFile, TimingFile } from "../file.ts";
 import { misspelt } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
@@ -72,7 +72,7 @@ export function pinOf(item: TimingFile): Pin {
   };
 }
 
-function subjectOf({ node = "", to = "", message, timer, choice, work }: TimingFile): Subject {
+function subjectOf({ node = "", to = "", message, timer, choice, work }: TimingFile): SampleSubject {
   if (message !== undefined) return { kind: "message", node, to, name: message };
   if (work !== undefined) return { kind: work, node };
   return timer === undefined ? { kind: "choice", node, name: choice ?? "" } : { kind: "timer", node, name: timer };

@@ -1,5 +1,21 @@
+/**
+ * The simulated host of one node: it gives the node's `Runtime` a virtual clock, timers, a CPU and a disk. The base class
+ * `Node` tracks which faults keep it down or paused, and `diary` records its events.
+ *
+ * Every input (a message, a timer, a finished sync) waits until the CPU is free, and then goes through `handle`. This is
+ * what follows when a handler calls `ctx.persist()` and then `ctx.send()`:
+ *
+ * 1. The context only collects both as effects, and `Runtime.step` returns them when the handler has returned.
+ * 2. `handle` records the node's new state (`World.onChanged`), and then calls `Runtime.performAll`.
+ * 3. `Durability` puts the durable fields in the write buffer, starts a sync, and holds the message back.
+ * 4. `Storage` samples the disk's latency. When the sync ends, `Durability` releases the message to `Post.send`.
+ * 5. At the receiver, `deliver` turns the message into the next input. After each handler's effects, `World.onHandled`
+ *    checks the invariants.
+ *
+ * `cause` is always the id of a trace event, and `fault` the index of a fault, or -1 for none.
+ */
 import type { DiskError } from "../../protocol.ts";
-import type { Origin } from "../../runtime/context.ts";
+import type { Asked, Origin } from "../../runtime/context.ts";
 import { originAt, type Choices, type Host, type HostEffect, type Input, type Marker } from "../../runtime/host.ts";
 import { SIGTERM, socketsOf, type Orchestrator, type Packet } from "../../runtime/process.ts";
 import { programOf, STOP } from "../../runtime/program.ts";
@@ -21,9 +37,9 @@ import { appliedWork, survivors, workOf } from "./interrupted-work.ts";
 import type { SimulatedNodeWorld } from "./node-world.ts";
 import { NO_RESETS, refusalAt, resetsOf } from "./resets.ts";
 
-/** The simulated host of one runtime: it provides a virtual clock, timers, a CPU and a disk. */
 export class SimulatedNode extends Node implements Host {
   readonly isStrict: boolean;
+  /** Whether its last crash lost the writes that were not synced. */
   lostUnsynced = false;
   diskWipes = 0;
   /** The first crash that lost a change to durable fields which no `persist()` had captured. */
@@ -32,31 +48,40 @@ export class SimulatedNode extends Node implements Host {
   readonly usage = { clock: false, disk: false, signal: false };
   readonly storage: Storage;
   readonly cpu: Cpu;
+  /** Crashes that wait for their moment: between two effects of a handler, or during a sync. */
   readonly ambushes: Ambushes;
   readonly #world: SimulatedNodeWorld;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #runtime: Runtime;
+  /** The packets that tell its peers that their connections have ended, since its last crash. */
   #resets = NO_RESETS;
   /** The fault that has sent SIGTERM to the running process. */
   #stoppedBy: number | undefined;
 
+  /** `original` is given when the world is being copied. */
   constructor(world: SimulatedNodeWorld, index: number, clock: Clock, original?: SimulatedNode) {
     super(world, index);
-    if (original !== undefined) this.continueFrom(original);
     this.isStrict = world.isStrict;
-    this.lostChange = original?.lostChange;
-    Object.assign(this.usage, original?.usage);
-    this.#stoppedBy = original && original.#stoppedBy;
-    this.#resets = original ? original.#resets : NO_RESETS;
     this.#world = world;
     this.#clock = clock;
-    this.#timers = original ? original.#timers.copy(world, clock) : new Timers(world, index, clock);
-    const [storageHost, cpuHost, ambushHost] = [this.#storageHost(), this.#cpuHost(), this.#ambushHost()];
-    this.storage =
-      original?.storage.copy(world, storageHost, this.diary) ?? new Storage(world, storageHost, this.diary);
-    this.cpu = original?.cpu.copy(world, cpuHost) ?? new Cpu(world, cpuHost);
-    this.ambushes = original?.ambushes.copy(world, ambushHost) ?? new Ambushes(world, ambushHost);
+
+    if (original === undefined) {
+      this.#timers = new Timers(world, index, clock);
+      this.storage = new Storage(world, this.#storageHost(), this.diary);
+      this.cpu = new Cpu(world, this.#cpuHost());
+      this.ambushes = new Ambushes(world, this.#ambushHost());
+    } else {
+      this.continueFrom(original);
+      this.lostChange = original.lostChange;
+      Object.assign(this.usage, original.usage);
+      this.#stoppedBy = original.#stoppedBy;
+      this.#resets = original.#resets;
+      this.#timers = original.#timers.copy(world, clock);
+      this.storage = original.storage.copy(world, this.#storageHost(), this.diary);
+      this.cpu = original.cpu.copy(world, this.#cpuHost());
+      this.ambushes = original.ambushes.copy(world, this.#ambushHost());
+    }
     this.#runtime = new Runtime(world.topology, index, this, this.storage, original && original.#runtime);
   }
 
@@ -89,72 +114,94 @@ export class SimulatedNode extends Node implements Host {
     return this.#runtime.actor;
   }
 
-  // Starting and stopping
+  // Booting and crashing
 
-  /** A node with a damaged disk stays down if its protocol's recovery is `halt`. */
   boot(cause: number, fault: number): void {
-    const flaws = this.storage.found();
-    const recovery = flaws.length === 0 ? undefined : this.#runtime.recovery;
+    const damage = this.storage.found();
+    const recovery = damage.length === 0 ? undefined : this.#runtime.recovery;
     if (recovery === "halt") {
-      this.storage.recover(recovery, flaws, cause);
+      // The protocol refuses to start from a damaged disk.
+      this.storage.recover(recovery, damage, cause);
       return this.keepDown(DAMAGED);
     }
+
     const event = this.onBooted(cause, fault);
-    if (recovery !== undefined) this.storage.recover(recovery, flaws, event);
+    if (recovery !== undefined) this.storage.recover(recovery, damage, event);
     this.storage.mount();
     for (const packet of this.#resets.atBoot) this.#sendPacket(packet, event);
+
     this.handle({ type: "boot" }, originAt(event));
-    if (this.isUp) this.#runtime.actor.unsaved(); // The first call records the initial state.
-    if (this.#world.isClient(this.index) && this.isUp) this.#world.clientAt(this.index).onBoot();
+    if (!this.isUp) return;
+    this.#runtime.actor.unsaved(); // The first call records the initial state.
+    if (this.#world.isClient(this.index)) this.#world.clientAt(this.index).onBoot();
   }
 
+  /** Returns the id of the crash's event. */
   protected crash(crash: Crash): number {
-    const fields = crash.reason === "" ? this.#runtime.actor.unsaved() : [];
-    if (fields.length > 0) this.lostChange ??= { timeNs: this.#world.now, fields };
+    // A crash has a reason if the process ended by itself, or was stopped at a special moment.
+    const unpersistedFields = crash.reason === "" ? this.#runtime.actor.unsaved() : [];
+    if (unpersistedFields.length > 0) this.lostChange ??= { timeNs: this.#world.now, fields: unpersistedFields };
     this.#interruptWork();
+
     const event = this.onCrashed(crash);
     this.#timers.clear();
-    this.lostUnsynced = crash.lose !== "nothing";
-    if (crash.lose === "disk") this.diskWipes += 1;
-    this.storage.crash(crash.lose, crash.stream ?? "");
+    this.#crashDisk(crash.lose, crash.stream ?? "");
     this.storage.crashGuestFiles(crash, this.steadyNow, event);
     this.cpu.crash(crash.fault);
     this.ambushes.onCrash();
     this.#runtime.stop();
-    this.#world.onRunningChanged(this, event, crash.lose === "nothing");
+
+    const isMachineUp = crash.lose === "nothing";
+    this.#world.onRunningChanged(this, event, isMachineUp);
     this.#stoppedBy = undefined;
-    this.#resets = resetsOf(this.#world, this.index, this.#runtime.actor, crash.lose === "nothing");
+    this.#resets = resetsOf(this.#world, this.index, this.#runtime.actor, isMachineUp);
     for (const packet of this.#resets.atOnce) this.#sendPacket(packet, event);
     return event;
   }
 
+  #crashDisk(lose: Loss, stream: string): void {
+    this.lostUnsynced = lose !== "nothing";
+    if (lose === "disk") this.diskWipes += 1;
+    this.storage.crash(lose, stream);
+  }
+
+  /** Work in progress may have had its outside effect before the crash. `interrupted-work.ts` has the rule. */
   #interruptWork(): void {
     const { protocol } = this.#runtime.actor;
-    for (const timer of appliedWork(protocol, this.#timers, () => this.#world.streams.get(`${this.id}/interrupted`))) {
+    const stream = () => this.#world.streams.get(`${this.id}/interrupted`);
+    for (const timer of appliedWork(protocol, this.#timers, stream)) {
       const origin = originAt(this.diary.fired(timer));
-      const asked = this.#step({ type: "timer", name: timer.name, key: timer.key }, origin);
-      if (asked instanceof HandlerFailure) return;
+      const effects = this.#step({ type: "timer", name: timer.name, key: timer.key }, origin);
+      if (effects instanceof HandlerFailure) return;
+
       this.#world.onChanged(this, origin.event);
-      this.#runtime.performAll(survivors(protocol, timer, asked), origin);
+      this.#runtime.performAll(survivors(protocol, timer, effects), origin);
       this.#world.onHandled(this, origin.event);
     }
   }
 
-  /** A machine can be lost while its process is down. */
+  /** Keeps the node down for a fault, and returns whether it was up. A machine can be lost while its process is down. */
   override holdDown(fault: number, lose: Loss, stream: string): boolean {
-    if (!this.isUp && this.#resets.isMachineUp && lose !== "nothing" && socketsOf(this.#world.protocol) !== undefined) {
-      [this.#resets, this.lostUnsynced] = [NO_RESETS, true];
-      if (lose === "disk") this.diskWipes += 1;
-      this.storage.crash(lose, stream);
+    const losesIdleMachine = this.#resets.isMachineUp && !this.isUp && lose !== "nothing";
+    if (losesIdleMachine && this.#hasSockets) {
+      this.#resets = NO_RESETS;
+      this.#crashDisk(lose, stream);
       this.storage.crashGuestFiles({ lose, fault, stream }, this.steadyNow, this.#world.cause);
     }
     return super.holdDown(fault, lose, stream);
   }
 
+  /** Whether the node runs a program with sockets, as opposed to a protocol's handlers. */
+  get #hasSockets(): boolean {
+    return socketsOf(this.#world.protocol) !== undefined;
+  }
+
+  /** While only the process is down, its machine answers a message with a refusal. Returns whether it did. */
   override refuses(flight: Flight, isDropped = false): boolean {
     if (!this.#resets.isMachineUp || flight.body.type !== "message") return false;
     const message = refusalAt(this.#world, this.index, flight.body.message);
     if (message === undefined) return false;
+
     if (!isDropped) this.#world.post.drop(flight, "down", -1);
     this.#sendPacket({ to: this.#world.nameOf(flight.from), message }, flight.sentBy);
     return true;
@@ -163,6 +210,8 @@ export class SimulatedNode extends Node implements Host {
   #sendPacket({ to, message }: Packet, cause: number): void {
     this.send(this.#world.topology.endpoint(to), message.type, { type: "message", message }, cause, -1, 0);
   }
+
+  // Graceful stops and exits
 
   /** Keeps the node down for a fault once its process has ended. */
   holdAfterExit(fault: number): void {
@@ -173,38 +222,31 @@ export class SimulatedNode extends Node implements Host {
   terminate(fault: number, cause: number): boolean {
     if (!this.isUp || this.isStopping) return false;
     this.usage.signal ||= this.#askShutdown("appliesTo") === true;
-    if (socketsOf(this.#world.protocol) === undefined && this.#askShutdown("isDone") !== false) {
+
+    const handlesSignal = this.#hasSockets || this.#askShutdown("isDone") === false;
+    if (!handlesSignal) {
       this.shutDown();
       if (this.isUp) this.crash({ lose: "nothing", fault, reason: "", cause });
       return false;
     }
+
     this.#stoppedBy = fault;
     this.#timers.set(SIGTERM, "", 0, cause);
     return true;
   }
 
-  /** Undefined if this node has no graceful shutdown. One that throws has halted. */
+  /** Asks the protocol's `shutdown`. Undefined if this node has none, or if it throws, which halts the node. */
   #askShutdown(question: "appliesTo" | "isDone"): boolean | undefined {
     const { shutdown } = this.#runtime.actor.protocol;
     if (shutdown === undefined || !this.isUp) return undefined;
+
+    const { state } = this.#runtime.actor;
     try {
-      if (shutdown.appliesTo?.(this.#runtime.actor.state) === false) return undefined;
-      return question === "appliesTo" || shutdown.isDone(this.#runtime.actor.state);
+      if (shutdown.appliesTo?.(state) === false) return undefined;
+      return question === "appliesTo" ? true : shutdown.isDone(state);
     } catch (error) {
       this.#onFailure(new HandlerFailure(this.id, "shutdown", error), this.#world.cause);
       return undefined;
-    }
-  }
-
-  /** The network has dropped a message from this node. */
-  override onLost({ body, name, sentBy }: Flight): void {
-    const { protocol } = this.#runtime.actor;
-    if (protocol.timerOnLoss === undefined || !this.isUp || body.type !== "message" || name.includes("/")) return;
-    try {
-      const timer = protocol.timerOnLoss(body.message);
-      if (timer !== undefined) this.#timers.set(timer.name, timer.key, 0, sentBy);
-    } catch (error) {
-      this.#onFailure(new HandlerFailure(this.id, "timerOnLoss", error), sentBy);
     }
   }
 
@@ -216,17 +258,21 @@ export class SimulatedNode extends Node implements Host {
     this.releaseDown(EXITED);
   }
 
-  #exit(reason: string, restart: number | "never", fault: number, cause: number): void {
+  /** Ends the process, and asks the supervisor to restart it. */
+  #exit(reason: string, restartAfterNs: number | "never", fault: number, cause: number): void {
     this.keepDown(EXITED);
     const event = this.crash({ lose: "nothing", fault, reason, cause });
-    if (restart !== "never")
-      this.#world.schedule(restart, { type: "supervise", step: "restart", node: this.index, fault, cause: event });
+    if (restartAfterNs === "never") return;
+    this.#world.schedule(restartAfterNs, { type: "supervise", step: "restart", node: this.index, fault, cause: event });
   }
 
+  /** A handler threw. A process's exit is ordinary, and anything else halts the node and violates its protocol. */
   #onFailure(failure: HandlerFailure, cause: number): void {
     if (failure.restart === undefined) this.halt(failure, cause, (crash) => this.crash(crash));
     else this.#exit(failure.reason, failure.restart, this.#stoppedBy ?? -1, cause);
   }
+
+  // Pauses and upgrades
 
   protected pause(): void {
     this.#timers.pausedAt = this.steadyNow;
@@ -238,9 +284,12 @@ export class SimulatedNode extends Node implements Host {
     this.cpu.resume();
   }
 
+  /** Calls a client program's `onStop`, before the client is stopped on purpose. */
   override shutDown(): void {
-    if (!this.isRunning || !this.#world.isClient(this.index) || !programOf(this.#world.protocol)?.onStop) return;
+    if (!this.isRunning || !this.#world.isClient(this.index)) return;
+    if (!programOf(this.#world.protocol)?.onStop) return;
     this.handle({ type: "timer", name: STOP, key: "" }, originAt(this.#world.cause));
+
     // A clean shutdown leaves no work half done.
     for (const { name, key } of workOf(this.#runtime.actor.protocol, this.#timers)) this.#timers.cancel(name, key);
   }
@@ -281,8 +330,24 @@ export class SimulatedNode extends Node implements Host {
   #answerPaused({ body, from, sentBy }: Flight): void {
     const sockets = socketsOf(this.#world.protocol);
     if (sockets?.answerPaused === undefined || body.type !== "message") return;
-    for (const packet of sockets.answerPaused(this.#runtime.actor.fields(), body.message, this.#world.nameOf(from)))
-      this.#sendPacket(packet, sentBy);
+
+    const answers = sockets.answerPaused(this.#runtime.actor.fields(), body.message, this.#world.nameOf(from));
+    for (const packet of answers) this.#sendPacket(packet, sentBy);
+  }
+
+  /** The network has dropped a message from this node. The protocol's `timerOnLoss` may name a timer to fire for it. */
+  override onLost({ body, name, sentBy }: Flight): void {
+    const { protocol } = this.#runtime.actor;
+    if (protocol.timerOnLoss === undefined || !this.isUp) return;
+    const isOfPart = name.includes("/");
+    if (body.type !== "message" || isOfPart) return;
+
+    try {
+      const timer = protocol.timerOnLoss(body.message);
+      if (timer !== undefined) this.#timers.set(timer.name, timer.key, 0, sentBy);
+    } catch (error) {
+      this.#onFailure(new HandlerFailure(this.id, "timerOnLoss", error), sentBy);
+    }
   }
 
   onDisconnect(news: Disconnection): void {
@@ -302,6 +367,7 @@ export class SimulatedNode extends Node implements Host {
     const timer = this.#timers.due(id, serial);
     if (timer === undefined) return;
     if (this.cpu.isFree) return this.#onTimer(timer);
+
     this.#timers.wait(id, timer);
     this.cpu.wait({ type: "timer", timer: id, serial });
   }
@@ -319,14 +385,14 @@ export class SimulatedNode extends Node implements Host {
 
   /** The disk finishes a sync even while the node is paused or busy. The node learns of it later. */
   onDiskSynced(cause: number): void {
-    this.#hearDisk(this.storage.endSync(cause));
+    this.#submitDiskNews(this.storage.endSync(cause));
   }
 
   onDiskRefused(): void {
-    for (const news of this.storage.takeRefusals()) this.#hearDisk(news);
+    for (const news of this.storage.takeRefusals()) this.#submitDiskNews(news);
   }
 
-  #hearDisk(news: DiskNews): void {
+  #submitDiskNews(news: DiskNews): void {
     if (this.cpu.isFree) this.storage.hear(news);
     else this.cpu.wait({ type: "disk", news });
   }
@@ -342,6 +408,8 @@ export class SimulatedNode extends Node implements Host {
     if (task.type === "disconnect") return this.#onDisconnected(task.news);
     if (task.type === "inquiry") return this.#runtime.onRequestTimer(task.event);
     if (task.type === "operation") return this.#onOperation(task.pending);
+
+    // The timer may have been cancelled or set again while it waited for the CPU.
     const timer = this.#timers.due(task.timer, task.serial);
     if (timer !== undefined) this.#onTimer(timer);
   }
@@ -359,10 +427,18 @@ export class SimulatedNode extends Node implements Host {
   }
 
   #onOperation({ operation, sequence, f, key, value, invokeEvent, node, isDirected, level }: PendingOperation): void {
-    const origin = { event: invokeEvent, operation, attempt: 1 };
-    const chosen = (isDirected || this.#world.config.workload.servers) && { node: this.#world.nameOf(node) };
-    const asked = Object.freeze({ operation, sequence, f, key, value, ...chosen, ...(level && { level }) });
-    this.handle({ type: "operation", operation: asked }, origin);
+    // The program is given a node only if the scenario has chosen one.
+    const hasChosenNode = isDirected || this.#world.config.workload.servers;
+    const invoked = Object.freeze({
+      operation,
+      sequence,
+      f,
+      key,
+      value,
+      ...(hasChosenNode && { node: this.#world.nameOf(node) }),
+      ...(level && { level }),
+    });
+    this.handle({ type: "operation", operation: invoked }, { event: invokeEvent, operation, attempt: 1 });
   }
 
   #onTimer(timer: SetTimer): void {
@@ -373,55 +449,88 @@ export class SimulatedNode extends Node implements Host {
   /** Without a handler the process exits, and restarts when the fault ends, as under a supervisor. */
   #onDiskError(event: number, error: DiskError, fault: number): void {
     if (this.#runtime.handles("onDiskError")) return this.handle({ type: "diskError", error }, originAt(event));
+
     const reason = error.operation === "sync" ? "a sync failed" : "a write found no space";
     this.keepDown(fault);
     this.crash({ lose: "unsynced", fault, reason, cause: event });
     if (!this.storage.suffers(fault)) this.releaseDown(fault);
   }
 
-  // What the runtime needs
+  // Running a handler
+
+  /** The state change is recorded before the effects, and invariants are checked after them. */
+  handle(input: Input, inputOrigin: Origin): void {
+    const { supervisor } = this.#world;
+    supervisor.cause = inputOrigin.event;
+    supervisor.serving = inputOrigin;
+    const effects = this.#step(input, inputOrigin);
+
+    // A program may have found out during the step which operation it serves.
+    const { serving } = supervisor;
+    const origin = serving === inputOrigin ? inputOrigin : { ...serving, event: inputOrigin.event };
+    if (effects instanceof HandlerFailure) return this.#onFailure(effects, origin.event);
+
+    this.#world.onChanged(this, origin.event);
+    if (this.ambushes.isEmpty) this.#runtime.performAll(effects, origin);
+    else this.ambushes.apply([effects ?? []].flat(), origin);
+    this.#world.onHandled(this, origin.event);
+
+    this.#exitIfDrained(origin.event);
+    this.#triggerOnUnpersisted(input, effects, origin.event);
+  }
+
+  #step(input: Input, origin: Origin): Asked | HandlerFailure {
+    try {
+      return this.#runtime.step(input);
+    } catch (error) {
+      // The run ends here. What the handler logged before that shows where it was.
+      const effects = [this.#runtime.actor.take() ?? []].flat();
+      for (const effect of effects) {
+        if (effect.type === "log") this.report(effect, origin);
+      }
+      throw error;
+    }
+  }
+
+  /** After SIGTERM, the process exits as soon as it has no work left. */
+  #exitIfDrained(cause: number): void {
+    if (this.#stoppedBy === undefined) return;
+    if (this.#askShutdown("isDone") === true) this.#exit("exited with code 0", 0, this.#stoppedBy, cause);
+  }
+
+  /** Starts the faults that wait for a node to change a durable field without persisting it. */
+  #triggerOnUnpersisted(input: Input, effects: Asked, cause: number): void {
+    const { schedules } = this.#world;
+    if (schedules.unpersisted === undefined || !this.isUp) return;
+
+    const isTriggered = schedules.unpersisted.observe(this.index, this.#runtime.actor.unsaved(), input, effects);
+    if (isTriggered) schedules.onEmit(UNPERSISTED, cause, this.index);
+  }
+
+  // The rest of the runtime's `Host`
 
   takeDiskFaults(): ReturnType<Storage["delegateFaults"]> {
     return this.storage.delegateFaults();
   }
 
-  /** The state change is recorded before the effects, and invariants are checked after them. */
-  handle(input: Input, given: Origin): void {
-    const { supervisor } = this.#world;
-    supervisor.cause = given.event;
-    supervisor.serving = given;
-    const effects = this.#step(input, given);
-    const origin = supervisor.serving === given ? given : { ...supervisor.serving, event: given.event };
-    if (effects instanceof HandlerFailure) return this.#onFailure(effects, origin.event);
-    this.#world.onChanged(this, origin.event);
-    if (this.ambushes.isEmpty) this.#runtime.performAll(effects, origin);
-    else this.ambushes.apply(effects === undefined ? [] : [effects].flat(), origin);
-    this.#world.onHandled(this, origin.event);
-    if (this.#stoppedBy !== undefined && this.#askShutdown("isDone") === true)
-      this.#exit("exited with code 0", 0, this.#stoppedBy, origin.event);
-    const { schedules } = this.#world;
-    if (schedules.unpersisted === undefined || !this.isUp) return;
-    if (schedules.unpersisted.observe(this.index, this.#runtime.actor.unsaved(), input, effects))
-      schedules.onEmit(UNPERSISTED, origin.event, this.index);
-  }
-
-  /** What a handler logged before it ended the run shows where it was. */
-  #step(input: Input, origin: Origin): ReturnType<Runtime["step"]> {
-    try {
-      return this.#runtime.step(input);
-    } catch (error) {
-      for (const effect of [this.#runtime.actor.take()].flat()) if (effect?.type === "log") this.report(effect, origin);
-      throw error;
-    }
-  }
-
   apply(effect: HostEffect, origin: Origin): void {
-    if (effect.type === "setTimer") this.#world.recorder.ofTimers?.timerSet?.(effect.name, effect.after);
-    if (effect.type === "setTimer") this.#timers.set(effect.name, effect.key, effect.after, origin.event);
-    else if (effect.type === "cancelTimer") this.#timers.cancel(effect.name, effect.key);
-    else if (effect.type === "invoke") this.#world.clientAt(this.index).onInvocation(effect.operation, origin.event);
-    else if (effect.type !== "complete") this.report(effect, origin);
-    else this.#world.clientAt(this.index).onCompletion(effect.operation, effect.completion, origin.event);
+    switch (effect.type) {
+      case "setTimer":
+        this.#world.recorder.ofTimers?.timerSet?.(effect.name, effect.after);
+        this.#timers.set(effect.name, effect.key, effect.after, origin.event);
+        break;
+      case "cancelTimer":
+        this.#timers.cancel(effect.name, effect.key);
+        break;
+      case "invoke":
+        this.#world.clientAt(this.index).onInvocation(effect.operation, origin.event);
+        break;
+      case "complete":
+        this.#world.clientAt(this.index).onCompletion(effect.operation, effect.completion, origin.event);
+        break;
+      default:
+        this.report(effect, origin);
+    }
   }
 
   onMarker(marker: Marker, origin: Origin): void {

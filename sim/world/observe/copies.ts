@@ -1,6 +1,12 @@
 /**
- * Tracks the keys that a node stores, in a protocol that partitions its keys. The protocol's `holds` is called again
- * for all keys only if a state field that it read has changed.
+ * Tracks the data that one node stores, key by key, for a protocol that partitions its keys. Such replicas have converged
+ * when each key has the same value on the nodes that the protocol's `holds` names for it.
+ *
+ * After each handler, `look` updates two results:
+ *
+ * - `changes`: the keys whose values have changed;
+ * - `isRearranged`: whether `holds` may now give other answers, as after a change of the ring. Calling it again for all
+ *   keys is expensive, so this is true only if a state field that it has read has changed.
  */
 import { Immutable } from "../../data/immutable.ts";
 import { RecordVersion, versionOf, walked } from "../../data/noted-record.ts";
@@ -8,7 +14,7 @@ import { SortedMap, type AnyProtocol } from "../../protocol.ts";
 import { isRecord } from "../../trace/value.ts";
 import { digestOf } from "../../data/hash.ts";
 import { Contents } from "./contents.ts";
-import { Fingerprint } from "./fingerprint.ts";
+import { cannotChange, Fingerprint } from "./fingerprint.ts";
 
 type Fields = { readonly [field: string]: unknown };
 
@@ -20,33 +26,34 @@ export interface Keeper {
   replicated(): unknown;
 }
 
-interface Copy {
+interface StoredValue {
   readonly value: unknown;
-  readonly text: string;
+  readonly digest: string;
 }
 
-type Change = readonly [key: string, text: string | undefined, isTombstone?: true];
+/** The digest is undefined if the key is gone. */
+type KeyChange = readonly [key: string, digest: string | undefined, isTombstone?: true];
 
-const NO_CHANGES: readonly Change[] = [];
+const NO_CHANGES: readonly KeyChange[] = [];
 
-/** A field of the state, as it was when it was last compared. */
-interface Looked {
+/** A field of the state that `holds` has read, as it was at the last `look`. */
+interface PlacementField {
   readonly field: string;
   readonly fingerprint: Fingerprint;
   text: string;
+  /** A quick test for an unchanged value, which saves computing its fingerprint. */
   contents: Contents | undefined;
 }
 
 export class CopyTracker {
+  changes: readonly KeyChange[] = [];
+  isRearranged = false;
   readonly #keeper: () => Keeper | undefined;
   readonly #onThrown: (error: unknown) => void;
-  #last: unknown = undefined;
-  readonly #copies = new Map<string, Copy>();
-  /** The state fields that `holds` has read, with their last values. */
-  readonly #looked: Looked[] = [];
-  #protocol: AnyProtocol | undefined;
-  changes: readonly Change[] = [];
-  isRearranged = false;
+  readonly #stored = new Map<string, StoredValue>();
+  readonly #placementFields: PlacementField[] = [];
+  #lastData: unknown = undefined;
+  #lastProtocol: AnyProtocol | undefined;
 
   /** `onThrown` is called if the protocol's `holds` throws. */
   constructor(keeper: () => Keeper | undefined, onThrown: (error: unknown) => void) {
@@ -54,82 +61,106 @@ export class CopyTracker {
     this.#onThrown = onThrown;
   }
 
-  /** Updates the tracker with the node's current data. */
-  look(held: unknown): this {
-    const now = versionOf(held);
-    this.changes = this.#changesTo(now);
-    this.#last = now;
-    this.isRearranged = this.#isRearranged();
+  /** `replicated` is what the protocol's hook of that name returns now. */
+  look(replicated: unknown): this {
+    const data = versionOf(replicated);
+    this.changes = this.#changesTo(data);
+    this.#lastData = data;
+    this.isRearranged = this.#updatePlacement();
     return this;
   }
 
+  // Which keys belong on this node
+
+  /** Calls the protocol's `holds`, and notes which fields it reads. */
   holds(key: string): boolean {
-    const { protocol, state } = this.#keeper() as Keeper;
+    const { protocol, state } = this.#keeper()!;
     if (protocol.holds === undefined) return true;
-    const observed = new Proxy(state, { get: (fields, field) => this.#note(fields, field as string) });
+
+    const watchedState = new Proxy(state, { get: (fields, field) => this.#noteRead(fields, field as string) });
     try {
-      return protocol.holds(observed, key);
+      return protocol.holds(watchedState, key);
     } catch (error) {
       this.#onThrown(error);
       return false;
     }
   }
 
-  #note(fields: Fields, field: string): unknown {
-    const value = fields[field];
-    if (typeof value !== "function" && !this.#looked.some((one) => one.field === field)) {
-      const fingerprint = new Fingerprint();
-      this.#looked.push({ field, fingerprint, text: fingerprint.of(value), contents: undefined });
-    }
+  #noteRead(state: Fields, field: string): unknown {
+    const value = state[field];
+    const isKnown = this.#placementFields.some((known) => known.field === field);
+    if (isKnown || typeof value === "function") return value;
+
+    const fingerprint = new Fingerprint();
+    this.#placementFields.push({ field, fingerprint, text: fingerprint.of(value), contents: undefined });
     return value;
   }
 
-  #isRearranged(): boolean {
-    const { protocol, state } = this.#keeper() as Keeper;
-    let isRearranged = this.#protocol !== protocol;
-    this.#protocol = protocol;
-    for (const looked of this.#looked) {
-      const value = state[looked.field];
-      if (looked.contents?.isHeldBy(value) === true) continue;
-      looked.contents = Contents.of(value);
-      const text = looked.fingerprint.of(value);
-      if (text !== looked.text) isRearranged = true;
-      looked.text = text;
+  /** Returns whether one of those fields has changed, or the node runs another version of the protocol. */
+  #updatePlacement(): boolean {
+    const { protocol, state } = this.#keeper()!;
+    let hasChanged = this.#lastProtocol !== protocol;
+    this.#lastProtocol = protocol;
+
+    for (const known of this.#placementFields) {
+      const value = state[known.field];
+      if (known.contents?.isHeldBy(value)) continue;
+      known.contents = Contents.of(value);
+
+      const text = known.fingerprint.of(value);
+      if (text !== known.text) hasChanged = true;
+      known.text = text;
     }
-    return isRearranged;
+    return hasChanged;
   }
 
-  #changesTo(now: unknown): readonly Change[] {
-    const last = this.#last;
-    if (now === last && now instanceof SortedMap) return NO_CHANGES;
-    if (now instanceof SortedMap && last instanceof SortedMap) {
-      const changes: Change[] = [];
-      for (const { key, after } of now.changes(last)) changes.push(...this.#changeOf(String(key), after));
+  // Which keys have changed
+
+  #changesTo(data: unknown): readonly KeyChange[] {
+    // Two versions of a map or a tracked record know their own difference.
+    const last = this.#lastData;
+    if (data instanceof SortedMap && last instanceof SortedMap) {
+      if (data === last) return NO_CHANGES;
+      const changes: KeyChange[] = [];
+      for (const { key, after } of data.changes(last)) changes.push(...this.#store(String(key), after));
       return changes;
     }
-    if (now instanceof RecordVersion && last instanceof RecordVersion)
-      return now.changes(last).flatMap(({ key, after }) => this.#changeOf(key, after));
-    const all = now instanceof Immutable ? now.toJSON() : now;
-    if (typeof all !== "object" || all === null || Array.isArray(all) || !isRecord(all))
+    if (data instanceof RecordVersion && last instanceof RecordVersion) {
+      return data.changes(last).flatMap(({ key, after }) => this.#store(key, after));
+    }
+
+    const record = data instanceof Immutable ? data.toJSON() : data;
+    if (typeof record !== "object" || record === null || Array.isArray(record) || !isRecord(record)) {
       throw new TypeError("a protocol that defines `holds` must return a record or a SortedMap from `replicated`");
-    return this.#changesInAll(all as Fields);
+    }
+    return this.#compareEveryKey(record as Fields);
   }
 
-  #changesInAll(all: Fields): Change[] {
-    const keys = Object.keys(all);
-    walked(all, keys.length);
-    const gone = [...this.#copies.keys()].filter((key) => !Object.hasOwn(all, key));
-    return [...keys, ...gone].flatMap((key) => this.#changeOf(key, all[key]));
+  #compareEveryKey(record: Fields): KeyChange[] {
+    const keys = Object.keys(record);
+    walked(record, keys.length);
+
+    const deletedKeys = [...this.#stored.keys()].filter((key) => !Object.hasOwn(record, key));
+    return [...keys, ...deletedKeys].flatMap((key) => this.#store(key, record[key]));
   }
 
-  #changeOf(key: string, value: unknown): Change[] {
-    const last = this.#copies.get(key);
-    if (last !== undefined && last.value === value && (typeof value !== "object" || Object.isFrozen(value))) return [];
-    if (value === undefined) return this.#copies.delete(key) ? [[key, undefined]] : [];
+  /** Stores a key's current value, and returns its change, if it has one. */
+  #store(key: string, value: unknown): KeyChange[] {
+    if (value === undefined) {
+      const wasStored = this.#stored.delete(key);
+      return wasStored ? [[key, undefined]] : [];
+    }
+
+    // An object that is not frozen may have been modified in place.
+    const last = this.#stored.get(key);
+    if (last?.value === value && cannotChange(value)) return [];
+
     const { high, low } = digestOf("", value);
-    const text = `${high} ${low}`;
-    this.#copies.set(key, { value, text });
-    if (last?.text === text) return [];
-    return this.#keeper()?.protocol.isTombstone?.(value) === true ? [[key, text, true]] : [[key, text]];
+    const digest = `${high} ${low}`;
+    this.#stored.set(key, { value, digest });
+    if (last?.digest === digest) return [];
+
+    const isTombstone = this.#keeper()?.protocol.isTombstone?.(value) === true;
+    return isTombstone ? [[key, digest, true]] : [[key, digest]];
   }
 }

@@ -1,6 +1,10 @@
 /**
- * Tells whether two nodes hold the same, without printing all of it each time: what must converge is asked for at every event
- * from the workload's end on, and from one event to the next little of it changes.
+ * A short text that is equal for two nodes if their data is equal. The check for convergence needs one after every event,
+ * and from one event to the next little of the data changes. So the text is updated, and not computed again.
+ *
+ * A small value's text is its canonical JSON. A large collection's text has its kind, its size and the sum of its
+ * entries' digests, such as `{120 3048211 99120345`. A sum does not depend on the entries' order, and a changed entry is
+ * subtracted and added again.
  */
 import { Immutable } from "../../data/immutable.ts";
 import { RecordVersion, versionOf, walked } from "../../data/noted-record.ts";
@@ -10,157 +14,198 @@ import { isRecord } from "../../trace/value.ts";
 import { canonicalJson } from "../../data/canonical.ts";
 import { Contents } from "./contents.ts";
 
-/** What has at most so many entries stands for itself, as text. */
+/** A collection with more entries than this is large. */
 const SMALL = 32;
+const MOST_KNOWN_DIGESTS = 2 ** 17;
 
-const NONE = new RecordVersion(SortedMap.of(), 0);
+const EMPTY_RECORD = new RecordVersion(SortedMap.of(), 0);
 
-/** The digests of entries are added up, so that one can be taken out again, and their order does not count. */
-interface Sum {
+/** Two halves of 32 bits. */
+interface Digest {
   high: number;
   low: number;
 }
 
-/** One entry of a record or an array as it was last, with its digest. */
-interface Entry extends Sum {
+interface DigestedEntry extends Digest {
   readonly value: unknown;
 }
 
-/** The last entry digested for each key. The nodes of a run share it: they mostly hold the very same values. */
-export type KnownDigests = Map<string | number, Entry>;
-const MOST_KNOWN = 2 ** 17;
+/** The last entry digested for each key. The nodes of a run share it, because they mostly hold identical values. */
+export type KnownDigests = Map<string | number, DigestedEntry>;
 
 type Plain = { readonly [key: string]: unknown };
 
-/** What one node holds, as texts that are equal where the data is. */
+/** One instance follows one node's data. */
 export class Fingerprint {
   readonly #known: KnownDigests;
-  #last: unknown = undefined;
-  #text = "";
+  #lastValue: unknown = undefined;
+  #lastText = "";
   /** The contents of the last value, if it is a small record or array whose elements cannot change. */
   #contents: Contents | undefined;
-  #sum: Sum = { high: 0, low: 0 };
+  /** Of the last large collection. */
+  #sum: Digest = { high: 0, low: 0 };
   /** The entries of a plain record or array when it was last examined, because it can change in place. */
-  #entries = new Map<string, Entry>();
+  #entries = new Map<string, DigestedEntry>();
 
   constructor(known: KnownDigests = new Map()) {
     this.#known = known;
   }
 
-  of(value: unknown): string {
-    const now = versionOf(value);
-    if (now === this.#last && (typeof now === "string" || now instanceof Immutable)) return this.#text;
-    if (this.#contents?.isHeldBy(now) === true) return this.#text;
+  of(data: unknown): string {
+    const value = versionOf(data);
+    const isSameImmutable = value === this.#lastValue && (typeof value === "string" || value instanceof Immutable);
+    if (isSameImmutable || this.#contents?.isHeldBy(value)) return this.#lastText;
+
     this.#contents = undefined;
-    this.#text = this.#textOf(now);
-    this.#last = now;
-    return this.#text;
+    this.#lastText = this.#textOf(value);
+    this.#lastValue = value;
+    return this.#lastText;
   }
 
   #textOf(value: unknown): string {
-    if (value instanceof SortedMap && value.size > SMALL) return this.#ofMap(value);
-    if (value instanceof RecordVersion && value.size > SMALL) return this.#ofVersion(value);
-    if (value instanceof Log && value.length > SMALL) return this.#ofLog(value);
+    if (isLargeMap(value)) return this.#ofMap(value);
+    if (isLargeTrackedRecord(value)) return this.#ofTrackedRecord(value);
+    if (isLargeLog(value)) return this.#ofLog(value);
     if (Array.isArray(value) && value.length > SMALL) return this.#ofPlain(value as unknown as Plain, "[");
     if (isLargeRecord(value)) return this.#ofPlain(value, "{");
+
     const contents = Contents.of(value);
-    if (contents?.every(isSettled) === true) this.#contents = contents;
+    if (contents?.every(cannotChange)) this.#contents = contents;
     return canonicalJson(value);
   }
 
+  // An immutable collection lists its changes since the last value. If that was of another kind, the sum starts again.
+
   #ofMap(map: SortedMap<any, unknown>): string {
-    const last =
-      this.#last instanceof SortedMap && this.#last.size > SMALL
-        ? this.#last
-        : this.#restart(SortedMap.of<any, unknown>());
+    let last = SortedMap.of<any, unknown>();
+    if (isLargeMap(this.#lastValue)) last = this.#lastValue;
+    else this.#resetSum();
+
     for (const { key, before, after } of map.changes(last)) {
-      if (before !== undefined) this.#add(this.#digestOf(key, before), -1);
-      if (after !== undefined) this.#add(this.#digestOf(key, after), 1);
+      if (before !== undefined) this.#subtract(this.#cachedDigestOf(key, before));
+      if (after !== undefined) this.#add(this.#cachedDigestOf(key, after));
     }
-    return this.#told("{", map.size);
+    return this.#textOfSum("{", map.size);
   }
 
-  /** The digest of a map's entry. Its value is frozen, so the digest can be cached. */
-  #digestOf(key: string | number, value: unknown): Sum {
+  /** A map's values are frozen, so their digests can be cached. */
+  #cachedDigestOf(key: string | number, value: unknown): Digest {
     const known = this.#known.get(key);
     if (known !== undefined && known.value === value) return known;
+
     const { high, low } = digestOf(key, value);
     const entry = { value, high, low };
-    if (this.#known.size === MOST_KNOWN) this.#known.clear();
+    if (this.#known.size === MOST_KNOWN_DIGESTS) this.#known.clear();
     this.#known.set(key, entry);
     return entry;
   }
 
-  #ofVersion(version: RecordVersion): string {
-    const last = this.#last instanceof RecordVersion && this.#last.size > SMALL ? this.#last : this.#restart(NONE);
-    for (const { key, before, after } of version.changes(last)) {
-      if (before !== undefined) this.#add(digestOf(key, before), -1);
-      if (after !== undefined) this.#add(digestOf(key, after), 1);
+  #ofTrackedRecord(record: RecordVersion): string {
+    let last = EMPTY_RECORD;
+    if (isLargeTrackedRecord(this.#lastValue)) last = this.#lastValue;
+    else this.#resetSum();
+
+    for (const { key, before, after } of record.changes(last)) {
+      if (before !== undefined) this.#subtract(digestOf(key, before));
+      if (after !== undefined) this.#add(digestOf(key, after));
     }
-    return this.#told("{", version.size);
+    return this.#textOfSum("{", record.size);
   }
 
   #ofLog(log: Log<unknown>): string {
-    const continues = this.#last instanceof Log && this.#last.length > SMALL && this.#last.base === log.base;
-    const last = continues ? (this.#last as Log<unknown>) : this.#restart(Log.of<unknown>());
-    const common = log.changedFrom(last);
-    for (let position = common; position < last.length; position += 1)
-      this.#add(digestOf(position, last.at(position)), -1);
-    for (let position = common; position < log.length; position += 1)
-      this.#add(digestOf(position, log.at(position)), 1);
-    return this.#told("[", log.length);
+    // A log that has been compacted since then also starts again.
+    let last = Log.of<unknown>();
+    if (isLargeLog(this.#lastValue) && this.#lastValue.base === log.base) last = this.#lastValue;
+    else this.#resetSum();
+
+    const firstChanged = log.changedFrom(last);
+    for (let position = firstChanged; position < last.length; position += 1) {
+      this.#subtract(digestOf(position, last.at(position)));
+    }
+    for (let position = firstChanged; position < log.length; position += 1) {
+      this.#add(digestOf(position, log.at(position)));
+    }
+    return this.#textOfSum("[", log.length);
   }
+
+  // A plain record or array is compared with `#entries`, one key at a time.
 
   #ofPlain(plain: Plain, kind: "[" | "{"): string {
-    if (this.#entries.size === 0) this.#restart(undefined);
-    const entries = this.#entries;
-    let count = 0;
+    if (this.#entries.size === 0) this.#resetSum();
+
+    let size = 0;
     for (const key in plain) {
       const value = plain[key];
-      if (value === undefined && kind === "{") continue;
-      count += 1;
-      const last = entries.get(key);
-      if (last !== undefined && last.value === value && isSettled(value)) continue;
-      if (last !== undefined) this.#add(last, -1);
-      const entry = { value, ...digestOf(key, value) };
-      this.#add(entry, 1);
-      entries.set(key, entry);
+      if (value === undefined && kind === "{") continue; // As in JSON, such a field is absent.
+      size += 1;
+      this.#updateEntry(key, value);
     }
-    walked(plain, count);
-    if (count < entries.size) this.#forgetAllBut(plain);
-    return this.#told(kind, count);
+    walked(plain, size);
+
+    if (size < this.#entries.size) this.#subtractDeletedEntries(plain);
+    return this.#textOfSum(kind, size);
   }
 
-  #forgetAllBut(plain: Plain): void {
+  #updateEntry(key: string, value: unknown): void {
+    const last = this.#entries.get(key);
+    if (last !== undefined) {
+      if (last.value === value && cannotChange(value)) return;
+      this.#subtract(last);
+    }
+
+    const entry = { value, ...digestOf(key, value) };
+    this.#add(entry);
+    this.#entries.set(key, entry);
+  }
+
+  #subtractDeletedEntries(plain: Plain): void {
     for (const [key, entry] of this.#entries) {
       if (Object.hasOwn(plain, key) && plain[key] !== undefined) continue;
-      this.#add(entry, -1);
+      this.#subtract(entry);
       this.#entries.delete(key);
     }
   }
 
-  #restart<Empty>(empty: Empty): Empty {
+  // The sum, whose halves wrap around
+
+  #resetSum(): void {
     this.#sum = { high: 0, low: 0 };
     this.#entries = new Map();
-    return empty;
   }
 
-  #add({ high, low }: Sum, times: 1 | -1): void {
-    this.#sum.high = (this.#sum.high + times * high) >>> 0;
-    this.#sum.low = (this.#sum.low + times * low) >>> 0;
+  #add({ high, low }: Digest): void {
+    this.#sum.high = (this.#sum.high + high) >>> 0;
+    this.#sum.low = (this.#sum.low + low) >>> 0;
   }
 
-  #told(kind: string, size: number): string {
+  #subtract({ high, low }: Digest): void {
+    this.#sum.high = (this.#sum.high - high) >>> 0;
+    this.#sum.low = (this.#sum.low - low) >>> 0;
+  }
+
+  #textOfSum(kind: "[" | "{", size: number): string {
     return `${kind}${size} ${this.#sum.high} ${this.#sum.low}`;
   }
 }
 
+const isLargeMap = (value: unknown): value is SortedMap<any, unknown> =>
+  value instanceof SortedMap && value.size > SMALL;
+
+const isLargeLog = (value: unknown): value is Log<unknown> => value instanceof Log && value.length > SMALL;
+
+const isLargeTrackedRecord = (value: unknown): value is RecordVersion =>
+  value instanceof RecordVersion && value.size > SMALL;
+
 function isLargeRecord(value: unknown): value is Plain {
   if (typeof value !== "object" || value === null || Array.isArray(value) || !isRecord(value)) return false;
-  let count = 0;
-  for (const key in value) if (value[key] !== undefined && (count += 1) > SMALL) return true;
+
+  let size = 0;
+  for (const key in value) {
+    if (value[key] !== undefined) size += 1;
+    if (size > SMALL) return true;
+  }
   return false;
 }
 
-/** Whether it cannot have changed where it is still the same. */
-const isSettled = (value: unknown): boolean => typeof value !== "object" || Object.isFrozen(value);
+/** Whether `===` proves that a value is unchanged. */
+export const cannotChange = (value: unknown): boolean => typeof value !== "object" || Object.isFrozen(value);

@@ -1,4 +1,10 @@
-/** The `finish` step of a schedule: a fair, fault-free continuation that must complete the open operations. */
+/**
+ * The `finish` step of an explicit schedule, which checks liveness: without further faults, the open operations must
+ * complete, or the protocol's `explore.goal` must be reached, within a number of steps.
+ *
+ * Each step delivers a message or completes a sync, if one waits. Otherwise it fires a timer or lets a client retry.
+ * Those take turns, so the continuation is fair: a timer that is set again at once cannot starve the others.
+ */
 import { isGoalReached } from "../../runtime/goal.ts";
 import { isProgram } from "../../runtime/program.ts";
 import { thrownInWords } from "../../runtime/thrown.ts";
@@ -9,13 +15,16 @@ export type FinishWorld = Pick<
   "clients" | "config" | "nodes" | "now" | "processOf" | "protocol" | "recorder" | "simulated" | "topology" | "watch"
 >;
 
-/** Something that happens only after a wait, by a name that stays the same for as long as it is possible. */
-export type Delayed = readonly [name: string, perform: () => void];
+/** A timer or a retry. Its name stays the same for as long as it is possible. */
+export interface DelayedAction {
+  readonly name: string;
+  readonly perform: () => void;
+}
 
 export class Finish {
   readonly #world: FinishWorld;
-  /** By name: the step in which it was last taken. */
-  readonly #taken = new Map<string, number>();
+  /** By a delayed action's name: the step in which it was last taken. */
+  readonly #lastTakenIn = new Map<string, number>();
   #steps = 0;
   #isOver = false;
 
@@ -23,64 +32,100 @@ export class Finish {
     this.#world = world;
   }
 
-  /** `immediate` delivers a message or completes a sync, if one waits. Otherwise timers and retries take turns. */
-  step(isLast: boolean, immediate: () => boolean, askTimers: readonly Delayed[]): void {
+  /**
+   * `takeImmediate` delivers a message or completes a sync, and returns false if none waits. `askTimers` are the timers
+   * of `ctx.ask`, which only the caller knows.
+   */
+  step(isLast: boolean, takeImmediate: () => boolean, askTimers: readonly DelayedAction[]): void {
     if (this.#isOver) return;
-    const missing = this.#missing();
-    this.#isOver = missing === undefined;
-    if (missing === undefined) return;
-    if (isLast) return this.#report(`${missing} after ${this.#steps} fault-free steps`);
+
+    const unmetGoal = this.#unmetGoal();
+    if (unmetGoal === undefined) {
+      this.#isOver = true;
+      return;
+    }
+    if (isLast) return this.#reportStuck(`${unmetGoal} after ${this.#steps} fault-free steps`);
+
     this.#steps += 1;
-    if (immediate()) return;
-    const lastTaken = ([name]: Delayed): number => this.#taken.get(name) ?? 0;
-    const [next] = [...this.#retries(), ...this.#timers(), ...askTimers].sort((a, b) => lastTaken(a) - lastTaken(b));
-    if (next === undefined) return this.#report(`${missing}, and no message is in flight and no timer is set`);
-    this.#taken.set(next[0], this.#steps);
-    next[1]();
+    if (takeImmediate()) return;
+
+    const next = this.#leastRecentlyTaken([...this.#retries(), ...this.#timers(), ...askTimers]);
+    if (next === undefined) return this.#reportStuck(`${unmetGoal}, and no message is in flight and no timer is set`);
+    this.#lastTakenIn.set(next.name, this.#steps);
+    next.perform();
   }
 
-  #retries(): Delayed[] {
+  #leastRecentlyTaken(actions: DelayedAction[]): DelayedAction | undefined {
+    const lastStepOf = ({ name }: DelayedAction): number => this.#lastTakenIn.get(name) ?? 0;
+    return actions.sort((a, b) => lastStepOf(a) - lastStepOf(b))[0];
+  }
+
+  /** Each client with an open operation may retry it at each serving node. A client program has timers instead. */
+  #retries(): DelayedAction[] {
     const { clients, protocol, topology } = this.#world;
     if (isProgram(protocol.client)) return [];
-    const nodes = topology.serving(topology.founders.map((_, node) => node));
-    return clients
-      .filter(({ requester }) => [...requester.pending].length > 0)
-      .flatMap((client) =>
-        nodes.map((node): Delayed => [`retry ${client.index} ${node}`, () => client.retryNow(node)]),
-      );
+    const servingNodes = topology.serving(topology.founders.map((_, node) => node));
+
+    const retries: DelayedAction[] = [];
+    for (const client of clients) {
+      if (client.requester.pending.length === 0) continue;
+      for (const node of servingNodes) {
+        retries.push({ name: `retry ${client.index} ${node}`, perform: () => client.retryNow(node) });
+      }
+    }
+    return retries;
   }
 
-  #timers(): Delayed[] {
-    return this.#world.topology.names.flatMap((_, endpoint) => {
-      if (this.#world.processOf(endpoint)?.isUp !== true) return [];
+  #timers(): DelayedAction[] {
+    const timers: DelayedAction[] = [];
+    for (const endpoint of this.#world.topology.names.keys()) {
+      if (this.#world.processOf(endpoint)?.isUp !== true) continue;
+
       const node = this.#world.simulated(endpoint);
-      return node.timers.map(({ name, key }): Delayed => [`${endpoint} ${name} ${key}`, () => node.fireNow(name, key)]);
-    });
+      for (const { name, key } of node.timers) {
+        timers.push({ name: `${endpoint} ${name} ${key}`, perform: () => node.fireNow(name, key) });
+      }
+    }
+    return timers;
   }
 
-  /** Undefined once there is nothing left to achieve. */
-  #missing(): string | undefined {
-    const { clients, nodes, protocol, topology, watch, now, recorder } = this.#world;
-    const open = clients.flatMap(({ index, requester }) =>
-      [...requester.pending].filter(({ sequence }) => sequence > 0).map(({ f }) => `${topology.nameOf(index)}'s ${f}`),
-    );
+  /** What is left to achieve, as a clause. Undefined if nothing is. */
+  #unmetGoal(): string | undefined {
+    const { nodes, protocol, topology, watch, now, recorder } = this.#world;
+    const openOperations = this.#openOperations();
     const goal = protocol.explore?.goal;
-    if (goal === undefined) return open.length === 0 ? undefined : `${open[0]} has not completed`;
-    const up = nodes.filter(({ isUp }) => isUp);
-    const shown = new Map(up.map((node) => [node.id, watch.look(node, recorder.events - 1, now)]));
+    if (goal === undefined) return openOperations.length === 0 ? undefined : `${openOperations[0]} has not completed`;
+
+    const upNodes = nodes.filter(({ isUp }) => isUp);
+    const states = new Map(upNodes.map((node) => [node.id, watch.look(node, recorder.events - 1, now)]));
     try {
-      return isGoalReached(goal, topology.founders, shown, open.length) ? undefined : "the goal is not reached";
+      const isReached = isGoalReached(goal, topology.founders, states, openOperations.length);
+      return isReached ? undefined : "the goal is not reached";
     } catch (error) {
       return `explore.goal threw ${thrownInWords(error)}`;
     }
   }
 
-  #report(what: string): void {
+  /** Such as "c1's write". */
+  #openOperations(): string[] {
+    const { clients, topology } = this.#world;
+    const open: string[] = [];
+    for (const client of clients) {
+      for (const { sequence, f } of client.requester.pending) {
+        if (sequence > 0) open.push(`${topology.nameOf(client.index)}'s ${f}`);
+      }
+    }
+    return open;
+  }
+
+  #reportStuck(problem: string): void {
     const { nodes, watch, now, recorder, topology } = this.#world;
-    const isDown = (name: string): boolean => nodes[topology.endpoint(name)]?.isUp !== true;
-    const down = topology.founders.filter(isDown);
-    const message = down.length === 0 ? what : `with ${down.join(" and ")} down, ${what}`;
-    watch.onStuck({ message, nodes: topology.founders.filter((name) => !isDown(name)) }, recorder.events - 1, now);
+    const isUp = (name: string): boolean => nodes[topology.endpoint(name)]?.isUp === true;
+    const up = topology.founders.filter(isUp);
+    const down = topology.founders.filter((name) => !isUp(name));
+
+    const message = down.length === 0 ? problem : `with ${down.join(" and ")} down, ${problem}`;
+    watch.onStuck({ message, nodes: up }, recorder.events - 1, now);
     this.#isOver = true;
   }
 }
