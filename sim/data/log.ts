@@ -1,17 +1,32 @@
+/**
+ * An immutable list with cheap appends. Its entries are stored in a **buffer** of chunks, which several logs can share.
+ * A log is a window onto its buffer: the positions from `base` up to `length`.
+ *
+ *     const a = Log.of([1, 2]);   buffer [1, 2]       a sees 2 entries
+ *     const b = a.append(3);      buffer [1, 2, 3]    the same buffer grows, and a still sees 2
+ *     const c = a.append(4);      buffer [1, 2, 4]    a is no longer the longest, so c gets a new buffer
+ *
+ * A new buffer copies only the last chunk, and shares the full ones. Full chunks are also interned, because the nodes of
+ * a cluster mostly have the same entries.
+ */
 import { freeze } from "./freeze.ts";
 import { Immutable } from "./immutable.ts";
 import { originalOf } from "./readable/original.ts";
 
-/** Entries are stored in chunks of this size, a power of two. */
-const CHUNK = 1024;
-const BITS = 10;
+/** The number of entries in a full chunk. */
+const CHUNK_BITS = 10;
+const CHUNK_SIZE = 1 << CHUNK_BITS;
+
+/** The chunk that holds a position, and the position's offset in it. */
+const chunkOf = (position: number): number => position >>> CHUNK_BITS;
+const offsetOf = (position: number): number => position & (CHUNK_SIZE - 1);
 
 /**
- * The size of a cache of recently appended entries, a power of two. Replicas append the same entries again, and the
+ * Recently appended entries, by their position modulo the cache's size. Replicas append the same entries again, and the
  * cache saves freezing them twice.
  */
-const RECENT = 128;
-const frozen: unknown[] = Array.from({ length: RECENT });
+const RECENT_SIZE = 128;
+const recentlyFrozen: unknown[] = Array.from({ length: RECENT_SIZE });
 
 /** Replaces each chunk that `compact` has dropped. */
 const DROPPED: never[] = [];
@@ -24,10 +39,8 @@ interface Buffer<Entry> {
 }
 
 /**
- * A long list as an immutable value: appending and cutting give a new log and leave the old one as it was, and copying
- * costs nothing. Logs of one history share a buffer, of which each sees a prefix; only an append to a log that is not
- * the longest of its buffer copies a chunk. Logs of different histories share the chunks in which they are the same, as those of the
- * nodes of a cluster mostly are. Entries are frozen when they are appended.
+ * A long list as an immutable value: appending and truncating return a new log and leave the old one unchanged, and
+ * copying costs nothing. Entries are frozen when they are appended.
  *
  * `compact` drops entries from the front. Positions do not shift, and `length` still counts the dropped entries.
  */
@@ -55,9 +68,8 @@ export class Log<Entry> extends Immutable {
 
   /** The entry at a position, counted from 0, or undefined if there is none. */
   at(position: number): Entry | undefined {
-    return position >= this.base && position < this.length
-      ? this.#buffer.chunks[position >>> BITS]?.[position & (CHUNK - 1)]
-      : undefined;
+    const isInLog = position >= this.base && position < this.length;
+    return isInLog ? this.#buffer.chunks[chunkOf(position)]?.[offsetOf(position)] : undefined;
   }
 
   /** The last entry, or undefined if there is none. Unlike an array's, `at(-1)` is always undefined. */
@@ -66,23 +78,21 @@ export class Log<Entry> extends Immutable {
   }
 
   append(entry: Entry): Log<Entry> {
-    const { length } = this;
-    if (frozen[length & (RECENT - 1)] !== entry) frozen[length & (RECENT - 1)] = freeze(entry, "an entry");
-    const buffer = length > 0 && this.#buffer.length === length ? this.#buffer : this.#copy();
-    const place = length & (CHUNK - 1);
-    if (place === 0) buffer.chunks.push([entry]);
-    else (buffer.chunks[length >>> BITS] as Entry[]).push(entry);
-    buffer.length = length + 1;
-    if (place === CHUNK - 1) buffer.chunks[length >>> BITS] = shared(buffer.chunks[length >>> BITS] as Entry[]);
-    return new Log(buffer, length + 1, this.base);
+    const position = this.length;
+    freezeOnce(entry, position);
+
+    // The empty log's buffer is shared by every log, so it never grows.
+    const mayExtendBuffer = position > 0 && this.#buffer.length === position;
+    const buffer = mayExtendBuffer ? this.#buffer : this.#copyBuffer();
+    pushOnto(buffer, entry);
+    return new Log(buffer, position + 1, this.base);
   }
 
   /** A copy of the buffer that ends where this log ends. */
-  #copy(): Buffer<Entry> {
+  #copyBuffer(): Buffer<Entry> {
     const { length } = this;
-    const chunks = this.#buffer.chunks.slice(0, (length + CHUNK - 1) >>> BITS);
-    const place = length & (CHUNK - 1);
-    if (place > 0) chunks.push((chunks.pop() as Entry[]).slice(0, place));
+    const chunks = this.#buffer.chunks.slice(0, chunkOf(length));
+    if (offsetOf(length) > 0) chunks.push(this.#buffer.chunks[chunkOf(length)]!.slice(0, offsetOf(length)));
     return { chunks, length };
   }
 
@@ -97,21 +107,20 @@ export class Log<Entry> extends Immutable {
   compact(base: number): Log<Entry> {
     if (base <= this.base) return this;
     if (!Number.isSafeInteger(base)) throw new RangeError(`a log position must be an integer, not ${base}`);
-    const first = base >>> BITS;
-    if (base > this.length) {
-      const chunks = Array.from({ length: first }, (): Entry[] => DROPPED);
-      if ((base & (CHUNK - 1)) > 0) chunks.push(Array.from({ length: base & (CHUNK - 1) }));
-      return new Log({ chunks, length: base }, base, base);
-    }
-    if (first === this.base >>> BITS) return new Log(this.#buffer, this.length, base);
-    const buffer = this.#copy();
-    buffer.chunks.fill(DROPPED, 0, first);
+    if (base > this.length) return new Log(emptyBufferUpTo<Entry>(base), base, base);
+
+    const freesNoChunk = chunkOf(base) === chunkOf(this.base);
+    if (freesNoChunk) return new Log(this.#buffer, this.length, base);
+
+    const buffer = this.#copyBuffer();
+    buffer.chunks.fill(DROPPED, 0, chunkOf(base));
     return new Log(buffer, this.length, base);
   }
 
   /** The position from which this log's entries must be written to turn an earlier log into this one. */
   changedFrom(before: Log<Entry>): number {
-    return this.base < before.base ? this.base : Math.max(this.base, before.commonPrefix(this));
+    if (this.base < before.base) return this.base;
+    return Math.max(this.base, before.commonPrefix(this));
   }
 
   /** The entries from `from` up to but excluding `to`. A negative `to` counts from the end. */
@@ -119,15 +128,18 @@ export class Log<Entry> extends Immutable {
     const begin = Math.max(this.base, from);
     const end = to < 0 ? this.length + to : Math.min(to, this.length);
     if (begin >= end) return [];
-    const { chunks } = this.#buffer;
-    const first = begin >>> BITS;
-    const last = (end - 1) >>> BITS;
     if (end === begin + 1) return [this.at(begin) as Entry];
-    const upTo = end - (last << BITS);
-    if (first === last) return (chunks[first] as Entry[]).slice(begin & (CHUNK - 1), upTo);
-    return (chunks[first] as Entry[])
-      .slice(begin & (CHUNK - 1))
-      .concat(...chunks.slice(first + 1, last), (chunks[last] as Entry[]).slice(0, upTo));
+
+    const { chunks } = this.#buffer;
+    const first = chunkOf(begin);
+    const last = chunkOf(end - 1);
+    const endInLast = end - (last << CHUNK_BITS);
+    if (first === last) return chunks[first]!.slice(offsetOf(begin), endInLast);
+
+    const head = chunks[first]!.slice(offsetOf(begin));
+    const middleChunks = chunks.slice(first + 1, last);
+    const tail = chunks[last]!.slice(0, endInLast);
+    return head.concat(...middleChunks, tail);
   }
 
   /** The length of the two logs' common prefix. Entries are compared by identity, and dropped ones count as common. */
@@ -135,17 +147,20 @@ export class Log<Entry> extends Immutable {
     const other = originalOf(log);
     const shorter = Math.min(this.length, other.length);
     if (this.#buffer === other.#buffer) return shorter;
-    const [own, others] = [this.#buffer.chunks, other.#buffer.chunks];
-    let common = Math.min(shorter, Math.max(this.base, other.base));
-    while (common < shorter) {
-      const [chunk, otherChunk] = [own[common >>> BITS] as Entry[], others[common >>> BITS] as Entry[]];
-      const end = Math.min(shorter, (common | (CHUNK - 1)) + 1);
-      if (chunk !== otherChunk)
-        for (; common < end; common += 1)
-          if (chunk[common & (CHUNK - 1)] !== otherChunk[common & (CHUNK - 1)]) return common;
-      common = end;
+
+    let position = Math.min(shorter, Math.max(this.base, other.base));
+    while (position < shorter) {
+      const chunk = this.#buffer.chunks[chunkOf(position)]!;
+      const otherChunk = other.#buffer.chunks[chunkOf(position)]!;
+      const chunkEnd = Math.min(shorter, position - offsetOf(position) + CHUNK_SIZE);
+
+      // A shared chunk is skipped whole.
+      if (chunk === otherChunk) position = chunkEnd;
+      for (; position < chunkEnd; position += 1) {
+        if (chunk[offsetOf(position)] !== otherChunk[offsetOf(position)]) return position;
+      }
     }
-    return common;
+    return position;
   }
 
   toJSON(): Entry[] {
@@ -157,16 +172,39 @@ export class Log<Entry> extends Immutable {
   }
 }
 
-/** Full chunks by their last entry. */
-const full = new WeakMap<object, unknown[]>();
+function freezeOnce(entry: unknown, position: number): void {
+  const slot = position & (RECENT_SIZE - 1);
+  if (recentlyFrozen[slot] !== entry) recentlyFrozen[slot] = freeze(entry, "an entry");
+}
 
-/** Interns a full chunk: returns an existing one with the same entries, if there is one. */
-function shared<Entry>(chunk: Entry[]): Entry[] {
-  const last = chunk[CHUNK - 1];
-  if (typeof last !== "object" || last === null) return chunk;
-  const known = full.get(last) as Entry[] | undefined;
-  if (known !== undefined && known.every((entry, at) => entry === chunk[at])) return known;
+function pushOnto<Entry>(buffer: Buffer<Entry>, entry: Entry): void {
+  const { chunks, length: position } = buffer;
+  if (offsetOf(position) === 0) chunks.push([entry]);
+  else chunks[chunkOf(position)]!.push(entry);
+  buffer.length = position + 1;
+
+  const isChunkFull = offsetOf(position) === CHUNK_SIZE - 1;
+  if (isChunkFull) chunks[chunkOf(position)] = interned(chunks[chunkOf(position)]!);
+}
+
+/** A buffer whose entries have all been dropped. Its last chunk is padded, so that the next entry gets the right offset. */
+function emptyBufferUpTo<Entry>(length: number): Buffer<Entry> {
+  const chunks = Array.from({ length: chunkOf(length) }, (): Entry[] => DROPPED);
+  if (offsetOf(length) > 0) chunks.push(Array.from({ length: offsetOf(length) }));
+  return { chunks, length };
+}
+
+const fullChunksByLastEntry = new WeakMap<object, unknown[]>();
+
+/** Returns an existing full chunk with the same entries, if there is one. */
+function interned<Entry>(chunk: Entry[]): Entry[] {
+  const lastEntry = chunk[CHUNK_SIZE - 1];
+  if (typeof lastEntry !== "object" || lastEntry === null) return chunk;
+
+  const known = fullChunksByLastEntry.get(lastEntry) as Entry[] | undefined;
+  if (known?.every((entry, offset) => entry === chunk[offset])) return known;
+
   const exact = chunk.slice(); // The copy has no spare capacity.
-  full.set(last, exact);
+  fullChunksByLastEntry.set(lastEntry, exact);
   return exact;
 }

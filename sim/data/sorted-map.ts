@@ -1,3 +1,15 @@
+/**
+ * An immutable sorted map on top of a mutable B-tree. Successive versions of a map share one `History`: the latest
+ * version's tree, and a log of the changes that led to it. A version is a length of that log.
+ *
+ *     const a = SortedMap.of([["x", 1]]);   log: x=1          a includes 1 change
+ *     const b = a.set("y", 2);              log: x=1, y=2     b includes 2, and the tree is updated in place
+ *     a.get("y");                           a clones the tree, and undoes the change that it does not include
+ *
+ * So the usual case, in which only the latest version is used, copies nothing. Setting a key of an older version starts a
+ * new history from a clone of its tree, which is cheap because clones share nodes until they are written. The log also
+ * gives the difference between two versions, which observers of a run ask for after every handler.
+ */
 import { EmptyBTree, type default as BTree } from "sorted-btree";
 import * as differ from "sorted-btree/extended/diffAgainst.js";
 import { setField } from "./copy.ts";
@@ -20,10 +32,15 @@ const { default: compareTrees } =
   typeof differ.default === "function" ? differ : (differ.default as unknown as typeof differ);
 
 /** Orders numbers by value, and strings by code unit. Two trees can be diffed only if they share this function. */
-function inOrder(a: unknown, b: unknown): number {
+function compareKeys(a: unknown, b: unknown): number {
   // Each type has a separate comparison, so that the engine can specialize it.
-  if (typeof a === "string" && typeof b === "string") return a < b ? -1 : a === b ? 0 : 1;
-  return a === b ? 0 : (a as number) < (b as number) ? -1 : 1;
+  if (typeof a === "string" && typeof b === "string") {
+    if (a < b) return -1;
+    return a === b ? 0 : 1;
+  }
+
+  if (a === b) return 0;
+  return (a as number) < (b as number) ? -1 : 1;
 }
 
 const NO_CHANGES: readonly never[] = Object.freeze([]);
@@ -32,24 +49,22 @@ const NO_CHANGES: readonly never[] = Object.freeze([]);
  * The maximum length of a change log. Versions that are further apart are compared by their trees, which is slower.
  * Observers usually compare consecutive versions, so a longer log would cost more than it saves.
  */
-const REMEMBERED = 128;
+const MAX_LOG_LENGTH = 128;
 
-/** The tree and the change log that successive versions of a map share. Each version includes a prefix of the log. */
-interface Course<K, V> {
+interface History<K, V> {
   /**
    * The latest version's tree. It is updated in place, because copying a path for each change took most of the time.
    */
   tree: BTree<K, V>;
   /** Buffered new values of existing keys, so that a few hot keys can be set repeatedly without touching the tree. */
   overwritten: Map<K, { value: V }> | undefined;
-  /** The change log. The difference between two versions is the steps that only one includes. */
-  readonly steps: MapChange<K, V>[];
+  readonly log: MapChange<K, V>[];
 }
 
-const courseOf = <K, V>(tree: BTree<K, V>): Course<K, V> => ({ tree, overwritten: undefined, steps: [] });
+const newHistory = <K, V>(tree: BTree<K, V>): History<K, V> => ({ tree, overwritten: undefined, log: [] });
 
 /** The type of a map's keys, or "" while it has none. */
-type Kind = "number" | "string" | "";
+type KeyType = "number" | "string" | "";
 
 /**
  * An immutable sorted map. Setting or deleting a key returns a new map and leaves the old one unchanged, so copying is
@@ -57,18 +72,19 @@ type Kind = "number" | "string" | "";
  * Use it for state that grows: `state.orders = state.orders.set(key, value)`. Messages and traces show it as a record.
  */
 export class SortedMap<K extends number | string, V> extends Immutable {
-  static readonly #empty = new SortedMap<any, any>(courseOf(new Tree(undefined, inOrder)), 0, "");
-  readonly #course: Course<K, V>;
-  readonly #seen: number;
-  readonly #kind: Kind;
+  static readonly #empty = new SortedMap<any, any>(newHistory(new Tree(undefined, compareKeys)), 0, "");
+  readonly #history: History<K, V>;
+  /** How many changes of the history's log this version includes. */
+  readonly #logLength: number;
+  readonly #keyType: KeyType;
   readonly size: number;
   /**
    * This version's own tree. It is rebuilt on demand, if the map is read after a newer version has been derived from
    * it.
    */
-  #earlier: BTree<K, V> | undefined;
+  #rebuiltTree: BTree<K, V> | undefined;
   /** Caches the last comparison, because several observers of a run request the same one in a row. */
-  static #compared:
+  static #lastComparison:
     | {
         readonly since: SortedMap<any, any>;
         readonly now: SortedMap<any, any>;
@@ -76,12 +92,12 @@ export class SortedMap<K extends number | string, V> extends Immutable {
       }
     | undefined;
 
-  private constructor(course: Course<K, V>, size: number, kind: Kind) {
+  private constructor(history: History<K, V>, size: number, keyType: KeyType) {
     super();
     if (size === undefined) throw new TypeError("a map is made by SortedMap.of() or SortedMap.of(entries), not by new");
-    this.#course = course;
-    this.#seen = course.steps.length;
-    this.#kind = size === 0 ? "" : kind;
+    this.#history = history;
+    this.#logLength = history.log.length;
+    this.#keyType = size === 0 ? "" : keyType;
     this.size = size;
   }
 
@@ -94,15 +110,16 @@ export class SortedMap<K extends number | string, V> extends Immutable {
   }
 
   get hasNumericKeys(): boolean {
-    return this.#kind === "number";
+    return this.#keyType === "number";
   }
 
   get(key: K): V | undefined {
-    const own = keyOf(key, this.#kind);
-    const { tree, steps, overwritten } = this.#course;
-    if (steps.length !== this.#seen) return this.#tree.get(own);
-    const cell = overwritten?.get(own);
-    return cell === undefined ? tree.get(own) : cell.value;
+    const checkedKey = checkKey(key, this.#keyType);
+    if (!this.#isLatest) return this.#tree.get(checkedKey);
+
+    const { tree, overwritten } = this.#history;
+    const buffered = overwritten?.get(checkedKey);
+    return buffered === undefined ? tree.get(checkedKey) : buffered.value;
   }
 
   has(key: K): boolean {
@@ -110,78 +127,92 @@ export class SortedMap<K extends number | string, V> extends Immutable {
   }
 
   set(key: K, value: V): SortedMap<K, V> {
-    const own = keyOf(key, this.#kind);
-    const cell = this.#mayGoOn ? this.#course.overwritten?.get(own) : undefined;
-    const before = cell === undefined ? this.get(own) : cell.value;
-    const after = plain(own, value);
-    if (typeof after === "object" ? before === after : Object.is(before, after)) return this;
-    const course = this.#goingOn();
-    if (cell !== undefined) cell.value = after;
-    else if (before === undefined || this.size > REMEMBERED) course.tree.set(own, after);
-    else (course.overwritten ??= new Map()).set(own, { value: after });
-    course.steps.push({ key: own, before, after });
-    return new SortedMap(course, course.tree.size, typeof own as Kind);
+    const checkedKey = checkKey(key, this.#keyType);
+    const buffered = this.#mayExtendHistory ? this.#history.overwritten?.get(checkedKey) : undefined;
+    const before = buffered === undefined ? this.get(checkedKey) : buffered.value;
+    const after = frozenValue(checkedKey, value);
+    const isUnchanged = typeof after === "object" ? before === after : Object.is(before, after);
+    if (isUnchanged) return this;
+
+    const history = this.#historyForNextVersion();
+    if (buffered !== undefined) {
+      buffered.value = after;
+    } else if (before !== undefined && this.size <= MAX_LOG_LENGTH) {
+      // An existing key of a small map is likely to be set again soon.
+      history.overwritten ??= new Map();
+      history.overwritten.set(checkedKey, { value: after });
+    } else {
+      history.tree.set(checkedKey, after);
+    }
+
+    history.log.push({ key: checkedKey, before, after });
+    return new SortedMap(history, history.tree.size, typeof checkedKey as KeyType);
   }
 
   /** Like calling {@link set} for each entry, but faster. */
   setAll(entries: Iterable<readonly [K, V]>): SortedMap<K, V> {
     const tree = this.#tree.clone();
-    const steps: MapChange<K, V>[] = [];
-    let kind = this.#kind;
+    const changes: MapChange<K, V>[] = [];
+    let keyType = this.#keyType;
     for (const [key, value] of entries) {
-      const own = keyOf(key, kind);
-      kind = typeof own as Kind;
-      const before = tree.get(own);
-      const after = plain(own, value);
+      const checkedKey = checkKey(key, keyType);
+      keyType = typeof checkedKey as KeyType;
+
+      const before = tree.get(checkedKey);
+      const after = frozenValue(checkedKey, value);
       if (Object.is(before, after)) continue;
-      tree.set(own, after);
-      steps.push({ key: own, before, after });
+      tree.set(checkedKey, after);
+      changes.push({ key: checkedKey, before, after });
     }
-    if (steps.length === 0) return this;
-    if (steps.length > REMEMBERED) return new SortedMap(courseOf(tree), tree.size, kind);
-    const course = this.#goingOn();
-    course.tree = tree;
-    for (const step of steps) course.steps.push(step);
-    return new SortedMap(course, tree.size, kind);
+    if (changes.length === 0) return this;
+    if (changes.length > MAX_LOG_LENGTH) return new SortedMap(newHistory(tree), tree.size, keyType);
+
+    const history = this.#historyForNextVersion();
+    history.tree = tree;
+    for (const change of changes) history.log.push(change);
+    return new SortedMap(history, tree.size, keyType);
   }
 
   delete(key: K): SortedMap<K, V> {
-    const own = keyOf(key, this.#kind);
-    const before = this.#tree.get(own);
+    const checkedKey = checkKey(key, this.#keyType);
+    const before = this.#tree.get(checkedKey);
     if (before === undefined) return this;
-    const course = this.#goingOn();
-    course.tree.delete(own);
-    course.steps.push({ key: own, before, after: undefined });
-    return new SortedMap(course, course.tree.size, this.#kind);
+
+    const history = this.#historyForNextVersion();
+    history.tree.delete(checkedKey);
+    history.log.push({ key: checkedKey, before, after: undefined });
+    return new SortedMap(history, history.tree.size, this.#keyType);
   }
 
-  /**
-   * The storage for the next version. Only the latest version may extend its own, and not if it is new or its log is
-   * full.
-   */
-  #goingOn(): Course<K, V> {
-    return this.#mayGoOn ? this.#course : courseOf(this.#tree.clone());
+  #historyForNextVersion(): History<K, V> {
+    return this.#mayExtendHistory ? this.#history : newHistory(this.#tree.clone());
   }
 
-  get #mayGoOn(): boolean {
-    return this.#course.steps.length === this.#seen && this.#seen > 0 && this.#seen < REMEMBERED;
+  /** Only the latest version may extend its history, and not if the log is empty or full. */
+  get #mayExtendHistory(): boolean {
+    return this.#isLatest && this.#logLength > 0 && this.#logLength < MAX_LOG_LENGTH;
+  }
+
+  get #isLatest(): boolean {
+    return this.#history.log.length === this.#logLength;
   }
 
   /** This version's tree. It must be read at once, because the next version may modify it. */
   get #tree(): BTree<K, V> {
-    const { tree, steps, overwritten } = this.#course;
+    const { tree, overwritten } = this.#history;
     overwritten?.forEach(({ value }, key) => tree.set(key, value));
-    this.#course.overwritten = undefined;
-    if (steps.length === this.#seen) return tree;
-    return (this.#earlier ??= this.#takenBack());
+    this.#history.overwritten = undefined;
+    if (this.#isLatest) return tree;
+
+    this.#rebuiltTree ??= this.#undoLaterChanges();
+    return this.#rebuiltTree;
   }
 
-  /** Rebuilds this version's tree by undoing the later steps. */
-  #takenBack(): BTree<K, V> {
-    const { tree: latest, steps } = this.#course;
-    const tree = latest.clone();
-    for (let at = steps.length - 1; at >= this.#seen; at -= 1) {
-      const { key, before } = steps[at] as MapChange<K, V>;
+  #undoLaterChanges(): BTree<K, V> {
+    const { log } = this.#history;
+    const tree = this.#history.tree.clone();
+    for (let position = log.length - 1; position >= this.#logLength; position -= 1) {
+      const { key, before } = log[position]!;
       if (before === undefined) tree.delete(key);
       else tree.set(key, before);
     }
@@ -199,10 +230,11 @@ export class SortedMap<K extends number | string, V> extends Immutable {
 
   /** The entries from `key`, inclusive, to `below`, exclusive. */
   *from(key: K, below?: K): IterableIterator<[K, V]> {
-    keyOf(key, this.#kind);
-    if (below !== undefined) keyOf(below, this.#kind);
+    checkKey(key, this.#keyType);
+    if (below !== undefined) checkKey(below, this.#keyType);
+
     for (const entry of this.#tree.clone().entries(key)) {
-      if (below !== undefined && inOrder(entry[0], below) >= 0) return;
+      if (below !== undefined && compareKeys(entry[0], below) >= 0) return;
       yield entry;
     }
   }
@@ -235,37 +267,37 @@ export class SortedMap<K extends number | string, V> extends Immutable {
    */
   changes(since: SortedMap<K, V>): readonly MapChange<K, V>[] {
     if (this === since) return NO_CHANGES;
-    const last = SortedMap.#compared;
+    const last = SortedMap.#lastComparison;
     if (last?.now === this && last.since === since) return last.changes;
+
     const changes = this.#changesSince(originalOf(since));
     for (const change of changes) Object.freeze(change);
     Object.freeze(changes);
-    SortedMap.#compared = { since, now: this, changes };
+    SortedMap.#lastComparison = { since, now: this, changes };
     return changes;
   }
 
   #changesSince(since: SortedMap<K, V>): MapChange<K, V>[] {
-    const { steps } = this.#course;
-    if (this.#course === since.#course)
-      return this.#seen > since.#seen
-        ? sumOf(steps.slice(since.#seen, this.#seen))
-        : sumOf(steps.slice(this.#seen, since.#seen)).map(undone);
-    if (this.size > 0 && since.size > 0 && this.#kind !== since.#kind)
-      return [...since.#alone("before"), ...this.#alone("after")];
-    const changes: MapChange<K, V>[] = [];
-    compareTrees(
-      this.#tree,
-      since.#tree,
-      (key, after) => void changes.push({ key, before: undefined, after }),
-      (key, before) => void changes.push({ key, before, after: undefined }),
-      (key, after, before) => void changes.push({ key, before, after }),
-    );
-    return changes.reverse(); // The trees are compared from their ends.
-  }
+    if (this.#history === since.#history) {
+      const { log } = this.#history;
+      if (this.#logLength > since.#logLength) return netEffectOf(log.slice(since.#logLength, this.#logLength));
+      return netEffectOf(log.slice(this.#logLength, since.#logLength)).map(undone);
+    }
 
-  /** Lists all entries as deletions (`before`) or insertions (`after`). */
-  #alone(as: "before" | "after"): MapChange<K, V>[] {
-    return this.#tree.toArray().map(([key, value]) => ({ key, before: undefined, after: undefined, [as]: value }));
+    // Numbers and strings have no common order, so every entry was replaced.
+    const hasOtherKeyType = this.size > 0 && since.size > 0 && this.#keyType !== since.#keyType;
+    if (hasOtherKeyType) {
+      const deletions = since.#tree.toArray().map(([key, before]) => ({ key, before, after: undefined }));
+      const insertions = this.#tree.toArray().map(([key, after]) => ({ key, before: undefined, after }));
+      return [...deletions, ...insertions];
+    }
+
+    const changes: MapChange<K, V>[] = [];
+    const onInserted = (key: K, after: V) => void changes.push({ key, before: undefined, after });
+    const onDeleted = (key: K, before: V) => void changes.push({ key, before, after: undefined });
+    const onReplaced = (key: K, after: V, before: V) => void changes.push({ key, before, after });
+    compareTrees(this.#tree, since.#tree, onInserted, onDeleted, onReplaced);
+    return changes.reverse(); // The trees are compared from their ends.
   }
 
   /** A record with the same entries. JavaScript lists its non-negative integer keys first. */
@@ -276,17 +308,20 @@ export class SortedMap<K extends number | string, V> extends Immutable {
   }
 }
 
-/** The net effect of a sequence of steps, in key order. */
-function sumOf<K extends number | string, V>(steps: MapChange<K, V>[]): MapChange<K, V>[] {
-  if (steps.every((step, at) => at === 0 || inOrder(steps[at - 1]?.key, step.key) < 0)) return steps;
+/** One change for each key whose value differs after this sequence of changes, in key order. */
+function netEffectOf<K extends number | string, V>(changes: MapChange<K, V>[]): MapChange<K, V>[] {
+  const areKeysAscending = changes.every(({ key }, at) => at === 0 || compareKeys(changes[at - 1]!.key, key) < 0);
+  if (areKeysAscending) return changes;
+
   const byKey = new Map<K, MapChange<K, V>>();
-  for (const step of steps) {
-    const earlier = byKey.get(step.key);
-    byKey.set(step.key, earlier === undefined ? step : { key: step.key, before: earlier.before, after: step.after });
+  for (const change of changes) {
+    const { key, after } = change;
+    const earlier = byKey.get(key);
+    byKey.set(key, earlier === undefined ? change : { key, before: earlier.before, after });
   }
-  return [...byKey.values()]
-    .filter(({ before, after }) => !Object.is(before, after))
-    .sort((a, b) => inOrder(a.key, b.key));
+
+  const effective = [...byKey.values()].filter(({ before, after }) => !Object.is(before, after));
+  return effective.sort((a, b) => compareKeys(a.key, b.key));
 }
 
 const undone = <K, V>({ key, before, after }: MapChange<K, V>): MapChange<K, V> => ({
@@ -296,20 +331,26 @@ const undone = <K, V>({ key, before, after }: MapChange<K, V>): MapChange<K, V> 
 });
 
 /** Checks that a value is plain data, and freezes it. */
-function plain<V>(key: number | string, value: V): V {
-  if (value === undefined)
+function frozenValue<V>(key: number | string, value: V): V {
+  if (value === undefined) {
     throw new TypeError(`a value is plain data, and that of ${String(key)} is undefined: delete() takes a key out`);
+  }
   return freeze(value, key);
 }
 
 /** Returns the key, or throws a TypeError if its type does not match the map's other keys. */
-function keyOf<K extends number | string>(key: K, kind: Kind): K {
-  if (typeof key === "string" ? kind !== "number" : kind !== "string" && Number.isFinite(key))
-    return key === 0 ? (0 as K) : key; // -0 is 0.
-  if (typeof key !== "string" && !Number.isFinite(key))
-    throw new TypeError(`a map's keys are numbers or texts, and ${String(key)} is neither`);
-  const [is, are] = typeof key === "string" ? ["a text", "numbers"] : ["a number", "texts"];
-  throw new TypeError(
-    `this map's keys are ${are}, and ${JSON.stringify(key)} is ${is}: a map has either the one or the other`,
-  );
+function checkKey<K extends number | string>(key: K, keyType: KeyType): K {
+  if (typeof key === "string") {
+    if (keyType === "number") throw mixedKeysError(key, "a text", "numbers");
+    return key;
+  }
+
+  if (!Number.isFinite(key)) throw new TypeError(`a map's keys are numbers or texts, and ${String(key)} is neither`);
+  if (keyType === "string") throw mixedKeysError(key, "a number", "texts");
+  return key === 0 ? (0 as K) : key; // -0 is 0.
+}
+
+function mixedKeysError(key: number | string, itsType: string, othersType: string): TypeError {
+  const problem = `this map's keys are ${othersType}, and ${JSON.stringify(key)} is ${itsType}`;
+  return new TypeError(`${problem}: a map has either the one or the other`);
 }

@@ -1,6 +1,12 @@
 /**
  * The runtime of one node. `step` calls one handler and returns its effects; `perform` carries out one effect through
  * the host. It knows nothing about virtual time, sockets or files.
+ *
+ *     host ──input──▶ step ──▶ the actor's handler ──effects──▶ perform ──┬─▶ host         timers, events, log lines
+ *                                                                         └─▶ durability   writes, syncs and sends
+ *
+ * `Durability` holds a send back until every earlier `persist()` is on disk, and then passes it to `#release`. A protocol
+ * with parts (sub-protocols) can also query one with `ctx.ask`, or pass a client's request to one with `ctx.forward`.
  */
 import type { AnyProtocol, Recovery, Reply, Request } from "../protocol.ts";
 import { hasHandler, recoveryOf } from "../protocol/parts.ts";
@@ -97,13 +103,21 @@ export class Runtime {
   /** Returns a function that goes back to the present queries and routes, any number of times. */
   saveRouting(): (() => void) | undefined {
     if (this.#protocol.parts === undefined) return undefined;
-    const place = [this.#topology, this.#environment.index, this.#host] as const;
-    const parts = new PartClient(...place, this.#parts);
-    const forwarder = new Forwarder(...place, this.#forwarder);
+
+    const savedParts = this.#copyOfPartClient(this.#parts);
+    const savedForwarder = this.#copyOfForwarder(this.#forwarder);
     return () => {
-      this.#parts = new PartClient(...place, parts);
-      this.#forwarder = new Forwarder(...place, forwarder);
+      this.#parts = this.#copyOfPartClient(savedParts);
+      this.#forwarder = this.#copyOfForwarder(savedForwarder);
     };
+  }
+
+  #copyOfPartClient(original: PartClient): PartClient {
+    return new PartClient(this.#topology, this.#environment.index, this.#host, original);
+  }
+
+  #copyOfForwarder(original: Forwarder): Forwarder {
+    return new Forwarder(this.#topology, this.#environment.index, this.#host, original);
   }
 
   /** A view without times, which the next step changes. Undefined if the protocol has no parts. */
@@ -145,19 +159,25 @@ export class Runtime {
     const { body, name, operation, attempt } = envelope;
     if (body.type === "reply") {
       if (body.forwarded === undefined) return this.#parts.onReply(envelope, body.reply, event);
-      const relayed = this.#forwarder.onReply(
-        body.forwarded,
-        body.reply,
-        this.#topology.identityOf(envelope.from),
-        event,
-      );
-      return relayed && this.#reply(this.#topology.clientNamed(relayed[0].client), ...relayed, event);
+      return this.#relayToClient(body.forwarded, body.reply, envelope.from, event);
     }
+
     const origin = { event, operation, attempt };
     if (body.type === "request") return this.#host.handle({ type: "request", request: body.request }, origin);
+
+    // Each boot of a client program is a new session, with its own name.
     const sender = this.#topology.idOf(envelope.from);
     const from = this.#topology.isClient(envelope.from) ? sessionName(sender, body.session ?? 1) : sender;
     this.#host.handle({ type: "message", message: body.message, from, name }, origin);
+  }
+
+  /** A part has replied to a request that this node forwarded. The forwarder may follow a redirect instead. */
+  #relayToClient(forwarded: Request, partsReply: Reply, from: number, event: number): void {
+    const relayed = this.#forwarder.onReply(forwarded, partsReply, this.#topology.identityOf(from), event);
+    if (relayed === undefined) return;
+
+    const [request, reply] = relayed;
+    this.#reply(this.#topology.clientNamed(request.client), request, reply, event);
   }
 
   /** A timer that was set through `Host.schedule` is due. */
@@ -169,12 +189,13 @@ export class Runtime {
   step(input: Input): Asked | HandlerFailure {
     if (input.type === "boot") this.#actor = this.#newActor();
     const actor = this.#actor;
+
     actor.begin();
     try {
-      atOnce(dispatch(actor, input));
+      atOnce(dispatch(actor, input)); // Throws if the handler returns a promise.
     } catch (error) {
       if (isForbidden(error)) throw error.in(handlerOf(input));
-      actor.take();
+      actor.take(); // Discards its effects.
       return new HandlerFailure(this.#topology.nameOf(this.#environment.index), handlerOf(input), error);
     }
     return actor.take();
@@ -182,9 +203,9 @@ export class Runtime {
 
   /** Carries out what `step` returned. */
   performAll(effects: Asked, origin: Origin): void {
-    if (Array.isArray(effects))
-      for (let at = 0; at < effects.length; at += 1) this.perform(effects[at] as Effect, origin);
-    else if (effects !== undefined) this.perform(effects, origin);
+    if (effects === undefined) return;
+    if (!Array.isArray(effects)) return this.perform(effects, origin);
+    for (let position = 0; position < effects.length; position += 1) this.perform(effects[position]!, origin);
   }
 
   perform(effect: Effect, origin: Origin): void {
@@ -212,20 +233,29 @@ export class Runtime {
     if (this.#host.usage !== undefined) this.#host.usage.disk = true;
   }
 
+  /** Everything that was persisted before this effect is on disk. */
   #release(outgoing: Outgoing, origin: Origin): void {
-    if (outgoing.type === "message") {
-      const name = outgoing.name ?? outgoing.message.type;
-      const sent = this.#host.send(outgoing.to, name, outgoing, origin.event, origin.operation, origin.attempt);
-      if (outgoing.answered) this.#host.onReplied(outgoing.answered.request, outgoing.answered.reply, sent);
-    } else if (outgoing.type === "reply") this.#reply(outgoing.to, outgoing.request, outgoing.reply, origin.event);
-    else if (outgoing.type === "ask") this.#parts.ask(outgoing, origin.event);
-    else if (outgoing.type === "forward") this.#forwarder.forward(outgoing.part, outgoing.request, origin.event);
-    else this.#host.onMarker(outgoing, origin);
+    switch (outgoing.type) {
+      case "message": {
+        const name = outgoing.name ?? outgoing.message.type;
+        const sent = this.#host.send(outgoing.to, name, outgoing, origin.event, origin.operation, origin.attempt);
+        if (outgoing.answered) this.#host.onReplied(outgoing.answered.request, outgoing.answered.reply, sent);
+        return;
+      }
+      case "reply":
+        return this.#reply(outgoing.to, outgoing.request, outgoing.reply, origin.event);
+      case "ask":
+        return this.#parts.ask(outgoing, origin.event);
+      case "forward":
+        return this.#forwarder.forward(outgoing.part, outgoing.request, origin.event);
+      default:
+        return this.#host.onMarker(outgoing, origin);
+    }
   }
 
   #reply(to: number, request: Request, reply: Reply, cause: number): void {
-    const body: Body =
-      request.via === undefined ? { type: "reply", reply } : { type: "reply", reply, forwarded: request };
+    const wasForwarded = request.via !== undefined;
+    const body: Body = wasForwarded ? { type: "reply", reply, forwarded: request } : { type: "reply", reply };
     const sent = this.#host.send(to, "reply", body, cause, request.operation, request.attempt);
     if (request.client !== OPERATOR) this.#host.onReplied(request, reply, sent);
   }

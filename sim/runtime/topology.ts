@@ -1,4 +1,14 @@
-/** What a run's configuration fixes for every host: the endpoints, their roles, and the code that each one runs. */
+/**
+ * What a run's configuration fixes for every host: the endpoints, their roles, and the code that each one runs.
+ *
+ * An **endpoint** is anything that sends messages. Endpoints are numbered from 0, in this order:
+ *
+ *     founders          newcomers            twins                            clients and the operator
+ *     initial members   nodes that join      second instances of some nodes
+ *
+ * The first three groups are the nodes. A **twin** has the identity of its original, so that together they model a
+ * Byzantine node. A **part** is a sub-protocol, which may run on only some of the nodes.
+ */
 import { interned } from "../data/interned.ts";
 import type { AnyProtocol, ClientId, NodeId } from "../protocol.ts";
 import { admitsNewcomer, placePart } from "../protocol/instances.ts";
@@ -18,7 +28,13 @@ export interface TopologyConfig {
   readonly options: { readonly [name: string]: unknown };
 }
 
-/** Endpoints are numbered from 0: first the nodes, then the clients and the operator. */
+/** The code of one version of the protocol. */
+interface Programs {
+  readonly node: AnyProtocol;
+  /** Undefined unless the protocol's clients are programs. */
+  readonly client: AnyProtocol | undefined;
+}
+
 export class Topology {
   readonly protocol: AnyProtocol;
   readonly options: TopologyConfig["options"];
@@ -33,27 +49,33 @@ export class Topology {
   readonly #firstTwin: number;
   readonly #roles: TopologyConfig["roles"];
   readonly #byName: ReadonlyMap<string, number>;
-  readonly #placed = new Map<string, readonly NodeId[]>();
-  readonly #versions = new Map<number, { readonly node: AnyProtocol; readonly client: AnyProtocol | undefined }>();
+  readonly #foundersByPart = new Map<string, readonly NodeId[]>();
+  readonly #programsByVersion = new Map<number, Programs>();
 
   constructor(config: TopologyConfig, protocol: AnyProtocol, clients: readonly string[]) {
+    const { nodes, newcomers = 0, twins = [] } = config;
     this.protocol = protocol;
     this.options = config.options;
-    this.names = [...config.nodes, ...clients].map(interned);
-    this.nodeCount = config.nodes.length;
-    this.founders = Object.freeze(this.names.slice(0, this.nodeCount - (config.newcomers ?? 0)));
     this.#roles = config.roles;
+
+    this.names = [...nodes, ...clients].map(interned);
     this.#byName = new Map(this.names.map((name, index) => [name, index]));
-    this.hasPrograms = this.#at(1).client !== undefined;
-    const { twins = [] } = config;
+    this.nodeCount = nodes.length;
+    this.founders = Object.freeze(this.names.slice(0, this.nodeCount - newcomers));
+    this.hasPrograms = this.#programsOf(1).client !== undefined;
+
     this.#firstTwin = this.nodeCount - twins.length;
-    const pairs = twins.map((name, at) => [this.endpoint(name), this.#firstTwin + at] as const);
-    this.siblings = new Map([...pairs, ...pairs.map(([original, twin]) => [twin, original] as const)]);
+    const twinByOriginal = twins.map((name, position) => [this.endpoint(name), this.#firstTwin + position] as const);
+    const originalByTwin = twinByOriginal.map(([original, twin]) => [twin, original] as const);
+    this.siblings = new Map([...twinByOriginal, ...originalByTwin]);
   }
+
+  // Twins
 
   /** The endpoint that protocols and clients take this one for. It differs only for a twin. */
   identityOf(endpoint: number): number {
-    return endpoint < this.#firstTwin || endpoint >= this.nodeCount ? endpoint : this.siblings.get(endpoint)!;
+    const isTwin = endpoint >= this.#firstTwin && endpoint < this.nodeCount;
+    return isTwin ? this.siblings.get(endpoint)! : endpoint;
   }
 
   /** The name by which protocols know an endpoint. */
@@ -61,6 +83,7 @@ export class Topology {
     return this.nameOf(this.identityOf(endpoint));
   }
 
+  /** Whether it is a twin or has one. */
   isTwinned(endpoint: number): boolean {
     return this.siblings.has(endpoint);
   }
@@ -68,6 +91,8 @@ export class Topology {
   withoutTwins(nodes: readonly number[]): readonly number[] {
     return this.siblings.size === 0 ? nodes : nodes.filter((node) => node < this.#firstTwin);
   }
+
+  // Names
 
   nameOf(endpoint: number): string {
     return this.names[endpoint] as string;
@@ -96,30 +121,38 @@ export class Topology {
   /** The sender of a request: a client, the operator, or a node that queries one of its protocol's parts. */
   clientNamed(name: ClientId): number {
     const hasParts = this.protocol.parts !== undefined;
+    // A node that queries a part has a session's name, which includes its boot.
     const endpoint = this.#byName.get(hasParts ? readSession(name).client : name);
-    if (endpoint === undefined || (!hasParts && !this.isClient(endpoint)))
-      throw new RangeError(`there is no client named ${name}`);
+
+    const maySendRequests = endpoint !== undefined && (hasParts || this.isClient(endpoint));
+    if (!maySendRequests) throw new RangeError(`there is no client named ${name}`);
     return endpoint;
   }
 
-  roleOf(node: number): string | undefined {
-    return this.isClient(node) ? kindOf(this.protocol, this.nameOf(node)) : this.#roles?.[node];
+  // Roles, parts and code
+
+  /** A node's role, or a client's kind. */
+  roleOf(endpoint: number): string | undefined {
+    return this.isClient(endpoint) ? kindOf(this.protocol, this.nameOf(endpoint)) : this.#roles?.[endpoint];
   }
 
-  /** A node that joins later runs a part only if the part supports joins. */
   runsPart(node: number, part: string): boolean {
-    if (this.identityOf(node) < this.founders.length) return this.foundersOf(part).includes(this.idOf(node));
+    const isFounder = this.identityOf(node) < this.founders.length;
+    if (isFounder) return this.foundersOf(part).includes(this.idOf(node));
+
+    // A node that joins later runs a part only if the part supports joins.
     const supportsJoins = this.protocol.parts?.[part]?.copes?.includes("join") === true;
     return supportsJoins && admitsNewcomer(this.protocol, part, this.roleOf(node));
   }
 
   /** The initial members that run a part. */
   foundersOf(part: string): readonly NodeId[] {
-    let nodes = this.#placed.get(part);
-    if (nodes === undefined) {
-      nodes = Object.freeze(placePart(this.protocol, part, this.founders, (name) => this.roleOf(this.endpoint(name))));
-      this.#placed.set(part, nodes);
-    }
+    const known = this.#foundersByPart.get(part);
+    if (known !== undefined) return known;
+
+    const roleOf = (name: NodeId) => this.roleOf(this.endpoint(name));
+    const nodes = Object.freeze(placePart(this.protocol, part, this.founders, roleOf));
+    this.#foundersByPart.set(part, nodes);
     return nodes;
   }
 
@@ -127,23 +160,26 @@ export class Topology {
   serving(instances: readonly number[]): readonly number[] {
     const nodes = this.withoutTwins(instances);
     const { roles = {} } = this.protocol;
-    if (!Object.values(roles).some(({ serves }) => serves === true)) return nodes;
+    const hasServingRole = Object.values(roles).some(({ serves }) => serves === true);
+    if (!hasServingRole) return nodes;
+
     return nodes.filter((node) => roles[this.roleOf(node) as string]?.serves === true);
   }
 
   /** The code that an endpoint runs at a version: the protocol on a node, the client program on a client. */
   programAt(version: number, endpoint: number): AnyProtocol {
-    const { node, client } = this.#at(version);
+    const { node, client } = this.#programsOf(version);
     if (!this.isClient(endpoint) || client === undefined) return node;
     return clientProgram(node, this.roleOf(endpoint)) as AnyProtocol;
   }
 
-  #at(version: number): { readonly node: AnyProtocol; readonly client: AnyProtocol | undefined } {
-    let programs = this.#versions.get(version);
-    if (programs === undefined) {
-      const node = version === 1 ? this.protocol : atVersion(this.protocol, version);
-      this.#versions.set(version, (programs = { node, client: clientProgram(node) }));
-    }
+  #programsOf(version: number): Programs {
+    const known = this.#programsByVersion.get(version);
+    if (known !== undefined) return known;
+
+    const node = version === 1 ? this.protocol : atVersion(this.protocol, version);
+    const programs = { node, client: clientProgram(node) };
+    this.#programsByVersion.set(version, programs);
     return programs;
   }
 }

@@ -4,7 +4,7 @@ import type { Invariant, View } from "../../protocol.ts";
 import { derivedFrom, recordOf } from "../../protocol/check-record.ts";
 import { callHook, hooksCalling } from "../../runtime/invariants/dispatch.ts";
 import { LOOKED_UP } from "../../runtime/invariants/doubts.ts";
-import { sourcesOf } from "../../runtime/invariants/evidence.ts";
+import { sourcesOf } from "../../runtime/invariants/proxy-safety.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { rerunWith } from "./recording.ts";
 import type { Trials } from "./trials.ts";

@@ -1,4 +1,14 @@
-/** Records an invariant's reads, and finds those that probably do not do what their author meant. */
+/**
+ * Records an invariant's reads, and finds the **doubtful** ones: those that probably do not do what their author meant.
+ * For example, `node.log.every((entry) => entry.trem !== 0)` always holds, because `trem` is always undefined.
+ *
+ * A read is identified by its `Path`, such as `log[…].trem`, in which `…` (`ANY`) stands for any position or computed key.
+ * A path starts as a **miss** when it is first read as undefined. Once it has had a value anywhere, it is **sound** for
+ * good. The misses that are left at the end are doubtful, as are a few operations that are wrong in themselves.
+ *
+ * Reads become known in three ways: a proxy calls `onRead`; `followSource` makes the reads that the invariant's source
+ * spells out, if records have no proxies; and `observe` looks for the missed paths in every state.
+ */
 import { Log } from "../../data/log.ts";
 import { asNumber, changedKeys, entryOf, isEmpty, keysOf, type Key } from "../../data/readable/entries.ts";
 import { isObject } from "../../data/readable/original.ts";
@@ -10,8 +20,11 @@ import { WrittenFields } from "./written-fields.ts";
 
 export interface DoubtfulRead {
   /**
-   * `undefined`: it never had a value. `at`, `slice`: a negative position. `number`: an object used as a number.
-   * `has`: a key that the map never had. `context`, `states`: no field of the second argument, or of `all` or `up`.
+   * - `undefined`: it never had a value.
+   * - `at`, `slice`: that method of a log got a negative position.
+   * - `number`: an object was used as a number.
+   * - `has`: a key that the map never had.
+   * - `context`, `states`: a field that the predicate's second argument, or its `all` or `up`, does not have.
    */
   readonly kind: "undefined" | "at" | "slice" | "number" | "has" | "context" | "states";
   /** Such as `log[…].trem`. The doubt is settled if any run lists this among its sound reads. */
@@ -27,6 +40,7 @@ interface Miss {
   /** The first key that was looked up. */
   readonly key: Key;
   readonly kind: "undefined" | "has";
+  /** Some keys that the container did have, for the message. */
   keys: readonly string[];
   /** By node: the last state that was searched for it. */
   readonly searched: Map<string, object>;
@@ -34,189 +48,267 @@ interface Miss {
 
 /** `JSON.stringify` and assertion libraries look for these on any object. */
 export const LOOKED_UP = /^(toJSON|then|asymmetricMatch|nodeType|tagName|\$\$.*|@@.*)$/;
+/** A record with more distinct keys than this is used as a map. */
 const MAX_NAMES = 64;
-const MAX_KEYS = 8;
+const MAX_LISTED_KEYS = 8;
 const MAX_DOUBTS = 5;
 /** The source's reads are followed in this many states, and then in one state of every so many. */
 const FOLLOWED_STATES = 200;
 
+/** In source text: the `k1` of `.has("k1")`, any word, and the `-1` of `[-1]`. */
+const LITERAL_KEY_OF_HAS = /(?<=\.has\(["'`])[^"'`]+/g;
+const WORD = /[\w-]+/g;
+const NEGATIVE_INDEX = /(?<=\[)-\d+(?=])/g;
+
 export class Doubts implements ReadListener {
   reads = 0;
   scalars = new ScalarProbe();
-  readonly #source: string;
-  readonly #written: WrittenFields;
-  #states = 0;
-  readonly #words: ReadonlySet<string>;
-  /** The literal arguments of `has`. */
-  readonly #testedKeys: ReadonlySet<Key>;
-  /** The top-level fields that were read. */
-  #fields = new Set<Path>();
-  #found = new Set<Path>();
-  #misses = new Map<Path, Miss>();
-  #ofScalars = new Set<Path>();
-  #misused = new Map<string, DoubtfulRead["kind"]>();
-  /** The logs whose methods have had a position that is not negative. */
-  #forward = { at: new Set<Path>(), slice: new Set<Path>() };
 
-  /** Only the invariant's source text shows whether a key or a position is a literal, or is computed. */
+  // Only the invariant's source text shows whether a key or a position is a literal, or is computed.
+  readonly #source: string;
+  readonly #fieldsInSource: WrittenFields;
+  readonly #wordsInSource: ReadonlySet<string>;
+  readonly #literalKeysOfHas: ReadonlySet<Key>;
+
+  #topLevelFields = new Set<Path>();
+  #soundPaths = new Set<Path>();
+  #misses = new Map<Path, Miss>();
+  /** Fields of a number or a string that the source reads, such as `values.k1.value`. */
+  #fieldsOfScalars = new Set<Path>();
+  /** The operations that are wrong in themselves, by their text. */
+  #misuses = new Map<string, DoubtfulRead["kind"]>();
+  /** By method: the logs on which it has had a position that is not negative. */
+  #logsReadFromStart = { at: new Set<Path>(), slice: new Set<Path>() };
+  #statesSeen = 0;
+
   constructor(source: string) {
     this.#source = source;
-    this.#written = new WrittenFields(source);
-    this.#testedKeys = new Set(source.match(/(?<=\.has\(["'`])[^"'`]+/g));
-    this.#words = new Set([
-      ...(source.match(/[\w-]+/g) ?? []).filter((word) => asNumber(word) === undefined),
-      ...(source.match(/(?<=\[)-\d+(?=])/g) ?? []),
-    ]);
+    this.#fieldsInSource = new WrittenFields(source);
+    this.#literalKeysOfHas = new Set(source.match(LITERAL_KEY_OF_HAS));
+
+    const names = (source.match(WORD) ?? []).filter((word) => asNumber(word) === undefined);
+    this.#wordsInSource = new Set([...names, ...(source.match(NEGATIVE_INDEX) ?? [])]);
   }
 
-  onRead(path: Path, container: object, key: Key, value: unknown): Path {
+  /** Takes over the state of the same invariant in the world that is being copied. */
+  continueFrom(original: Doubts): void {
+    this.reads = original.reads;
+    this.scalars = new ScalarProbe(original.scalars);
+    this.#statesSeen = original.#statesSeen;
+    this.#topLevelFields = new Set(original.#topLevelFields);
+    this.#soundPaths = new Set(original.#soundPaths);
+    this.#misses = new Map([...original.#misses].map(([path, miss]) => [path, { ...miss, searched: new Map() }]));
+    this.#fieldsOfScalars = new Set(original.#fieldsOfScalars);
+    this.#misuses = new Map(original.#misuses);
+
+    const { at, slice } = original.#logsReadFromStart;
+    this.#logsReadFromStart = { at: new Set(at), slice: new Set(slice) };
+  }
+
+  // Reads through proxies
+
+  /** `parent` is the container's path. Returns the value's. */
+  onRead(parent: Path, container: object, key: Key, value: unknown): Path {
     this.reads += 1;
-    const child = typeof key === "number" ? path.child(ANY) : (path.children.get(key) ?? this.#childOf(path, key));
-    if (this.#found.has(child)) return child;
-    if (path.steps.length === 0 && !LOOKED_UP.test(String(key))) this.#fields.add(child);
-    if (value !== undefined) this.#onFirstValue(child, value);
-    else if (path.steps.length > 0) this.#miss(child, container, key);
-    return child;
+    const path = this.#pathOf(parent, key);
+    if (this.#soundPaths.has(path)) return path;
+
+    const isTopLevel = parent.steps.length === 0;
+    if (isTopLevel && !LOOKED_UP.test(String(key))) this.#topLevelFields.add(path);
+
+    // An absent top-level field is reported through `absentFields`.
+    if (value !== undefined) this.#markSound(path, value);
+    else if (!isTopLevel) this.#noteMiss(path, container, key, "undefined");
+    return path;
   }
 
-  /** Ids such as `n2` and `c1:7` are data, and a loop may well miss some of them. They count as one path. */
-  #childOf(path: Path, key: string): Path {
-    const isName =
-      path.steps.length === 0 || this.#words.has(key) || (!/\d/.test(key) && path.children.size < MAX_NAMES);
-    return path.child(isName ? key : ANY);
+  #pathOf(parent: Path, key: Key): Path {
+    if (typeof key === "number") return parent.child(ANY);
+    const known = parent.children.get(key);
+    if (known !== undefined) return known;
+    if (parent.steps.length === 0 || this.#wordsInSource.has(key)) return parent.child(key);
+
+    // Ids such as `n2` and `c1:7` are data, and a loop may well miss some of them. They count as one path.
+    const isData = /\d/.test(key) || parent.children.size >= MAX_NAMES;
+    return parent.child(isData ? ANY : key);
   }
 
-  /** A number or a string has no proxy, so `values.k1.value` is found in the source. */
-  #onFirstValue(path: Path, value: unknown): void {
-    this.#found.add(path);
+  #markSound(path: Path, value: unknown): void {
+    this.#soundPaths.add(path);
     this.#misses.delete(path);
-    if (typeof value === "object") return;
-    for (const field of this.#written.of(path)) if (!(field in Object(value))) this.#ofScalars.add(path.child(field));
+    if (typeof value !== "object") this.#noteFieldsOfScalar(path, value);
+  }
+
+  /** A number or a string has no proxy, so a read of its field can be found only in the source. */
+  #noteFieldsOfScalar(path: Path, scalar: unknown): void {
+    const isAbsent = (field: string): boolean => !(field in Object(scalar));
+    for (const field of this.#fieldsInSource.of(path).filter(isAbsent)) this.#fieldsOfScalars.add(path.child(field));
     if (path.steps.at(-1) !== ANY) return;
-    for (const field of this.#written.ofUnknownEntries)
-      if (!(field in Object(value))) this.scalars.suspect(path.child(field), value);
-  }
 
-  /** For an invariant whose records have no proxies: makes the reads that its source spells out. */
-  followSource(state: object): void {
-    this.#states += 1;
-    if (this.#states > FOLLOWED_STATES && this.#states % FOLLOWED_STATES !== 0) return;
-    for (const path of this.#fields) this.#follow(path, Reflect.get(state, path.text));
-  }
-
-  #follow(path: Path, value: unknown): void {
-    if (!isObject(value)) return;
-    const isCollection = value instanceof Log || value instanceof SortedMap;
-    for (const field of this.#written.of(path)) {
-      const item = entryOf(value, field);
-      if (item !== undefined || !(isCollection || field in value))
-        this.#follow(this.onRead(path, value, field, item), item);
+    // The source reads these of some collection's entries. `ScalarProbe` finds out whether it is this one.
+    for (const field of this.#fieldsInSource.ofUnknownEntries.filter(isAbsent)) {
+      this.scalars.suspect(path.child(field), scalar);
     }
-    const entries = path.child(ANY);
-    if (this.#written.of(entries).length + this.#written.ofUnknownEntries.length === 0 || isEmpty(value)) return;
-    const last = value instanceof Log ? value.last() : entryOf(value, keysOf(value).at(-1)!);
-    if (!isObject(last) && last !== undefined) this.#onFirstValue(entries, last);
-    this.#follow(entries, last);
   }
 
-  #miss(path: Path, container: object, key: Key, kind: Miss["kind"] = "undefined"): void {
+  #noteMiss(path: Path, container: object, key: Key, kind: Miss["kind"]): void {
     const known = this.#misses.get(path);
     if (known !== undefined && known.keys.length > 0) return;
-    if (LOOKED_UP.test(String(key)) || (path.steps.at(-1) === ANY && isEmpty(container))) return;
-    const keys = isList(container) ? [] : keysOf(container).slice(0, MAX_KEYS);
+
+    const isEntryOfEmptyCollection = path.steps.at(-1) === ANY && isEmpty(container);
+    if (isEntryOfEmptyCollection || LOOKED_UP.test(String(key))) return;
+
+    const keys = isList(container) ? [] : keysOf(container).slice(0, MAX_LISTED_KEYS);
     if (known === undefined) this.#misses.set(path, { key, kind, keys, searched: new Map() });
     else known.keys = keys;
   }
 
   onPosition(path: Path, method: "at" | "slice", position: number): void {
-    if (!(position < 0)) return void this.#forward[method].add(path);
+    const isNegative = position < 0;
+    if (!isNegative) {
+      this.#logsReadFromStart[method].add(path);
+      return;
+    }
+
     // `at(index - 1)` is sound if it is only sometimes negative. A literal `at(-1)` never is.
-    const literal = `.${method}(${position})`;
-    this.#misused.set(path.text + (this.#source.includes(literal) ? literal : `.${method}(${ANY})`), method);
+    const literalCall = `.${method}(${position})`;
+    const call = this.#source.includes(literalCall) ? literalCall : `.${method}(${ANY})`;
+    this.#misuses.set(path.text + call, method);
   }
 
-  /** A computed key may well be absent, as in "a settled job has no lease". */
-  onHas(path: Path, map: object, key: Key): void {
-    if (!this.#testedKeys.has(key) || isEmpty(map)) return;
-    const child = path.child(String(key));
-    if (this.#found.has(child)) return;
+  /** Only a literal key counts. A computed one may well be absent, as in "a settled job has no lease". */
+  onHas(mapPath: Path, map: object, key: Key): void {
+    if (!this.#literalKeysOfHas.has(key) || isEmpty(map)) return;
+    const path = mapPath.child(String(key));
+    if (this.#soundPaths.has(path)) return;
+
     const value = entryOf(map, key);
-    if (value === undefined) this.#miss(child, map, key, "has");
-    else this.#onFirstValue(child, value);
+    if (value === undefined) this.#noteMiss(path, map, key, "has");
+    else this.#markSound(path, value);
   }
 
   onUnknown(owner: "context" | "all" | "up", field: string): void {
     if (LOOKED_UP.test(field)) return;
-    if (owner === "context") this.#misused.set(field, "context");
-    else this.#misused.set(this.#words.has(field) ? `${owner}.${field}` : `${owner}[${ANY}]`, "states");
+    if (owner === "context") {
+      this.#misuses.set(field, "context");
+      return;
+    }
+
+    const text = this.#wordsInSource.has(field) ? `${owner}.${field}` : `${owner}[${ANY}]`;
+    this.#misuses.set(text, "states");
   }
 
   onCoercion(path: Path): void {
-    if (path.steps.length > 0) this.#misused.set(path.text, "number");
+    if (path.steps.length > 0) this.#misuses.set(path.text, "number");
   }
+
+  // Reads that the source spells out
+
+  /** For an invariant whose records have no proxies: makes its reads on this state. */
+  followSource(state: object): void {
+    this.#statesSeen += 1;
+    const isSampled = this.#statesSeen <= FOLLOWED_STATES || this.#statesSeen % FOLLOWED_STATES === 0;
+    if (!isSampled) return;
+
+    for (const path of this.#topLevelFields) this.#follow(path, Reflect.get(state, path.text));
+  }
+
+  #follow(path: Path, value: unknown): void {
+    if (!isObject(value)) return;
+    const isCollection = value instanceof Log || value instanceof SortedMap;
+
+    for (const field of this.#fieldsInSource.of(path)) {
+      const child = entryOf(value, field);
+      // A collection's proxy reports its own misses, and a member such as `length` is none.
+      if (child === undefined && (isCollection || field in value)) continue;
+      this.#follow(this.onRead(path, value, field, child), child);
+    }
+    this.#followEntries(path.child(ANY), value);
+  }
+
+  /** The last entry stands for all. */
+  #followEntries(entriesPath: Path, container: object): void {
+    const readsFieldsOfEntries =
+      this.#fieldsInSource.of(entriesPath).length > 0 || this.#fieldsInSource.ofUnknownEntries.length > 0;
+    if (!readsFieldsOfEntries || isEmpty(container)) return;
+
+    const last = container instanceof Log ? container.last() : entryOf(container, keysOf(container).at(-1)!);
+    if (isObject(last)) this.#follow(entriesPath, last);
+    else if (last !== undefined) this.#markSound(entriesPath, last);
+  }
+
+  // Values that the invariant did not read
 
   /** "A settled job has no lease" reads a lease only where it is absent, so a value in any state settles a miss. */
   observe(node: string, state: object): void {
     if (this.#misses.size === 0) return;
+
     for (const [path, { key, searched }] of this.#misses) {
-      const value = valueIn(state, searched.get(node), path.steps.slice(0, -1), key);
-      if (value !== undefined) this.#onFirstValue(path, value);
+      const value = findValue(state, searched.get(node), path.steps.slice(0, -1), key);
+      if (value !== undefined) this.#markSound(path, value);
       searched.set(node, state);
     }
   }
 
-  continueFrom(original: Doubts): void {
-    this.reads = original.reads;
-    this.scalars = new ScalarProbe(original.scalars);
-    this.#states = original.#states;
-    this.#fields = new Set(original.#fields);
-    this.#found = new Set(original.#found);
-    this.#misses = new Map([...original.#misses].map(([path, miss]) => [path, { ...miss, searched: new Map() }]));
-    this.#ofScalars = new Set(original.#ofScalars);
-    this.#misused = new Map(original.#misused);
-    this.#forward = { at: new Set(original.#forward.at), slice: new Set(original.#forward.slice) };
-  }
+  // The results
 
+  /** The top-level fields that were read. */
   get fields(): string[] {
-    return [...this.#fields].map(({ text }) => text);
+    return [...this.#topLevelFields].map(({ text }) => text);
   }
 
   /** Those that were undefined at every read. */
   get absentFields(): string[] {
-    return [...this.#fields].filter((path) => !this.#found.has(path)).map(({ text }) => text);
+    const absent = [...this.#topLevelFields].filter((path) => !this.#soundPaths.has(path));
+    return absent.map(({ text }) => text);
   }
 
+  /** The paths below the top level that had a value, and the calls that had a valid position. */
   get sound(): string[] {
-    const calls = Object.entries(this.#forward).flatMap(([method, logs]) =>
-      [...logs].map(({ text }) => `${text}.${method}(${ANY})`),
-    );
-    return [...[...this.#found].filter(({ steps }) => steps.length > 1).map(({ text }) => text), ...calls];
+    const nestedPaths = [...this.#soundPaths].filter(({ steps }) => steps.length > 1);
+    const sound = nestedPaths.map(({ text }) => text);
+    for (const [method, logs] of Object.entries(this.#logsReadFromStart)) {
+      for (const log of logs) sound.push(`${log.text}.${method}(${ANY})`);
+    }
+    return sound;
   }
 
   get doubtful(): DoubtfulRead[] {
+    const candidates: DoubtfulRead[] = [];
+    for (const { text } of this.#doubtfulFieldsOfScalars()) candidates.push({ kind: "undefined", path: text });
+    for (const [path, kind] of this.#misuses) candidates.push({ kind, path });
+    for (const [{ text }, { kind, keys }] of this.#misses) candidates.push({ kind, path: text, keys });
+
+    // An object that was used as a number has a value, which does not make that use right.
     const sound = new Set(this.sound);
-    // The source may mean another field of the same name.
-    const ends = new Set([...this.#found].map(({ steps }) => steps.slice(-2).join()));
-    const ofScalars = [...this.#ofScalars].filter(({ steps }) => !ends.has(steps.slice(-2).join()));
-    const all: DoubtfulRead[] = [
-      ...[...new Set([...ofScalars, ...this.scalars.confirmed])].map(({ text }) => ({
-        kind: "undefined" as const,
-        path: text,
-      })),
-      ...[...this.#misused].map(([path, kind]) => ({ kind, path })),
-      ...[...this.#misses].map(([{ text }, { kind, keys }]) => ({ kind, path: text, keys })),
-    ];
-    return all.filter(({ kind, path }) => kind === "number" || !sound.has(path)).slice(0, MAX_DOUBTS);
+    const unsettled = candidates.filter(({ kind, path }) => kind === "number" || !sound.has(path));
+    return unsettled.slice(0, MAX_DOUBTS);
+  }
+
+  #doubtfulFieldsOfScalars(): Set<Path> {
+    // The source may mean another field of the same name, so a sound path with the same ending excuses it.
+    const endingOf = ({ steps }: Path): string => steps.slice(-2).join();
+    const soundEndings = new Set([...this.#soundPaths].map(endingOf));
+    const unexcused = [...this.#fieldsOfScalars].filter((path) => !soundEndings.has(endingOf(path)));
+    return new Set([...unexcused, ...this.scalars.confirmed]);
   }
 }
 
 const isList = (value: object): boolean => value instanceof Log || Array.isArray(value);
 
-/** Searches only what differs from `before`. A list grows to any position, which does not excuse `log[log.length]`. */
-function valueIn(value: unknown, before: unknown, [step, ...rest]: readonly string[], key: Key): unknown {
+/** A value of `key` in any container that `steps` lead to. It searches only what differs from `before`. */
+function findValue(value: unknown, before: unknown, steps: readonly string[], key: Key): unknown {
   if (!isObject(value) || value === before) return undefined;
+
+  const [step, ...rest] = steps;
+  // A list grows to any position, which does not excuse `log[log.length]`.
   if (step === undefined) return isList(value) ? undefined : entryOf(value, key);
-  return (step === ANY ? changedKeys(value, before) : [step])
-    .map((one) => valueIn(entryOf(value, one), isObject(before) ? entryOf(before, one) : undefined, rest, key))
-    .find((found) => found !== undefined);
+
+  const childKeys = step === ANY ? changedKeys(value, before) : [step];
+  for (const childKey of childKeys) {
+    const childBefore = isObject(before) ? entryOf(before, childKey) : undefined;
+    const found = findValue(entryOf(value, childKey), childBefore, rest, key);
+    if (found !== undefined) return found;
+  }
+  return undefined;
 }

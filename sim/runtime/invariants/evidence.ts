@@ -1,19 +1,29 @@
-/** What a user's invariant examined. One that is never called, or reads a misspelt field, holds without testing anything. */
+/**
+ * Evaluates a user's invariant, and records what it examined. One that is never called, or reads a misspelt field, holds
+ * without testing anything, and the report must say so.
+ *
+ * The invariant reads the nodes' states through proxies, which report each read to `Doubts`. There are two readers:
+ *
+ * - the **deep** one has a proxy for every record, so it sees `node.log[0].trem`;
+ * - the **shallow** one has proxies only for logs and sorted maps, and the records that contain them.
+ *
+ * A proxy is not `===` to its value. `proxy-safety.ts` chooses the shallow reader if that could matter for a record, and
+ * `recheck.ts` repeats an evaluation in which it may have mattered for a collection.
+ */
 import { isEmpty } from "../../data/readable/entries.ts";
 import { originalOf } from "../../data/readable/original.ts";
 import { StateReader } from "../../data/readable/reader.ts";
 import { Uses } from "../../data/readable/uses.ts";
 import type { Breach, Invariant, View } from "../../protocol.ts";
 import { readsThroughProxies, recordOf, type CheckRecord } from "../../protocol/check-record.ts";
-import { sourceOf } from "../../protocol/variants/function-source.ts";
 import { readableView } from "../../protocol/readable-view.ts";
 import { Checkpoint } from "./checkpoint.ts";
 import { withCloning } from "./cloning.ts";
 import { dispatch, type Occasion } from "./dispatch.ts";
 import { Doubts, type DoubtfulRead } from "./doubts.ts";
 import { copyMemory } from "./memory.ts";
-import { callsOutside, readsOutside, storesOutside } from "./outer-names.ts";
-import { looksCompared, recheck } from "./recheck.ts";
+import { proxySafetyOf, sourcesOf, type ProxySafety } from "./proxy-safety.ts";
+import { looksCompared, recheck, type Repeatable } from "./recheck.ts";
 
 export interface InvariantEvidence {
   readonly name: string;
@@ -40,65 +50,56 @@ const READS_PER_EVALUATION = 30;
 const FREE_SAVES = 20_000;
 const SAVES_PER_EVALUATION = 30;
 
-/** These distinguish a proxy from its record, or compare entries by identity. */
-const NEEDS_ORIGINALS = /\b(Log|SortedMap|serialize|inspect)\b|[dD]eep\w*Equal/;
-
-function functionsOf({ declared, predicate }: CheckRecord): object[] {
-  const hooks = ["begin", "onChange", "onClientChange", "onReply", "onEnd"].map((name) => Reflect.get(declared, name));
-  const all = predicate === undefined ? [...hooks, ...Object.values(declared.onEvent ?? {})] : [predicate];
-  return all.filter((one) => typeof one === "function");
-}
-
-export const sourcesOf = (check: CheckRecord): string[] => functionsOf(check).map(sourceOf);
-
-const hasOtherInputs = ({ onEvent, onReply }: Invariant): boolean => onEvent !== undefined || onReply !== undefined;
-
-/**
- * A proxy is not `===` to its record. So records get no proxies if the invariant may also reach them in another way:
- * through a constant, a request, an event or an outer variable. Nor do they if a helper may keep them, because
- * `structuredClone` refuses a proxy.
- */
-function canProxyRecords(check: CheckRecord, functions: readonly object[]): boolean {
-  if (hasOtherInputs(check.declared)) return false;
-  if (!functions.some(readsOutside)) return true;
-  if (check.predicate === undefined || check.isOnCustomProtocol) return false;
-  return !functions.some((code) => storesOutside(code) || callsOutside(code) || NEEDS_ORIGINALS.test(sourceOf(code)));
-}
-
 export class Evidence {
+  /** The user added it to a protocol, as opposed to declaring it in their own protocol. */
   readonly #isAdded: boolean;
+  readonly #isAddedToBundled: boolean;
+  /** It is a function of one state, which has no memory of its own. */
   readonly #isPredicate: boolean;
-  readonly #proxiesRecords: boolean;
-  /** Whether it can get a collection in another way than from a state. */
-  readonly #mayCompare: boolean;
-  readonly #storesOutside: boolean;
-  readonly #isOnBundled: boolean;
-  readonly #doubts: Doubts;
+  /** For a predicate on a part of a system: selects that part's fields. */
   readonly #partOf: ((fields: any) => object | undefined) | undefined;
-  #saves = 0;
-  #wasOverruled = false;
-  #evaluations = 0;
-  #deepReads = 0;
-  #present = new Set<string>();
-  /** By node. */
-  #firstFields = new Map<string, readonly string[]>();
+  readonly #safety: ProxySafety;
+  readonly #doubts: Doubts;
+
   #deep = new StateReader("everything");
   #shallow = new StateReader("collections", undefined, this.#deep.root);
-  #last: { readonly view: View<any>; readonly reader: StateReader; readonly readable: View<any> } | undefined;
+  #lastView: { readonly view: View<any>; readonly reader: StateReader; readonly readable: View<any> } | undefined;
+
+  #evaluations = 0;
+  #deepReads = 0;
+  #savedValues = 0;
+  /** A recheck has changed a verdict. */
+  #wasOverruled = false;
+
+  /** The fields that any node has ever had. */
+  #presentFields = new Set<string>();
+  #firstFieldsByNode = new Map<string, readonly string[]>();
 
   constructor(check: CheckRecord) {
     this.#isAdded = check.origin === "added";
+    this.#isAddedToBundled = this.#isAdded && !check.isOnCustomProtocol;
     this.#isPredicate = check.predicate !== undefined;
     this.#partOf = this.#isPredicate ? check.partOf : undefined;
-    const functions = functionsOf(check);
-    this.#proxiesRecords = this.#isAdded && canProxyRecords(check, functions);
-    this.#mayCompare = hasOtherInputs(check.declared) || functions.some(readsOutside);
-    this.#storesOutside = this.#mayCompare && functions.some(storesOutside);
-    this.#isOnBundled = this.#isAdded && !check.isOnCustomProtocol;
+    this.#safety = proxySafetyOf(check);
     this.#doubts = new Doubts(sourcesOf(check).join("\n"));
   }
 
-  /** Counts an evaluation, and gives it a readable view. */
+  /** Takes over the state of the same invariant in the world that is being copied. */
+  continueFrom(original: Evidence): void {
+    this.#evaluations = original.#evaluations;
+    this.#deepReads = original.#deepReads;
+    this.#savedValues = original.#savedValues;
+    this.#wasOverruled = original.#wasOverruled;
+    this.#presentFields = new Set(original.#presentFields);
+    this.#firstFieldsByNode = new Map(original.#firstFieldsByNode);
+    this.#deep = original.#deep;
+    this.#shallow = original.#shallow;
+    this.#doubts.continueFrom(original.#doubts);
+  }
+
+  // Evaluating
+
+  /** Calls the invariant's hook for an occasion, with a view whose reads are recorded. */
   dispatch(
     invariant: Invariant,
     memory: unknown,
@@ -108,52 +109,84 @@ export class Evidence {
   ): Breach | undefined {
     this.#evaluations += 1;
     const reader = this.#reader;
-    reader.listener = this.#doubts;
-    if (this.#last?.view !== view || this.#last.reader !== reader)
-      this.#last = { view, reader, readable: readableView(view, reader) };
-    const before = this.#doubts.reads;
-    const { readable } = this.#last;
+    const readable = this.#readableViewOf(view, reader);
     const evaluate = (seen: View<any>) => withCloning(() => dispatch(invariant, memory, node, occasion, seen));
-    const uses = (reader.uses = this.#mayCompare ? new Uses() : undefined);
-    const saved = uses && this.#save(memory);
+
+    // A recheck needs to know how the collections were used, and the memory before the evaluation.
+    const uses = this.#safety.mayCompareCollections ? new Uses() : undefined;
+    const memoryBefore = uses && this.#saveIfAffordable(memory);
+    reader.uses = uses;
+    reader.listener = this.#doubts;
+
+    const readsBefore = this.#doubts.reads;
     const result = this.#doubts.scalars.watch(() => evaluate(readable));
-    if (reader === this.#deep) this.#deepReads += this.#doubts.reads - before;
-    if (uses === undefined || (result === undefined && !(saved && this.#mayHideViolation(uses)))) return result;
-    this.#shallow.listener = this.#doubts;
-    this.#deep.isRepeating = this.#shallow.isRepeating = true;
-    const final = recheck(result, {
+    if (reader === this.#deep) this.#deepReads += this.#doubts.reads - readsBefore;
+
+    if (uses === undefined) return result;
+    const isDoubtful = result !== undefined || (memoryBefore !== undefined && this.#mayHideViolation(uses));
+    if (!isDoubtful) return result;
+
+    return this.#recheck(result, {
       reader: this.#shallow,
       memory,
-      before: saved ?? new Checkpoint(memory),
+      before: memoryBefore ?? new Checkpoint(memory),
       uses,
       evaluate: () => evaluate(readableView(view, this.#shallow)),
       repeatFirst: () => evaluate(readable),
     });
-    this.#deep.isRepeating = this.#shallow.isRepeating = false;
-    this.#wasOverruled ||= final !== result;
-    return final;
-  }
-
-  #save(memory: unknown): Checkpoint | undefined {
-    const isAffordable = this.#saves <= FREE_SAVES + SAVES_PER_EVALUATION * this.#evaluations;
-    if (!isAffordable && !this.#isPredicate && !this.#wasOverruled) return undefined;
-    const checkpoint = new Checkpoint(memory);
-    this.#saves += checkpoint.size;
-    return checkpoint;
-  }
-
-  /** As `node.log !== EMPTY` would. The only collections that a bundled protocol shares with its user are empty. */
-  #mayHideViolation(uses: Uses): boolean {
-    if (this.#storesOutside) return false;
-    for (const [value, use] of uses)
-      if (looksCompared(use) && (!this.#isOnBundled || use.isClassified || isEmpty(value))) return true;
-    return false;
   }
 
   get #reader(): StateReader {
-    if (!this.#proxiesRecords) return this.#shallow;
+    if (!this.#safety.canProxyRecords) return this.#shallow;
     if (!this.#isPredicate) return this.#deep; // What it has remembered must stay identical to what it reads.
-    return this.#deepReads > FREE_READS + READS_PER_EVALUATION * this.#evaluations ? this.#shallow : this.#deep;
+
+    const isOverAllowance = this.#deepReads > FREE_READS + READS_PER_EVALUATION * this.#evaluations;
+    return isOverAllowance ? this.#shallow : this.#deep;
+  }
+
+  #readableViewOf(view: View<any>, reader: StateReader): View<any> {
+    if (this.#lastView?.view !== view || this.#lastView.reader !== reader) {
+      this.#lastView = { view, reader, readable: readableView(view, reader) };
+    }
+    return this.#lastView.readable;
+  }
+
+  #saveIfAffordable(memory: unknown): Checkpoint | undefined {
+    const isAffordable = this.#savedValues <= FREE_SAVES + SAVES_PER_EVALUATION * this.#evaluations;
+    const isAlwaysSaved = this.#isPredicate || this.#wasOverruled;
+    if (!isAffordable && !isAlwaysSaved) return undefined;
+
+    const checkpoint = new Checkpoint(memory);
+    this.#savedValues += checkpoint.size;
+    return checkpoint;
+  }
+
+  /** Whether a pass may rest on a comparison with a proxy, as in `node.log !== EMPTY`. */
+  #mayHideViolation(uses: Uses): boolean {
+    if (this.#safety.storesOutside) return false;
+
+    for (const [collection, use] of uses) {
+      if (!looksCompared(use)) continue;
+      // The only collections that a bundled protocol shares with its user are empty.
+      const mayBeShared = !this.#isAddedToBundled || isEmpty(collection);
+      if (use.isClassified || mayBeShared) return true;
+    }
+    return false;
+  }
+
+  #recheck(first: Breach | undefined, evaluation: Repeatable): Breach | undefined {
+    this.#shallow.listener = this.#doubts;
+    this.#setRepeating(true);
+    const final = recheck(first, evaluation);
+    this.#setRepeating(false);
+
+    if (final !== first) this.#wasOverruled = true;
+    return final;
+  }
+
+  #setRepeating(isRepeating: boolean): void {
+    this.#deep.isRepeating = isRepeating;
+    this.#shallow.isRepeating = isRepeating;
   }
 
   /** The explorer stores a memory without its proxies. */
@@ -166,57 +199,54 @@ export class Evidence {
     return this.#reader.restore(value);
   }
 
-  /** "Only a leader has `matchIndex`" reads that field only where it is absent, so every state counts. */
+  // What it examined
+
+  /** Called for every state. "Only a leader has `matchIndex`" reads that field only where it is absent. */
   observe(node: string, shown: object | undefined): void {
     const state = this.#partOf === undefined ? shown : this.#partOf(shown);
-    for (const field in state) this.#present.add(field);
     if (state === undefined) return;
-    if (!this.#firstFields.has(node)) this.#firstFields.set(node, Object.keys(Object(state)));
-    if (this.#isAdded && !this.#proxiesRecords) this.#doubts.followSource(state);
-    this.#doubts.observe(node, state);
-  }
 
-  continueFrom(original: Evidence): void {
-    this.#evaluations = original.#evaluations;
-    this.#deepReads = original.#deepReads;
-    this.#saves = original.#saves;
-    this.#wasOverruled = original.#wasOverruled;
-    this.#present = new Set(original.#present);
-    this.#firstFields = new Map(original.#firstFields);
-    this.#deep = original.#deep;
-    this.#shallow = original.#shallow;
-    this.#doubts.continueFrom(original.#doubts);
+    for (const field in state) this.#presentFields.add(field);
+    if (!this.#firstFieldsByNode.has(node)) this.#firstFieldsByNode.set(node, Object.keys(Object(state)));
+
+    if (this.#isAdded && !this.#safety.canProxyRecords) this.#doubts.followSource(state);
+    this.#doubts.observe(node, state);
   }
 
   of(name: string): InvariantEvidence {
     const { fields, absentFields, sound, doubtful } = this.#doubts;
-    const missing = absentFields.filter((field) => !this.#present.has(field));
+    const neverPresent = absentFields.filter((field) => !this.#presentFields.has(field));
+
     // A protocol's own invariant may be about a feature that this scenario does not use, so it only gets a warning.
+    const missingFields = this.#isAdded ? neverPresent : [];
     if (!this.#isAdded) {
-      doubtful.push(...missing.map((path) => ({ kind: "undefined" as const, path })));
-      sound.push(...fields.filter((field) => !missing.includes(field)));
+      for (const path of neverPresent) doubtful.push({ kind: "undefined", path });
+      sound.push(...fields.filter((field) => !neverPresent.includes(field)));
     }
-    const doubtfulReads = this.#partOf ? doubtful.map((one) => ({ ...one, isOfPart: true as const })) : doubtful;
-    const stateFields = [...new Set([...this.#firstFields.values()].flat())];
+
+    const doubtfulReads = this.#partOf ? doubtful.map((read) => ({ ...read, isOfPart: true as const })) : doubtful;
+    const stateFields = [...new Set([...this.#firstFieldsByNode.values()].flat())];
     return {
       name,
       evaluations: this.#evaluations,
       fields,
-      missingFields: this.#isAdded ? missing : [],
-      ...(this.#isAdded && missing.length > 0 && { stateFields }),
-      ...(doubtful.length > 0 && { doubtfulReads }),
+      missingFields,
+      ...(missingFields.length > 0 && { stateFields }),
+      ...(doubtfulReads.length > 0 && { doubtfulReads }),
       ...(sound.length > 0 && { soundReads: sound }),
     };
   }
 }
 
+/** Undefined for an invariant that reads the states without proxies, as the bundled ones do. */
 export const evidenceFor = (invariant: Invariant): Evidence | undefined =>
   readsThroughProxies(invariant) ? new Evidence(recordOf(invariant)) : undefined;
 
-/** Why it means nothing that the invariant held, as clauses. */
+/** The reasons why a pass of this invariant proves nothing, as clauses of a sentence. */
 export function invariantGaps(evidence: Omit<InvariantEvidence, "fields">): string[] {
   const { name, evaluations, missingFields, stateFields = [] } = evidence;
   if (evaluations === 0) return [`the invariant “${name}” was never evaluated, so it tested nothing`];
+
   const gaps = missingFields.map((field) => `the invariant “${name}” reads \`${field}\`, which was always undefined`);
   if (gaps.length === 0 || stateFields.length === 0) return gaps;
   return gaps.with(-1, `${gaps.at(-1)} (the fields include ${stateFields.join(", ")})`);

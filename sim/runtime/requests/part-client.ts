@@ -1,3 +1,10 @@
+/**
+ * Implements `ctx.ask`, with which a protocol queries one of its parts (sub-protocols), such as a configuration service.
+ *
+ * The node acts as that part's client. It asks its own instance of the part first, and a `Requester` then follows
+ * redirects and retries without limit. The reply becomes the input of the protocol's `onAnswer`. A crash loses the open
+ * queries, and each boot of the node is a new session.
+ */
 import type { Answer, Question, Reply, Value } from "../../protocol.ts";
 import { outside } from "../../protocol/parts.ts";
 import type { Envelope } from "../body.ts";
@@ -12,24 +19,29 @@ import { Targets } from "./targets.ts";
 interface Query {
   readonly part: string;
   readonly question: Question;
+  /** Chosen by the asking handler, and passed back with the answer. */
   readonly about: Value;
 }
 
-export interface SavedQueries {
-  readonly sequence: number;
-  readonly queries: ReadonlyMap<number, Query>;
-  readonly routes: ReadonlyMap<string, { readonly favourite: number; readonly pending: readonly PendingOperation[] }>;
-}
-
+/** How one part is reached. */
 interface Route {
   readonly requester: Requester;
   readonly targets: Targets;
 }
 
-/**
- * Implements `ctx.ask`. It queries a part as a client would: the local instance first, then wherever that redirects to.
- * Each boot of the node is a new session.
- */
+interface SavedRoute {
+  /** The node that is tried first. */
+  readonly favourite: number;
+  readonly pending: readonly PendingOperation[];
+}
+
+/** The client's state as plain data, for the explorer. */
+export interface SavedQueries {
+  readonly sequence: number;
+  readonly queries: ReadonlyMap<number, Query>;
+  readonly routes: ReadonlyMap<string, SavedRoute>;
+}
+
 export class PartClient {
   readonly #topology: Topology;
   readonly #index: number;
@@ -38,15 +50,19 @@ export class PartClient {
   readonly #routes = new Map<string, Route>();
   /** The open queries, by operation. */
   readonly #queries: Map<number, Query>;
-  #sequence: number;
+  /** Numbers the queries of this session. */
+  #sequence = 0;
 
+  /** `index` is the node's. `original` is given when the node is being copied. */
   constructor(topology: Topology, index: number, host: Host, original?: PartClient) {
     this.#topology = topology;
     this.#index = index;
     this.#host = host;
     this.#queries = new Map(original && original.#queries);
-    this.#sequence = original === undefined ? 0 : original.#sequence;
-    if (original !== undefined) for (const [part, route] of original.#routes) this.#addRoute(part, route);
+    if (original === undefined) return;
+
+    this.#sequence = original.#sequence;
+    for (const [part, route] of original.#routes) this.#addRoute(part, route);
   }
 
   ask({ part, question, about }: Extract<Effect, { readonly type: "ask" }>, event: number): void {
@@ -60,6 +76,7 @@ export class PartClient {
       invokeEvent: event,
       node: targets.first(this.#choices(part, "target")),
     });
+
     this.#queries.set(pending.operation, { part, question, about });
     requester.add(pending);
     requester.attempt(pending, event);
@@ -75,30 +92,37 @@ export class PartClient {
 
   /** The node crashed. Later replies are ignored. */
   reset(): void {
-    for (const { requester } of this.#routes.values())
+    for (const { requester } of this.#routes.values()) {
       for (const pending of requester.pending) requester.remove(pending);
+    }
+    this.#forgetEverything();
+  }
+
+  #forgetEverything(): void {
     this.#queries.clear();
     this.#routes.clear();
     this.#sequence = 0;
   }
 
   save(): SavedQueries {
-    const routes = [...this.#routes].map(
-      ([part, { targets, requester }]) => [part, { favourite: targets.favourite, pending: requester.pending }] as const,
-    );
-    return { sequence: this.#sequence, queries: this.#queries, routes: new Map(routes) };
+    const routes = new Map<string, SavedRoute>();
+    for (const [part, { targets, requester }] of this.#routes) {
+      routes.set(part, { favourite: targets.favourite, pending: requester.pending });
+    }
+    return { sequence: this.#sequence, queries: this.#queries, routes };
   }
 
   /** Does not touch the host's timers. */
   restore(saved: SavedQueries | undefined): void {
-    this.#queries.clear();
-    this.#routes.clear();
-    this.#sequence = saved?.sequence ?? 0;
-    for (const [operation, query] of saved?.queries ?? []) this.#queries.set(operation, query);
-    for (const [part, { favourite, pending }] of saved?.routes ?? []) {
+    this.#forgetEverything();
+    if (saved === undefined) return;
+
+    this.#sequence = saved.sequence;
+    for (const [operation, query] of saved.queries) this.#queries.set(operation, query);
+    for (const [part, route] of saved.routes) {
       const { requester, targets } = this.#addRoute(part);
-      targets.remember(favourite);
-      for (const one of pending) requester.add({ ...one });
+      targets.remember(route.favourite);
+      for (const pending of route.pending) requester.add({ ...pending });
     }
   }
 
@@ -107,6 +131,7 @@ export class PartClient {
     return part === undefined ? undefined : this.#routes.get(part)?.requester;
   }
 
+  /** Each purpose has its own random stream. */
   #choices(part: string, purpose: string): Choices {
     return this.#host.choices(`node/${this.#topology.nameOf(this.#index)}/asks/${part}/${purpose}`);
   }
@@ -114,12 +139,16 @@ export class PartClient {
   #addRoute(part: string, original?: Route): Route {
     const topology = this.#topology;
     const instances = (): readonly number[] => this.#host.members().filter((node) => topology.runsPart(node, part));
+
     const targets = original?.targets.copy(instances) ?? new Targets("leader", instances);
-    if (original === undefined && topology.runsPart(this.#index, part)) targets.remember(this.#index);
+    const startsLocally = original === undefined && topology.runsPart(this.#index, part);
+    if (startsLocally) targets.remember(this.#index);
+
     const config = { retry: DEFAULT_RETRY, isOrdered: false };
     const requester = new Requester(topology, this.#host, this.#owner(part), config, targets, original?.requester);
-    this.#routes.set(part, { requester, targets });
-    return { requester, targets };
+    const route = { requester, targets };
+    this.#routes.set(part, route);
+    return route;
   }
 
   #owner(part: string): RequestOwner {
@@ -138,6 +167,7 @@ export class PartClient {
     const { part, question, about } = this.#queries.get(pending.operation) as Query;
     this.#routes.get(part)?.requester.remove(pending);
     this.#queries.delete(pending.operation);
+
     this.#host.handle({ type: "answer", answer: { part, question, about, reply } }, originAt(event));
   }
 }

@@ -1,3 +1,14 @@
+/**
+ * Sends one endpoint's operations to nodes until each gets a reply. Clients, the operator and `ctx.ask` all use it.
+ * An operation goes round this loop:
+ *
+ *     attempt ──▶ wait ──┬─ a reply ──────────────────────────▶ the owner's `onAnswer`
+ *        ▲               ├─ a redirect to another node ───────▶ attempt there at once
+ *        │               ├─ the hedge timer ──────────────────▶ send an extra request, and keep waiting
+ *        └── backoff ◀───┴─ no reply in time, or a redirect that leads nowhere
+ *
+ * Retries and hedges draw on a budget. The operation's overall timeout is its owner's job.
+ */
 import { PassingMap } from "../../data/passing-map.ts";
 import type { ClientId, Reply, Request, Value } from "../../protocol.ts";
 import { ms } from "../../kernel/time.ts";
@@ -64,7 +75,6 @@ export interface RequestOwner {
   onDirectedRetry?(pending: PendingOperation): void;
 }
 
-/** Sends an endpoint's operations to nodes until each gets a reply. It follows redirects, retries and hedges. */
 export class Requester {
   readonly #topology: Topology;
   readonly #transport: Transport;
@@ -75,6 +85,7 @@ export class Requester {
   /** By operation, oldest first. */
   readonly #pending: PassingMap<PendingOperation>;
 
+  /** `original` is given when the world is being copied. */
   constructor(
     topology: Topology,
     transport: Transport,
@@ -89,136 +100,65 @@ export class Requester {
     this.#config = config;
     this.#targets = targets;
     this.#budget = original === undefined ? new RetryBudget(config.retry.budget) : original.#budget.copy();
-    this.#pending = new PassingMap((original?.pending ?? []).map((pending) => [pending.operation, { ...pending }]));
+
+    const inherited = original?.pending ?? [];
+    this.#pending = new PassingMap(inherited.map((pending) => [pending.operation, { ...pending }]));
   }
+
+  // The pending operations
 
   get pending(): readonly PendingOperation[] {
     return this.#pending.values();
   }
 
-  /** Undefined where it is over. */
+  /** Undefined if the operation has completed. */
   find(operation: number): PendingOperation | undefined {
     return this.#pending.get(operation);
   }
 
-  /** It is pending from now on, whoever sees to it. */
+  /** Registers an operation. It sends nothing: `attempt` does. */
   add(pending: PendingOperation): void {
     this.#pending.set(pending.operation, pending);
   }
 
-  /** It is over, and nothing that was to come of it does. */
+  /** Forgets an operation, and cancels its timers. */
   remove(pending: PendingOperation): void {
     this.#transport.cancel(pending.timeout);
-    this.#stopWaiting(pending);
+    this.#cancelAttemptTimers(pending);
     this.#pending.delete(pending.operation);
   }
 
-  #stopWaiting({ impatience, hedge, retry }: PendingOperation): void {
-    this.#transport.cancel(impatience);
-    this.#transport.cancel(hedge);
-    this.#transport.cancel(retry);
-  }
-
-  /** An operation begins, which earns its share of what may be asked again. */
+  /** Adds a new operation's share to the budget for retries and hedges. */
   earn(): void {
     this.#budget.earn();
   }
 
-  onTimer({ type, operation }: RequestTimer): void {
-    const pending = this.#pending.get(operation);
-    if (pending === undefined) return;
-    if (type === "impatience") this.#onAttemptTimeout(pending);
-    else if (type === "hedge") this.#onHedge(pending);
-    else this.#onRetry(pending);
-  }
-
-  #onAttemptTimeout(pending: PendingOperation): void {
-    this.#targets.forget(pending.node);
-    this.#transport.cancel(pending.hedge);
-    if (this.#mayRetry(pending)) this.#pauseBeforeRetry(pending, this.#another(pending));
-  }
-
-  #onHedge(pending: PendingOperation): void {
-    if (!this.#budget.spend()) return;
-    const asked = [...pending.asked, ...pending.underWay.map(({ node }) => node)];
-    const node = this.#targets.another(pending.node, asked, this.#owner.hedges());
-    this.#send(pending, node, pending.invokeEvent, true);
-    this.#scheduleHedge(pending);
-  }
-
-  #onRetry(pending: PendingOperation): void {
-    pending.underWay = [];
-    this.attempt(pending, pending.invokeEvent);
-  }
-
-  /** A reply has come. One to an operation that is over is ignored. */
-  onReply(envelope: Envelope, reply: Reply, event: number): void {
-    const pending = this.#pending.get(envelope.operation);
-    if (pending === undefined) return;
-    if (reply.type === "redirect") return this.#onRedirect(pending, envelope, reply.to ?? undefined, event);
-    const from = this.#topology.identityOf(envelope.from);
-    this.#targets.onResponse(from);
-    this.#owner.onAnswer(pending, reply, from, event);
-  }
-
-  #onRedirect(pending: PendingOperation, envelope: Envelope, to: string | undefined, event: number): void {
-    if (!pending.underWay.some(({ attempt }) => attempt === envelope.attempt)) return;
-    const others = pending.underWay.filter(({ attempt }) => attempt !== envelope.attempt);
-    const next = to === undefined ? -1 : this.#topology.nodeNamed(to);
-    this.#targets.remember(next);
-    pending.hops += 1;
-    const from = this.#topology.identityOf(envelope.from);
-    const isOfUse = next >= 0 && next !== from && this.#config.retry.enabled;
-    if (isOfUse && pending.hops <= this.#topology.nodeCount) {
-      pending.underWay = others;
-      pending.node = next;
-      return this.attempt(pending, event);
-    }
-    // Another request is in flight, and may get a response.
-    if (others.length > 0) return void (pending.underWay = others);
-    // The node may have passed the request on before it gave up: nothing is known of the operation.
-    if (!this.#mayRetry(pending)) return this.#owner.onGivenUp(pending, event);
-    this.#pauseBeforeRetry(pending, isOfUse ? next : this.#another(pending, from), LEAST_PAUSE);
-  }
-
   // Attempts
 
-  /** Asks `pending.node`, and begins to wait. */
+  /** Sends the request to `pending.node`, and starts waiting. */
   attempt(pending: PendingOperation, cause: number): void {
-    this.#stopWaiting(pending); // A late redirection came before the pause was over.
+    this.#cancelAttemptTimers(pending); // A late redirect may have come during a backoff.
     pending.retry = 0;
-    if (pending.isDirected && pending.pauses > 0) this.#owner.onDirectedRetry?.(pending);
+
+    const isRetryOfScriptedNode = pending.isDirected && pending.pauses > 0;
+    if (isRetryOfScriptedNode) this.#owner.onDirectedRetry?.(pending);
+
     this.#send(pending, pending.node, cause, false);
     this.#scheduleHedge(pending);
-    const { retry } = this.#config;
-    if (!retry.enabled) return;
-    pending.impatience = this.#transport.schedule(retry.after, {
-      type: "impatience",
-      client: this.#owner.index,
-      operation: pending.operation,
-    });
-  }
 
-  #scheduleHedge(pending: PendingOperation): void {
-    const { hedge } = this.#config;
-    if (hedge === undefined || pending.underWay.length >= hedge.most || hedge.operations?.includes(pending.f) === false)
-      return;
-    pending.hedge = this.#transport.schedule(hedge.after, {
-      type: "hedge",
-      client: this.#owner.index,
-      operation: pending.operation,
-    });
+    const { retry } = this.#config;
+    if (retry.enabled) pending.impatience = this.#setTimer("impatience", pending, retry.after);
   }
 
   #send(pending: PendingOperation, node: number, cause: number, isHedge: boolean): void {
     pending.attempt += 1;
-    const first = this.#pending.first ?? pending;
+    const oldestOpen = this.#pending.first ?? pending;
     const request: Request = Object.freeze({
       operation: pending.operation,
       attempt: pending.attempt,
       client: this.#owner.id,
       sequence: pending.sequence,
-      firstOpen: first.sequence,
+      firstOpen: oldestOpen.sequence,
       f: pending.f,
       key: pending.key,
       value: pending.value,
@@ -226,42 +166,137 @@ export class Requester {
       ...(pending.level !== undefined && { level: pending.level }),
     });
     pending.request = request;
-    const sent = { attempt: pending.attempt, node };
-    pending.underWay = pending.underWay.length === 0 ? [sent] : [...pending.underWay, sent];
-    this.#transport.send(
-      node,
-      pending.f,
-      isHedge ? { type: "request", request, hedge: true } : { type: "request", request },
-      cause,
-      pending.operation,
-      pending.attempt,
-    );
+
+    const inFlight = { attempt: pending.attempt, node };
+    pending.underWay = pending.underWay.length === 0 ? [inFlight] : [...pending.underWay, inFlight];
+
+    const body: Body = isHedge ? { type: "request", request, hedge: true } : { type: "request", request };
+    this.#transport.send(node, pending.f, body, cause, pending.operation, pending.attempt);
   }
 
-  /** Takes what another attempt costs from the budget; false where none is to be made. */
-  #mayRetry(pending: PendingOperation): boolean {
+  // Replies
+
+  /** A reply to an operation that has completed is ignored. */
+  onReply(envelope: Envelope, reply: Reply, event: number): void {
+    const pending = this.#pending.get(envelope.operation);
+    if (pending === undefined) return;
+    if (reply.type === "redirect") return this.#onRedirect(pending, envelope, reply.to ?? undefined, event);
+
+    const from = this.#topology.identityOf(envelope.from);
+    this.#targets.onResponse(from);
+    this.#owner.onAnswer(pending, reply, from, event);
+  }
+
+  /** `to` is undefined if the node knows no better one. */
+  #onRedirect(pending: PendingOperation, envelope: Envelope, to: string | undefined, event: number): void {
+    const isAwaited = pending.underWay.some(({ attempt }) => attempt === envelope.attempt);
+    if (!isAwaited) return;
+    const stillInFlight = pending.underWay.filter(({ attempt }) => attempt !== envelope.attempt);
+
+    const suggested = to === undefined ? -1 : this.#topology.nodeNamed(to);
+    this.#targets.remember(suggested);
+    pending.hops += 1;
+
+    const from = this.#topology.identityOf(envelope.from);
+    const mayFollow = suggested >= 0 && suggested !== from && this.#config.retry.enabled;
+    const isLooping = pending.hops > this.#topology.nodeCount;
+    if (mayFollow && !isLooping) {
+      pending.underWay = stillInFlight;
+      pending.node = suggested;
+      return this.attempt(pending, event);
+    }
+
+    // Another request may still get a response.
+    if (stillInFlight.length > 0) {
+      pending.underWay = stillInFlight;
+      return;
+    }
+
+    // The node may have passed the request on before it gave up, so the outcome is unknown.
+    if (!this.#claimRetry(pending)) return this.#owner.onGivenUp(pending, event);
+
+    const next = mayFollow ? suggested : this.#chooseNextNode(pending, from);
+    this.#backOff(pending, next, LEAST_PAUSE);
+  }
+
+  // Timers
+
+  onTimer({ type, operation }: RequestTimer): void {
+    const pending = this.#pending.get(operation);
+    if (pending === undefined) return;
+
+    if (type === "impatience") this.#onAttemptTimeout(pending);
+    else if (type === "hedge") this.#onHedgeDue(pending);
+    else this.#onBackoffEnded(pending);
+  }
+
+  #onAttemptTimeout(pending: PendingOperation): void {
+    this.#targets.forget(pending.node);
+    this.#transport.cancel(pending.hedge);
+    if (this.#claimRetry(pending)) this.#backOff(pending, this.#chooseNextNode(pending));
+  }
+
+  #onBackoffEnded(pending: PendingOperation): void {
+    pending.underWay = [];
+    this.attempt(pending, pending.invokeEvent);
+  }
+
+  #onHedgeDue(pending: PendingOperation): void {
+    if (!this.#budget.spend()) return;
+
+    const node = this.#targets.another(pending.node, nodesTriedBy(pending), this.#owner.hedges());
+    this.#send(pending, node, pending.invokeEvent, true);
+    this.#scheduleHedge(pending);
+  }
+
+  #scheduleHedge(pending: PendingOperation): void {
+    const { hedge } = this.#config;
+    if (hedge === undefined || pending.underWay.length >= hedge.most) return;
+    if (hedge.operations !== undefined && !hedge.operations.includes(pending.f)) return;
+    pending.hedge = this.#setTimer("hedge", pending, hedge.after);
+  }
+
+  #setTimer(type: RequestTimer["type"], { operation }: PendingOperation, afterNs: number): number {
+    return this.#transport.schedule(afterNs, { type, client: this.#owner.index, operation });
+  }
+
+  #cancelAttemptTimers({ impatience, hedge, retry }: PendingOperation): void {
+    this.#transport.cancel(impatience);
+    this.#transport.cancel(hedge);
+    this.#transport.cancel(retry);
+  }
+
+  // Retries
+
+  /** Whether another attempt is allowed. If so, it is paid for from the budget. */
+  #claimRetry(pending: PendingOperation): boolean {
     const { enabled, attempts = Infinity } = this.#config.retry;
-    return enabled && pending.pauses + 1 < attempts && this.#budget.spend();
+    const hasAttemptsLeft = pending.pauses + 1 < attempts;
+    return enabled && hasAttemptsLeft && this.#budget.spend();
   }
 
-  /** Whom to ask next. Where the nearest is asked first, the others follow by their distance, and then all again. */
-  #another(pending: PendingOperation, last = pending.node): number {
+  #chooseNextNode(pending: PendingOperation, lastNode = pending.node): number {
     if (pending.bound !== undefined && pending.bound >= 0) return pending.bound;
-    const asked = this.#config.isOrdered ? [...pending.asked, ...pending.underWay.map(({ node }) => node)] : [];
-    pending.asked = new Set(asked).size < this.#targets.count ? asked : [];
-    return this.#targets.another(last, pending.asked, this.#owner.retries, this.#owner.among?.(pending));
+
+    // In order of distance, each node is tried once, and then the round starts again.
+    const tried = this.#config.isOrdered ? nodesTriedBy(pending) : [];
+    const isRoundComplete = new Set(tried).size >= this.#targets.count;
+    pending.asked = isRoundComplete ? [] : tried;
+
+    return this.#targets.another(lastNode, pending.asked, this.#owner.retries, this.#owner.among?.(pending));
   }
 
-  #pauseBeforeRetry(pending: PendingOperation, next: number, least = 0): void {
-    pending.node = next;
+  #backOff(pending: PendingOperation, nextNode: number, leastNs = 0): void {
+    const backoffNs = backoff(this.#config.retry, pending.pauses, this.#owner.retries.double());
+    pending.node = nextNode;
     pending.hops = 0;
-    const pause = Math.max(least, backoff(this.#config.retry, pending.pauses, this.#owner.retries.double()));
     pending.pauses += 1;
-    this.#stopWaiting(pending);
-    pending.retry = this.#transport.schedule(pause, {
-      type: "retry",
-      client: this.#owner.index,
-      operation: pending.operation,
-    });
+
+    this.#cancelAttemptTimers(pending);
+    pending.retry = this.#setTimer("retry", pending, Math.max(leastNs, backoffNs));
   }
+}
+
+function nodesTriedBy({ asked, underWay }: PendingOperation): number[] {
+  return [...asked, ...underWay.map(({ node }) => node)];
 }
