@@ -1,4 +1,10 @@
-/** What a campaign asks of the system under test. The defaults are those of protocols. */
+/**
+ * What a campaign asks of the system under test. The defaults are those of protocols.
+ *
+ * Protocols and services differ in how a run is checked, which faults a hunt generates, and how a failure is shrunk.
+ * This interface hides these differences from `run` and `campaign`, and `services/subject.ts` implements it for
+ * services.
+ */
 import type { Remark } from "../explain/remarks/remark.ts";
 import { SUBJECT, type Running } from "../run/subject.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";

@@ -1,4 +1,12 @@
-/** Checks any history: it chooses the model, and calls the checker for it. */
+/**
+ * Checks any history: it chooses the model, and calls the checker for it.
+ *
+ * A checker sees only the history. `known-levels.ts` describes the consistency levels, and `levels.ts` and
+ * `isolation/levels.ts` select a checker: `fast/` needs no search, `search/` is Wing–Gong/Lowe with memoization,
+ * `order/` handles sessions and causality, `session/` the session guarantees of registers, `replicated/` eventual
+ * consistency and the sessions of other types, `transactions/` dependency graphs, and `isolation/` axioms. `refute/`
+ * builds counterexamples, and `verify/` checks them independently.
+ */
 import { allFailed } from "./all-failed.ts";
 import { isAnswered, unanswered } from "./answered.ts";
 import { type HistoryEvent, HistoryError, isOperations, type Operation, operationsOf, problemAt } from "./history.ts";

@@ -128,10 +128,9 @@ test("a hunt counts its further work, and names the searches that it was too sho
   expect(longer).not.toContain("; walks;");
 });
 
-test("the architecture's table has every search, in order", () => {
-  const page = readFileSync(new URL("../../sim/README.md", import.meta.url), "utf8");
-  const section = page.split("## What a hunt tries")[1]!.split("\n## ")[0]!;
-  expect(section.match(/(?<=^\| `)\w+/gm)).toEqual(SEARCHES.map(({ name }) => name));
+test("the table in the file's header has every search, in order", () => {
+  const source = readFileSync(new URL("../../sim/campaign/search/table.ts", import.meta.url), "utf8");
+  expect(source.match(/(?<=^ \* \| `)\w+/gm)).toEqual(SEARCHES.map(({ name }) => name));
 });
 
 test.each(Object.keys(bundled))("%s survives the basic faults that its first runs lack", slow, (name) => {

@@ -1,4 +1,26 @@
-/** Plans a hunt from the name of a scenario or a protocol. */
+/**
+ * Plans a hunt from the name of a scenario or a protocol.
+ *
+ * That is the first step from a hunt to a failure's replay:
+ *
+ * 1. The caller makes a plan with `planHunt`, and passes it to `hunt` (`app/hunt/hunt.ts`), which opens the journal and
+ *    the workers.
+ * 2. `runJobs` (`campaign/jobs/loop.ts`) hands out the seeds, as it does for sweeps, properties and the browser.
+ * 3. `runJob` (`campaign/jobs/run-job.ts`) does the searches of `campaign/search/table.ts` that are due. Each run calls
+ *    `drive` and `review`. For speed, most runs are lean (`run/lean.ts`).
+ * 4. `Tally` folds the outcomes, and `huntVerdict` decides.
+ * 5. `shrinker` (`app/hunt/shrinker.ts`) shrinks a failure, within the assumptions in `campaign/shrink/assumptions.ts`.
+ * 6. `writeSmallest` (`app/hunt/replay.ts`) writes the scenario, and runs that file into a trace with its explanation.
+ *    `app/explain/failure` reruns it, slices its calls (`handlers`), and groups those into `rows`.
+ * 7. `splitbrain view` serves the trace to `viz/worker.ts`, which indexes it for the replay.
+ *
+ * `shrink` (`app/hunt/shrink.node.ts`) uses steps 3, 5 and 6. `assertProperty` is in `property.ts` and `app/property`.
+ * `explain` is in `app/explain/explain.ts`, and `sweepOn` in `app/sweep/sweep.ts`. `assessOn` (`app/assess/assess.ts`)
+ * runs two sweeps, whose outcomes carry an `Effect`: one for the faults, and one for the remedies.
+ *
+ * `hunt` and `shrink` get their files and workers from a `Host` (`app/host.ts`), and `explain` its files. The command
+ * line passes `nodeHost`, and `test/app/host.test.ts` one in memory. `test/app/callers.test.ts` compares the callers.
+ */
 import { UsageError } from "../../input/usage-error.ts";
 import { loadSource } from "../load/load-scenario.node.ts";
 import { findScenario } from "../load/namesake.node.ts";

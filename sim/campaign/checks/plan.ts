@@ -1,4 +1,26 @@
-/** Decides which checks a run has, and their deadlines. A check is dropped or relaxed only with a reason. */
+/**
+ * Decides which checks a run has, and their deadlines. A check is dropped or relaxed only with a reason.
+ *
+ * 1. `planChecks` decides the checks and deadlines of every run that a search generates or derives from a scenario. Its
+ *    rules are in `generated.ts` and `written.ts`. Dropping or extending a check takes a reason from the table in
+ *    `explain/remarks/checks.ts`.
+ * 2. After every run, `gapsOfRun` compares what the protocol declares with the checks that the run evaluated and the
+ *    hooks that it called. The plan only supplies the reasons, so no declared check is missing without a gap.
+ * 3. `GapTally` counts the gaps of a hunt, a property or one cell of a sweep. A check that no run made becomes a remark
+ *    in the verdict line, unless `isLesser` says otherwise.
+ * 4. `run/observers/untested-checks.ts` reports what a protocol no longer declares or compares: the invariants of a
+ *    variant's base, and a constant `replicated`.
+ * 5. After a pass, `probeChecks` (`app/probe`) records some runs again, and tries each user's invariant on damaged
+ *    states.
+ *
+ * Each invariant has one `CheckRecord` (`protocol/check-record.ts`) with its origin and form, which `derivedFrom`
+ * passes to a wrapper. The probe and the explanation call it with `callHook`, and record its reads with `watchedView`.
+ *
+ * `campaign/long-faults` watches a seed's timers, and may add a run that outlasts one. Unless the plan's `longFaults`
+ * is `fail`, its failure becomes the outcome's `advisory`, which `writeFailures` shrinks unless a failure ended the
+ * search. `services/hunt/additional` does the same for services: `Profiler` watches the seed's run, `chooseFaults`
+ * picks the faults, and `lengthened` makes room for them.
+ */
 import { isMap } from "yaml";
 import { implies } from "../../check/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";

@@ -1,4 +1,35 @@
-/** What a hunt tries for each seed, in order. A new search is a file in this folder, and a row here. */
+/**
+ * What a hunt tries for each seed, in order. A new search is a file in this folder, and a row here.
+ *
+ * Hunts, properties and the browser share the table. The job's position in the whole hunt decides which are due, and
+ * its seed decides what is random in them.
+ *
+ * | search | positions | what it runs |
+ * | --- | --- | --- |
+ * | `bare` | all | a CRDT's updates and merges, without a network |
+ * | `own` | all | the seed's own scenario, which is the same in every hunt |
+ * | `brokenLinks` | 2, 5, 8, … | links that stay broken, if the protocol tolerates them |
+ * | `sustainedLoad` | 12, 32, … | about 500 operations with nodes down |
+ * | `focused` | 2, 4, 6, …; every eighth if only options differ | many commands, and the smallest options |
+ * | `slowStart` | all | the seed again, on the timescale at which a slow protocol serves |
+ * | `failover` | 1 to 3 | an outage of a preset's primary |
+ * | `longFaults` | 1 to 8, then within a budget of events | faults that outlast a long timer |
+ * | `ownScale` | all; every third if it can only warn | the seed again, at a slow protocol's own scale |
+ * | `basicFaults` | 10 | loss, duplication, a crash or a partition that the first ten scenarios lack |
+ * | `walks` | 2, 4, 5, 7, 9, 11, 14, 16, … | a slice of walks |
+ * | `closingWalks` | a property's last | the walks of a property that is basic or has under 16 runs; then its budget |
+ * | `realTiming` | after a violation with changed durations | the job again with the real ratios |
+ *
+ * `realTiming` then tries up to four slower worlds, and for a mutant also the largest affordable ratio.
+ *
+ * From position 65 of each thousand, a quarter of the focused runs and slices are taken. Services supply their own row
+ * (`services/hunt/additional/job.ts`), which spreads evenly over any consecutive seeds, as their faults go by the seed.
+ *
+ * A new search passes a scenario to `attempt`, which tries the quick form first and stores a failure's text. `fold`
+ * adds the result to the seed's outcome, and counts it for the report. The check of a journal repeats only a seed's own
+ * run or its recorded failure, so a new search leaves old journals resumable. A search that only some callers want,
+ * such as `basicFaults`, also needs a field of the plan, which those callers set.
+ */
 import type { AnyProtocol } from "../../protocol.ts";
 import type { HuntReport } from "../hunt/tally.ts";
 import { huntingOf } from "../subject.ts";

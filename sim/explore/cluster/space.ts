@@ -10,6 +10,11 @@
  *   until just before its process's next step (Lipton, "Reduction", CACM 1975).
  *
  * A search for stuck states takes all three: a message that stays in flight, or a postponed step, can rescue a state.
+ *
+ * A state is a short list of numbers: one for each node's state, each message in flight, the history and the
+ * invariants' memories. `ClusterSpace.expand` looks up each step in a table. Only for a new pair of node state and
+ * input does `StepHost.run` restore a `Runtime` and call the handler. `Stepper` later follows the counterexample in the
+ * simulator.
  */
 import type { Bounds } from "../../protocol.ts";
 import type { StateSpace, Successors } from "../search/search.ts";

@@ -1,4 +1,9 @@
-/** The real host of one runtime, inside the node's own process: wall-clock timers, a file, and the driver's socket. */
+/**
+ * The real host of one runtime, inside the node's own process: wall-clock timers, a file, and the driver's socket.
+ *
+ * It replaces the simulator's `SimulatedNode`, and `WriteAheadLog.sync` is its disk. It sends what happened to the
+ * driver, where `RemoteNode` passes each message to the simulated network.
+ */
 import { DeltaTracker } from "../../data/delta.ts";
 import { Streams } from "../../kernel/stream.ts";
 import type { Reply, Request } from "../../protocol.ts";

@@ -1,4 +1,20 @@
-/** The observers of a run. Their order is that of the figures, of the checks, and of equally serious remarks. */
+/**
+ * The observers of a run. Their order is that of the figures, of the checks, and of equally serious remarks.
+ *
+ *     world ──events──▶ observers ──checks, figures, remarks──▶ result ──▶ tally ──▶ text, JSON, JUnit, pages
+ *
+ * 1. `Run` drives the world, and calls the hooks of each `Observer` listed here. An observer reads another's facts with
+ *    `run.observer`.
+ * 2. `resultOf` collects their fields and remarks. `explain/remarks/kinds.ts` gives each kind of remark its severity
+ *    and wording, and says whether it applies under random faults. `remarkFields` derives `unchecked`, `warnings` and
+ *    `notes`. `observeFacts` comes last: `run/facts` finds the facts of the headline, and `explain/facts/kinds.ts`
+ *    orders and words them.
+ * 3. In a campaign, `runJob` reduces the result to an `Outcome`. `RunTally` counts outcomes and their remarks, by kind
+ *    and subject. `huntVerdict` also requires that the runs tested something.
+ * 4. Outputs word the remarks with `explain/remarks/words.ts`, which looks only at their severity and priority.
+ *
+ * Lower bounds and caveats belong to one figure, and a skipped check to the list of checks, so they are not remarks.
+ */
 import { observeArchitecture } from "./architecture.ts";
 import { observeBacklog } from "./backlog.ts";
 import { observeConditions } from "./conditions.ts";

@@ -1,4 +1,10 @@
-/** One simulated cluster that takes actions while it runs, and writes them down as a scenario. */
+/**
+ * One simulated cluster that takes actions while it runs, and writes them down as a scenario.
+ *
+ * A live session keeps a running `World` for each protocol. `LiveCluster.apply` injects each of the user's actions at
+ * an instant that has no other event. Its order is then unambiguous, so a scenario that lists the same actions
+ * reproduces the session's digest.
+ */
 import { faultsOf, withFaults, writeData, type Fields } from "../../../sim/campaign/shrink/data.ts";
 import { addTo } from "../../../sim/check/lists.ts";
 import { RunSteps } from "../../../sim/explain/list/run-steps.ts";

@@ -2,6 +2,10 @@
  * Reads a run through once, block by block, and keeps what cannot be read again for a moment alone: when everything happened,
  * which messages and operations were under way, where the nodes' fields changed, and how much went on. What an event says in full
  * stays in the trace, and so does what the nodes showed.
+ *
+ * In the replay, `viz/worker.ts` reads the trace or runs the scenario, indexes it once (`model/indexing/`) and answers
+ * the page's queries. `viz/viewer.ts` redraws the `panels/` once per frame in which something changed. Both workers
+ * read one moment's state with `shownIn`, and both pages render it with `StatePanel` and `nodeParts`.
  */
 import type { Trace } from "../../../sim/trace/decode.ts";
 import { eventKinds, TraceEvent, type Violation } from "../../../sim/trace/event.ts";
