@@ -1,12 +1,27 @@
-/** The invariants of the quorum stores. They are checked after every state change and reply. */
-import { equal, type Invariant, type NodeId, type Reply, type Request, type View } from "../../sim/protocol.ts";
+/**
+ * The invariants of the quorum stores. Each has its own memory (`begin`), and is checked after every change of a node's
+ * state (`onChange`) or every reply to a client (`onReply`). `view.shown(node)` is a node's current state, and
+ * `view.before(node)` the one before the change.
+ *
+ * The last-write-wins store and the store with siblings share them, and differ only in their `Versioning`.
+ */
+import { equal, type Invariant, type NodeId, type Reply, type Request } from "../../sim/protocol.ts";
 import { enoughOf, isReached, levelOf } from "./levels.ts";
 import { requirementsOf } from "./overlap.ts";
-import { replicasIn } from "./ring/replication.ts";
-import { isPossible, pendingRings, preferenceList, ringFor } from "./ring/ring.ts";
-import type { Hint, Item, OkReply, State } from "./state.ts";
+import { isPossible, pendingRings } from "./ring/ring.ts";
+import type { Item, OkReply, State } from "./state.ts";
 import { isTombstone } from "./repair/tombstones.ts";
+import {
+  hasCleanedUp,
+  heldHints,
+  hintsFor,
+  includes,
+  regressionsOn,
+  replicasSeenBy,
+  versionsOf,
+} from "./stored-versions.ts";
 
+/** The part of a node's state that invariants see. */
 export type Shown = Readonly<Pick<State, "items" | "hints" | "members" | "options" | "blockedRead">> & {
   /** Whether replies precede the commit log's sync. Only the Cassandra preset sets it. */
   readonly isPeriodic?: boolean;
@@ -41,52 +56,7 @@ export const invariantsOf = (versioning: Versioning): Invariant<Shown>[] => [
   readsAreRepaired(versioning),
 ];
 
-const includes = (versioning: Versioning, stored: Item | undefined, item: Item): boolean =>
-  stored !== undefined && versioning.includes(stored, item);
-
-/** A key's replicas according to one node's ring. */
-const replicasSeenBy = ({ members, options }: Shown, key: string): readonly NodeId[] =>
-  replicasIn(preferenceList(ringFor(members, options), key), options.N);
-
-/** Whether the node has no copy of the key, and needs none according to its own ring. */
-function hasCleanedUp(node: NodeId, key: string, view: View<Shown>): boolean {
-  const shown = view.shown(node);
-  return shown !== undefined && !shown.items.has(key) && !replicasSeenBy(shown, key).includes(node);
-}
-
-function heldHints(key: string, { nodes, shown }: View<Shown>): { readonly holder: NodeId; readonly hint: Hint }[] {
-  const found: { holder: NodeId; hint: Hint }[] = [];
-  for (const holder of nodes)
-    shown(holder)?.hints.forEach((hint) => void (hint.key === key && found.push({ holder, hint })));
-  return found;
-}
-
-const hintsFor = (key: string, view: View<Shown>): Hint[] => heldHints(key, view).map(({ hint }) => hint);
-
-/** Every version of the key that some node stores, as a replica or as a hint. */
-const versionsOf = (key: string, view: View<Shown>): Item[] => [
-  ...view.nodes.flatMap((node) => view.shown(node)?.items.get(key) ?? []),
-  ...hintsFor(key, view).map(({ item }) => item),
-];
-
-interface Regression {
-  readonly key: string;
-  readonly before: Item;
-  readonly after: Item | undefined;
-}
-
-/** The keys that are now older on this node, or gone. Purged tombstones do not count. */
-function regressionsOn(node: NodeId, versioning: Versioning, view: View<Shown>): Regression[] {
-  const previous = view.before(node)?.items;
-  if (previous === undefined) return [];
-  const regressions: Regression[] = [];
-  for (const { key, before, after } of view.shown(node)!.items.changes(previous)) {
-    if (before === undefined || includes(versioning, after, before)) continue;
-    if (after !== undefined || !isTombstone(before)) regressions.push({ key, before, after });
-  }
-  return regressions;
-}
-
+/** Each node's incarnation at its last change. A restart starts a new one. */
 type Incarnations = { [node: NodeId]: number };
 
 /** A crash may lose what was not yet on disk, so only changes within one incarnation count. */
@@ -113,6 +83,7 @@ const writesReachTheirLevel = (versioning: Versioning): Invariant<Shown> => ({
   begin: () => ({}),
   onReply(_memory, node, request, reply, view) {
     if (reply.type !== "ok" || request.f === "read") return undefined;
+
     const { key } = request;
     const { options } = view.shown(node)!;
     const { N, regions, quorum, sb_PW: PW = "0" } = options;
@@ -120,40 +91,63 @@ const writesReachTheirLevel = (versioning: Versioning): Invariant<Shown> => ({
     const replicas = replicasSeenBy(view.shown(node)!, key);
     const plan = { replicas, coordinator: node, N, regions };
     const item = versioning.acknowledged(request, reply);
+
     // After a ring change that the coordinator has not seen yet, a replica may already have passed the key on.
     const primaries = replicas.filter(
       (replica) => includes(versioning, view.shown(replica)?.items.get(key), item) || hasCleanedUp(replica, key, view),
     );
-    const hints = quorum === "sloppy" || W === "ANY" ? heldHints(key, view) : [];
-    const copies = hints.filter(({ hint }) => !primaries.includes(hint.node) && versioning.includes(hint.item, item));
-    const served = replicas.filter((one) => primaries.includes(one) || copies.some(({ hint }) => hint.node === one));
-    const storing = [...new Set([...primaries, ...copies.map(({ holder }) => holder)])];
+
+    // A hint stands in for a replica that lacks the write.
+    const hintsCount = quorum === "sloppy" || W === "ANY";
+    const hints = hintsCount ? heldHints(key, view) : [];
+    const standIns = hints.filter(({ hint }) => !primaries.includes(hint.node) && versioning.includes(hint.item, item));
+    const served = replicas.filter(
+      (replica) => primaries.includes(replica) || standIns.some(({ hint }) => hint.node === replica),
+    );
+
+    // One node may hold the hints of several replicas, so there must also be enough distinct nodes.
+    const storing = [...new Set([...primaries, ...standIns.map(({ holder }) => holder)])];
     const meetsW = isReached(W, served, plan) && storing.length >= enoughOf(W, served, plan).length;
     if (meetsW && isReached(PW, primaries, plan)) return undefined;
-    const where = storing.length === 0 ? "on none" : `only on ${storing.join(" and ")}`;
-    const among = copies.length === 0 ? " of the replicas" : "; its primary replicas are";
-    const message = `${node} acknowledged a ${request.f} of ${key} at ${meetsW ? `PW=${PW}` : `W=${W}`}, but it is stored ${where}${among} ${replicas.join(", ")}`;
+
+    const missedLevel = meetsW ? `PW=${PW}` : `W=${W}`;
+    const among = standIns.length === 0 ? " of the replicas" : "; its primary replicas are";
+    const message = `${node} acknowledged a ${request.f} of ${key} at ${missedLevel}, but it is stored ${onlyOn(storing)}${among} ${replicas.join(", ")}`;
     return { message, nodes: [node] };
   },
 });
 
-/** For each coordinator, the writes that it began after it learned of the current ring change. */
-type Begun = { [node: NodeId]: Set<number> };
+const onlyOn = (nodes: readonly NodeId[]): string =>
+  nodes.length === 0 ? "on none" : `only on ${nodes.join(" and ")}`;
 
-const writesReachNextRing = (versioning: Versioning): Invariant<Shown, Begun> => ({
+/** For each coordinator, the writes that it began after it learned of the current ring change. */
+type WritesBegunInChange = { [node: NodeId]: Set<number> };
+
+const writesReachNextRing = (versioning: Versioning): Invariant<Shown, WritesBegunInChange> => ({
   name: "writes reach pending replicas",
   summary:
     "A write that begins during a ring change is acknowledged only when W replicas of each ring that can follow store it. Not checked in a sloppy quorum or at `ANY`.",
   onceShown: "ringChange",
   begin: () => ({}),
   onChange(begun, node, view) {
-    const [now, before] = [view.shown(node)!.ringChange, view.before(node)?.ringChange];
-    if (now === undefined || before === undefined || !equal(now.next, before.next)) delete begun[node];
-    else for (const write of now.writes) if (!before.writes.includes(write)) (begun[node] ??= new Set()).add(write);
+    const now = view.shown(node)!.ringChange;
+    const before = view.before(node)?.ringChange;
+    const isSameRingChange = now !== undefined && before !== undefined && equal(now.next, before.next);
+    if (!isSameRingChange) {
+      delete begun[node];
+      return undefined;
+    }
+
+    for (const write of now.writes) {
+      if (before.writes.includes(write)) continue;
+      begun[node] ??= new Set();
+      begun[node].add(write);
+    }
     return undefined;
   },
   onReply(begun, node, request, reply, view) {
-    if (reply.type !== "ok" || begun[node]?.has(request.operation) !== true) return undefined;
+    const beganInChange = begun[node]?.has(request.operation) === true;
+    if (reply.type !== "ok" || !beganInChange) return undefined;
     const { ringChange, ...shown } = view.shown(node)!;
     const { N, regions, quorum, sb_allocation } = shown.options;
     const W = levelOf(request.level, "W", shown.options);
@@ -165,22 +159,26 @@ const writesReachNextRing = (versioning: Versioning): Invariant<Shown, Begun> =>
     const hasStored = (replica: NodeId): boolean =>
       includes(versioning, view.shown(replica)?.items.get(key), item) ||
       (isHandedOver && hasCleanedUp(replica, key, view));
-    const replicas = pendingRings(shown.members, ringChange.next)
-      .filter((ring) => isPossible(ring, shown.members, sb_allocation))
-      .map((members) => replicasSeenBy({ ...shown, members }, key))
-      .find((some) => !isReached(W, some.filter(hasStored), { replicas: some, coordinator: node, N, regions }));
-    if (replicas === undefined) return undefined;
-    const storing = replicas.filter(hasStored);
-    const where = storing.length === 0 ? "on none" : `only on ${storing.join(" and ")}`;
-    const message = `${node} acknowledged a ${request.f} of ${key} at W=${W} during a ring change, but it is stored ${where} of the next replicas ${replicas.join(", ")}`;
-    return { message, nodes: [node] };
+
+    for (const ring of pendingRings(shown.members, ringChange.next)) {
+      if (!isPossible(ring, shown.members, sb_allocation)) continue;
+      const replicas = replicasSeenBy({ ...shown, members: ring }, key);
+      const storing = replicas.filter(hasStored);
+      if (isReached(W, storing, { replicas, coordinator: node, N, regions })) continue;
+
+      const message = `${node} acknowledged a ${request.f} of ${key} at W=${W} during a ring change, but it is stored ${onlyOn(storing)} of the next replicas ${replicas.join(", ")}`;
+      return { message, nodes: [node] };
+    }
+    return undefined;
   },
 });
 
 /** The latest version of each key that each node has ever stored, even if it has lost its disk since. */
-type Stored = { [node: NodeId]: Map<string, Item> };
+type EverStored = { [node: NodeId]: Map<string, Item> };
 
-const readsAreRepaired = (versioning: Versioning): Invariant<Shown, { stored: Stored; hasRingChanged: boolean }> => ({
+const readsAreRepaired = (
+  versioning: Versioning,
+): Invariant<Shown, { stored: EverStored; hasRingChanged: boolean }> => ({
   name: "reads are repaired first",
   summary:
     "With blocking read repair, R replicas (PR in a sloppy quorum) have stored a value before a read returns it. Not checked after a ring change.",
@@ -190,24 +188,28 @@ const readsAreRepaired = (versioning: Versioning): Invariant<Shown, { stored: St
     const { items, members } = view.shown(node)!;
     const previous = view.before(node) ?? { items, members };
     memory.hasRingChanged ||= !equal(members, previous.members);
+
     const stored = (memory.stored[node] ??= new Map());
-    for (const { key, after } of items.changes(previous.items))
+    for (const { key, after } of items.changes(previous.items)) {
       if (after !== undefined) stored.set(key, versioning.join(stored.get(key) ?? after, after));
+    }
     return undefined;
   },
   onReply({ stored, hasRingChanged }, node, { f, key, level }, reply, view) {
     const { options } = view.shown(node)!;
     const { N, regions, readRepair } = options;
     if (f !== "read" || reply.type !== "ok" || hasRingChanged) return undefined;
+
     const [required] = requirementsOf("R", levelOf(level, "R", options), options);
     const item = readRepair === "blocking" ? versioning.returned(reply) : undefined;
     if (item === undefined || required === undefined) return undefined;
     const replicas = replicasSeenBy(view.shown(node)!, key);
-    // With a periodic sync, the reply leaves before `onChange` has seen the coordinator's own repair.
     const { isPeriodic, items } = view.shown(node)!;
-    const storing = replicas.filter((replica) =>
-      includes(versioning, (isPeriodic && replica === node ? items : stored[replica])?.get(key), item),
-    );
+    const storing = replicas.filter((replica) => {
+      // With a periodic sync, the reply leaves before `onChange` has seen the coordinator's own repair.
+      const versions = isPeriodic && replica === node ? items : stored[replica];
+      return includes(versioning, versions?.get(key), item);
+    });
     if (isReached(required.level, storing, { replicas, coordinator: node, N, regions })) return undefined;
     const where = storing.length === 0 ? "no replica" : `only ${storing.join(" and ")}`;
     return {
@@ -233,8 +235,10 @@ const nothingIsLost = (versioning: Versioning): Invariant<Shown, { readonly ackn
     for (const { key } of regressionsOn(node, versioning, view)) {
       const item = acknowledged.get(key);
       if (item === undefined || isTombstone(item)) continue;
+
       const stored = versionsOf(key, view);
-      if (stored.length > 0 && includes(versioning, stored.reduce(versioning.join), item)) continue;
+      const survives = stored.length > 0 && includes(versioning, stored.reduce(versioning.join), item);
+      if (survives) continue;
       const message = `the acknowledged write of ${versioning.describe(item)} to ${key} is no longer stored on any node`;
       return { message, nodes: [node] };
     }
@@ -253,14 +257,17 @@ const nothingIsResurrected = (
   begin: () => ({ tombstones: {}, boots: {} }),
   onChange({ tombstones, boots }, node, view) {
     const { items } = view.shown(node)!;
+
     // A crash may have lost a tombstone that was not on disk.
-    if (boots[node] !== view.incarnation(node))
-      tombstones[node] = new Map([...items].filter(([, item]) => isTombstone(item)));
+    const hasRestarted = boots[node] !== view.incarnation(node);
+    if (hasRestarted) tombstones[node] = new Map([...items].filter(([, item]) => isTombstone(item)));
     boots[node] = view.incarnation(node);
     const known = tombstones[node]!;
     for (const { key, after: item } of items.changes(view.before(node)?.items ?? items)) {
-      if (item === undefined && hasCleanedUp(node, key, view)) known.delete(key);
-      if (item === undefined) continue;
+      if (item === undefined) {
+        if (hasCleanedUp(node, key, view)) known.delete(key);
+        continue;
+      }
       const tombstone = known.get(key);
       if (isTombstone(item)) known.set(key, item);
       else if (tombstone !== undefined && includes(versioning, tombstone, item)) {
@@ -281,14 +288,19 @@ export const readsOutliveTombstones = (versioning: Versioning): Invariant<Shown,
   onChange(purged, node, view) {
     const { items, blockedRead } = view.shown(node)!;
     const previous = view.before(node);
-    for (const { key, before, after } of items.changes(previous?.items ?? items))
-      if (after === undefined && before !== undefined && isTombstone(before))
-        purged.set(key, versioning.join(purged.get(key) ?? before, before));
+    for (const { key, before, after } of items.changes(previous?.items ?? items)) {
+      const isPurge = after === undefined && before !== undefined && isTombstone(before);
+      if (isPurge) purged.set(key, versioning.join(purged.get(key) ?? before, before));
+    }
 
-    if (blockedRead === null || blockedRead === previous?.blockedRead) return undefined;
+    const isNewlyBlocked = blockedRead !== null && blockedRead !== previous?.blockedRead;
+    if (!isNewlyBlocked) return undefined;
+
     const { key, needs } = blockedRead;
-    if (!includes(versioning, purged.get(key), needs)) return undefined;
-    if (versionsOf(key, view).some((item) => includes(versioning, item, needs))) return undefined;
+    const wasPurged = includes(versioning, purged.get(key), needs);
+    if (!wasPurged) return undefined;
+    const isStillStored = versionsOf(key, view).some((item) => includes(versioning, item, needs));
+    if (isStillStored) return undefined;
     const message = `a read of ${key} on ${node} waits for ${versioning.describe(needs)}, but the key was deleted and its tombstone purged`;
     return { message, nodes: [node] };
   },

@@ -1,5 +1,8 @@
 /**
- * Explanations for reports and live clusters: why a request misses its consistency level, and how replicas catch up.
+ * Explanations for reports and live clusters. `live` says why a read can be stale and why a request cannot meet its
+ * consistency level. `timeline` words the events by which replicas catch up.
+ *
+ * `because(sink, code, text, general)` returns `text`, and records the reason's code and its shorter, general wording.
  */
 import { because, type Live, type TimelineEntry } from "../../sim/protocol.ts";
 import { isUp } from "./membership/failure-detector.ts";
@@ -11,73 +14,95 @@ import { replicasIn, totalOf } from "./ring/replication.ts";
 import { preferenceList, ringFor } from "./ring/ring.ts";
 import type { State } from "./state.ts";
 
-/** Why a read at `R` may miss a write at `W`: in full, and in short. Undefined if it cannot. */
-function whyNoOverlap(R: string, W: string, options: Options): [text: string, general?: string] | undefined {
-  const { N } = options;
-  if (overlap(requirementsOf("R", R, options), requirementsOf("W", W, options), N)) return undefined;
-  const strict = { ...options, quorum: "strict" as const };
-  const reads = requirementsOf("R", R, strict);
-  const writes = requirementsOf("W", W, strict);
-  if (writes.length === 0) return ["a write at ANY may be only a hint"];
-  if (overlap(reads, writes, N)) return ["a sloppy quorum's reads and writes can use different nodes during a fault"];
-  if ([R, W].some((level) => staysInDataCentre(level, N)))
-    return [`a read at ${R} need not overlap a write at ${W} from another data centre`];
-  const strongest = [reads, writes].map((all) =>
-    all.reduce((most, one) => (replicasFor(one.level, N) > replicasFor(most.level, N) ? one : most)),
-  );
-  const sum = strongest.map(({ name, level }) => `${name}=${replicasFor(level, N)}`).join(" + ");
-  const terms = R === options.R && W === options.W ? strongest.map(({ name }) => name).join(" + ") : sum;
-  return [`reads and writes need not overlap (${sum} is not above N=${totalOf(N)})`, `${terms} is not above N`];
-}
-
 export const live: Live<State, Options> = {
   settings: ["N", "R", "W"],
+
+  /** Why a read can be stale, for the first pair of levels in use that allows it. Null if none does. */
   staleReads(options, _nodes, workload) {
-    const levelsOf = (option: "R" | "W"): string[] => {
-      const own = (workload?.operations ?? []).filter(({ f }) => (f === "read") === (option === "R"));
-      return own.length === 0
-        ? [options[option]]
-        : [...new Set(own.map(({ level }) => levelOf(level, option, options)))];
+    const levelsInUse = (option: "R" | "W"): string[] => {
+      const wantsReads = option === "R";
+      const operations = (workload?.operations ?? []).filter(({ f }) => (wantsReads ? f === "read" : f !== "read"));
+      if (operations.length === 0) return [options[option]];
+      return [...new Set(operations.map(({ level }) => levelOf(level, option, options)))];
     };
-    const why = levelsOf("R")
-      .flatMap((R) => levelsOf("W").map((W) => whyNoOverlap(R, W, options)))
-      .find(Boolean);
-    return why === undefined ? null : because(workload, "noOverlap", ...why);
+
+    for (const R of levelsInUse("R")) {
+      for (const W of levelsInUse("W")) {
+        const reason = whyNoOverlap(R, W, options);
+        if (reason !== undefined) return because(workload, "noOverlap", ...reason);
+      }
+    }
+    return null;
   },
-  obstacle({ f, key, at, level: own }, cluster) {
+
+  /** Why the coordinator `at` cannot complete this request now, if it has too few replicas. */
+  obstacle({ f, key, at, level: requestedLevel }, cluster) {
     const { state, options, reachable, list } = cluster;
     const { N } = options;
     const coordinator = state(at);
     // A compare-and-set needs the levels of both a read and a write.
     if (coordinator === undefined || f === "cas") return undefined;
-    const replicas = replicasIn(preferenceList(ringFor(coordinator.members, coordinator.options), key), N).toSorted(
-      (a, b) => (a < b ? -1 : 1),
-    );
-    const shortfallOf = ({ name, level }: Requirement): string | undefined => {
-      const suffice = (nodes: readonly string[]): boolean => isReached(level, nodes, { replicas, coordinator: at, N });
-      const more = `${level === "LOCAL_ONE" ? "one" : "a majority"} in ${level === "EACH_QUORUM" ? "each" : "its"} data centre`;
-      const needed = `${name}=${level} needs ${countsPerDataCentre(level) ? more : blockFor(level, N)}`;
+
+    const ring = ringFor(coordinator.members, coordinator.options);
+    const replicas = replicasIn(preferenceList(ring, key), N).toSorted((a, b) => (a < b ? -1 : 1));
+    const plan = { replicas, coordinator: at, N };
+
+    const explainShortfall = ({ name, level }: Requirement): string | undefined => {
       const reached = reachable(at, replicas);
-      const trusted = replicas.filter((node) => isUp(coordinator, node));
-      if (suffice(reached) && suffice(trusted)) return undefined;
-      const has = suffice(reached)
-        ? `considers ${trusted.length || "none"} of them up`
+      const believedUp = replicas.filter((node) => isUp(coordinator, node));
+      const reachesEnough = isReached(level, reached, plan);
+      if (reachesEnough && isReached(level, believedUp, plan)) return undefined;
+
+      const shortfall = reachesEnough
+        ? `considers ${believedUp.length || "none"} of them up`
         : `reaches ${reached.length || "none"} of them`;
-      const text = `${key} is stored on ${list(replicas)}. ${at} ${has}, and ${needed}.`;
-      return because(
-        cluster,
-        "tooFewReplicas",
-        text,
-        `Too few of the key's replicas are available for ${name}=${level}.`,
-      );
+      const text = `${key} is stored on ${list(replicas)}. ${at} ${shortfall}, and ${name}=${level} needs ${describeNeed(level, N)}.`;
+      const general = `Too few of the key's replicas are available for ${name}=${level}.`;
+      return because(cluster, "tooFewReplicas", text, general);
     };
+
     const option = f === "read" ? "R" : "W";
-    return requirementsOf(option, levelOf(own, option, options), options)
-      .map(shortfallOf)
-      .find(Boolean);
+    const requirements = requirementsOf(option, levelOf(requestedLevel, option, options), options);
+    return requirements.map(explainShortfall).find(Boolean);
   },
+
   sb_members: memberConditions,
 };
+
+/** How many replicas a level needs: "2", or "a majority in each data centre". */
+function describeNeed(level: string, N: Options["N"]): string {
+  if (!countsPerDataCentre(level)) return String(blockFor(level, N));
+  const howMany = level === "LOCAL_ONE" ? "one" : "a majority";
+  const which = level === "EACH_QUORUM" ? "each" : "its";
+  return `${howMany} in ${which} data centre`;
+}
+
+/** Why a read at `R` may miss a write at `W`: in full, and in short. Undefined if it cannot. */
+function whyNoOverlap(R: string, W: string, options: Options): [text: string, general?: string] | undefined {
+  const { N } = options;
+  if (overlap(requirementsOf("R", R, options), requirementsOf("W", W, options), N)) return undefined;
+
+  // Would a strict quorum overlap? If so, the sloppy quorum is to blame, and otherwise the levels are.
+  const strict = { ...options, quorum: "strict" as const };
+  const reads = requirementsOf("R", R, strict);
+  const writes = requirementsOf("W", W, strict);
+  if (writes.length === 0) return ["a write at ANY may be only a hint"];
+  if (overlap(reads, writes, N)) return ["a sloppy quorum's reads and writes can use different nodes during a fault"];
+  if (staysInDataCentre(R, N) || staysInDataCentre(W, N)) {
+    return [`a read at ${R} need not overlap a write at ${W} from another data centre`];
+  }
+
+  const read = strongest(reads, N);
+  const write = strongest(writes, N);
+  const sum = `${read.name}=${replicasFor(read.level, N)} + ${write.name}=${replicasFor(write.level, N)}`;
+  const usesDefaultLevels = R === options.R && W === options.W;
+  const shortSum = usesDefaultLevels ? `${read.name} + ${write.name}` : sum;
+  return [`reads and writes need not overlap (${sum} is not above N=${totalOf(N)})`, `${shortSum} is not above N`];
+}
+
+/** The first of the requirements that need the most replicas. */
+const strongest = (requirements: readonly Requirement[], N: Options["N"]): Requirement =>
+  requirements.reduce((best, next) => (replicasFor(next.level, N) > replicasFor(best.level, N) ? next : best));
 
 export const timeline: { readonly [event: string]: TimelineEntry } = {
   // Hints name their replica and not their key, so that those for one replica fold into one step.
@@ -85,8 +110,10 @@ export const timeline: { readonly [event: string]: TimelineEntry } = {
   "hint.delivered": { routine: true, text: ({ node }, { source }) => `${source} delivers a hint to ${node}` },
   "hint.expired": { text: ({ node }, { source }) => `${source} drops an expired hint for ${node}` },
   "hint.skipped": {
-    text: ({ node, reason }, { source }) =>
-      `${source} stores no hint for ${node}, ${reason === "disabled" ? "because hints are disabled" : "which has been unresponsive for longer than the hint window"}`,
+    text({ node, reason }, { source }) {
+      if (reason === "disabled") return `${source} stores no hint for ${node}, because hints are disabled`;
+      return `${source} stores no hint for ${node}, which has been unresponsive for longer than the hint window`;
+    },
   },
   "member.joined": { text: ({ node }) => `${node} has joined the ring` },
   "member.left": { text: ({ node }) => `${node} has left the ring` },

@@ -1,4 +1,10 @@
-/** Describes each step of a quorum store in a sentence, for the viewer. */
+/**
+ * Describes each step of a quorum store in a sentence, for the viewer: "n1 sends Pong to n2."
+ *
+ * A step is one call of a handler. It has the node's state `before` and `after`, and says what the handler did:
+ * `to("Put")` lists the receivers of that message, `sent("Put")` is such a message, and `emitted(name)` has the events.
+ * A falsy result means that there is no sentence.
+ */
 import { equal, type Handled, type NodeId, type Request, type Sentence, type Sentences } from "../../sim/protocol.ts";
 import { levelOf } from "./levels.ts";
 import type { GetReply, Message, PutReply } from "./messages.ts";
@@ -8,24 +14,33 @@ import type { Item, State } from "./state.ts";
 
 type StoreStep = Handled<State, Message, Options>;
 
-const valueOf = ({ show }: StoreStep, item: Item | undefined): string =>
-  item === undefined ? "no value" : item.value === null ? "a tombstone" : show(item.value);
+function valueOf({ show }: StoreStep, item: Item | undefined): string {
+  if (item === undefined) return "no value";
+  return item.value === null ? "a tombstone" : show(item.value);
+}
 
-function coordinate(step: StoreStep, { client, f, key, operation, level: own }: Request): Sentence {
+function describeCoordination(step: StoreStep, request: Request): Sentence {
   const { self, after, options, list, to } = step;
-  const request = `${client}'s ${f} of ${key}`;
-  if (to("Coordinate")) return `${self} forwards ${request} to the replica ${to("Coordinate")}.`;
-  const replicas = to("Get") ? after.reads[operation]?.replicas : to("Put") && after.writes[operation]?.replicaSets[0];
+  const { client, f, key, operation } = request;
+  const requestText = `${client}'s ${f} of ${key}`;
+  if (to("Coordinate")) return `${self} forwards ${requestText} to the replica ${to("Coordinate")}.`;
+  if (!to("Get") && !to("Put")) return undefined;
+
+  const isRead = Boolean(to("Get"));
+  const replicas = isRead ? after.reads[operation]?.replicas : after.writes[operation]?.replicaSets[0];
   if (!replicas) return undefined;
-  const level = to("Get") ? `R=${levelOf(own, "R", options)}` : `W=${levelOf(own, "W", options)}`;
-  const type = to("Get") ? "Get" : "Put";
-  const { fallbacks = [] } = (to("Get") ? after.reads : after.writes)[operation]!;
+
+  const { fallbacks = [] } = (isRead ? after.reads : after.writes)[operation]!;
   const nodes = replicas.map((node) => {
     const fallback = fallbackOf(fallbacks, node);
     return fallback === undefined ? node : `${fallback} (fallback for ${node})`;
   });
+
+  const option = isRead ? "R" : "W";
+  const level = `${option}=${levelOf(request.level, option, options)}`;
+  const type = isRead ? "Get" : "Put";
   const noun = options.quorum === "sloppy" ? "preference list is" : "replicas are";
-  return `${self} coordinates ${request}, whose ${noun} ${list(nodes)} (${level}). It sends ${type} to ${to(type)}.`;
+  return `${self} coordinates ${requestText}, whose ${noun} ${list(nodes)} (${level}). It sends ${type} to ${to(type)}.`;
 }
 
 /** The fallbacks that a timeout has added to a request's preference list. */
@@ -36,92 +51,103 @@ function newFallbacks({ before, after, list }: StoreStep, kind: "reads" | "write
   return added.length === 0 ? "" : ` It uses ${list(added)}.`;
 }
 
-function store(step: StoreStep, { key, item }: { key: string; item: Item }, origin: string): Sentence {
+/** A replica receives a version. `origin` is where it came from, such as "n1's write". */
+function describeStore(step: StoreStep, { key, item }: { key: string; item: Item }, origin: string): Sentence {
   const { self, before, after } = step;
   const stored = after.items.get(key);
-  if (!equal(stored, before.items.get(key)))
-    return `${self} applies ${origin}, and now has ${valueOf(step, stored)} for ${key}.`;
+  const hasChanged = !equal(stored, before.items.get(key));
+  if (hasChanged) return `${self} applies ${origin}, and now has ${valueOf(step, stored)} for ${key}.`;
+
   // Siblings are ordered by their version vectors.
   const isLater = stored !== undefined && !("dots" in stored) && stored.stamp > item.stamp;
-  return `${self} acknowledges ${origin}, but keeps ${valueOf(step, stored)} for ${key}${isLater ? ", because that has a later timestamp" : ""}.`;
+  const reason = isLater ? ", because that has a later timestamp" : "";
+  return `${self} acknowledges ${origin}, but keeps ${valueOf(step, stored)} for ${key}${reason}.`;
 }
 
-function putReply({ self, before, after, options, list }: StoreStep, m: PutReply, from: NodeId): Sentence {
+function describePutReply({ self, before, after, options, list }: StoreStep, m: PutReply, from: NodeId): Sentence {
   const write = before.writes[m.operation];
-  if (write === undefined || equal(write, after.writes[m.operation]))
-    return `${self} no longer needs the reply of ${from}.`;
+  const isIgnored = write === undefined || equal(write, after.writes[m.operation]);
+  if (isIgnored) return `${self} no longer needs the reply of ${from}.`;
   if (m.instead !== undefined) return `${self} learns that ${from} has stored a hint for ${m.instead}.`;
-  return `${self} has PutReply for ${write.request.key} from ${list([...new Set([...write.acknowledged, from])])} (W=${levelOf(write.request.level, "W", options)}).`;
+
+  const acknowledged = [...new Set([...write.acknowledged, from])];
+  const level = levelOf(write.request.level, "W", options);
+  return `${self} has PutReply for ${write.request.key} from ${list(acknowledged)} (W=${level}).`;
 }
 
-function getReply(step: StoreStep, m: GetReply, from: NodeId): Sentence {
+function describeGetReply(step: StoreStep, m: GetReply, from: NodeId): Sentence {
   const { self, before, after, options, count } = step;
   const read = before.reads[m.operation];
-  if (read === undefined || equal(read, after.reads[m.operation]))
-    return `${self} no longer needs the reply of ${from}.`;
-  return `${self} receives ${valueOf(step, m.item)} for ${read.request.key} from ${from}, and now has ${count(read.responses.length + 1, "response")} (R=${levelOf(read.request.level, "R", options)}).`;
+  const isIgnored = read === undefined || equal(read, after.reads[m.operation]);
+  if (isIgnored) return `${self} no longer needs the reply of ${from}.`;
+
+  const responses = count(read.responses.length + 1, "response");
+  const level = levelOf(read.request.level, "R", options);
+  return `${self} receives ${valueOf(step, m.item)} for ${read.request.key} from ${from}, and now has ${responses} (R=${level}).`;
 }
 
-function merge({ self, before, after, list }: StoreStep, origin: string): Sentence {
-  const keys = after.items
-    .changes(before.items)
-    .filter((one) => !equal(one.before, one.after))
-    .map(({ key }) => key);
-  return keys.length === 0 ? `${self} takes nothing from ${origin}.` : `${self} updates ${list(keys)} from ${origin}.`;
+/** A replica receives a batch of versions. */
+function describeMerge({ self, before, after, list }: StoreStep, origin: string): Sentence {
+  const changes = after.items.changes(before.items).filter((change) => !equal(change.before, change.after));
+  if (changes.length === 0) return `${self} takes nothing from ${origin}.`;
+  return `${self} updates ${list(changes.map(({ key }) => key))} from ${origin}.`;
 }
 
+/** The sentences that follow the main one, for the events of any step. */
 function consequences({ emitted, list, to }: StoreStep): Sentence[] {
-  const about = (event: string, word: (nodes: string) => string): Sentence =>
-    emitted(event).length > 0 && word(list([...new Set(emitted(event).map(({ node }) => node))]));
+  const repairs = emitted("read.repaired").map(({ key }) => {
+    if (to("Repair")) return `It got a stale response for ${key}, and sends Repair to ${to("Repair")}.`;
+    return `Its own response for ${key} was stale, so it applies the merged version.`;
+  });
+
+  const aboutNodes = (event: string, describe: (nodes: string) => string): Sentence => {
+    const nodes = new Set(emitted(event).map(({ node }) => node));
+    return nodes.size > 0 && describe(list([...nodes]));
+  };
   return [
-    ...emitted("read.repaired").map(({ key }) =>
-      to("Repair")
-        ? `It got a stale response for ${key}, and sends Repair to ${to("Repair")}.`
-        : `Its own response for ${key} was stale, so it applies the merged version.`,
-    ),
-    about("hint.kept", (nodes) => `It stores a hint for ${nodes}.`),
-    about("hint.expired", (nodes) => `It drops expired hints for ${nodes}.`),
-    about("replica.down", (nodes) => `It marks ${nodes} as down.`),
-    about("replica.up", (nodes) => `It marks ${nodes} as up.`),
+    ...repairs,
+    aboutNodes("hint.kept", (nodes) => `It stores a hint for ${nodes}.`),
+    aboutNodes("hint.expired", (nodes) => `It drops expired hints for ${nodes}.`),
+    aboutNodes("replica.down", (nodes) => `It marks ${nodes} as down.`),
+    aboutNodes("replica.up", (nodes) => `It marks ${nodes} as up.`),
   ];
 }
 
 export const sentences: Sentences<State, Message, Options> = {
   onMessage: {
-    Coordinate: (step, { request }) => coordinate(step, request),
-    Put: (step, m, from) =>
-      step.sent("PutReply") &&
-      (m.instead === undefined
-        ? store(step, m, `${from}'s write`)
-        : `${step.self} receives a write of ${m.key} in place of ${m.instead} (sloppy quorum).`),
-    PutReply: putReply,
+    Coordinate: (step, { request }) => describeCoordination(step, request),
+    Put(step, m, from) {
+      if (!step.sent("PutReply")) return undefined;
+      if (m.instead === undefined) return describeStore(step, m, `${from}'s write`);
+      return `${step.self} receives a write of ${m.key} in place of ${m.instead} (sloppy quorum).`;
+    },
+    PutReply: describePutReply,
     Get(step, { key }, from) {
       const reply = step.sent("GetReply");
       return reply && `${step.self} sends GetReply to ${from}, with ${valueOf(step, reply.item)} for ${key}.`;
     },
-    GetReply: getReply,
-    Repair: (step, m, from) =>
-      step.sent("RepairReply") &&
-      (m.instead === undefined
-        ? store(step, m, `${from}'s read repair`)
-        : `${step.self} receives a read repair of ${m.key} in place of ${m.instead}.`),
+    GetReply: describeGetReply,
+    Repair(step, m, from) {
+      if (!step.sent("RepairReply")) return undefined;
+      if (m.instead === undefined) return describeStore(step, m, `${from}'s read repair`);
+      return `${step.self} receives a read repair of ${m.key} in place of ${m.instead}.`;
+    },
     RepairReply: ({ self }, _, from) => `${self} learns that ${from} has received the read repair.`,
-    Handoff: (step, _, from) => merge(step, `the hints of ${from}`),
+    Handoff: (step, _, from) => describeMerge(step, `the hints of ${from}`),
     HandoffReply: ({ self, emitted, count }, _, from) =>
       `${self} deletes ${count(emitted("hint.delivered").length, "hint")} that ${from} has received.`,
     Compare({ self, sent }, _, from) {
       const finding = `difference between its Merkle tree and ${from}'s`;
       if (sent("Compare")) return `${self} finds a ${finding}, and replies with the next level of hashes.`;
-      return sent("Entries")
-        ? `${self} finds a ${finding}, and replies with the keys of those leaves.`
-        : `${self} finds no ${finding}.`;
+      if (sent("Entries")) return `${self} finds a ${finding}, and replies with the keys of those leaves.`;
+      return `${self} finds no ${finding}.`;
     },
-    Entries: (step, _, from) => merge(step, `anti-entropy with ${from}`),
-    sb_Stream: (step, _, from) => merge(step, `the data that ${from} streams`),
+    Entries: (step, _, from) => describeMerge(step, `anti-entropy with ${from}`),
+    sb_Stream: (step, _, from) => describeMerge(step, `the data that ${from} streams`),
     sb_Validate: ({ self, sent, count }, _, from) =>
       `${self} compares its Merkle tree with ${from}'s for a repair, and finds ${count(sent("sb_ValidateReply")?.leaves.length ?? 0, "difference")}.`,
-    sb_ValidateReply: (step, _, from) => merge(step, `${from}'s part of the repair`),
-    sb_Sync: (step, _, from) => merge(step, `${from}'s repair`),
+    sb_ValidateReply: (step, _, from) => describeMerge(step, `${from}'s part of the repair`),
+    sb_Sync: (step, _, from) => describeMerge(step, `${from}'s repair`),
     Ping: ({ self, to }) => to("Pong") && `${self} sends Pong to ${to("Pong")}.`,
     Pong: ({ self }, _, from) => `${self} learns that ${from} is reachable.`,
   },
@@ -129,11 +155,10 @@ export const sentences: Sentences<State, Message, Options> = {
     write(step, operation) {
       const { self, before, list } = step;
       const write = before.writes[Number(operation)];
-      const missing = write?.contacted.filter((node) => !write.acknowledged.includes(node)) ?? [];
-      return (
-        write &&
-        `${self} times out waiting for ${list(missing)} to acknowledge the write of ${write.request.key}.${newFallbacks(step, "writes", operation)}`
-      );
+      if (write === undefined) return undefined;
+      const missing = write.contacted.filter((node) => !write.acknowledged.includes(node));
+      const fallbacks = newFallbacks(step, "writes", operation);
+      return `${self} times out waiting for ${list(missing)} to acknowledge the write of ${write.request.key}.${fallbacks}`;
     },
     read: (step, operation) =>
       step.to("Get") &&
@@ -151,6 +176,6 @@ export const sentences: Sentences<State, Message, Options> = {
         ? `${self}'s failure detector sends Ping to ${to("Ping")}.`
         : `${self}'s failure detector suspects no node.`,
   },
-  onRequest: coordinate,
+  onRequest: describeCoordination,
   consequences,
 };

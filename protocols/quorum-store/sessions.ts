@@ -1,7 +1,12 @@
 /**
  * The four session guarantees of Terry et al., “Session guarantees for weakly consistent replicated data”, PDIS 1994.
- * The client carries a token with the oldest version of each key that it may read, and a coordinator keeps reading
- * until it finds one that recent. A write stores its session's dependencies, which then bind every session that reads it.
+ *
+ * The client carries a token with two maps from key to version:
+ *
+ * - `must`: the oldest version that it may read. A coordinator keeps reading until it finds one that recent. The
+ *   session's writes go here for read-your-writes, and its reads for monotonic reads.
+ * - `past`: the dependencies of its next write. Its writes go here for monotonic writes, and its reads for
+ *   writes-follow-reads. A write stores them, and they enter the `must` of every session that reads it.
  */
 import { givesGuarantees, type Reply, type Request, type Value } from "../../sim/protocol.ts";
 import type { Item, OkReply, PendingRead, StoreCtx } from "./state.ts";
@@ -30,10 +35,15 @@ const EMPTY_TOKEN: Token = { must: {}, past: {} };
 
 const tokenOf = ({ token }: Request): Token => (token as Token | null) ?? EMPTY_TOKEN;
 
+/** The later version of each key. Returns `a` itself if `b` adds nothing. */
 function latestOf(a: Versions = {}, b: Versions = {}): Versions {
   let latest: Record<string, Version> | undefined;
-  for (const key in b)
-    if (!Object.hasOwn(a, key) || isLater(b[key]!, a[key]!)) (latest ??= Object.assign({}, a))[key] = b[key]!;
+  for (const key in b) {
+    const isNewer = !Object.hasOwn(a, key) || isLater(b[key]!, a[key]!);
+    if (!isNewer) continue;
+    latest ??= Object.assign({}, a);
+    latest[key] = b[key]!;
+  }
   return latest ?? a;
 }
 
@@ -48,9 +58,11 @@ export function requiredVersion(request: Request): Version | undefined {
   return versionIn(request.f === "cas" ? latestOf(must, past) : must, request.key);
 }
 
+/** Whether the version that a read found is recent enough for the session. */
 export function suffices(item: Item | undefined, request: Request): boolean {
   const required = requiredVersion(request);
-  return required === undefined || (item !== undefined && !isLater(required, item));
+  if (required === undefined) return true;
+  return item !== undefined && !isLater(required, item);
 }
 
 /**
@@ -60,7 +72,8 @@ export function suffices(item: Item | undefined, request: Request): boolean {
  */
 export function purgedTombstone({ request, responses, replicas, round }: PendingRead): Item | undefined {
   const required = requiredVersion(request);
-  if (required === undefined || (round === 1 && responses.length < replicas.length)) return undefined;
+  const awaitsSlowReplicas = round === 1 && responses.length < replicas.length;
+  if (required === undefined || awaitsSlowReplicas) return undefined;
   const isPurged = responses.some(({ purgedThrough = -Infinity }) => purgedThrough >= required.stamp);
   return isPurged ? { value: null, stamp: required.stamp } : undefined;
 }
@@ -79,31 +92,39 @@ export function stampFor(request: Request, ctx: StoreCtx): number {
 export const mayWriteAgain = ({ attempt }: Request, { options }: StoreCtx): boolean =>
   attempt === 1 || !givesGuarantees(options);
 
+/** The dependencies to store with a write. */
 export function pastOf(request: Request, { options }: StoreCtx): Pick<Item, "past"> {
   const { past } = tokenOf(request);
-  return (options.monotonicWrites || options.writesFollowReads) && Object.keys(past).length > 0 ? { past } : {};
+  const tracksDependencies = options.monotonicWrites || options.writesFollowReads;
+  return tracksDependencies && Object.keys(past).length > 0 ? { past } : {};
 }
 
 /** A failed compare-and-set shows the session that the value has changed, so it counts as a read. */
 export const tokenOfMismatch = (item: Item | undefined, request: Request, ctx: StoreCtx): Pick<OkReply, "token"> =>
   tokenUpdate({ ...request, f: "read" }, item, ctx);
 
-/** What a reply adds to the session's token. */
+/** What a reply adds to the session's token. `item` is the version that the request read or wrote. */
 export function tokenUpdate(request: Request, item: Item | undefined, ctx: StoreCtx): Pick<OkReply, "token"> {
   const { f, key } = request;
   const { options } = ctx;
   if (item === undefined || !givesGuarantees(options)) return {};
-  const own = { [key]: { stamp: item.stamp, value: item.value } };
+
+  const thisVersion = { [key]: { stamp: item.stamp, value: item.value } };
   const isRead = f === "read";
-  const bindsReads = isRead ? options.monotonicReads : options.readYourWrites;
-  const bindsWrites = isRead ? options.writesFollowReads : options.monotonicWrites;
-  const must = latestOf(bindsReads ? own : {}, isRead ? item.past : {});
-  const past = bindsWrites ? latestOf(own, item.past) : {};
+
+  const constrainsLaterReads = isRead ? options.monotonicReads : options.readYourWrites;
+  const dependenciesRead = isRead ? item.past : {};
+  const must = latestOf(constrainsLaterReads ? thisVersion : {}, dependenciesRead);
+
+  const constrainsLaterWrites = isRead ? options.writesFollowReads : options.monotonicWrites;
+  const past = constrainsLaterWrites ? latestOf(thisVersion, item.past) : {};
+
   // The coordinator of a compare-and-set has added the version that it read to the request's token.
-  const read = f === "cas" ? tokenOf(request) : EMPTY_TOKEN;
-  return { token: { must: latestOf(must, read.must), past: latestOf(past, read.past) } };
+  const casRead = f === "cas" ? tokenOf(request) : EMPTY_TOKEN;
+  return { token: { must: latestOf(must, casRead.must), past: latestOf(past, casRead.past) } };
 }
 
+/** The client's side: merges a reply's update into the session's token. */
 export function onReply(token: Value, _request: Request, reply: Reply): Value {
   if (reply.type === "redirect" || reply.token === undefined) return token;
   const update = reply.token as unknown as Token;

@@ -1,8 +1,18 @@
 /**
- * Concurrent writes are kept as siblings until a client that has read them writes a replacement (Dynamo, §4.4). Each
- * value has a dot (an actor and its write count), and each key has a version vector, its causal context: Preguiça et
- * al., “Dotted version vectors”, 2010, as in Riak. Without dots, as in Dynamo and early Riak, a write replaces either
- * all siblings or none.
+ * Concurrent writes are kept as siblings until a client that has read them writes a replacement (Dynamo, §4.4).
+ *
+ * Each value has a dot, which is an actor (the writing node) and its write count. Each key has a version vector, its
+ * causal context, which covers the dots of all values that it stores or has replaced. A client sends the context that
+ * it read with its next write, which replaces the siblings that this context covers:
+ *
+ *     stored:  x at (A,1), y at (B,1)     context {A:1, B:1}
+ *     A writes z for a client that has read {A:1}
+ *     stored:  z at (A,2), y at (B,1)     context {A:2, B:1}
+ *
+ * See Preguiça et al., “Dotted version vectors”, 2010, as in Riak. Without dots (`contexts: whole`), as in Dynamo and
+ * early Riak, a write replaces either all siblings or none.
+ *
+ * A write's `request.value` is `[the values that the client read, the new value]`.
  */
 import { equal, type Reply, type Request, type Value } from "../../sim/protocol.ts";
 import { fallbackCopy } from "./repair/hints.ts";
@@ -34,6 +44,8 @@ export interface Sibling {
 
 export const siblingsOf = ({ value, dots, writes }: Siblings): Sibling[] =>
   dots.map((dot, at) => ({ dot, value: value[at]!, write: writes?.[at] }));
+
+/** Whether the version vector includes the write with this dot. */
 const covers = (context: Context, [actor, count]: Dot): boolean => (context[actor] ?? 0) >= count;
 /** Whether the first version vector dominates or equals the second. */
 const descends = (context: Context, other: Context): boolean =>
@@ -74,22 +86,27 @@ export const mayWriteAgain = ({ attempt, isForwardedAgain }: WriteRequest, ctx: 
 function dropObsoleteCopies(
   item: Siblings,
   before: readonly Sibling[],
-  known: WriteHistory,
+  knownHistory: WriteHistory,
   ctx: StoreCtx<SiblingRules>,
 ): Siblings {
-  const dots = new Set(item.dots.map(String));
-  const history = withReplaced(
-    known,
-    before.flatMap(({ dot, write }) => (write && !dots.has(String(dot)) ? [write] : [])),
-  );
+  const survivingDots = new Set(item.dots.map(String));
+  const replacedWrites: WriteId[] = [];
+  for (const { dot, write } of before) {
+    if (write && !survivingDots.has(String(dot))) replacedWrites.push(write);
+  }
+  const history = withReplaced(knownHistory, replacedWrites);
+
   const live = siblingsOf(item).filter(({ write }) => !write || !ctx.rules.sb_isObsolete(history, write));
-  return live.length === item.dots.length && equal(history, item.history) ? item : itemOf(live, item.context, history);
+  const isUnchanged = live.length === item.dots.length && equal(history, item.history);
+  return isUnchanged ? item : itemOf(live, item.context, history);
 }
 
+/** Reconciles two replicas' versions of a key. */
 export function merge(stored: Siblings, other: Siblings, ctx: StoreCtx<SiblingRules>): Siblings {
   if (stored === other) return stored;
   const merged = ctx.options.contexts === "whole" ? mergeWithoutDots(stored, other) : mergeDotted(stored, other);
-  if (stored.writes === undefined && other.writes === undefined) return untracked(merged);
+  const tracksWrites = stored.writes !== undefined || other.writes !== undefined;
+  if (!tracksWrites) return untracked(merged);
   const history = joinHistories(stored.history ?? NO_HISTORY, other.history ?? NO_HISTORY);
   const result = dropObsoleteCopies(merged, [...siblingsOf(stored), ...siblingsOf(other)], history, ctx);
   return equal(result, stored) ? stored : result;
@@ -99,8 +116,8 @@ export function merge(stored: Siblings, other: Siblings, ctx: StoreCtx<SiblingRu
 function mergeDotted(stored: Siblings, other: Siblings): Siblings {
   const kept = siblingsOf(stored).filter(({ dot }) => hasDot(other, dot) || !covers(other.context, dot));
   const added = siblingsOf(other).filter(({ dot }) => !hasDot(stored, dot) && !covers(stored.context, dot));
-  if (added.length === 0 && kept.length === stored.dots.length && descends(stored.context, other.context))
-    return stored;
+  const hasSameSiblings = added.length === 0 && kept.length === stored.dots.length;
+  if (hasSameSiblings && descends(stored.context, other.context)) return stored;
   return itemOf([...kept, ...added], joinContexts(stored.context, other.context));
 }
 
@@ -109,10 +126,15 @@ function mergeDotted(stored: Siblings, other: Siblings): Siblings {
  * have equal vectors and different siblings, so those are united too.
  */
 function mergeWithoutDots(stored: Siblings, other: Siblings): Siblings {
-  const [isAhead, isBehind] = [descends(stored.context, other.context), descends(other.context, stored.context)];
-  if (isAhead !== isBehind) return isAhead ? stored : other;
+  const storedDescends = descends(stored.context, other.context);
+  const otherDescends = descends(other.context, stored.context);
+  if (storedDescends && !otherDescends) return stored;
+  if (otherDescends && !storedDescends) return other;
+
+  // The vectors are equal or concurrent.
+  const areEqual = storedDescends && otherDescends;
   const added = siblingsOf(other).filter(({ dot }) => !hasDot(stored, dot));
-  if (isAhead && added.length === 0) return stored;
+  if (areEqual && added.length === 0) return stored;
   return itemOf([...siblingsOf(stored), ...added], joinContexts(stored.context, other.context));
 }
 
@@ -123,14 +145,19 @@ export function beside(stored: Siblings, seen: Context, { options }: StoreCtx): 
 }
 
 /**
+ * The coordinator creates the version for a write.
+ *
  * The new dot must be on disk before another node sees it, because a dot that is issued twice hides one of the two values.
  * For the same reason, a node that has no copy of the key writes as a new actor.
  */
 export function written(state: State, request: WriteRequest, ctx: StoreCtx<SiblingRules>): Item {
   const { key, operation } = request;
   // A fallback forgets the key once it has handed it over, and its count of writes with it.
-  if (isSloppy(ctx) && !replicasOf(state, key, ctx).includes(ctx.self))
-    return withWrite(fallbackCopy(state, key, ctx) as Siblings | undefined, `${ctx.self}~${operation}`, request, ctx);
+  const isFallback = isSloppy(ctx) && !replicasOf(state, key, ctx).includes(ctx.self);
+  if (isFallback) {
+    const singleUseActor = `${ctx.self}~${operation}`;
+    return withWrite(fallbackCopy(state, key, ctx) as Siblings | undefined, singleUseActor, request, ctx);
+  }
   const actor = ctx.rules.actorFor(state, request, ctx);
   const item = withWrite(state.items.get(key) as Siblings | undefined, actor, request, ctx);
   state.items = state.items.set(key, item);
@@ -149,25 +176,31 @@ function withWrite(
   const { f, client, operation, attempt, isForwardedAgain } = request;
   const seen = ctx.rules.seenBy(request);
   const known = joinContexts(stored?.context ?? {}, seen);
-  const dot: Dot = [actor, (known[actor] ?? 0) + 1];
+  const count = (known[actor] ?? 0) + 1;
   const write: WriteId = [client, operation];
+
   const before = stored === undefined ? [] : siblingsOf(stored);
-  // A variant's rule may return only dots and values.
-  const kept = (stored === undefined ? [] : ctx.rules.beside(stored, seen, ctx)).map((one) =>
-    one.write ? one : { ...one, write: before.find((old) => equal(old.dot, one.dot))?.write },
-  );
-  const isStored = kept.some((one) => one.write?.[1] === operation);
-  const own = f === "delete" || isStored ? [] : [{ dot, write, value: (request.value as readonly Value[])[1]! }];
-  const item = itemOf([...kept, ...own], ctx.rules.remembered(joinContexts(known, { [actor]: dot[1] })));
+  const survivors = stored === undefined ? [] : ctx.rules.beside(stored, seen, ctx);
+  const newSiblings = survivors.map((sibling) => withWriteId(sibling, before));
+  const isAlreadyStored = newSiblings.some((sibling) => sibling.write?.[1] === operation);
+  const addsValue = f !== "delete" && !isAlreadyStored;
+  if (addsValue) newSiblings.push({ dot: [actor, count], write, value: (request.value as readonly Value[])[1]! });
+
+  const context = ctx.rules.remembered(joinContexts(known, { [actor]: count }));
+  const item = itemOf(newSiblings, context);
   if (!ctx.rules.sb_tracksWrites()) return untracked(item);
-  const history = stored?.history ?? NO_HISTORY;
-  const isRetried = own.length > 0 && (attempt > 1 || isForwardedAgain || wasReplaced(history, write));
-  return dropObsoleteCopies(
-    item,
-    before,
-    isRetried ? joinHistories(history, { retried: [operation], replaced: {} }) : history,
-    ctx,
-  );
+
+  let history = stored?.history ?? NO_HISTORY;
+  const isRetried = addsValue && (attempt > 1 || isForwardedAgain || wasReplaced(history, write));
+  if (isRetried) history = joinHistories(history, { retried: [operation], replaced: {} });
+  return dropObsoleteCopies(item, before, history, ctx);
+}
+
+/** A variant's `beside` rule may return only dots and values. This restores the write ID from the stored sibling. */
+function withWriteId(sibling: Sibling, stored: readonly Sibling[]): Sibling {
+  if (sibling.write) return sibling;
+  const original = stored.find(({ dot }) => equal(dot, sibling.dot));
+  return { ...sibling, write: original?.write };
 }
 
 export const actorFor = ({ actors }: State, { key, operation }: Request, ctx: StoreCtx): string =>
@@ -185,27 +218,39 @@ type Token = { readonly [key: string]: readonly RecentRead[] };
 /** The number of reads that are remembered per key. */
 const MAX_RECENT_READS = 4;
 
+/** The context of the client's read that returned the values which this request replaces. Empty if there is none. */
 export function seenBy({ f, key, value, token }: Request): Context {
-  const seen = f === "delete" ? value : (value as readonly Value[])[0];
-  return ((token as unknown as Token | null)?.[key] ?? []).find((one) => equal(one.value, seen))?.context ?? {};
+  const replacedValues = f === "delete" ? value : (value as readonly Value[])[0];
+  const recentReads = (token as unknown as Token | null)?.[key] ?? [];
+  const read = recentReads.find((recent) => equal(recent.value, replacedValues));
+  return read?.context ?? {};
 }
 
+/** The client's side: remembers a read's values and context in its token, newest first. */
 export function onReply(token: Value, { f, key }: Request, reply: Reply): Value {
   if (f !== "read" || reply.type !== "ok" || reply.token === undefined) return token;
+
   const known = (token as unknown as Token | null) ?? {};
-  const seen = { value: reply.value, context: reply.token } as unknown as RecentRead;
-  return { ...known, [key]: [seen, ...(known[key] ?? [])].slice(0, MAX_RECENT_READS) } as unknown as Value;
+  const read = { value: reply.value, context: reply.token } as unknown as RecentRead;
+  const recentReads = [read, ...(known[key] ?? [])].slice(0, MAX_RECENT_READS);
+  return { ...known, [key]: recentReads } as unknown as Value;
 }
 
 /** The values of a key, with one for all copies of a retried write. */
 function valuesOf(item: Siblings | undefined): readonly Value[] {
-  const writes = new Set<number>();
-  const isFirst = ({ write }: Sibling): boolean => !write || (!writes.has(write[1]) && Boolean(writes.add(write[1])));
-  return item === undefined
-    ? []
-    : siblingsOf(item)
-        .filter(isFirst)
-        .map(({ value }) => value);
+  if (item === undefined) return [];
+
+  const values: Value[] = [];
+  const seenOperations = new Set<number>();
+  for (const { value, write } of siblingsOf(item)) {
+    if (write) {
+      const operation = write[1];
+      if (seenOperations.has(operation)) continue;
+      seenOperations.add(operation);
+    }
+    values.push(value);
+  }
+  return values;
 }
 
 /** Turns a delete without a context into a delete of the siblings that the coordinator has just read, as Riak does. */
@@ -215,6 +260,7 @@ export function withReadContext(request: Request, item: Item | undefined): Reque
   return { ...request, value, token: { [request.key]: [{ value, context }] } };
 }
 
+/** The reply to a read. Its token is the key's context. */
 export function found(item: Item | undefined, _request: Request, ctx: StoreCtx): OkReply {
   const value = valuesOf(item as Siblings | undefined);
   const context = item === undefined ? {} : contextOf(item);
@@ -226,8 +272,9 @@ export function found(item: Item | undefined, _request: Request, ctx: StoreCtx):
  * The reply to a write. Its token, for the invariants, is the new value's dot, or the version vector if none was added.
  */
 export function acknowledged(item: Item, { f, value }: Request): OkReply {
-  const isOwn = (one: Sibling): boolean => f !== "delete" && one.value === (value as readonly Value[])[1];
-  return { type: "ok", token: siblingsOf(item as Siblings).find(isOwn)?.dot ?? contextOf(item) };
+  const isNewValue = (sibling: Sibling): boolean => f !== "delete" && sibling.value === (value as readonly Value[])[1];
+  const added = siblingsOf(item as Siblings).find(isNewValue);
+  return { type: "ok", token: added?.dot ?? contextOf(item) };
 }
 
 const contextOf = (item: Item): Context => (item as Siblings).context;
@@ -238,7 +285,9 @@ export const siblings: Versioning = {
   join: (a, b) => itemOf([], joinContexts(contextOf(a), contextOf(b))),
   acknowledged(_request, reply) {
     const { token } = reply as unknown as { readonly token: Dot | Context };
-    return itemOf([], Array.isArray(token) ? { [token[0]]: token[1] } : (token as Context));
+    if (!Array.isArray(token)) return itemOf([], token as Context);
+    const [actor, count] = token;
+    return itemOf([], { [actor]: count });
   },
   returned: ({ value = [], token }) =>
     equal(value, []) ? undefined : ({ ...itemOf([], token as Context), value } as Siblings),

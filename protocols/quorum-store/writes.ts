@@ -1,6 +1,14 @@
 /**
- * The write path (Dynamo, §4.5): the coordinator sends a new version to its preference list, and replies once W nodes
- * have stored it.
+ * The write path (Dynamo, §4.5). The coordinator keeps a `PendingWrite`, which goes through these steps:
+ *
+ * 1. `begin` rejects the write if too few nodes are up. `route` may forward it to a replica, which starts again here.
+ * 2. `replicate` creates the new version, and `contact` sends it to the replicas in a Put.
+ * 3. `advance` counts the acknowledgements, and replies to the client once W nodes have stored it.
+ * 4. `onWriteTimeout` turns to fallbacks, or stores hints, for the replicas that have not responded.
+ * 5. `finish` forgets the write.
+ *
+ * A hint is a write that another node keeps for an unresponsive replica. In a sloppy quorum that node is a fallback,
+ * the field `instead` names the replica, and the hint counts towards W. PW is how many must be primary replicas.
  */
 import { seconds } from "../../sim/protocol.ts";
 import type { NodeId, Request } from "../../sim/protocol.ts";
@@ -41,18 +49,20 @@ function planWrite(state: State, request: Request, unresponsive: readonly NodeId
   const { key } = request;
   const level = ctx.rules.sb_levelOf(request, "W", ctx);
   const replicas = replicasOf(state, key, ctx);
-  const replicaSets = state.next === state.members ? [replicas] : [replicas, ...pendingReplicaSets(state, key, ctx)];
-  const all = replicaSets.length === 1 ? replicas : [...new Set(replicaSets.flat())];
-  const live = all.filter((node) => isUp(state, node) && !unresponsive.includes(node));
-  const missing = all.filter((node) => !live.includes(node));
+  const isRingStable = state.next === state.members;
+  const replicaSets = isRingStable ? [replicas] : [replicas, ...pendingReplicaSets(state, key, ctx)];
+
+  const allReplicas = replicaSets.length === 1 ? replicas : [...new Set(replicaSets.flat())];
+  const live = allReplicas.filter((node) => isUp(state, node) && !unresponsive.includes(node));
+  const missing = allReplicas.filter((node) => !live.includes(node));
   const fallbacks = fallbacksFor(state, { key, level, missing, used: unresponsive }, ctx);
-  const canMeet = (nodes: readonly NodeId[]): boolean =>
-    ctx.rules.isReached(
-      level,
-      countsOwnHints(level, ctx) ? nodes : servedOf(state, nodes, fallbacks),
-      planOf(nodes, ctx),
-    ) && ctx.rules.sb_hasPrimaries("sb_PW", live, nodes, ctx);
-  return { replicaSets, fallbacks, live, isPossible: replicaSets.every(canMeet) };
+
+  const canMeetLevel = (replicaSet: readonly NodeId[]): boolean => {
+    const countable = countsOwnHints(level, ctx) ? replicaSet : servedOf(state, replicaSet, fallbacks);
+    const canMeetW = ctx.rules.isReached(level, countable, planOf(replicaSet, ctx));
+    return canMeetW && ctx.rules.sb_hasPrimaries("sb_PW", live, replicaSet, ctx);
+  };
+  return { replicaSets, fallbacks, live, isPossible: replicaSets.every(canMeetLevel) };
 }
 
 /** A coordinator's hints count at `ANY`. In a sloppy quorum they would count one node several times. */
@@ -71,9 +81,11 @@ export const onCoordinate = (state: State, { request }: Coordinate, _from: NodeI
 function begin(state: State, request: Request, mayReject: boolean, ctx: StoreCtx): void {
   const pending = state.writes[request.operation];
   if (pending !== undefined) return onRetry(state, updated(pending, { request, hasReplied: false }), ctx);
+
   const plan = planWrite(state, request, [], ctx);
   const wasRejected = state.rejected[request.operation] === request.attempt;
-  if (wasRejected || (mayReject && !plan.isPossible)) return reject(state, request, ctx);
+  const isUnavailable = mayReject && !plan.isPossible;
+  if (wasRejected || isUnavailable) return reject(state, request, ctx);
   if (ctx.rules.mayWriteAgain(request, ctx)) route(state, request, plan, [], ctx);
 }
 
@@ -81,7 +93,8 @@ function begin(state: State, request: Request, mayReject: boolean, ctx: StoreCtx
  * A retry at the same coordinator keeps the original version. A late one resends it, in case the messages were lost.
  */
 function onRetry(state: State, write: PendingWrite, ctx: StoreCtx): void {
-  if (ctx.now - write.startedAt > REQUEST_TIMEOUT + ctx.options.patience) {
+  const isLate = ctx.now - write.startedAt > REQUEST_TIMEOUT + ctx.options.patience;
+  if (isLate) {
     const waiting = write.contacted.filter((node) => !write.acknowledged.includes(node));
     for (const replica of waiting) sendPut(write, replica, ctx);
   }
@@ -99,10 +112,13 @@ function reject(state: State, request: Request, ctx: StoreCtx): void {
 function route(state: State, request: Request, plan: WritePlan, unresponsive: readonly NodeId[], ctx: StoreCtx): void {
   const replicas = plan.replicaSets[0]!;
   const primaries = isSloppy(ctx) ? replicas.filter((node) => plan.live.includes(node)) : replicas;
-  const coordinator = ctx.rules.coordinatorOf(state, primaries.length > 0 ? primaries : nodesOf(plan.fallbacks), ctx);
+  const candidates = primaries.length > 0 ? primaries : nodesOf(plan.fallbacks);
+  const coordinator = ctx.rules.coordinatorOf(state, candidates, ctx);
   if (coordinator === ctx.self) return replicate(state, request, plan, ctx);
+
   ctx.send(coordinator, { type: "Coordinate", request });
-  if (!isSloppy(ctx) || ctx.options.downAfter === 0) return;
+  const hasFailureDetector = ctx.options.downAfter !== 0;
+  if (!isSloppy(ctx) || !hasFailureDetector) return;
   // The coordinator replies directly to the client, so this node pings it to find out whether it is up.
   suspect(state, coordinator, ctx);
   ctx.send(coordinator, { type: "Ping" });
@@ -112,22 +128,29 @@ function route(state: State, request: Request, plan: WritePlan, unresponsive: re
 
 /** Dynamo, §4.8.3: a node that does not respond is replaced by an alternate one. */
 export function onForwardTimeout(state: State, ctx: StoreCtx, id: string): void {
-  const forwarded = state.sb_forwarded[Number(id)];
-  delete state.sb_forwarded[Number(id)];
-  if (forwarded === undefined || state.missedPings[forwarded.to.at(-1)!] === undefined) return;
-  if (state.writes[Number(id)] !== undefined) return;
+  const operation = Number(id);
+  const forwarded = state.sb_forwarded[operation];
+  delete state.sb_forwarded[operation];
+  if (forwarded === undefined) return;
+
+  const coordinator = forwarded.to.at(-1)!;
+  const hasResponded = state.missedPings[coordinator] === undefined;
+  const isCoordinatedHere = state.writes[operation] !== undefined;
+  if (hasResponded || isCoordinatedHere) return;
+
   const request: WriteRequest = { ...forwarded.request, isForwardedAgain: true };
   const plan = planWrite(state, request, forwarded.to, ctx);
-  if (plan.live.length + plan.fallbacks.length > 0) route(state, request, plan, forwarded.to, ctx);
+  const hasCandidate = plan.live.length > 0 || plan.fallbacks.length > 0;
+  if (hasCandidate) route(state, request, plan, forwarded.to, ctx);
 }
 
 function replicate(state: State, request: Request, { replicaSets, fallbacks }: WritePlan, ctx: StoreCtx): void {
   const item = ctx.rules.written(state, request, ctx);
   const level = ctx.rules.sb_levelOf(request, "W", ctx);
-  const contacted = replicaSets.reduce<readonly NodeId[]>(
-    (nodes, replicas) => writeTargets(state, replicas, level, fallbacks, ctx).reduce(including, nodes),
-    [],
-  );
+  let contacted: readonly NodeId[] = [];
+  for (const replicas of replicaSets) {
+    contacted = union(contacted, writeTargets(state, replicas, level, fallbacks, ctx));
+  }
   const write = {
     request,
     item,
@@ -152,17 +175,20 @@ function contact(state: State, write: PendingWrite, replicas: readonly NodeId[],
   state.writes[operation] = write;
   recordPreferenceList(state, request, write.replicaSets[0]!, fallbacks, ctx);
   for (const replica of replicas) sendPut(write, replica, ctx);
+
+  // The coordinator may be a replica or a fallback itself. It then stores the write without a message.
   for (const replica of replicas) {
-    if ((fallbackOf(fallbacks, replica) ?? replica) !== ctx.self) continue;
+    const receiver = fallbackOf(fallbacks, replica) ?? replica;
+    if (receiver !== ctx.self) continue;
     const put: Put = { type: "Put", operation, key, item, ...(replica !== ctx.self && { instead: replica }) };
     onPutReply(state, store(state, put, ctx), ctx.self, ctx);
   }
 }
 
 function sendPut({ request: { operation, key }, item, fallbacks }: PendingWrite, replica: NodeId, ctx: StoreCtx): void {
-  const node = fallbackOf(fallbacks, replica) ?? replica;
-  if (node !== ctx.self)
-    ctx.send(node, { type: "Put", operation, key, item, ...(node !== replica && { instead: replica }) });
+  const receiver = fallbackOf(fallbacks, replica) ?? replica;
+  if (receiver === ctx.self) return;
+  ctx.send(receiver, { type: "Put", operation, key, item, ...(receiver !== replica && { instead: replica }) });
 }
 
 export const onPut = (state: State, put: Put, from: NodeId, ctx: StoreCtx): void =>
@@ -187,7 +213,9 @@ export function onPutReply(state: State, m: PutReply, from: NodeId, ctx: StoreCt
   if (m.instead === undefined) {
     const appliedAt = m.at === undefined ? write.appliedAt : { ...write.appliedAt, [from]: m.at };
     advance(state, updated(write, { acknowledged: including(write.acknowledged, from), appliedAt }), ctx);
-  } else if (isListed(write.fallbacks, from, m.instead)) countHint(state, write, m.instead, ctx);
+  } else if (isListed(write.fallbacks, from, m.instead)) {
+    countHint(state, write, m.instead, ctx);
+  }
 }
 
 const countHint = (state: State, write: PendingWrite, replica: NodeId, ctx: StoreCtx): void =>
@@ -217,26 +245,33 @@ const updated = (write: PendingWrite, changes: Partial<PendingWrite>): PendingWr
 const including = (nodes: readonly NodeId[], node: NodeId): readonly NodeId[] =>
   nodes.includes(node) ? nodes : [...nodes, node];
 
+const union = (nodes: readonly NodeId[], others: readonly NodeId[]): readonly NodeId[] =>
+  others.reduce(including, nodes);
+
 /** Replies once W nodes have acknowledged the write, and forgets it once all have. */
 function advance(state: State, write: PendingWrite, ctx: StoreCtx): void {
   const { request, item, acknowledged, hinted } = write;
   const level = ctx.rules.sb_levelOf(request, "W", ctx);
-  const counted = ctx.rules.countsHints(ctx, level) ? hinted.reduce(including, acknowledged) : acknowledged;
-  const satisfies = (replicas: readonly NodeId[]): boolean =>
-    ctx.rules.isReached(
-      level,
-      counted.filter((node) => replicas.includes(node)),
-      planOf(replicas, ctx),
-    ) && ctx.rules.sb_hasPrimaries("sb_PW", acknowledged, replicas, ctx);
-  // The ring may have changed since the write began.
-  const isEnough =
-    write.replicaSets.every(satisfies) &&
-    (state.memberships.size === 0 || satisfies(replicasOf(state, request.key, ctx)));
-  if (isEnough && !write.hasReplied)
-    ctx.reply(request, ctx.rules.acknowledged(item, request, ctx, traceWrite(state, write, ctx)));
+  const counted = ctx.rules.countsHints(ctx, level) ? union(acknowledged, hinted) : acknowledged;
+  const meetsLevel = (replicas: readonly NodeId[]): boolean => {
+    const countedReplicas = counted.filter((node) => replicas.includes(node));
+    const meetsW = ctx.rules.isReached(level, countedReplicas, planOf(replicas, ctx));
+    return meetsW && ctx.rules.sb_hasPrimaries("sb_PW", acknowledged, replicas, ctx);
+  };
+
+  // The ring may have changed since the write began, so the key's present replicas must meet the level too.
+  const hasRingEverChanged = state.memberships.size > 0;
+  let isEnough = write.replicaSets.every(meetsLevel);
+  if (isEnough && hasRingEverChanged) isEnough = meetsLevel(replicasOf(state, request.key, ctx));
+
+  if (isEnough && !write.hasReplied) {
+    const measurement = traceWrite(state, write, ctx);
+    ctx.reply(request, ctx.rules.acknowledged(item, request, ctx, measurement));
+  }
   state.writes[request.operation] = isEnough === write.hasReplied ? write : updated(write, { hasReplied: isEnough });
-  const done = isEnough && isSloppy(ctx) ? counted : acknowledged;
-  if (write.contacted.every((node) => done.includes(node))) finish(state, write, ctx);
+
+  const settled = isEnough && isSloppy(ctx) ? counted : acknowledged;
+  if (write.contacted.every((node) => settled.includes(node))) finish(state, write, ctx);
 }
 
 /** Whether a hint counts towards W. It does in a sloppy quorum, and at the level `ANY`. */
@@ -257,18 +292,19 @@ export function onWriteTimeout(state: State, ctx: StoreCtx, id: string): void {
   const { request, contacted, acknowledged, hinted, fallbacks } = write;
   const missing = contacted.filter((node) => !acknowledged.includes(node) && !hinted.includes(node));
   for (const replica of missing) suspect(state, fallbackOf(fallbacks, replica) ?? replica, ctx);
+
   const level = ctx.rules.sb_levelOf(request, "W", ctx);
-  const more = fallbacksFor(state, { key: request.key, level, missing, used: nodesOf(fallbacks) }, ctx);
-  if (more.length > 0) return addFallbacks(state, write, more, ctx);
+  const newFallbacks = fallbacksFor(state, { key: request.key, level, missing, used: nodesOf(fallbacks) }, ctx);
+  if (newFallbacks.length > 0) return addFallbacks(state, write, newFallbacks, ctx);
   state.writes[operation] = updated(write, { hasTimedOut: true });
   ctx.setTimer("write", lifetimeOfRequests(ctx), id);
   hintWithinWindow(state, write, missing, ctx);
 }
 
-function addFallbacks(state: State, write: PendingWrite, more: readonly Fallback[], ctx: StoreCtx): void {
+function addFallbacks(state: State, write: PendingWrite, newFallbacks: readonly Fallback[], ctx: StoreCtx): void {
   ctx.setTimer("write", ctx.options.patience, String(write.request.operation));
-  const replicas = more.map(({ instead }) => instead);
-  contact(state, updated(write, { fallbacks: [...write.fallbacks, ...more] }), replicas, ctx);
+  const replicas = newFallbacks.map(({ instead }) => instead);
+  contact(state, updated(write, { fallbacks: [...write.fallbacks, ...newFallbacks] }), replicas, ctx);
 }
 
 /**
@@ -285,16 +321,20 @@ export function hintWithinWindow(
     state.unresponsiveSince[node] ??= ctx.now;
     suspect(state, node, ctx);
   }
-  const counts = countsOwnHints(ctx.rules.sb_levelOf(request, "W", ctx), ctx);
+
+  const countsTowardsW = countsOwnHints(ctx.rules.sb_levelOf(request, "W", ctx), ctx);
   for (const node of unresponsive) {
-    if (!isSloppy(ctx) && ctx.now - state.unresponsiveSince[node]! > ctx.options.hintWindow) {
+    const isPastWindow = ctx.now - state.unresponsiveSince[node]! > ctx.options.hintWindow;
+    if (isPastWindow && !isSloppy(ctx)) {
       const reason = ctx.options.hintWindow < 0 ? "disabled" : "window";
       ctx.emit(addedName(state, "hint.skipped"), { node, reason });
       continue;
     }
+
     storeHint(state, node, request.key, item, ctx);
+    // Counting the previous hint may have updated the write, or finished it.
     const write = state.writes[request.operation];
-    if (counts && write !== undefined) countHint(state, write, node, ctx);
+    if (countsTowardsW && write !== undefined) countHint(state, write, node, ctx);
   }
 }
 
@@ -304,6 +344,7 @@ function finish(state: State, write: PendingWrite, ctx: StoreCtx): void {
   delete state.rejected[operation];
   onAppliedEverywhere(state, write, ctx);
   ctx.cancelTimer("write", String(operation));
+
   const onFallbacks = write.hinted.filter((node) => fallbackOf(write.fallbacks, node) !== undefined);
-  ctx.emit("write.settled", { key, copies: onFallbacks.reduce(including, write.acknowledged).length });
+  ctx.emit("write.settled", { key, copies: union(write.acknowledged, onFallbacks).length });
 }

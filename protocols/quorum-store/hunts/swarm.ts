@@ -1,4 +1,12 @@
-/** How hunts vary the quorum stores, and what they can check under each combination of settings. */
+/**
+ * How hunts vary the quorum stores (swarm testing), and which guarantees they can check in each run.
+ *
+ * A hunt samples a cluster and options from the lists in `commonSwarm`. `plan` then overrides some of them, to reach
+ * combinations that independent sampling would miss and to avoid those that are unsafe by design. Finally `guarantees`
+ * returns what the resulting run must satisfy, such as `linearizable` when all quorums overlap.
+ *
+ * The order of the calls to `random` decides which run a seed produces.
+ */
 import {
   equal,
   givesGuarantees,
@@ -17,26 +25,30 @@ import { overlap, requirementsOf } from "../overlap.ts";
 /** The time that anti-entropy gets to reach every replica once the faults have ended. */
 const REPAIR_MS = 2_000;
 
-const at = (milliseconds: number): string => `${Math.floor(milliseconds)}ms`;
+const durationText = (milliseconds: number): string => `${Math.floor(milliseconds)}ms`;
 
 /** One node joins, or one is decommissioned. In some runs another node joins before that has finished. */
 const changeRing: SwarmAction<Options> = ({ nodes, options: { N, proxies, ringDelay }, faultsEndMs }, random) => {
-  const start = random.whole(0, Math.floor(faultsEndMs * 0.7));
+  const startMs = random.whole(0, Math.floor(faultsEndMs * 0.7));
   const ring = nodes.slice(0, nodes.length - proxies);
   const node = random.pick(ring);
+  // A new node is named like the picked one, with an unused number: `eu-2` may give `eu-5`.
+  const newNodeName = (nth: number): string => node.replace(/\d+$/, String(nodes.length + nth));
+
   const canShrink = typeof N === "number" && ring.length > N;
-  const newcomer = (nth: number): string => node.replace(/\d+$/, String(nodes.length + nth));
-  const first =
-    canShrink && random.chance(0.5)
-      ? { at: at(start), for: at(faultsEndMs - start), decommission: node }
-      : { at: at(start), join: newcomer(1) };
-  if (random.chance(0.6)) return [first];
-  const soon = Math.min(faultsEndMs - 1, start + random.whole(0, Math.floor(ringDelay / ms(1))));
-  return [first, { at: at(soon), join: newcomer(2) }];
+  const decommissions = canShrink && random.chance(0.5);
+  const firstChange = decommissions
+    ? { at: durationText(startMs), for: durationText(faultsEndMs - startMs), decommission: node }
+    : { at: durationText(startMs), join: newNodeName(1) };
+  if (random.chance(0.6)) return [firstChange];
+
+  const delayMs = random.whole(0, Math.floor(ringDelay / ms(1)));
+  const secondStartMs = Math.min(faultsEndMs - 1, startMs + delayMs);
+  return [firstChange, { at: durationText(secondStartMs), join: newNodeName(2) }];
 };
 
 /** A cluster with fewer nodes than replicas may be valid only because of a join, and unavailable until that finishes. */
-const ringChangesOf = ({ nodes, options: { N, proxies } }: SwarmSetup<Options>): string[] =>
+const excludedRingChanges = ({ nodes, options: { N, proxies } }: SwarmSetup<Options>): string[] =>
   nodes.length - proxies < blockFor("ALL", N) ? ["decommission"] : [];
 
 /** A hint that counts towards W must not expire while its write is still waiting for other replicas. */
@@ -45,38 +57,58 @@ const lastingHints = ({ options: { quorum, W } }: SwarmSetup<Options>): Settings
 
 /** The levels that a run's reads or writes may use. A compare-and-set is never checked for linearizability. */
 function levelsOf(option: "R" | "W", { options, workload }: SwarmRun<Options>): string[] {
-  const mixes = Object.entries((workload["levels"] ?? {}) as { readonly [f: string]: Settings });
-  const steps = (workload["script"] ?? []) as readonly Settings[];
-  const isRead = option === "R";
-  return [
-    options[option],
-    ...mixes.flatMap(([f, mix]) => ((f === "read") === isRead ? Object.keys(mix) : [])),
-    ...steps.flatMap((step) => ("level" in step && "read" in step === isRead ? String(step["level"]) : [])),
-  ];
+  const wantsReads = option === "R";
+  const levels = [options[option]];
+
+  const mixes = (workload["levels"] ?? {}) as { readonly [operation: string]: Settings };
+  for (const [operation, mix] of Object.entries(mixes)) {
+    const isRead = operation === "read";
+    if (isRead === wantsReads) levels.push(...Object.keys(mix));
+  }
+
+  for (const step of (workload["script"] ?? []) as readonly Settings[]) {
+    const isRead = "read" in step;
+    if ("level" in step && isRead === wantsReads) levels.push(String(step["level"]));
+  }
+  return levels;
 }
 
 /** Whether every read quorum intersects every write quorum, and the quorum that an earlier read has repaired. */
-function overlaps(run: SwarmRun<Options>): boolean {
+function quorumsOverlap(run: SwarmRun<Options>): boolean {
   const { options } = run;
-  const levels = [...levelsOf("R", run), ...levelsOf("W", run)];
-  if (options.quorum !== "strict" || levels.includes("ANY") || levels.some(countsPerDataCentre)) return false;
-  const quorumsOf = (option: "R" | "W") => levelsOf(option, run).map((level) => requirementsOf(option, level, options));
-  const all = [...quorumsOf("R"), ...quorumsOf("W")];
-  return quorumsOf("R").every((read) => all.every((other) => overlap(read, other, options.N)));
+  if (options.quorum !== "strict") return false;
+
+  const readLevels = levelsOf("R", run);
+  const writeLevels = levelsOf("W", run);
+  const levels = [...readLevels, ...writeLevels];
+  if (levels.includes("ANY") || levels.some(countsPerDataCentre)) return false;
+
+  const readQuorums = readLevels.map((level) => requirementsOf("R", level, options));
+  const writeQuorums = writeLevels.map((level) => requirementsOf("W", level, options));
+  const quorums = [...readQuorums, ...writeQuorums];
+  return readQuorums.every((read) => quorums.every((other) => overlap(read, other, options.N)));
 }
 
 /** A quiet period in which a join must finish. Without it, the run may end right after the faults. */
 const FINAL_READS = { after: "2s" };
 
-function joinFinishes({ options: { handoff, ringDelay, sb_replace }, workload, uses }: SwarmRun<Options>): Settings {
+/** A node must have joined by the end, if the run leaves it enough time. */
+function joinGuarantee({ options, workload, uses }: SwarmRun<Options>): Settings {
+  const { handoff, ringDelay, sb_replace } = options;
+  // A replacement waits for as long as the node that it replaces is up.
   if (sb_replace !== undefined && !uses("leave")) return {};
-  const hasTime = equal(workload["final"], FINAL_READS) && handoff > 0 && handoff <= ms(200) && ringDelay <= ms(300);
-  return hasTime && uses("join") && !uses("skew") ? { "members.joined.count": ">= 1" } : {};
+
+  const hasQuietPeriod = equal(workload["final"], FINAL_READS);
+  const joinsQuickly = handoff > 0 && handoff <= ms(200) && ringDelay <= ms(300);
+  const mustJoin = hasQuietPeriod && joinsQuickly && uses("join") && !uses("skew");
+  return mustJoin ? { "members.joined.count": ">= 1" } : {};
 }
 
-function convergence({ options: { antiEntropy, ringDelay } }: SwarmRun<Options>): Settings {
-  if (antiEntropy === 0 || antiEntropy > ms(100) || ringDelay > ms(300)) return {};
-  return { converged: { within: at(REPAIR_MS) } };
+/** Replicas must converge if anti-entropy is frequent, and ring changes are quick. */
+function convergenceGuarantee({ options: { antiEntropy, ringDelay } }: SwarmRun<Options>): Settings {
+  const repairsTooSlowly = antiEntropy === 0 || antiEntropy > ms(100);
+  if (repairsTooSlowly || ringDelay > ms(300)) return {};
+  return { converged: { within: durationText(REPAIR_MS) } };
 }
 
 function lastWriterGuarantees(run: SwarmRun<Options>): Settings {
@@ -85,12 +117,13 @@ function lastWriterGuarantees(run: SwarmRun<Options>): Settings {
   const isOrdered = !uses("skew") && !uses("retries") && !JSON.stringify(workload).includes('"cas"');
   // Nodes learn of a new ring at different times, and quorums of different rings need not overlap.
   const hasOneRing = !uses("join") && !uses("decommission");
-  const isLinearizable =
-    isOrdered && hasOneRing && overlaps(run) && options.readRepair === "blocking" && !givesGuarantees(options);
-  return { ...convergence(run), ...joinFinishes(run), ...(isLinearizable && { linearizable: true }) };
+  const blocksOnRepair = options.readRepair === "blocking";
+  const isLinearizable = isOrdered && hasOneRing && quorumsOverlap(run) && blocksOnRepair && !givesGuarantees(options);
+  return { ...convergenceGuarantee(run), ...joinGuarantee(run), ...(isLinearizable && { linearizable: true }) };
 }
 
-const common = {
+/** The values to sample from. A value that is listed twice is twice as likely. */
+const commonSwarm = {
   nodes: [1, 2, 3, 3, 3, 3, 4, 4, 5, 5, { eu: 2, us: 2 }, { eu: 3, us: 2 }],
   options: {
     N: [1, 2, 3, 3, 3, 4],
@@ -135,57 +168,63 @@ const inDataCentres = (nodes: readonly string[], random: SwarmRandom): Settings 
  */
 const UNREPAIRED = { W: "ONE", quorum: "strict", antiEntropy: "0s", hintWindow: "200ms", hintExpiry: "200ms" };
 
+/** With a shorter grace period than this, the plan must allow for tombstones that are purged during the run. */
+const LONG_GRACE = ms(10_000);
+
+function planLastWriter(setup: SwarmSetup<Options>, random: SwarmRandom) {
+  const { grace = 0, antiEntropy } = setup.options;
+  const purgesTombstones = grace < LONG_GRACE;
+  const testsLinearizability = random.chance(0.25);
+  const testsSessions = !testsLinearizability && random.chance(0.55);
+  const isUnrepaired = random.chance(0.4) && !testsLinearizability && !purgesTombstones;
+
+  const options = {
+    ...(setup.nodes[0] === "eu-1" && inDataCentres(setup.nodes, random)),
+    ...(purgesTombstones && { antiEntropy: "100ms" }),
+    ...lastingHints(setup),
+    ...(!testsSessions && NO_SESSIONS),
+    ...(isUnrepaired && UNREPAIRED),
+    ...(testsLinearizability && { ...random.pick(OVERLAPPING), quorum: "strict", readRepair: "blocking" }),
+  };
+
+  // A tombstone matters only if no later write replaces it while a replica is away.
+  const testsDeletes = purgesTombstones && random.chance(0.6);
+  const workload = {
+    ...(testsDeletes && { operations: { read: 1, write: 2, delete: 2 }, keys: { count: 8 } }),
+    ...(isUnrepaired && { keys: { count: 24 } }),
+    ...(random.chance(0.4) && { final: FINAL_READS }),
+    ...(testsLinearizability && { operations: { read: 3, write: 2, delete: random.whole(0, 1) } }),
+  };
+
+  const without = excludedRingChanges(setup);
+  if (testsLinearizability) without.push("skew", "retries", "decommission");
+  if (!purgesTombstones) return { options, workload, timescaleMs: 200, without };
+
+  // Deletes are safe only if clocks agree, and every replica is repaired before the tombstone is purged.
+  without.push("skew");
+  if (antiEntropy === 0) without.push("decommission");
+
+  // In half of the runs, the first tombstones are purged before the faults start.
+  const graceMs = grace / ms(1);
+  const faultsFromMs = random.chance(0.5) ? 1.4 * graceMs : 0;
+  const faultsEndMs = faultsFromMs + Math.max(200, graceMs - REPAIR_MS / 2);
+  return { options, workload, timescaleMs: 300, without, faultsFromMs, faultsEndMs };
+}
+
 export const lastWriterSwarm: Swarm<Options> = {
-  ...common,
-  options: { ...common.options, grace: ["3s", "60s"] },
-  plan(setup, random) {
-    const {
-      options: { grace = 0, antiEntropy },
-      nodes,
-    } = setup;
-    const isStrong = random.chance(0.25);
-    const hasSessions = !isStrong && random.chance(0.55);
-    const isUnrepaired = random.chance(0.4) && !isStrong && grace >= ms(10_000);
-    const options = {
-      ...(nodes[0] === "eu-1" && inDataCentres(nodes, random)),
-      ...(grace < ms(10_000) && { antiEntropy: "100ms" }),
-      ...lastingHints(setup),
-      ...(!hasSessions && NO_SESSIONS),
-      ...(isUnrepaired && UNREPAIRED),
-      ...(isStrong && { ...random.pick(OVERLAPPING), quorum: "strict", readRepair: "blocking" }),
-    };
-    // A tombstone matters only if no later write replaces it while a replica is away.
-    const testsDeletes = grace < ms(10_000) && random.chance(0.6);
-    const workload = {
-      ...(testsDeletes && { operations: { read: 1, write: 2, delete: 2 }, keys: { count: 8 } }),
-      ...(isUnrepaired && { keys: { count: 24 } }),
-      ...(random.chance(0.4) && { final: FINAL_READS }),
-      ...(isStrong && { operations: { read: 3, write: 2, delete: random.whole(0, 1) } }),
-    };
-    const plan = {
-      options,
-      workload,
-      timescaleMs: 200,
-      without: [...ringChangesOf(setup), ...(isStrong ? ["skew", "retries", "decommission"] : [])],
-    };
-    if (grace >= ms(10_000)) return plan;
-    // Deletes are safe only if clocks agree, and every replica is repaired before the tombstone is purged.
-    const without = [...plan.without, "skew", ...(antiEntropy === 0 ? ["decommission"] : [])];
-    // In half of the runs, the first tombstones are purged before the faults start.
-    const faultsFromMs = random.chance(0.5) ? 1.4 * (grace / ms(1)) : 0;
-    const faultsEndMs = faultsFromMs + Math.max(200, grace / ms(1) - REPAIR_MS / 2);
-    return { ...plan, without, timescaleMs: 300, faultsFromMs, faultsEndMs };
-  },
+  ...commonSwarm,
+  options: { ...commonSwarm.options, grace: ["3s", "60s"] },
+  plan: planLastWriter,
   guarantees: lastWriterGuarantees,
 };
 
 export const siblingSwarm: Swarm<Options> = {
-  ...common,
+  ...commonSwarm,
   plan: (setup) => ({
     timescaleMs: 200,
-    without: ringChangesOf(setup),
+    without: excludedRingChanges(setup),
     // A proxy would leave one data centre with too few replicas for its local quorum.
     options: { ...lastingHints(setup), ...(setup.nodes[0] === "eu-1" && { N: { eu: 2, us: 2 }, proxies: 0 }) },
   }),
-  guarantees: convergence,
+  guarantees: convergenceGuarantee,
 };

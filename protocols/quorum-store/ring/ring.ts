@@ -1,6 +1,13 @@
 /**
- * Consistent hashing. Each node has several tokens (virtual nodes) on a ring of 2^32 points, and a key belongs to the nodes
- * that follow it clockwise. DeCandia et al., “Dynamo: Amazon's highly available key-value store”, SOSP 2007, §4.2 and §4.3.
+ * Consistent hashing. Each node has several tokens (virtual nodes) on a ring of 2^32 points. A key hashes to a point,
+ * and its preference list is the nodes in the order in which their tokens follow that point:
+ *
+ *     … ── n2 ── [key] ── n3 ── n3 ── n1 ── n2 ── …      gives n3, n1, n2
+ *
+ * The list is then reordered to alternate between regions and zones, which are read from the nodes' names. The key's
+ * replicas are taken from its front.
+ *
+ * DeCandia et al., “Dynamo: Amazon's highly available key-value store”, SOSP 2007, §4.2 and §4.3.
  */
 import { equal, type NodeId } from "../../../sim/protocol.ts";
 
@@ -46,9 +53,12 @@ const POINTS = 2 ** 32;
 function positionsOf(node: NodeId, tokensPerNode: number, { balanced = [], replace = {} }: Allocation): number[] {
   if (Object.hasOwn(replace, node)) return positionsOf(replace[node]!, tokensPerNode, { balanced, replace });
   if (!balanced.includes(node)) return Array.from({ length: tokensPerNode }, (_, nth) => hash(`${node}/${nth}`));
+
+  // The ring is cut into `tokensPerNode` equal sectors, and the node has a token at the same offset (0 to 1) in each.
   const zones = [...new Set(balanced.map(zoneOf))];
-  const neighbours = balanced.filter((other) => zoneOf(other) === zoneOf(node));
-  const offset = (neighbours.indexOf(node) + zones.indexOf(zoneOf(node)) / zones.length) / neighbours.length;
+  const nodesInZone = balanced.filter((other) => zoneOf(other) === zoneOf(node));
+  const zoneShift = zones.indexOf(zoneOf(node)) / zones.length;
+  const offset = (nodesInZone.indexOf(node) + zoneShift) / nodesInZone.length;
   return Array.from({ length: tokensPerNode }, (_, nth) => Math.floor(((nth + offset) / tokensPerNode) * POINTS));
 }
 
@@ -68,17 +78,17 @@ export function ringOf(
   regions?: Regions,
   allocation?: Allocation,
 ): Ring {
-  const known = rings.get(members);
-  if (
-    known?.tokensPerNode === tokensPerNode &&
-    known.ring.regions?.length === regions?.length &&
-    equal(known.allocation, allocation)
-  )
-    return known.ring;
+  const cached = rings.get(members);
+  const hasSameLayout =
+    cached?.tokensPerNode === tokensPerNode &&
+    cached.ring.regions?.length === regions?.length &&
+    equal(cached.allocation, allocation);
+  if (hasSameLayout) return cached.ring;
   const tokens = members.flatMap((node) =>
     positionsOf(node, tokensPerNode, allocation ?? {}).map((at) => ({ at, node })),
   );
   tokens.sort((a, b) => a.at - b.at || (a.node < b.node ? -1 : 1));
+
   const ring = {
     tokens,
     members,
@@ -91,20 +101,27 @@ export function ringOf(
 
 /** All members, in the order in which they are chosen as replicas of the key. */
 export function preferenceList(ring: Ring, key: string): readonly NodeId[] {
-  return listAt(ring, successor(ring, hash(key)));
+  return listAt(ring, tokenAtOrAfter(ring, hash(key)));
 }
 
-const listAt = (ring: Ring, at: number): readonly NodeId[] => (ring.lists[at] ??= spread(walk(ring, at), ring.regions));
+/** The preference list of the range that ends at this token. */
+function listAt(ring: Ring, tokenIndex: number): readonly NodeId[] {
+  ring.lists[tokenIndex] ??= spreadOverLocations(nodesClockwiseFrom(ring, tokenIndex), ring.regions);
+  return ring.lists[tokenIndex];
+}
 
 /** The range that ends at each token, with its share of the ring. */
-export const rangesOf = (ring: Ring): { readonly share: number; readonly preferenceList: readonly NodeId[] }[] =>
-  ring.tokens.map(({ at }, nth) => ({
-    share: (at - (ring.tokens[nth - 1]?.at ?? ring.tokens.at(-1)!.at - POINTS)) / POINTS,
-    preferenceList: listAt(ring, nth),
-  }));
+export function rangesOf(ring: Ring): { readonly share: number; readonly preferenceList: readonly NodeId[] }[] {
+  const { tokens } = ring;
+  return tokens.map(({ at: end }, index) => {
+    // The first range wraps around: it starts at the last token.
+    const start = index === 0 ? tokens.at(-1)!.at - POINTS : tokens[index - 1]!.at;
+    return { share: (end - start) / POINTS, preferenceList: listAt(ring, index) };
+  });
+}
 
 /** The index of the first token at or after a point, wrapping around. */
-function successor({ tokens }: Ring, point: number): number {
+function tokenAtOrAfter({ tokens }: Ring, point: number): number {
   let low = 0;
   let high = tokens.length;
   while (low < high) {
@@ -116,26 +133,31 @@ function successor({ tokens }: Ring, point: number): number {
 }
 
 /** The distinct nodes, clockwise from a token. A node counts once, because two replicas on it would fail together. */
-function walk({ tokens, members }: Ring, from: number): NodeId[] {
+function nodesClockwiseFrom({ tokens, members }: Ring, from: number): NodeId[] {
   const nodes = new Set<NodeId>();
-  for (let step = 0; step < tokens.length && nodes.size < members.length; step += 1)
+  for (let step = 0; step < tokens.length && nodes.size < members.length; step += 1) {
     nodes.add(tokens[(from + step) % tokens.length]!.node);
+  }
   return [...nodes];
 }
 
 /** Alternates between regions, and between the zones (racks) of each, so that one outage affects few replicas of a key. */
-function spread(nodes: readonly NodeId[], regions: Regions): readonly NodeId[] {
-  const turns = new Map<string, number>();
-  const turn = (place: string): number => {
-    turns.set(place, (turns.get(place) ?? 0) + 1);
-    return turns.get(place)!;
-  };
-  const inZones = nodes.map((node) => ({ node, turn: turn(zoneOf(node)) })).sort((a, b) => a.turn - b.turn);
-  turns.clear();
-  return inZones
-    .map(({ node }) => ({ node, turn: turn(regionOf(node, regions)) }))
-    .sort((a, b) => a.turn - b.turn)
-    .map(({ node }) => node);
+function spreadOverLocations(nodes: readonly NodeId[], regions: Regions): readonly NodeId[] {
+  const alternatingZones = roundRobin(nodes, zoneOf);
+  return roundRobin(alternatingZones, (node) => regionOf(node, regions));
+}
+
+/** The first node of each location, then the second of each, and so on: `a-1 a-2 b-1` becomes `a-1 b-1 a-2`. */
+function roundRobin(nodes: readonly NodeId[], locationOf: (node: NodeId) => string): NodeId[] {
+  const counts = new Map<string, number>();
+  const ranked = nodes.map((node) => {
+    const location = locationOf(node);
+    const rank = counts.get(location) ?? 0;
+    counts.set(location, rank + 1);
+    return { node, rank };
+  });
+  ranked.sort((a, b) => a.rank - b.rank);
+  return ranked.map(({ node }) => node);
 }
 
 /** A node's zone, such as `eu-a` for `eu-a-1`. It is empty if the name has none. */
@@ -153,25 +175,37 @@ const MAX_COMBINED_CHANGES = 6;
  * after a single one are listed.
  */
 export function pendingRings(members: readonly NodeId[], next: readonly NodeId[]): (readonly NodeId[])[] {
-  const all = [...new Set([...members, ...next])];
-  const changing = all.filter((node) => members.includes(node) !== next.includes(node));
+  const nodes = [...new Set([...members, ...next])];
+  const changing = nodes.filter((node) => members.includes(node) !== next.includes(node));
   if (changing.length === 0) return [];
-  const subsets =
-    changing.length > MAX_COMBINED_CHANGES
-      ? changing.map((node) => [node])
-      : changing
-          .reduce<NodeId[][]>((found, node) => [...found, ...found.map((some) => [...some, node])], [[]])
-          .slice(1, -1);
-  const partial = subsets.map((finished) => all.filter((node) => members.includes(node) !== finished.includes(node)));
-  return [...partial.filter((ring) => ring.length > 0), next];
+
+  const subsets = changing.length > MAX_COMBINED_CHANGES ? changing.map((node) => [node]) : properSubsets(changing);
+  const intermediateRings: NodeId[][] = [];
+  for (const finished of subsets) {
+    const ring = nodes.filter((node) => (finished.includes(node) ? next : members).includes(node));
+    if (ring.length > 0) intermediateRings.push(ring);
+  }
+  return [...intermediateRings, next];
+}
+
+/** All subsets, except the empty and the full one. */
+function properSubsets(nodes: readonly NodeId[]): NodeId[][] {
+  const subsets: NodeId[][] = [[]];
+  for (const node of nodes) subsets.push(...subsets.map((subset) => [...subset, node]));
+  return subsets.slice(1, -1);
 }
 
 /**
  * Whether a ring can occur. A replacement enters in the same step in which the dead node leaves, so only one is in it.
  */
-export const isPossible = (
+export function isPossible(
   ring: readonly NodeId[],
   from: readonly NodeId[],
   { replace = {} }: Allocation = {},
-): boolean =>
-  Object.entries(replace).every(([node, dead]) => !from.includes(dead) || ring.includes(node) !== ring.includes(dead));
+): boolean {
+  for (const [replacement, dead] of Object.entries(replace)) {
+    const hasExactlyOne = ring.includes(replacement) !== ring.includes(dead);
+    if (from.includes(dead) && !hasExactlyOne) return false;
+  }
+  return true;
+}
