@@ -1,26 +1,28 @@
 /**
  * Conflict-free replicated data types. Every node responds at once from its local state, and nodes that have applied
- * the same updates have the same value. Each file in `types` defines one type, which becomes a protocol such as
- * `crdt-or-set`. All types share the replication code.
+ * the same updates have the same value.
+ *
+ * Each file in `types` defines a `DataType` (see type.ts), which `protocolOf` turns into a protocol such as
+ * `crdt-or-set`. All types share the replication code, which calls a type's functions as rules (see rules.ts).
  */
 import { defineProtocol } from "../../sim/protocol.ts";
 import { withAddedNames } from "../../sim/protocol/variants/added-names.ts";
-import type { AnyProtocol, Value } from "../../sim/protocol.ts";
+import type { AnyProtocol } from "../../sim/protocol.ts";
 import { noteOnOptions } from "../presets/index.ts";
 import { argumentsOf } from "./arguments.ts";
 import { deadlines } from "./deadlines.ts";
-import { hasGap, knownTo, onAcknowledgement, onChanges } from "./deltas.ts";
+import { onAcknowledgement, onChanges } from "./deltas.ts";
 import { onGossipTimeout, onFullState, start } from "./gossip.ts";
 import { causesComeFirst, effectsComeLater, namesAreUsedOnce, nothingIsOversold, valuesFollow } from "./invariants.ts";
 import type { Shown } from "./invariants.ts";
 import { mutants } from "./mutants.ts";
-import { isDeliverable, isDelivered, onKnown, onOperation } from "./operations.ts";
-import { nextTime, onRead, onUpdate, onWanted, save } from "./requests.ts";
-import { client, isFreshEnough } from "./sessions.ts";
+import { onKnown, onOperation } from "./operations.ts";
+import { onRead, onUpdate, onWanted } from "./requests.ts";
+import { client } from "./sessions.ts";
 import { sentences } from "./sentences.ts";
 import { boot, optionsOf } from "./state.ts";
 import type { Message, Options, Rules, State } from "./state.ts";
-import type { Asked, DataType, Figure } from "./type.ts";
+import type { DataType, Figure } from "./type.ts";
 import { twoPhaseSet } from "./types/2p-set.ts";
 import { boundedCounter } from "./types/bounded-counter.ts";
 import { dwFlag, ewFlag } from "./types/flags.ts";
@@ -39,6 +41,7 @@ import { rga } from "./types/rga.ts";
 import { tree } from "./types/tree.ts";
 import { inspectorOf } from "./inspect.ts";
 import { swarmOf } from "./swarm.ts";
+import { eventFieldOf, rulesOf } from "./rules.ts";
 
 /** Counts the objects in a message. They are a `SortedMap` during a run, and a plain record in a stored trace. */
 const countIn = (objects: { readonly size?: unknown }): number =>
@@ -64,73 +67,15 @@ export const types: readonly DataType[] = [
   tree,
 ];
 
-const unsupported = (): never => {
-  throw new Error("this type does not have that form");
-};
-
-/** Freezes the initial payload deeply, because all nodes and all runs share it. */
-function frozen<Payload>(payload: Payload): Payload {
-  if (typeof payload === "object" && payload !== null) Object.values(payload).forEach(frozen);
-  return Object.freeze(payload);
-}
-
-function eventFieldOf({ name }: Figure<unknown>): { readonly event: string; readonly field: string } {
-  const [object, field] = name.split(".") as [string, string];
-  return { event: `${object}.read`, field };
-}
-
-const nothing = (): undefined => undefined;
-const asGiven = (_: unknown, { value }: Asked): Value => value;
-
-export function rulesOf({
-  whole,
-  initial,
-  value,
-  mutate = unsupported,
-  join = unsupported,
-  prepare = unsupported,
-  effect = unsupported,
-  aim = asGiven,
-  refuse = nothing,
-  share = nothing,
-  figure,
-  dots,
-}: DataType): Rules {
-  return {
-    initial: frozen(initial),
-    value,
-    mutate,
-    join,
-    ...(dots !== undefined && { dots }),
-    prepare,
-    effect,
-    aim,
-    refuse,
-    share,
-    objectOf: (key) => whole ?? key,
-    measure:
-      figure === undefined
-        ? nothing
-        : (payload, ctx) => ctx.emit(eventFieldOf(figure).event, { [eventFieldOf(figure).field]: figure.of(payload) }),
-    identity: (node, incarnation) => `${node}.${incarnation}`,
-    save,
-    nextTime,
-    isFreshEnough,
-    knownTo,
-    hasGap,
-    isDelivered,
-    isDeliverable,
-  };
-}
-
 function metricsOf(figure: Figure<unknown>): NonNullable<AnyProtocol["metrics"]> {
   const { name, summary, harm } = figure;
   return { [name]: { ...eventFieldOf(figure), unit: "count", summary, ...(harm !== undefined && { harm }) } };
 }
 
 /** The types that are checked for erased updates. In other types, a later update can make up for an erased one. */
-const WITH_COPIES = ["g-counter", "pn-counter", "or-set"];
+const CHECKED_FOR_ERASURE = ["g-counter", "pn-counter", "or-set"];
 
+/** How these types resolve a concurrent add and remove. */
 const CONFLICTS: { readonly [name: string]: AnyProtocol["sb_conflicts"] } = {
   "lww-element-set": "timestamp",
   "or-set": "addWins",
@@ -138,28 +83,31 @@ const CONFLICTS: { readonly [name: string]: AnyProtocol["sb_conflicts"] } = {
   "2p-set": "removeWins",
 };
 
-const copies = ({ context, latest }: State) => ({ updates: { seen: context.upTo, made: latest } });
+/** What `sb_copies` reports, so that a run can find lost writes: the updates that the node has, and its own last one. */
+const updateCopies = ({ context, latest }: State) => ({ updates: { seen: context.upTo, made: latest } });
 
+/** A last-write-wins register's content, as `sb_copies` reports it. */
 const versionOf = (register: Written | null) => ({
   value: register?.value ?? null,
   timestamp: register?.time ?? 0,
   tiebreak: register?.replica ?? "",
 });
 
-const idempotentMerge = noteOnOptions<Options>(
+const noteOnDeduplication = noteOnOptions<Options>(
   ({ by, sb_deduplicate }) => sb_deduplicate === false && by !== "operation",
   "`deduplicate: false` has no effect, because merging a state twice changes nothing; set `by: operation`",
 );
 
 /** The protocol fields that only some types have. */
-function optionalFieldsOf({ name, resembles, model, isOfElements, refuse, figure, timestampOf, options }: DataType) {
+function optionalFieldsOf(type: DataType) {
+  const { name, resembles, model, isOfElements, refuse, figure, timestampOf, options } = type;
   return {
-    ...(options?.["sb_deduplicate"] && { limits: [idempotentMerge] }),
+    ...(options?.["sb_deduplicate"] && { limits: [noteOnDeduplication] }),
     ...(timestampOf !== undefined && {
       timestampOf: ({ objects }: State, key: string) => timestampOf(objects.get(key)),
       sb_copies: ({ objects }: State) => ({ objects: { registers: objects, versionOf } }),
     }),
-    ...(WITH_COPIES.includes(name) && { sb_copies: copies }),
+    ...(CHECKED_FOR_ERASURE.includes(name) && { sb_copies: updateCopies }),
     ...(CONFLICTS[name] !== undefined && { sb_conflicts: CONFLICTS[name] }),
     ...(resembles !== undefined && { resembles }),
     ...(model !== undefined && { model }),
@@ -174,9 +122,6 @@ function optionalFieldsOf({ name, resembles, model, isOfElements, refuse, figure
   };
 }
 
-const crdt = (type: DataType): AnyProtocol =>
-  withAddedNames(protocolOf(type), { options: ["forward", "replicaIds"], rules: ["dots"] });
-
 const protocolOf = (type: DataType): AnyProtocol =>
   defineProtocol<State, Message, "gossip", Options, Rules, Shown>({
     name: `crdt-${type.name}`,
@@ -185,6 +130,7 @@ const protocolOf = (type: DataType): AnyProtocol =>
     sb_synonyms: ["gossip-interval"],
     aliases: { "gossip-interval": "gossipPeriod", "delta-crdt": "by" },
     rules: rulesOf(type),
+
     boot,
     onStart: start,
     // A node can discard a damaged disk: its peers restore the data, and it continues under a new replica ID.
@@ -201,11 +147,13 @@ const protocolOf = (type: DataType): AnyProtocol =>
     },
     onTimer: { gossip: onGossipTimeout },
     onRequest: { read: onRead, ...Object.fromEntries(type.updates.map((f) => [f, onUpdate])) },
+
     inspect: inspectorOf(type),
     drawn: { replicas: { field: "values", seen: "seen", siblings: type.name === "mv-register" } },
     replicated: ({ values }) => values,
     ...optionalFieldsOf(type),
     timeline: {},
+
     promises: { converged: { within: "3s" }, progress: { within: "3s" } },
     ...deadlines,
     copes: ["join"],
@@ -227,7 +175,10 @@ const protocolOf = (type: DataType): AnyProtocol =>
     },
   });
 
+/** Names that were added after the first release. A user's variant that already had one of them keeps its meaning. */
+const ADDED_NAMES = { options: ["forward", "replicaIds"], rules: ["dots"] };
+
 /** The protocols by name, such as `crdt-or-set`. */
 export const crdts: { readonly [name: string]: AnyProtocol } = Object.fromEntries(
-  types.map((type) => [`crdt-${type.name}`, crdt(type)]),
+  types.map((type) => [`crdt-${type.name}`, withAddedNames(protocolOf(type), ADDED_NAMES)]),
 );

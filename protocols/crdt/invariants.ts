@@ -1,6 +1,9 @@
 /**
  * The invariants of every CRDT. Convergence, which scenarios check with `converged`, is not enough, because replicas
  * can agree on a wrong value. So each value is also checked against the specification of its type.
+ *
+ * An update is identified by its dot: its replica and its sequence number there (`nth`). A version vector has the
+ * highest `nth` of each replica. The invariants record each update with `saw`, the vector that its node had before it.
  */
 import type { Breach, Invariant, NodeId, SortedMap, Value, View } from "../../sim/protocol.ts";
 import { covers, dotOf } from "./context.ts";
@@ -38,8 +41,9 @@ function newlyApplied(updates: Updates, node: NodeId, view: View<Shown>): Seen[]
   const before = view.before(node)?.seen ?? {};
   const applied: Seen[] = [];
   for (const replica in seen) {
-    for (let nth = (before[replica] ?? 0) + 1; nth <= seen[replica]!; nth += 1)
+    for (let nth = (before[replica] ?? 0) + 1; nth <= seen[replica]!; nth += 1) {
       applied.push(updates.get(dotOf(replica, nth))!);
+    }
   }
   return applied;
 }
@@ -52,12 +56,8 @@ export const causesComeFirst: Invariant<Shown, Updates> = {
     recordOwnUpdate(updates, node, view);
     const { seen } = view.shown(node)!;
     const early = newlyApplied(updates, node, view).find(({ saw }) => !covers(seen, saw));
-    return (
-      early && {
-        message: `${node} applied ${early.f} ${early.dot} before an update that it depends on`,
-        nodes: [node],
-      }
-    );
+    if (early === undefined) return undefined;
+    return { message: `${node} applied ${early.f} ${early.dot} before an update that it depends on`, nodes: [node] };
   },
 };
 
@@ -68,14 +68,14 @@ export const namesAreUsedOnce: Invariant<Shown, {}> = {
   onChange(_, node, view) {
     const { latest } = view.shown(node)!;
     if (latest === null || latest === view.before(node)?.latest) return undefined;
+
     const { dot, replica, nth, f } = latest;
-    const other = view.nodes.find((one) => one !== node && (view.shown(one)?.seen[replica] ?? 0) >= nth);
-    return other === undefined
-      ? undefined
-      : {
-          message: `${node} reused the identifier ${dot} for its ${f}, but ${other} has already applied a different update with that identifier`,
-          nodes: [node],
-        };
+    const hasAppliedDot = (peer: NodeId): boolean => (view.shown(peer)?.seen[replica] ?? 0) >= nth;
+    const witness = view.nodes.find((peer) => peer !== node && hasAppliedDot(peer));
+    if (witness === undefined) return undefined;
+
+    const message = `${node} reused the identifier ${dot} for its ${f}, but ${witness} has already applied a different update with that identifier`;
+    return { message, nodes: [node] };
   },
 };
 
@@ -87,19 +87,20 @@ export const effectsComeLater: Invariant<Shown, Updates> = {
   onChange(updates, node, view) {
     const made = recordOwnUpdate(updates, node, view);
     if (made === undefined) return undefined;
-    const seen = Object.entries(made.saw).map(([replica, nth]) => updates.get(dotOf(replica, nth))!);
-    const later = seen.find((one) => isLater(one, made));
-    return (
-      later && {
-        message: `${node} made ${made.f} ${made.dot} after applying ${later.f} ${later.dot}, but gave it an earlier timestamp`,
-        nodes: [node],
-      }
-    );
+
+    for (const [replica, nth] of Object.entries(made.saw)) {
+      const cause = updates.get(dotOf(replica, nth))!;
+      if (!isLater(cause, made)) continue;
+      const message = `${node} made ${made.f} ${made.dot} after applying ${cause.f} ${cause.dot}, but gave it an earlier timestamp`;
+      return { message, nodes: [node] };
+    }
+    return undefined;
   },
 };
 
-interface ByKey {
+interface UpdatesByKey {
   readonly updates: Updates;
+  /** The dots of each key's updates. */
   readonly keys: Map<string, Set<Dot>>;
 }
 
@@ -109,24 +110,8 @@ const isDue = (updates: number): boolean => updates % Math.ceil(updates / SAMPLI
 
 const truncate = (text: string): string => (text.length <= 200 ? text : `${text.slice(0, 200)}…`);
 
-export function valuesFollow({ specify, edited }: DataType): Invariant<Shown, ByKey> {
-  const breachOf = (
-    { updates, keys }: ByKey,
-    node: NodeId,
-    key: string,
-    { seen, values }: Shown,
-  ): Breach | undefined => {
-    const visible = [...(keys.get(key) ?? [])]
-      .map((dot) => updates.get(dot)!)
-      .filter((update) => update.key === key && hasSeen({ saw: seen }, update));
-    const [expected, found] = [JSON.stringify(specify(visible)), JSON.stringify(values.get(key) ?? specify([]))];
-    return expected === found
-      ? undefined
-      : {
-          message: `${node} has ${truncate(found)} for ${key}, but after the ${visible.length === 1 ? "update" : `${visible.length} updates`} that it has applied, the value should be ${truncate(expected)}`,
-          nodes: [node],
-        };
-  };
+export function valuesFollow(type: DataType): Invariant<Shown, UpdatesByKey> {
+  const { specify, edited } = type;
   return {
     name: "values follow from updates",
     summary: "A node's value matches the type's specification, evaluated on the updates that the node has applied.",
@@ -134,24 +119,56 @@ export function valuesFollow({ specify, edited }: DataType): Invariant<Shown, By
     onChange(memory, node, view) {
       const { updates, keys } = memory;
       const made = recordOwnUpdate(updates, node, view);
-      if (made !== undefined) keys.set(made.key, (keys.get(made.key) ?? new Set()).add(made.dot));
+      if (made !== undefined) {
+        const dots = keys.get(made.key) ?? new Set();
+        keys.set(made.key, dots.add(made.dot));
+      }
+
       const shown = view.shown(node)!;
-      const before = view.before(node)?.values;
-      const touched = new Set([
-        ...newlyApplied(updates, node, view).map(({ key }) => key),
-        ...(before === undefined ? [] : shown.values.changes(before).map(({ key }) => key)),
-      ]);
-      for (const key of touched) {
-        const breach = isDue(keys.get(key)?.size ?? 1) ? breachOf(memory, node, key, shown) : undefined;
+      for (const key of touchedKeys(updates, node, view)) {
+        if (!isDue(keys.get(key)?.size ?? 1)) continue;
+        const breach = wrongValue(type, memory, node, key, shown);
         if (breach !== undefined) return breach;
       }
-      if (made === undefined || edited === undefined || before === undefined) return undefined;
-      return misplaced(node, made, edited(before.get(made.key) ?? specify([]), made), shown);
+
+      // In a text, a local edit must also have the same result as on a plain array.
+      const valuesBefore = view.before(node)?.values;
+      if (made === undefined || edited === undefined || valuesBefore === undefined) return undefined;
+      const expected = edited(valuesBefore.get(made.key) ?? specify([]), made);
+      return misplacedEdit(node, made, expected, shown);
     },
   };
 }
 
-function misplaced(node: NodeId, { f, key }: Update, expected: unknown, { values }: Shown): Breach | undefined {
+/** The keys that got an update, or whose value changed, in the node's latest step. */
+function touchedKeys(updates: Updates, node: NodeId, view: View<Shown>): Set<string> {
+  const touched = new Set(newlyApplied(updates, node, view).map(({ key }) => key));
+  const valuesBefore = view.before(node)?.values;
+  if (valuesBefore === undefined) return touched;
+  for (const { key } of view.shown(node)!.values.changes(valuesBefore)) touched.add(key);
+  return touched;
+}
+
+function wrongValue(
+  { specify }: DataType,
+  { updates, keys }: UpdatesByKey,
+  node: NodeId,
+  key: string,
+  { seen, values }: Shown,
+): Breach | undefined {
+  const recorded = [...(keys.get(key) ?? [])].map((dot) => updates.get(dot)!);
+  // A dot that was reused after a crash may now belong to another key.
+  const visible = recorded.filter((update) => update.key === key && hasSeen({ saw: seen }, update));
+  const expected = JSON.stringify(specify(visible));
+  const found = JSON.stringify(values.get(key) ?? specify([]));
+  if (expected === found) return undefined;
+
+  const applied = visible.length === 1 ? "update" : `${visible.length} updates`;
+  const message = `${node} has ${truncate(found)} for ${key}, but after the ${applied} that it has applied, the value should be ${truncate(expected)}`;
+  return { message, nodes: [node] };
+}
+
+function misplacedEdit(node: NodeId, { f, key }: Update, expected: unknown, { values }: Shown): Breach | undefined {
   const wanted = JSON.stringify(expected);
   const found = JSON.stringify(values.get(key) ?? []);
   if (wanted === found) return undefined;
@@ -167,16 +184,18 @@ export const nothingIsOversold: Invariant<Shown, Updates> = {
   onChange(updates, node, view) {
     const made = recordOwnUpdate(updates, node, view);
     if (made === undefined) return undefined;
+
     // Later updates of this replica were lost in a crash before any client or peer saw them.
-    for (let nth = made.nth + 1; updates.has(dotOf(made.replica, nth)); nth += 1)
+    for (let nth = made.nth + 1; updates.has(dotOf(made.replica, nth)); nth += 1) {
       updates.delete(dotOf(made.replica, nth));
+    }
     if (made.f !== "decrement") return undefined;
-    const left = balanceOf([...updates.values()].filter(({ key }) => key === made.key));
-    return left < 0
-      ? {
-          message: `${node} decremented ${made.key} below zero: its total across all nodes is ${left}`,
-          nodes: [node],
-        }
-      : undefined;
+
+    const total = balanceOf([...updates.values()].filter(({ key }) => key === made.key));
+    if (total < 0) {
+      const message = `${node} decremented ${made.key} below zero: its total across all nodes is ${total}`;
+      return { message, nodes: [node] };
+    }
+    return undefined;
   },
 };

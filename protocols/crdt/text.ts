@@ -1,6 +1,9 @@
 /**
  * The shared code of the sequence CRDTs for collaborative text, RGA and Fugue. Every element has an immutable position
- * identifier, its `place`, and the places alone determine the order. Each type defines its own places.
+ * identifier, its `place`, and the places alone determine the order. Each type defines its own places, in an `Order`.
+ *
+ * An edit takes three steps. On the client's replica, `aim` turns an index or the client's cursor into a place, or into
+ * the dot (unique ID) of the element to remove. `prepare` makes the operation, and every replica applies its `effect`.
  */
 import { equal, type Value } from "../../sim/protocol.ts";
 import { TEXT_ARGUMENTS } from "./arguments.ts";
@@ -31,7 +34,7 @@ export interface Order<Place> {
   between(left: Written<Place> | undefined, right: Written<Place> | undefined, elements: Elements<Place>): Place;
 }
 
-type Effect<Place> = { readonly insert: Written<Place> } | { readonly remove: readonly Dot[] };
+type TextOperation<Place> = { readonly insert: Written<Place> } | { readonly remove: readonly Dot[] };
 
 /** The argument of an insert: the element, the place that the type chose, and the requested index. */
 type Insertion<Place> = readonly [value: Value, place: Place, index: number];
@@ -54,37 +57,51 @@ export const earlierFirst = (a: Pick<Update, "time" | "replica">, b: Pick<Update
  * it for `prepend`. A new client starts at the end of the text.
  */
 function cursorOf<Place>(elements: Elements<Place>, { f, client }: Asked): number {
-  const last = elements
-    .filter((one) => one.client === client)
-    .sort(earlierFirst)
-    .at(-1);
-  return last === undefined ? elements.length : elements.indexOf(last) + (f === "insert" ? 1 : 0);
+  const writtenByClient = elements.filter((element) => element.client === client);
+  const latest = writtenByClient.sort(earlierFirst).at(-1);
+  if (latest === undefined) return elements.length;
+
+  const index = elements.indexOf(latest);
+  return f === "insert" ? index + 1 : index;
 }
 
+/** Rewrites a request's argument so that it means the same on every replica. */
 function resolvePosition<Place>(
   { written, removed }: Text<Place>,
   request: Asked,
   { arrange, between }: Order<Place>,
 ): Value {
   const { f, value } = request;
+  // Places are chosen among all elements, including tombstones, but a client's index counts only the visible ones.
   const elements = arrange(Object.values(written));
-  const withoutTombstones = (some: Elements<Place>): Elements<Place> => some.filter(({ dot }) => !removed[dot]);
-  const placeAt = (at: number): Place => between(elements[at - 1], elements[at], elements);
-  if (f === "remove")
-    return isPositioned(value) ? { ...value, dot: withoutTombstones(elements)[value.index]?.dot ?? "" } : value;
-  if (isPositioned(value)) {
-    const left = withoutTombstones(elements).slice(0, value.index).at(-1);
-    return [value.value, placeAt(left === undefined ? 0 : elements.indexOf(left) + 1), value.index] as Value;
+  const visibleIn = (range: Elements<Place>): Elements<Place> => range.filter(({ dot }) => !removed[dot]);
+  const placeAt = (position: number): Place => between(elements[position - 1], elements[position], elements);
+
+  if (f === "remove") {
+    if (!isPositioned(value)) return value;
+    const target = visibleIn(elements)[value.index];
+    return { ...value, dot: target?.dot ?? "" };
   }
-  const at = cursorOf(elements, request);
-  return [value, placeAt(at), withoutTombstones(elements.slice(0, at)).length] as Value;
+
+  // Both remaining cases return an `Insertion`.
+  if (isPositioned(value)) {
+    const leftNeighbour = visibleIn(elements).slice(0, value.index).at(-1);
+    const position = leftNeighbour === undefined ? 0 : elements.indexOf(leftNeighbour) + 1;
+    return [value.value, placeAt(position), value.index] as Value;
+  }
+
+  const cursor = cursorOf(elements, request);
+  const visibleIndex = visibleIn(elements.slice(0, cursor)).length;
+  return [value, placeAt(cursor), visibleIndex] as Value;
 }
 
 /** Applies the same edit to a plain array. The local result must match it (Attiya et al., PODC 2016). */
 function edited(before: Value, { f, value }: Update): Value {
   const text = before as readonly Value[];
-  if (f === "remove")
-    return isPositioned(value) ? text.toSpliced(value.index, 1) : text.filter((one) => !equal(one, value));
+  if (f === "remove") {
+    if (isPositioned(value)) return text.toSpliced(value.index, 1);
+    return text.filter((element) => !equal(element, value));
+  }
   const [element, , index = text.length] = value as unknown as Insertion<unknown>;
   return text.toSpliced(index, 0, element);
 }
@@ -94,12 +111,14 @@ function countRuns<Place>(elements: Elements<Place>): number {
   return elements.filter(({ client }, index) => client !== elements[index - 1]?.client).length;
 }
 
+/** The element that an insertion creates. */
 const writtenBy = <Place>({ dot, time, replica, client, value }: Update): Written<Place> => {
   const [element, place] = value as unknown as Insertion<Place>;
   return { dot, time, replica, client, value: element, place };
 };
 
-export function textOf<Place>(order: Order<Place>): DataType<Text<Place>, Effect<Place>> {
+/** The text type whose elements are in this order. */
+export function textOf<Place>(order: Order<Place>): DataType<Text<Place>, TextOperation<Place>> {
   const visibleElements = ({ written, removed }: Text<Place>): Elements<Place> =>
     order.arrange(Object.values(written)).filter(({ dot }) => !removed[dot]);
   return {
@@ -120,32 +139,32 @@ export function textOf<Place>(order: Order<Place>): DataType<Text<Place>, Effect
     edited,
     prepare({ written }, update) {
       if (update.f !== "remove") return { insert: writtenBy(update) };
-      return {
-        remove: Object.values(written)
-          .filter((one) => removes(update.value, one))
-          .map(({ dot }) => dot),
-      };
+      const targets = Object.values(written).filter((element) => removes(update.value, element));
+      return { remove: targets.map(({ dot }) => dot) };
     },
     effect({ written, removed }, effect) {
       if ("insert" in effect) return { written: { ...written, [effect.insert.dot]: effect.insert }, removed };
-      return { written, removed: { ...removed, ...Object.fromEntries(effect.remove.map((dot) => [dot, true])) } };
+      const tombstones = Object.fromEntries(effect.remove.map((dot) => [dot, true] as const));
+      return { written, removed: { ...removed, ...tombstones } };
     },
     specify: (visible) => specified(visible, order),
   };
 }
 
+/** The specification: all inserted elements in their defined order, except those that a removal saw and applies to. */
 function specified<Place>(visible: readonly Seen[], { define }: Order<Place>): Value {
   const removals = visible.filter(({ f }) => f === "remove");
   const insertions = visible.filter(({ f }) => f !== "remove");
-  const removedDots = new Set(
-    insertions
-      .filter((one) => {
-        const element = writtenBy(one);
-        return removals.some((removal) => removes(removal.value, element) && hasSeen(removal, one));
-      })
-      .map(({ dot }) => dot),
-  );
-  return define(insertions.map((one) => writtenBy<Place>(one)))
-    .filter(({ dot }) => !removedDots.has(dot))
-    .map(({ value }) => value);
+
+  const elements: Written<Place>[] = [];
+  const removedDots = new Set<Dot>();
+  for (const insertion of insertions) {
+    const element = writtenBy<Place>(insertion);
+    elements.push(element);
+    const isRemoved = removals.some((removal) => removes(removal.value, element) && hasSeen(removal, insertion));
+    if (isRemoved) removedDots.add(insertion.dot);
+  }
+
+  const remaining = define(elements).filter(({ dot }) => !removedDots.has(dot));
+  return remaining.map(({ value }) => value);
 }

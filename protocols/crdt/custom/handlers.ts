@@ -1,4 +1,12 @@
-/** The handlers of a user's type. Unlike in a bundled type, an update replaces the state, and a document stays open. */
+/**
+ * The handlers of a user's CRDT (`defineCrdt`): `onUpdate` for a client's request, and `onFullState` for gossip. Both
+ * check out the object's replica, change it, and check it in again, which saves its state and value in the node.
+ *
+ * A plain type's replica is just its state, which each update replaces. An encoded type's is a mutable document, such as
+ * a library's, which cannot be part of a node's state. The node has a `Recipe` for it, and a cache keeps it open.
+ *
+ * A stepwise run replays a counterexample from the folder `bare`, and emits an event for each step.
+ */
 import { SortedMap, type Ctx, type NodeId, type Request, type Value } from "../../../sim/protocol.ts";
 import { contextOf as contextWith, covers, joinContexts, joinVectors, type Vector } from "../context.ts";
 import { discoverPeer } from "../peers.ts";
@@ -18,8 +26,10 @@ export interface Stored {
 
 /** How to rebuild an open document, including what its encoding omits, such as an undo stack. */
 interface Recipe {
+  /** The state that the document was opened with, and how many updates the node had made by then. */
   readonly loaded: Saved | null;
   readonly updates: number;
+  /** The updates and merged states since, in order. */
   readonly inputs: readonly (Applied | Saved)[];
 }
 
@@ -46,9 +56,13 @@ const openDocuments = new WeakMap<Recipe, Replica>();
 const storedIn = ({ objects }: CustomState, key: string): Stored | undefined => objects.get(key);
 const ownUpdates = ({ context, replica }: CustomState): number => context.upTo[replica] ?? 0;
 
-const recipeOf = (state: CustomState, key: string): Recipe =>
-  state.recipes.get(key) ?? { loaded: storedIn(state, key)?.saved ?? null, updates: ownUpdates(state), inputs: [] };
+function recipeOf(state: CustomState, key: string): Recipe {
+  const recorded = state.recipes.get(key);
+  if (recorded !== undefined) return recorded;
+  return { loaded: storedIn(state, key)?.saved ?? null, updates: ownUpdates(state), inputs: [] };
+}
 
+/** Takes the object's replica out of the cache, or rebuilds it from its recipe. */
 function checkOut(type: Definition, state: CustomState, key: string): Replica {
   const recipe = recipeOf(state, key);
   const open = openDocuments.get(recipe);
@@ -65,6 +79,7 @@ function checkOut(type: Definition, state: CustomState, key: string): Replica {
   return replica;
 }
 
+/** Stores the replica's state and value after it has applied `input`, and returns a document to the cache. */
 function checkIn(
   type: Definition,
   state: CustomState,
@@ -86,11 +101,10 @@ function checkIn(
 const isPositioned = (value: Value): value is Positioned =>
   value instanceof Object && "index" in value && "value" in value;
 
+/** The update that a request asks for, with everything that it needs from the node. */
 function intentOf(type: Definition, state: CustomState, { f, key, value, client }: Request, ctx: CustomCtx): Intent {
-  // Generated clients send no value with some names, such as `delete`.
-  const argument = isPositioned(value)
-    ? value
-    : { index: undefined, value: value ?? (typeof type.spec === "string" ? null : ctx.pick([1, 2, 3])) };
+  const argument = isPositioned(value) ? value : { index: undefined, value: value ?? defaultArgument(type, ctx) };
+  // The clock readings that the update may see.
   const readings = ctx.options.stepwise
     ? stepwiseReadings(state.clock, state.time)
     : [Math.max(ctx.now, state.clock + 1)];
@@ -98,21 +112,32 @@ function intentOf(type: Definition, state: CustomState, { f, key, value, client 
   return { f, key, client, ...argument, replica: state.replica, nth: ownUpdates(state) + 1, saw, readings };
 }
 
+/** Generated clients send no value with some names, such as `delete`. */
+function defaultArgument(type: Definition, ctx: CustomCtx): Value {
+  const hasBundledSpec = typeof type.spec === "string";
+  return hasBundledSpec ? null : ctx.pick([1, 2, 3]);
+}
+
 export function onUpdate(type: Definition, state: CustomState, request: Request, ctx: CustomCtx): void {
-  if (!isFreshEnough(state, request, ctx))
+  if (!isFreshEnough(state, request, ctx)) {
     return ctx.reply(request, { type: "redirect", to: redirectTarget(state, request, ctx.nodes) });
+  }
+
   const { key } = request;
   const replica = checkOut(type, state, key);
-  const choose = (length: number): number => (length === 1 ? 0 : ctx.pick(Array.from({ length }, (_, at) => at)));
-  const made = applyUpdate(type, replica, intentOf(type, state, request, ctx), choose);
-  if (made === undefined) return ctx.reply(request, { type: "fail", error: "no-such-index" });
-  checkIn(type, state, key, replica, made, { ...made.saw, [made.replica]: made.nth });
-  state.context = joinContexts(state.context, contextWith([made.dot]));
-  state.latest = Object.freeze(made);
-  state.clock = made.time;
-  state.time = Math.max(state.time, made.time);
-  if (ctx.options.stepwise)
-    ctx.emit("value.updated", { key, update: updateText(type, made), value: show(state.values.get(key)) });
+  const pickBelow = (limit: number): number => (limit === 1 ? 0 : ctx.pick(Array.from({ length: limit }, (_, n) => n)));
+  const update = applyUpdate(type, replica, intentOf(type, state, request, ctx), pickBelow);
+  if (update === undefined) return ctx.reply(request, { type: "fail", error: "no-such-index" });
+  checkIn(type, state, key, replica, update, { ...update.saw, [update.replica]: update.nth });
+
+  state.context = joinContexts(state.context, contextWith([update.dot]));
+  state.latest = Object.freeze(update);
+  state.clock = update.time;
+  state.time = Math.max(state.time, update.time);
+
+  if (ctx.options.stepwise) {
+    ctx.emit("value.updated", { key, update: updateText(type, update), value: show(state.values.get(key)) });
+  }
   ctx.persist();
   ctx.reply(request, { type: "ok", ...tokenOf(state, request, ctx) });
 }
@@ -120,17 +145,19 @@ export function onUpdate(type: Definition, state: CustomState, request: Request,
 /** Merges a peer's state. An object with no new update is skipped, except in a stepwise run. */
 export function onFullState(type: Definition, state: CustomState, message: Whole, from: NodeId, ctx: CustomCtx): void {
   discoverPeer(state, from, ctx);
-  const before = state.objects;
-  for (const [key, theirs] of message.objects as SortedMap<string, Stored>) {
-    const ours = storedIn(state, key)?.seen ?? {};
-    if (!ctx.options.stepwise && covers(ours, theirs.seen)) continue;
+
+  const objectsBefore = state.objects;
+  for (const [key, received] of message.objects as SortedMap<string, Stored>) {
+    const seenHere = storedIn(state, key)?.seen ?? {};
+    if (!ctx.options.stepwise && covers(seenHere, received.seen)) continue;
+
     const replica = checkOut(type, state, key);
-    const seen = joinVectors(ours, theirs.seen);
-    replica.merge(theirs.saved);
-    checkIn(type, state, key, replica, theirs.saved, seen);
+    replica.merge(received.saved);
+    checkIn(type, state, key, replica, received.saved, joinVectors(seenHere, received.seen));
     if (ctx.options.stepwise) ctx.emit("value.merged", { key, from, value: show(state.values.get(key)) });
   }
-  if (state.objects === before) return;
+  if (state.objects === objectsBefore) return;
+
   state.context = joinContexts(state.context, message.context);
   state.time = Math.max(state.time, message.time);
   ctx.persist();

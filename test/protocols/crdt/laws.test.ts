@@ -3,7 +3,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { includes } from "../../../protocols/crdt/context.ts";
-import { rulesOf, types } from "../../../protocols/crdt/index.ts";
+import { types } from "../../../protocols/crdt/index.ts";
+import { rulesOf } from "../../../protocols/crdt/rules.ts";
 import { joinStores } from "../../../protocols/crdt/store.ts";
 import type { DataType } from "../../../protocols/crdt/type.ts";
 import { cases, dated } from "../../cases.ts";

@@ -1,7 +1,7 @@
 /** Replicas of one object without a network: they make updates, and hear of those of others as a test says. */
 import { contextOf, covers, dotOf } from "../../../protocols/crdt/context.ts";
 import type { Vector } from "../../../protocols/crdt/context.ts";
-import { rulesOf } from "../../../protocols/crdt/index.ts";
+import { rulesOf } from "../../../protocols/crdt/rules.ts";
 import type { Store } from "../../../protocols/crdt/state.ts";
 import { joinStores } from "../../../protocols/crdt/store.ts";
 import { hasSeen } from "../../../protocols/crdt/type.ts";

@@ -1,4 +1,10 @@
-/** Formats a failing sequence (see sequence.ts) as numbered steps for a reader, and as a schedule for the simulator. */
+/**
+ * Turns a failing sequence of moves (see sequence.ts) into two things.
+ *
+ * - Numbered steps for a reader, such as ` 3  n2 merges n1  → [1]`.
+ * - A schedule that replays it in the simulator. An update becomes a client's request. A node whose state is merged
+ *   later fires its gossip timer, which sends that state to the others, and the merge delivers one of those messages.
+ */
 import type { BareCounterexample } from "../../../../sim/protocol/bare-search.ts";
 import type { Settings } from "../../../../sim/protocol.ts";
 import type { Definition } from "../definition.ts";
@@ -12,31 +18,57 @@ export function counterexampleOf(type: Definition, performed: readonly Performed
   return { nodes, options: { stepwise: true }, schedule: scheduleOf(moves, nodes), steps: stepsOf(type, performed) };
 }
 
-function scheduleOf(moves: readonly Move[], nodes: number): Settings[] {
-  const sources = sourcesOf(moves);
-  const inFlight: { readonly from: number; readonly to: number; readonly source: number }[] = [];
-  const receive = (from: number, to: number, position: number): Settings[] => {
-    const onLink = inFlight.filter((one) => one.from === from && one.to === to);
-    const at = onLink.findIndex(({ source }) => source === sources[position]);
-    if (at < 0) return [];
-    const isRepeated = moves.some(
-      ({ node }, later) => later > position && node === to && sources[later] === sources[position],
-    );
-    if (!isRepeated) inFlight.splice(inFlight.indexOf(onLink[at]!), 1);
-    const link = { from: nodeName(from), to: nodeName(to), ...(at > 0 && { nth: at + 1 }) };
-    return [{ [isRepeated ? "duplicate" : "deliver"]: "Whole", ...link, syncs: 1 }];
-  };
-  return moves.flatMap((move, position) => {
-    const node = nodeName(move.node);
-    if (move.kind === "restart") return [{ crash: node }];
-    const steps = move.kind === "merge" ? receive(move.from, move.node, position) : request(move);
-    if (!sources.includes(position)) return steps;
-    for (let to = 0; to < nodes; to += 1) inFlight.push({ from: move.node, to, source: position });
-    return [...steps, { timer: "gossip", node }];
-  });
+/** A gossip message that has been sent and not delivered. It has the state after the move at the position `source`. */
+interface Gossip {
+  readonly from: number;
+  readonly to: number;
+  readonly source: number;
 }
 
-function request({ node, f, value, picks }: Move & { readonly kind: "update" }): Settings[] {
+function scheduleOf(moves: readonly Move[], nodes: number): Settings[] {
+  const sources = sourcesOf(moves);
+  const inFlight: Gossip[] = [];
+  const schedule: Settings[] = [];
+
+  for (const [position, move] of moves.entries()) {
+    const node = nodeName(move.node);
+    if (move.kind === "restart") {
+      schedule.push({ crash: node });
+      continue;
+    }
+
+    if (move.kind === "update") {
+      schedule.push(...requestSteps(move));
+    } else {
+      const source = sources[position]!;
+      const isMergedAgain = moves.some(
+        (other, later) => later > position && other.node === move.node && sources[later] === source,
+      );
+      schedule.push(...deliverySteps(inFlight, { from: move.from, to: move.node, source }, isMergedAgain));
+    }
+
+    const isMergedLater = sources.includes(position);
+    if (isMergedLater) {
+      for (let to = 0; to < nodes; to += 1) inFlight.push({ from: move.node, to, source: position });
+      schedule.push({ timer: "gossip", node });
+    }
+  }
+  return schedule;
+}
+
+/** Delivers the message, if it was sent. If it is needed again, a duplicate is delivered and it stays in flight. */
+function deliverySteps(inFlight: Gossip[], { from, to, source }: Gossip, isNeededAgain: boolean): Settings[] {
+  const onLink = inFlight.filter((message) => message.from === from && message.to === to);
+  const index = onLink.findIndex((message) => message.source === source);
+  if (index < 0) return [];
+
+  const link = { from: nodeName(from), to: nodeName(to), ...(index > 0 && { nth: index + 1 }) };
+  if (isNeededAgain) return [{ duplicate: "Whole", ...link, syncs: 1 }];
+  inFlight.splice(inFlight.indexOf(onLink[index]!), 1);
+  return [{ deliver: "Whole", ...link, syncs: 1 }];
+}
+
+function requestSteps({ node, f, value, picks }: Move & { readonly kind: "update" }): Settings[] {
   const client = `c${node + 1}`;
   const to = nodeName(node);
   return [
@@ -46,20 +78,32 @@ function request({ node, f, value, picks }: Move & { readonly kind: "update" }):
   ];
 }
 
+/** One line for each move, in columns: number, node, action, and the value and state that result. */
 function stepsOf(type: Definition, performed: readonly Performed[]): string[] {
+  const actions = actionsOf(type, performed);
+  const actionWidth = Math.max(...actions.map(({ length }) => length));
+  const valueWidth = Math.max(...performed.map(({ after }) => (after === undefined ? 0 : show(after.value).length)));
+
+  return performed.map(({ move, after }, position) => {
+    const number = String(position + 1).padStart(2);
+    let line = `${number}  ${nodeName(move.node)} ${actions[position]!.padEnd(actionWidth)}`;
+    if (after !== undefined) {
+      line += `  → ${show(after.value).padEnd(valueWidth)}`;
+      if ("state" in after.saved) line += `  state ${show(after.saved.state)}`;
+    }
+    return line.trimEnd();
+  });
+}
+
+function actionsOf(type: Definition, performed: readonly Performed[]): string[] {
   const sources = sourcesOf(performed.map(({ move }) => move));
-  const actions = performed.map(({ move, made }, position) => {
+  return performed.map(({ move, made }, position) => {
     if (move.kind === "restart") return "restarts from its encoded state";
     if (move.kind === "update") return made === undefined ? `${move.f}(${move.value})` : updateText(type, made);
+
     const source = sources[position]!;
-    const isStale = performed.slice(source + 1, position).some((later) => later.move.node === move.from);
-    return `merges ${nodeName(move.from)}${isStale ? ` as of step ${source + 1}` : ""}`;
-  });
-  const width = Math.max(...actions.map(({ length }) => length));
-  const valueWidth = Math.max(...performed.map(({ after }) => (after === undefined ? 0 : show(after.value).length)));
-  return performed.map(({ move, after }, position) => {
-    const state = after !== undefined && "state" in after.saved ? `  state ${show(after.saved.state)}` : "";
-    const result = after === undefined ? "" : `→ ${show(after.value).padEnd(valueWidth)}${state}`;
-    return `${String(position + 1).padStart(2)}  ${nodeName(move.node)} ${actions[position]!.padEnd(width)}  ${result}`.trimEnd();
+    const hasSenderMovedSince = performed.slice(source + 1, position).some((later) => later.move.node === move.from);
+    const merge = `merges ${nodeName(move.from)}`;
+    return hasSenderMovedSince ? `${merge} as of step ${source + 1}` : merge;
   });
 }

@@ -1,6 +1,6 @@
 /**
- * Runs one sequence of updates, merges and restarts without a network. It calls the user's code just as the protocol's
- * handlers do. After each move, it checks the node in one of three ways:
+ * Runs one sequence of moves (updates, merges and restarts) on a user's CRDT, without a network. It calls the user's
+ * code just as the protocol's handlers do. After each move, it checks the node in one of three ways:
  *
  * - Normally it compares the node's value with the specification, and with earlier values for the same updates.
  * - A thorough execution also checks the laws of `merge`.
@@ -19,6 +19,7 @@ interface BareNode {
   replica?: Replica | undefined;
   /** The state that the node loads after a restart. */
   disk?: Saved | undefined;
+  /** Its state and value at its last check. */
   snapshot?: Snapshot;
   /** How many updates of each node it has applied. */
   seen: Vector;
@@ -28,17 +29,19 @@ interface BareNode {
   time: number;
 }
 
+/** A move and its result. */
 export interface Performed {
   move: Move;
   /** The update, if the move applied one. */
   made?: Applied | undefined;
   /** The node's state after the move. Undefined if the move threw, or had no effect. */
   after?: Snapshot;
+  /** The node's `time` after the move. */
   time?: number;
 }
 
 /** A placeholder for a state that was not encoded, because nothing reads it. */
-const UNREAD: Saved = { state: null };
+const NOT_SAVED: Saved = { state: null };
 
 export class Execution {
   /** The moves so far, including the one that failed or is in progress. */
@@ -59,21 +62,14 @@ export class Execution {
   /** Yields before each move, and returns what went wrong. Without `generate`, the updates repeat their `picks`. */
   *run(moves: readonly Move[], generate?: Choose): Generator<Execution, string | undefined> {
     const sources = sourcesOf(moves);
-    const sent = new Set(sources);
+    const mergedLater = new Set(sources);
     let problem: string | undefined;
     try {
-      for (let at = 0; at < moves.length && problem === undefined; at += 1) {
+      for (let position = 0; position < moves.length; position += 1) {
         yield this;
-        const move = moves[at]!;
-        const entry: Performed = { move };
-        this.performed.push(entry);
-        const node = (this.#nodes[move.node] ??= { name: nodeName(move.node), seen: {}, clock: 0, time: 0 });
-        if (move.kind === "restart") problem = this.#restart(node, entry);
-        else {
-          if (move.kind === "update") this.#update(node, move, entry, generate);
-          else if (!this.#merge(node, this.performed[sources[at]!])) continue;
-          if (Object.keys(node.seen).length > 0) problem = this.#check(node, entry, sent.has(at));
-        }
+        const source = this.performed[sources[position]!];
+        problem = this.#perform(moves[position]!, source, mergedLater.has(position), generate);
+        if (problem !== undefined) break;
       }
       this.#nodes.forEach(({ replica }) => replica?.close());
     } catch (error) {
@@ -82,17 +78,38 @@ export class Execution {
     return problem;
   }
 
-  #open(node: BareNode): Replica {
-    return (node.replica ??= openReplica(this.#type, node.disk, node.name, node.seen[node.name] ?? 0));
+  /** Performs and checks one move. For a merge, `source` is the earlier move whose result it receives. */
+  #perform(move: Move, source: Performed | undefined, isMergedLater: boolean, generate?: Choose): string | undefined {
+    const entry: Performed = { move };
+    this.performed.push(entry);
+    const node = (this.#nodes[move.node] ??= { name: nodeName(move.node), seen: {}, clock: 0, time: 0 });
+    if (move.kind === "restart") return this.#restart(node, entry);
+
+    if (move.kind === "update") {
+      this.#update(node, move, entry, generate);
+    } else {
+      if (source?.after === undefined) return undefined;
+      this.#merge(node, source.after, source.time!);
+    }
+
+    const hasUpdates = Object.keys(node.seen).length > 0;
+    return hasUpdates ? this.#check(node, entry, isMergedLater) : undefined;
   }
 
+  #open(node: BareNode): Replica {
+    node.replica ??= openReplica(this.#type, node.disk, node.name, node.seen[node.name] ?? 0);
+    return node.replica;
+  }
   #update(node: BareNode, move: Move & { readonly kind: "update" }, entry: Performed, generate?: Choose): void {
+    // The update's random choices are recorded in the move, so that it can be repeated.
     const picks: number[] = [];
     entry.move = { ...move, picks };
     const choose: Choose = (limit, purpose) => {
       if (limit === 1) return 0;
-      picks.push(generate?.(limit, purpose) ?? Math.min(move.picks[picks.length] ?? 0, limit - 1));
-      return picks.at(-1)!;
+      const recorded = Math.min(move.picks[picks.length] ?? 0, limit - 1);
+      const pick = generate?.(limit, purpose) ?? recorded;
+      picks.push(pick);
+      return pick;
     };
     const { name, seen, clock, time } = node;
     const nth = (seen[name] ?? 0) + 1;
@@ -116,20 +133,19 @@ export class Execution {
     node.time = Math.max(time, node.clock);
   }
 
-  #merge(node: BareNode, source: Performed | undefined): boolean {
-    if (source?.after === undefined) return false;
-    const replica = this.#open(node);
-    replica.merge(source.after.saved);
-    node.seen = joinVectors(node.seen, source.after.seen);
-    node.time = Math.max(node.time, source.time!);
+  #merge(node: BareNode, received: Snapshot, senderTime: number): void {
+    this.#open(node).merge(received.saved);
+    node.seen = joinVectors(node.seen, received.seen);
+    node.time = Math.max(node.time, senderTime);
     this.merges += 1;
-    return true;
   }
 
+  /** Closes the replica, and checks that its saved state has the same value. */
   #restart(node: BareNode, entry: Performed): string | undefined {
     const { replica, snapshot } = node;
     if (replica === undefined || snapshot === undefined) return undefined;
-    node.disk = snapshot.saved === UNREAD ? replica.save() : snapshot.saved;
+
+    node.disk = snapshot.saved === NOT_SAVED ? replica.save() : snapshot.saved;
     node.replica = undefined;
     replica.close();
     if (this.#isLazy) return undefined;
@@ -142,25 +158,38 @@ export class Execution {
     return !this.#isThorough && this.#type.spec === undefined && isEncoded(this.#type);
   }
 
-  #check(node: BareNode, entry: Performed, isSent: boolean): string | undefined {
+  #check(node: BareNode, entry: Performed, isMergedLater: boolean): string | undefined {
     const replica = this.#open(node);
     const before = node.snapshot;
-    const saved = isSent || this.#isThorough ? replica.save() : UNREAD;
+    const saved = isMergedLater || this.#isThorough ? replica.save() : NOT_SAVED;
     const after = { node: node.name, seen: node.seen, saved, value: this.#isLazy ? null : replica.value() };
-    node.snapshot = entry.after = after;
+    node.snapshot = after;
+    entry.after = after;
     entry.time = node.time;
-    if (this.#isLazy) return equal(before?.seen, node.seen) ? undefined : this.#compareWithPeer(node);
-    const others = this.#nodes.flatMap((other) => (other === node ? [] : (other.snapshot ?? [])));
+
+    if (this.#isLazy) {
+      const hasNewUpdates = !equal(before?.seen, node.seen);
+      return hasNewUpdates ? this.#compareWithPeer(node) : undefined;
+    }
+
+    const others = this.#nodes.filter((other) => other !== node).flatMap(({ snapshot }) => snapshot ?? []);
     const change = { key: KEY, after, before, made: entry.made, others, updates: this.updates };
     const problem = wrongValue(this.#type, change) ?? unequalValues(this.#firstValues, KEY, after);
-    if (problem !== undefined || !this.#isThorough || equal(before, after)) return problem;
-    return brokenLaw(this.#type, change);
+    if (problem !== undefined) return problem;
+
+    const checksLaws = this.#isThorough && !equal(before, after);
+    return checksLaws ? brokenLaw(this.#type, change) : undefined;
   }
 
+  /** Compares the node's value with that of a peer that has seen the same updates, if there is one. */
   #compareWithPeer(node: BareNode): string | undefined {
     const peer = this.#nodes.find((other) => other !== node && equal(other?.seen, node.seen));
-    const read = (one: BareNode): string | undefined =>
-      unequalValues(this.#firstValues, KEY, { node: one.name, seen: one.seen, value: this.#open(one).value() });
-    return peer && (read(peer) ?? read(node));
+    if (peer === undefined) return undefined;
+    return this.#checkConvergence(peer) ?? this.#checkConvergence(node);
+  }
+
+  #checkConvergence(node: BareNode): string | undefined {
+    const value = this.#open(node).value();
+    return unequalValues(this.#firstValues, KEY, { node: node.name, seen: node.seen, value });
   }
 }
