@@ -1,3 +1,14 @@
+/**
+ * Runs a user's state machine inside a node of a consensus protocol.
+ *
+ * A node's state must be flat, so the machine's fields are stored beside the protocol's. A field's name there is its
+ * slot, which has a prefix if the protocol already uses the name:
+ *
+ *     the machine sees    { total, log }
+ *     the node stores     { currentTerm, log, …, total, "machine.log" }
+ *
+ * `dataOf` gathers the machine's fields before an operation, and `#store` writes them back after a command.
+ */
 import { copyState, type Ctx, type Reply } from "../../sim/protocol.ts";
 import type { Command } from "./command.ts";
 import { done, type ApplyCtx, type Operations, type Query, type StateMachine } from "./state-machine.ts";
@@ -29,10 +40,13 @@ export class MachineHost<State extends object> {
     this.#machine = machine;
   }
 
+  /** A node's initial state, with the protocol's fields and the machine's. */
   boot(options: unknown): State {
     const data: unknown = this.#machine.boot({ options });
-    if (typeof data !== "object" || data === null || Object.getPrototypeOf(data) !== Object.prototype)
+    const isRecord = typeof data === "object" && data !== null && Object.getPrototypeOf(data) === Object.prototype;
+    if (!isRecord) {
       throw new TypeError("the state machine's boot() must return a record of fields, such as { total: 0 }");
+    }
     for (const field in data) this.#addSlot(field);
     const state = this.#boot();
     this.#store(state, copyState(data) as Fields);
@@ -41,37 +55,47 @@ export class MachineHost<State extends object> {
 
   /** The machine's fields, under their own names. Records and arrays are shared with the node's state. */
   dataOf(state: object): Fields {
-    // The real host's driver inspects states that other processes booted.
-    if (this.#slots.length === 0)
-      for (const slot in state) if (!this.#protocolFields.has(slot)) this.#addSlot(slot.replace(/^machine\./, ""));
+    if (this.#slots.length === 0) this.#learnSlotsFrom(state);
     const data: Fields = {};
     for (const { field, slot } of this.#slots) data[field] = (state as Fields)[slot];
     return data;
   }
 
-  /** A machine's fields are stored beside the protocol's, because a node's state must be flat. */
+  /** The real host's driver inspects states that other processes booted, so `boot` may never have run here. */
+  #learnSlotsFrom(state: object): void {
+    for (const slot in state) {
+      if (!this.#protocolFields.has(slot)) this.#addSlot(slot.replace(/^machine\./, ""));
+    }
+  }
   #addSlot(field: string): void {
     const slot = this.#protocolFields.has(field) ? `machine.${field}` : field;
     if (!this.#slots.some((known) => known.field === field)) this.#slots.push({ field, slot });
   }
 
   #store(state: object, data: Fields): void {
-    let nth = 0;
+    let position = 0;
     for (const field in data) {
       // The fields are in the order of the slots, unless a command has added or deleted one.
-      const usual = this.#slots[nth++];
-      const slot = (usual?.field === field ? usual : this.#slots.find((known) => known.field === field))?.slot;
-      if (slot === undefined) {
-        const fix = "Create it in boot(), or keep varying keys in a field that is a record or a SortedMap.";
-        throw new TypeError(`the state machine set the field '${field}', which boot() does not return. ${fix}`);
-      }
+      const expected = this.#slots[position];
+      const slot = expected?.field === field ? expected.slot : this.#slotOf(field);
       (state as Fields)[slot] = data[field];
+      position += 1;
     }
   }
 
+  #slotOf(field: string): string {
+    const found = this.#slots.find((known) => known.field === field);
+    if (found !== undefined) return found.slot;
+    const fix = "Create it in boot(), or keep varying keys in a field that is a record or a SortedMap.";
+    throw new TypeError(`the state machine set the field '${field}', which boot() does not return. ${fix}`);
+  }
+
+  /** Whether the operation only reads. If its name is in both `apply` and `queries`, `readOnly` decides. */
   readonly isQuery = (query: Query): boolean => {
     const { apply, queries, readOnly } = this.#machine;
-    return queries?.[query.f] !== undefined && (apply[query.f] === undefined || readOnly?.(query) === true);
+    if (queries?.[query.f] === undefined) return false;
+    if (apply[query.f] === undefined) return true;
+    return readOnly?.(query) === true;
   };
 
   readonly isCommand = (query: Query): boolean => this.#machine.apply[query.f] !== undefined && !this.isQuery(query);
@@ -80,38 +104,47 @@ export class MachineHost<State extends object> {
   operationRules(replaced: Partial<Operations<any, any>> = {}): MachineRules {
     const apply = { ...this.#machine?.apply, ...replaced.apply };
     const queries = { ...this.#machine?.queries, ...replaced.queries };
+
     const query: MachineRules["query"] = (state, request, index, ctx) => {
       const queryCtx = { index, options: ctx?.options };
-      return checked(queries[request.f]!(this.dataOf(state), request, queryCtx), "queries", request);
+      const reply = queries[request.f]!(this.dataOf(state), request, queryCtx);
+      return checkedReply(reply, "queries", request);
     };
     const execute: MachineRules["execute"] = (state, command, position, ctx) => {
       if (this.isQuery(command)) return query(state, command, position.index, ctx);
       const data = this.dataOf(state);
-      const reply = apply[command.f]!(data, command, new Applying(position, ctx));
+      const reply = apply[command.f]!(data, command, new CommandCtx(position, ctx));
       this.#store(state, data);
-      return checked(reply ?? done, "apply", command);
+      return checkedReply(reply ?? done, "apply", command);
     };
+
     return { isQuery: this.isQuery, execute, query };
   }
 
   /** A copy of the machine's fields, under their names in the node's state. */
   capture(state: State): Readonly<Fields> {
-    return copyState(Object.fromEntries(this.#slots.map(({ slot }) => [slot, (state as Fields)[slot]])));
+    const entries = this.#slots.map(({ slot }) => [slot, (state as Fields)[slot]]);
+    return copyState(Object.fromEntries(entries));
   }
 }
 
-/** Only the leader sends a reply, so without this check its error would name `ctx.reply`, which the machine never calls. */
-function checked(reply: Reply | undefined, table: "apply" | "queries", { f }: Query): Reply {
+/**
+ * Throws unless the machine returned a reply. Only the leader sends it, so without this check the error would come from
+ * there and name `ctx.reply`, which the machine never calls.
+ */
+function checkedReply(reply: Reply | undefined, table: "apply" | "queries", { f }: Query): Reply {
   if (reply?.type === "ok" || reply?.type === "fail") return reply;
   throw invalidReply(reply, `${table}.${f}`);
 }
 
 function invalidReply(reply: unknown, handler: string): TypeError {
-  const returned = typeof reply === "object" && reply !== null && "then" in reply ? "a promise" : JSON.stringify(reply);
+  const isPromise = typeof reply === "object" && reply !== null && "then" in reply;
+  const returned = isPromise ? "a promise" : JSON.stringify(reply);
   return new TypeError(`${handler} returned ${returned}; return { type: "ok", value } or { type: "fail", error }`);
 }
 
-class Applying implements ApplyCtx<unknown> {
+/** The `ctx` that a machine's command receives. */
+class CommandCtx implements ApplyCtx<unknown> {
   readonly index: number;
   readonly options: unknown;
   readonly isLeader: boolean;

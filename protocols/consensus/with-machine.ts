@@ -1,4 +1,9 @@
-/** Combines the declarations of a consensus protocol with those of a state machine. */
+/**
+ * Builds a complete protocol from a consensus algorithm, such as Raft, and the state machine that it replicates.
+ *
+ * Both declare things such as options, events, invariants and mutants. Tables and lists are combined, and for anything
+ * else the machine's declaration wins. The machine's operations become the rules `isQuery`, `execute` and `query`.
+ */
 import { withBaseChecks } from "../../sim/protocol/bundled.ts";
 import type { AnyProtocol, Value } from "../../sim/protocol.ts";
 import { MachineHost, type MachineRules } from "./machine-host.ts";
@@ -7,6 +12,7 @@ import { checkMachine, type StateMachine } from "./state-machine.ts";
 /** A protocol without its state machine. */
 export type Core<P extends AnyProtocol> = Omit<P, "boot" | "rules" | "onRequest"> & Required<Pick<P, "inspect">>;
 
+/** How one consensus algorithm connects to a state machine. */
 interface Binding<P extends AnyProtocol, State> {
   /** The names of the protocol and of the user's function, for error messages. */
   readonly title: string;
@@ -23,10 +29,11 @@ interface Binding<P extends AnyProtocol, State> {
   readonly yields?: readonly string[];
 }
 
-export const operationsOf = ({ apply, queries = {} }: StateMachine): string[] => [
-  ...Object.keys(queries).filter((f) => !Object.hasOwn(apply, f)),
-  ...Object.keys(apply),
-];
+/** The names of the machine's queries and commands, each once. */
+export function operationsOf({ apply, queries = {} }: StateMachine): string[] {
+  const pureQueries = Object.keys(queries).filter((name) => !Object.hasOwn(apply, name));
+  return [...pureQueries, ...Object.keys(apply)];
+}
 
 export function withMachine<P extends AnyProtocol, State extends object = ReturnType<P["boot"]>>(
   algorithm: Core<P>,
@@ -36,42 +43,69 @@ export function withMachine<P extends AnyProtocol, State extends object = Return
 ): P {
   const core = algorithm as Core<AnyProtocol>;
   const { onRequest, adapt = (rules) => rules, yields = [] } = binding;
-  const options = Object.keys(core.options ?? {}).filter((name) => !yields.includes(name));
-  checkMachine(machine, { ...binding, options, mutants: Object.keys(core.mutants ?? {}) });
-  const { apply: _apply, queries: _queries, readOnly: _readOnly, accesses: _accesses, ...declared } = machine;
-  const mutants = Object.entries(machine.mutants ?? {}).map(([name, { apply = {}, queries = {}, ...about }]) => [
-    name,
-    { ...about, rules: adapt(host.operationRules({ apply, queries })) },
-  ]);
+  const reservedOptions = Object.keys(core.options ?? {}).filter((name) => !yields.includes(name));
+  checkMachine(machine, { ...binding, options: reservedOptions, mutants: Object.keys(core.mutants ?? {}) });
+
+  // A machine's mutant replaces operations, but a protocol's mutant replaces rules.
+  const machineMutants = Object.entries(machine.mutants ?? {}).map(([name, mutant]) => {
+    const { apply = {}, queries = {}, ...description } = mutant;
+    return [name, { ...description, rules: adapt(host.operationRules({ apply, queries })) }];
+  });
+
+  const { apply: _apply, queries: _queries, readOnly: _readOnly, accesses: _accesses, ...declarations } = machine;
   const { inspect, replicated = (data) => data as Value } = machine;
-  const tolerates = machine.swarm?.tolerates === true ? core.swarm?.tolerates : machine.swarm?.tolerates;
+  const inspectBoth = (state: State): object =>
+    addMachineFields(core.inspect(state), inspect!(host.dataOf(state)), binding);
+
   const protocol: AnyProtocol = {
     ...core,
     promises: { ...(machine.model !== undefined && { linearizable: true }), ...core.promises },
-    ...declared,
-    ...merged(core, machine, ["options", "aliases", "events", "metrics"]),
-    swarm: { ...core.swarm, ...machine.swarm, ...merged(core.swarm, machine.swarm, ["options", "actions"]), tolerates },
+    ...declarations,
+    ...mergeTables(core, machine, ["options", "aliases", "events", "metrics"]),
+    swarm: mergeSwarms(core, machine),
     rules: { ...binding.rules, ...adapt(host.operationRules()) },
     boot: (ctx) => host.boot(ctx?.options),
     onRequest: onRequest === undefined ? {} : Object.fromEntries(operationsOf(machine).map((f) => [f, onRequest])),
-    inspect: inspect ? (state) => showBoth(core.inspect(state), inspect(host.dataOf(state)), binding) : core.inspect,
+    inspect: inspect ? inspectBoth : core.inspect,
     replicated: (state) => replicated(host.dataOf(state)),
     invariants: [...(core.invariants ?? []), ...(machine.invariants ?? [])],
-    mutants: { ...core.mutants, ...Object.fromEntries(mutants) },
+    mutants: { ...core.mutants, ...Object.fromEntries(machineMutants) },
   };
   return withBaseChecks(protocol as P, { name: binding.title, invariants: core.invariants ?? [] });
 }
 
-type Tables<Name extends string> = { readonly [One in Name]?: object } | undefined;
-
-function merged<Name extends string>(a: NoInfer<Tables<Name>>, b: NoInfer<Tables<Name>>, names: Name[]): object {
-  const present = names.filter((name) => (a?.[name] ?? b?.[name]) !== undefined);
-  return Object.fromEntries(present.map((name) => [name, { ...a?.[name], ...b?.[name] }]));
+/** How hunts vary the combined protocol. The algorithm's `tolerates` applies only if the machine sets its own to true. */
+function mergeSwarms(core: Core<AnyProtocol>, { swarm }: StateMachine): NonNullable<AnyProtocol["swarm"]> {
+  const tolerates = swarm?.tolerates === true ? core.swarm?.tolerates : swarm?.tolerates;
+  return { ...core.swarm, ...swarm, ...mergeTables(core.swarm, swarm, ["options", "actions"]), tolerates };
 }
 
-function showBoth(shown: object, own: object, { title, shows = shown }: { title: string; shows?: object }): object {
-  for (const field in own)
-    if (Object.hasOwn(shows, field))
-      throw new TypeError(`the state machine's inspect() returns '${field}', as ${title}'s does; choose another name`);
-  return Object.assign(shown, own);
+type Tables<Name extends string> = { readonly [Table in Name]?: object } | undefined;
+
+/** Merges the tables with these names, entry by entry. A table that neither side has is left out. */
+function mergeTables<Name extends string>(
+  ofCore: NoInfer<Tables<Name>>,
+  ofMachine: NoInfer<Tables<Name>>,
+  names: Name[],
+): object {
+  const merged: { [name: string]: object } = {};
+  for (const name of names) {
+    const isDeclared = (ofCore?.[name] ?? ofMachine?.[name]) !== undefined;
+    if (isDeclared) merged[name] = { ...ofCore?.[name], ...ofMachine?.[name] };
+  }
+  return merged;
+}
+
+/** Adds the fields from the machine's `inspect` to those from the algorithm's. Their names must differ. */
+function addMachineFields(
+  coreFields: object,
+  machineFields: object,
+  binding: { title: string; shows?: object },
+): object {
+  const { title, shows: reserved = coreFields } = binding;
+  for (const field in machineFields) {
+    if (!Object.hasOwn(reserved, field)) continue;
+    throw new TypeError(`the state machine's inspect() returns '${field}', as ${title}'s does; choose another name`);
+  }
+  return Object.assign(coreFields, machineFields);
 }

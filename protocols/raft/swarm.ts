@@ -1,4 +1,9 @@
-/** How `splitbrain hunt raft` varies options and operator commands. */
+/**
+ * How `splitbrain hunt raft` varies its runs (swarm testing), and what it checks in them.
+ *
+ * A hunt samples the cluster size and the options from the lists in `swarm`, where a repeated value is more likely. It
+ * may add `actions`: operator commands that change the membership, written as items of a scenario's `faults`.
+ */
 import { deadlineFor, nodesBeyond } from "../consensus/index.ts";
 import { majority } from "./terms.ts";
 import {
@@ -12,105 +17,140 @@ import {
 import { addedKey } from "../../sim/protocol/variants/added-names.ts";
 import type { Options } from "./context.ts";
 
-const time = (atMs: number): string => `${Math.floor(atMs)}ms`;
+const durationText = (milliseconds: number): string => `${Math.floor(milliseconds)}ms`;
 
-/** Commands start after some operations have completed: a run without any has no verdict. */
-const START = 0.4;
+/**
+ * The share of the fault period that passes before commands start. Some operations must complete first, because a run
+ * without any has no verdict.
+ */
+const QUIET_SHARE = 0.4;
 
 /** A command that is retried until the faults end. */
-function command(item: Settings, faultsEndMs: number, random: SwarmRandom): Settings {
-  const at = random.whole(Math.floor(START * faultsEndMs), Math.floor(0.85 * faultsEndMs));
-  return { at: time(at), for: time(faultsEndMs - at), ...item };
+function timedCommand(item: Settings, faultsEndMs: number, random: SwarmRandom): Settings {
+  const at = random.whole(Math.floor(QUIET_SHARE * faultsEndMs), Math.floor(0.85 * faultsEndMs));
+  return { at: durationText(at), for: durationText(faultsEndMs - at), ...item };
 }
 
-/** A change commits within milliseconds, so faults at random times would rarely interrupt one. */
+/**
+ * Up to two faults that are triggered by a new configuration. A change commits within milliseconds, so faults at random
+ * times would rarely interrupt one.
+ */
 function interruptions(nodes: readonly string[], faultsEndMs: number, random: SwarmRandom): Settings[] {
-  return Array.from({ length: nodes.length < 2 ? 0 : random.whole(0, 2) }, () => {
-    const length = random.whole(Math.floor(0.1 * faultsEndMs), Math.floor(0.3 * faultsEndMs));
-    const some = random.shuffle(nodes).slice(0, random.whole(1, nodes.length - 1));
-    const fault = random.pick([
-      { isolate: "leader" },
-      { crash: "leader" },
-      { partition: [some, "rest"] },
-      { block: { from: "leader", to: some } },
-    ]);
-    const trigger = {
-      when: "configuration.appended",
-      nth: random.whole(1, 3),
-      after: time(random.pick([0, 0, 3, 15])),
-    };
-    return {
-      ...trigger,
-      between: [time(START * faultsEndMs), time(faultsEndMs - length - 15)],
-      for: time(length),
-      ...fault,
-    };
-  });
+  if (nodes.length < 2) return [];
+  return Array.from({ length: random.whole(0, 2) }, () => interruption(nodes, faultsEndMs, random));
+}
+
+const MAX_TRIGGER_DELAY_MS = 15;
+
+function interruption(nodes: readonly string[], faultsEndMs: number, random: SwarmRandom): Settings {
+  const durationMs = random.whole(Math.floor(0.1 * faultsEndMs), Math.floor(0.3 * faultsEndMs));
+  const group = random.shuffle(nodes).slice(0, random.whole(1, nodes.length - 1));
+  const fault = random.pick([
+    { isolate: "leader" },
+    { crash: "leader" },
+    { partition: [group, "rest"] },
+    { block: { from: "leader", to: group } },
+  ]);
+
+  const latestTriggerMs = faultsEndMs - durationMs - MAX_TRIGGER_DELAY_MS;
+  return {
+    when: "configuration.appended",
+    nth: random.whole(1, 3),
+    after: durationText(random.pick([0, 0, 3, MAX_TRIGGER_DELAY_MS])),
+    between: [durationText(QUIET_SHARE * faultsEndMs), durationText(latestTriggerMs)],
+    for: durationText(durationMs),
+    ...fault,
+  };
 }
 
 /** Each action has its own new nodes, because a run can use several actions. */
-const newcomers = (nodes: readonly string[], offsets: readonly number[]): string[] =>
+const newNodeNames = (nodes: readonly string[], offsets: readonly number[]): string[] =>
   offsets.map((offset) => `n${nodes.length + offset}`);
 
 /** Up to three commands that add and remove any nodes, including the leader and nodes that were removed before. */
 const reconfigure: SwarmAction<Options> = ({ nodes, faultsEndMs }, random) => {
-  const joining = newcomers(nodes, [1, 2].slice(0, random.whole(0, 2)));
-  const all = [...nodes, ...joining];
+  const joining = newNodeNames(nodes, [1, 2].slice(0, random.whole(0, 2)));
+  const allNodes = [...nodes, ...joining];
+
   const commands = Array.from({ length: random.whole(1, 3) }, () => {
-    const add = all.filter((node) => random.chance(joining.includes(node) ? 0.7 : 0.15));
-    const leaving = all.filter((node) => !add.includes(node) && random.chance(0.35));
-    const remove = random.chance(0.3) || add.length + leaving.length === 0 ? ["leader"] : leaving;
+    const add = allNodes.filter((node) => random.chance(joining.includes(node) ? 0.7 : 0.15));
+    const leaving = allNodes.filter((node) => !add.includes(node) && random.chance(0.35));
+    const changesNothing = add.length === 0 && leaving.length === 0;
+    const removesLeader = random.chance(0.3) || changesNothing;
+    const remove = removesLeader ? ["leader"] : leaving;
     const change = { ...(add.length > 0 && { add }), ...(remove.length > 0 && { remove }) };
-    return command({ reconfigure: change }, faultsEndMs, random);
+    return timedCommand({ reconfigure: change }, faultsEndMs, random);
   });
+
   const join = joining.length === 0 ? [] : [{ at: "1ms", join: joining }];
-  return [...join, ...commands, ...interruptions(all, faultsEndMs, random)];
+  return [...join, ...commands, ...interruptions(allNodes, faultsEndMs, random)];
 };
 
 const addLearner: SwarmAction<Options> = ({ nodes, faultsEndMs }, random) => {
-  const learner = newcomers(nodes, [3]);
-  return [{ at: "1ms", join: learner }, command({ addLearner: learner }, faultsEndMs, random)];
+  const learner = newNodeNames(nodes, [3]);
+  return [{ at: "1ms", join: learner }, timedCommand({ addLearner: learner }, faultsEndMs, random)];
 };
 
 const promote: SwarmAction<Options> = ({ nodes, faultsEndMs }, random) => {
-  const learner = newcomers(nodes, [4]);
+  const learner = newNodeNames(nodes, [4]);
   return [
     { at: "1ms", join: learner },
-    { at: "2ms", for: time(faultsEndMs - 2), addLearner: learner },
-    command({ promote: learner }, faultsEndMs, random),
+    { at: "2ms", for: durationText(faultsEndMs - 2), addLearner: learner },
+    timedCommand({ promote: learner }, faultsEndMs, random),
     ...interruptions([...nodes, ...learner], faultsEndMs, random),
   ];
 };
 
 const addVoter: SwarmAction<Options> = ({ nodes, faultsEndMs }, random) => {
-  const voter = newcomers(nodes, [5]);
+  const voter = newNodeNames(nodes, [5]);
   // The voter may start only after it has been added.
-  const join = { at: time(random.pick([1, 1, 0.9 * faultsEndMs])), join: voter };
-  return [join, command({ addVoter: voter[0]! }, faultsEndMs, random), ...interruptions(nodes, faultsEndMs, random)];
+  const join = { at: durationText(random.pick([1, 1, 0.9 * faultsEndMs])), join: voter };
+  return [
+    join,
+    timedCommand({ addVoter: voter[0]! }, faultsEndMs, random),
+    ...interruptions(nodes, faultsEndMs, random),
+  ];
 };
 
 const removeMember: SwarmAction<Options> = ({ nodes, faultsEndMs }, random) => [
-  command({ removeMember: random.pick([...nodes, "leader"]) }, faultsEndMs, random),
+  timedCommand({ removeMember: random.pick([...nodes, "leader"]) }, faultsEndMs, random),
   ...interruptions(nodes, faultsEndMs, random),
 ];
 
-/** A removed node hears of its removal only from a member that it knows, and every node knows the initial ones. */
+/**
+ * Whether one of the initial nodes is certain to remain a member. A removed node hears of its removal only from a member
+ * that it knows, and every node knows the initial ones.
+ */
 function keepsAnInitialVoter({ nodes, faults }: SwarmRun<Options>): boolean {
   const changes = faults.filter((fault) => "reconfigure" in fault || "removeMember" in fault);
-  const removed = changes.flatMap((fault) =>
-    [fault["removeMember"] ?? (fault["reconfigure"] as Settings | null)?.["remove"] ?? []].flat(),
-  );
-  const names = [...nodes, ...faults.flatMap(({ join }) => [join ?? []].flat())];
-  const selectors = removed.filter((one) => !names.includes(one));
-  if (changes.some((fault) => "every" in fault) || selectors.some((one) => one !== "leader")) return false;
-  return nodes.filter((node) => !removed.includes(node)).length > selectors.length;
+  const isRepeated = changes.some((fault) => "every" in fault);
+  if (isRepeated) return false;
+
+  // A command names nodes, or has selectors. `leader` removes one unknown node, and another selector may remove many.
+  const removed = changes.flatMap(removalsOf);
+  const nodeNames: unknown[] = [...nodes, ...faults.flatMap(({ join }) => [join ?? []].flat())];
+  const selectors = removed.filter((target) => !nodeNames.includes(target));
+  if (selectors.some((selector) => selector !== "leader")) return false;
+
+  const neverNamed = nodes.filter((node) => !removed.includes(node));
+  return neverNamed.length > selectors.length;
+}
+
+function removalsOf(fault: Settings): unknown[] {
+  const reconfiguration = fault["reconfigure"] as Settings | null;
+  const targets = fault["removeMember"] ?? reconfiguration?.["remove"] ?? [];
+  return [targets].flat();
 }
 
 /** Clients always retry. Otherwise they follow no redirects, and a short run can end without any completed operation. */
 function retriesFor({ electionTimeout }: Options, random: SwarmRandom): { readonly [key: string]: string } {
   const timeoutMs = electionTimeout[1] / 1e6;
   const after = timeoutMs * random.pick([0.15, 0.3, 0.6]);
-  return { after: time(after + 1), backoff: time(timeoutMs / 30 + 1), max: time(timeoutMs / 2 + 1) };
+  return {
+    after: durationText(after + 1),
+    backoff: durationText(timeoutMs / 30 + 1),
+    max: durationText(timeoutMs / 2 + 1),
+  };
 }
 
 export const swarm: Swarm<Options> = {

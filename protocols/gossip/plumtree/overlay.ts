@@ -1,7 +1,14 @@
 /**
  * HyParView: Leitão, Pereira and Rodrigues, “HyParView: A membership protocol for reliable gossip-based broadcast”, DSN
- * 2007. Each node has a small active view of neighbours, and a larger passive view of replacements. The paper detects
- * failures through TCP; here neighbours exchange heartbeats, called Greeting.
+ * 2007. Each node has a small active view of neighbours, and a larger passive view of replacements.
+ *
+ * - Joining: a new node sends Join to a contact, which starts a random walk (ForwardJoin) at each of its neighbours.
+ *   The contact and the end of each walk become the new node's neighbours. `left` is the number of hops that remain.
+ * - Repair: a node with room in its active view sends Neighbour to a passive node, which accepts or declines.
+ *   `state.asked` is the node whose response is awaited.
+ * - Shuffle: a node periodically sends a sample of its views on a random walk, to refresh the passive views.
+ *
+ * The paper detects failures through TCP; here neighbours exchange heartbeats, called Greeting.
  */
 import type { NodeId } from "../../../sim/protocol.ts";
 import type { MessageOf, State, TreeCtx } from "./state.ts";
@@ -22,7 +29,11 @@ export function start(_: State, ctx: TreeCtx): void {
  */
 export function join(_: State, ctx: TreeCtx): void {
   const position = ctx.nodes.indexOf(ctx.self);
-  if (position !== 0) ctx.send(ctx.pick(position < 0 ? ctx.nodes : ctx.nodes.slice(0, position)), { type: "Join" });
+  if (position === 0) return;
+
+  const isAddedLater = position < 0;
+  const contacts = isAddedLater ? ctx.nodes : ctx.nodes.slice(0, position);
+  ctx.send(ctx.pick(contacts), { type: "Join" });
 }
 
 /**
@@ -49,15 +60,19 @@ export function onForwardJoin(
   from: NodeId,
   ctx: TreeCtx,
 ): void {
-  const next = state.active.filter((one) => one !== from && one !== node);
   if (node === ctx.self) return;
-  if (left === 0 || next.length === 0) return accept(state, node, ctx);
+
+  const nextHops = state.active.filter((neighbour) => neighbour !== from && neighbour !== node);
+  const walkEndsHere = left === 0 || nextHops.length === 0;
+  if (walkEndsHere) return accept(state, node, ctx);
   if (left === ctx.options.passiveWalk) addToPassiveView(state, [node], ctx);
-  ctx.send(ctx.pick(next), { type: "ForwardJoin", node, left: left - 1 });
+  ctx.send(ctx.pick(nextHops), { type: "ForwardJoin", node, left: left - 1 });
 }
 
+/** A request is urgent if its sender has no neighbours. It is then accepted even by a node whose active view is full. */
 export function onNeighbour(state: State, { urgent }: MessageOf<"Neighbour">, from: NodeId, ctx: TreeCtx): void {
-  if (urgent || state.active.length < ctx.options.active || state.active.includes(from)) accept(state, from, ctx);
+  const hasRoom = state.active.length < ctx.options.active;
+  if (urgent || hasRoom || state.active.includes(from)) accept(state, from, ctx);
   else ctx.send(from, { type: "Decline" });
 }
 
@@ -77,6 +92,7 @@ export function onDisconnect(state: State, _: MessageOf<"Disconnect">, from: Nod
   fillActiveView(state, ctx);
 }
 
+/** Sends heartbeats, and drops failed neighbours. `silence` counts the periods since a neighbour's last heartbeat. */
 export function greet(state: State, ctx: TreeCtx): void {
   ctx.setTimer("greet", ctx.options.period);
   for (const node of state.active) {
@@ -84,6 +100,7 @@ export function greet(state: State, ctx: TreeCtx): void {
     if (ctx.rules.hasFailed(state.silence[node])) removeNeighbour(state, node);
     else ctx.send(node, { type: "Greeting" });
   }
+
   // A candidate that has not responded within a period is presumed down.
   if (state.asked !== null) state.passive = state.passive.filter((node) => node !== state.asked);
   fillActiveView(state, ctx);
@@ -101,13 +118,19 @@ export function onGreeting(state: State, _: MessageOf<"Greeting">, from: NodeId,
 function fillActiveView(state: State, ctx: TreeCtx): void {
   state.asked = null;
   if (state.active.length >= ctx.options.active) return;
-  if (state.passive.length === 0) return state.active.length === 0 ? rejoin(ctx) : undefined;
-  state.asked = ctx.pick(state.passive);
-  ctx.send(state.asked, { type: "Neighbour", urgent: state.active.length === 0 });
+
+  const isIsolated = state.active.length === 0;
+  if (state.passive.length > 0) {
+    state.asked = ctx.pick(state.passive);
+    ctx.send(state.asked, { type: "Neighbour", urgent: isIsolated });
+  } else if (isIsolated) {
+    rejoin(ctx);
+  }
 }
 
 /** How many nodes of each view a shuffle carries, as in the paper's simulations. */
-const [SHUFFLE_ACTIVE, SHUFFLE_PASSIVE] = [3, 4];
+const SHUFFLE_ACTIVE = 3;
+const SHUFFLE_PASSIVE = 4;
 
 export function shuffle(state: State, ctx: TreeCtx): void {
   ctx.setTimer("shuffle", ctx.options.shuffle);
@@ -126,8 +149,11 @@ export function onShuffle(
   from: NodeId,
   ctx: TreeCtx,
 ): void {
-  const next = state.active.filter((one) => one !== from && one !== origin);
-  if (left > 0 && next.length > 0) return ctx.send(ctx.pick(next), { type: "Shuffle", origin, nodes, left: left - 1 });
+  const nextHops = state.active.filter((neighbour) => neighbour !== from && neighbour !== origin);
+  const walkContinues = left > 0 && nextHops.length > 0;
+  if (walkContinues) return ctx.send(ctx.pick(nextHops), { type: "Shuffle", origin, nodes, left: left - 1 });
+
+  // The last node of the walk trades as many nodes of its passive view for the sample.
   if (origin !== ctx.self) ctx.send(origin, { type: "ShuffleReply", nodes: sample(state.passive, nodes.length, ctx) });
   addToPassiveView(state, nodes, ctx);
 }

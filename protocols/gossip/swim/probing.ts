@@ -1,4 +1,14 @@
-/** The failure detector (§3.1): in each period a node probes one member, directly and then through others. */
+/**
+ * SWIM's failure detector (§3.1). In each period a node probes one member:
+ *
+ * 1. `onPeriod` sends the target a Ping.
+ * 2. If no Ack arrives in time, `onProbeTimeout` sends PingRequest to a few helpers, which ping the target and forward
+ *    its Ack. With Lifeguard, a helper that gets no Ack reports that with a Nack.
+ * 3. When the next period starts, `finishProbe` suspects the target if there has still been no Ack.
+ *
+ * In a message, `probe` is the probe's sequence number, `asker` is the node that a helper probes for, and `news` is the
+ * membership updates that are piggybacked on it.
+ */
 import type { NodeId } from "../../../sim/protocol.ts";
 import { applyAwarenessDelta } from "./awareness.ts";
 import { ownAliveUpdate, queueBroadcast } from "./broadcasts.ts";
@@ -26,6 +36,8 @@ export function start(state: State, ctx: SwimCtx): void {
 
 export function onPeriod(state: State, ctx: SwimCtx): void {
   if (state.probe !== null) finishProbe(state, state.probe, ctx);
+
+  // With Lifeguard, a node that doubts its own health waits longer.
   const scale = ctx.rules.patience(state, ctx);
   ctx.setTimer("period", ctx.options.period * scale);
   const target = nextTarget(state, ctx);
@@ -37,14 +49,19 @@ export function onPeriod(state: State, ctx: SwimCtx): void {
     ping(state, target, state.seqNo, null, ctx);
     ctx.setTimer("timeout", ctx.options.timeout * scale);
   }
+
   reconnect(state, ctx);
 }
 
-/** Missing nacks mean that the problem is probably at this node, not at the target. */
+/** Updates this node's view of its own health (awareness, where higher is worse), and accuses a silent target. */
 function finishProbe(state: State, probe: Probe, ctx: SwimCtx): void {
   const { target, isAcked, expectedNacks, nacks } = probe;
   if (isAcked) return applyAwarenessDelta(state, -1);
-  applyAwarenessDelta(state, expectedNacks === 0 ? 1 : Math.max(0, expectedNacks - nacks));
+
+  // Missing nacks mean that the problem is probably at this node, not at the target.
+  const missingNacks = Math.max(0, expectedNacks - nacks);
+  applyAwarenessDelta(state, expectedNacks === 0 ? 1 : missingNacks);
+
   const status = ctx.options.suspicion === 0 ? "dead" : "suspect";
   const incarnation = ctx.rules.accusedIncarnation(state, probe);
   applyUpdate(state, { node: target, status, incarnation, by: ctx.self }, ctx);
@@ -60,12 +77,14 @@ function nextTarget(state: State, ctx: SwimCtx): NodeId | undefined {
     const live = otherMembers(state, ctx).filter(isLive);
     return live.length === 0 ? undefined : ctx.pick(live);
   }
+
   let unprobed = state.unprobed.filter(isLive);
   if (unprobed.length === 0) {
     unprobed = otherMembers(state, ctx).filter(isLive);
-    if (unprobed.length > 0 && state.seqNo > 0) pushPull(state, ctx.pick(unprobed), true, ctx);
+    if (unprobed.length === 0) return undefined;
+    const isFirstProbe = state.seqNo === 0;
+    if (!isFirstProbe) pushPull(state, ctx.pick(unprobed), true, ctx);
   }
-  if (unprobed.length === 0) return undefined;
   const target = ctx.pick(unprobed);
   state.unprobed = unprobed.filter((node) => node !== target);
   return target;
@@ -79,7 +98,10 @@ function otherMembers({ members }: State, ctx: SwimCtx): readonly NodeId[] {
 
 /** After a partition each side lists the other as dead, so the cluster only merges if dead members are contacted. */
 function reconnect(state: State, ctx: SwimCtx): void {
-  const dead = [...state.members].flatMap(([node, { status }]) => (status === "dead" ? [node] : []));
+  const dead: NodeId[] = [];
+  for (const [node, { status }] of state.members) {
+    if (status === "dead") dead.push(node);
+  }
   if (dead.length > 0) ping(state, ctx.pick(dead), RECONNECT, null, ctx);
 }
 
@@ -96,12 +118,14 @@ export function onPing(state: State, { probe, asker, news }: MessageOf<"Ping">, 
 export function onProbeTimeout(state: State, ctx: SwimCtx): void {
   const { probe } = state;
   if (probe === null || probe.isAcked) return;
+
   const candidates = otherMembers(state, ctx).filter(
     (node) => node !== probe.target && memberOf(state, node).status === "alive",
   );
   const indirectChecks = Math.min(ctx.options.helpers, candidates.length);
   for (let count = 0; count < indirectChecks; count += 1) {
-    const [helper] = candidates.splice(candidates.indexOf(ctx.pick(candidates)), 1) as [NodeId];
+    const helper = ctx.pick(candidates);
+    candidates.splice(candidates.indexOf(helper), 1);
     const news = ctx.rules.choose(state, helper, ctx);
     ctx.send(helper, { type: "PingRequest", probe: state.seqNo, target: probe.target, news });
   }
@@ -116,7 +140,9 @@ export function onPingRequest(
 ): void {
   applyUpdates(state, news, ctx);
   ping(state, target, probe, from, ctx);
-  if (uses(ctx.options, "probe")) ctx.setTimer("nack", Math.round(ctx.options.timeout * 0.8), nackKey(from, probe));
+
+  const sendsNacks = uses(ctx.options, "probe");
+  if (sendsNacks) ctx.setTimer("nack", Math.round(ctx.options.timeout * 0.8), nackKey(from, probe));
 }
 
 const nackKey = (asker: NodeId, probe: number): string => `${probe} ${asker}`;
@@ -124,9 +150,13 @@ const nackKey = (asker: NodeId, probe: number): string => `${probe} ${asker}`;
 export function onAck(state: State, ack: MessageOf<"Ack">, from: NodeId, ctx: SwimCtx): void {
   applyUpdates(state, ack.news, ctx);
   if (ack.asker !== null) return ctx.rules.forward(state, ack, ctx);
+
   // The member responds but has not refuted, so this node missed an earlier refutation.
-  if (ack.probe === RECONNECT && memberOf(state, from).status === "dead") return pushPull(state, from, true, ctx);
-  if (state.probe !== null && ack.probe === state.seqNo) state.probe = Object.freeze({ ...state.probe, isAcked: true });
+  const isStillListedAsDead = ack.probe === RECONNECT && memberOf(state, from).status === "dead";
+  if (isStillListedAsDead) return pushPull(state, from, true, ctx);
+
+  if (state.probe === null || ack.probe !== state.seqNo) return;
+  state.probe = Object.freeze({ ...state.probe, isAcked: true });
 }
 
 export function forwardAck(_: State, { probe, asker }: MessageOf<"Ack">, ctx: SwimCtx): void {
@@ -140,6 +170,6 @@ export function onNackTimeout(_: State, ctx: SwimCtx, key: string): void {
 }
 
 export function onNack(state: State, { probe }: MessageOf<"Nack">): void {
-  if (state.probe !== null && probe === state.seqNo)
-    state.probe = Object.freeze({ ...state.probe, nacks: state.probe.nacks + 1 });
+  if (state.probe === null || probe !== state.seqNo) return;
+  state.probe = Object.freeze({ ...state.probe, nacks: state.probe.nacks + 1 });
 }

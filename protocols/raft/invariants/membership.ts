@@ -1,4 +1,9 @@
-/** Invariants about configurations (dissertation §4). They have nothing to check until the first membership change. */
+/**
+ * Invariants about configurations, the log entries that list the cluster's members (dissertation §4).
+ *
+ * Each is checked when one of its `fields` changes on a node. It has nothing to check until the first membership change,
+ * when a node starts to show the field `onceShown`. A `configurationIndex` of 0 means the initial configuration.
+ */
 import type { Invariant, NodeId, View } from "../../../sim/protocol.ts";
 import { entryAt, termAt } from "../state.ts";
 import type { Shown } from "../state.ts";
@@ -7,6 +12,7 @@ import { newLeader } from "./entries.ts";
 interface Configurations {
   /** Every index at which some node has had a configuration. */
   readonly indexes: number[];
+  /** Those of the indexes whose configuration some node has committed. */
   readonly committed: Set<number>;
 }
 
@@ -19,11 +25,15 @@ export const latestConfigurationIsUsed: Invariant<Shown, Configurations> = {
   onChange({ indexes, committed }, node, view) {
     const { log, commitIndex, configurationIndex = 0 } = view.shown(node)!;
     if (configurationIndex > 0 && !indexes.includes(configurationIndex)) indexes.push(configurationIndex);
+
     let latest = 0;
     for (const index of indexes) {
-      const isHere = index <= log.base ? committed.has(index) : entryAt(log, index)?.configuration !== undefined;
-      if (isHere && index <= commitIndex) committed.add(index);
-      if (isHere) latest = Math.max(latest, index);
+      // A compacted entry cannot be read, but a snapshot covers only committed entries.
+      const isCompacted = index <= log.base;
+      const hasConfiguration = isCompacted ? committed.has(index) : entryAt(log, index)?.configuration !== undefined;
+      if (!hasConfiguration) continue;
+      if (index <= commitIndex) committed.add(index);
+      latest = Math.max(latest, index);
     }
     if (latest === configurationIndex) return undefined;
     const name = (index: number): string => (index === 0 ? "the initial configuration" : `that of entry ${index}`);
@@ -41,7 +51,10 @@ export const oneChangeAtATime: Invariant<Shown, null> = {
   onChange(_, node, view) {
     const { role, log, commitIndex, configurationIndex } = view.shown(node)!;
     if (configurationIndex === undefined || role !== "leader") return undefined;
-    if (configurationIndex === view.before(node)?.configurationIndex) return undefined;
+    const hasNewConfiguration = configurationIndex !== view.before(node)?.configurationIndex;
+    if (!hasNewConfiguration) return undefined;
+
+    // No uncommitted entry before it may be a configuration.
     for (let index = configurationIndex - 1; index > commitIndex; index -= 1) {
       if (entryAt(log, index)?.configuration === undefined) continue;
       const message = `${node} appended a configuration as entry ${configurationIndex} before the one in entry ${index} was committed`;
@@ -61,24 +74,34 @@ export const decisionsHaveAQuorum: Invariant<Shown, null> = {
   onChange(_, node, view) {
     const now = view.shown(node)!;
     if (now.voters === undefined) return undefined;
-    // The handler that commits one configuration may append the next, so the earlier one decided.
+
     const before = view.before(node);
     const isElection = newLeader(node, view) !== undefined;
-    const isCommit = before?.role === "leader" && before.term === now.term && now.commitIndex > before.commitIndex;
+    const wasLeaderOfTerm = before?.role === "leader" && before.term === now.term;
+    const isCommit = wasLeaderOfTerm && now.commitIndex > before.commitIndex;
     if (!isElection && !isCommit) return undefined;
-    const agrees = (voter: NodeId): boolean => (isElection ? now.votes.includes(voter) : mayHold(voter, now, view));
-    const lacking = [before?.voters, before?.oldVoters].find(
-      (voters) => voters !== undefined && 2 * voters.filter(agrees).length <= voters.length,
-    );
-    if (lacking === undefined) return undefined;
-    const what = isElection ? `was elected in term ${now.term}` : `committed entry ${now.commitIndex}`;
-    return { message: `${node} ${what} without a majority of ${lacking.join(", ")}`, nodes: [node] };
+    const agrees = (voter: NodeId): boolean =>
+      isElection ? now.votes.includes(voter) : mayHaveAcknowledged(voter, now, view);
+
+    // The handler that commits one configuration may append the next, so the earlier one decided.
+    for (const voters of [before?.voters, before?.oldVoters]) {
+      if (voters === undefined) continue;
+      const hasMajority = voters.filter(agrees).length > voters.length / 2;
+      if (hasMajority) continue;
+      const decision = isElection ? `was elected in term ${now.term}` : `committed entry ${now.commitIndex}`;
+      return { message: `${node} ${decision} without a majority of ${voters.join(", ")}`, nodes: [node] };
+    }
+    return undefined;
   },
 };
 
-/** A node in a later term may have acknowledged the entry and compacted or replaced it since. */
-function mayHold(voter: NodeId, { log, term, commitIndex }: Shown, view: View<Shown>): boolean {
-  const held = view.shown(voter);
-  if (held === undefined) return false;
-  return held.term > term || commitIndex <= held.log.base || termAt(held.log, commitIndex) === termAt(log, commitIndex);
+/** Whether the voter may have acknowledged the entry that the leader has just committed. */
+function mayHaveAcknowledged(voter: NodeId, leader: Shown, view: View<Shown>): boolean {
+  const peer = view.shown(voter);
+  if (peer === undefined) return false;
+
+  // It may have acknowledged the entry and replaced it in a later term, or compacted it since.
+  const index = leader.commitIndex;
+  if (peer.term > leader.term || index <= peer.log.base) return true;
+  return termAt(peer.log, index) === termAt(leader.log, index);
 }
