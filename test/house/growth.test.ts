@@ -3,7 +3,7 @@ import { expect, test, vi } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { assertProperty, defineInvariant, run } from "../../sim/index.ts";
 import { lineageOf, movedNamesOf } from "../../sim/protocol/variants/added-names.ts";
-import { ESTABLISHED } from "../../sim/scenario/protocol/protocol-parts.ts";
+import { ESTABLISHED } from "../../sim/scenario/protocol/protocol-fields.ts";
 import { codeOf, read, sourceFiles } from "./source.ts";
 
 /** The options and rules of each model at 0.11.0, or at its first release. Never change an entry. */

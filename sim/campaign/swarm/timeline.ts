@@ -7,7 +7,7 @@ import { NS_PER_MS } from "../../kernel/time.ts";
 import { looksAtEnd, quietTimeOf } from "../../run/checks/calm.ts";
 import { finalKindOf } from "../../runtime/program.ts";
 import { CONVERGED_WITHIN, isLevel, PROGRESS_WITHIN } from "../../scenario/format/index.ts";
-import { canBeLookedAt } from "../../scenario/workload/final.ts";
+import { supportsFinalReads } from "../../scenario/workload/final.ts";
 import type { RunContext } from "./context.ts";
 import { isFields, millisecondsOf, time, type Fields, type SwarmData } from "./data.ts";
 
@@ -72,7 +72,7 @@ export function tailOf(context: RunContext, data: SwarmData, expect: Fields, end
   const sustainedMs = context.additional === "sustainedLoad" ? Math.ceil(SUSTAINED_LOAD * timescaleMs) : 0;
   const needsReads = NEED_FINAL_READS.some((level) => level in expect);
   const checksHistory = Object.keys(expect).some((name) => isLevel(name) || name === "writes.lost");
-  const hasReads = hasClients && canBeLookedAt(protocol) && (needsReads || (ending.readsAtEnd && checksHistory));
+  const hasReads = hasClients && supportsFinalReads(protocol) && (needsReads || (ending.readsAtEnd && checksHistory));
   const settleMs =
     extraMs +
     Math.ceil(

@@ -2,7 +2,7 @@
 import { byCount, listOf } from "../../explain/index.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { ExpectationResult } from "../../scenario/outcome/result.ts";
-import { judgePromises } from "../../scenario/protocol/promises.ts";
+import { judgePromises } from "../../scenario/protocol/judge-promises.ts";
 import { isUpdate } from "../../world/clients/operation.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 import { judgeAnswers } from "./answers.ts";

@@ -1,23 +1,30 @@
-/** Validates a protocol's `drawn` declaration at run time, and checks it against the fields that its nodes show. */
+/**
+ * Validates a protocol's `drawn` declaration, which tells the viewer which of a node's fields to render, and how:
+ *
+ *     drawn: { replicas: { field: "items", version: "stamp" }, row: "role" }
+ *
+ * `replicas` is a group of settings, and `row` a top-level setting. There are three checks:
+ *
+ * - `wrongDrawn`, when the protocol is loaded: each setting has the right type.
+ * - `checkShown`, in a run: a field such as `items` is among those that `inspect` returns (the "shown" fields).
+ * - `neverDrawn`, after a run: an inner field such as `stamp` exists in the items of that field.
+ */
 import { SortedMap, type Drawn } from "../../protocol.ts";
 import { didYouMean, inputError } from "../reading/diagnostics.ts";
 import type { PartMistake } from "./protocol-parts.ts";
 import type { Scenario } from "../scenario.ts";
 import { isRecord } from "../../data/is-record.ts";
+import type { CheckedObject } from "./unknown-fields.ts";
 
 type Fields = { readonly [name: string]: unknown };
 
-/**
- * The kind of a setting: a field that `inspect` shows (`shown`), a field inside one (`inner`), or any string (`text`).
- */
-type Kind = "shown" | "shown, several" | "texts" | "inner" | "inner, or true" | "boolean" | "text" | "names";
-type KindsOf<What> = { readonly [Name in keyof Required<What>]: Kind };
+/** What a setting holds. `REQUIREMENTS` explains each. An `inner` field is a field of the items in a `shown` one. */
+type SettingKind = "shown" | "shown, several" | "texts" | "inner" | "inner, or true" | "boolean" | "text" | "names";
+type KindsOf<Group> = { readonly [Name in keyof Required<Group>]: SettingKind };
 
-const kinds: {
-  readonly [
-    What in "replicas" | "log" | "queue" | "partitions" | "graph" | "workflows" | "links" | "roles" | "roleNames"
-  ]: KindsOf<NonNullable<Drawn[What]>>;
-} = {
+type GroupName = "replicas" | "log" | "queue" | "partitions" | "graph" | "workflows" | "links" | "roles" | "roleNames";
+
+const GROUPS: { readonly [Group in GroupName]: KindsOf<NonNullable<Drawn[Group]>> } = {
   replicas: {
     field: "shown, several",
     value: "inner",
@@ -53,7 +60,7 @@ const kinds: {
   roles: { first: "text", others: "text", last: "text" },
   roleNames: { leader: "text", follower: "text", candidate: "text", backup: "text", controller: "text" },
 };
-const whole: KindsOf<Omit<Drawn, keyof typeof kinds>> = {
+const TOP_LEVEL_SETTINGS: KindsOf<Omit<Drawn, GroupName>> = {
   fields: "shown, several",
   notes: "texts",
   row: "shown",
@@ -61,7 +68,7 @@ const whole: KindsOf<Omit<Drawn, keyof typeof kinds>> = {
   messageNames: "names",
 };
 
-const must: { readonly [K in Kind]: string } = {
+const REQUIREMENTS: { readonly [K in SettingKind]: string } = {
   shown: "the name of a field that `inspect` returns",
   "shown, several": "the name of a field that `inspect` returns, or a list of such names",
   texts: "a list of field names",
@@ -72,130 +79,171 @@ const must: { readonly [K in Kind]: string } = {
   names: "an object of strings",
 };
 
-function isKind(kind: Kind, value: unknown): boolean {
-  if (kind === "boolean") return typeof value === "boolean";
-  if (kind === "names") return isRecord(value) && Object.values(value).every((one) => typeof one === "string");
-  if (kind === "texts") return Array.isArray(value) && value.every((one) => typeof one === "string");
-  if (kind === "inner, or true" && value === true) return true;
-  const isText = typeof value === "string" && value !== "";
-  return (
-    isText ||
-    (kind === "shown, several" &&
-      Array.isArray(value) &&
-      value.length > 0 &&
-      value.every((one) => typeof one === "string"))
-  );
+function hasKind(value: unknown, kind: SettingKind): boolean {
+  const isName = typeof value === "string" && value !== "";
+  switch (kind) {
+    case "boolean":
+      return typeof value === "boolean";
+    case "names":
+      return isRecord(value) && isStringList(Object.values(value));
+    case "texts":
+      return isStringList(value);
+    case "inner, or true":
+      return isName || value === true;
+    case "shown, several":
+      return isName || (isStringList(value) && value.length > 0);
+    default:
+      return isName;
+  }
 }
+
+const isStringList = (value: unknown): value is string[] =>
+  Array.isArray(value) && value.every((item) => typeof item === "string");
 
 /** Lists the settings in `drawn`, with their paths. */
-function entriesOf(
-  drawn: Fields,
-): { readonly path: string; readonly name: string; readonly kind: Kind; readonly value: unknown }[] {
-  const inner = Object.entries(kinds).flatMap(([what, of]) =>
-    Object.entries(of).map(([name, kind]) => ({
-      path: `${what}.${name}`,
-      name,
-      kind,
-      value: isRecord(drawn[what]) ? drawn[what][name] : undefined,
-    })),
-  );
-  const outer = Object.entries(whole).map(([name, kind]) => ({ path: name, name, kind, value: drawn[name] }));
-  return [...inner, ...outer].filter(({ value }) => value !== undefined);
+interface DrawnSetting {
+  /** Such as `replicas.field`, whose name is `field`. */
+  readonly path: string;
+  readonly name: string;
+  readonly kind: SettingKind;
+  readonly value: unknown;
 }
 
-/** The objects in `drawn`, each with its name for messages and its known fields. */
-export function drawnFields(drawn: unknown): (readonly [whose: string, fields: Fields, known: object])[] {
+/** The known settings that `drawn` has a value for. */
+function settingsIn(drawn: Fields): DrawnSetting[] {
+  const settings: DrawnSetting[] = [];
+  for (const [group, kinds] of Object.entries(GROUPS)) {
+    const given = drawn[group];
+    if (!isRecord(given)) continue;
+    for (const [name, kind] of Object.entries(kinds)) {
+      settings.push({ path: `${group}.${name}`, name, kind, value: given[name] });
+    }
+  }
+  for (const [name, kind] of Object.entries(TOP_LEVEL_SETTINGS)) {
+    settings.push({ path: name, name, kind, value: drawn[name] });
+  }
+  return settings.filter(({ value }) => value !== undefined);
+}
+
+/** The objects in `drawn`, for the check of unknown fields. */
+export function drawnFields(drawn: unknown): CheckedObject[] {
   if (!isRecord(drawn)) return [];
-  const inner = Object.entries(kinds).flatMap(([what, known]) =>
-    isRecord(drawn[what]) ? [[`\`${what}\` in the protocol's \`drawn\``, drawn[what], known] as const] : [],
-  );
-  return [["the protocol's `drawn`", drawn, { ...kinds, ...whole }], ...inner];
+
+  const objects: CheckedObject[] = [
+    { owner: "the protocol's `drawn`", fields: drawn, known: { ...GROUPS, ...TOP_LEVEL_SETTINGS } },
+  ];
+  for (const [group, known] of Object.entries(GROUPS)) {
+    const fields = drawn[group];
+    if (isRecord(fields)) objects.push({ owner: `\`${group}\` in the protocol's \`drawn\``, fields, known });
+  }
+  return objects;
 }
 
 export function wrongDrawn(drawn: unknown): PartMistake[] {
   if (!isRecord(drawn)) return [];
-  const groups = Object.keys(kinds).filter((what) => drawn[what] !== undefined);
-  const noGroup = groups
-    .filter((what) => !isRecord(drawn[what]))
-    .map((what) => ({
-      message: `the protocol's \`drawn.${what}\` is invalid`,
-      hint: "It must be an object of field names.",
-      about: what,
-    }));
-  const incomplete = groups.filter(
-    (what) => what !== "roles" && what !== "roleNames" && isRecord(drawn[what]) && drawn[what]["field"] === undefined,
-  );
-  return [
-    ...noGroup,
-    ...incomplete.map((what) => ({
-      message: `the protocol's \`drawn.${what}\` has no \`field\``,
-      hint: `Set it to ${must.shown}.`,
-      about: what,
-    })),
-    ...entriesOf(drawn)
-      .filter(({ kind, value }) => !isKind(kind, value))
-      .map(({ path, name, kind }) => ({
-        message: `the protocol's \`drawn.${path}\` is invalid`,
-        hint: `It must be ${must[kind]}.`,
-        about: name,
-      })),
-  ];
+  const mistakes: PartMistake[] = [];
+  const report = (path: string, problem: string, hint: string, about: string): void => {
+    mistakes.push({ message: `the protocol's \`drawn.${path}\` ${problem}`, hint, about });
+  };
+
+  const groups = Object.keys(GROUPS).filter((group) => drawn[group] !== undefined);
+  for (const group of groups) {
+    if (!isRecord(drawn[group])) report(group, "is invalid", "It must be an object of field names.", group);
+  }
+
+  for (const group of groups) {
+    const settings = drawn[group];
+    const needsField = group !== "roles" && group !== "roleNames";
+    if (needsField && isRecord(settings) && settings["field"] === undefined) {
+      report(group, "has no `field`", `Set it to ${REQUIREMENTS.shown}.`, group);
+    }
+  }
+
+  for (const { path, name, kind, value } of settingsIn(drawn)) {
+    if (!hasKind(value, kind)) report(path, "is invalid", `It must be ${REQUIREMENTS[kind]}.`, name);
+  }
+  return mistakes;
 }
 
 /** The declarations that have passed, because a hunt runs the same protocol thousands of times. */
 const checked = new WeakSet<Drawn>();
 
 /**
- * Throws an InputError if `drawn` names a field that no node shows. A `field` must be there from the start. Others may
+ * Throws an InputError if `drawn` names a field that no node shows. A `field` REQUIREMENTS be there from the start. Others may
  * appear later, as a leader's do, so they are reported only if they look misspelt.
  */
 export function checkShown({ protocol, protocolName, deployment }: Scenario, show: () => readonly object[]): void {
   const { drawn } = protocol;
   // A service's fields can appear at any time.
   if (drawn === undefined || deployment !== undefined || checked.has(drawn)) return;
-  const shown = [...new Set(show().flatMap((fields) => Object.keys(fields)))];
-  if (shown.length === 0) return;
-  for (const { path, name, kind, value } of entriesOf(drawn as unknown as Fields)) {
+  const shownFields = fieldNamesOf(show());
+  if (shownFields.length === 0) return;
+
+  for (const { path, name, kind, value } of settingsIn(drawn as unknown as Fields)) {
     if (!kind.startsWith("shown")) continue;
     for (const field of [value].flat() as string[]) {
-      const meant = didYouMean(field, shown);
-      if (shown.includes(field) || (name !== "field" && meant === "")) continue;
+      if (shownFields.includes(field)) continue;
+      const suggestion = didYouMean(field, shownFields);
+      const mayAppearLater = name !== "field" && suggestion === "";
+      if (mayAppearLater) continue;
+
       throw inputError(
         `the protocol ${protocolName}`,
-        `\`drawn.${path}\` refers to the field \`${field}\`, which no node has${meant}`,
-        `\`inspect\` returns ${shown.join(", ")}`,
+        `\`drawn.${path}\` refers to the field \`${field}\`, which no node has${suggestion}`,
+        `\`inspect\` returns ${shownFields.join(", ")}`,
       );
     }
   }
   checked.add(drawn);
 }
 
+const fieldNamesOf = (objects: readonly object[]): string[] => [
+  ...new Set(objects.flatMap((object) => Object.keys(object))),
+];
+
 /** Warns after a run about inner fields that `drawn` names, but that no copy, lease or vertex has. */
 export function neverDrawn({ protocol: { drawn } }: Scenario, show: () => readonly object[]): string[] {
-  if (drawn === undefined || (drawn.replicas ?? drawn.queue?.leases ?? drawn.graph) === undefined) return [];
-  const shown = show() as readonly Fields[];
-  const { replicas: { field = [], value, version } = {}, queue: { leases = [], holder, until, ended } = {} } = drawn;
-  const { field: vertices = [], edges, label, status, order } = drawn.graph ?? {};
-  const groups = [
-    { what: "graph", fields: [vertices].flat(), names: { edges, label, status, order } },
-    { what: "replicas", fields: [field].flat(), names: { value, version } },
-    { what: "queue", fields: [leases].flat(), names: { holder, until, ended } },
+  if (drawn === undefined) return [];
+  const { graph, replicas, queue } = drawn;
+  const hasInnerFields = (replicas ?? queue?.leases ?? graph) !== undefined;
+  if (!hasInnerFields) return [];
+
+  const nodes = show() as readonly Fields[];
+  const { edges, label, status, order } = graph ?? {};
+  const { value, version } = replicas ?? {};
+  const { holder, until, ended } = queue ?? {};
+  return [
+    ...missingInnerFields(nodes, "graph", graph?.field, { edges, label, status, order }),
+    ...missingInnerFields(nodes, "replicas", replicas?.field, { value, version }),
+    ...missingInnerFields(nodes, "queue", queue?.leases, { holder, until, ended }),
   ];
-  return groups.flatMap(({ what, fields, names }) => {
-    const items = shown.flatMap((of) => fields.flatMap((name) => firstIn(of[name]))).filter(isRecord);
-    if (items.length === 0) return [];
-    return Object.entries(names).flatMap(([part, name]) => {
-      if (typeof name !== "string" || items.some((item) => Object.hasOwn(item, name))) return [];
-      const known = [...new Set(items.flatMap((item) => Object.keys(item)))];
-      return [
-        `\`drawn.${what}.${part}\` refers to the field \`${name}\`, which no item in \`${fields.join("` or `")}\` has${didYouMean(name, known)}`,
-      ];
-    });
-  });
 }
 
-/** The first value of a record or a map, as a list that is empty if there is none. */
-function firstIn(held: unknown): unknown[] {
-  if (held instanceof SortedMap) return held.first()?.slice(1) ?? [];
-  return isRecord(held) ? Object.values(held).slice(0, 1) : [];
+/** Warns about each of a group's settings that names no field of the items. It samples one item of each collection. */
+function missingInnerFields(
+  nodes: readonly Fields[],
+  group: GroupName,
+  collectionFields: string | readonly string[] | undefined,
+  settings: Fields,
+): string[] {
+  const collections = [collectionFields ?? []].flat();
+  const items = nodes.flatMap((node) => collections.map((name) => firstValueOf(node[name]))).filter(isRecord);
+  if (items.length === 0) return [];
+
+  const warnings: string[] = [];
+  for (const [setting, field] of Object.entries(settings)) {
+    if (typeof field !== "string" || items.some((item) => Object.hasOwn(item, field))) continue;
+    const where = collections.join("` or `");
+    const suggestion = didYouMean(field, fieldNamesOf(items));
+    warnings.push(
+      `\`drawn.${group}.${setting}\` refers to the field \`${field}\`, which no item in \`${where}\` has${suggestion}`,
+    );
+  }
+  return warnings;
+}
+
+/** The first value of a record or a map, if it has one. */
+function firstValueOf(collection: unknown): unknown {
+  if (collection instanceof SortedMap) return collection.first()?.[1];
+  return isRecord(collection) ? Object.values(collection)[0] : undefined;
 }

@@ -11,7 +11,7 @@ import { didYouMean } from "../reading/diagnostics.ts";
 import { isModule } from "../reading/leaves.ts";
 import type { Reader } from "../reading/reader.ts";
 import { invariantMistake } from "./field-checks.ts";
-import { ofInvariant } from "./protocol-parts.ts";
+import { ofInvariant } from "./unknown-fields.ts";
 
 const ATTACHED = Symbol("attached invariants");
 const IS_BUNDLED = Symbol("is bundled");

@@ -12,7 +12,7 @@ import { didYouMean } from "../reading/diagnostics.ts";
 import type { ScenarioDocument } from "../reading/document.ts";
 import type { Reader } from "../reading/reader.ts";
 import { quote } from "../values/quantities.ts";
-import { canBeLookedAt, finalDrains } from "../workload/final.ts";
+import { supportsFinalReads, finalDrains } from "../workload/final.ts";
 import { clientsOf, convergedWithin, READING } from "../workload/workload.ts";
 import { CALL, interfaceOf, loaderOf, TEST_INTERFACE, type Cluster, type TestInterface } from "./config.ts";
 import type { ClientPolicy, ServiceConfig } from "./config.ts";
@@ -188,7 +188,7 @@ function clientPolicyOf(file: ScenarioFile, cluster: Cluster, operations: readon
 /** Real systems take seconds to recover, so the reads start halfway through the time that is left. */
 function withFinalReads(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): ScenarioFile {
   const within = convergedWithin(file);
-  const canCompare = canBeLookedAt(protocol) || programOf(protocol)?.onOperation[TXN] !== undefined;
+  const canCompare = supportsFinalReads(protocol) || programOf(protocol)?.onOperation[TXN] !== undefined;
   if (within !== undefined && (!canCompare || finalDrains(file, protocol))) {
     const message = "`converged` compares what each instance returns, so the test's `operations` need a `read`";
     reader.report(reader.spotOf("expect.converged"), message);

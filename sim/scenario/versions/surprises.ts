@@ -1,16 +1,23 @@
-/** Faults that probably do not mean what their author thinks: an error in version 2, or a note in version 1. */
-import { isSeq } from "yaml";
+/**
+ * Finds faults and script steps that are valid, but probably do not mean what their author thinks. Each such "surprise"
+ * becomes a note in the report; explain/remarks/meaning.ts has the wording. For example, `crash: leader` followed by
+ * `restart: leader` restarts the new leader, not the crashed one.
+ *
+ * Version 2 of the scenario format removes some of them, by other defaults (`reader.defaults`) or with an error.
+ */
 import type { meaningKinds } from "../../explain/remarks/meaning.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { Selector } from "../../world/config.ts";
 import { isWithin } from "../../world/network/link.ts";
-import { countOf } from "../../text/units.ts";
 import type { FaultTimes, ScenarioFile } from "../file.ts";
 import type { FaultItem } from "../reading/collections.ts";
 import type { Reader } from "../reading/reader.ts";
 import { isolatedZones, isSkewWithEnd, partsOf } from "./explicit.ts";
+import { likelyPartitions, unnamedNodeCount } from "./unnamed-nodes.ts";
 
-/** The facts of a remark. */
+export { checkUnnamedNodes } from "./unnamed-nodes.ts";
+
+/** The data of a note: its kind, what it is about, and the numbers in its text. */
 export interface Surprise {
   readonly kind: keyof typeof meaningKinds;
   readonly subject: string;
@@ -19,119 +26,99 @@ export interface Surprise {
 
 const surprise = (kind: Surprise["kind"], subject: string, figures?: object): Surprise => ({ kind, subject, figures });
 
-/** How many of the first members are in no group, whichever nodes the selectors find. */
-function unnamedIn(fault: FaultItem, file: ScenarioFile, { roles }: AnyProtocol, zones: readonly string[]): number {
-  const { kind, params, isCommand } = fault;
-  if (kind !== "partition" || isCommand || params["others"] !== undefined || !Array.isArray(params.value)) return 0;
-  const nodes = (file.nodes ?? []).slice(0, (file.nodes?.length ?? 0) - (file.newcomers ?? 0));
-  const withRole = (role: string): number => file.roleOf?.filter((one) => one === role).length ?? 0;
-  const serving = Object.entries(roles ?? {}).flatMap(([role, { serves }]) => (serves ? withRole(role) : []));
-  const most = (selector: Selector): number => {
-    switch (selector.type) {
-      case "node":
-        return nodes.includes(selector.node) || !/\d/.test(selector.node) ? 1 : 0;
-      case "zone":
-        return zones.filter((zone) => isWithin(zone, selector.zone)).length;
-      case "role":
-        return withRole(selector.role) || nodes.length;
-      case "leader":
-      case "follower":
-        return 1;
-      case "followers":
-        return ((selector.part === undefined && serving[0]) || nodes.length) - 1;
-      case "random":
-        return selector.count;
-      case "minority":
-        return Math.floor((nodes.length - 1) / 2);
-      case "majority":
-        return Math.floor(nodes.length / 2) + 1;
-      default:
-        return nodes.length;
-    }
-  };
-  const named = (params.value as Selector[]).flatMap(partsOf).reduce((sum, one) => sum + most(one), 0);
-  return Math.max(0, nodes.length - named);
-}
-
-const written = (group: unknown): string =>
-  Array.isArray(group) ? `[${group.map(written).join(", ")}]` : String(group);
-
-/** The two likely meanings: the other nodes stay together, and the named ones do or do not. */
-function spellingsOf(position: number, reader: Reader): string[] {
-  const { node } = reader.spotOf(`faults.${position}.partition`);
-  const groups: unknown[] = isSeq(node) ? node.toJS(reader.document.yaml) : [];
-  const meanings = [...(groups.length > 1 ? [[groups.flat(), "rest"]] : []), [...groups, "rest"]];
-  return meanings.map((meaning) => `\`partition: ${written(meaning)}\``);
-}
-
-export function checkUnnamedNodes(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
-  if (!reader.defaults.refusesUnnamedNodes) return;
-  for (const [position, fault] of (file.faults ?? []).entries()) {
-    const count = fault === undefined ? 0 : unnamedIn(fault, file, protocol, reader.zones);
-    if (count === 0) continue;
-    const [first, second] = spellingsOf(position, reader);
-    const meant = second === undefined ? first : `${first} for two sides, or ${second} to keep your groups apart`;
-    const hint = `write ${meant}; to isolate each unnamed node, add \`others: isolated\``;
-    const spot = reader.spotOf(`faults.${position}.partition`);
-    reader.report(spot, `this partition leaves ${countOf(count, "node")} in no group`, hint);
-  }
-}
-
-/** Only for a file without errors. */
+/** The file must have no errors. Each surprise is returned once. */
 export function surprisesIn(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): Surprise[] {
-  const { isolatesWholeZones, resetsClocks } = reader.defaults;
-  const all = (file.faults ?? []).flatMap((fault, position): Surprise[] => {
-    const { at, for: lasts } = fault!.common as FaultTimes;
-    const endNs = at && lasts ? at[0] + lasts[0] : 0;
-    const isCut = reader.at("duration") === undefined && endNs > file.duration!;
-    const count = unnamedIn(fault!, file, protocol, reader.zones);
-    const zones = isolatesWholeZones ? [] : isolatedZones(fault!);
-    const members = [...reader.zones, ...Object.keys(file.workload?.at ?? {})];
-    const split = zones.find((zone) => members.filter((one) => isWithin(one, zone)).length > 1);
-    const shared = sharedNode(fault!);
-    return [
-      shared !== undefined && surprise("meaning.sharedNode", shared),
-      isCut && surprise("meaning.faultCut", fault!.kind, { endNs, durationNs: file.duration! }),
-      count > 0 && surprise("meaning.unnamedNodes", spellingsOf(position, reader).at(-1)!, { count }),
-      split !== undefined && surprise("meaning.zoneSplit", split),
-      !resetsClocks && isSkewWithEnd(fault!) && isJump(fault!) && surprise("meaning.skewStays", ""),
-    ].filter((one) => one !== false);
-  });
-  all.push(...movedTargets(file), ...keysAsElements(file));
-  return [...new Map(all.map((one) => [`${one.kind} ${one.subject}`, one])).values()];
+  const ofFaults = (file.faults ?? []).flatMap((fault, position) =>
+    surprisesOfFault(fault!, position, file, protocol, reader),
+  );
+  const surprises = [...ofFaults, ...restartsOfAnotherNode(file), ...keysAsElements(file)];
+
+  const distinct = new Map<string, Surprise>();
+  for (const found of surprises) distinct.set(`${found.kind} ${found.subject}`, found);
+  return [...distinct.values()];
+}
+
+function surprisesOfFault(
+  fault: FaultItem,
+  position: number,
+  file: ScenarioFile,
+  protocol: AnyProtocol,
+  reader: Reader,
+): Surprise[] {
+  const surprises: Surprise[] = [];
+
+  const sharedNode = nodeInTwoGroups(fault);
+  if (sharedNode !== undefined) surprises.push(surprise("meaning.sharedNode", sharedNode));
+
+  // `at` and `for` are ranges, so this is the earliest end.
+  const { at, for: lasts } = fault.common as FaultTimes;
+  const endNs = at && lasts ? at[0] + lasts[0] : 0;
+  const durationNs = file.duration!;
+  const outlastsDefaultDuration = reader.at("duration") === undefined && endNs > durationNs;
+  if (outlastsDefaultDuration) surprises.push(surprise("meaning.faultCut", fault.kind, { endNs, durationNs }));
+
+  const count = unnamedNodeCount(fault, file, protocol, reader.zones);
+  if (count > 0) {
+    surprises.push(surprise("meaning.unnamedNodes", likelyPartitions(position, reader).at(-1)!, { count }));
+  }
+
+  const zone = zoneSplitBy(fault, file, reader);
+  if (zone !== undefined) surprises.push(surprise("meaning.zoneSplit", zone));
+
+  const leavesClockWrong = !reader.defaults.resetsClocks && isSkewWithEnd(fault) && isJump(fault);
+  if (leavesClockWrong) surprises.push(surprise("meaning.skewStays", ""));
+  return surprises;
+}
+
+/** In version 1, isolating a zone also partitions its nodes and clients from each other. Returns such a zone. */
+function zoneSplitBy(fault: FaultItem, file: ScenarioFile, reader: Reader): string | undefined {
+  if (reader.defaults.isolatesWholeZones) return undefined;
+  const clientZones = Object.keys(file.workload?.at ?? {});
+  const locations = [...reader.zones, ...clientZones];
+  const hasSeveralMembers = (zone: string): boolean =>
+    locations.filter((location) => isWithin(location, zone)).length > 1;
+  return isolatedZones(fault).find(hasSeveralMembers);
 }
 
 /** `crash: leader` and then `restart: leader` are about two nodes. */
-function movedTargets({ faults = [] }: ScenarioFile): Surprise[] {
-  const has = (kind: string, role: string): boolean =>
-    faults.some(
-      (one) =>
-        one!.kind === kind &&
-        !one!.isCommand &&
-        one!.common["for"] === undefined &&
-        (one!.params.value as Selector).type === role,
-    );
-  return ["leader", "follower"]
-    .filter((role) => has("crash", role) && has("restart", role))
-    .map((role) => surprise("meaning.restartsAnother", role));
+function restartsOfAnotherNode({ faults = [] }: ScenarioFile): Surprise[] {
+  const withoutEnd = faults.filter((fault) => !fault!.isCommand && fault!.common["for"] === undefined);
+  const targets = (kind: string, role: string): boolean =>
+    withoutEnd.some((fault) => fault!.kind === kind && (fault!.params.value as Selector).type === role);
+
+  const roles = ["leader", "follower"].filter((role) => targets("crash", role) && targets("restart", role));
+  return roles.map((role) => surprise("meaning.restartsAnother", role));
 }
 
-/** `add: milk` and then `read: cart`. A generated script has numbered keys. */
-function keysAsElements({ workload: { script = [] } = {} }: ScenarioFile): Surprise[] {
-  const read = new Set(script.flatMap((step) => step!["read"] ?? []));
-  const unread = script.find(
-    (step) =>
-      typeof step!["add"] === "string" && !/\d$/.test(step!["add"]) && !("value" in step!) && !read.has(step!["add"]),
-  );
-  return unread && read.size > 0 ? [surprise("meaning.keyAsElement", String(unread["add"]))] : [];
+/** In a script with `add: milk` and then `read: cart`, `milk` names a set, although it was meant as an element. */
+function keysAsElements({ workload }: ScenarioFile): Surprise[] {
+  const script = workload?.script ?? [];
+  const keysRead = new Set(script.flatMap((step) => step!["read"] ?? []));
+  if (keysRead.size === 0) return [];
+
+  for (const step of script) {
+    const key = step!["add"];
+    if (typeof key !== "string" || "value" in step! || keysRead.has(key)) continue;
+    // A generated script has numbered keys.
+    const isNumbered = /\d$/.test(key);
+    if (!isNumbered) return [surprise("meaning.keyAsElement", key)];
+  }
+  return [];
 }
 
-function sharedNode({ kind, params, isCommand }: FaultItem): string | undefined {
+/** The first node that a partition names in two of its groups. */
+function nodeInTwoGroups({ kind, params, isCommand }: FaultItem): string | undefined {
   if (kind !== "partition" || isCommand) return undefined;
-  const namesIn = (group: Selector) => new Set(partsOf(group).flatMap((one) => (one.type === "node" ? one.node : [])));
-  return (params.value as Selector[])
-    .flatMap((group) => [...namesIn(group)])
-    .find((name, at, all) => all.indexOf(name) < at);
+
+  const inEarlierGroups = new Set<string>();
+  for (const group of params.value as Selector[]) {
+    const names = partsOf(group).flatMap((selector) => (selector.type === "node" ? selector.node : []));
+    const repeated = names.find((name) => inEarlierGroups.has(name));
+    if (repeated !== undefined) return repeated;
+    for (const name of names) inEarlierGroups.add(name);
+  }
+  return undefined;
 }
 
+/** Whether a `skew` makes the clock jump. */
 const isJump = ({ params }: FaultItem): boolean => (params.value as { by?: number }).by !== undefined;

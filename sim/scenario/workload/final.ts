@@ -1,4 +1,10 @@
-/** `workload.final`: the final reads of every key, after the workload and the faults have ended. */
+/**
+ * `workload.final`: the final reads of every key, which show what the system still holds. For a queue, they drain it.
+ *
+ *     workload and faults end ── `after` ──→ final reads start ── `READING` ──→ the run may end
+ *
+ * `withFinal` adds them to a scenario that needs them, `checkFinal` validates them, and `finalConfig` builds their settings.
+ */
 import { seconds } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { finalKindOf } from "../../runtime/program.ts";
@@ -13,44 +19,50 @@ import { lastEnd } from "../outcome/settling.ts";
 import { isTransactional, modelOfHistory, stepsOf } from "./transactions.ts";
 import { clientsOf, READING, workloadUntil } from "./workload.ts";
 
-/** The operations that read a key, and those that drain it. */
-const LOOKS = ["read", "get", "poll"];
-const TAKES = ["dequeue", "pop", "deleteMin"];
+/** The operations that read a key. */
+const READ_OPERATIONS = ["read", "get", "poll"];
+/** The operations that remove an element, and so can drain a key. */
+const DRAIN_OPERATIONS = ["dequeue", "pop", "deleteMin"];
 
 /** The operation of the final reads, or undefined if the protocol has none. */
-function lookOf(file: ScenarioFile, protocol: AnyProtocol): Pick<FinalConfig, "f" | "drains"> | undefined {
-  const served = operationsOf(protocol);
-  if (finalKindOf(protocol) !== undefined) return { f: "", drains: false };
+function finalOperationOf(file: ScenarioFile, protocol: AnyProtocol): Pick<FinalConfig, "f" | "drains"> | undefined {
+  if (hasOwnFinalReader(protocol)) return { f: "", drains: false };
   if (isTransactional(file, protocol)) return { f: TXN, drains: false };
-  const take = TAKES.find((f) => served.includes(f));
-  const f = take ?? LOOKS.find((look) => served.includes(look));
-  return f === undefined ? undefined : { f, drains: take !== undefined };
+
+  const supported = operationsOf(protocol);
+  const drain = DRAIN_OPERATIONS.find((f) => supported.includes(f));
+  if (drain !== undefined) return { f: drain, drains: true };
+  const read = READ_OPERATIONS.find((f) => supported.includes(f));
+  return read === undefined ? undefined : { f: read, drains: false };
 }
 
+/** Whether the protocol has a kind of client that does the final reads in its own way. */
+const hasOwnFinalReader = (protocol: AnyProtocol): boolean => finalKindOf(protocol) !== undefined;
+
 export const finalDrains = (file: ScenarioFile, protocol: AnyProtocol): boolean =>
-  lookOf(file, protocol)?.drains === true;
+  finalOperationOf(file, protocol)?.drains === true;
 
 /** Whether a protocol supports final reads. */
-export function canBeLookedAt(protocol: AnyProtocol): boolean {
-  return (
-    finalKindOf(protocol) !== undefined || operationsOf(protocol).some((f) => LOOKS.includes(f) || TAKES.includes(f))
-  );
+export function supportsFinalReads(protocol: AnyProtocol): boolean {
+  if (hasOwnFinalReader(protocol)) return true;
+  return operationsOf(protocol).some((f) => READ_OPERATIONS.includes(f) || DRAIN_OPERATIONS.includes(f));
 }
 
 /** The operation that reads a key and leaves it unchanged, unless the protocol's final reads work differently. */
 export function readOperationOf(protocol: AnyProtocol): string | undefined {
-  const served = operationsOf(protocol);
-  return finalKindOf(protocol) === undefined ? [...LOOKS, "peek"].find((f) => served.includes(f)) : undefined;
+  if (hasOwnFinalReader(protocol)) return undefined;
+  const supported = operationsOf(protocol);
+  return [...READ_OPERATIONS, "peek"].find((f) => supported.includes(f));
 }
 
 /** Final reads are not added if they would leave the workload less time than this. */
-const LEAST_WORKLOAD = seconds(0.5);
+const MIN_WORKLOAD_TIME = seconds(0.5);
 
 /**
  * Estimates how long a protocol takes to settle, from its longest timer. A protocol's own final reader waits by itself.
  */
 export const finalAfter = (protocol: AnyProtocol, options?: { readonly [name: string]: unknown }): number =>
-  finalKindOf(protocol) !== undefined ? seconds(1) : seconds(1) + longestTime(protocol, options);
+  hasOwnFinalReader(protocol) ? seconds(1) : seconds(1) + longestTime(protocol, options);
 
 /**
  * Adds final reads to a scenario that checks `delivered`, if there is time for them. Otherwise a message that is still
@@ -58,29 +70,28 @@ export const finalAfter = (protocol: AnyProtocol, options?: { readonly [name: st
  */
 export function withFinal(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): ScenarioFile {
   if (protocol === undefined || !needsFinalReads(file, protocol, reader)) return file;
+
   const { workload = {}, duration = 0 } = file;
   const after = finalAfter(protocol, file.options);
-  const looking = { ...file, workload: { ...workload, final: { after } } };
-  const lasts = (workloadUntil(looking, reader) ?? 0) - (workload.from ?? 0);
-  const hasTime = lasts >= LEAST_WORKLOAD && lastEnd(looking, protocol, reader).at + after < duration;
-  return hasTime ? looking : file;
+  const extended = { ...file, workload: { ...workload, final: { after } } };
+
+  const workloadTime = (workloadUntil(extended, reader) ?? 0) - (workload.from ?? 0);
+  if (workloadTime < MIN_WORKLOAD_TIME) return file;
+  const startsInTime = lastEnd(extended, protocol, reader).at + after < duration;
+  return startsInTime ? extended : file;
 }
 
+/** Whether the scenario checks `delivered` on a queue or a log, and says nothing about final reads. */
 function needsFinalReads(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): boolean {
-  const { workload } = file;
-  if (
-    !["bag", "kafka"].some((model) => model === modelOfHistory(file, protocol)) ||
-    !canBeLookedAt(protocol) ||
-    workload === undefined ||
-    workload.final !== undefined ||
-    reader.keyAt("workload.final") !== undefined
-  )
-    return false;
-  const isAsked =
-    reader.at("expect") === undefined
-      ? protocol.promises?.["delivered"] !== undefined
-      : file.expect?.["delivered"] !== undefined;
-  return isAsked && clientsOf(file, protocol, reader) !== 0;
+  const model = modelOfHistory(file, protocol);
+  const carriesMessages = model === "bag" || model === "kafka";
+  if (!carriesMessages || !supportsFinalReads(protocol) || file.workload === undefined) return false;
+
+  const mentionsFinal = file.workload.final !== undefined || reader.keyAt("workload.final") !== undefined;
+  if (mentionsFinal) return false;
+
+  const checks = reader.at("expect") === undefined ? protocol.promises : file.expect;
+  return checks?.["delivered"] !== undefined && clientsOf(file, protocol, reader) !== 0;
 }
 
 /** The time after the workload that `withFinal` needs; 0 if it adds nothing. */
@@ -91,46 +102,62 @@ export const timeForFinalReads = (file: ScenarioFile, protocol: AnyProtocol, rea
 export function checkFinal(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
   const after = file.workload?.final?.after;
   if (after === undefined || file.duration === undefined) return;
-  const at = reader.spotOf("workload.final");
-  if (clientsOf(file, protocol, reader) === 0)
-    return void reader.report(at, "final reads need clients, but the workload has none");
-  if (lookOf(file, protocol) === undefined)
-    return void reader.report(
-      at,
-      `the protocol ${protocol.name} has no operation for final reads; it needs one of ${[...LOOKS, ...TAKES].join(", ")}`,
+  const spot = reader.spotOf("workload.final");
+
+  if (clientsOf(file, protocol, reader) === 0) {
+    reader.report(spot, "final reads need clients, but the workload has none");
+    return;
+  }
+  if (finalOperationOf(file, protocol) === undefined) {
+    const operations = [...READ_OPERATIONS, ...DRAIN_OPERATIONS].join(", ");
+    reader.report(
+      spot,
+      `the protocol ${protocol.name} has no operation for final reads; it needs one of ${operations}`,
     );
+    return;
+  }
   if (workloadUntil(file, reader) === undefined) return;
+
   const last = lastEnd(file, protocol, reader);
-  if (last.at >= 0 && last.at + after < file.duration) return;
-  const why = `the final reads start ${formatDuration(after)} after ${last.what} at ${formatDuration(Math.max(0, last.at))}, but the run ends at ${formatDuration(file.duration)}`;
-  reader.report(at, why, `set \`duration: ${formatDuration(Math.max(0, last.at) + after + READING)}\` or longer`);
+  const startsInTime = last.at >= 0 && last.at + after < file.duration;
+  if (startsInTime) return;
+
+  const lastEndNs = Math.max(0, last.at);
+  const message = `the final reads start ${formatDuration(after)} after ${last.what} at ${formatDuration(lastEndNs)}, but the run ends at ${formatDuration(file.duration)}`;
+  reader.report(spot, message, `set \`duration: ${formatDuration(lastEndNs + after + READING)}\` or longer`);
 }
 
 /** Builds the final reads' settings. The file must be valid, and its random faults already generated. */
 export function finalConfig(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): FinalConfig | undefined {
   const after = file.workload?.final?.after;
-  const look = after === undefined ? undefined : lookOf(file, protocol);
-  if (after === undefined || look === undefined) return undefined;
-  const acknowledgedBy = look.drains
-    ? Object.entries(protocol.takes ?? {}).find(([, shownBy]) => shownBy === look.f)?.[0]
-    : undefined;
+  if (after === undefined) return undefined;
+  const operation = finalOperationOf(file, protocol);
+  if (operation === undefined) return undefined;
+
+  const acknowledgedBy = operation.drains ? acknowledgementOf(operation.f, protocol) : undefined;
   return {
     at: lastEnd(file, protocol, reader).at + after,
-    ...look,
+    ...operation,
     ...(acknowledgedBy !== undefined && { acknowledgedBy }),
     keys: keysOf(file, protocol),
   };
+}
+
+/** The operation that takes the result of this one: with `takes: { ack: "dequeue" }`, `ack` for `dequeue`. */
+function acknowledgementOf(operation: string, { takes }: AnyProtocol): string | undefined {
+  return Object.keys(takes ?? {}).find((taker) => takes![taker] === operation);
 }
 
 /** Every key of the workload. */
 function keysOf({ workload }: ScenarioFile, protocol: AnyProtocol): string[] {
   const { script, keys } = workload ?? {};
   if (script === undefined) return Array.from({ length: keys?.count ?? 0 }, (_, index) => `k${index + 1}`);
-  const served = operationsOf(protocol);
-  const named = script.flatMap((operation = {}) =>
-    operation[TXN] === undefined
-      ? served.flatMap((f) => (operation[f] === undefined ? [] : [String(operation[f])]))
-      : stepsOf(operation).map(([, key]) => key),
-  );
+
+  // A script's step names its key after the operation, as in `read: x`. A transaction has a key in each of its steps.
+  const supported = operationsOf(protocol);
+  const named = script.flatMap((step = {}) => {
+    if (step[TXN] !== undefined) return stepsOf(step).map(([, key]) => key);
+    return supported.filter((f) => step[f] !== undefined).map((f) => String(step[f]));
+  });
   return [...new Set(named)];
 }

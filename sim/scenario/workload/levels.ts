@@ -1,4 +1,10 @@
-/** Consistency levels for single operations: a step's `level`, and `workload.levels`. */
+/**
+ * Consistency levels for single operations, in a protocol that declares them. A scenario sets them in two places:
+ *
+ *     workload:
+ *       script: [{ read: x, level: QUORUM }]       # for one step
+ *       levels: { read: { ONE: 9, QUORUM: 1 } }    # by weight, for generated operations
+ */
 import type { AnyProtocol, Shape } from "../../protocol.ts";
 import type { ScenarioFile } from "../file.ts";
 import { closest, oneOf, someOf, suggesting } from "../reading/diagnostics.ts";
@@ -8,12 +14,19 @@ import { quote } from "../values/quantities.ts";
 import { operationsOf, scriptedOperations, writesByReplacing } from "./operations.ts";
 
 /** Whether a scenario may name levels. Without a protocol, as in the reference, it may. */
-export const hasLevels = (protocol: AnyProtocol | undefined): boolean =>
-  protocol === undefined || (protocol.sb_requests?.levels !== undefined && !operationsOf(protocol).includes("level"));
+export function hasLevels(protocol: AnyProtocol | undefined): boolean {
+  if (protocol === undefined) return true;
+  if (protocol.sb_requests?.levels === undefined) return false;
+  // In a script's step, `level` would then be the operation.
+  return !operationsOf(protocol).includes("level");
+}
 
 /** The levels of all operations. Undefined if the protocol has none. */
-export const levelsOf = (protocol: AnyProtocol | undefined): string[] | undefined =>
-  hasLevels(protocol) ? [...new Set(Object.values(protocol?.sb_requests?.levels ?? {}).flat())] : undefined;
+export function levelsOf(protocol: AnyProtocol | undefined): string[] | undefined {
+  if (!hasLevels(protocol)) return undefined;
+  const levelsByOperation = protocol?.sb_requests?.levels ?? {};
+  return [...new Set(Object.values(levelsByOperation).flat())];
+}
 
 const weights: Shape = { type: "map", values: { type: "number", min: 0, max: 1e9 } };
 
@@ -25,41 +38,60 @@ export const levelsShape: FileShape = {
     "{ read: { ONE: 9, QUORUM: 1 } }. Default: the levels in `options`.",
 };
 
-export function checkLevels({ workload }: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
+export function checkLevels(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
   if (!hasLevels(protocol)) return;
-  const check = (f: string, level: string, path: string): void => {
-    const known = protocol.sb_requests?.levels?.[f === "write" && writesByReplacing(protocol) ? "replace" : f] ?? [];
-    if (known.includes(level)) return;
-    const names = known.filter((one) => !/^\d+$/.test(one));
-    const hint = `it takes ${someOf(names.length < known.length ? ["a number of replicas", ...names] : names, "or")}`;
-    const message = suggesting(`\`${f}\` has no level ${quote(level)}`, closest(level.toUpperCase(), names));
-    reader.report(reader.spotOf(path), message, known.length > 0 ? hint : "remove it");
-  };
+  checkScriptLevels(file, protocol, reader);
+  checkWeightedLevels(file, protocol, reader);
+}
+
+function checkScriptLevels({ workload }: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
   for (const [position, step] of (workload?.script ?? []).entries()) {
-    const f = scriptedOperations(protocol).find((one) => step !== undefined && one in step);
-    if (f && step?.["level"] !== undefined) check(f, String(step["level"]), `workload.script.${position}.level`);
-  }
-  const served = operationsOf(protocol);
-  for (const [f, mix = {}] of Object.entries(workload?.levels ?? {})) {
-    const spot = reader.keyAt(`workload.levels.${f}`) ?? reader.spotOf("workload.levels");
-    if (!served.includes(f))
-      reader.report(
-        spot,
-        `the protocol does not support the operation ${quote(f)}`,
-        `it supports ${oneOf(served, "and")}`,
-      );
-    else if (Object.values(mix).every((weight) => weight === 0))
-      reader.report(spot, `the levels of \`${f}\` need a weight above 0`);
-    else for (const level of Object.keys(mix)) check(f, level, `workload.levels.${f}.${level}`);
+    if (step?.["level"] === undefined) continue;
+    const operation = scriptedOperations(protocol).find((name) => name in step);
+    if (operation) checkLevel(operation, String(step["level"]), `workload.script.${position}.level`, protocol, reader);
   }
 }
 
-/** A node must not forget a request for which its client is still waiting. */
+function checkWeightedLevels({ workload }: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
+  const supported = operationsOf(protocol);
+  for (const [operation, weightsByLevel = {}] of Object.entries(workload?.levels ?? {})) {
+    const path = `workload.levels.${operation}`;
+    const spot = reader.keyAt(path) ?? reader.spotOf("workload.levels");
+
+    if (!supported.includes(operation)) {
+      const message = `the protocol does not support the operation ${quote(operation)}`;
+      reader.report(spot, message, `it supports ${oneOf(supported, "and")}`);
+    } else if (Object.values(weightsByLevel).every((weight) => weight === 0)) {
+      reader.report(spot, `the levels of \`${operation}\` need a weight above 0`);
+    } else {
+      for (const level of Object.keys(weightsByLevel)) {
+        checkLevel(operation, level, `${path}.${level}`, protocol, reader);
+      }
+    }
+  }
+}
+
+/** Reports a level that the operation does not accept. */
+function checkLevel(operation: string, level: string, path: string, protocol: AnyProtocol, reader: Reader): void {
+  const sentAs = operation === "write" && writesByReplacing(protocol) ? "replace" : operation;
+  const accepted = protocol.sb_requests?.levels?.[sentAs] ?? [];
+  if (accepted.includes(level)) return;
+
+  // The hint sums up the numeric levels, and lists the named ones.
+  const named = accepted.filter((name) => !/^\d+$/.test(name));
+  const choices = named.length < accepted.length ? ["a number of replicas", ...named] : named;
+  const hint = accepted.length > 0 ? `it takes ${someOf(choices, "or")}` : "remove it";
+  const message = suggesting(`\`${operation}\` has no level ${quote(level)}`, closest(level.toUpperCase(), named));
+  reader.report(reader.spotOf(path), message, hint);
+}
+
+/** A node must not forget a request for which its client is still waiting, so a longer timeout is passed to it. */
 export function withRequestTimeout<Options extends object>(
   options: Options,
   { workload }: ScenarioFile,
   { sb_requests }: AnyProtocol,
 ): Options {
-  const timeout = workload?.timeout ?? 0;
-  return timeout > (sb_requests?.forgottenAfter ?? Infinity) ? { ...options, sb_requestTimeout: timeout } : options;
+  const clientTimeout = workload?.timeout ?? 0;
+  const forgottenAfter = sb_requests?.forgottenAfter ?? Infinity;
+  return clientTimeout > forgottenAfter ? { ...options, sb_requestTimeout: clientTimeout } : options;
 }
