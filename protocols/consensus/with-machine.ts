@@ -74,7 +74,9 @@ export function withMachine<P extends AnyProtocol, State extends object = Return
   return withBaseChecks(protocol as P, { name: binding.title, invariants: core.invariants ?? [] });
 }
 
-/** How hunts vary the combined protocol. The algorithm's `tolerates` applies only if the machine sets its own to true. */
+/**
+ * How hunts vary the combined protocol. The algorithm's `tolerates` applies only if the machine sets its own to true.
+ */
 function mergeSwarms(core: Core<AnyProtocol>, { swarm }: StateMachine): NonNullable<AnyProtocol["swarm"]> {
   const tolerates = swarm?.tolerates === true ? core.swarm?.tolerates : swarm?.tolerates;
   return { ...core.swarm, ...swarm, ...mergeTables(core.swarm, swarm, ["options", "actions"]), tolerates };

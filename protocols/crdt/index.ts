@@ -83,7 +83,9 @@ const CONFLICTS: { readonly [name: string]: AnyProtocol["sb_conflicts"] } = {
   "2p-set": "removeWins",
 };
 
-/** What `sb_copies` reports, so that a run can find lost writes: the updates that the node has, and its own last one. */
+/**
+ * What `sb_copies` reports, so that a run can find lost writes: the updates that the node has, and its own last one.
+ */
 const updateCopies = ({ context, latest }: State) => ({ updates: { seen: context.upTo, made: latest } });
 
 /** A last-write-wins register's content, as `sb_copies` reports it. */

@@ -29,7 +29,9 @@ export type Shown = Readonly<Pick<State, "items" | "hints" | "members" | "option
   readonly ringChange?: { readonly next: readonly NodeId[]; readonly writes: readonly number[] };
 };
 
-/** How a store orders its versions. The invariants do not use the protocol's rules, which a mutant may have replaced. */
+/**
+ * How a store orders its versions. The invariants do not use the protocol's rules, which a mutant may have replaced.
+ */
 export interface Versioning {
   /** Whether `stored` is `item` or supersedes it. */
   includes(stored: Item, item: Item): boolean;

@@ -122,8 +122,8 @@ function mergeDotted(stored: Siblings, other: Siblings): Siblings {
 }
 
 /**
- * Without dots, only whole version vectors can be compared. Replicas that merged the same writes in different orders can
- * have equal vectors and different siblings, so those are united too.
+ * Without dots, only whole version vectors can be compared. Replicas that merged the same writes in different orders
+ * can have equal vectors and different siblings, so those are united too.
  */
 function mergeWithoutDots(stored: Siblings, other: Siblings): Siblings {
   const storedDescends = descends(stored.context, other.context);
@@ -147,8 +147,8 @@ export function beside(stored: Siblings, seen: Context, { options }: StoreCtx): 
 /**
  * The coordinator creates the version for a write.
  *
- * The new dot must be on disk before another node sees it, because a dot that is issued twice hides one of the two values.
- * For the same reason, a node that has no copy of the key writes as a new actor.
+ * The new dot must be on disk before another node sees it, because a dot that is issued twice hides one of the two
+ * values. For the same reason, a node that has no copy of the key writes as a new actor.
  */
 export function written(state: State, request: WriteRequest, ctx: StoreCtx<SiblingRules>): Item {
   const { key, operation } = request;
@@ -166,7 +166,9 @@ export function written(state: State, request: WriteRequest, ctx: StoreCtx<Sibli
   return item;
 }
 
-/** A delete is a write without a value. Its version vector stays as the tombstone, as with Riak's `delete_mode: keep`. */
+/**
+ * A delete is a write without a value. Its version vector stays as the tombstone, as with Riak's `delete_mode: keep`.
+ */
 function withWrite(
   stored: Siblings | undefined,
   actor: string,

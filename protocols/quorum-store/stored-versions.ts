@@ -20,7 +20,9 @@ export function hasCleanedUp(node: NodeId, key: string, view: View<Shown>): bool
   return shown !== undefined && !shown.items.has(key) && !replicasSeenBy(shown, key).includes(node);
 }
 
-/** The hints for the key on all nodes. `holder` stores the hint, and `hint.node` is the replica that it is meant for. */
+/**
+ * The hints for the key on all nodes. `holder` stores the hint, and `hint.node` is the replica that it is meant for.
+ */
 export function heldHints(
   key: string,
   { nodes, shown }: View<Shown>,

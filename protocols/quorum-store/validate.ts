@@ -151,7 +151,9 @@ function dataCentreHint(N: Exclude<ReplicationFactor, number>, { coordinators, r
   return `place nodes in data centres with \`nodes: { ${sizes.join(", ")} }\``;
 }
 
-/** Whether the level can be met when all nodes are up. It is an error if no coordinator can, and a warning if some can. */
+/**
+ * Whether the level can be met when all nodes are up. It is an error if no coordinator can, and a warning if some can.
+ */
 function checkLevel(
   kind: "R" | "W",
   options: Options,

@@ -101,7 +101,9 @@ function onRetry(state: State, write: PendingWrite, ctx: StoreCtx): void {
   advance(state, write, ctx);
 }
 
-/** The rejection is remembered, because the network may deliver the same attempt again after a replica has come back. */
+/**
+ * The rejection is remembered, because the network may deliver the same attempt again after a replica has come back.
+ */
 function reject(state: State, request: Request, ctx: StoreCtx): void {
   state.rejected[request.operation] = request.attempt;
   ctx.setTimer("write", REQUEST_TIMEOUT, String(request.operation));

@@ -118,8 +118,8 @@ const removeMember: SwarmAction<Options> = ({ nodes, faultsEndMs }, random) => [
 ];
 
 /**
- * Whether one of the initial nodes is certain to remain a member. A removed node hears of its removal only from a member
- * that it knows, and every node knows the initial ones.
+ * Whether one of the initial nodes is certain to remain a member. A removed node hears of its removal only from a
+ * member that it knows, and every node knows the initial ones.
  */
 function keepsAnInitialVoter({ nodes, faults }: SwarmRun<Options>): boolean {
   const changes = faults.filter((fault) => "reconfigure" in fault || "removeMember" in fault);
@@ -142,7 +142,9 @@ function removalsOf(fault: Settings): unknown[] {
   return [targets].flat();
 }
 
-/** Clients always retry. Otherwise they follow no redirects, and a short run can end without any completed operation. */
+/**
+ * Clients always retry. Otherwise they follow no redirects, and a short run can end without any completed operation.
+ */
 function retriesFor({ electionTimeout }: Options, random: SwarmRandom): { readonly [key: string]: string } {
   const timeoutMs = electionTimeout[1] / 1e6;
   const after = timeoutMs * random.pick([0.15, 0.3, 0.6]);

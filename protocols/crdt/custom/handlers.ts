@@ -2,8 +2,8 @@
  * The handlers of a user's CRDT (`defineCrdt`): `onUpdate` for a client's request, and `onFullState` for gossip. Both
  * check out the object's replica, change it, and check it in again, which saves its state and value in the node.
  *
- * A plain type's replica is just its state, which each update replaces. An encoded type's is a mutable document, such as
- * a library's, which cannot be part of a node's state. The node has a `Recipe` for it, and a cache keeps it open.
+ * A plain type's replica is just its state, which each update replaces. An encoded type's is a mutable document, such
+ * as a library's, which cannot be part of a node's state. The node has a `Recipe` for it, and a cache keeps it open.
  *
  * A stepwise run replays a counterexample from the folder `bare`, and emits an event for each step.
  */

@@ -69,7 +69,9 @@ export function onForwardJoin(
   ctx.send(ctx.pick(nextHops), { type: "ForwardJoin", node, left: left - 1 });
 }
 
-/** A request is urgent if its sender has no neighbours. It is then accepted even by a node whose active view is full. */
+/**
+ * A request is urgent if its sender has no neighbours. It is then accepted even by a node whose active view is full.
+ */
 export function onNeighbour(state: State, { urgent }: MessageOf<"Neighbour">, from: NodeId, ctx: TreeCtx): void {
   const hasRoom = state.active.length < ctx.options.active;
   if (urgent || hasRoom || state.active.includes(from)) accept(state, from, ctx);

@@ -47,7 +47,9 @@ const changeRing: SwarmAction<Options> = ({ nodes, options: { N, proxies, ringDe
   return [firstChange, { at: durationText(secondStartMs), join: newNodeName(2) }];
 };
 
-/** A cluster with fewer nodes than replicas may be valid only because of a join, and unavailable until that finishes. */
+/**
+ * A cluster with fewer nodes than replicas may be valid only because of a join, and unavailable until that finishes.
+ */
 const excludedRingChanges = ({ nodes, options: { N, proxies } }: SwarmSetup<Options>): string[] =>
   nodes.length - proxies < blockFor("ALL", N) ? ["decommission"] : [];
 

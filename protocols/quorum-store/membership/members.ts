@@ -3,8 +3,8 @@
  *
  *     joining → in → leaving → out → out, and confirmed by all peers
  *
- * From the statuses, every node derives the current ring (`members`: in or leaving), the ring after all changes (`next`:
- * in or joining), and the rings that can follow the current one (`pending`).
+ * From the statuses, every node derives the current ring (`members`: in or leaving), the ring after all changes
+ * (`next`: in or joining), and the rings that can follow the current one (`pending`).
  *
  * While a node joins or leaves, a write needs W acknowledgements on the current ring and on each pending one. Meanwhile
  * the current replicas stream their data to the pending ones. Afterwards, former replicas drop the keys that they no

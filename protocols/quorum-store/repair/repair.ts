@@ -1,8 +1,8 @@
 /**
  * `nodetool repair -full`: a node synchronizes the ranges that it replicates with all their replicas, in two phases.
  *
- * 1. Validate. It sends each replica the leaves of its Merkle tree, and gets back the entries of the leaves that differ.
- *    It applies them, and works out which keys each replica lacks.
+ * 1. Validate. It sends each replica the leaves of its Merkle tree, and gets back the entries of the leaves that
+ *    differ. It applies them, and works out which keys each replica lacks.
  * 2. Sync. It sends each replica the keys that it lacks.
  *
  * A timer repeats the phase's message to the replicas that have not responded.

@@ -141,7 +141,9 @@ function nodesClockwiseFrom({ tokens, members }: Ring, from: number): NodeId[] {
   return [...nodes];
 }
 
-/** Alternates between regions, and between the zones (racks) of each, so that one outage affects few replicas of a key. */
+/**
+ * Alternates between regions, and between the zones (racks) of each, so that one outage affects few replicas of a key.
+ */
 function spreadOverLocations(nodes: readonly NodeId[], regions: Regions): readonly NodeId[] {
   const alternatingZones = roundRobin(nodes, zoneOf);
   return roundRobin(alternatingZones, (node) => regionOf(node, regions));

@@ -1,6 +1,7 @@
 /**
- * Validates a scenario's `timing`, and converts its items to pins. A pin replaces a random sample with a fixed value: the
- * latency of a message, the delay of a timer, the duration of a sync or of CPU work, or a random choice. For example:
+ * Validates a scenario's `timing`, and converts its items to pins. A pin replaces a random sample with a fixed value:
+ * the latency of a message, the delay of a timer, the duration of a sync or of CPU work, or a random choice. For
+ * example:
  *
  *     timing:
  *       - { at: 1s, node: n1, message: AppendEntries, to: n2, takes: 40ms }

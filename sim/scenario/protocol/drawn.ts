@@ -169,8 +169,8 @@ export function wrongDrawn(drawn: unknown): PartMistake[] {
 const checked = new WeakSet<Drawn>();
 
 /**
- * Throws an InputError if `drawn` names a field that no node shows. A `field` REQUIREMENTS be there from the start. Others may
- * appear later, as a leader's do, so they are reported only if they look misspelt.
+ * Throws an InputError if `drawn` names a field that no node shows. A `field` REQUIREMENTS be there from the start.
+ * Others may appear later, as a leader's do, so they are reported only if they look misspelt.
  */
 export function checkShown({ protocol, protocolName, deployment }: Scenario, show: () => readonly object[]): void {
   const { drawn } = protocol;

@@ -1,6 +1,6 @@
 /**
- * Validates the metrics that a protocol declares. Each is derived from an event: it counts the events, adds up or samples
- * one of their fields, or measures the interval between two. Only a metric's first problem is reported.
+ * Validates the metrics that a protocol declares. Each is derived from an event: it counts the events, adds up or
+ * samples one of their fields, or measures the interval between two. Only a metric's first problem is reported.
  */
 import { DECLARED_METRIC, declaredInfos, metrics } from "../../metrics/index.ts";
 import { kindOf } from "../../metrics/kinds/kind.ts";

@@ -92,7 +92,9 @@ export function promisesUnder(protocol: AnyProtocol, options: Options): { readon
   return Object.fromEntries(scaled);
 }
 
-/** A variant is a protocol that spreads a bundled one. A deadline that it inherits was written for that one's defaults. */
+/**
+ * A variant is a protocol that spreads a bundled one. A deadline that it inherits was written for that one's defaults.
+ */
 function inheritedSlowness(protocol: AnyProtocol, name: string, options: Options): number {
   const origin = baseChecksOf(protocol)?.origin;
   if (origin === undefined || origin.options === protocol.options) return 1;

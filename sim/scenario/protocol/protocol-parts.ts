@@ -4,7 +4,8 @@
  * 1. Each field has the right type (protocol-fields.ts), and no field is misspelt (unknown-fields.ts).
  * 2. If all types are right, the fields are checked against each other.
  *
- * "Parts" in the exported names are a protocol's fields. Its field `parts` is something else: the protocols that it embeds.
+ * "Parts" in the exported names are a protocol's fields. Its field `parts` is something else: the protocols that it
+ * embeds.
  */
 import type { AnyProtocol } from "../../protocol.ts";
 import { closest, didYouMean } from "../reading/diagnostics.ts";

@@ -1,6 +1,6 @@
 /**
- * Finds unknown fields in a protocol's definition, which would be silently ignored. One that resembles a known name, such
- * as `onMesage`, is an error. Any other may be the user's own, and is a warning.
+ * Finds unknown fields in a protocol's definition, which would be silently ignored. One that resembles a known name,
+ * such as `onMesage`, is an error. Any other may be the user's own, and is a warning.
  */
 import { ESTABLISHED, PROTOCOL_FIELDS } from "./protocol-fields.ts";
 import type { PartMistake, PartsCheck } from "./protocol-parts.ts";

@@ -2,9 +2,9 @@
  * Fault patterns for `random` faults, in which a node that took part in a decision crashes, or forgets it, before the
  * others learn of it.
  *
- * Each pattern gets a `Stage`: a phase of the run, the allowed kinds of fault, and the cluster. It divides the phase into
- * rounds, and returns the faults (`items`), or none if it cannot be used. `isWhole` keeps other faults out of the phase.
- * Times are in milliseconds. The order of the calls to `dice` decides which faults a seed produces.
+ * Each pattern gets a `Stage`: a phase of the run, the allowed kinds of fault, and the cluster. It divides the phase
+ * into rounds, and returns the faults (`items`), or none if it cannot be used. `isWhole` keeps other faults out of the
+ * phase. Times are in milliseconds. The order of the calls to `dice` decides which faults a seed produces.
  */
 import type { Dice } from "./dice.ts";
 import type { Plot, Stage } from "./gambit.ts";

@@ -7,8 +7,8 @@
  *     expect: [linearizable]       expect: { linearizable: true }
  *     converged: 2s                converged: { within: 2s }
  *
- * Short names of metrics become full ones too. New nodes keep the source position of what was written, for errors. After
- * any change the document `isOverridden`: its tree no longer matches the file's text.
+ * Short names of metrics become full ones too. New nodes keep the source position of what was written, for errors.
+ * After any change the document `isOverridden`: its tree no longer matches the file's text.
  */
 import { isMap, isScalar, isSeq, Pair, YAMLMap, type Node } from "yaml";
 import { fullMetricName } from "../../metrics/short-names.ts";
@@ -87,7 +87,8 @@ function expand(document: ScenarioDocument, pair: Pair | undefined, expansion: E
 function renameMetrics(document: ScenarioDocument, map: Node | null, isOverride: boolean): void {
   if (!isMap(map)) return;
   for (const { key, value } of map.items) {
-    // `convergence: true` is meant as a check, not a metric. It stays, so that the error for an unknown key names the check.
+    // `convergence: true` is meant as a check, not a metric. It stays, so that the error for an unknown key names the
+    // check.
     const isBoolean = isScalar(value) && typeof value.value === "boolean";
     if (!isScalar(key) || isBoolean) continue;
     const fullName = fullMetricName(String(key.value));

@@ -3,7 +3,8 @@
  *
  *     workload and faults end ── `after` ──→ final reads start ── `READING` ──→ the run may end
  *
- * `withFinal` adds them to a scenario that needs them, `checkFinal` validates them, and `finalConfig` builds their settings.
+ * `withFinal` adds them to a scenario that needs them, `checkFinal` validates them, and `finalConfig` builds their
+ * settings.
  */
 import { seconds } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";

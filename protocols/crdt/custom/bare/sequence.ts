@@ -45,7 +45,9 @@ export function sourcesOf(moves: readonly Move[]): number[] {
   return sources;
 }
 
-/** Most bugs need few elements and many merges. Some need a long history, as when the tag `n1:10` sorts before `n1:9`. */
+/**
+ * Most bugs need few elements and many merges. Some need a long history, as when the tag `n1:10` sorts before `n1:9`.
+ */
 const LENGTHS = [6, 6, 12, 12, 12, 20, 20, 20, 30, 30, 30, 30, 40, 40, 60, 60, 120];
 const RARE_LENGTH = 400;
 
@@ -127,7 +129,9 @@ function finalMerges(nodes: number, firstId: number): Move[] {
 const DOMAINS = [[1], [1, 2], [1, 2], [0, 1, 2], [1, 2, 10, 11], [0, 1, 2, 3, 4, 5, 6, 7]];
 const AMOUNTS = [[1], [1, 2, 3], [1, 2, 3], [1, 10, 1_000, 2_000_000_000]];
 
-/** Returns a function that samples the argument of an update. A sequence has unique values, or a domain to pick from. */
+/**
+ * Returns a function that samples the argument of an update. A sequence has unique values, or a domain to pick from.
+ */
 function argumentsFor({ spec }: Definition, random: SwarmRandom, mix: Mix): (f: string) => number {
   const unused = random.shuffle(Array.from({ length: mix.length }, (_, value) => value));
   const hasLargeDomain = random.chance(mix.length > 60 ? 0.5 : 0.1);
