@@ -1,8 +1,9 @@
 /**
  * Builds a complete protocol from a consensus algorithm, such as Raft, and the state machine that it replicates.
  *
- * Both declare things such as options, events, invariants and mutants. Tables and lists are combined, and for anything
- * else the machine's declaration wins. The machine's operations become the rules `isQuery`, `execute` and `query`.
+ * Both declare things such as options, events, invariants and mutants. Those are combined, as are the results of their
+ * `inspect`. For other fields, the machine's declaration wins. Its operations become the rules `isQuery`, `execute` and
+ * `query`.
  */
 import { withBaseChecks } from "../../sim/protocol/bundled.ts";
 import type { AnyProtocol, Value } from "../../sim/protocol.ts";

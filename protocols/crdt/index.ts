@@ -177,7 +177,7 @@ const protocolOf = (type: DataType): AnyProtocol =>
     },
   });
 
-/** Names that were added after the first release. A user's variant that already had one of them keeps its meaning. */
+/** Names that a later release added. A user's variant that already uses one of them keeps its own meaning. */
 const ADDED_NAMES = { options: ["forward", "replicaIds"], rules: ["dots"] };
 
 /** The protocols by name, such as `crdt-or-set`. */

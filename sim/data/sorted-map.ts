@@ -138,7 +138,7 @@ export class SortedMap<K extends number | string, V> extends Immutable {
     if (buffered !== undefined) {
       buffered.value = after;
     } else if (before !== undefined && this.size <= MAX_LOG_LENGTH) {
-      // An existing key of a small map is likely to be set again soon.
+      // In a small map, an existing key's new value is buffered: see `overwritten`.
       history.overwritten ??= new Map();
       history.overwritten.set(checkedKey, { value: after });
     } else {

@@ -2,7 +2,7 @@
  * Invariants about configurations, the log entries that list the cluster's members (dissertation §4).
  *
  * Each is checked when one of its `fields` changes on a node. It has nothing to check until the first membership
- * change, when a node starts to show the field `onceShown`. A `configurationIndex` of 0 means the initial
+ * change, when a node starts to show the field that `onceShown` names. A `configurationIndex` of 0 means the initial
  * configuration.
  */
 import type { Invariant, NodeId, View } from "../../../sim/protocol.ts";

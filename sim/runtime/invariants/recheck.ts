@@ -6,7 +6,7 @@
  * false even when it should be true. The recheck has two steps:
  *
  * 1. Evaluate again, with the **originals** of the collections that look as if they were only compared.
- * 2. If that changes the verdict, evaluate once more with **decoys**, which behave like the originals but equal nothing.
+ * 2. If that changes the verdict, evaluate once more with **decoys**, which look like the originals but equal nothing.
  *    The new verdict counts only if the decoys give the first verdict again. Otherwise the difference has another cause,
  *    such as an outer variable or `Array.isArray`.
  *

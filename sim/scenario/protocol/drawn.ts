@@ -100,7 +100,6 @@ function hasKind(value: unknown, kind: SettingKind): boolean {
 const isStringList = (value: unknown): value is string[] =>
   Array.isArray(value) && value.every((item) => typeof item === "string");
 
-/** Lists the settings in `drawn`, with their paths. */
 interface DrawnSetting {
   /** Such as `replicas.field`, whose name is `field`. */
   readonly path: string;
@@ -169,7 +168,7 @@ export function wrongDrawn(drawn: unknown): PartMistake[] {
 const checked = new WeakSet<Drawn>();
 
 /**
- * Throws an InputError if `drawn` names a field that no node shows. A `field` REQUIREMENTS be there from the start.
+ * Throws an InputError if `drawn` names a field that no node shows. A `field` must be there from the start.
  * Others may appear later, as a leader's do, so they are reported only if they look misspelt.
  */
 export function checkShown({ protocol, protocolName, deployment }: Scenario, show: () => readonly object[]): void {

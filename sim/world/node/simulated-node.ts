@@ -138,7 +138,7 @@ export class SimulatedNode extends Node implements Host {
 
   /** Returns the id of the crash's event. */
   protected crash(crash: Crash): number {
-    // A crash has a reason if the process ended by itself, or was stopped at a special moment.
+    // A fault's plain crash has no reason. An exit, a failed handler or an armed crash (`ambushes`) has one.
     const unpersistedFields = crash.reason === "" ? this.#runtime.actor.unsaved() : [];
     if (unpersistedFields.length > 0) this.lostChange ??= { timeNs: this.#world.now, fields: unpersistedFields };
     this.#interruptWork();
@@ -266,7 +266,7 @@ export class SimulatedNode extends Node implements Host {
     this.#world.schedule(restartAfterNs, { type: "supervise", step: "restart", node: this.index, fault, cause: event });
   }
 
-  /** A handler threw. A process's exit is ordinary, and anything else halts the node and violates its protocol. */
+  /** A handler threw. A process's exit is ordinary, and anything else halts the node and is a violation. */
   #onFailure(failure: HandlerFailure, cause: number): void {
     if (failure.restart === undefined) this.halt(failure, cause, (crash) => this.crash(crash));
     else this.#exit(failure.reason, failure.restart, this.#stoppedBy ?? -1, cause);

@@ -231,7 +231,7 @@ export class Supervisor implements Orchestrator {
     return true;
   }
 
-  /** Ends the run early, if it is a search or has its final reads, and no fault can start any more. */
+  /** The test has passed. A search, or a run that has its final reads, ends here unless a fault may still start. */
   conclude(): void {
     const isDecided = this.isSearching || this.hasFinalReads?.() === true;
     this.hasConcluded = isDecided && !this.#world.schedules.unstarted.some(mayStillStart);

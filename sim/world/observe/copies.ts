@@ -2,7 +2,7 @@
  * Tracks the data that one node stores, key by key, for a protocol that partitions its keys. Such replicas have converged
  * when each key has the same value on the nodes that the protocol's `holds` names for it.
  *
- * After each handler, `look` updates two results:
+ * Once the workload has ended, `look` updates two results after each handler:
  *
  * - `changes`: the keys whose values have changed;
  * - `isRearranged`: whether `holds` may now give other answers, as after a change of the ring. Calling it again for all

@@ -1,6 +1,7 @@
 /**
- * A short text that is equal for two nodes if their data is equal. The check for convergence needs one after every event,
- * and from one event to the next little of the data changes. So the text is updated, and not computed again.
+ * A short text that is equal for two nodes if their data is equal. Once the workload has ended, the check for
+ * convergence needs one after every event, and from one event to the next little of the data changes. So the text is
+ * updated, and not computed again.
  *
  * A small value's text is its canonical JSON. A large collection's text has its kind, its size and the sum of its
  * entries' digests, such as `{120 3048211 99120345`. A sum does not depend on the entries' order, and a changed entry is
@@ -18,6 +19,8 @@ import { Contents } from "./contents.ts";
 const SMALL = 32;
 const MOST_KNOWN_DIGESTS = 2 ** 17;
 
+const EMPTY_MAP = SortedMap.of<any, unknown>();
+const EMPTY_LOG = Log.of<unknown>();
 const EMPTY_RECORD = new RecordVersion(SortedMap.of(), 0);
 
 /** Two halves of 32 bits. */
@@ -77,7 +80,7 @@ export class Fingerprint {
   // An immutable collection lists its changes since the last value. If that was of another kind, the sum starts again.
 
   #ofMap(map: SortedMap<any, unknown>): string {
-    let last = SortedMap.of<any, unknown>();
+    let last = EMPTY_MAP;
     if (isLargeMap(this.#lastValue)) last = this.#lastValue;
     else this.#resetSum();
 
@@ -114,7 +117,7 @@ export class Fingerprint {
 
   #ofLog(log: Log<unknown>): string {
     // A log that has been compacted since then also starts again.
-    let last = Log.of<unknown>();
+    let last = EMPTY_LOG;
     if (isLargeLog(this.#lastValue) && this.#lastValue.base === log.base) last = this.#lastValue;
     else this.#resetSum();
 
