@@ -1,5 +1,10 @@
 /**
- * Checks whether all running nodes have the same state: as a whole, or key by key if not every node holds every key.
+ * Tracks whether all running nodes have the same state, for the convergence check. States are compared as text.
+ *
+ * - `WholeAgreement` compares entire states. It fits protocols in which every node stores everything.
+ * - `KeyAgreement` compares key by key, and only among a key's holders: the running nodes that should store it.
+ *
+ * Both are updated one node at a time, and nodes are identified by their number.
  */
 import { addTo } from "./lists.ts";
 
@@ -14,14 +19,15 @@ export interface Copies {
 }
 
 /** Tracks whether the nodes agree. A node that is down, or keeps no copy, has the state null. */
-export interface Agreement<Shown> {
+export interface Agreement<State> {
   readonly isReached: boolean;
   /** Updates a node's state, and returns whether that may affect the agreement. */
-  set(node: number, shown: Shown | null): boolean;
+  set(node: number, state: State | null): boolean;
   /** Names the nodes that agree, for a message. */
   whoAgrees(): string;
   /** The first key that differs, if keys are compared one by one. */
   readonly differingKey?: string | undefined;
+  /** How many keys differ. */
   readonly differingKeys?: number;
   /** There are keys, but no two running nodes hold the same one. */
   readonly isUnreplicated?: boolean;
@@ -52,59 +58,64 @@ export class WholeAgreement implements Agreement<string> {
 
   whoAgrees(): string {
     const running = this.#states.filter((state) => state !== null).length;
+    if (running === 1) return "the only running node";
     if (running === 2) return "both running nodes";
-    return running === 1 ? "the only running node" : `all ${running} running nodes`;
+    return `all ${running} running nodes`;
   }
 
   groups(names: readonly string[]): string {
-    return groupsOf(this.#states, names);
+    return describeGroups(this.#states, names);
   }
 }
 
-/** One key, indexed by node: its value's text (undefined if missing), and whether the node is a running holder. */
-interface Key {
+/** All copies of one key. The lists are indexed by node. */
+interface KeyCopies {
+  /** The text of the node's value, or undefined if it lacks the key. */
   readonly texts: (string | undefined)[];
+  /** Whether the node is running and should store the key. */
   readonly isHolder: boolean[];
   readonly isTombstone: boolean[];
+  /** The result of the last comparison of its holders. */
   differs: boolean;
 }
 
-/**
- * Compares the holders of each key, ignoring other nodes. A missing key differs, unless the others have a tombstone.
- */
+/** Compares a key again only when one of its values or holders changes, and keeps a count of the keys that differ. */
 export class KeyAgreement implements Agreement<Copies> {
-  readonly #keys = new Map<string, Key>();
-  /** The copies of each running node. */
+  readonly #keys = new Map<string, KeyCopies>();
+  /** By node: its latest copies, or null if it is down. */
   readonly #running: (Copies | null)[];
-  #differing = 0;
+  #differingKeys = 0;
 
   constructor(nodes: number) {
     this.#running = new Array<Copies | null>(nodes).fill(null);
   }
 
   get isReached(): boolean {
-    return this.#differing === 0 && this.#running.some((copies) => copies !== null);
+    return this.#differingKeys === 0 && this.#running.some((copies) => copies !== null);
   }
 
   set(node: number, copies: Copies | null): boolean {
     const wasRunning = this.#running[node] !== null;
+    const isRunning = copies !== null;
     this.#running[node] = copies;
-    if (copies === null && !wasRunning) return false;
-    let count = 0;
+    if (!isRunning && !wasRunning) return false;
+
+    let hasChangedValue = false;
     for (const [name, text, isTombstone = false] of copies?.changes ?? []) {
-      const key = this.#keys.get(name) ?? this.#add(name);
+      const key = this.#keys.get(name) ?? this.#addKey(name);
       key.texts[node] = text;
       key.isTombstone[node] = isTombstone;
-      this.#judge(key);
-      count += 1;
+      this.#compare(key);
+      hasChangedValue = true;
     }
-    const isRearranged = copies === null || !wasRunning || copies.isRearranged;
-    if (isRearranged) this.#rearrange(node, copies);
-    return isRearranged || count > 0;
+
+    const mayHoldOtherKeys = !isRunning || !wasRunning || copies.isRearranged;
+    if (mayHoldOtherKeys) this.#updateHolders(node, copies);
+    return mayHoldOtherKeys || hasChangedValue;
   }
 
-  #add(name: string): Key {
-    const key: Key = {
+  #addKey(name: string): KeyCopies {
+    const key: KeyCopies = {
       texts: this.#running.map(() => undefined),
       isHolder: this.#running.map((copies) => copies?.holds(name) === true),
       isTombstone: [],
@@ -114,23 +125,21 @@ export class KeyAgreement implements Agreement<Copies> {
     return key;
   }
 
-  #rearrange(node: number, copies: Copies | null): void {
+  /** Finds out again which keys this node should hold. */
+  #updateHolders(node: number, copies: Copies | null): void {
     for (const [name, key] of this.#keys) {
       const isHolder = copies?.holds(name) === true;
       if (key.isHolder[node] === isHolder) continue;
       key.isHolder[node] = isHolder;
-      this.#judge(key);
+      this.#compare(key);
     }
   }
 
-  #judge(key: Key): void {
-    const { texts, isHolder, isTombstone } = key;
-    const first = texts.findIndex((text, node) => isHolder[node] === true && text !== undefined);
-    const agrees = (text: string | undefined): boolean =>
-      text === texts[first] || (text === undefined && isTombstone[first] === true);
-    const differs = texts.some((text, node) => isHolder[node] === true && !agrees(text));
-    this.#differing += Number(differs) - Number(key.differs);
+  #compare(key: KeyCopies): void {
+    const differs = holdersDiffer(key);
+    if (differs === key.differs) return;
     key.differs = differs;
+    this.#differingKeys += differs ? 1 : -1;
   }
 
   whoAgrees(): string {
@@ -138,50 +147,75 @@ export class KeyAgreement implements Agreement<Copies> {
   }
 
   get isUnreplicated(): boolean {
-    for (const { isHolder } of this.#keys.values()) if (isHolder.filter(Boolean).length > 1) return false;
+    for (const key of this.#keys.values()) {
+      if (isReplicated(key)) return false;
+    }
     return this.#keys.size > 0;
   }
 
   get hasUnreplicatedKey(): boolean {
-    return [...this.#keys.values()].some(
-      ({ texts, isHolder }) => isHolder.filter(Boolean).length < 2 && texts.some((text) => text !== undefined),
-    );
+    for (const key of this.#keys.values()) {
+      const exists = key.texts.some((text) => text !== undefined);
+      if (exists && !isReplicated(key)) return true;
+    }
+    return false;
   }
 
   get differingKeys(): number {
-    return this.#differing;
+    return this.#differingKeys;
   }
 
   get differingKey(): string | undefined {
-    return [...this.#keys].flatMap(([name, { differs }]) => (differs ? [name] : [])).sort()[0];
+    const names: string[] = [];
+    for (const [name, key] of this.#keys) {
+      if (key.differs) names.push(name);
+    }
+    return names.sort()[0];
   }
 
-  /** Describes the first key that differs, with the nodes grouped by their values. */
+  /** Describes the first key that differs, such as `k1 (n1, n2 | n3; missing on n3), and 2 more`. */
   groups(names: readonly string[]): string {
-    const name = this.differingKey!;
-    const { texts, isHolder } = this.#keys.get(name)!;
-    const shown = texts.map((text, node) => (isHolder[node] === true ? (text ?? "") : null));
-    const lacking = names.filter((_, node) => shown[node] === "");
-    const others = this.#differing === 1 ? "" : `, and ${this.#differing - 1} more`;
-    return `${name} (${groupsOf(shown, names)}${lacking.length === 0 ? "" : `; missing on ${lacking.join(", ")}`})${others}`;
+    const keyName = this.differingKey!;
+    const { texts, isHolder } = this.#keys.get(keyName)!;
+    const states = texts.map((text, node) => (isHolder[node] === true ? (text ?? MISSING) : null));
+
+    const lacking = names.filter((_, node) => states[node] === MISSING);
+    const missingOn = lacking.length === 0 ? "" : `; missing on ${lacking.join(", ")}`;
+    const otherKeys = this.#differingKeys === 1 ? "" : `, and ${this.#differingKeys - 1} more`;
+    return `${keyName} (${describeGroups(states, names)}${missingOn})${otherKeys}`;
   }
 }
 
-function groupsOf(states: readonly (string | null)[], names: readonly string[]): string {
-  const groups = new Map<string, string[]>();
-  states.forEach((state, node) => {
-    if (state !== null) addTo(groups, state, names[node]!);
-  });
-  return few(
-    [...groups.values()].map((group) => few(group, ", ")),
-    " | ",
-  );
+/** Stands for the text of a holder that lacks the key. */
+const MISSING = "";
+
+const isReplicated = ({ isHolder }: KeyCopies): boolean => isHolder.filter(Boolean).length >= 2;
+
+/** Compares each holder with the first one that has the key. Lacking the key is the same as having a tombstone. */
+function holdersDiffer({ texts, isHolder, isTombstone }: KeyCopies): boolean {
+  const reference = texts.findIndex((text, node) => isHolder[node] === true && text !== undefined);
+  const isDeleted = isTombstone[reference] === true;
+  const agrees = (text: string | undefined): boolean => text === texts[reference] || (text === undefined && isDeleted);
+  return texts.some((text, node) => isHolder[node] === true && !agrees(text));
 }
 
-/** The maximum number of nodes that one line names. */
-const MOST_NAMED = 20;
+/** Lists the nodes grouped by state, such as `n1, n2 | n3`. Nodes whose state is null are left out. */
+function describeGroups(states: readonly (string | null)[], names: readonly string[]): string {
+  const namesByState = new Map<string, string[]>();
+  states.forEach((state, node) => {
+    if (state !== null) addTo(namesByState, state, names[node]!);
+  });
 
-function few(names: readonly string[], between: string): string {
-  const left = names.length - MOST_NAMED;
-  return left <= 1 ? names.join(between) : `${names.slice(0, MOST_NAMED).join(between)}${between}${left} more`;
+  const groups = [...namesByState.values()].map((group) => joinAbridged(group, ", "));
+  return joinAbridged(groups, " | ");
+}
+
+/** The number of items that an abridged list shows. */
+const MAX_LISTED = 20;
+
+/** Ends a long list with "5 more". It never says "1 more", but shows that item. */
+function joinAbridged(items: readonly string[], separator: string): string {
+  const omitted = items.length - MAX_LISTED;
+  if (omitted <= 1) return items.join(separator);
+  return [...items.slice(0, MAX_LISTED), `${omitted} more`].join(separator);
 }

@@ -1,77 +1,118 @@
-/** The operations on one set, list or multi-value register, indexed by element. Elements are their `valueText`. */
+/**
+ * An index of the operations on one replicated collection: a set, a list, or a multi-value register ("siblings").
+ * The checks of final values and of sessions use it to look up what added an element, what removed it, and what read
+ * it.
+ *
+ * An element is identified by the `valueText` of its value. A "put" is an update that adds one:
+ *
+ *     operation            puts    removes, if it saw them
+ *     add v, append v      v
+ *     remove v                     v
+ *     write v              v       all elements
+ *     replace [seen, v]    v       the elements of `seen`
+ *     delete seen                  the elements of `seen`
+ *     delete                       all elements
+ */
 import type { Operation } from "../history.ts";
 import { addTo } from "../lists.ts";
 import { type Collection, type Model, valueText } from "../models/model.ts";
 import { shown } from "../words.ts";
 import { type Follows, timesReceived } from "./visibility.ts";
 
-const PUTS = ["add", "append", "write", "replace"];
+const PUT_FUNCTIONS = ["add", "append", "write", "replace"];
+
+/** The input of a `replace`. */
+type Replacement = readonly [seen: readonly unknown[] | null, value: unknown];
 
 export class Elements {
   readonly kind: Collection;
-  /** Empty for a list, whose initial entries are skipped in each read instead. */
+  /** The elements that it starts with. Empty for a list, whose initial entries are skipped in each read instead. */
   readonly initial: ReadonlySet<string>;
-  /** The updates that put each element in. */
+  /** By element: the updates that add it. */
   readonly puts = new Map<string, Operation[]>();
   readonly updates: Operation[] = [];
+  /** By element: the updates that name it for removal. */
   readonly #removers = new Map<string, Operation[]>();
-  /** In a multi-value register, a `write` or a `delete` without a list removes every value that it sees. */
+  /** The updates that remove every element that they see. */
   readonly #overwrites: Operation[] = [];
-  readonly #reads: Operation[] = [];
+  readonly #successfulReads: Operation[] = [];
+  /** By element: its value, for messages. */
   readonly #values = new Map<string, unknown>();
-  readonly #found = new Map<Operation, ReadonlyMap<string, number>>();
-  readonly #skipped: number;
+  readonly #foundByCache = new Map<Operation, ReadonlyMap<string, number>>();
+  /** The number of entries that a list starts with. */
+  readonly #initialLength: number;
   readonly #follows: Follows;
 
-  constructor(part: readonly Operation[], model: Model, follows: Follows) {
+  /** `follows` decides whether an operation certainly saw an earlier one. */
+  constructor(operations: readonly Operation[], model: Model, follows: Follows) {
     this.kind = model.collection!;
     this.#follows = follows;
-    const initial = model.specify(part).initial as readonly string[];
-    this.initial = new Set(this.kind === "list" ? [] : initial);
-    this.#skipped = this.kind === "list" ? initial.length : 0;
-    for (const operation of part) {
-      const put = this.putBy(operation);
-      if (put !== undefined) addTo(this.puts, put, operation);
-      if (operation.f === "write" || (operation.f === "delete" && !Array.isArray(operation.input)))
-        this.#overwrites.push(operation);
-      for (const element of this.#named(operation)) addTo(this.#removers, element, operation);
-      if (isUpdate(operation)) this.updates.push(operation);
-      else if (operation.outcome === "ok") this.#reads.push(operation);
-    }
+
+    const initial = model.specify(operations).initial as readonly string[];
+    const isList = this.kind === "list";
+    this.initial = new Set(isList ? [] : initial);
+    this.#initialLength = isList ? initial.length : 0;
+
+    for (const operation of operations) this.#index(operation);
   }
 
+  #index(operation: Operation): void {
+    const added = this.putBy(operation);
+    if (added !== undefined) addTo(this.puts, added, operation);
+
+    if (removesEverything(operation)) this.#overwrites.push(operation);
+    for (const value of valuesRemovedBy(operation)) addTo(this.#removers, this.#elementOf(value), operation);
+
+    if (isUpdate(operation)) this.updates.push(operation);
+    else if (operation.outcome === "ok") this.#successfulReads.push(operation);
+  }
+
+  /** The element that an operation adds, if it is a put. */
   putBy({ f, input }: Operation): string | undefined {
-    if (!PUTS.includes(f)) return undefined;
-    return this.#textOf(f === "replace" ? (input as readonly unknown[])[1] : input);
+    if (!PUT_FUNCTIONS.includes(f)) return undefined;
+    const value = f === "replace" ? (input as Replacement)[1] : input;
+    return this.#elementOf(value);
   }
 
   putsOf(element: string): readonly Operation[] {
     return this.puts.get(element) ?? [];
   }
 
-  /** The updates that take the element out if they see it. */
+  /** The updates that remove the element if they see it. */
   removersOf(element: string): readonly Operation[] {
-    const named = this.#removers.get(element) ?? [];
-    return this.#overwrites.length === 0 ? named : [...named, ...this.#overwrites];
+    const removers = this.#removers.get(element) ?? [];
+    return this.#overwrites.length === 0 ? removers : [...removers, ...this.#overwrites];
   }
 
   /** The elements that a read returned, in order, with repeats. */
   listedBy(read: Operation): string[] {
     const { f, input, output } = read;
-    if (f === "contains") return output === true ? [this.#textOf(input)] : [];
-    if (this.isWhole(read)) return (output as unknown[]).slice(this.#skipped).map((value) => this.#textOf(value));
-    return f === "read" && output !== null && (input as number) >= this.#skipped ? [this.#textOf(output)] : [];
+    if (f === "contains") return output === true ? [this.#elementOf(input)] : [];
+
+    if (this.isWhole(read)) {
+      const values = (output as unknown[]).slice(this.#initialLength);
+      return values.map((value) => this.#elementOf(value));
+    }
+
+    // A list's `read` with an input returns the entry at that position.
+    const isAppendedEntry = f === "read" && output !== null && (input as number) >= this.#initialLength;
+    return isAppendedEntry ? [this.#elementOf(output)] : [];
   }
 
-  /** The same, each with its last position. */
+  /** The elements that a read returned, each with its last position in `listedBy`. */
   foundBy(read: Operation): ReadonlyMap<string, number> {
-    const found = this.#found.get(read) ?? new Map(this.listedBy(read).map((element, at) => [element, at]));
-    this.#found.set(read, found);
-    return found;
+    let positions = this.#foundByCache.get(read);
+    if (positions === undefined) {
+      positions = new Map(this.listedBy(read).map((element, position) => [element, position]));
+      this.#foundByCache.set(read, positions);
+    }
+    return positions;
   }
 
+  /** Whether the operation reads the entire collection. */
   isWhole({ f, input }: Operation): boolean {
-    return f === "read" && (this.kind !== "list" || (input ?? null) === null);
+    const readsOnePosition = this.kind === "list" && input !== undefined && input !== null;
+    return f === "read" && !readsOnePosition;
   }
 
   /** Whether the read shows that the element is absent. */
@@ -80,37 +121,57 @@ export class Elements {
     return this.isWhole(read) && !this.foundBy(read).has(element);
   }
 
-  /** The proof that `update` saw `put`: the put itself, or a read that no other put explains. */
+  /**
+   * The operation which proves that `update` saw `put`, or undefined if the history does not prove it. It is the put
+   * itself, or a read before the update that returned the element when no other put can have added it.
+   */
   proofOfSight(put: Operation, update: Operation): Operation | undefined {
-    // The other copy of a retried add has a tag of its own. A `replace` names values, so it covers all copies.
-    const namesValues = update.f === "replace" || (update.f === "delete" && Array.isArray(update.input));
-    if (timesReceived(put) > 1 && this.kind !== "two-phase set" && !namesValues) return undefined;
+    const isTwoPhase = this.kind === "two-phase set";
+    const listsSeenValues = update.f === "replace" || (update.f === "delete" && Array.isArray(update.input));
+
+    // Each copy of a retried add has its own tag, so the update may have missed one. A list of values covers all
+    // copies.
+    const mayHaveMissedCopy = timesReceived(put) > 1 && !isTwoPhase && !listsSeenValues;
+    if (mayHaveMissedCopy) return undefined;
     if (this.#follows(put, update)) return put;
+
+    // Otherwise the update's client must have seen the element, and the element must have come from this put.
     const element = this.putBy(put)!;
     if (this.initial.has(element)) return undefined;
-    const rival = this.kind === "two-phase set" ? undefined : this.putsOf(element).find((other) => other !== put);
-    if (namesValues && update.notes?.servedBy === undefined && rival === undefined) return put;
-    return this.#reads.find(
-      (one) =>
-        this.#follows(one, update) && one.returned < (rival?.invoked ?? Infinity) && this.foundBy(one).has(element),
+    const otherPut = isTwoPhase ? undefined : this.putsOf(element).find((other) => other !== put);
+    const isReplicaUnknown = update.notes?.servedBy === undefined;
+    if (listsSeenValues && isReplicaUnknown && otherPut === undefined) return put;
+
+    const otherPutBegan = otherPut?.invoked ?? Infinity;
+    return this.#successfulReads.find(
+      (read) => this.#follows(read, update) && read.returned < otherPutBegan && this.foundBy(read).has(element),
     );
   }
 
+  /** The element as a message shows it. */
   shown(element: string): string {
-    return this.#values.has(element) ? shown(this.#values.get(element)) : element.replace(/^"(.*)/s, '"$1"');
+    if (this.#values.has(element)) return shown(this.#values.get(element));
+    // Only its text is known, and the `valueText` of a string has no closing quote.
+    return element.replace(/^"(.*)/s, '"$1"');
   }
 
-  #named({ f, input }: Operation): string[] {
-    if (f === "delete") return Array.isArray(input) ? input.map((value) => this.#textOf(value)) : [];
-    const values = f === "remove" ? [input] : f === "replace" ? ((input as [unknown[] | null])[0] ?? []) : [];
-    return values.map((value) => this.#textOf(value));
-  }
-
-  #textOf(value: unknown): string {
-    const text = valueText(value);
-    this.#values.set(text, value);
-    return text;
+  /** Also remembers the value, for `shown`. */
+  #elementOf(value: unknown): string {
+    const element = valueText(value);
+    this.#values.set(element, value);
+    return element;
   }
 }
 
-export const isUpdate = ({ f }: Operation): boolean => f === "remove" || f === "delete" || PUTS.includes(f);
+export const isUpdate = ({ f }: Operation): boolean => f === "remove" || f === "delete" || PUT_FUNCTIONS.includes(f);
+
+const removesEverything = ({ f, input }: Operation): boolean =>
+  f === "write" || (f === "delete" && !Array.isArray(input));
+
+/** The values that an operation's input names for removal. */
+function valuesRemovedBy({ f, input }: Operation): readonly unknown[] {
+  if (f === "remove") return [input];
+  if (f === "replace") return (input as Replacement)[0] ?? [];
+  if (f === "delete" && Array.isArray(input)) return input;
+  return [];
+}
