@@ -2,7 +2,7 @@
  * Folds the periods in which a node lacked an acknowledged write into its lag and its catch-up times. A period is added
  * when it ends, so a write that turns out to be lost never counts for the nodes that did not get it.
  */
-import type { Moment, Version, Write } from "./writes.ts";
+import type { CopyChange, Version, Write } from "./writes.ts";
 
 export type Holds = (version: Version) => boolean;
 
@@ -42,7 +42,7 @@ export class Backlog {
     this.#ends.push({ atNs, behind: new Uint32Array(nodes), caughtUpNs: new Float64Array(nodes).fill(atNs) });
   }
 
-  drop({ position }: Write, { node, timeNs }: Moment): void {
+  drop({ position }: Write, { node, timeNs }: CopyChange): void {
     const times = (this.#dropped[node] ??= []);
     while (times.length <= position) times.push(0);
     times[position] = timeNs;
@@ -58,7 +58,7 @@ export class Backlog {
   }
 
   /** A node has gained or lost a version. It covers a write as long as it holds any of that write's versions. */
-  change(version: Version, before: Holds, after: Holds, at: Moment): void {
+  change(version: Version, before: Holds, after: Holds, at: CopyChange): void {
     for (const write of version.writes) {
       if (write.ack === Infinity) continue;
       const held = write.versions.find(after);

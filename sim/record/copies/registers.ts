@@ -1,94 +1,100 @@
-/** Last-write-wins registers. A node's frontier is its map, and it covers every version up to the one that it holds. */
+/**
+ * Follows which version of each key the nodes of a last-write-wins store hold, to find lost writes, conflicts and lag.
+ *
+ * Each key is a `Register`, which ranks its versions in the order in which they win. A node that holds a version
+ * "covers" that version's write, and every write that was acknowledged with a lower rank. So when a node moves from
+ * rank 2 to rank 5, it gains the writes of ranks 3 to 5. When a crash takes it back to rank 2, it loses them again.
+ *
+ * A node keeps its keys in named maps, called places. A place can hold hints: writes that are kept for another node.
+ * A hint prevents a loss, but covers nothing, because reads do not see it.
+ *
+ * `CopyRecord` reports each write's progress (`invoke` to `acknowledge`), and each node's places (`read`).
+ */
 import { SortedMap } from "../../data/sorted-map.ts";
 import type { RegisterCopy } from "../../protocol/copies.ts";
-import type { UndoCause } from "./notes.ts";
-import { acknowledgedVersion, lastHeir, Register, versionsOf, type ClockReading, type Stamped } from "./register.ts";
+import { findConflicts, type Conflicts, type WriteRoute } from "./register-conflicts.ts";
+import {
+  acknowledgedVersion,
+  lastSuccessor,
+  Register,
+  versionsOf,
+  type ClockReading,
+  type RankedVersion,
+} from "./register.ts";
 import type { CopyStore, GoneWrite, Holding, StoreContext } from "./store.ts";
-import { identityOf, type Moment, type Write } from "./writes.ts";
+import { identityOf, type CopyChange, type Write } from "./writes.ts";
 
-/** Where a write's messages went. */
-interface Route {
-  readonly invokedNs: number;
-  readonly client: ClockReading;
-  /** The node that last received its request. */
-  coordinator: ClockReading | undefined;
-  /** The event that sent its first successful reply. */
-  replied: number;
-  /** The versions of other writes that nodes held after handling it. */
-  readonly met: Stamped[];
-}
-
-export interface Conflicts {
-  /** Each with the write that a node preferred to it, if one did. */
-  readonly discarded: Map<Write, Write | undefined>;
-  readonly undone: Map<Write, UndoCause>;
-}
-
-const covers = (held: Stamped | undefined, write: Write): boolean =>
-  held !== undefined && (held.writes.includes(write) || held.rank > (acknowledgedVersion(write)?.rank ?? Infinity));
-
-function holdingOf(held: Stamped | undefined, write: Write): Holding {
-  if (held?.writes.includes(write)) return "own";
-  const isNewer = covers(held, write) || versionsOf(write).every(({ rank }) => rank < (held?.rank ?? -1));
-  return isNewer ? "newer" : "none";
-}
+/** What a node holds of one key. Undefined if it lacks the key. */
+type Held = RankedVersion | undefined;
 
 export class RegisterStore implements CopyStore<RegisterCopy> {
   /** A running node replaced a version with one that should lose to it. */
   hasOtherOrder = false;
   readonly #context: StoreContext;
+  /** By key. */
   readonly #registers = new Map<string, Register>();
-  /** By node and name. */
+  /** By node and name: each place as it was last read. */
   readonly #places: Map<string, RegisterCopy | undefined>[];
-  /** Replicas usually share their items, so most need no search. */
-  readonly #byItem = new WeakMap<object, Stamped>();
+  /** By an item of a place's map. Replicas usually share their items, so most need no search. */
+  readonly #versionsByItem = new WeakMap<object, RankedVersion>();
   #hasHints = false;
-  readonly #routes = new Map<Write, Route>();
+  readonly #routes = new Map<Write, WriteRoute>();
 
   constructor(context: StoreContext) {
     this.#context = context;
     this.#places = context.downtimes.map(() => new Map());
   }
 
+  /** Finds or adds a key's register. */
   register(key: string): Register {
     let register = this.#registers.get(key);
-    if (register === undefined) this.#registers.set(key, (register = new Register(key)));
+    if (register === undefined) {
+      register = new Register(key);
+      this.#registers.set(key, register);
+    }
     return register;
   }
 
+  // The progress of a write.
+
   invoke(write: Write, invokedNs: number): void {
     const client = this.#clockOf(write.client);
-    this.#routes.set(write, { invokedNs, client, coordinator: undefined, replied: Infinity, met: [] });
+    this.#routes.set(write, { invokedNs, client, coordinator: undefined, replied: Infinity, encountered: [] });
     this.register(write.key).writes.push(write);
   }
 
+  /** The node has received the client's request. */
   request(write: Write, node: number): void {
     this.#routes.get(write)!.coordinator = this.#clockOf(node);
   }
 
   /** The node has handled one of the write's messages. */
   visit(write: Write, node: number): void {
-    const held = this.#held(node, write.key);
-    const { met } = this.#routes.get(write)!;
-    if (held !== undefined && !held.writes.includes(write) && !met.includes(held)) met.push(held);
+    const held = this.#heldBy(node, write.key);
+    if (held === undefined || held.writes.includes(write)) return;
+
+    const { encountered } = this.#routes.get(write)!;
+    if (!encountered.includes(held)) encountered.push(held);
   }
 
+  /** A node has sent a successful reply. */
   reply(write: Write, event: number): void {
     const route = this.#routes.get(write)!;
     route.replied = Math.min(route.replied, event);
   }
 
-  /** Without a timestamp in its reply, a write that no node stored ranks just below the version that it met. */
-  acknowledge(write: Write, replied: number | undefined): void {
-    const { met, coordinator } = this.#routes.get(write)!;
-    const timestamp = replied ?? (versionsOf(write).at(-1) ?? met.at(-1))?.timestamp;
+  /** The client has received the reply. This decides which version the reply stands for. */
+  acknowledge(write: Write, timestampInReply: number | undefined): void {
+    const { encountered, coordinator } = this.#routes.get(write)!;
+    // Without a timestamp in its reply, a write that no node stored ranks just below the version that it encountered.
+    const timestamp = timestampInReply ?? (versionsOf(write).at(-1) ?? encountered.at(-1))?.timestamp;
     if (timestamp === undefined) return;
-    const version =
-      versionsOf(write).findLast((own) => own.timestamp === timestamp) ??
-      this.register(write.key).version(write.value, timestamp);
+
+    const known = versionsOf(write).findLast((candidate) => candidate.timestamp === timestamp);
+    const version = known ?? this.register(write.key).version(write.value, timestamp);
     version.attribute(write);
     version.coordinator ??= coordinator;
-    if (version.bornAt === undefined) version.heir = met.find(({ rank }) => rank > version.rank);
+    if (version.firstHeldAt === undefined) version.successor = encountered.find(({ rank }) => rank > version.rank);
     version.acknowledged = version.acknowledged.concat(write);
   }
 
@@ -96,64 +102,87 @@ export class RegisterStore implements CopyStore<RegisterCopy> {
     return { endpoint, skewNs: this.#context.skewOf(endpoint) };
   }
 
-  read(name: string, place: RegisterCopy | undefined, at: Moment): void {
-    const earlier = this.#places[at.node]!.get(name);
-    if (place?.registers === earlier?.registers) return;
-    const known = (place ?? earlier)!;
+  // Changes to what the nodes hold.
+
+  /** Compares a place of `at.node` with its previous state. `place` is undefined if the node no longer has it. */
+  read(name: string, place: RegisterCopy | undefined, at: CopyChange): void {
+    const previous = this.#places[at.node]!.get(name);
+    if (place?.registers === previous?.registers) return;
     this.#places[at.node]!.set(name, place);
-    const changes = (place?.registers ?? SortedMap.of()).changes(earlier?.registers ?? SortedMap.of());
-    for (const { key, before, after } of changes) {
-      const from = this.#versionOf(known, key, before);
-      const to = this.#versionOf(known, key, after);
-      if (to !== undefined && to.bornAt === undefined) this.#identify(to, at);
+
+    const latest = (place ?? previous)!;
+    const oldItems = previous?.registers ?? SortedMap.of();
+    const newItems = place?.registers ?? SortedMap.of();
+    for (const { key, before, after } of newItems.changes(oldItems)) {
+      const from = this.#versionOfItem(latest, key, before);
+      const to = this.#versionOfItem(latest, key, after);
+      if (to !== undefined && to.firstHeldAt === undefined) this.#onFirstHeld(to, at);
       if (from === to) continue;
-      this.#hasHints ||= known.isHint === true;
-      if (known.isHint === true) this.#move(from, to, at);
-      else this.#store(from, to, at);
+
+      if (latest.isHint === true) {
+        this.#hasHints = true;
+        moveHolder(from, to, at);
+      } else {
+        this.#onStoredChange(from, to, at);
+      }
     }
   }
 
-  #versionOf({ versionOf, isHint }: RegisterCopy, slot: string, item: object | undefined): Stamped | undefined {
+  /** The version that an item of the place's map stands for. The item's key can differ from `mapKey`. */
+  #versionOfItem({ versionOf, isHint }: RegisterCopy, mapKey: string, item: object | undefined): Held {
     if (item === undefined) return undefined;
-    const known = this.#byItem.get(item);
-    if (known !== undefined && (isHint === true || known.register.key === slot)) return known;
-    const { key = slot, value, timestamp, tiebreak } = versionOf(item);
-    if (!Number.isFinite(timestamp) || value === undefined)
+    const cached = this.#versionsByItem.get(item);
+    if (cached !== undefined && (isHint === true || cached.register.key === mapKey)) return cached;
+
+    const { key = mapKey, value, timestamp, tiebreak } = versionOf(item);
+    if (!Number.isFinite(timestamp) || value === undefined) {
       throw new Error("`versionOf` must return a `value` and a numeric `timestamp`");
+    }
+
     const version = this.register(key).version(identityOf(value), timestamp, tiebreak);
-    if (Object(item) === item) this.#byItem.set(item, version);
+    const canBeWeakKey = Object(item) === item;
+    if (canBeWeakKey) this.#versionsByItem.set(item, version);
     return version;
   }
 
-  #identify(version: Stamped, at: Moment): void {
-    version.bornAt = at;
+  /** Attributes a new version to its write, unless several writes in progress fit it and none caused the handler. */
+  #onFirstHeld(version: RankedVersion, at: CopyChange): void {
+    version.firstHeldAt = at;
+    if (version.writes.length > 0) return;
+
     const { key } = version.register;
+    const candidates = this.#context.writes.sourcesOf(key, version.value, at);
     // A register that holds a whole set has another value than the request that changed it.
-    const update = at.cause?.key === key && ["add", "remove"].includes(at.cause.f) ? at.cause : undefined;
-    const [write = update, other] = this.#context.writes.sourcesOf(key, version.value, at);
-    if (version.writes.length > 0 || write === undefined || (other !== undefined && write !== at.cause)) return;
+    const isSetUpdate = at.cause?.key === key && (at.cause.f === "add" || at.cause.f === "remove");
+    const write = candidates[0] ?? (isSetUpdate ? at.cause : undefined);
+    const isAmbiguous = candidates.length > 1 && write !== at.cause;
+    if (write === undefined || isAmbiguous) return;
+
     version.attribute(write);
     version.coordinator = this.#routes.get(write)!.coordinator;
   }
 
-  #move(from: Stamped | undefined, to: Stamped | undefined, at: Moment): void {
-    if (to !== undefined) to.holders += 1;
-    from?.release(at, "dropped");
-    if (from !== undefined && !at.crash && (to?.rank ?? -1) < from.rank) from.register.lastDrop = at.event;
-  }
-
-  #store(before: Stamped | undefined, to: Stamped | undefined, at: Moment): void {
+  /** A key has changed in a place that reads can see. */
+  #onStoredChange(before: Held, to: Held, at: CopyChange): void {
     const { register } = (before ?? to)!;
-    if (to === undefined && before!.value === null && !at.crash)
-      return void (register.purged ??= new Map()).set(at.node, before);
+
+    // A node that purges a tombstone still counts as its holder, until it stores the key again.
+    const purgesTombstone = to === undefined && before!.value === null && !at.crash;
+    if (purgesTombstone) {
+      register.purged ??= new Map();
+      register.purged.set(at.node, before!);
+      return;
+    }
     const from = before ?? register.purged?.get(at.node);
     register.purged?.delete(at.node);
-    this.#move(from, to, at);
+
+    moveHolder(from, to, at);
     if (from !== undefined && to !== undefined && !at.crash) {
-      if (to.rank > from.rank) this.#replace(from, to, at);
-      else this.hasOtherOrder ||= before !== undefined;
+      if (to.rank > from.rank) this.#onReplaced(from, to, at);
+      else if (before !== undefined) this.hasOtherOrder = true;
     }
     if (to !== undefined) to.isStored = true;
+
     this.#context.onFrontier?.(register.key, {
       ...at,
       writes: to?.writes ?? [],
@@ -162,67 +191,88 @@ export class RegisterStore implements CopyStore<RegisterCopy> {
     if (this.#context.stored !== undefined) this.#updateBacklog(register, from, to, at);
   }
 
-  #replace(from: Stamped, to: Stamped, { event }: Moment): void {
+  /** A running node has replaced a version with a higher one. This decides whether the new write had seen the old. */
+  #onReplaced(from: RankedVersion, to: RankedVersion, { event }: CopyChange): void {
+    from.successor ??= to;
+
     const write = to.writes[0];
-    from.heir ??= to;
-    if (from.isOverwritten || (write !== undefined && from.writes.includes(write))) return;
+    const isSameWrite = write !== undefined && from.writes.includes(write);
+    if (from.isOverwritten || isSameWrite) return;
     from.replacedBy ??= to;
+
     // Overlapping quorums order two writes that are not concurrent, even if the coordinator's own replica lags.
-    const isOrderedByQuorum =
-      write !== undefined &&
-      event < write.ack &&
-      event < this.#routes.get(write)!.replied &&
-      from.writes.some(({ ack }) => ack < write.id);
-    from.isOverwritten = !to.isStored || isOrderedByQuorum;
+    const isBeforeReply = write !== undefined && event < write.ack && event < this.#routes.get(write)!.replied;
+    const isOrderedByQuorum = isBeforeReply && from.writes.some(({ ack }) => ack < write.id);
+    const isFirstNodeToStore = !to.isStored;
+    from.isOverwritten = isFirstNodeToStore || isOrderedByQuorum;
   }
 
-  #updateBacklog(register: Register, from: Stamped | undefined, to: Stamped | undefined, at: Moment): void {
-    const { stored, lastCrash } = this.#context;
-    const low = Math.min(from?.rank ?? 0, to?.rank ?? 0);
-    const high = Math.max(from?.rank ?? 0, to?.rank ?? 0);
-    for (let rank = low; rank <= high; rank += 1) {
+  /** Reports each acknowledged write between the two ranks that the node has begun or ceased to cover. */
+  #updateBacklog(register: Register, from: Held, to: Held, at: CopyChange): void {
+    const backlog = this.#context.stored!;
+    const lowRank = Math.min(from?.rank ?? 0, to?.rank ?? 0);
+    const highRank = Math.max(from?.rank ?? 0, to?.rank ?? 0);
+
+    for (let rank = lowRank; rank <= highRank; rank += 1) {
       const version = register.versions[rank]!;
       for (const write of version.writes) {
         if (write.ack === Infinity) continue;
         const isCovered = covers(to, write);
         if (isCovered === covers(from, write)) continue;
-        if (write.versions.length > 1 && versionsOf(write).some((one) => low <= one.rank && one.rank < rank)) continue;
-        // A version that is newer than a crash covers the writes that the crash erased, too.
-        const mayBeLost =
-          version !== to && Math.max(lastCrash, register.lastDrop) > write.id && !this.#isHeld(lastHeir(version));
-        if (isCovered) stored!.gain(write, at.node, at.timeNs, mayBeLost);
-        else stored!.drop(write, at);
+        // A retried write has several versions, and is reported only at the first one in this range.
+        if (hasVersionBetween(write, lowRank, rank)) continue;
+
+        const mayBeLost = version !== to && this.#mayBeErased(write, version);
+        if (isCovered) backlog.gain(write, at.node, at.timeNs, mayBeLost);
+        else backlog.drop(write, at);
       }
     }
   }
 
-  /** Whether a running node certainly has it. */
-  #isHeld({ holders, bornAt, releasedAt }: Stamped): boolean {
-    if (holders > this.#context.unreadNodes) return true;
-    return bornAt !== undefined && releasedAt === undefined && this.#context.isUp(bornAt.node);
+  /**
+   * A version that is newer than a crash also covers the writes that the crash erased, so cover does not prove
+   * survival.
+   */
+  #mayBeErased(write: Write, version: RankedVersion): boolean {
+    const lastPossibleErasure = Math.max(this.#context.lastCrash, version.register.lastDrop);
+    return lastPossibleErasure > write.id && !this.#isOnRunningNode(lastSuccessor(version));
   }
 
-  #held(node: number, key: string): Stamped | undefined {
+  /** Whether that is certain. A node that crashed still counts in `holders` until it shows what it kept. */
+  #isOnRunningNode({ holders, firstHeldAt, releasedAt }: RankedVersion): boolean {
+    if (holders > this.#context.unreadNodes) return true;
+    return firstHeldAt !== undefined && releasedAt === undefined && this.#context.isUp(firstHeldAt.node);
+  }
+
+  // Queries.
+
+  /** Hints do not count, but a purged tombstone does. */
+  #heldBy(node: number, key: string): Held {
     for (const place of this.#places[node]!.values()) {
-      const held = place && !place.isHint ? this.#versionOf(place, key, place.registers.get(key)) : undefined;
+      if (!place || place.isHint) continue;
+      const held = this.#versionOfItem(place, key, place.registers.get(key));
       if (held !== undefined) return held;
     }
     return this.#registers.get(key)?.purged?.get(node);
   }
 
   covers(node: number, write: Write): boolean {
-    return covers(this.#held(node, write.key), write);
+    return covers(this.#heldBy(node, write.key), write);
   }
 
-  /** A node without the key needs no tombstone that others have purged. */
   lacks(node: number, write: Write): boolean {
     const register = this.register(write.key);
-    const newest = register.versions.at(-1);
     // Most keys have converged, and then a large cluster needs no look-up for each node and write.
-    if (newest?.holders === this.#places.length && !this.#hasHints) return false;
-    const held = this.#held(node, write.key);
+    const hasConverged = register.versions.at(-1)?.holders === this.#places.length && !this.#hasHints;
+    if (hasConverged) return false;
+
+    const held = this.#heldBy(node, write.key);
     if (covers(held, write) || write.versions.length === 0) return false;
-    return held !== undefined || ![...(register.purged?.values() ?? [])].some((one) => covers(one, write));
+    if (held !== undefined) return true;
+
+    // A node without the key needs no tombstone that others have purged.
+    const purgedTombstones = [...(register.purged?.values() ?? [])];
+    return !purgedTombstones.some((tombstone) => covers(tombstone, write));
   }
 
   gone(): Map<Write, GoneWrite> {
@@ -231,46 +281,44 @@ export class RegisterStore implements CopyStore<RegisterCopy> {
 
   /** For each key that ends with the value of an earlier write: its last write, if a stored version beats that. */
   finallyUndone(): Write[] {
-    return [...this.#registers.values()].flatMap((register) => {
-      const last = register.newerThanFinal().at(-1);
-      return last && register.versions.some((one) => one.holders > 0 && covers(one, last)) ? last : [];
-    });
+    const undone: Write[] = [];
+    for (const register of this.#registers.values()) {
+      const lastWrite = register.newerThanFinal().at(-1);
+      if (lastWrite === undefined) continue;
+      const isBeaten = register.versions.some((version) => version.holders > 0 && covers(version, lastWrite));
+      if (isBeaten) undone.push(lastWrite);
+    }
+    return undone;
   }
 
   conflicts(gone: ReadonlyMap<Write, GoneWrite>): Conflicts {
-    const found: Conflicts = { discarded: new Map(), undone: new Map() };
-    for (const write of this.#context.writes.acknowledged) {
-      const own = versionsOf(write).toSorted((a, b) => b.rank - a.rank);
-      const [best] = own;
-      if (best === undefined || gone.has(write)) continue;
-      if (best.register.versions.findLastIndex(({ bornAt }) => bornAt !== undefined) <= best.rank) continue;
-      const rivals = [...own.flatMap(({ replacedBy }) => replacedBy ?? []), ...this.#routes.get(write)!.met];
-      const winner = rivals.find(({ rank }) => rank > best.rank);
-      if (!own.some(({ isOverwritten }) => isOverwritten)) found.discarded.set(write, winner?.writes[0]);
-      if (winner?.writes.some(({ ack }) => ack < write.id) && winner.value !== write.value)
-        found.undone.set(write, this.#undoCause(write, best, winner));
-    }
-    return found;
+    return findConflicts(this.#context, this.#routes, gone);
   }
+}
 
-  /** A clock is named only if it was ahead by more than the time between the two writes. */
-  #undoCause(write: Write, loser: Stamped, winner: Stamped): UndoCause {
-    const context = this.#context;
-    const older = winner.writes[0]!;
-    const { event, node } = winner.bornAt!;
-    if (event > write.id && winner.acknowledged.length === 0)
-      return { by: "retry", node: context.nameOf(winner.coordinator?.endpoint ?? node) };
-    const { invokedNs, client } = this.#routes.get(write)!;
-    const pairs = [
-      [this.#routes.get(older)!.client, client],
-      [winner.coordinator, loser.coordinator],
-    ];
-    for (const [fast, slow] of pairs) {
-      if (fast === undefined || slow === undefined) continue;
-      const aheadNs = Math.round(fast.skewNs - slow.skewNs);
-      if (aheadNs > invokedNs - older.ackNs)
-        return { by: "clock", node: context.nameOf(fast.endpoint), aheadOf: context.nameOf(slow.endpoint), aheadNs };
-    }
-    return { by: "timestamp" };
-  }
+function covers(held: Held, write: Write): boolean {
+  if (held === undefined) return false;
+  return held.writes.includes(write) || held.rank > (acknowledgedVersion(write)?.rank ?? Infinity);
+}
+
+function holdingOf(held: Held, write: Write): Holding {
+  if (held?.writes.includes(write)) return "own";
+  const heldRank = held?.rank ?? -1;
+  const isNewer = covers(held, write) || versionsOf(write).every(({ rank }) => rank < heldRank);
+  return isNewer ? "newer" : "none";
+}
+
+/** Updates the two versions' counts of holders, and notes if a running node went back to an older version or none. */
+function moveHolder(from: Held, to: Held, at: CopyChange): void {
+  if (to !== undefined) to.holders += 1;
+  if (from === undefined) return;
+
+  from.release(at, "dropped");
+  const wentBack = (to?.rank ?? -1) < from.rank;
+  if (wentBack && !at.crash) from.register.lastDrop = at.event;
+}
+
+/** From `fromRank` until before `untilRank`. */
+function hasVersionBetween(write: Write, fromRank: number, untilRank: number): boolean {
+  return write.versions.length > 1 && versionsOf(write).some(({ rank }) => fromRank <= rank && rank < untilRank);
 }

@@ -1,13 +1,13 @@
 /** What the record asks of each shape of copies: logs, registers and version vectors. */
 import type { Backlog } from "./backlog.ts";
 import type { WriteLoss } from "./notes.ts";
-import type { Moment, Version, Write, Writes } from "./writes.ts";
+import type { CopyChange, Version, Write, Writes } from "./writes.ts";
 
 /** What a node has of a write: the write itself, only a version that replaces it, or neither. */
 export type Holding = "own" | "newer" | "none";
 
 /** What a node stores of one key, or with a version vector of all keys, from this event on. Hints do not count. */
-export interface Frontier extends Moment {
+export interface Frontier extends CopyChange {
   /** For a register: those whose value it is. */
   readonly writes: readonly Write[];
   /** Call it at the end, when the order of all versions is known. */
@@ -29,7 +29,7 @@ export interface StoreContext {
   /** Set if writes are followed. `scope` is the key, or the name of a version vector's place. */
   readonly onFrontier?: ((scope: string, frontier: Frontier) => void) | undefined;
   /** The replicas that crashed at the same instant and in the same way. */
-  crashedWith(crash: Moment): readonly string[];
+  crashedWith(crash: CopyChange): readonly string[];
   isUp(node: number): boolean;
   nameOf(endpoint: number): string;
   /** How far its clock is ahead of the true time now. */
@@ -43,7 +43,7 @@ export interface GoneWrite extends WriteLoss {
 
 export interface CopyStore<Place> {
   /** `place` is undefined if the node no longer has it. */
-  read(name: string, place: Place | undefined, at: Moment): void;
+  read(name: string, place: Place | undefined, at: CopyChange): void;
   /** The acknowledged writes that are erased or abandoned. It is called once, at the end. */
   gone(): Map<Write, GoneWrite>;
   /** Whether the node holds the write or a version that replaces it. Hints do not count. */

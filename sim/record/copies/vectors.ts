@@ -1,11 +1,27 @@
-/** Version vectors: one for each node, as in a CRDT, or one for each key, as in a store of siblings. */
+/**
+ * Follows which updates each node has in a store with version vectors, to find lost writes and lag.
+ *
+ * Each replica numbers its own updates from 1. A "dot" names one update, such as n1's 3rd. A version vector says how
+ * many updates of each replica a node has: {n1: 3, n2: 1} includes n1's dots 1 to 3, and n2's dot 1. When a node's
+ * vector grows, the new dots gain a holder. When it shrinks, they lose one. A write whose dots have no holder is gone.
+ *
+ * Dots are numbered within a "scope", and the two stores differ in what that is:
+ *
+ * - `VectorStore`: a node has one vector for all keys, as in a CRDT. The scope is the name of that vector's place.
+ * - `SiblingStore`: each key has a vector, and keeps its concurrent values as siblings. The scope is the key.
+ */
 import { SortedMap } from "../../data/sorted-map.ts";
 import type { SiblingCopy, UpdateDot, VectorCopy, VersionVector } from "../../protocol/copies.ts";
 import { erasureOf, lastErased, type CopyStore, type Frontier, type GoneWrite, type StoreContext } from "./store.ts";
-import { identityOf, Version, type Moment, type Write } from "./writes.ts";
+import { identityOf, Version, type CopyChange, type Write } from "./writes.ts";
 
+/** A vector that jumps further than this holds timestamps, and a dot for each number would exhaust the memory. */
+const MAX_JUMP = 10_000;
+
+const EMPTY_VECTOR: VersionVector = Object.freeze({});
+
+/** Every `Version` in these stores is a `Dot`. */
 class Dot extends Version {
-  /** The name of its place, or with siblings its key. */
   readonly scope: string;
   readonly replica: string;
   readonly nth: number;
@@ -22,27 +38,12 @@ class Dot extends Version {
   }
 }
 
-const NOTHING: VersionVector = Object.freeze({});
-
-function includes(vector: VersionVector, version: Version): boolean {
-  const { replica, nth, isReissued } = version as Dot;
-  return !isReissued && nth <= (vector[replica] ?? 0);
-}
-
-/** The name under which `onFrontier` reports the nodes' copies of a write. */
-export const scopeOf = ({ versions: [first], key }: Write): string => (first instanceof Dot ? first.scope : key);
-
-function frontierOf(vector: VersionVector, at: Moment): Frontier {
-  const seen = { ...vector };
-  const has = ({ versions }: Write): boolean => versions.some((version) => includes(seen, version));
-  return { ...at, writes: [], holdingOf: (write) => (has(write) ? "own" : "none") };
-}
-
+/** What the two stores share: the dots, and their counts of holders. */
 abstract class DotStore<Place> implements CopyStore<Place> {
   protected readonly context: StoreContext;
-  /** By node and name. */
+  /** By node and name: each place as it was last read. */
   protected readonly places: Map<string, Place | undefined>[];
-  /** By scope and replica, in order. */
+  /** By scope and replica. The `nth` dot has the index `nth - 1`. */
   readonly #dots = new Map<string, Map<string, Dot[]>>();
 
   constructor(context: StoreContext) {
@@ -50,49 +51,69 @@ abstract class DotStore<Place> implements CopyStore<Place> {
     this.places = context.downtimes.map(() => new Map());
   }
 
-  abstract read(name: string, place: Place | undefined, at: Moment): void;
+  abstract read(name: string, place: Place | undefined, at: CopyChange): void;
   protected abstract vectorOf(node: number, scope: string): VersionVector;
 
-  /** A replica's updates, at least up to the `nth`. */
+  /** A replica's dots. It creates those up to the `nth` that do not exist yet. */
   protected dotsOf(scope: string, replica: string, nth: number): Dot[] {
     if (!this.#dots.has(scope)) this.#dots.set(scope, new Map());
     const byReplica = this.#dots.get(scope)!;
     let dots = byReplica.get(replica);
-    if (dots === undefined) byReplica.set(replica, (dots = []));
-    if (!Number.isInteger(nth) || nth > dots.length + MOST_UNSEEN)
+    if (dots === undefined) {
+      dots = [];
+      byReplica.set(replica, dots);
+    }
+
+    if (!Number.isInteger(nth) || nth > dots.length + MAX_JUMP) {
       throw new Error(`a version vector must count each replica's updates from 1, but has ${nth} for ${replica}`);
+    }
     while (dots.length < nth) dots.push(new Dot(scope, replica, dots.length + 1));
     return dots;
   }
 
-  /** If a node still holds an earlier update with this dot, no vector distinguishes the two, so they share it. */
-  protected issue(scope: string, { replica, nth }: UpdateDot): Dot {
+  /** The dot of a new update. A replica that lost its state can use a number for the second time. */
+  protected dotForUpdate(scope: string, { replica, nth }: UpdateDot): Dot {
     const dots = this.dotsOf(scope, replica, nth);
-    const earlier = dots[nth - 1]!;
-    if (earlier.holders > 0 || earlier.releasedAt === undefined) return earlier;
-    earlier.isReissued = true;
-    return (dots[nth - 1] = new Dot(scope, replica, nth));
+    const existing = dots[nth - 1]!;
+    // If a node still holds an earlier update with this dot, no vector distinguishes the two, so they share it.
+    const wasErased = existing.holders <= 0 && existing.releasedAt !== undefined;
+    if (!wasErased) return existing;
+
+    existing.isReissued = true;
+    const reissued = new Dot(scope, replica, nth);
+    dots[nth - 1] = reissued;
+    return reissued;
   }
 
-  /** Returns whether the node lost an update. */
-  protected move(scope: string, from: VersionVector, to: VersionVector, at: Moment, isHint = false): boolean {
+  /** Records that the vector of `at.node` has changed, and returns whether the node lost an update. */
+  protected moveVector(scope: string, from: VersionVector, to: VersionVector, at: CopyChange, isHint = false): boolean {
+    // A hint is kept for another node. It counts as a holder, but reads do not see it.
     const backlog = isHint ? undefined : this.context.stored;
-    const before = (version: Version): boolean => includes(from, version);
-    const after = (version: Version): boolean => includes(to, version);
-    let hasLost = false;
-    const step = (replica: string, had: number, has: number): void => {
-      const dots = this.dotsOf(scope, replica, has);
-      hasLost ||= has < had;
-      for (let index = Math.min(had, has); index < Math.max(had, has); index += 1) {
-        if (has > had) dots[index]!.holders += 1;
-        else dots[index]!.release(at, "dropped");
-        backlog?.change(dots[index]!, before, after, at);
+    const heldBefore = (version: Version): boolean => includes(from, version);
+    const holdsNow = (version: Version): boolean => includes(to, version);
+
+    let hasLostUpdate = false;
+    const moveCount = (replica: string, oldCount: number, newCount: number): void => {
+      const dots = this.dotsOf(scope, replica, newCount);
+      if (newCount < oldCount) hasLostUpdate = true;
+
+      for (let index = Math.min(oldCount, newCount); index < Math.max(oldCount, newCount); index += 1) {
+        const dot = dots[index]!;
+        if (newCount > oldCount) dot.holders += 1;
+        else dot.release(at, "dropped");
+        backlog?.change(dot, heldBefore, holdsNow, at);
       }
     };
-    for (const replica in to) if (to[replica] !== from[replica]) step(replica, from[replica] ?? 0, to[replica]!);
-    for (const replica in from) if (to[replica] === undefined) step(replica, from[replica]!, 0);
+
+    for (const replica in to) {
+      if (to[replica] !== from[replica]) moveCount(replica, from[replica] ?? 0, to[replica]!);
+    }
+    for (const replica in from) {
+      if (to[replica] === undefined) moveCount(replica, from[replica]!, 0);
+    }
+
     if (!isHint) this.context.onFrontier?.(scope, frontierOf(to, at));
-    return hasLost;
+    return hasLostUpdate;
   }
 
   covers(node: number, { versions }: Write): boolean {
@@ -103,95 +124,136 @@ abstract class DotStore<Place> implements CopyStore<Place> {
     return write.versions.length > 0 && !this.covers(node, write);
   }
 
-  /** A set's element may have been added again or removed, and `writes.lost` does not count a lost `remove`. */
   gone(): Map<Write, GoneWrite> {
     const { writes } = this.context;
     const gone = new Map<Write, GoneWrite>();
-    const elementOf = ({ key, value }: Write): string => `${key}\0${String(value)}`;
-    const uses = new Map<string, number>();
+    let updatesByElement: Map<string, number> | undefined;
+
     for (const write of writes.acknowledged) {
       const erased = lastErased(write);
       if (erased === undefined) continue;
-      if (uses.size === 0)
-        for (const one of writes.all.values()) uses.set(elementOf(one), (uses.get(elementOf(one)) ?? 0) + 1);
-      const isMasked = write.f === "remove" || (write.f === "add" && uses.get(elementOf(write))! > 1);
-      gone.set(write, { ...erasureOf(erased, this.context), isLost: !isMasked });
+
+      // A set's element may have been added again or removed, and `writes.lost` does not count a lost `remove`.
+      updatesByElement ??= countByElement(writes.all.values());
+      const isMaskedAdd = write.f === "add" && updatesByElement.get(elementOf(write))! > 1;
+      const isLost = write.f !== "remove" && !isMaskedAdd;
+      gone.set(write, { ...erasureOf(erased, this.context), isLost });
     }
     return gone;
   }
 }
 
-/** A vector that jumps further than this holds timestamps, and a dot for each number would exhaust the memory. */
-const MOST_UNSEEN = 10_000;
-
 export class VectorStore extends DotStore<VectorCopy> {
-  /** By key, in the order of acknowledgement. */
-  readonly #updates = new Map<string, Write[]>();
-  /** By node and key: how many of those it is known to cover. */
-  readonly #covered: (Map<string, number> | undefined)[] = [];
+  /** By key: its updates, in the order of acknowledgement. */
+  readonly #acknowledged = new Map<string, Write[]>();
+  /** By node and key: how many of those the node is known to have. `firstMissing` continues from there. */
+  readonly #coveredCounts: (Map<string, number> | undefined)[] = [];
 
-  read(name: string, place: VectorCopy | undefined, at: Moment): void {
+  read(name: string, place: VectorCopy | undefined, at: CopyChange): void {
     const places = this.places[at.node]!;
-    const before = places.get(name);
-    const { seen = NOTHING, made = null } = place ?? {};
-    const from = before?.seen ?? NOTHING;
-    if (seen === from) return;
-    if (made !== null && made.nth > (from[made.replica] ?? 0) && at.cause) this.issue(name, made).attribute(at.cause);
-    if (this.move(name, from, seen, at)) this.#covered[at.node] = undefined;
+    const seenBefore = places.get(name)?.seen ?? EMPTY_VECTOR;
+    const { seen = EMPTY_VECTOR, made = null } = place ?? {};
+    if (seen === seenBefore) return;
+
+    // `made` is the node's own last update. If it is new, it comes from the write that the node was handling.
+    const hasMadeUpdate = made !== null && made.nth > (seenBefore[made.replica] ?? 0);
+    if (hasMadeUpdate && at.cause) this.dotForUpdate(name, made).attribute(at.cause);
+
+    const hasLostUpdate = this.moveVector(name, seenBefore, seen, at);
+    if (hasLostUpdate) this.#coveredCounts[at.node] = undefined;
+
     // A node may change its own record later, so one that is not frozen is copied.
     places.set(name, { seen: Object.isFrozen(seen) ? seen : { ...seen }, made });
   }
 
   protected vectorOf(node: number, scope: string): VersionVector {
-    return this.places[node]!.get(scope)?.seen ?? NOTHING;
+    return this.places[node]!.get(scope)?.seen ?? EMPTY_VECTOR;
   }
 
   acknowledge(write: Write): void {
-    if (!this.#updates.has(write.key)) this.#updates.set(write.key, []);
-    this.#updates.get(write.key)!.push(write);
+    if (!this.#acknowledged.has(write.key)) this.#acknowledged.set(write.key, []);
+    this.#acknowledged.get(write.key)!.push(write);
   }
 
   /** The first acknowledged update of a key that the node lacks now. */
   firstMissing(node: number, key: string): Write | undefined {
-    const updates = this.#updates.get(key) ?? [];
-    const covered = (this.#covered[node] ??= new Map<string, number>());
-    let count = covered.get(key) ?? 0;
-    while (count < updates.length && !this.lacks(node, updates[count]!)) count += 1;
-    covered.set(key, count);
-    return updates[count];
+    const updates = this.#acknowledged.get(key) ?? [];
+    const coveredCounts = (this.#coveredCounts[node] ??= new Map<string, number>());
+
+    let covered = coveredCounts.get(key) ?? 0;
+    while (covered < updates.length && !this.lacks(node, updates[covered]!)) covered += 1;
+    coveredCounts.set(key, covered);
+    return updates[covered];
   }
 }
 
 export class SiblingStore extends DotStore<SiblingCopy> {
-  read(name: string, place: SiblingCopy | undefined, at: Moment): void {
-    const earlier = this.places[at.node]!.get(name);
-    if (place?.siblings === earlier?.siblings) return;
-    const { versionsOf, isHint } = (place ?? earlier)!;
+  read(name: string, place: SiblingCopy | undefined, at: CopyChange): void {
+    const previous = this.places[at.node]!.get(name);
+    if (place?.siblings === previous?.siblings) return;
     this.places[at.node]!.set(name, place);
-    for (const change of (place?.siblings ?? SortedMap.of()).changes(earlier?.siblings ?? SortedMap.of())) {
+
+    const { versionsOf, isHint } = (place ?? previous)!;
+    const oldItems = previous?.siblings ?? SortedMap.of();
+    const newItems = place?.siblings ?? SortedMap.of();
+    for (const change of newItems.changes(oldItems)) {
       const before = change.before === undefined ? undefined : versionsOf(change.before);
       const after = change.after === undefined ? undefined : versionsOf(change.after);
       const key = (after ?? before)!.key ?? change.key;
-      for (const sibling of after?.values ?? []) this.#identify(key, sibling, identityOf(sibling.value), at);
-      const hasLost = this.move(key, before?.seen ?? NOTHING, after?.seen ?? NOTHING, at, isHint);
-      if (hasLost && after !== undefined && !isHint && !at.crash)
-        throw new Error("a version vector was pruned, so it no longer shows which writes its node has");
+      for (const sibling of after?.values ?? []) this.#attributeSibling(key, sibling, identityOf(sibling.value), at);
+
+      const hasLostUpdate = this.moveVector(key, before?.seen ?? EMPTY_VECTOR, after?.seen ?? EMPTY_VECTOR, at, isHint);
+      const wasPruned = hasLostUpdate && after !== undefined && !isHint && !at.crash;
+      if (wasPruned) throw new Error("a version vector was pruned, so it no longer shows which writes its node has");
     }
   }
 
-  #identify(key: string, sibling: UpdateDot, value: unknown, at: Moment): void {
-    const known = this.dotsOf(key, sibling.replica, sibling.nth)[sibling.nth - 1]!;
-    if (known.value === value && known.holders > 0) return;
-    const dot = known.value === value ? known : this.issue(key, sibling);
+  /** Links a sibling's dot to the writes in progress that have its value. */
+  #attributeSibling(key: string, sibling: UpdateDot, value: unknown, at: CopyChange): void {
+    const existing = this.dotsOf(key, sibling.replica, sibling.nth)[sibling.nth - 1]!;
+    const isSameUpdate = existing.value === value;
+    if (isSameUpdate && existing.holders > 0) return;
+
+    const dot = isSameUpdate ? existing : this.dotForUpdate(key, sibling);
     dot.value = value;
     for (const write of this.context.writes.sourcesOf(key, value, at)) dot.attribute(write);
   }
 
   protected vectorOf(node: number, key: string): VersionVector {
     for (const place of this.places[node]!.values()) {
-      const item: unknown = place?.isHint ? undefined : place?.siblings.get(key);
-      if (item !== undefined) return place!.versionsOf(item).seen;
+      if (!place || place.isHint) continue;
+      const item: unknown = place.siblings.get(key);
+      if (item !== undefined) return place.versionsOf(item).seen;
     }
-    return NOTHING;
+    return EMPTY_VECTOR;
   }
+}
+
+/** The name under which `onFrontier` reports the nodes' copies of a write. */
+export function scopeOf({ versions, key }: Write): string {
+  const version = versions[0];
+  return version instanceof Dot ? version.scope : key;
+}
+
+function includes(vector: VersionVector, version: Version): boolean {
+  const { replica, nth, isReissued } = version as Dot;
+  return !isReissued && nth <= (vector[replica] ?? 0);
+}
+
+/** A snapshot of a node's vector, which can say later whether the node had a write at this point. */
+function frontierOf(vector: VersionVector, at: CopyChange): Frontier {
+  const seen = { ...vector };
+  const hasWrite = ({ versions }: Write): boolean => versions.some((version) => includes(seen, version));
+  return { ...at, writes: [], holdingOf: (write) => (hasWrite(write) ? "own" : "none") };
+}
+
+const elementOf = ({ key, value }: Write): string => `${key}\0${String(value)}`;
+
+function countByElement(writes: Iterable<Write>): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const write of writes) {
+    const element = elementOf(write);
+    counts.set(element, (counts.get(element) ?? 0) + 1);
+  }
+  return counts;
 }

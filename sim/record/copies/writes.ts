@@ -3,7 +3,7 @@ import type { TraceEvent } from "../../trace/event.ts";
 import type { Erasure } from "./notes.ts";
 
 /** When a node's copies changed. What a node boots with is dated back to its crash. */
-export interface Moment {
+export interface CopyChange {
   readonly node: number;
   readonly event: number;
   readonly timeNs: number;
@@ -17,7 +17,7 @@ export class Version {
   writes: readonly Write[] = [];
   holders = 0;
   /** The last time that a node stopped holding it, and why. */
-  releasedAt: Moment | undefined = undefined;
+  releasedAt: CopyChange | undefined = undefined;
   releasedBy: Erasure = "dropped";
 
   attribute(write: Write): void {
@@ -27,7 +27,7 @@ export class Version {
     write.versions = write.versions.concat(this);
   }
 
-  release(at: Moment, how: Erasure): void {
+  release(at: CopyChange, how: Erasure): void {
     this.holders -= 1;
     if (at.event < (this.releasedAt?.event ?? -1)) return;
     this.releasedAt = at;
@@ -87,7 +87,7 @@ export class Writes {
   }
 
   /** The writes that a new version may come from: the handler's cause first, if it fits, and then those in progress. */
-  sourcesOf(key: string, value: unknown, { cause }: Moment): Write[] {
+  sourcesOf(key: string, value: unknown, { cause }: CopyChange): Write[] {
     const found = cause?.key === key && cause.value === value ? [cause] : [];
     for (const write of this.#pending.get(value) ?? []) if (write.key === key && write !== cause) found.push(write);
     return found;
