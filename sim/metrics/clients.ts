@@ -1,4 +1,13 @@
-/** Latency, availability, throughput and staleness, of the whole workload and of each slice. Times are nanoseconds. */
+/**
+ * The metrics that clients see: latency, availability, throughput and staleness.
+ *
+ * During the run, this class only writes each operation to the `FateLog`, one row each. The metrics are counted from
+ * that log on demand: once for the whole workload, and once for each slice. A slice is the operations of some clients
+ * or of a period, as in `latency.p99@europe`.
+ *
+ * The window is the time that is measured: the workload without its warm-up. The scenario's times are shifted by
+ * `delayNs` to get the run's times.
+ */
 import type { Evidence } from "../check/evidence.ts";
 import { formatDuration, countOf } from "../text/units.ts";
 import type { TraceEvent } from "../trace/event.ts";
@@ -21,7 +30,7 @@ import { clip, shift, type Span } from "./window.ts";
 import { floorsFor } from "./outages/outage.ts";
 import { worstStaleness } from "./staleness/worst.ts";
 
-/** The span is that of the workload. */
+/** `fromNs` and `untilNs` are the start and the end of the workload. */
 export interface ClientsConfig extends Span, UpdatesConfig {
   readonly warmupNs?: number | undefined;
   /** Clients wait for each response, so they do not offer a rate that the system could keep up with. */
@@ -36,31 +45,39 @@ export interface ClientsConfig extends Span, UpdatesConfig {
 
 /** As a share of the window. A longer wait for the first response is an outage, which must lower the throughput. */
 const MAX_LEAD_IN = 0.1;
+/** So many slow responses after the window do not show that a queue grew. */
 const MAX_STRAGGLERS = 2;
+
+const WHOLE_WORKLOAD: Slice = { name: "" };
 
 export class ClientMetrics {
   /** How much later the workload runs than the scenario says. */
   delayNs = 0;
-  /** Known once the run has ended. */
+  /** The operations that never completed. Known once the run has ended. */
   hung: readonly Interrupted[] = [];
+  /** What became of the operations that were pending at the end. */
   pending: PendingCounts = { completed: 0, failed: 0, unanswered: 0, inFlight: 0 };
   /** Empty with `operationsOnly`. */
   readonly record: RunRecord;
   readonly log: FateLog;
+
   readonly #config: ClientsConfig;
+  /** In the scenario's time. */
   readonly #window: Span;
-  /** Counted from the record, and kept until that changes. */
-  #counted: SliceFigures[] | undefined;
-  #interrupted = new Map<number, "hung" | "inFlight">();
   #nowNs = 0;
   #updates: Updates;
-  #hung = new HungOperations();
+  #hungOperations = new HungOperations();
+  /** By id: the operations that the end of the run interrupted. */
+  #interrupted = new Map<number, "hung" | "inFlight">();
   /** Without a warm-up, nothing can complete at the start of the window, so responses count for that much longer. */
   #leadInNs: number | undefined;
   /** The responses after the window, and those of them that were slower than all early ones. */
-  #late = { count: 0, slow: 0 };
+  #lateResponses = { count: 0, slow: 0 };
   #hasFailures = false;
-  #hasRecordedAges = false;
+  /** Whether `dateStaleReads` has been called. */
+  #hasExactAges = false;
+  /** Counted from the record, and kept until that changes. */
+  #cachedFigures: SliceFigures[] | undefined;
 
   constructor(config: ClientsConfig, record: RunRecord) {
     const { fromNs, untilNs, warmupNs = 0 } = config;
@@ -72,34 +89,12 @@ export class ClientMetrics {
     if (warmupNs > 0) this.#leadInNs = 0;
   }
 
-  get measuresStaleness(): boolean {
-    return this.#updates.isMeasured;
-  }
-
-  get understatesStaleness(): boolean {
-    return this.#hasOnlyTotals || this.#updates.hidesRemoves;
-  }
-
-  get #hasOnlyTotals(): boolean {
-    return this.#config.model === "counter" && !this.#hasRecordedAges;
-  }
-
-  /** Once the run has ended, from the record of copies. */
-  dateStaleReads(missed: ReadonlyMap<number, number>): void {
-    this.log.dateStaleReads(missed);
-    this.#hasRecordedAges = true;
-    this.#counted = undefined;
-  }
-
-  get rules(): FateRules {
-    const { untilNs, isClosedLoop, outages } = this.#config;
-    return { untilNs: untilNs + this.delayNs, isClosedLoop, ...outages };
-  }
+  // The run's events.
 
   invoke(event: TraceEvent): void {
     if (this.#config.operationsOnly !== true) this.log.invoke(event);
     this.#updates.invoke(event);
-    this.#advance(event);
+    this.#advanceTo(event);
   }
 
   /** A client sends a request. `isRepeat`: an earlier one of its operation may take effect too. */
@@ -108,53 +103,90 @@ export class ClientMetrics {
     if (isRepeat) this.#updates.repeat(event.operation);
   }
 
+  /** An operation has got its response. */
   complete(event: TraceEvent, invocation: Invocation): void {
-    const [tookNs, atNs] = [event.time - invocation.timeNs, event.time - this.delayNs];
-    const { fromNs, untilNs } = this.#window;
     const lag = this.#updates.end(event, invocation, this.log.responderTo(event));
     this.log.end(event, true, lag);
-    this.#leadInNs ??= Math.max(0, Math.min(atNs - fromNs, MAX_LEAD_IN * (untilNs - fromNs)));
-    if (atNs >= untilNs) {
-      this.#late.count += 1;
-      if (tookNs > this.#hung.slowestEarlyNs(event.name)) this.#late.slow += 1;
+
+    const { fromNs, untilNs } = this.#window;
+    const scenarioTimeNs = event.time - this.delayNs;
+    if (this.#leadInNs === undefined) {
+      const untilFirstResponseNs = scenarioTimeNs - fromNs;
+      this.#leadInNs = Math.max(0, Math.min(untilFirstResponseNs, MAX_LEAD_IN * (untilNs - fromNs)));
     }
-    this.#hung.complete(event.name, tookNs);
-    this.#advance(event);
+
+    const latencyNs = event.time - invocation.timeNs;
+    if (scenarioTimeNs >= untilNs) {
+      this.#lateResponses.count += 1;
+      if (latencyNs > this.#hungOperations.slowestEarlyNs(event.name)) this.#lateResponses.slow += 1;
+    }
+    this.#hungOperations.complete(event.name, latencyNs);
+    this.#advanceTo(event);
   }
 
   /** An operation has failed, or its outcome is unknown. `late`: how it ended after the run. */
   fail(event: TraceEvent, invocation: Invocation, late?: LateEnding): void {
-    const { name, node: client } = event;
-    const time = late?.timeNs ?? event.time;
-    const { timeNs, dueNs = timeNs } = invocation;
-    const operation = { name, client, event: invocation.event, timeNs, waitedNs: time - timeNs, lateNs: time - dueNs };
     this.#updates.end(event, invocation);
     this.log.end(event, false, undefined, late);
     this.#hasFailures = true;
-    this.#advance(event);
+    this.#advanceTo(event);
+
     if (late !== undefined) this.pending[late.outcome] += 1;
-    else if (event.reason === "end of run") this.#hung.interrupt(operation);
+    else if (event.reason === "end of run") this.#hungOperations.interrupt(interruptionOf(event, invocation));
   }
 
   /** Takes an event that is no operation or message. Returns the faults that end with it. */
   event(event: TraceEvent): readonly FaultSpan[] {
-    this.#advance(event);
-    if (event.kind === "fault") this.#hung.fault();
-    else if (event.kind === "end") this.#end();
+    this.#advanceTo(event);
+    if (event.kind === "fault") this.#hungOperations.fault();
+    else if (event.kind === "end") this.#onRunEnd();
     return this.record.event(event);
   }
 
-  #advance({ time }: TraceEvent): void {
+  #advanceTo({ time }: TraceEvent): void {
     this.#nowNs = time;
-    this.#counted = undefined;
+    this.#cachedFigures = undefined;
   }
 
-  #end(): void {
-    this.hung = this.#hung.finish();
-    this.#interrupted = new Map(this.#hung.interrupted.map(({ event }) => [event, "inFlight"]));
+  /** Divides the interrupted operations into those that hung and those that were merely in flight. */
+  #onRunEnd(): void {
+    this.hung = this.#hungOperations.finish();
+    const { interrupted } = this.#hungOperations;
+
+    this.#interrupted = new Map(interrupted.map(({ event }) => [event, "inFlight"]));
     for (const { event } of this.hung) this.#interrupted.set(event, "hung");
     this.pending.unanswered += this.hung.length;
-    this.pending.inFlight = this.#hung.interrupted.length - this.hung.length;
+    this.pending.inFlight = interrupted.length - this.hung.length;
+  }
+
+  // Staleness.
+
+  get measuresStaleness(): boolean {
+    return this.#updates.isMeasured;
+  }
+
+  get understatesStaleness(): boolean {
+    return this.#knowsOnlyTotals || this.#updates.hidesRemoves;
+  }
+
+  /** A counter's total does not show which updates a read missed, so it only bounds their age. */
+  get #knowsOnlyTotals(): boolean {
+    return this.#config.model === "counter" && !this.#hasExactAges;
+  }
+
+  /** Once the run has ended, the record of copies gives the id of the oldest update that each read missed. */
+  dateStaleReads(missed: ReadonlyMap<number, number>): void {
+    this.log.dateStaleReads(missed);
+    this.#hasExactAges = true;
+    this.#cachedFigures = undefined;
+  }
+
+  // The window and the slices.
+
+  /** What decides whether an operation was served. */
+  get rules(): FateRules {
+    const { untilNs, isClosedLoop, outages } = this.#config;
+    return { untilNs: untilNs + this.delayNs, isClosedLoop, ...outages };
   }
 
   /** 0 without a warm-up. */
@@ -162,11 +194,13 @@ export class ClientMetrics {
     return this.#config.warmupNs ? this.#window.fromNs + this.delayNs : 0;
   }
 
-  /** The window as far as the run has come; with `between`, that of a slice. */
+  /** The window in the run's time, as far as the run has come. With `between`, it is that of a slice. */
   window(nowNs: number, between = this.#window): Span {
-    return clip(shift(clip(between, this.#config), this.delayNs), { fromNs: 0, untilNs: nowNs });
+    const withinWorkload = clip(between, this.#config);
+    return clip(shift(withinWorkload, this.delayNs), { fromNs: 0, untilNs: nowNs });
   }
 
+  /** Describes the slices for the run's result. */
   slices(nowNs: number, nameOf: (client: number) => string): SliceResult[] {
     return (this.#config.slices ?? []).map((slice) => {
       const { name, region, clients } = slice;
@@ -181,17 +215,138 @@ export class ClientMetrics {
     });
   }
 
+  /** A slice with a `period`, such as "during the faults", can consist of several spans. */
   #spansOf({ between, period }: Slice, nowNs: number): Span[] {
     const window = this.window(nowNs, between);
     return period === undefined ? [window] : spansOfPeriod(this.record, period, window);
   }
 
-  /** Those of the slice that a metric names, or of the whole workload. */
+  // Counting.
+
+  /** The counts of the slice that a metric names, or of the whole workload. */
   figuresOf(metric: string): SliceFigures | undefined {
-    const { slice: name = "" } = splitSlice(metric);
-    return this.#figures.find(({ slice }) => slice.name === name);
+    const { slice: name = WHOLE_WORKLOAD.name } = splitSlice(metric);
+    return this.#allFigures().find(({ slice }) => slice.name === name);
   }
 
+  /** The whole workload comes first. */
+  #allFigures(): SliceFigures[] {
+    if (this.#cachedFigures !== undefined) return this.#cachedFigures;
+
+    const { slices = [] } = this.#config;
+    const hasPeriods = slices.some(({ period }) => period !== undefined);
+    const periods = hasPeriods ? rowsByPeriod(new Fates(this.record, this.rules, this.#nowNs)) : undefined;
+    this.#cachedFigures = [WHOLE_WORKLOAD, ...slices].map((slice) => this.#countSlice(slice, periods));
+    return this.#cachedFigures;
+  }
+
+  /** Counts the operations that were invoked in a slice. `periods` is defined if any slice has a `period`. */
+  #countSlice(slice: Slice, periods: PhaseRows | undefined): SliceFigures {
+    const { log } = this;
+    const { between, period } = slice;
+    const figures = new SliceFigures(slice);
+    if (this.#knowsOnlyTotals) figures.reads = [];
+
+    const afterWarmup = { fromNs: this.warmupEndNs, untilNs: Infinity };
+    const { fromNs, untilNs } = between ? shift(between, this.delayNs) : afterWarmup;
+    const isInSlice = (row: number): boolean => log.startsNs[row]! >= fromNs && figures.hasClient(log.clients[row]!);
+
+    // The operations that a fault blocked until its end belong to the period during that fault.
+    const blocked = period === "during" ? periods!.blocked.filter(isInSlice) : [];
+    const rows = period === undefined ? log.rowsBetween(fromNs, untilNs) : periods![period].concat(blocked);
+    for (const row of rows) {
+      if (isInSlice(row)) figures.add(log, row, this.#nowNs, this.#interrupted);
+    }
+
+    figures.blocked = blocked.length;
+    const firstBlocked = blocked[0];
+    if (firstBlocked !== undefined) {
+      figures.firstFailure ??= { event: log.ids[firstBlocked]!, timeNs: log.startsNs[firstBlocked]! };
+    }
+
+    this.#countThroughput(figures);
+    return figures;
+  }
+
+  /** Throughput counts the operations that completed in a slice, whenever they were invoked. */
+  #countThroughput(figures: SliceFigures): void {
+    const { log } = this;
+    const { period } = figures.slice;
+    const window = this.#throughputWindow(figures.slice);
+    const spans = period === undefined ? [window] : spansOfPeriod(this.record, period, window);
+    // Clients of a closed loop that wait through a whole slice invoke nothing. Their throughput is 0, not unknown.
+    const countsInherited = this.#config.isClosedLoop === true && period === undefined;
+
+    for (let row = 0; row < log.length; row += 1) {
+      const hasEnded = log.endEvents[row]! >= 0;
+      if (!hasEnded || !figures.hasClient(log.clients[row]!)) continue;
+
+      const endNs = Math.min(this.#nowNs, log.endsNs[row]!);
+      const wasPendingAtStart = log.startsNs[row]! < window.fromNs && window.fromNs <= endNs;
+      if (countsInherited && wasPendingAtStart) figures.inherited += 1;
+
+      const completedInRun = log.isCompleted(row) && !log.late.has(row);
+      if (!completedInRun) continue;
+      for (const span of spans) {
+        if (span.fromNs <= endNs && endNs < span.untilNs) figures.served += 1;
+      }
+    }
+  }
+
+  #throughputWindow({ between }: Slice): Span {
+    const { fromNs, untilNs } = this.#window;
+    const span = between
+      ? { fromNs: between.fromNs, untilNs: Math.min(between.untilNs, untilNs) }
+      : { fromNs, untilNs: untilNs + (this.#leadInNs ?? 0) };
+    return shift(span, this.delayNs);
+  }
+
+  // Reporting.
+
+  /** Adds the metrics to `values`. A slice reports only what it measured, so one without operations has no values. */
+  report(values: MetricValues, bounds: LowerBounds, nowNs: number): void {
+    const [wholeWorkload, ...slices] = this.#allFigures();
+    this.#reportFigures(wholeWorkload!, values, bounds, nowNs);
+
+    for (const figures of slices) {
+      if (figures.invoked + figures.inherited === 0) continue;
+      const sliceValues: MetricValues = { "operations.invoked": figures.invoked };
+      const sliceBounds: LowerBounds = {};
+      this.#reportFigures(figures, sliceValues, sliceBounds, nowNs);
+
+      const suffix = `@${figures.slice.name}`;
+      for (const [metric, value] of Object.entries(sliceValues)) {
+        if (value !== null) values[metric + suffix] = value;
+      }
+      for (const [metric, reason] of Object.entries(sliceBounds)) bounds[metric + suffix] = reason;
+    }
+  }
+
+  #reportFigures(figures: SliceFigures, values: MetricValues, bounds: LowerBounds, nowNs: number): void {
+    const { percentiles } = this.#config;
+    let lengthNs = 0;
+    for (const span of this.#spansOf(figures.slice, nowNs)) lengthNs += span.untilNs - span.fromNs;
+    figures.report(values, bounds, { fromNs: 0, untilNs: lengthNs }, this.#keptUp, percentiles);
+
+    if (!this.#updates.isMeasured) return;
+    const { ambiguity } = this.#updates;
+    for (const [metric, value] of Object.entries(figures.staleness.values(percentiles))) {
+      values[metric] = value;
+      if (value !== null && ambiguity !== undefined) bounds[metric] = ambiguity;
+    }
+  }
+
+  /** Whether every operation completed and no queue grew, so that the throughput is the offered rate. */
+  get #keptUp(): boolean {
+    const { warmupNs, isClosedLoop } = this.#config;
+    if (warmupNs || isClosedLoop || this.#hasFailures) return false;
+    const { slow, count } = this.#lateResponses;
+    return slow <= Math.max(MAX_STRAGGLERS, count / 2);
+  }
+
+  // The evidence for expectations.
+
+  /** The measurements behind a metric such as `latency.p99`. */
   sampleOf(name: string): Sample | undefined {
     const sample = this.figuresOf(name)?.sampleOf(splitSlice(name).metric);
     if (sample === undefined || !name.startsWith("staleness.")) return sample;
@@ -200,115 +355,58 @@ export class ClientMetrics {
   }
 
   /** Narrows the evidence of the whole run to a claim's slice, and adds what its operations leave open. */
-  qualify(whole: Evidence, { metric, isUpperBound, limit }: Claim, end: RunEnd): Evidence {
-    if (metric.startsWith("slo.") && isUpperBound !== (metric === "slo.attainment")) {
-      // Those past the SLO's latency are known to be bad.
-      const { length } = this.hung.filter(({ lateNs }) => lateNs <= (this.#config.outages?.slowNs ?? Infinity));
-      if (length > 0) return { ...whole, gap: `it leaves out ${countOf(length, "operation")} that never completed` };
-    }
-    const { slice, invoked = 0, reads } = this.figuresOf(metric) ?? {};
-    if (reads !== undefined && isUpperBound && metric.startsWith("staleness.time.")) {
-      const worst = worstStaleness(this.record, reads, floorsFor(this.rules.timeoutNs).partialNs);
-      const mostNs = worst.values(this.#config.percentiles)[splitSlice(metric).metric] ?? 0;
-      const gap = `it may be up to ${formatDuration(mostNs)}, because a total hides which updates it lacks`;
-      if (mostNs > (limit ?? Infinity)) return { ...whole, gap };
-    }
-    const untilNs = slice?.between && Math.min(slice.between.untilNs, this.#window.untilNs) + this.delayNs;
-    const evidence = slice?.name === "" ? whole : sliceEvidence(invoked, untilNs, end, whole);
-    const warning = isUpperBound ? tooFewSamples(metric, this.sampleOf(metric)?.count ?? 0) : undefined;
+  qualify(wholeRun: Evidence, claim: Claim, end: RunEnd): Evidence {
+    const gap = this.#sloGap(claim) ?? this.#counterAgeGap(claim);
+    if (gap !== undefined) return { ...wholeRun, gap };
+
+    const { slice, invoked = 0 } = this.figuresOf(claim.metric) ?? {};
+    const sliceEndNs = slice?.between && Math.min(slice.between.untilNs, this.#window.untilNs) + this.delayNs;
+    const evidence = slice?.name === WHOLE_WORKLOAD.name ? wholeRun : sliceEvidence(invoked, sliceEndNs, end, wholeRun);
+    if (!claim.isUpperBound) return evidence;
+
+    const warning = tooFewSamples(claim.metric, this.sampleOf(claim.metric)?.count ?? 0);
     return warning === undefined ? evidence : { ...evidence, warning };
   }
 
-  /** A slice reports only what it measured, so one without operations has no values. */
-  report(values: MetricValues, bounds: LowerBounds, nowNs: number): void {
-    const [whole, ...slices] = this.#figures;
-    this.#report(whole!, values, bounds, nowNs);
-    for (const figures of slices.filter(({ invoked, inherited }) => invoked + inherited > 0)) {
-      const own: MetricValues = { "operations.invoked": figures.invoked };
-      const ownBounds: LowerBounds = {};
-      const { name } = figures.slice;
-      this.#report(figures, own, ownBounds, nowNs);
-      for (const [metric, value] of Object.entries(own)) if (value !== null) values[`${metric}@${name}`] = value;
-      for (const [metric, reason] of Object.entries(ownBounds)) bounds[`${metric}@${name}`] = reason;
-    }
+  /** A claim that an SLO is met leaves out the hung operations. Those past the SLO's latency are known to be bad. */
+  #sloGap({ metric, isUpperBound }: Claim): string | undefined {
+    const claimsGoodService = metric === "slo.attainment" ? !isUpperBound : isUpperBound;
+    if (!metric.startsWith("slo.") || !claimsGoodService) return undefined;
+
+    const sloLatencyNs = this.#config.outages?.slowNs ?? Infinity;
+    const undecided = this.hung.filter(({ lateNs }) => lateNs <= sloLatencyNs).length;
+    return undecided > 0 ? `it leaves out ${countOf(undecided, "operation")} that never completed` : undefined;
+  }
+
+  /** A limit on the age of a counter's stale reads must also hold in the worst case that the totals allow. */
+  #counterAgeGap({ metric, isUpperBound, limit }: Claim): string | undefined {
+    const reads = this.figuresOf(metric)?.reads;
+    if (reads === undefined || !isUpperBound || !metric.startsWith("staleness.time.")) return undefined;
+
+    const worstCase = worstStaleness(this.record, reads, floorsFor(this.rules.timeoutNs).partialNs);
+    const worstNs = worstCase.values(this.#config.percentiles)[splitSlice(metric).metric] ?? 0;
+    const mayExceedLimit = worstNs > (limit ?? Infinity);
+    if (!mayExceedLimit) return undefined;
+    return `it may be up to ${formatDuration(worstNs)}, because a total hides which updates it lacks`;
   }
 
   copy(): ClientMetrics {
     const copy = new ClientMetrics(this.#config, this.record.copy());
     copy.delayNs = this.delayNs;
     copy.hung = this.hung;
+    copy.pending = { ...this.pending };
     copy.#interrupted = this.#interrupted;
     copy.#nowNs = this.#nowNs;
     copy.#updates = this.#updates.copy();
-    copy.#hung = this.#hung.copy();
-    copy.pending = { ...this.pending };
-    copy.#late = { ...this.#late };
+    copy.#hungOperations = this.#hungOperations.copy();
+    copy.#lateResponses = { ...this.#lateResponses };
     copy.#hasFailures = this.#hasFailures;
     copy.#leadInNs = this.#leadInNs;
     return copy;
   }
+}
 
-  /** Whether every operation completed and no queue grew, so that the throughput is the offered rate. */
-  get #keptUp(): boolean {
-    const { warmupNs, isClosedLoop } = this.#config;
-    if (warmupNs || isClosedLoop || this.#hasFailures) return false;
-    return this.#late.slow <= Math.max(MAX_STRAGGLERS, this.#late.count / 2);
-  }
-
-  #report(figures: SliceFigures, values: MetricValues, bounds: LowerBounds, nowNs: number): void {
-    const lengthNs = this.#spansOf(figures.slice, nowNs).reduce((sum, span) => sum + span.untilNs - span.fromNs, 0);
-    figures.report(values, bounds, { fromNs: 0, untilNs: lengthNs }, this.#keptUp, this.#config.percentiles);
-    if (!this.#updates.isMeasured) return;
-    const { ambiguity } = this.#updates;
-    for (const [metric, value] of Object.entries(figures.staleness.values(this.#config.percentiles))) {
-      values[metric] = value;
-      if (value !== null && ambiguity !== undefined) bounds[metric] = ambiguity;
-    }
-  }
-
-  /** The whole workload comes first. */
-  get #figures(): SliceFigures[] {
-    if (this.#counted !== undefined) return this.#counted;
-    const { slices = [] } = this.#config;
-    const hasPeriods = slices.some(({ period }) => period !== undefined);
-    const periods = hasPeriods ? rowsByPeriod(new Fates(this.record, this.rules, this.#nowNs)) : undefined;
-    return (this.#counted = [{ name: "" }, ...slices].map((slice) => this.#count(slice, periods)));
-  }
-
-  #count(slice: Slice, periods: PhaseRows | undefined): SliceFigures {
-    const { log } = this;
-    const { between, period } = slice;
-    const figures = new SliceFigures(slice);
-    if (this.#hasOnlyTotals) figures.reads = [];
-    const { fromNs, untilNs } = between
-      ? shift(between, this.delayNs)
-      : { fromNs: this.warmupEndNs, untilNs: Infinity };
-    const isOwn = (row: number): boolean => log.startsNs[row]! >= fromNs && figures.hasClient(log.clients[row]!);
-    const blocked = period === "during" ? periods!.blocked.filter(isOwn) : [];
-    for (const row of period === undefined ? log.rowsBetween(fromNs, untilNs) : periods![period].concat(blocked))
-      if (isOwn(row)) figures.add(log, row, this.#nowNs, this.#interrupted);
-    figures.blocked = blocked.length;
-    const [first] = blocked;
-    if (first !== undefined) figures.firstFailure ??= { event: log.ids[first]!, timeNs: log.startsNs[first]! };
-    this.#countThroughput(figures);
-    return figures;
-  }
-
-  #countThroughput(figures: SliceFigures): void {
-    const { log } = this;
-    const { between, period } = figures.slice;
-    const { untilNs } = this.#window;
-    const endNs = between ? Math.min(between.untilNs, untilNs) : untilNs + (this.#leadInNs ?? 0);
-    const window = shift({ fromNs: (between ?? this.#window).fromNs, untilNs: endNs }, this.delayNs);
-    const spans = period === undefined ? [window] : spansOfPeriod(this.record, period, window);
-    // Clients of a closed loop that wait through a whole slice invoke nothing. Their throughput is 0, not unknown.
-    const inherits = this.#config.isClosedLoop === true && period === undefined;
-    for (let row = 0; row < log.length; row += 1) {
-      if (log.endEvents[row]! < 0 || !figures.hasClient(log.clients[row]!)) continue;
-      const atNs = Math.min(this.#nowNs, log.endsNs[row]!);
-      if (inherits && log.startsNs[row]! < window.fromNs && atNs >= window.fromNs) figures.inherited += 1;
-      if (!log.isCompleted(row) || log.late.has(row)) continue;
-      for (const span of spans) if (atNs >= span.fromNs && atNs < span.untilNs) figures.served += 1;
-    }
-  }
+function interruptionOf({ name, node: client, time: endNs }: TraceEvent, invocation: Invocation): Interrupted {
+  const { event, timeNs, dueNs = timeNs } = invocation;
+  return { name, client, event, timeNs, waitedNs: endNs - timeNs, lateNs: endNs - dueNs };
 }

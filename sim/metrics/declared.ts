@@ -1,28 +1,43 @@
-/** Metrics that a protocol declares: figures from the fields of its own events, in all and over time. */
+/**
+ * Measures the custom metrics that a protocol declares, from the events that it emits. For example,
+ *
+ *     lag: { event: "polled", field: "lag", by: ["group"] }
+ *
+ * samples the field `lag` of each `polled` event. A metric can also just count its events, or time the interval from a
+ * `start` event. An observer can derive further events, which only the metrics see.
+ *
+ * A `Figure` accumulates one metric's samples. With labels, the figures form a tree, and a sample goes to each figure
+ * on its path: `lag`, then `lag(billing)`. Each figure also has a "course": its time series over the run.
+ *
+ * `declared-infos.ts` names and describes the resulting values, and `declared-values.ts` computes them.
+ */
 import type { Evidence } from "../check/evidence.ts";
 import type { EventMetric, Observation, Observer } from "../protocol/metric.ts";
+import type { FaultSpans } from "../record/faults.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { Absences } from "./absences.ts";
 import type { LowerBounds } from "./bounds.ts";
-import { figureEvidence, firstStale, whyLowerBound, type Measured } from "./kinds/evidence.ts";
+import { withoutStatistic, type DeclaredMetrics } from "./declared-infos.ts";
+import { reportFigure, toHistogramValue } from "./declared-values.ts";
+import { figureEvidence, firstStale, type Measured } from "./kinds/evidence.ts";
 import { Figure } from "./kinds/figure.ts";
 import { isOverdue, type Claim, type RunEnd } from "./kinds/gaps.ts";
 import { fieldOf, StartedIntervals, type Emitted } from "./kinds/intervals.ts";
-import { countsItems, hasSum, isMeasured, isWhole, kindOf, unitOf } from "./kinds/kind.ts";
+import { hasSum, isMeasured, kindOf, unitOf } from "./kinds/kind.ts";
 import { UnsyncedEvents } from "./kinds/unsynced.ts";
-import { labelOf, LABELS, quoted, readLabelled, seriesName, textOf } from "./labels.ts";
-import type { MetricInfo, MetricUnit, MetricMoment, MetricValues } from "./metric.ts";
+import { labelOf, quoted, readLabelled, seriesName, textOf } from "./labels.ts";
+import type { MetricMoment, MetricUnit, MetricValues } from "./metric.ts";
 import { Presence } from "./presence.ts";
-import { PERCENTILE, valueAt } from "./percentiles.ts";
-import type { FaultSpans } from "../record/faults.ts";
 
-export type DeclaredMetrics = { readonly [name: string]: EventMetric };
+export { DECLARED_METRIC, declaredInfo, declaredInfos, declareMetrics, labelledInfo } from "./declared-infos.ts";
+export type { DeclaredMetrics };
 
-/** How a figure went over the run: the greatest of each part of it, of events without a field how many; null where there was none. */
+/** A metric's time series. The run is divided into buckets of equal length. */
 export interface Course {
-  /** How long a part is, in nanoseconds. */
+  /** The length of a bucket, in nanoseconds. */
   readonly everyNs: number;
   readonly unit: MetricUnit;
+  /** By bucket: the greatest sample, or the number of events if they have no field. Null if there was none. */
   readonly values: readonly (number | null)[];
   /** The time of a gauge's last sample, if its samples stopped before the end of the run. */
   readonly staleSinceNs?: number;
@@ -36,132 +51,33 @@ export interface Series extends Course {
   readonly labels: { readonly [label: string]: string };
 }
 
-/** What hangs on how many nodes there are. */
-const ofNodes = {
-  perNode: { unit: "number", summary: (event: string) => `The number of ${event} events per node.` },
-  residue: { unit: "ratio", summary: (event: string) => `The share of nodes that never emitted ${event}.` },
-} as const;
-
-const statistics = {
-  p50: "the median",
-  p99: "the 99th percentile",
-  p999: "the 99.9th percentile",
-  max: "the maximum",
-  last: "the last value",
-} as const;
-
-/** The names of a declared metric's figures, as a pattern. */
-export const DECLARED_METRIC = `^[A-Za-z][A-Za-z0-9_-]*(\\.[A-Za-z0-9_-]+)*(${LABELS})?\\.(count|perNode|residue|falseAlarms|${PERCENTILE}|max|last|sum)$`;
-
-const isDelay = (metric: EventMetric): boolean =>
-  metric.harm === "values" || (metric.harm === undefined && ["interval", "gauge"].includes(kindOf(metric)));
-
-/** Every figure that a protocol's metrics give, by its name in expectations. */
-export function declaredInfos(declared: DeclaredMetrics = {}): Record<string, MetricInfo> {
-  const infos: Record<string, MetricInfo> = {};
-  for (const [name, metric] of Object.entries(declared)) {
-    const { event, summary, perNode, everywhere, detects } = metric;
-    const unit = unitOf(metric);
-    const isGauge = kindOf(metric) === "gauge";
-    const harm = (metric.harm === true || metric.harm === "tolerated") && { isHarmful: true as const };
-    infos[`${name}.count`] = isGauge
-      ? { unit: "count", samplesOf: name, summary: `The number of samples of the gauge ${name}.` }
-      : {
-          unit: "count",
-          kind: "events",
-          ...harm,
-          ...(metric.work !== undefined && { work: metric.work }),
-          summary: countsItems(metric) ? summary : `The number of ${event} events.`,
-        };
-    const load = isDelay(metric) && detects === undefined && { needsLoad: true as const };
-    if (perNode === true)
-      infos[`${name}.perNode`] = {
-        unit: ofNodes.perNode.unit,
-        kind: "events",
-        ...harm,
-        summary: ofNodes.perNode.summary(event),
-      };
-    if (everywhere !== undefined)
-      infos[`${name}.residue`] = {
-        unit: ofNodes.residue.unit,
-        isHarmful: true,
-        summary: ofNodes.residue.summary(event),
-      };
-    if (detects !== undefined)
-      infos[`${name}.falseAlarms`] = {
-        unit: "count",
-        isHarmful: true,
-        counted: { things: "false positives" },
-        summary: `False positives: ${event} events about a node that was running, had no fault, and was not partitioned from the accuser.`,
-      };
-    if (!isMeasured(metric)) continue;
-    for (const [statistic, which] of Object.entries({ ...statistics, ...(hasSum(metric) && { sum: "the total" }) }))
-      infos[`${name}.${statistic}`] = {
-        unit,
-        ...(isGauge ? { kind: "level" } : statistic === "sum" && { kind: "events" }),
-        ...(metric.harm !== undefined && { isHarmful: true, ...(metric.harm === "values" && { isRelative: true }) }),
-        ...load,
-        ...(statistic === "sum" && metric.key !== undefined && { per: metric.key }),
-        summary: `${summary.replace(/[.\s]*$/, "")}: ${which}.`,
-      };
-  }
-  return infos;
-}
-
-/** What a labelled name such as `lag(billing).max` means. Undefined if the metric is unknown or has fewer labels. */
-export function labelledInfo(name: string, declared: DeclaredMetrics = {}): MetricInfo | undefined {
-  const { figure = "", values = [] } = readLabelled(name) ?? {};
-  const family = figure.replace(/\.\w+$/, "");
-  const metric = Object.hasOwn(declared, family) ? declared[family] : undefined;
-  if (metric?.by === undefined || values.length > metric.by.length) return undefined;
-  return declaredInfos({ [family]: metric })[figure];
-}
-
-const known = new Map<string, MetricInfo>();
-const knownLabelled: { [name: string]: EventMetric } = {};
-let lastDeclared: DeclaredMetrics | undefined;
-
-/**
- * Makes the names of a protocol's metrics known to {@link declaredInfo}. Reports and sweeps read results, which have numbers and no
- * protocol; all of a process read those of protocols that it has loaded.
- */
-export function declareMetrics(declared: DeclaredMetrics | undefined): void {
-  if (declared === lastDeclared) return;
-  lastDeclared = declared;
-  for (const [name, info] of Object.entries(declaredInfos(declared))) known.set(name, info);
-  for (const [name, metric] of Object.entries(declared ?? {}))
-    if (metric.by !== undefined) knownLabelled[name] = metric;
-}
-
-export function declaredInfo(name: string): MetricInfo | undefined {
-  const figure = name.includes("(") ? readLabelled(name)?.figure : undefined;
-  if (figure === undefined) return known.get(name);
-  return Object.hasOwn(knownLabelled, figure.replace(/\.\w+$/, "")) ? labelledInfo(name, knownLabelled) : undefined;
-}
-
-/** A run's course has so many parts. */
-const PARTS = 60;
-/** A histogram takes whole numbers; others keep six decimals in it. */
-const FINE = 1_000_000;
+/** The number of buckets in a course. */
+const BUCKETS = 60;
 /** The limit on one metric's series, for a label such as a record's id. */
-const MOST_SERIES = 500;
+const MAX_SERIES = 500;
 
 export class Declared {
   presence: Presence;
-  readonly #metrics: DeclaredMetrics;
-  readonly #partNs: number;
-  readonly #nodes: readonly string[];
   faults: FaultSpans | undefined;
-  #absences: Absences;
-  /** The metrics of each event. */
-  readonly #byEvent = new Map<string, string[]>();
-  readonly #figures = new Map<string, Figure>();
-  readonly #memories = new Map<Observer, unknown>();
-  readonly #problems = new Map<string, string>();
-  readonly #started = new Map<string, StartedIntervals>();
-  /** By derived event: the event that an observer derived it from. */
-  readonly #origins = new Map<string, string>();
+  /** Holds back the events of `durable` metrics until their changes are synced. */
   readonly unsynced: UnsyncedEvents;
+  readonly #metrics: DeclaredMetrics;
+  readonly #bucketNs: number;
+  readonly #nodes: readonly string[];
+  #absences: Absences;
+
+  /** By the name of an event: the names of the metrics that use it. */
+  readonly #metricsByEvent = new Map<string, string[]>();
+  /** By metric: its overall figure, which is the root of its labels' figures. */
+  readonly #figures = new Map<string, Figure>();
+  /** By metric: the intervals that have started and not ended. */
+  readonly #intervals = new Map<string, StartedIntervals>();
+
+  readonly #observerMemories = new Map<Observer, unknown>();
+  /** By the text of a warning: the event on which an observer threw. */
+  readonly #observerErrors = new Map<string, string>();
+  /** By derived event: the event that an observer derived it from. */
+  readonly #derivedFrom = new Map<string, string>();
 
   constructor(
     metrics: DeclaredMetrics = {},
@@ -175,254 +91,282 @@ export class Declared {
     this.#nodes = nodes;
     this.unsynced = new UnsyncedEvents(Object.values(metrics));
     this.#absences = new Absences(nodes, clients);
-    this.#partNs = Math.max(1, Math.ceil(durationNs / PARTS));
-    for (const [name, metric] of Object.entries(metrics)) {
-      const { event, start, cancel, derivedBy } = metric;
-      if (start !== undefined) this.#started.set(name, new StartedIntervals(metric));
-      if (derivedBy !== undefined && !this.#memories.has(derivedBy)) this.#memories.set(derivedBy, derivedBy.begin());
-      for (const one of new Set([event, start ?? event, cancel ?? event]))
-        this.#byEvent.set(one, [...(this.#byEvent.get(one) ?? []), name]);
-      this.#figures.set(name, new Figure());
+    this.#bucketNs = Math.max(1, Math.ceil(durationNs / BUCKETS));
+    for (const [name, metric] of Object.entries(metrics)) this.#register(name, metric);
+  }
+
+  #register(name: string, metric: EventMetric): void {
+    const { event, start, cancel, derivedBy } = metric;
+    this.#figures.set(name, new Figure());
+    if (start !== undefined) this.#intervals.set(name, new StartedIntervals(metric));
+    if (derivedBy !== undefined && !this.#observerMemories.has(derivedBy)) {
+      this.#observerMemories.set(derivedBy, derivedBy.begin());
+    }
+
+    for (const eventName of new Set([event, start ?? event, cancel ?? event])) {
+      const otherMetrics = this.#metricsByEvent.get(eventName) ?? [];
+      this.#metricsByEvent.set(eventName, [...otherMetrics, name]);
     }
   }
 
+  // The run's events.
+
   emit(event: TraceEvent): void {
     if (!this.unsynced.holds(event)) this.#count(event);
-    if (this.#memories.size === 0) return;
-    for (const [{ onEvent }, memory] of this.#memories)
-      if (Object.hasOwn(onEvent, event.name))
-        this.#observe(event, (at) => onEvent[event.name]?.(memory, event.data, at));
+    if (this.#observerMemories.size === 0) return;
+
+    for (const [{ onEvent }, memory] of this.#observerMemories) {
+      if (!Object.hasOwn(onEvent, event.name)) continue;
+      this.#callObserver(event, (at) => onEvent[event.name]?.(memory, event.data, at));
+    }
   }
 
-  /** Without these events, as in a lean run, every event counts at once. */
+  /** Counts the events that a disk event makes durable. An untraced run has none, and counts every event at once. */
   disk(event: TraceEvent): void {
     for (const durable of this.unsynced.release(event)) this.#count(durable);
   }
+
+  /** A node or client has booted or crashed. */
+  follow(kind: "boot" | "crash", event: TraceEvent): void {
+    this.#absences[kind](event);
+    this.presence.follow(event);
+    if (kind !== "crash") return;
+
+    this.disk(event);
+    for (const [observer, memory] of this.#observerMemories) {
+      this.#callObserver(event, (at) => observer.onCrash?.(memory, at));
+    }
+  }
+
+  /** The run has ended. */
+  end(event: TraceEvent): void {
+    const endNs = event.time;
+    this.disk(event);
+    for (const [observer, memory] of this.#observerMemories) {
+      this.#callObserver(event, (at) => observer.onEnd?.(memory, at));
+    }
+
+    for (const [name, intervals] of this.#intervals) this.#measureOpenIntervals(name, intervals.open, endNs);
+    this.#intervals.clear();
+
+    // The last sample of an `onChange` gauge stays current while its node is up, and no fault affects it.
+    for (const { cadence } of this.#figures.values()) {
+      const node = this.#nodes[cadence.source ?? -1];
+      cadence.isCurrent = !!node && this.#absences.of(node, endNs) === undefined && !this.faults?.isOn(node, endNs);
+    }
+  }
+
+  #callObserver({ node, time, id, name }: TraceEvent, callback: (at: Observation) => void): void {
+    const emit: Observation["emit"] = (derivedName, data) => {
+      this.#derivedFrom.set(derivedName, name);
+      this.#count({ name: derivedName, data, node, time, id });
+    };
+
+    try {
+      callback({ timeNs: time, source: node, emit });
+    } catch (error) {
+      const text = `derived metrics are incomplete because their observer threw on ${name}: ${String(error)}`;
+      this.#observerErrors.set(text, name);
+    }
+  }
+
+  // Measuring.
+
+  /** Passes an event to each metric that uses it: as its main event, or to start or cancel an interval. */
+  #count(event: Emitted): void {
+    for (const name of this.#metricsByEvent.get(event.name) ?? []) {
+      const metric = this.#metrics[name]!;
+      const intervals = this.#intervals.get(name);
+      if (event.name === metric.start) {
+        intervals?.start(event);
+        continue;
+      }
+
+      const intervalNs = intervals?.end(event);
+      const isCancellation = event.name !== metric.event;
+      const endsNoInterval = intervals !== undefined && metric.field === undefined && intervalNs === undefined;
+      if (isCancellation || endsNoInterval) continue;
+
+      const value = metric.field === undefined ? intervalNs : fieldOf(event, metric.field);
+      for (const figure of this.#figuresFor(name, event)) this.#addEvent(figure, metric, event, value);
+    }
+  }
+
+  /** The overall figure, and the series of each of the event's labels. It creates those that are missing. */
+  #figuresFor(name: string, event: Emitted): Figure[] {
+    const overall = this.#figures.get(name)!;
+    const path = [overall];
+
+    for (const field of this.#metrics[name]?.by ?? []) {
+      const label = labelOf(fieldOf(event, field));
+      const { series } = path.at(-1)!;
+      if (!series.has(label)) {
+        if (overall.seriesCount === MAX_SERIES) overall.isTruncated = true;
+        if (overall.isTruncated) break;
+        overall.seriesCount += 1;
+        series.set(label, new Figure());
+      }
+      path.push(series.get(label)!);
+    }
+    return path;
+  }
+
+  #addEvent(figure: Figure, metric: EventMetric, event: Emitted, value: unknown): void {
+    const { everywhere, detects } = metric;
+    const fields = event.data as { readonly [field: string]: unknown } | null | undefined;
+    figure.count += 1;
+    figure.presentSum += this.presence.count;
+    if (everywhere !== undefined) figure.reach(textOf(fields?.[everywhere]), event.node, event.time);
+
+    if (!isMeasured(metric)) {
+      const bucket = this.#extendCourse(figure, event.time);
+      figure.course[bucket] = (figure.course[bucket] ?? 0) + 1;
+    } else if (detects === undefined) {
+      this.#addSample(figure, metric, event, value);
+    } else {
+      this.#addDetection(figure, metric, event, textOf(fields?.[detects]));
+    }
+  }
+
+  /**
+   * A failure detector has named a node. The sample is how long it had been down. If it is up, that may be a false
+   * alarm.
+   */
+  #addDetection(figure: Figure, metric: EventMetric, event: Emitted, suspected: string): void {
+    const downNs = this.#absences.of(suspected, event.time);
+    if (downNs !== undefined) return this.#addSample(figure, metric, event, downNs);
+
+    const nodeName = suspected.replace(/\.\d+$/, "");
+    if (this.faults?.explains(event, nodeName, this.#nodes)) return;
+    figure.falseAlarms += 1;
+    this.#extendCourse(figure, event.time);
+  }
+
+  #addSample(figure: Figure, metric: EventMetric, event: Emitted, value: unknown): void {
+    const scaled = typeof value === "number" ? toHistogramValue(metric, value) : NaN;
+    if (typeof value !== "number" || scaled < 0 || !Number.isSafeInteger(scaled)) {
+      figure.strange ??= describeInvalidField(metric, event, value);
+      return;
+    }
+
+    figure.values.add(scaled);
+    figure.last = value;
+    figure.sum += value;
+    if (figure.greatest === null || value > figure.greatest) {
+      figure.greatest = value;
+      figure.at = { event: event.id, timeNs: event.time };
+    }
+
+    const isLowerBound = metric.lowerBoundIf !== undefined && fieldOf(event, metric.lowerBoundIf) === true;
+    if (isLowerBound) {
+      const { count = 0, least = Infinity } = figure.bounded ?? {};
+      figure.bounded = { count: count + 1, least: Math.min(least, value) };
+    }
+
+    figure.cadence.sample(event.time, value);
+    if (metric.onChange) figure.cadence.source = event.node;
+    const isPerNodeGauge = kindOf(metric) === "gauge" && metric.gauge !== "shared" && metric.derivedBy === undefined;
+    if (isPerNodeGauge) figure.latest.set(event.node, { timeNs: event.time, value });
+
+    const bucket = this.#extendCourse(figure, event.time);
+    figure.course[bucket] = Math.max(figure.course[bucket] ?? 0, value);
+  }
+
+  /** Extends a figure's course to a time, and returns that time's bucket. */
+  #extendCourse({ course }: Figure, timeNs: number): number {
+    const bucket = Math.min(BUCKETS - 1, Math.floor(timeNs / this.#bucketNs));
+    while (course.length <= bucket) course.push(null);
+    return bucket;
+  }
+
+  /** An interval that is open at the end is a sample with its length so far, but is not in `.count`. */
+  #measureOpenIntervals(name: string, starts: readonly Emitted[], endNs: number): void {
+    // One that has only just started would make the percentiles look better, so it must be older than the median.
+    const medianNs = this.#figures.get(name)?.values.percentile(500) ?? 0;
+    const oldStarts = starts.filter(({ time }) => endNs - time > medianNs);
+    const recentStarts = starts.filter(({ time }) => endNs - time <= medianNs);
+
+    for (const start of oldStarts.reverse()) {
+      const lengthNs = endNs - start.time;
+      for (const figure of this.#figuresFor(name, start)) {
+        const { count, closedNs, longestNs } = figure.open ?? { count: 0, closedNs: figure.greatest, longestNs: 0 };
+        figure.open = { count: count + 1, closedNs, longestNs: Math.max(longestNs, lengthNs) };
+        this.#addSample(figure, this.#metrics[name]!, { ...start, time: endNs }, lengthNs);
+        if (figure.greatest === lengthNs) figure.at = { event: start.id, timeNs: start.time };
+      }
+    }
+
+    for (const start of recentStarts) {
+      for (const figure of this.#figuresFor(name, start)) {
+        if (figure.open !== undefined) figure.open = { ...figure.open, count: figure.open.count + 1 };
+      }
+    }
+  }
+
+  // The results.
 
   countOf(name: string): number {
     return this.#figures.get(name)?.count ?? 0;
   }
 
-  #observe({ node, time, id, name }: TraceEvent, handle: (at: Observation) => void): void {
-    const emit: Observation["emit"] = (derived, data) => {
-      this.#origins.set(derived, name);
-      this.#count({ name: derived, data, node, time, id });
-    };
-    try {
-      handle({ timeNs: time, source: node, emit });
-    } catch (error) {
-      const text = `derived metrics are incomplete because their observer threw on ${name}: ${String(error)}`;
-      this.#problems.set(text, name);
-    }
-  }
-
-  #count(event: Emitted): void {
-    for (const name of this.#byEvent.get(event.name) ?? []) {
-      const [metric, started] = [this.#metrics[name] as EventMetric, this.#started.get(name)];
-      if (event.name === metric.start) {
-        started?.start(event);
-        continue;
-      }
-      const lengthNs = started?.end(event);
-      if (event.name !== metric.event) continue;
-      const value = metric.field === undefined ? lengthNs : fieldOf(event, metric.field);
-      if (started !== undefined && metric.field === undefined && value === undefined) continue;
-      for (const figure of this.#figuresOf(name, event)) this.#add(figure, metric, event, value);
-    }
-  }
-
-  /** The overall figure, and the series of each of the event's labels. */
-  #figuresOf(name: string, event: Emitted): Figure[] {
-    const overall = this.#figures.get(name) as Figure;
-    const figures = [overall];
-    for (const field of this.#metrics[name]?.by ?? []) {
-      const [label, { series }] = [labelOf(fieldOf(event, field)), figures.at(-1) as Figure];
-      if (!series.has(label)) {
-        overall.isTruncated ||= overall.seriesCount === MOST_SERIES;
-        if (overall.isTruncated) break;
-        overall.seriesCount += 1;
-        series.set(label, new Figure());
-      }
-      figures.push(series.get(label) as Figure);
-    }
-    return figures;
-  }
-
-  /** The run has ended. An open interval counts with its length so far, but not in `.count`. */
-  end(event: TraceEvent): void {
-    const timeNs = event.time;
-    this.disk(event);
-    for (const [observer, memory] of this.#memories) this.#observe(event, (at) => observer.onEnd?.(memory, at));
-    for (const [name, started] of this.#started) {
-      const metric = this.#metrics[name] as EventMetric;
-      const medianNs = this.#figures.get(name)?.values.percentile(500) ?? 0;
-      // One that has only just started would make the percentiles look better.
-      for (const start of started.open.filter(({ time }) => timeNs - time > medianNs).reverse())
-        for (const figure of this.#figuresOf(name, start)) {
-          const { count, closedNs, longestNs } = figure.open ?? { count: 0, closedNs: figure.greatest, longestNs: 0 };
-          figure.open = { count: count + 1, closedNs, longestNs: Math.max(longestNs, timeNs - start.time) };
-          this.#measure(figure, metric, { ...start, time: timeNs }, timeNs - start.time);
-          if (figure.greatest === timeNs - start.time) figure.at = { event: start.id, timeNs: start.time };
-        }
-      for (const start of started.open.filter(({ time }) => timeNs - time <= medianNs))
-        for (const figure of this.#figuresOf(name, start))
-          figure.open &&= { ...figure.open, count: figure.open.count + 1 };
-    }
-    this.#started.clear();
-    for (const { cadence } of this.#figures.values()) {
-      const node = this.#nodes[cadence.source ?? -1];
-      cadence.isCurrent = !!node && this.#absences.of(node, timeNs) === undefined && !this.faults?.isOn(node, timeNs);
-    }
-  }
-
-  follow(kind: "boot" | "crash", event: TraceEvent): void {
-    this.#absences[kind](event);
-    this.presence.follow(event);
-    if (kind !== "crash") return;
-    this.disk(event);
-    for (const [observer, memory] of this.#memories) this.#observe(event, (at) => observer.onCrash?.(memory, at));
-  }
-
-  #add(figure: Figure, metric: EventMetric, event: Emitted, value: unknown): void {
-    const { everywhere, detects } = metric;
-    figure.count += 1;
-    figure.presentSum += this.presence.count;
-    const data = event.data as { readonly [field: string]: unknown } | null | undefined;
-    if (everywhere !== undefined) figure.reach(textOf(data?.[everywhere]), event.node, event.time);
-    if (!isMeasured(metric)) return this.#follow(figure, event.time, (before) => before + 1);
-    if (detects === undefined) return this.#measure(figure, metric, event, value);
-    const node = textOf(data?.[detects]);
-    const absence = this.#absences.of(node, event.time);
-    if (absence !== undefined) this.#measure(figure, metric, event, absence);
-    else if (!this.faults?.explains(event, node.replace(/\.\d+$/, ""), this.#nodes)) {
-      figure.falseAlarms += 1;
-      this.#partAt(figure, event.time);
-    }
-  }
-
-  #measure(figure: Figure, metric: EventMetric, event: Emitted, value: unknown): void {
-    const scaled = typeof value === "number" ? (isWhole(unitOf(metric)) ? value : Math.round(value * FINE)) : NaN;
-    if (!(scaled >= 0 && Number.isSafeInteger(scaled))) {
-      figure.strange ??= `the field ${metric.field} of the event ${event.name} was ${value === undefined ? "missing" : quoted(value)}`;
-      return;
-    }
-    figure.values.add(scaled);
-    if (metric.lowerBoundIf !== undefined && fieldOf(event, metric.lowerBoundIf) === true) {
-      const { count = 0, least = Infinity } = figure.bounded ?? {};
-      figure.bounded = { count: count + 1, least: Math.min(least, value as number) };
-    }
-    figure.cadence.sample(event.time, value as number);
-    if (metric.onChange) figure.cadence.source = event.node;
-    if (kindOf(metric) === "gauge" && metric.gauge !== "shared" && metric.derivedBy === undefined)
-      figure.latest.set(event.node, { timeNs: event.time, value: value as number });
-    figure.last = value as number;
-    figure.sum += value as number;
-    if (figure.greatest === null || (value as number) > figure.greatest) {
-      figure.greatest = value as number;
-      figure.at = { event: event.id, timeNs: event.time };
-    }
-    this.#follow(figure, event.time, (before) => Math.max(before, value as number));
-  }
-
-  #follow(figure: Figure, timeNs: number, next: (before: number) => number): void {
-    const { course } = figure;
-    const part = this.#partAt(figure, timeNs);
-    course[part] = next(course[part] ?? 0);
-  }
-
-  /** The part of a metric's course that a time falls into; the course reaches there from now on. */
-  #partAt({ course }: Figure, timeNs: number): number {
-    const part = Math.min(PARTS - 1, Math.floor(timeNs / this.#partNs));
-    while (course.length <= part) course.push(null);
-    return part;
-  }
-
+  /** Adds the values of all metrics and their labelled series to `values`. */
   report(values: MetricValues, bounds: LowerBounds = {}, percentiles: readonly string[] = []): void {
+    const report = { values, bounds, percentiles, presence: this.presence };
+
     for (const [name, figure] of this.#figures) {
-      const metric = this.#metrics[name] as EventMetric;
-      this.#report(values, bounds, name, figure, metric, percentiles);
+      const metric = this.#metrics[name]!;
+      reportFigure(name, figure, metric, report);
       if (metric.by === undefined) continue;
+
       // A count of 0 needs evidence that the label exists, or a misspelt one would pass `== 0`.
-      for (const labels of this.#labelsLike(metric.by)) {
+      for (const labels of this.#labelsSeenFor(metric.by)) {
         values[`${seriesName(name, labels)}.count`] = 0;
         if (hasSum(metric)) values[`${seriesName(name, labels)}.sum`] = 0;
       }
-      for (const [labels, series] of figure.below())
-        this.#report(values, bounds, seriesName(name, labels), series, metric, percentiles);
+      for (const [labels, series] of figure.below()) reportFigure(seriesName(name, labels), series, metric, report);
     }
   }
 
   /** The label values that any metric has seen for these fields. */
-  #labelsLike(fields: readonly string[]): (readonly string[])[] {
-    return [...this.#figures].flatMap(([name, figure]) => {
-      const { by = [] } = this.#metrics[name] as EventMetric;
-      return figure.below().flatMap(([labels]) => (labels.every((_, at) => by[at] === fields[at]) ? [labels] : []));
-    });
-  }
-
-  #report(
-    values: MetricValues,
-    bounds: LowerBounds,
-    name: string,
-    figure: Figure,
-    metric: EventMetric,
-    extra: readonly string[],
-  ): void {
-    const { perNode, everywhere, detects } = metric;
-    values[`${name}.count`] = countsItems(metric) ? figure.sum : figure.count;
-    if (perNode === true) values[`${name}.perNode`] = figure.perNode;
-    if (everywhere !== undefined) values[`${name}.residue`] = figure.residue(this.presence);
-    if (detects !== undefined) values[`${name}.falseAlarms`] = figure.falseAlarms;
-    if (!isMeasured(metric)) return;
-    const isGauge = kindOf(metric) === "gauge";
-    // A gauge is judged by its worst label, so that idle partitions do not hide a busy one.
-    const all = (isGauge ? figure.leaves().map(([, series]) => series) : [figure]).map((one) => {
-      const percentiles = [...one.values.percentiles(500, 990, 999), ...extra.map((at) => valueAt(one.values, at))];
-      const scaled = percentiles.map((value) => (value === null || isWhole(unitOf(metric)) ? value : value / FINE));
-      return [isGauge ? one.level() : one.last, ...scaled];
-    });
-    const worst = (at: number) => highest(all.map((one) => one[at] ?? null));
-    const ranked = Object.fromEntries(["p50", "p99", "p999", ...extra].map((one, at) => [one, worst(at + 1)]));
-    const figures = { ...ranked, max: figure.greatest, last: worst(0), ...(hasSum(metric) && { sum: figure.sum }) };
-    for (const [statistic, value] of Object.entries(figures)) {
-      values[`${name}.${statistic}`] = figure.strange === undefined ? (value ?? null) : null;
-      const reason = figure.strange === undefined ? whyLowerBound(figure, value ?? 0) : undefined;
-      if (reason !== undefined) bounds[`${name}.${statistic}`] = reason;
+  #labelsSeenFor(fields: readonly string[]): (readonly string[])[] {
+    const seen: (readonly string[])[] = [];
+    for (const [name, figure] of this.#figures) {
+      for (const [labels] of figure.below()) {
+        if (haveSameFields(this.#metrics[name]!.by, fields, labels)) seen.push(labels);
+      }
     }
+    return seen;
   }
 
   /** What keeps a metric from being measured, a sentence each. */
   warnings(): { readonly subject: string; readonly text: string }[] {
-    const unmeasured = [...this.#figures].flatMap(([name, { strange }]) =>
-      strange === undefined
-        ? []
-        : {
-            subject: `unmeasured ${name}`,
-            text: `the metric ${name} was not measured because it needs non-negative integers: ${strange}`,
-          },
-    );
-    const truncated = [...this.#figures].flatMap(([name, { isTruncated }]) =>
-      isTruncated
-        ? {
-            subject: `series ${name}`,
-            text: `the metric ${name} has over ${MOST_SERIES} series; later ones were left out`,
-          }
-        : [],
-    );
-    const thrown = [...this.#problems].map(([text, event]) => ({ subject: `observer ${event}`, text }));
-    return [...unmeasured, ...truncated, ...thrown];
+    const warnings = [];
+    for (const [name, { strange }] of this.#figures) {
+      if (strange === undefined) continue;
+      const text = `the metric ${name} was not measured because it needs non-negative integers: ${strange}`;
+      warnings.push({ subject: `unmeasured ${name}`, text });
+    }
+    for (const [name, { isTruncated }] of this.#figures) {
+      if (!isTruncated) continue;
+      const text = `the metric ${name} has over ${MAX_SERIES} series; later ones were left out`;
+      warnings.push({ subject: `series ${name}`, text });
+    }
+    for (const [text, event] of this.#observerErrors) warnings.push({ subject: `observer ${event}`, text });
+    return warnings;
   }
 
-  /** How each metric went; of one that was never measured nothing. */
+  /** The time series of each metric that was measured at all. */
   courses(end?: RunEnd): Record<string, Course> {
     const courses: Record<string, Course> = {};
     for (const [name, { course, open }] of this.#figures) {
       if (course.length === 0) continue;
-      const own = this.#measured(name, []) as Measured;
-      const stale = end && kindOf(own.metric) === "gauge" && firstStale([own, ...this.#sourcesOf(own)], end);
+
+      const measured = this.#measured(name, [])!;
+      const mayBeStale = end !== undefined && kindOf(measured.metric) === "gauge";
+      const stale = mayBeStale ? firstStale([measured, ...this.#sourceGaugesOf(measured)], end) : undefined;
       courses[name] = {
-        everyNs: this.#partNs,
-        unit: this.#unitOf(name),
+        everyNs: this.#bucketNs,
+        unit: courseUnitOf(measured.metric),
         values: course,
         ...(stale && { staleSinceNs: stale.sinceNs }),
         ...(open !== undefined && isOverdue(open) && { open: open.count }),
@@ -431,69 +375,86 @@ export class Declared {
     return courses;
   }
 
-  /** Undefined for a figure that only counts or adds up events, and for one of another family. */
-  evidence(claim: Claim, end: RunEnd): Evidence | undefined {
-    const { figure = claim.metric, values = [] } = readLabelled(claim.metric) ?? {};
-    const measured = this.#measured(figure.replace(/\.\w+$/, ""), values);
-    if (measured === undefined || !/\.(p\d+|max|last|sum)$/.test(figure)) return undefined;
-    const isTotal = figure.endsWith(".sum") && measured.figure.open === undefined;
-    return isTotal ? undefined : figureEvidence(measured, this.#sourcesOf(measured), claim, end);
-  }
-
-  #measured(name: string, labels: readonly string[]): Measured | undefined {
-    const figure = labels.reduce((above, label) => above?.series.get(label), this.#figures.get(name));
-    return figure && { name, labels, figure, metric: this.#metrics[name] as EventMetric };
-  }
-
-  /** The gauges of the event that a metric's own event is derived from, with the labels that they share. */
-  #sourcesOf({ metric, labels }: Measured): Measured[] {
-    return (this.#byEvent.get(this.#origins.get(metric.event) ?? "") ?? []).flatMap((name) => {
-      const source = this.#metrics[name] as EventMetric;
-      const shares = labels.every((_, at) => source.by?.[at] === metric.by?.[at]);
-      return kindOf(source) === "gauge" && shares ? (this.#measured(name, labels) ?? []) : [];
-    });
-  }
-
-  /** The same for each combination of a metric's labels. */
+  /** The time series of each combination of all of a metric's labels. */
   series(): Series[] {
-    return [...this.#figures].flatMap(([metric, figure]) => {
-      const { by = [] } = this.#metrics[metric] as EventMetric;
-      const complete = figure.below().filter(([values]) => values.length === by.length);
-      return complete.map(([values, { course }]) => ({
-        metric,
-        labels: Object.fromEntries(by.map((label, at) => [label, values[at] as string])),
-        everyNs: this.#partNs,
-        unit: this.#unitOf(metric),
-        values: course,
-      }));
-    });
+    const series: Series[] = [];
+    for (const [name, figure] of this.#figures) {
+      const metric = this.#metrics[name]!;
+      const { by: fields = [] } = metric;
+
+      for (const [labelValues, { course }] of figure.below()) {
+        if (labelValues.length !== fields.length) continue;
+        const labels = Object.fromEntries(fields.map((field, position) => [field, labelValues[position]!]));
+        series.push({ metric: name, labels, everyNs: this.#bucketNs, unit: courseUnitOf(metric), values: course });
+      }
+    }
+    return series;
   }
 
-  #unitOf(name: string): MetricUnit {
-    const metric = this.#metrics[name] as EventMetric;
-    return isMeasured(metric) ? unitOf(metric) : "count";
+  /**
+   * The samples behind an expectation. Undefined if its value only counts or adds up events, or is no custom metric.
+   */
+  evidence(claim: Claim, end: RunEnd): Evidence | undefined {
+    const { figure: unlabelled = claim.metric, values: labels = [] } = readLabelled(claim.metric) ?? {};
+    const measured = this.#measured(withoutStatistic(unlabelled), labels);
+    const isStatistic = /\.(p\d+|max|last|sum)$/.test(unlabelled);
+    if (measured === undefined || !isStatistic) return undefined;
+
+    const isCompleteSum = unlabelled.endsWith(".sum") && measured.figure.open === undefined;
+    return isCompleteSum ? undefined : figureEvidence(measured, this.#sourceGaugesOf(measured), claim, end);
   }
 
-  /** The event of a metric's greatest number. */
-  momentOf(figure: string): MetricMoment | undefined {
-    const { figure: plain = figure, values = [] } = readLabelled(figure) ?? {};
-    const overall = this.#figures.get(plain.replace(/\.\w+$/, ""));
-    return values.reduce((above, label) => above?.series.get(label), overall)?.at;
+  /** The event of the greatest sample behind a value such as `lag(billing).max`. */
+  momentOf(valueName: string): MetricMoment | undefined {
+    const { figure: unlabelled = valueName, values: labels = [] } = readLabelled(valueName) ?? {};
+    return this.#measured(withoutStatistic(unlabelled), labels)?.figure.at;
+  }
+
+  /** Looks up the figure of a metric and its label values. */
+  #measured(name: string, labels: readonly string[]): Measured | undefined {
+    let figure = this.#figures.get(name);
+    for (const label of labels) figure = figure?.series.get(label);
+    return figure && { name, labels, figure, metric: this.#metrics[name]! };
+  }
+
+  /** For a derived metric: the gauges of the event that it is derived from, with the labels that they share. */
+  #sourceGaugesOf({ metric, labels }: Measured): Measured[] {
+    const sourceEvent = this.#derivedFrom.get(metric.event) ?? "";
+    const gauges: Measured[] = [];
+
+    for (const name of this.#metricsByEvent.get(sourceEvent) ?? []) {
+      const source = this.#metrics[name]!;
+      if (kindOf(source) !== "gauge" || !haveSameFields(source.by, metric.by, labels)) continue;
+      const gauge = this.#measured(name, labels);
+      if (gauge !== undefined) gauges.push(gauge);
+    }
+    return gauges;
   }
 
   copy(): Declared {
-    const copy = new Declared(this.#metrics, this.#partNs * PARTS, this.#nodes);
+    const copy = new Declared(this.#metrics, this.#bucketNs * BUCKETS, this.#nodes);
     copy.presence = this.presence.copy();
     this.unsynced.copyTo(copy.unsynced);
     copy.#absences = this.#absences.copy();
+
     for (const [name, figure] of this.#figures) copy.#figures.set(name, figure.copy());
-    for (const [observer, memory] of this.#memories) copy.#memories.set(observer, structuredClone(memory));
-    for (const [name, started] of this.#started) copy.#started.set(name, started.copy());
-    for (const [derived, origin] of this.#origins) copy.#origins.set(derived, origin);
-    for (const [text, event] of this.#problems) copy.#problems.set(text, event);
+    for (const [name, intervals] of this.#intervals) copy.#intervals.set(name, intervals.copy());
+    for (const [observer, memory] of this.#observerMemories) {
+      copy.#observerMemories.set(observer, structuredClone(memory));
+    }
+    for (const [derived, source] of this.#derivedFrom) copy.#derivedFrom.set(derived, source);
+    for (const [text, event] of this.#observerErrors) copy.#observerErrors.set(text, event);
     return copy;
   }
 }
 
-const highest = (values: readonly (number | null)[]): number | null =>
-  values.reduce((most, value) => (value === null ? most : Math.max(most ?? value, value)), null);
+/** Whether two metrics' `by` lists name the same field for each of these label values. */
+function haveSameFields(a: EventMetric["by"], b: EventMetric["by"], labels: readonly string[]): boolean {
+  return labels.every((_, position) => a?.[position] === b?.[position]);
+}
+
+const courseUnitOf = (metric: EventMetric): MetricUnit => (isMeasured(metric) ? unitOf(metric) : "count");
+
+function describeInvalidField({ field }: EventMetric, event: Emitted, value: unknown): string {
+  return `the field ${field} of the event ${event.name} was ${value === undefined ? "missing" : quoted(value)}`;
+}

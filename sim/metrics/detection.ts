@@ -1,21 +1,27 @@
-/** Decides which fault an event detects. An event counts only for a fault that can have caused it. */
+/**
+ * Decides which fault an event detects, for the time to detection. An event counts only for a fault that can have
+ * caused it.
+ *
+ * Each fault that may yet be detected is a `Suspect`. For an event such as `election.started`, `causesOf` rates its
+ * link to each suspect as direct, possible or unrelated, and returns the best. If the leader has crashed while a
+ * follower is slow, the election is thus credited to the crash.
+ */
 import { faultRecord, hasEffect } from "../faults/kinds.ts";
-import type { TraceEvent } from "../trace/event.ts";
 import { partOf, withinPart } from "../record/leaders.ts";
+import type { TraceEvent } from "../trace/event.ts";
 
 /** Protocol events about which node leads and which nodes are there. */
-const REACTION =
+const MEMBERSHIP_EVENT =
   /^((election|leader|primary|coordinator|view|member|peer|node|replica|failover)\.|(broker\.fenced|isr\.shrunk|replication\.degraded)$)/;
 /** Those of them that report normal service, or a node's return. */
-const HEALTHY = /\.(read|timed-out|up|back|alive|joined|recovered|restored)$/;
+const HEALTHY_EVENT = /\.(read|timed-out|up|back|alive|joined|recovered|restored)$/;
 /** Those that may be about the leader without naming it. */
-const OF_LEADERS = /^(election|leader|primary|coordinator|view|failover)\./;
+const LEADERSHIP_EVENT = /^(election|leader|primary|coordinator|view|failover)\./;
 
-/** Whether an event is of a kind by which a cluster can detect a fault. */
-export function isDetection({ kind, name }: TraceEvent): boolean {
-  if (kind === "emit") return REACTION.test(withinPart(name)) && !HEALTHY.test(name);
-  return kind === "diskError" || kind === "recover" || kind === "disconnect";
-}
+/** How strongly an event is linked to a fault. */
+const UNRELATED = 0;
+const POSSIBLE = 1;
+const DIRECT = 2;
 
 /** A fault as a possible cause. */
 export interface Suspect {
@@ -25,72 +31,106 @@ export interface Suspect {
   readonly nodes: readonly number[];
   /** By part, "" being the protocol itself: whether it affected the leader. Parts that had none are missing. */
   readonly hitLeader: ReadonlyMap<string, boolean>;
-  /** Set until it has met a disk write or a message. */
+  /** Some faults have no effect until they meet a disk write or a message. This is set until then. */
   awaits: "disk" | "message" | undefined;
   hasEnded: boolean;
-  /** The nodes that have heard from its nodes since it ended. */
+  /** The nodes that have received a message from its nodes since it ended. */
   reassured: readonly number[];
 }
 
+/** `leaders`: by part, the leader when the fault begins. */
 export function suspectOf(
   kind: string,
   names: readonly string[],
   nodes: readonly number[],
   leaders: ReadonlyMap<string, number>,
 ): Suspect {
-  const hitLeader = new Map([...leaders].map(([part, leader]) => [part, nodes.includes(leader)]));
+  const hitLeader = new Map<string, boolean>();
+  for (const [part, leader] of leaders) hitLeader.set(part, nodes.includes(leader));
+
   const needs = faultRecord(kind)?.needs;
   const awaits = needs === "disk" || needs === "message" ? needs : undefined;
   return { kind, names, nodes, hitLeader, awaits, hasEnded: false, reassured: [] };
 }
 
-/** Follows a disk write, or a message that is sent, delivered or dropped. */
+/** Updates a suspect after a disk write, or a message that is sent, delivered or dropped. */
 export function observe(suspect: Suspect, { kind, node, peer }: TraceEvent): void {
   const { nodes, awaits, hasEnded } = suspect;
   if (hasEnded) {
-    if (kind === "deliver" && nodes.includes(peer) && !suspect.reassured.includes(node))
-      suspect.reassured = [...suspect.reassured, node];
+    const isFromAffectedNode = kind === "deliver" && nodes.includes(peer);
+    if (isFromAffectedNode && !suspect.reassured.includes(node)) suspect.reassured = [...suspect.reassured, node];
     return;
   }
-  if (awaits !== (kind === "persist" || kind === "write" || kind === "synced" ? "disk" : "message")) return;
-  if (nodes.length === 0 || nodes.includes(node) || nodes.includes(peer)) suspect.awaits = undefined;
+
+  const isDiskEvent = kind === "persist" || kind === "write" || kind === "synced";
+  if (awaits !== (isDiskEvent ? "disk" : "message")) return;
+  const meetsFault = nodes.length === 0 || nodes.includes(node) || nodes.includes(peer);
+  if (meetsFault) suspect.awaits = undefined;
+}
+
+/** Whether an event is of a kind by which a cluster can detect a fault. */
+export function isDetection({ kind, name }: TraceEvent): boolean {
+  if (kind === "emit") return MEMBERSHIP_EVENT.test(withinPart(name)) && !HEALTHY_EVENT.test(name);
+  return kind === "diskError" || kind === "recover" || kind === "disconnect";
 }
 
 /** Whether it stops or partitions nodes. Other faults only degrade them. */
 export const isTotal = ({ kind }: Suspect): boolean => hasEffect(kind, "shutdown", "freeze", "partition");
 
-/** The faults that explain an event best. */
+/** The faults that explain an event best. Empty if all are unrelated. */
 export function causesOf<T extends Suspect>(event: TraceEvent, suspects: readonly T[]): T[] {
-  const scores = suspects.map((suspect) => {
-    const link = linkOf(event, suspect);
-    return link === UNRELATED ? 0 : 2 * link + Number(isTotal(suspect));
-  });
-  const best = Math.max(1, ...scores);
-  return suspects.filter((_, at) => scores[at] === best);
+  const scores = suspects.map((suspect) => scoreOf(event, suspect));
+  const bestScore = Math.max(0, ...scores);
+  if (bestScore === 0) return [];
+  return suspects.filter((_, position) => scores[position] === bestScore);
 }
 
-const [UNRELATED, POSSIBLE, DIRECT] = [0, 1, 2];
+/** The stronger link wins. Between equal links, a total fault wins. */
+function scoreOf(event: TraceEvent, suspect: Suspect): number {
+  const link = linkBetween(event, suspect);
+  if (link === UNRELATED) return 0;
+  return 2 * link + (isTotal(suspect) ? 1 : 0);
+}
 
-function linkOf(event: TraceEvent, suspect: Suspect): number {
-  const { node, peer, name, kind, data } = event;
-  const { names, nodes, hitLeader, awaits, hasEnded } = suspect;
-  if (kind === "recover")
-    return nodes.includes(node) && faultRecord(suspect.kind)?.needs === "disk" ? DIRECT : UNRELATED;
-  if (awaits !== undefined) return UNRELATED;
-  const isOfLeader = kind === "emit" && OF_LEADERS.test(withinPart(name));
-  const wasLeaderHit = hitLeader.get(partOf(name));
-  // The first election happens anyway.
-  if (wasLeaderHit === undefined && withinPart(name).startsWith("election.")) return UNRELATED;
-  if (hasEnded) {
-    // What its own nodes do now shows the recovery. Other nodes can still miss them, or a leader that has restarted.
-    const isDeposed = isOfLeader && wasLeaderHit === true && hasEffect(suspect.kind, "shutdown");
-    if (nodes.includes(node) || (suspect.reassured.includes(node) && !isDeposed)) return UNRELATED;
+function linkBetween(event: TraceEvent, suspect: Suspect): number {
+  const { node, peer, name, kind } = event;
+  const { nodes } = suspect;
+  if (kind === "recover") {
+    const isDiskFaultHere = nodes.includes(node) && faultRecord(suspect.kind)?.needs === "disk";
+    return isDiskFaultHere ? DIRECT : UNRELATED;
   }
-  const named = kind === "emit" && typeof data === "object" && data !== null ? Object.values(data).flat() : [];
-  if (named.some((value) => names.includes(value as string))) return DIRECT;
-  if ((kind === "disconnect" && nodes.includes(peer)) || (isOfLeader && wasLeaderHit === true)) return DIRECT;
+  if (suspect.awaits !== undefined) return UNRELATED;
+
+  // The first election happens anyway.
+  const hadLeader = suspect.hitLeader.has(partOf(name));
+  if (!hadLeader && withinPart(name).startsWith("election.")) return UNRELATED;
+
+  const isAboutLeader = kind === "emit" && LEADERSHIP_EVENT.test(withinPart(name));
+  const isAboutAffectedLeader = isAboutLeader && suspect.hitLeader.get(partOf(name)) === true;
+  if (suspect.hasEnded && !canStillNotice(node, suspect, isAboutAffectedLeader)) return UNRELATED;
+
+  if (mentionsAny(event, suspect.names) || isAboutAffectedLeader) return DIRECT;
+  if (kind === "disconnect" && nodes.includes(peer)) return DIRECT;
+
   if (nodes.length === 0 || nodes.includes(node)) return POSSIBLE;
   // A leader steps down when it has lost several followers.
   if (name.endsWith(".stepped-down") && nodes.length > 1) return POSSIBLE;
-  return isOfLeader && wasLeaderHit === undefined ? POSSIBLE : UNRELATED;
+  return isAboutLeader && !hadLeader ? POSSIBLE : UNRELATED;
+}
+
+/** Whether a node's event can still be a reaction to a fault that has ended. */
+function canStillNotice(node: number, suspect: Suspect, isAboutAffectedLeader: boolean): boolean {
+  // What the affected nodes do now shows their recovery.
+  if (suspect.nodes.includes(node)) return false;
+
+  // Another node can miss them until it hears from them. It can miss a leader that has restarted even after that.
+  const missesRestartedLeader = isAboutAffectedLeader && hasEffect(suspect.kind, "shutdown");
+  return missesRestartedLeader || !suspect.reassured.includes(node);
+}
+
+/** Whether a field of a protocol's event is one of these names, or a list that has one. */
+function mentionsAny({ kind, data }: TraceEvent, names: readonly string[]): boolean {
+  if (kind !== "emit" || typeof data !== "object" || data === null) return false;
+  const values = Object.values(data).flat();
+  return values.some((value) => names.includes(value as string));
 }

@@ -1,4 +1,12 @@
-/** The time from a fault until another leader or primary of the clients' data takes office. */
+/**
+ * Measures `failover.time`: the time from a fault until another leader or primary of the clients' data takes office.
+ *
+ * The hard part is to choose the fault. Acknowledged writes are the evidence: a leader that went on serving writes had
+ * not failed yet. If the leader's disk becomes slow at 1 s, it crashes at 5 s, and a successor is elected at 6 s, the
+ * failover took 1 s. If no write succeeded after the disk became slow, it took 5 s.
+ *
+ * A group is a set of nodes with its own leader, such as a shard. Events are given by id, and ids grow with time.
+ */
 import { countBelow } from "../data/count-below.ts";
 import type { FaultSpan } from "../record/faults.ts";
 import type { LeaderChange } from "../record/leaders.ts";
@@ -36,39 +44,39 @@ export interface FailoverFacts {
   readonly recoveryNs: number;
 }
 
-/** The event that first acknowledged a write which was invoked after the given one, or Infinity. */
-function firstWriteAfter(log: FateLog, event: number): number {
-  let first = Infinity;
-  for (let row = countBelow(log.ids, event); row < log.length && log.ids[row]! < first; row += 1)
-    if (log.endings[row] === "ok" && !log.late.has(row) && !isReadOnly(log.names[row]!))
-      first = Math.min(first, log.endEvents[row]!);
-  return first;
-}
-
-/** The first fault on a group's leader, except one that only impaired it while it went on acknowledging writes. */
-function firstOnLeader(log: FateLog, faults: readonly LeaderFault[], group: string): LeaderFault | undefined {
-  const own = faults.filter(({ groups }) => groups.includes(group));
-  return own.find(
-    ({ deposes, event }, at) =>
-      at === own.length - 1 || deposes.includes(group) || firstWriteAfter(log, event) > own[at + 1]!.event,
-  );
-}
-
 /** Null if no leader was replaced after a fault. */
-export function longestFailoverNs({ log, faults, changes, hasOneGroup, recoveryNs }: FailoverFacts): number | null {
-  const previous = new Map<string, number>();
+export function longestFailoverNs(facts: FailoverFacts): number | null {
+  const lastChangeByGroup = new Map<string, number>();
   let longestNs: number | null = null;
-  for (const { group, event, timeNs } of changes) {
-    const hasWrites = (since: number): boolean => firstWriteAfter(log, since) < event;
-    const open = faults
-      .filter((fault) => fault.event > (previous.get(group) ?? -1) && fault.event < event)
-      .filter((fault) => !hasOneGroup || !hasWrites(fault.endEvent))
-      .filter((fault) => timeNs - fault.untilNs <= recoveryNs || !hasWrites(fault.event));
-    const cause = firstOnLeader(log, open, group) ?? open.find((fault) => !hasWrites(fault.event));
-    if (cause !== undefined) longestNs = Math.max(longestNs ?? 0, timeNs - cause.fromNs);
-    previous.set(group, event);
+
+  for (const change of facts.changes) {
+    const previousChange = lastChangeByGroup.get(change.group) ?? -1;
+    const cause = causeOf(change, previousChange, facts);
+    if (cause !== undefined) longestNs = Math.max(longestNs ?? 0, change.timeNs - cause.fromNs);
+    lastChangeByGroup.set(change.group, change.event);
   }
   return longestNs;
+}
+
+/** The fault that began a failover. `previousChange` is the event at which the old leader took office. */
+function causeOf(change: LeaderChange, previousChange: number, facts: FailoverFacts): LeaderFault | undefined {
+  const { log, faults, hasOneGroup, recoveryNs } = facts;
+  const servedWriteSince = (event: number): boolean => firstWriteAckAfter(log, event) < change.event;
+
+  const candidates = faults.filter((fault) => {
+    const beganUnderOldLeader = previousChange < fault.event && fault.event < change.event;
+    if (!beganUnderOldLeader) return false;
+
+    const hadRecovered = hasOneGroup && servedWriteSince(fault.endEvent);
+    if (hadRecovered) return false;
+
+    const endedLongAgo = change.timeNs - fault.untilNs > recoveryNs;
+    return !endedLongAgo || !servedWriteSince(fault.event);
+  });
+
+  // A fault that did not hit this leader counts only if it stopped all writes.
+  const onLeader = firstFaultOnLeader(log, candidates, change.group);
+  return onLeader ?? candidates.find((fault) => !servedWriteSince(fault.event));
 }
 
 /** An active fault that hit a leader which has no successor, and which is down or has acknowledged nothing since. */
@@ -77,10 +85,42 @@ export function openFailover(
   isDown: (group: string) => boolean,
 ): FaultSpan | undefined {
   const active = faults.filter(({ untilNs }) => untilNs === Infinity);
-  return active.find(({ groups, event }, at) => {
-    const isSilent = (log.ids.at(-1) ?? -1) > event && firstWriteAfter(log, event) === Infinity;
-    const isReplaced = (group: string): boolean => changes.some((one) => one.group === group && one.event > event);
-    const isFirst = (group: string): boolean => firstOnLeader(log, active.slice(at), group) === active[at];
-    return groups.some((group) => !isReplaced(group) && (isSilent || (isDown(group) && isFirst(group))));
+  const lastInvocation = log.ids.at(-1) ?? -1;
+
+  for (const [position, fault] of active.entries()) {
+    const stoppedAllWrites = lastInvocation > fault.event && firstWriteAckAfter(log, fault.event) === Infinity;
+
+    for (const group of fault.groups) {
+      const hasSuccessor = changes.some((change) => change.group === group && change.event > fault.event);
+      if (hasSuccessor) continue;
+      if (stoppedAllWrites) return fault;
+      if (isDown(group) && firstFaultOnLeader(log, active.slice(position), group) === fault) return fault;
+    }
+  }
+  return undefined;
+}
+
+/** The first fault on a group's leader, except one that only impaired it while it went on acknowledging writes. */
+function firstFaultOnLeader(log: FateLog, faults: readonly LeaderFault[], group: string): LeaderFault | undefined {
+  const onLeader = faults.filter(({ groups }) => groups.includes(group));
+
+  return onLeader.find((fault, position) => {
+    const nextFault = onLeader[position + 1];
+    if (nextFault === undefined || fault.deposes.includes(group)) return true;
+    const servedNoWriteBetween = firstWriteAckAfter(log, fault.event) > nextFault.event;
+    return servedNoWriteBetween;
   });
+}
+
+/** The event that first acknowledged a write which was invoked after the given one, or Infinity. */
+function firstWriteAckAfter(log: FateLog, event: number): number {
+  let firstAck = Infinity;
+  for (let row = countBelow(log.ids, event); row < log.length; row += 1) {
+    // A write that was invoked after that acknowledgement cannot have an earlier one.
+    if (log.ids[row]! >= firstAck) break;
+
+    const succeededInRun = log.endings[row] === "ok" && !log.late.has(row);
+    if (succeededInRun && !isReadOnly(log.names[row]!)) firstAck = Math.min(firstAck, log.endEvents[row]!);
+  }
+  return firstAck;
 }

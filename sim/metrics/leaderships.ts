@@ -1,4 +1,12 @@
-/** The elections of a whole system: those of the protocol itself, and those of each of its parts. */
+/**
+ * Tracks when a system has a working leader, for the election metrics.
+ *
+ * A system can consist of parts, such as shards, each with its own leader and quorum. An event's name has its part as a
+ * prefix, and the protocol itself is the part "". Each part has one `Elections`, and the metrics add them up.
+ *
+ * A leader works while it is in office, is running, and reaches a quorum. That is checked again ("reviewed") after
+ * every event that can change it, and `Elections` measures the times in between.
+ */
 import type { Evidence } from "../check/evidence.ts";
 import { formatDuration } from "../text/units.ts";
 import type { TraceEvent } from "../trace/event.ts";
@@ -22,114 +30,182 @@ export interface ClusterView {
   quorums(part: string, leader: number): readonly { voters: readonly number[]; size?: number | undefined }[];
 }
 
+/** The end of an election that never ends. */
 const NEVER_NS = Number.MAX_SAFE_INTEGER;
 
-/** Each part has its own leader and its own quorum. The metrics add them up. */
+const majorityOf = (voters: readonly number[]): number => Math.floor(voters.length / 2) + 1;
+
 export class Leaderships {
   /** Without it, as in a fold over a trace, every link is open and every node votes. */
   view: ClusterView | undefined;
-  readonly #nodes: number;
+  readonly #nodeCount: number;
   readonly #partNodes: PartNodes;
   /** By part, from its first election on. */
-  #groups = new Map<string, Elections>();
+  readonly #elections = new Map<string, Elections>();
   /** The nodes that are down or paused, or have not joined. */
-  #stopped = new Set<number>();
-  /** A delivery matters only to a candidate, and finding its group is slow. */
+  #stoppedNodes = new Set<number>();
+  /** Whether any node is challenging a leader. A delivery matters only then, and finding its part is slow. */
   #hasCandidates = false;
-  /** The parts whose leader misses a node, so that a change of voters can matter. */
-  #degraded = new Set<string>();
+  /** The parts whose leader cannot reach every node, so that a change of voters can matter. */
+  #degradedParts = new Set<string>();
 
+  /** Only the first `founders` nodes run from the start. */
   constructor(nodes: number, partNodes: PartNodes = {}, founders = nodes) {
-    this.#nodes = nodes;
+    this.#nodeCount = nodes;
     this.#partNodes = partNodes;
-    for (let node = founders; node < nodes; node += 1) this.#stopped.add(node);
+    for (let node = founders; node < nodes; node += 1) this.#stoppedNodes.add(node);
   }
 
-  get lastWon(): MetricMoment | undefined {
-    return lastElected(this.#groupsOf())?.lastWon;
-  }
+  // The run's events.
 
-  /** The node that won the last election, by part. */
-  get leaders(): ReadonlyMap<string, number> {
-    return new Map(
-      [...this.#groups].filter(([, { leader }]) => leader >= 0).map(([part, { leader }]) => [part, leader]),
-    );
-  }
-
+  /** Takes an event that the protocol emitted. */
   emit(event: TraceEvent): void {
-    if (event.node >= this.#nodes) return;
-    const [part, name] = [partOf(event.name), withinPart(event.name)];
-    if (name === "election.started") this.#groupFor(part).start(event);
-    else if (name === ELECTED) this.#groupFor(part).win(event);
-    else if (name === "sb_leader.resumed") this.#groupFor(part).resume(event);
-    else if (name === "leader.stepped-down") this.#groupFor(part).lose(event);
-    else if (name === "primary.stepped-down") this.#groups.get(part)?.lose(event);
-    else if (!this.#degraded.has(part) || event.node !== this.#groups.get(part)?.leader) return;
+    const isFromClient = event.node >= this.#nodeCount;
+    if (isFromClient) return;
+
+    const part = partOf(event.name);
+    switch (withinPart(event.name)) {
+      case "election.started":
+        this.#findOrAdd(part).start(event);
+        break;
+      case ELECTED:
+        this.#findOrAdd(part).win(event);
+        break;
+      case "sb_leader.resumed":
+        this.#findOrAdd(part).resume(event);
+        break;
+      case "leader.stepped-down":
+        this.#findOrAdd(part).lose(event);
+        break;
+      case "primary.stepped-down":
+        this.#elections.get(part)?.lose(event);
+        break;
+      default: {
+        const mayChangeQuorum = this.#degradedParts.has(part) && event.node === this.#elections.get(part)?.leader;
+        if (!mayChangeQuorum) return;
+      }
+    }
     this.#reviewPart(part, event.time);
   }
 
   /** A node booted, crashed, paused or resumed, which affects every part. */
   follow(event: TraceEvent): void {
     const { kind, node, time } = event;
-    if (kind === "boot" || kind === "resume") this.#stopped.delete(node);
-    else this.#stopped.add(node);
-    if (kind === "crash") for (const group of this.#groups.values()) group.lose(event);
+    if (kind === "boot" || kind === "resume") this.#stoppedNodes.delete(node);
+    else this.#stoppedNodes.add(node);
+
+    if (kind === "crash") {
+      for (const elections of this.#elections.values()) elections.lose(event);
+    }
     this.review(time);
   }
 
+  /** A candidate that receives a message from the leader follows it again. */
   deliver({ name, node, peer, time }: TraceEvent): void {
     if (!this.#hasCandidates) return;
-    const group = this.#groups.get(partOf(name));
-    if (group?.leader === peer && group.candidates.delete(node)) this.#reviewPart(partOf(name), time);
+    const part = partOf(name);
+    const elections = this.#elections.get(part);
+    if (elections?.leader !== peer) return;
+
+    const wasCandidate = elections.candidates.delete(node);
+    if (wasCandidate) this.#reviewPart(part, time);
   }
 
-  /** To be called whenever links may have changed. */
+  /** Call it whenever links may have changed. */
   review(nowNs: number): void {
-    for (const part of this.#groups.keys()) this.#reviewPart(part, nowNs);
+    for (const part of this.#elections.keys()) this.#reviewPart(part, nowNs);
   }
 
   #reviewPart(part: string, nowNs: number): void {
-    const group = this.#groups.get(part);
-    group?.update(group.isLeading && !this.#stopped.has(group.leader) && this.#hasQuorum(part, group), nowNs);
-    this.#hasCandidates = this.#groupsOf().some(({ isLeading, candidates }) => isLeading && candidates.size > 0);
+    const elections = this.#elections.get(part);
+    if (elections !== undefined) {
+      const hasRunningLeader = elections.isLeading && !this.#stoppedNodes.has(elections.leader);
+      elections.update(hasRunningLeader && this.#checkQuorum(part, elections), nowNs);
+    }
+    this.#hasCandidates = this.#electionsOf().some(({ isLeading, candidates }) => isLeading && candidates.size > 0);
   }
 
-  #hasQuorum(part: string, { leader, candidates }: Elections): boolean {
-    const { view } = this;
-    const isLinked = (node: number): boolean =>
-      view === undefined || node === leader || (view.isOpen(leader, node) && view.isOpen(node, leader));
-    const nodes = Object.hasOwn(this.#partNodes, part) ? this.#partNodes[part]! : [...Array(this.#nodes).keys()];
-    const reaches = (node: number): boolean =>
-      node >= 0 && !this.#stopped.has(node) && !candidates.has(node) && isLinked(node);
-    if (!nodes.every(reaches)) this.#degraded.add(part);
-    else this.#degraded.delete(part);
-    return (view?.quorums(part, leader) ?? [{ voters: nodes }]).every(
-      ({ voters, size = Math.floor(voters.length / 2) + 1 }) => voters.filter(reaches).length >= size,
-    );
+  /** Returns whether the part's leader reaches a quorum. It also updates `#degradedParts`. */
+  #checkQuorum(part: string, { leader, candidates }: Elections): boolean {
+    const reaches = (node: number): boolean => {
+      const canFollow = node >= 0 && !this.#stoppedNodes.has(node) && !candidates.has(node);
+      return canFollow && this.#areLinked(leader, node);
+    };
+
+    const nodes = this.#nodesOf(part);
+    if (nodes.every(reaches)) this.#degradedParts.delete(part);
+    else this.#degradedParts.add(part);
+
+    const quorums = this.view?.quorums(part, leader) ?? [{ voters: nodes }];
+    for (const { voters, size = majorityOf(voters) } of quorums) {
+      const hasQuorum = voters.filter(reaches).length >= size;
+      if (!hasQuorum) return false;
+    }
+    return true;
+  }
+
+  #areLinked(a: number, b: number): boolean {
+    if (this.view === undefined || a === b) return true;
+    return this.view.isOpen(a, b) && this.view.isOpen(b, a);
+  }
+
+  #nodesOf(part: string): readonly number[] {
+    if (Object.hasOwn(this.#partNodes, part)) return this.#partNodes[part]!;
+    return [...Array(this.#nodeCount).keys()];
+  }
+
+  #findOrAdd(part: string): Elections {
+    if (!this.#elections.has(part)) this.#elections.set(part, new Elections());
+    return this.#elections.get(part)!;
+  }
+
+  // The results.
+
+  /** The latest election that was won in any part. */
+  get lastWon(): MetricMoment | undefined {
+    return lastElected(this.#electionsOf())?.lastWon;
+  }
+
+  /** The node that won the last election, by part. */
+  get leaders(): ReadonlyMap<string, number> {
+    const leaders = new Map<string, number>();
+    for (const [part, { leader }] of this.#elections) {
+      if (leader >= 0) leaders.set(part, leader);
+    }
+    return leaders;
   }
 
   /** The election metrics of one part, or of the whole system. */
   values(nowNs: number, part?: string, percentiles?: readonly string[]): MetricValues {
-    return electionValues(this.#groupsOf(part), nowNs, percentiles);
+    return electionValues(this.#electionsOf(part), nowNs, percentiles);
   }
 
+  /** The periods in which a part had no working leader, including those that have not ended. */
   leaderless(): Leaderless[] {
-    return [...this.#groups].flatMap(([part, { absences, lostAtNs }]) => [
-      ...absences.map((absence) => ({ part, ...absence })),
-      ...(lostAtNs === undefined ? [] : [{ part, fromNs: lostAtNs, isElection: true }]),
-    ]);
+    const periods: Leaderless[] = [];
+    for (const [part, { absences, lostAtNs }] of this.#elections) {
+      for (const absence of absences) periods.push({ part, ...absence });
+      if (lostAtNs !== undefined) periods.push({ part, fromNs: lostAtNs, isElection: true });
+    }
+    return periods;
   }
 
   /** The metrics, also those of parts, that would be higher if the open elections never ended. */
   lowerBounds(nowNs: number, percentiles?: readonly string[]): LowerBounds {
     const bounds: LowerBounds = {};
-    for (const part of [undefined, ...Object.keys(this.#partNodes)]) {
-      const openNs = openElections(this.#groupsOf(part), nowNs);
+    const wholeSystem = undefined;
+
+    for (const part of [wholeSystem, ...Object.keys(this.#partNodes)]) {
+      const openNs = openElections(this.#electionsOf(part), nowNs);
       if (openNs.length === 0) continue;
+
       const values = this.values(nowNs, part, percentiles);
-      const atWorst = this.values(NEVER_NS, part, percentiles);
+      const worstValues = this.values(NEVER_NS, part, percentiles);
       const reason = `an election was still open after ${formatDuration(Math.max(...openNs))} when the run ended`;
-      for (const name in values) if (values[name] !== atWorst[name]) bounds[part ? `${part}.${name}` : name] = reason;
+      const prefix = part ? `${part}.` : "";
+      for (const name in values) {
+        if (values[name] !== worstValues[name]) bounds[prefix + name] = reason;
+      }
     }
     return bounds;
   }
@@ -137,28 +213,30 @@ export class Leaderships {
   /** Undefined unless the claim is about the time without a leader, as `shard-2.election.time.max` is. */
   evidence({ metric }: Claim, nowNs: number): Evidence | undefined {
     const match = ELECTION_TIME.exec(metric);
-    const groups = match === null ? [] : this.#groupsOf(match[1]);
-    if (groups.length === 0) return undefined;
-    const count = groups.reduce((sum, { times }) => sum + times.count, openElections(groups, nowNs).length);
+    if (match === null) return undefined;
+    const part = match[1];
+    const elections = this.#electionsOf(part);
+    if (elections.length === 0) return undefined;
+
+    let count = openElections(elections, nowNs).length;
+    for (const { times } of elections) count += times.count;
     return { count, noun: "interval", gap: this.view?.problem };
   }
 
+  /** Those of one part, or of all. */
+  #electionsOf(part?: string): Elections[] {
+    if (part === undefined) return [...this.#elections.values()];
+    const elections = this.#elections.get(part);
+    return elections === undefined ? [] : [elections];
+  }
+
   copy(): Leaderships {
-    const copy = new Leaderships(this.#nodes, this.#partNodes);
+    const copy = new Leaderships(this.#nodeCount, this.#partNodes);
     copy.view = this.view;
-    copy.#stopped = new Set(this.#stopped);
-    copy.#degraded = new Set(this.#degraded);
+    copy.#stoppedNodes = new Set(this.#stoppedNodes);
+    copy.#degradedParts = new Set(this.#degradedParts);
     copy.#hasCandidates = this.#hasCandidates;
-    for (const [part, group] of this.#groups) copy.#groups.set(part, group.copy());
+    for (const [part, elections] of this.#elections) copy.#elections.set(part, elections.copy());
     return copy;
-  }
-
-  #groupsOf(part?: string): Elections[] {
-    return part === undefined ? [...this.#groups.values()] : [this.#groups.get(part) ?? []].flat();
-  }
-
-  #groupFor(part: string): Elections {
-    if (!this.#groups.has(part)) this.#groups.set(part, new Elections());
-    return this.#groups.get(part)!;
   }
 }

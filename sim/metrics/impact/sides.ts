@@ -1,4 +1,11 @@
-/** Separates the operations on each side of a partition, or those that a fault's targets got from all others. */
+/**
+ * Splits a fault's impact by side, so that a report can say that writes failed on n1's side of a partition, and
+ * succeeded on the other. A fault that is no partition has two sides: its targets, and all other endpoints.
+ *
+ * An operation is on its client's side if the fault names that client. Otherwise it is on the side of the node that got
+ * its first request.
+ */
+import type { FateLog } from "../../record/operations.ts";
 import type { Fates } from "../fates/fates.ts";
 import { isWorse } from "./compare.ts";
 import { haveSameSides, type FaultGroup } from "./groups.ts";
@@ -7,46 +14,93 @@ import type { SideImpact } from "./record.ts";
 
 export interface Workload {
   readonly fates: Fates;
-  /** Nodes, then clients. */
+  /** The names of the nodes, and then of the clients. */
   readonly endpoints: readonly string[];
   readonly nodes: number;
   readonly measuresStaleness: boolean;
 }
 
-const MOST_SIDES = 3;
+const MAX_SIDES = 3;
+/** A side is a position in the fault's `sides`. This one has the endpoints that the fault does not name. */
+const UNNAMED_SIDE = -1;
 
-/** Undefined if they do not differ, or if the group's faults have different sides. */
-export function sidesOf({ members }: FaultGroup, rows: PhaseRows, workload: Workload): SideImpact[] | undefined {
-  const { fates, endpoints, nodes, measuresStaleness } = workload;
-  const { log } = fates;
-  const named = members[0]!.sides;
-  if (named.length > MOST_SIDES || !members.every((one) => haveSameSides(one, members[0]!))) return undefined;
-  // -1 is the side of the endpoints that the fault does not name.
-  const places = endpoints.map((name) => named.findIndex((side) => side.includes(name)));
-  const sideOf = (row: number): number =>
-    places[log.clients[row]!]! >= 0 ? places[log.clients[row]!]! : (places[log.targets[row]!] ?? -1);
-  const during = [...rows.during, ...rows.blocked].sort((a, b) => log.startsNs[a]! - log.startsNs[b]!);
+/** The operations around a group of faults, which all have the same sides. */
+interface SplitWorkload extends Workload {
+  readonly sideByEndpoint: readonly number[];
+  readonly phases: PhaseRows;
+  /** The operations during the faults, including the blocked ones, in order of invocation. */
+  readonly during: readonly number[];
+}
+
+/** Undefined if the sides do not differ, or if the group's faults have different sides. */
+export function sidesOf({ members }: FaultGroup, phases: PhaseRows, workload: Workload): SideImpact[] | undefined {
+  const { log } = workload.fates;
+  const fault = members[0]!;
+  if (fault.sides.length > MAX_SIDES) return undefined;
+  if (!members.every((member) => haveSameSides(member, fault))) return undefined;
+
+  const sideByEndpoint = workload.endpoints.map((name) => fault.sides.findIndex((side) => side.includes(name)));
+  const during = [...phases.during, ...phases.blocked].sort((a, b) => log.startsNs[a]! - log.startsNs[b]!);
+  const sideOfEach = during.map((row) => sideOfOperation(row, sideByEndpoint, log));
+
   // Clients that follow the leader leave its old side at once. That is one outage, and no difference between sides.
-  if (new Set(during.slice(during.length > 10 ? during.length >> 1 : 0).map(sideOf)).size < 2) return undefined;
-  const sides = [...new Set(during.map(sideOf))].sort((a, b) => places.indexOf(a) - places.indexOf(b));
+  // So two sides must still be in use in the second half, if there are enough operations to halve.
+  const laterSides = during.length > 10 ? sideOfEach.slice(Math.floor(during.length / 2)) : sideOfEach;
+  if (new Set(laterSides).size < 2) return undefined;
+
+  // In the order of each side's first endpoint.
+  const sides = [...new Set(sideOfEach)].sort((a, b) => sideByEndpoint.indexOf(a) - sideByEndpoint.indexOf(b));
+  const impacts = sides.map((side) => impactOnSide(side, { ...workload, sideByEndpoint, phases, during }));
+
+  const canNameEachSide = impacts.every(({ nodes, clients }) => nodes.length + clients.length > 0);
+  return canNameEachSide && isOneSideWorse(impacts) ? impacts : undefined;
+}
+
+function sideOfOperation(row: number, sideByEndpoint: readonly number[], log: FateLog): number {
+  const clientSide = sideByEndpoint[log.clients[row]!] ?? UNNAMED_SIDE;
+  if (clientSide !== UNNAMED_SIDE) return clientSide;
+  return sideByEndpoint[log.targets[row]!] ?? UNNAMED_SIDE;
+}
+
+function impactOnSide(side: number, workload: SplitWorkload): SideImpact {
+  const { fates, endpoints, sideByEndpoint, during } = workload;
+  const { log } = fates;
+  const isOnSide = (row: number): boolean => sideOfOperation(row, sideByEndpoint, log) === side;
+
+  // Of the nodes that the fault does not name, only those that got a request are listed.
   const targets = new Set(during.map((row) => log.targets[row]));
-  const found = sides.map((side): SideImpact => {
-    const clientsOf = (isHere: boolean) =>
-      new Set(during.filter((row) => (sideOf(row) === side) === isHere).map((row) => log.clients[row]!));
-    const [here, elsewhere] = [clientsOf(true), clientsOf(false)];
-    const own = filterRows(rows, (row) => sideOf(row) === side);
-    const successes = own.during.filter((row) => log.isCompleted(row) && log.responders[row]! >= 0);
-    const answeredElsewhere = successes.filter((row) => places[log.responders[row]!] !== places[log.targets[row]!]);
-    return {
-      nodes: endpoints.filter((_, at) => at < nodes && places[at] === side && (side >= 0 || targets.has(at))),
-      clients: endpoints.filter((_, at) => here.has(at) && !elsewhere.has(at)),
-      operations: countOperations(fates, own, measuresStaleness),
-      ...(2 * answeredElsewhere.length > successes.length && { isAnsweredElsewhere: true }),
-    };
-  });
-  if (found.some((side) => side.nodes.length + side.clients.length === 0)) return undefined;
-  const all = found.flatMap(({ operations }) => operations).filter((one) => one.during.operations > 0);
-  const affected = all.filter((one) => isWorse(one.during, one.before));
-  const differ = affected.some((a) => all.some((b) => a.operation === b.operation && isWorse(a.during, b.during)));
-  return differ ? found : undefined;
+  const isListedNode = (endpoint: number): boolean => {
+    if (endpoint >= workload.nodes || sideByEndpoint[endpoint] !== side) return false;
+    return side !== UNNAMED_SIDE || targets.has(endpoint);
+  };
+
+  // A client is listed if it used only this side.
+  const clientsHere = new Set(during.filter(isOnSide).map((row) => log.clients[row]!));
+  const clientsElsewhere = new Set(during.filter((row) => !isOnSide(row)).map((row) => log.clients[row]!));
+
+  const phases = filterRows(workload.phases, isOnSide);
+  return {
+    nodes: endpoints.filter((_, endpoint) => isListedNode(endpoint)),
+    clients: endpoints.filter((_, endpoint) => clientsHere.has(endpoint) && !clientsElsewhere.has(endpoint)),
+    operations: countOperations(fates, phases, workload.measuresStaleness),
+    ...(isMostlyAnsweredElsewhere(phases.during, sideByEndpoint, log) && { isAnsweredElsewhere: true }),
+  };
+}
+
+/** Whether most successes came from another side than the one that got the first request. */
+function isMostlyAnsweredElsewhere(rows: readonly number[], sideByEndpoint: readonly number[], log: FateLog): boolean {
+  const successes = rows.filter((row) => log.isCompleted(row) && log.responders[row]! >= 0);
+  const crossed = successes.filter((row) => sideByEndpoint[log.responders[row]!] !== sideByEndpoint[log.targets[row]!]);
+  return crossed.length > successes.length / 2;
+}
+
+/** Whether some operation did worse on one side than before the fault, and worse than on another side. */
+function isOneSideWorse(sides: readonly SideImpact[]): boolean {
+  const tested = sides.flatMap(({ operations }) => operations).filter(({ during }) => during.operations > 0);
+
+  for (const { operation, before, during } of tested) {
+    if (!isWorse(during, before)) continue;
+    if (tested.some((other) => other.operation === operation && isWorse(during, other.during))) return true;
+  }
+  return false;
 }

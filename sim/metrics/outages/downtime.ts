@@ -2,7 +2,8 @@
 import { Fates } from "../fates/fates.ts";
 import type { RunRecord } from "../../record/record.ts";
 import { isUnserved, type FateRules } from "../fates/record.ts";
-import { failoverWaits, findOutages } from "./find.ts";
+import { failoverWaits } from "./failover-waits.ts";
+import { findOutages } from "./find.ts";
 import { outagesFrom, overlapOf, type Outage } from "./outage.ts";
 
 export class Downtime {

@@ -1,130 +1,141 @@
-/** The one definition of an outage. The metrics, the report, the alerts' grades, `explain` and the replay all use it. */
+/**
+ * The one definition of an outage. The metrics, the report, the alerts' grades, `explain` and the replay all use it.
+ *
+ * 1. Find the periods with unserved operations (`periods.ts`), from the widest scope to the narrowest: no operation
+ *    succeeded (`all`), no read or no write did, none of one client did, or just a share failed (`some`).
+ * 2. Drop the wait for the first election.
+ * 3. Merge the periods that overlap or nearly touch. Each group is one outage.
+ *
+ * The two `floors` are the shortest outages that count: usually 100 ms (`totalNs`) if nothing succeeds, and otherwise
+ * one second (`partialNs`). A row is an operation's index in the `FateLog`.
+ */
 import { groupBy } from "../../data/group-by.ts";
+import type { FateLog } from "../../record/operations.ts";
 import { MIN_AFFECTED } from "../../trace/outage.ts";
 import type { Fates } from "../fates/fates.ts";
-import type { FateLog } from "../../record/operations.ts";
 import { kindOf } from "../operations.ts";
-import { lengthOf, type Outage, type OutageScope } from "./outage.ts";
-import { Sent, type Period } from "./periods.ts";
+import { lengthOf, type Outage, type OutageFloors, type OutageScope } from "./outage.ts";
+import { SentOperations, type Period } from "./periods.ts";
 
-interface Part extends Period {
+interface ScopedPeriod extends Period {
   readonly scope: OutageScope;
 }
 
+/** An outage takes the scope of its widest period that has at least this share of the longest one's length. */
+const NEARLY_LONGEST = 0.75;
+
 /** In order of time and without overlaps, including the one in progress at `nowNs`. */
 export function findOutages(fates: Fates, nowNs: number): Outage[] {
-  const { log, rules, floors } = fates;
+  const { log, rules, floors, record } = fates;
   const endNs = rules.isScript ? nowNs : Math.min(nowNs, rules.untilNs ?? nowNs);
-  const strict = new Sent(fates, endNs, floors.totalNs);
-  const sent = new Sent(fates, endNs);
-  if (!strict.hasUnserved && !sent.hasUnserved) return [];
-  const rows = log.rowsBetween(0).sort((a, b) => log.waitsFromNs(a) - log.waitsFromNs(b));
-  const parts: Part[] = [];
-  // Wider scopes come first. A narrower one needs unserved operations of its own, which a failover's tail does not have.
-  const add = (scope: OutageScope, from: Sent, periods: readonly Period[]): void => {
-    const ownOf = (period: Period) => (scope === "all" ? period.unserved : outside(parts, period, fates));
-    const evident = periods.filter((one) => from.missedIn(ownOf(one)) >= (rules.isScript ? 1 : MIN_AFFECTED));
-    for (const period of evident) parts.push({ ...period, scope });
-  };
-  add("all", sent, sent.silences(rows, floors.partialNs));
-  add("all", strict, strict.silences(rows, floors.totalNs));
-  if (sent.hasUnserved) {
-    for (const [kind, group] of groupBy(rows, (row) => kindOf(log.names[row]!)))
-      add(kind, sent, sent.silences(group, floors.partialNs));
-    const byClient = [...groupBy(rows, (row) => log.clients[row]!).values()];
-    const ofClients = byClient.flatMap((group) => sent.silences(group, floors.partialNs));
-    add("client", sent, ofClients);
-    add("some", sent, sent.stretches(rows));
-  }
-  const firstNs = firstSuccessNs(log);
+
+  // A total outage can be shorter than the usual deadline, so it is also looked for with a stricter one.
+  const sent = new SentOperations(fates, endNs);
+  const sentStrictly = new SentOperations(fates, endNs, floors.totalNs);
+  if (!sent.hasUnserved && !sentStrictly.hasUnserved) return [];
+
   // The first election is not an outage, unless it is slow.
-  const isStartUp = (part: Part): boolean =>
-    part.untilNs === firstNs && firstNs < fates.record.faults.firstNs && lengthOf(part) < floors.partialNs;
-  return clustered(
-    parts.filter((part) => !isStartUp(part)),
-    fates,
-  ).map((own) => outageOf(own, sent));
+  const firstSuccessNs = firstSuccessNsOf(log);
+  const servedBeforeFaults = firstSuccessNs < record.faults.firstNs;
+  const isStartUp = (period: Period): boolean =>
+    servedBeforeFaults && period.untilNs === firstSuccessNs && lengthOf(period) < floors.partialNs;
+
+  const periods = findPeriods(sent, sentStrictly).filter((period) => !isStartUp(period));
+  return groupOverlapping(periods, floors).map((group) => outageOf(group, sent));
 }
 
-/**
- * The waits of requests that were pending while a new leader was elected, from the last success to the next. At a low
- * rate, a short failover delays too few requests for an outage.
- */
-export function failoverWaits(fates: Fates): Outage[] {
-  const { log, floors } = fates;
-  const { faults, leaders } = fates.record;
-  const elections = leaders.filter(({ isElection, timeNs }) => isElection && timeNs >= faults.firstNs);
-  if (elections.length === 0) return [];
-  const rows = log.rowsBetween(0);
-  const slow = rows.filter((row) => log.waitOf(row) > fates.slowNs(row, floors.totalNs));
-  const successes = rows.filter((row) => log.isCompleted(row)).sort((a, b) => log.endsNs[a]! - log.endsNs[b]!);
-  const waits: Outage[] = [];
-  let next = 0;
-  for (const { timeNs: atNs } of elections) {
-    while (next < successes.length && log.endsNs[successes[next]!]! < atNs) next += 1;
-    const row = slow.find((one) => log.waitsFromNs(one) <= atNs && log.endsNs[one]! >= atNs);
-    if (row === undefined) continue;
-    const success = successes[next] ?? row;
-    const ender = log.endsNs[success]! < log.endsNs[row]! ? success : row;
-    const fromNs = Math.max(log.waitsFromNs(row), log.endsNs[successes[next - 1] ?? -1] ?? 0);
-    const untilNs = log.endsNs[ender]!;
-    if (untilNs - fromNs < floors.totalNs || untilNs <= faults.firstNs) continue;
-    if (fromNs < (waits.at(-1)?.untilNs ?? 0)) continue;
-    const events = { event: log.ids[row]!, endEvent: Math.max(log.ids[row]!, log.endEvents[ender]!) };
-    waits.push({ scope: "all", fromNs, untilNs, ...events, isOpen: false, longestNs: untilNs - fromNs });
+/** Step 1. The result has the wider scopes first. */
+function findPeriods(sent: SentOperations, sentStrictly: SentOperations): ScopedPeriod[] {
+  const { fates } = sent;
+  const { log, rules, floors } = fates;
+  const rows = log.rowsBetween(0).sort((a, b) => log.waitsFromNs(a) - log.waitsFromNs(b));
+  const minMisses = rules.isScript ? 1 : MIN_AFFECTED;
+
+  const found: ScopedPeriod[] = [];
+  // A narrower scope needs unserved operations that no wider one explains. The tail of a failover has none.
+  const add = (scope: OutageScope, operations: SentOperations, candidates: readonly Period[]): void => {
+    const accepted = candidates.filter((period) => {
+      const unserved = scope === "all" ? period.unserved : unexplainedIn(period, found, fates);
+      return operations.missesIn(unserved) >= minMisses;
+    });
+    for (const period of accepted) found.push({ ...period, scope });
+  };
+
+  add("all", sent, sent.silences(rows, floors.partialNs));
+  add("all", sentStrictly, sentStrictly.silences(rows, floors.totalNs));
+  if (!sent.hasUnserved) return found;
+
+  const rowsByKind = groupBy(rows, (row) => kindOf(log.names[row]!));
+  for (const [readsOrWrites, kindRows] of rowsByKind) {
+    add(readsOrWrites, sent, sent.silences(kindRows, floors.partialNs));
   }
-  return waits;
+
+  const rowsByClient = groupBy(rows, (row) => log.clients[row]!);
+  const clientSilences = [...rowsByClient.values()].flatMap((clientRows) =>
+    sent.silences(clientRows, floors.partialNs),
+  );
+  add("client", sent, clientSilences);
+
+  add("some", sent, sent.degradedPeriods(rows));
+  return found;
 }
 
-const firstSuccessNs = (log: FateLog): number =>
-  log.endsNs.reduce((first, ns, row) => (log.isCompleted(row) ? Math.min(first, ns) : first), Infinity);
+/** A known period explains the operations that were pending in it, and sent no earlier than a second before it. */
+function unexplainedIn(period: Period, known: readonly Period[], { log, floors }: Fates): number[] {
+  const reachNs = (other: Period): number => other.fromNs - floors.partialNs;
+  const nearby = known.filter((other) => other.untilNs >= period.fromNs && reachNs(other) <= period.untilNs);
 
-/** The unserved operations of a period that no earlier part explains. */
-function outside(parts: readonly Part[], { fromNs, untilNs, unserved }: Period, { log, floors }: Fates): number[] {
-  const near = parts.filter((part) => part.untilNs >= fromNs && part.fromNs - floors.partialNs <= untilNs);
-  const explains = (part: Part, row: number): boolean =>
-    log.waitsFromNs(row) >= part.fromNs - floors.partialNs &&
-    log.waitsFromNs(row) <= part.untilNs &&
-    log.endsNs[row]! >= part.fromNs;
-  return unserved.filter((row) => !near.some((part) => explains(part, row)));
+  const explains = (other: Period, row: number): boolean => {
+    const sentNs = log.waitsFromNs(row);
+    return reachNs(other) <= sentNs && sentNs <= other.untilNs && log.endsNs[row]! >= other.fromNs;
+  };
+  return period.unserved.filter((row) => !nearby.some((other) => explains(other, row)));
 }
 
-/** Parts that overlap or nearly touch are one outage. Within each, they keep their order. */
-function clustered(parts: readonly Part[], { floors }: Fates): Part[][] {
-  const clusterOf = new Map<Part, Part[]>();
-  const clusters: Part[][] = [];
-  let untilNs = -Infinity;
-  for (const part of parts.toSorted((a, b) => a.fromNs - b.fromNs)) {
-    if (part.fromNs > untilNs) clusters.push([]);
-    clusterOf.set(part, clusters.at(-1)!);
+function firstSuccessNsOf(log: FateLog): number {
+  let firstNs = Infinity;
+  for (let row = 0; row < log.length; row += 1) {
+    if (log.isCompleted(row)) firstNs = Math.min(firstNs, log.endsNs[row]!);
+  }
+  return firstNs;
+}
+
+/** Step 3. The groups are in order of time. Within each, the periods keep their order, so the widest is first. */
+function groupOverlapping(periods: readonly ScopedPeriod[], floors: OutageFloors): ScopedPeriod[][] {
+  const groups: ScopedPeriod[][] = [];
+  const groupByPeriod = new Map<ScopedPeriod, ScopedPeriod[]>();
+
+  let groupEndNs = -Infinity;
+  for (const period of periods.toSorted((a, b) => a.fromNs - b.fromNs)) {
+    if (period.fromNs > groupEndNs) groups.push([]);
+    groupByPeriod.set(period, groups.at(-1)!);
+
     // Operations that were blocked for less than the deadline follow the last unserved one of a partial outage.
-    untilNs = Math.max(untilNs, part.untilNs + (part.scope === "some" ? floors.partialNs : floors.totalNs));
+    const marginNs = period.scope === "some" ? floors.partialNs : floors.totalNs;
+    groupEndNs = Math.max(groupEndNs, period.untilNs + marginNs);
   }
-  for (const part of parts) clusterOf.get(part)!.push(part);
-  return clusters;
+
+  for (const period of periods) groupByPeriod.get(period)!.push(period);
+  return groups;
 }
 
-/** How many operations of a scope were sent after its last unserved one, and served. */
-function servedAtEnd({ fates: { log }, missed }: Sent, scope: OutageScope): number {
-  const isInScope = (row: number): boolean => scope === "all" || kindOf(log.names[row]!) === scope;
-  const rows = log.rowsBetween(0).filter((row) => missed[row]! >= 0 && isInScope(row));
-  return rows.length - 1 - rows.findLastIndex((row) => missed[row]! > 0);
-}
-
-/** It is named after the widest part that is nearly the longest. */
-function outageOf(parts: readonly Part[], sent: Sent): Outage {
+function outageOf(periods: readonly ScopedPeriod[], sent: SentOperations): Outage {
   const { log, floors } = sent.fates;
-  const first = parts.reduce((a, b) => (b.fromNs < a.fromNs ? b : a));
-  const last = parts.reduce((a, b) => (b.untilNs > a.untilNs ? b : a));
-  const mostNs = parts.reduce((most, part) => Math.max(most, lengthOf(part)), 0);
-  const { scope } = parts.find((part) => lengthOf(part) >= 0.75 * mostNs)!;
-  const own = parts.filter((part) => part.scope === scope);
-  const named = own.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
-  const inside = log.rowsBetween(named.fromNs, named.untilNs + 1).filter((row) => sent.missed[row]! >= 0);
-  const isOpen = parts.some((part) => part.isOpen);
-  const hasFailures = parts.some((part) => part.unserved.some((row) => !log.isCompleted(row)));
-  const [silence] = parts.filter((part) => part.scope === "all").sort((a, b) => lengthOf(b) - lengthOf(a));
-  const servedLast = isOpen && !named.isOpen ? servedAtEnd(sent, scope) : 0;
+  const first = periods.reduce((a, b) => (b.fromNs < a.fromNs ? b : a));
+  const last = periods.reduce((a, b) => (b.untilNs > a.untilNs ? b : a));
+
+  // The main period gives the outage its scope and its statistics.
+  const longestNs = lengthOf(longestOf(periods)!);
+  const { scope } = periods.find((period) => lengthOf(period) >= NEARLY_LONGEST * longestNs)!;
+  const inScope = periods.filter((period) => period.scope === scope);
+  const main = longestOf(inScope)!;
+
+  const isOpen = periods.some((period) => period.isOpen);
+  const servedLast = isOpen && !main.isOpen ? countServedAtEnd(sent, scope) : 0;
+  const isOnlyDelay = periods.every(({ unserved }) => unserved.every((row) => log.isCompleted(row)));
+  const silence = longestOf(periods.filter((period) => period.scope === "all"));
+  const hasLongSilence = scope !== "all" && silence !== undefined && lengthOf(silence) >= floors.partialNs;
+
   return {
     scope,
     fromNs: first.fromNs,
@@ -132,14 +143,34 @@ function outageOf(parts: readonly Part[], sent: Sent): Outage {
     event: log.ids[first.unserved[0]!]!,
     endEvent: last.endEvent,
     isOpen,
-    longestNs: lengthOf(named),
-    resolutionNs: Math.round(lengthOf(named) / named.unserved.length),
-    ...(scope !== "all" &&
-      silence &&
-      lengthOf(silence) >= floors.partialNs && { silenceNs: lengthOf(silence), silenceFromNs: silence.fromNs }),
+    longestNs: lengthOf(main),
+    resolutionNs: Math.round(lengthOf(main) / main.unserved.length),
+    ...(hasLongSilence && { silenceNs: lengthOf(silence), silenceFromNs: silence.fromNs }),
     ...(servedLast > 0 && { servedLast }),
-    ...(!hasFailures && { isOnlyDelay: true }),
-    ...(scope === "client" && { clients: new Set(own.map((part) => log.clients[part.unserved[0]!])).size }),
-    ...(scope === "some" && { share: Math.min(1, named.unserved.length / Math.max(1, inside.length)) }),
+    ...(isOnlyDelay && { isOnlyDelay: true }),
+    ...(scope === "client" && { clients: countClients(inScope, log) }),
+    ...(scope === "some" && { share: unservedShare(main, sent) }),
   };
+}
+
+/** Of equally long periods, the first. */
+const longestOf = (periods: readonly Period[]): Period | undefined =>
+  periods.toSorted((a, b) => lengthOf(b) - lengthOf(a))[0];
+
+/** Each of these periods belongs to one client. */
+const countClients = (periods: readonly Period[], log: FateLog): number =>
+  new Set(periods.map(({ unserved }) => log.clients[unserved[0]!])).size;
+
+function unservedShare({ fromNs, untilNs, unserved }: Period, sent: SentOperations): number {
+  const rows = sent.withoutInFlight(sent.fates.log.rowsBetween(fromNs, untilNs + 1));
+  return Math.min(1, unserved.length / Math.max(1, rows.length));
+}
+
+/** How many operations of a scope were sent after its last unserved one, and served. */
+function countServedAtEnd(sent: SentOperations, scope: OutageScope): number {
+  const { log } = sent.fates;
+  const isInScope = (row: number): boolean => scope === "all" || kindOf(log.names[row]!) === scope;
+  const rows = sent.withoutInFlight(log.rowsBetween(0)).filter(isInScope);
+  const lastUnserved = rows.findLastIndex((row) => sent.isUnserved(row));
+  return rows.length - 1 - lastUnserved;
 }

@@ -1,15 +1,29 @@
-/** Finds the periods in which the operations that were sent were not served. Rows are in order of sending. */
-import type { Fates } from "../fates/fates.ts";
+/**
+ * Finds the periods in which the operations that clients sent were not served. `find.ts` combines them into outages.
+ *
+ * An operation is unserved if it failed, timed out or missed its deadline. With x for those, in order of sending:
+ *
+ *     . . . x x x x x x . . .      a silence: nothing succeeded, from the first x until the next success
+ *     . x . . x x . x . . x .      a degraded period: a share of the operations was unserved
+ *
+ * A row is an operation's index in the `FateLog`. Lists of rows are in order of sending.
+ */
 import { quantileOf } from "../../record/operations.ts";
+import type { Fates } from "../fates/fates.ts";
 import { isUnserved } from "../fates/record.ts";
+import { lengthOf } from "./outage.ts";
 
-/** The operations on each side of a streak that show how often one is unserved anyway. */
+/** The operations on each side of a silence that show how often one is unserved anyway. */
 const NEIGHBOURS = 20;
-/** A streak that is more probable than this at the neighbours' share is bad luck. */
-const BAD_LUCK = 1e-4;
+/** A silence that is at least this probable at the neighbours' error ratio is chance. */
+const CHANCE = 1e-4;
 /** So many served operations in a row end a partial outage. */
 const RECOVERED = 20;
 const DEFAULT_MIN_ERROR_RATIO = 0.05;
+
+/** The two values of `misses` for an operation that is not unserved. */
+const SERVED = 0;
+const IN_FLIGHT = -1;
 
 export interface Period {
   readonly fromNs: number;
@@ -21,123 +35,190 @@ export interface Period {
   readonly unserved: readonly number[];
 }
 
-/** The operations under one deadline. */
-export class Sent {
-  readonly fates: Fates;
-  readonly endNs: number;
-  /** By row: 0 if it was served, and -1 if it is in flight. A closed loop misses one for each second that it waits. */
-  readonly missed: Int32Array;
+/** The positions of the first and the last unserved operation of a group, in a list of rows. */
+interface Burst {
+  readonly first: number;
+  last: number;
+}
 
-  /** `floorNs` replaces the second in the deadline. */
+/** A run's operations, each classified as served, unserved or in flight by one deadline. */
+export class SentOperations {
+  readonly fates: Fates;
+  readonly #endNs: number;
+  /** By row: `SERVED`, `IN_FLIGHT`, or the number of operations that this unserved one stands for. */
+  readonly #misses: Int32Array;
+
+  /** A deadline is at least one second by default. `floorNs` replaces that second. */
   constructor(fates: Fates, endNs: number, floorNs?: number) {
-    const { log, rules } = fates;
     this.fates = fates;
-    this.endNs = endNs;
-    this.missed = new Int32Array(log.length).map((_, row) => {
-      const fate = fates.of(row, floorNs === undefined ? undefined : fates.slowNs(row, floorNs));
-      if (!isUnserved(fate)) return fate === "served" ? 0 : -1;
-      return rules.isClosedLoop
-        ? Math.max(1, Math.floor(log.waitOf(row) / fates.slowNs(row, this.fates.floors.partialNs)))
-        : 1;
-    });
+    this.#endNs = endNs;
+    this.#misses = new Int32Array(fates.log.length).map((_, row) => missesOf(row, fates, floorNs));
   }
 
   get hasUnserved(): boolean {
-    return this.missed.some((count) => count > 0);
+    return this.#misses.some((misses) => misses > 0);
   }
 
-  missedIn(rows: readonly number[]): number {
-    return rows.reduce((sum, row) => sum + this.missed[row]!, 0);
+  isUnserved(row: number): boolean {
+    return this.#misses[row]! > 0;
   }
 
-  unservedIn(rows: readonly number[]): number[] {
-    return rows.filter((row) => this.missed[row]! > 0);
+  withoutInFlight(rows: readonly number[]): number[] {
+    return rows.filter((row) => this.#misses[row] !== IN_FLIGHT);
   }
 
-  /** The periods in which operations of a group were sent and none succeeded. */
-  silences(all: readonly number[], shortestNs: number): Period[] {
+  /** How many operations these unserved ones stand for. */
+  missesIn(unserved: readonly number[]): number {
+    return unserved.reduce((sum, row) => sum + this.#misses[row]!, 0);
+  }
+
+  #unservedIn(rows: readonly number[]): number[] {
+    return rows.filter((row) => this.isUnserved(row));
+  }
+
+  /** The periods of at least `shortestNs` in which operations of a group were sent and none succeeded. */
+  silences(group: readonly number[], shortestNs: number): Period[] {
     const { log, rules } = this.fates;
-    const group = all.filter((row) => this.missed[row]! >= 0);
-    const successes = group.filter((row) => log.isCompleted(row)).sort((a, b) => log.endsNs[a]! - log.endsNs[b]!);
-    const found: Period[] = [];
-    for (let at = 0, next = 0; next < group.length; at += 1) {
-      const success = successes[at];
-      const successNs = success === undefined ? Infinity : log.endsNs[success]!;
-      const first = next;
-      while (next < group.length && log.waitsFromNs(group[next]!) < successNs) next += 1;
-      const unserved = this.unservedIn(group.slice(first, next));
+    const rows = this.withoutInFlight(group);
+    const successes = rows.filter((row) => log.isCompleted(row)).sort((a, b) => log.endsNs[a]! - log.endsNs[b]!);
+    const silences: Period[] = [];
+
+    // Each round takes the operations that were sent between two consecutive successes: `rows[start]` to `rows[end -
+    // 1]`.
+    let end = 0;
+    for (let round = 0; end < rows.length; round += 1) {
+      const nextSuccess = successes[round];
+      const nextSuccessNs = nextSuccess === undefined ? Infinity : log.endsNs[nextSuccess]!;
+      const start = end;
+      while (end < rows.length && log.waitsFromNs(rows[end]!) < nextSuccessNs) end += 1;
+
+      const unserved = this.#unservedIn(rows.slice(start, end));
       if (unserved.length === 0) continue;
-      const period = this.#silence(unserved, success);
-      if (period.untilNs - period.fromNs < shortestNs) continue;
-      const later = group.slice(next, next + NEIGHBOURS);
-      const nearby = this.unservedIn([...group.slice(Math.max(0, first - NEIGHBOURS), first), ...later]);
-      const isChance = isProbable((nearby.length + 1) / (2 * NEIGHBOURS + 1), this.missedIn(unserved), BAD_LUCK);
-      if ((rules.isScript || !isChance) && !this.#isSlowdown(period, later)) found.push(period);
+      const silence = this.#silenceOf(unserved, nextSuccess);
+      if (lengthOf(silence) < shortestNs) continue;
+
+      const earlier = rows.slice(Math.max(0, start - NEIGHBOURS), start);
+      const later = rows.slice(end, end + NEIGHBOURS);
+      if (!rules.isScript && this.#isChance(unserved, [...earlier, ...later])) continue;
+      if (!this.#isSlowdown(silence, later)) silences.push(silence);
     }
-    return found;
+    return silences;
   }
 
-  #silence(unserved: readonly number[], success: number | undefined): Period {
+  #silenceOf(unserved: readonly number[], nextSuccess: number | undefined): Period {
     const { log } = this.fates;
     const fromNs = log.waitsFromNs(unserved[0]!);
-    if (success !== undefined && !log.late.has(success))
-      return { fromNs, untilNs: log.endsNs[success]!, endEvent: log.endEvents[success]!, isOpen: false, unserved };
+
+    const endsWithinRun = nextSuccess !== undefined && !log.late.has(nextSuccess);
+    if (endsWithinRun) {
+      const untilNs = log.endsNs[nextSuccess]!;
+      return { fromNs, untilNs, endEvent: log.endEvents[nextSuccess]!, isOpen: false, unserved };
+    }
+
     // Nothing is known about the time after the last operation has failed.
-    const last = unserved.reduce((latest, row) => (log.endsNs[row]! > log.endsNs[latest]! ? row : latest));
-    const untilNs = Math.min(this.endNs, log.endsNs[last]!);
-    return { fromNs, untilNs, endEvent: Math.max(log.ids[last]!, log.endEvents[last]!), isOpen: true, unserved };
+    const lastToEnd = unserved.reduce((latest, row) => (log.endsNs[row]! > log.endsNs[latest]! ? row : latest));
+    const untilNs = Math.min(this.#endNs, log.endsNs[lastToEnd]!);
+    const endEvent = Math.max(log.ids[lastToEnd]!, log.endEvents[lastToEnd]!);
+    return { fromNs, untilNs, endEvent, isOpen: true, unserved };
+  }
+
+  /** Whether the neighbours fail so often that this many failures in a row are no surprise. */
+  #isChance(unserved: readonly number[], neighbours: readonly number[]): boolean {
+    const errorRatio = (this.#unservedIn(neighbours).length + 1) / (2 * NEIGHBOURS + 1);
+    return isStreakProbable(errorRatio, this.missesIn(unserved), CHANCE);
   }
 
   /** When every operation becomes slow, nothing completes for one latency. That is no outage. */
-  #isSlowdown({ fromNs, untilNs, unserved }: Period, later: readonly number[]): boolean {
-    const { log } = this.fates;
-    const completed = later.filter((row) => log.isCompleted(row));
-    if (untilNs - fromNs >= this.fates.floors.partialNs || completed.length < 3) return false;
-    if (!unserved.every((row) => log.isCompleted(row))) return false;
-    return untilNs - fromNs < 2 * quantileOf(log.latenciesOf(completed), 0.5);
+  #isSlowdown(silence: Period, later: readonly number[]): boolean {
+    const { log, floors } = this.fates;
+    if (lengthOf(silence) >= floors.partialNs) return false;
+    if (!silence.unserved.every((row) => log.isCompleted(row))) return false;
+
+    const laterLatencies = log.latenciesOf(later.filter((row) => log.isCompleted(row)));
+    if (laterLatencies.length < 3) return false;
+    return lengthOf(silence) < 2 * quantileOf(laterLatencies, 0.5);
   }
 
-  /** The periods in which a share of the operations was unserved. */
-  stretches(all: readonly number[]): Period[] {
-    const { log, rules } = this.fates;
+  /** The periods of at least a second in which the share of unserved operations was at least `minErrorRatio`. */
+  degradedPeriods(group: readonly number[]): Period[] {
+    const { log, rules, floors } = this.fates;
     const { minErrorRatio = DEFAULT_MIN_ERROR_RATIO } = rules;
-    const rows = all.filter((row) => this.missed[row]! >= 0);
-    const sentNs = (at: number): number => log.waitsFromNs(rows[at]!);
-    const recovered = Math.max(RECOVERED, 1 / minErrorRatio);
-    const runs: { first: number; last: number }[] = [];
-    rows.forEach((row, at) => {
-      if (this.missed[row] === 0) return;
-      const run = runs.at(-1);
-      if (run && (at - run.last <= recovered || sentNs(at) - sentNs(run.last) <= this.fates.floors.partialNs))
-        run.last = at;
-      else runs.push({ first: at, last: at });
-    });
-    return runs.flatMap(({ first, last }): Period[] => {
-      const unserved = this.unservedIn(rows.slice(first, last + 1));
-      const share = unserved.length / (last - first + 1);
-      if (share < minErrorRatio || sentNs(last) - sentNs(first) < this.fates.floors.partialNs) return [];
-      const period = { fromNs: sentNs(first), untilNs: sentNs(last), endEvent: log.ids[rows[last]!]!, unserved };
-      if (last !== runs.at(-1)!.last || this.#hasRecovered(rows.slice(last), share))
-        return [{ ...period, isOpen: false }];
-      const isOpen = !log.isCompleted(rows[last]!) || unserved.some((row) => log.late.has(row));
-      return [{ ...period, untilNs: Math.max(period.untilNs, this.endNs), isOpen }];
-    });
+    const rows = this.withoutInFlight(group);
+    const bursts = this.#burstsIn(rows, minErrorRatio);
+    const periods: Period[] = [];
+
+    for (const burst of bursts) {
+      const burstRows = rows.slice(burst.first, burst.last + 1);
+      const unserved = this.#unservedIn(burstRows);
+      const errorRatio = unserved.length / burstRows.length;
+      const lastRow = rows[burst.last]!;
+      const fromNs = log.waitsFromNs(rows[burst.first]!);
+      const untilNs = log.waitsFromNs(lastRow);
+      if (errorRatio < minErrorRatio || untilNs - fromNs < floors.partialNs) continue;
+
+      const period = { fromNs, untilNs, endEvent: log.ids[lastRow]!, unserved };
+      const hasEnded = burst !== bursts.at(-1) || this.#hasRecovered(lastRow, rows.slice(burst.last + 1), errorRatio);
+      if (hasEnded) {
+        periods.push({ ...period, isOpen: false });
+      } else {
+        const isOpen = !log.isCompleted(lastRow) || unserved.some((row) => log.late.has(row));
+        periods.push({ ...period, untilNs: Math.max(untilNs, this.#endNs), isOpen });
+      }
+    }
+    return periods;
   }
 
-  /** Whether the operations after the last unserved one, which comes first, are too many to be served by luck. */
-  #hasRecovered([last, ...served]: readonly number[], share: number): boolean {
-    const { log } = this.fates;
-    const hasFaultEnded = this.fates.record.faults.lastEndNs >= Math.max(1, log.startsNs[last!]!);
-    if (hasFaultEnded && !isProbable(1 - share, served.length, 0.05)) return true;
+  /** Groups the unserved operations. A new burst needs both many served operations and over a second since the last. */
+  #burstsIn(rows: readonly number[], minErrorRatio: number): Burst[] {
+    const { log, floors } = this.fates;
+    const maxDistance = Math.max(RECOVERED, 1 / minErrorRatio);
+    const continues = (burst: Burst, position: number): boolean => {
+      const gapNs = log.waitsFromNs(rows[position]!) - log.waitsFromNs(rows[burst.last]!);
+      return position - burst.last <= maxDistance || gapNs <= floors.partialNs;
+    };
+
+    const bursts: Burst[] = [];
+    rows.forEach((row, position) => {
+      if (!this.isUnserved(row)) return;
+      const burst = bursts.at(-1);
+      if (burst !== undefined && continues(burst, position)) burst.last = position;
+      else bursts.push({ first: position, last: position });
+    });
+    return bursts;
+  }
+
+  /** Whether the operations after the last unserved one are too many to be served by chance at this error ratio. */
+  #hasRecovered(lastUnserved: number, servedSince: readonly number[], errorRatio: number): boolean {
+    const { log, record, floors } = this.fates;
+    const successRatio = 1 - errorRatio;
+
+    // Less evidence is needed if a fault has ended since.
+    const hasFaultEnded = record.faults.lastEndNs >= Math.max(1, log.startsNs[lastUnserved]!);
+    if (hasFaultEnded && !isStreakProbable(successRatio, servedSince.length, 0.05)) return true;
+
     // Ignore the most recent operations, because only the quick ones among them have completed.
-    const known = served.filter((row) => log.startsNs[row]! < this.endNs - this.fates.floors.partialNs);
-    return !isProbable(1 - share, known.length, 0.01);
+    const settled = servedSince.filter((row) => log.startsNs[row]! < this.#endNs - floors.partialNs);
+    return !isStreakProbable(successRatio, settled.length, 0.01);
   }
 }
 
-/** Whether so many events in a row have at least this probability. `**` rounds differently on different engines. */
-function isProbable(each: number, count: number, least: number): boolean {
+function missesOf(row: number, fates: Fates, floorNs: number | undefined): number {
+  const deadlineNs = floorNs === undefined ? fates.deadlineNs(row) : fates.slowNs(row, floorNs);
+  const fate = fates.of(row, deadlineNs);
+  if (fate === "served") return SERVED;
+  if (!isUnserved(fate)) return IN_FLIGHT;
+  if (!fates.rules.isClosedLoop) return 1;
+
+  // A closed loop sends nothing while it waits, so it misses one operation for each second of that.
+  return Math.max(1, Math.floor(fates.log.waitOf(row) / fates.slowNs(row, fates.floors.partialNs)));
+}
+
+/**
+ * Whether `probabilityOfEach ** count >= threshold`. It multiplies, because `**` rounds differently on different
+ * engines.
+ */
+function isStreakProbable(probabilityOfEach: number, count: number, threshold: number): boolean {
   let probability = 1;
-  for (let done = 0; done < count && probability >= least; done += 1) probability *= each;
-  return probability >= least;
+  for (let done = 0; done < count && probability >= threshold; done += 1) probability *= probabilityOfEach;
+  return probability >= threshold;
 }
