@@ -1,18 +1,25 @@
-/** Wording for what clients and consumers saw. The report's timeline and the replay's steps share it. */
+/**
+ * Turns a run's disruptions into lines of its timeline. A disruption is what clients or consumers saw between two
+ * changes of the faults (`metrics/disruptions`). The report and the replay share this wording. A line has up to three
+ * parts:
+ *
+ * 1. the symptom, such as "3 of 40 reads are stale";
+ * 2. for unserved operations, the reason that the nodes' state showed;
+ * 3. which faults it needs, if control runs were made: reruns that each leave out one fault.
+ */
 import { hasEffect } from "../faults/kinds.ts";
-import { sum } from "../data/sum.ts";
-import { HARMS, type Disruption, type Harm } from "../metrics/disruptions/disruption.ts";
+import type { Disruption } from "../metrics/disruptions/disruption.ts";
+import type { FateNotes, FateRules } from "../metrics/fates/record.ts";
 import type { LeaderGap } from "../metrics/leader-gap.ts";
-import { floorsFor, type OutageFloors, lengthOf } from "../metrics/outages/outage.ts";
+import { floorsFor, lengthOf } from "../metrics/outages/outage.ts";
 import { formatInstant } from "../text/times.ts";
 import { byCount, countOf, formatCount, formatDuration, formatRatio } from "../text/units.ts";
 import { causeText } from "./causes/words.ts";
 import { gapReason } from "./leader-gaps.ts";
 import { faultNoun } from "./links.ts";
-import { silenceText } from "./outages.ts";
 import type { Moment } from "./list/moment.ts";
+import { errorsText, harmedIn, operations, unservedText, type Unserved } from "./unserved.ts";
 import { listOf } from "./value.ts";
-import type { FateNotes, FateRules } from "../metrics/fates/record.ts";
 
 /** The fields of a run's result that the wording needs. */
 export interface DisruptionFacts {
@@ -35,211 +42,230 @@ export interface DisruptionFacts {
   readonly hasDetails?: boolean;
 }
 
-type Unserved = Extract<Disruption, { type: "unserved" }>;
+type DisruptionOf<Type extends Disruption["type"]> = Extract<Disruption, { type: Type }>;
 
-const MOST_REASONS = 2;
-const MOST_ERRORS = 2;
+const MAX_REASONS = 2;
 
-export const operations = (count: number, name: string): string =>
-  countOf(
-    count,
-    /^(read|write|send|add|remove|increment|decrement|append|delete|poll|transfer|operation)$/.test(name)
-      ? name
-      : `${name} call`,
-  );
+/** The worst first. Undefined for a run of services, and for a trace of 0.13 or earlier. */
+export function disruptionMoments(facts: DisruptionFacts, isScript = false): Moment[] | undefined {
+  if (facts.disruptions === undefined) return undefined;
 
-const errorsText = (errors: readonly string[]): string =>
-  errors.length === 0 ? "" : ` (${errors.slice(0, MOST_ERRORS).join(", ")}${errors.length > MOST_ERRORS ? ", …" : ""})`;
-
-const totalOf = ({ counts }: Unserved, key: Harm | "sent"): number => sum(counts.map((one) => one[key]));
-const harmedIn = (one: Unserved): number => sum(HARMS.map((harm) => totalOf(one, harm)));
-
-/** `12 of 80 operations time out and 9 are slow (worst 210ms)`. Each operation is counted once. */
-function harmsText(one: Unserved, hasTotal: boolean): string {
-  const { errors, slowestNs, outcomes } = one;
-  const { failed = totalOf(one, "failed"), pending = totalOf(one, "pending") } = outcomes ?? {};
-  const { timedOut = errors.length === 0 ? totalOf(one, "unknown") : 0 } = outcomes ?? {};
-  const { unknown = totalOf(one, "unknown") - timedOut } = outcomes ?? {};
-  const slow = outcomes ? outcomes.ok + outcomes.mismatch + outcomes.refused : totalOf(one, "slow");
-  const worst = formatDuration(slowestNs);
-  const { refused = 0 } = outcomes ?? {};
-  const refusals = refused === slow ? " and refused" : refused > 0 ? `, ${formatCount(refused)} of them refused` : "";
-  const parts = [
-    [failed, byCount(failed, "fails", "fail") + errorsText(errors)],
-    [timedOut, byCount(timedOut, "times out", "time out")],
-    [unknown, `${byCount(unknown, "has", "have")} an unknown outcome${failed > 0 ? "" : errorsText(errors)}`],
-    [pending, `${byCount(pending, "is", "are")} pending at the end`],
-    [
-      slow,
-      byCount(slow, `takes ${worst}${refused > 0 ? " to be refused" : ""}`, `are slow (worst ${worst})${refusals}`),
-    ],
-  ] as const;
-  const hit = one.counts.filter((own) => HARMS.some((harm) => own[harm] > 0));
-  const { operation, sent } = hit.length === 1 ? hit[0]! : { operation: "operation", sent: totalOf(one, "sent") };
-  const subject = (count: number): string =>
-    hasTotal && count < sent ? `${formatCount(count)} of ${operations(sent, operation)}` : operations(count, operation);
-  const shown = parts.filter(([count]) => count > 0);
-  return listOf(shown.map(([count, text], at) => `${at === 0 ? subject(count) : formatCount(count)} ${text}`));
+  const shown = facts.disruptions.filter((disruption) => deservesLine(disruption, facts, isScript));
+  shown.sort((a, b) => severityOf(b) - severityOf(a));
+  return shown.map((disruption) => timelineItemOf(disruption, facts, isScript));
 }
 
-function unservedText(one: Unserved, floors: OutageFloors, hasDetails = false): string {
-  const { fromNs, untilNs, silence } = one;
-  const outage = one.outages.find(({ scope }) => scope !== "some" && (hasDetails || scope !== "client"));
-  const isLong = untilNs - fromNs >= floors.partialNs;
-  const counted = (isLong ? `until ${formatInstant(untilNs)}, ` : "") + harmsText(one, isLong);
-  if (outage === undefined) {
-    const silenceNs = silence ? lengthOf(silence) : one.outages.find(({ scope }) => scope === "client")?.silenceNs;
-    return silenceNs ? `${counted}; no operation succeeds for ${formatDuration(silenceNs)}` : counted;
+function deservesLine(disruption: Disruption, facts: DisruptionFacts, isScript: boolean): boolean {
+  // Work that needs no fault to be late is a backlog, which the balance of the work shows.
+  if (disruption.type === "work") return disruption.needs?.length !== 0;
+  if (!isScript) return true;
+
+  // A script shows each operation's result, so a line must add something to that.
+  if (disruption.type === "unserved") return reasonTexts(disruption, facts).length > 0;
+  return disruption.type === "lost" || disruption.type === "stale";
+}
+
+function timelineItemOf(disruption: Disruption, facts: DisruptionFacts, isScript: boolean): Moment {
+  // Between the steps of a script nothing is sent, so the length of an outage says little.
+  const described = isScript && disruption.type === "unserved" ? { ...disruption, outages: [] } : disruption;
+  return {
+    timeNs: disruption.fromNs,
+    event: disruption.event,
+    kind: "outage",
+    isAtTime: true,
+    isDetail: isDetail(disruption),
+    severity: severityOf(disruption),
+    clause: clauseOf(disruption, facts),
+    text: disruptionText(described, facts),
+    effect: effectOf(disruption),
+  };
+}
+
+/** Whether the default report leaves it out, because its summary says as much. */
+function isDetail(disruption: Disruption): boolean {
+  if (disruption.type === "stale") return disruption.isUsual === true;
+  if (disruption.type === "served") return !disruption.dropsNothing;
+  return disruption.type === "refused" || disruption.type === "work";
+}
+
+/** Lost writes come first, then outages by their length, then other unserved operations by their number. */
+function severityOf(disruption: Disruption): number {
+  if (disruption.type === "lost") return Number.MAX_SAFE_INTEGER;
+  if (disruption.type === "unserved") return Math.max(harmedIn(disruption) + 1, ...disruption.outages.map(lengthOf));
+  return disruption.type === "served" ? 0 : 1;
+}
+
+/** `harm` marks a disruption that is less than an outage. */
+function effectOf(disruption: Disruption): Moment["effect"] {
+  if (disruption.type === "served") return "served";
+  const isOutage = disruption.type === "unserved" && disruption.outages.length > 0;
+  return isOutage ? undefined : "harm";
+}
+
+/** A harm to a single operation can be appended to that operation's own line, in place of a separate one. */
+function clauseOf(disruption: Disruption, facts: DisruptionFacts): string | undefined {
+  if (disruption.type === "lost" && disruption.count === 1) return "; this write is later lost";
+  if (disruption.type === "stale" && disruption.stale === 1) {
+    return `: ${disruptionText({ ...disruption, reads: 1 }, facts)}`;
   }
-  const text = silenceText(outage);
-  // An outage that lasts beyond the next fault's start has its other operations on the next line.
-  if (outage.untilNs - untilNs > Math.max(floors.totalNs, 8 * (outage.resolutionNs ?? 0)) && outage.fromNs <= fromNs)
-    return `${text}; of those sent until ${formatInstant(untilNs)}, ${harmsText(one, false)}`;
-  const startsTogether = outage.fromNs - fromNs < Math.min(floors.partialNs, lengthOf(outage));
-  const isAll = startsTogether && untilNs - outage.untilNs < floors.partialNs;
-  const dated = `from ${formatInstant(outage.fromNs)}, ${text}`;
-  if (!isAll) return `${counted}; ${dated}`;
-  // The line bears the time of the first harmed operation, and others may have succeeded after that.
-  const isLater = outage.fromNs - fromNs > 0.05 * lengthOf(outage);
-  return `${isLater ? dated : text}: ${harmsText(one, false)}`;
+  return undefined;
 }
 
-/** Full sentences: what the nodes' state showed while the operations waited. */
-function reasonTexts(one: Unserved, { leaderGaps = [], fates, hasDetails = false }: DisruptionFacts): string[] {
-  const { declared, reason, cause, fromNs, untilNs, slowestNs } = one;
-  if (declared === undefined) return reason?.type === "declared" && !reason.isExample ? [reason.text] : [];
-  const counted = declared
-    .slice(0, MOST_REASONS)
-    // An operation may have met both in turn, and the counts would then seem not to add up.
-    .filter(({ count }, at) => at === 0 || count + declared[0]!.count <= harmedIn(one))
-    .map(({ text, count }) => (count < harmedIn(one) ? `For ${formatCount(count)} of them: ${text}` : text));
-  if (counted.length > 0) return counted;
-  const { partialNs } = floorsFor(fates?.rules.timeoutNs);
-  const gap = gapReason(leaderGaps, { fromNs, untilNs: Math.max(untilNs, fromNs + slowestNs) }, partialNs, hasDetails);
-  if (gap !== undefined) return [gap];
-  return hasDetails && cause?.type === "slow" ? [causeText(cause, true)] : [];
+/** The whole line. Like every line of the timeline, it lacks the last full stop. */
+export function disruptionText(disruption: Disruption, facts: DisruptionFacts): string {
+  const sentences = [`${symptomText(disruption, facts)}.`];
+  if (disruption.type === "unserved") sentences.push(...reasonTexts(disruption, facts));
+  if (showsControlRuns(disruption, facts)) sentences.push(controlRunsText(disruption.needs!, facts));
+  return sentences.join(" ").replace(/\.$/, "");
+}
+
+// Part 1: the symptom.
+
+function symptomText(disruption: Disruption, facts: DisruptionFacts): string {
+  switch (disruption.type) {
+    case "unserved":
+      return unservedText(disruption, floorsFor(facts.fates?.rules.timeoutNs), facts.hasDetails);
+    case "slower":
+      return slowerText(disruption);
+    case "stale":
+      return staleText(disruption, facts);
+    case "refused":
+      return refusedText(disruption, facts);
+    case "lost":
+      return lostText(disruption);
+    case "work":
+      return lateWorkText(disruption);
+    case "served":
+      return servedText(disruption, facts);
+  }
+}
+
+const untilText = ({ untilNs }: Disruption): string => `until ${formatInstant(untilNs)}`;
+
+function slowerText({ medians }: DisruptionOf<"slower">): string {
+  const phrases = medians.map(
+    ({ operation, ns, beforeNs }) =>
+      `the median ${operation} takes ${formatDuration(ns)} (before: ${formatDuration(beforeNs)})`,
+  );
+  return listOf(phrases);
+}
+
+function staleText(disruption: DisruptionOf<"stale">, facts: DisruptionFacts): string {
+  const { stale, reads, ageNs } = disruption;
+  const isCountLowerBound = facts.lowerBounds?.["staleness.share"] !== undefined;
+  const isAgeLowerBound = isCountLowerBound || facts.understatesStaleness === true;
+  const baseline = staleBaselineText(disruption, facts);
+
+  if (reads === 1) {
+    return `a stale read, ${formatDuration(ageNs)}${isAgeLowerBound ? " or more" : ""} behind${baseline}`;
+  }
+
+  const atLeast = isCountLowerBound ? "at least " : "";
+  const share = `${formatCount(stale)} of ${countOf(reads, "read")} ${byCount(stale, "is", "are")} stale`;
+  const age = facts.hasDetails ? `, ${staleAgeText(ageNs, isAgeLowerBound)}` : "";
+  return `${untilText(disruption)}, ${atLeast}${share}${age}${baseline}`;
+}
+
+/** How stale the reads are without faults, in parentheses. It can be empty. */
+function staleBaselineText(disruption: DisruptionOf<"stale">, { hasDetails }: DisruptionFacts): string {
+  const { isUsual, shareBefore, readsBefore } = disruption;
+  if (isUsual) return " (about the same without faults)";
+  if (!hasDetails) return "";
+  if (shareBefore) return ` (before any fault: ${formatRatio(shareBefore)})`;
+  return readsBefore ? ` (before any fault: 0 of ${formatCount(readsBefore)})` : "";
 }
 
 export const staleAgeText = (ageNs: number, isBound: boolean): string =>
   isBound ? `some by ${formatDuration(ageNs)} or more` : `by up to ${formatDuration(ageNs)}`;
 
-function symptomText(one: Disruption, facts: DisruptionFacts): string {
-  const { lowerBounds, understatesStaleness, fates, faults, refusalErrors = [], hasDetails } = facts;
-  const until = `until ${formatInstant(one.untilNs)}`;
-  switch (one.type) {
-    case "unserved":
-      return unservedText(one, floorsFor(fates?.rules.timeoutNs), hasDetails);
-    case "slower":
-      return listOf(
-        one.medians.map(
-          ({ operation, ns, beforeNs }) =>
-            `the median ${operation} takes ${formatDuration(ns)} (before: ${formatDuration(beforeNs)})`,
-        ),
-      );
-    case "stale": {
-      const usual = one.shareBefore
-        ? formatRatio(one.shareBefore)
-        : one.readsBefore && `0 of ${formatCount(one.readsBefore)}`;
-      const comparison = one.isUsual
-        ? "about the same without faults"
-        : hasDetails && usual && `before any fault: ${usual}`;
-      const before = comparison ? ` (${comparison})` : "";
-      const reads = `${formatCount(one.stale)} of ${countOf(one.reads, "read")} ${byCount(one.stale, "is", "are")} stale`;
-      const isBound = lowerBounds?.["staleness.share"] !== undefined;
-      if (one.reads === 1)
-        return `a stale read, ${formatDuration(one.ageNs)}${isBound || understatesStaleness ? " or more" : ""} behind${before}`;
-      const age = hasDetails ? `, ${staleAgeText(one.ageNs, isBound || !!understatesStaleness)}` : "";
-      return `${until}, ${isBound ? "at least " : ""}${reads}${age}${before}`;
-    }
-    case "refused": {
-      const { refusals = [{ ...one, operation: "operation" }] } = one;
-      const shares = refusals.map(
-        ({ operation, refused, sent }) => `${formatCount(refused)} of ${operations(sent, operation)}`,
-      );
-      return `${until}, ${listOf(shares)} ${byCount(one.refused, "is", "are")} refused${errorsText(refusalErrors)}`;
-    }
-    case "lost": {
-      const by = one.nodes.length === 1 ? one.nodes[0]! : "the cluster";
-      return `${one.count > 1 ? `${until}, ` : ""}${by} acknowledges ${countOf(one.count, "write")} that ${byCount(one.count, "is", "are")} later lost`;
-    }
-    case "work":
-      return `${countOf(one.count, one.noun)} ${one.verb.replace(/^were\b/, byCount(one.count, "is", "are"))} late, after up to ${formatDuration(one.slowestNs)}`;
-    case "served": {
-      const isPartition = faults.some(({ fault, fromNs }) => fromNs === one.fromNs && hasEffect(fault, "partition"));
-      const links = isPartition ? "the partition" : "these links (`nodes` leaves out those of clients)";
-      if (one.dropsNothing) return `no message crosses ${links}`;
-      return `the next ${byCount(one.sent, "operation completes in", `${formatCount(one.sent)} operations complete, each within`)} ${formatDuration(one.slowestNs)}`;
-    }
+function refusedText(disruption: DisruptionOf<"refused">, { refusalErrors = [] }: DisruptionFacts): string {
+  // Traces of 0.14 have only the total.
+  const byOperation = disruption.refusals ?? [{ ...disruption, operation: "operation" }];
+  const shares = byOperation.map(
+    ({ operation, refused, sent }) => `${formatCount(refused)} of ${operations(sent, operation)}`,
+  );
+  const verb = byCount(disruption.refused, "is", "are");
+  return `${untilText(disruption)}, ${listOf(shares)} ${verb} refused${errorsText(refusalErrors)}`;
+}
+
+function lostText(disruption: DisruptionOf<"lost">): string {
+  const { nodes, count } = disruption;
+  const acknowledger = nodes.length === 1 ? nodes[0]! : "the cluster";
+  const text = `${acknowledger} acknowledges ${countOf(count, "write")} that ${byCount(count, "is", "are")} later lost`;
+  return count > 1 ? `${untilText(disruption)}, ${text}` : text;
+}
+
+function lateWorkText({ count, noun, verb, slowestNs }: DisruptionOf<"work">): string {
+  const presentTense = verb.replace(/^were\b/, byCount(count, "is", "are"));
+  return `${countOf(count, noun)} ${presentTense} late, after up to ${formatDuration(slowestNs)}`;
+}
+
+function servedText({ dropsNothing, fromNs, sent, slowestNs }: DisruptionOf<"served">, facts: DisruptionFacts): string {
+  if (dropsNothing) {
+    const isPartition = facts.faults.some((fault) => fault.fromNs === fromNs && hasEffect(fault.fault, "partition"));
+    const links = isPartition ? "the partition" : "these links (`nodes` leaves out those of clients)";
+    return `no message crosses ${links}`;
   }
+
+  const completions = byCount(sent, "operation completes in", `${formatCount(sent)} operations complete, each within`);
+  return `the next ${completions} ${formatDuration(slowestNs)}`;
 }
 
-function controlText(needs: readonly number[], { faults }: DisruptionFacts): string {
-  if (needs.length === 0) return "Removing any one fault does not prevent this.";
-  const names = needs.map((at) => {
-    const { name, fault, fromNs, nodes = [], isCutLink } = faults[at]!;
-    const hasTwin = faults.some((other, nth) => nth !== at && other.name === name && other.fromNs === fromNs);
-    const where = hasTwin && nodes.length > 0 ? ` on ${listOf(nodes)}` : "";
-    return `${name === fault ? `the ${faultNoun(fault, isCutLink)}` : `“${name}”`}${where} at ${formatInstant(fromNs)}`;
+// Part 2: the reason.
+
+/** Full sentences: what the nodes' state showed while the operations waited. The protocol's own reasons come first. */
+function reasonTexts(disruption: Unserved, { leaderGaps = [], fates, hasDetails = false }: DisruptionFacts): string[] {
+  const { declared, reason, cause, fromNs, untilNs, slowestNs } = disruption;
+  if (declared === undefined) return reason?.type === "declared" && !reason.isExample ? [reason.text] : [];
+  if (declared.length > 0) return declaredReasonTexts(declared, harmedIn(disruption));
+
+  const waiting = { fromNs, untilNs: Math.max(untilNs, fromNs + slowestNs) };
+  const leaderGap = gapReason(leaderGaps, waiting, floorsFor(fates?.rules.timeoutNs).partialNs, hasDetails);
+  if (leaderGap !== undefined) return [leaderGap];
+
+  return hasDetails && cause?.type === "slow" ? [causeText(cause, true)] : [];
+}
+
+function declaredReasonTexts(declared: NonNullable<Unserved["declared"]>, harmed: number): string[] {
+  const texts: string[] = [];
+  for (const [position, { text, count }] of declared.slice(0, MAX_REASONS).entries()) {
+    // An operation may have met both reasons in turn, and the counts would then seem not to add up.
+    const overlapsFirst = position > 0 && count + declared[0]!.count > harmed;
+    if (overlapsFirst) continue;
+    texts.push(count < harmed ? `For ${formatCount(count)} of them: ${text}` : text);
+  }
+  return texts;
+}
+
+// Part 3: the control runs.
+
+/** The default report mentions control runs only if they rule out an active fault, or in a script. */
+function showsControlRuns(
+  { needs, type, fromNs }: Disruption,
+  { faults, fates, hasDetails }: DisruptionFacts,
+): boolean {
+  if (needs === undefined) return false;
+  if (needs.length === 0) return type === "unserved" && hasDetails === true;
+  if (hasDetails || fates?.rules.isScript) return true;
+
+  return faults.some((fault, position) => {
+    const wasActive = fault.fromNs <= fromNs && fromNs < (fault.untilNs ?? Infinity);
+    return wasActive && !needs.includes(position);
   });
-  return `Reruns show that this needs ${listOf(names)}.`;
 }
 
-/** The default report has a rerun only if it rules out an active fault, or in a script. */
-function showsControl({ needs, type, fromNs }: Disruption, { faults, fates, hasDetails }: DisruptionFacts): boolean {
-  if (needs === undefined || needs.length === 0) return needs !== undefined && type === "unserved" && !!hasDetails;
-  const isRuledOut = (fault: (typeof faults)[number], at: number): boolean =>
-    !needs.includes(at) && fault.fromNs <= fromNs && fromNs < (fault.untilNs ?? Infinity);
-  return hasDetails || fates?.rules.isScript || faults.some(isRuledOut);
+/** `needs` has positions in `faults`. */
+function controlRunsText(needs: readonly number[], { faults }: DisruptionFacts): string {
+  if (needs.length === 0) return "Removing any one fault does not prevent this.";
+  return `Reruns show that this needs ${listOf(needs.map((position) => faultText(position, faults)))}.`;
 }
 
-/** Without the last full stop, as every moment and step. */
-export function disruptionText(one: Disruption, facts: DisruptionFacts): string {
-  const reasons = one.type === "unserved" ? reasonTexts(one, facts) : [];
-  const control = showsControl(one, facts) ? [controlText(one.needs!, facts)] : [];
-  return [`${symptomText(one, facts)}.`, ...reasons, ...control].join(" ").replace(/\.$/, "");
-}
+/** Such as "the crash", and its time. Its nodes are added if another fault has the same name and time. */
+function faultText(position: number, faults: DisruptionFacts["faults"]): string {
+  const { name, fault: kind, fromNs, nodes = [], isCutLink } = faults[position]!;
+  const title = name === kind ? `the ${faultNoun(kind, isCutLink)}` : `“${name}”`;
 
-/** The report's facts say as much. */
-function isDetail(one: Disruption): boolean {
-  if (one.type === "stale") return one.isUsual === true;
-  return one.type === "served" ? !one.dropsNothing : one.type === "refused" || one.type === "work";
-}
-
-/** Lost writes come first, then outages by their length, then other unserved operations by their number. */
-function severityOf(one: Disruption): number {
-  if (one.type !== "unserved") return one.type === "lost" ? Number.MAX_SAFE_INTEGER : Number(one.type !== "served");
-  return Math.max(harmedIn(one) + 1, ...one.outages.map(lengthOf));
-}
-
-/** For a harm of one operation, whose own step then takes its place. */
-function clauseOf(one: Disruption, facts: DisruptionFacts): string | undefined {
-  if (one.type === "lost" && one.count === 1) return "; this write is later lost";
-  if (one.type !== "stale") return undefined;
-  return one.stale === 1 ? `: ${disruptionText({ ...one, reads: 1 }, facts)}` : undefined;
-}
-
-/** The worst first. Undefined for a run of services, and for a trace of 0.13 or earlier. */
-export function disruptionMoments(facts: DisruptionFacts, isScript = false): Moment[] | undefined {
-  // A script shows its own results.
-  const isNews = (one: Disruption): boolean => {
-    // It is as late without any fault. The balance of the work shows such a backlog.
-    if (one.type === "work" && one.needs?.length === 0) return false;
-    if (!isScript || one.type === "lost" || one.type === "work" || one.type === "stale") return true;
-    return one.type === "unserved" && reasonTexts(one, facts).length > 0;
-  };
-  return facts.disruptions
-    ?.filter(isNews)
-    .toSorted((a, b) => severityOf(b) - severityOf(a))
-    .map((one) => ({
-      timeNs: one.fromNs,
-      event: one.event,
-      kind: "outage",
-      isAtTime: true,
-      isDetail: isDetail(one),
-      severity: severityOf(one),
-      clause: clauseOf(one, facts),
-      // Between the steps of a script nothing is sent, so the length of an outage says little.
-      text: disruptionText(isScript && one.type === "unserved" ? { ...one, outages: [] } : one, facts),
-      effect: one.type === "served" ? "served" : one.type === "unserved" && one.outages.length > 0 ? undefined : "harm",
-    }));
+  const namesakes = faults.filter((other) => other.name === name && other.fromNs === fromNs);
+  const where = namesakes.length > 1 && nodes.length > 0 ? ` on ${listOf(nodes)}` : "";
+  return `${title}${where} at ${formatInstant(fromNs)}`;
 }

@@ -1,4 +1,14 @@
-/** What caused each event, in columns. A run and the replay both fill it, so they find the same causes. */
+/**
+ * An index of a trace's events that can be walked from effect to cause, and from cause to effect. `causes.ts` searches
+ * it. A run and the replay both fill it, so they find the same causes.
+ *
+ * A trace can have hundreds of thousands of events, so they are stored in arrays and not as objects. An event's row is
+ * its id minus the first id. An event's effects form a linked list, newest first:
+ *
+ *     row 4  timer    LAST_EFFECT = 6
+ *     row 5  send     CAUSE = the timer    PREVIOUS_SIBLING = 0 (none)
+ *     row 6  send     CAUSE = the timer    PREVIOUS_SIBLING = 5
+ */
 import { firstWhere } from "../../record/copies/notes.ts";
 import { ELECTED, withinPart } from "../../record/leaders.ts";
 import type { EventKind, TraceEvent, TraceSink } from "../../trace/event.ts";
@@ -8,7 +18,7 @@ import { endpointName, type Names } from "../names.ts";
 /** Later events are left out. These take about 30 MB. */
 export const MOST_INDEXED = 600_000;
 /** How many events one scan reads. */
-const MOST_SCANNED = 60_000;
+const MAX_SCANNED = 60_000;
 
 export type CausalEvent = Pick<
   TraceEvent,
@@ -23,18 +33,23 @@ export interface ElectionEvent extends CausalEvent {
 /** The `reason` of a send that redirects a client. */
 export const REDIRECT = "redirect";
 
+// The numeric columns of a row.
 const CAUSE = 0;
 const NODE = 1;
 const PEER = 2;
 const MESSAGE = 3;
 const OPERATION = 4;
-/** The rows of an event's last effect, and of the previous effect of its own cause. 0 is none. */
+/** The row of the event's newest effect, or 0. */
 const LAST_EFFECT = 5;
-const SIBLING = 6;
+/** The row of the previous effect of the event's own cause, or 0. */
+const PREVIOUS_SIBLING = 6;
 const FAULT = 7;
-const WIDTH = 8;
+const COLUMNS = 8;
 
-const pairOf = (a: number, b: number): number => Math.min(a, b) * 2 ** 20 + Math.max(a, b);
+const INITIAL_ROWS = 4096;
+
+/** One number for two endpoints, in either order. */
+const linkKey = (a: number, b: number): number => Math.min(a, b) * 2 ** 20 + Math.max(a, b);
 
 export class CausalTrace implements TraceSink {
   readonly takesAnnotations = false;
@@ -47,71 +62,106 @@ export class CausalTrace implements TraceSink {
   /** The id of its first event. */
   readonly first: number;
   readonly #names: Names;
-  #numbers = new Int32Array(WIDTH * 4096);
-  #times = new Float64Array(4096);
+
+  /** `COLUMNS` numbers for each row. The next three have one element for each row. */
+  #cells = new Int32Array(COLUMNS * INITIAL_ROWS);
+  #times = new Float64Array(INITIAL_ROWS);
   readonly #kinds: EventKind[] = [];
   readonly #eventNames: string[] = [];
-  /** The faults that cut a link. The trace records their drops as ordinary packet loss. */
-  readonly #cutLinks = new Set<number>();
+
+  /** By event. Only drops and redirects have one. */
   readonly #reasons = new Map<number, string>();
-  /** By pair of endpoints: the events at which a packet between them was lost. */
-  readonly #losses = new Map<number, number[]>();
+  /** The faults that cut a link. The trace records their drops as ordinary packet loss. */
+  readonly #linkCuttingFaults = new Set<number>();
+  /** By `linkKey`: the events at which a packet on that link was lost. */
+  readonly #packetLosses = new Map<number, number[]>();
 
   constructor(names: Names, first = 0) {
     this.#names = names;
     this.first = first;
   }
 
-  get last(): number {
-    return this.first + this.#kinds.length - 1;
-  }
+  // Filling the index.
 
   event(event: TraceEvent): void {
     const row = this.#kinds.length;
     if (row === MOST_INDEXED) return;
     if (row === this.#times.length) this.#grow();
+
     const { id, kind, cause, node, peer } = event;
-    const numbers = this.#numbers;
-    const at = WIDTH * row;
-    numbers[at + CAUSE] = cause;
-    numbers[at + NODE] = node;
-    numbers[at + PEER] = peer;
-    numbers[at + MESSAGE] = event.message;
-    numbers[at + OPERATION] = event.operation;
-    numbers[at + FAULT] = event.fault;
-    if (cause >= this.first && cause < id) {
-      const effect = WIDTH * (cause - this.first) + LAST_EFFECT;
-      numbers[at + SIBLING] = numbers[effect]!;
-      numbers[effect] = row;
-    }
+    const cells = this.#cells;
+    const offset = COLUMNS * row;
+    cells[offset + CAUSE] = cause;
+    cells[offset + NODE] = node;
+    cells[offset + PEER] = peer;
+    cells[offset + MESSAGE] = event.message;
+    cells[offset + OPERATION] = event.operation;
+    cells[offset + FAULT] = event.fault;
     this.#times[row] = event.time;
     this.#kinds.push(kind);
     this.#eventNames.push(event.name);
-    if (kind !== "deliver" && (kind !== "send" || this.isClient(peer))) this.#note(event);
+
+    // The event becomes the head of its cause's list of effects.
+    const isCauseIndexed = cause >= this.first && cause < id;
+    if (isCauseIndexed) {
+      const listHead = COLUMNS * (cause - this.first) + LAST_EFFECT;
+      cells[offset + PREVIOUS_SIBLING] = cells[listHead]!;
+      cells[listHead] = row;
+    }
+
+    const isPlainMessage = kind === "deliver" || (kind === "send" && !this.isClient(peer));
+    if (!isPlainMessage) this.#addToSideTables(event);
   }
 
-  #note({ id, kind, node, peer, name, reason, fault, data }: TraceEvent): void {
-    if (kind === "fault" && isCutLink(name, Object(data))) this.#cutLinks.add(fault);
-    if (kind === "drop") this.#reasons.set(id, reason === "loss" && this.#cutLinks.has(fault) ? CUT_LINK : reason);
-    else if (kind === "fault") this.faults.set(fault, id);
-    else if (kind === "send" && Object(data).type === REDIRECT) this.#reasons.set(id, REDIRECT);
-    else if (kind === "crash" || kind === "pause" || kind === "resume") this.stops.push(this.at(id)!);
-    else if (kind === "emit" && (withinPart(name) === ELECTED || withinPart(name) === "election.started"))
-      this.elections.push({ ...this.at(id)!, isWon: withinPart(name) === ELECTED, term: Object(data).term });
-    else if (kind === "packetLoss") {
-      const pair = pairOf(node, peer);
-      if (!this.#losses.has(pair)) this.#losses.set(pair, []);
-      this.#losses.get(pair)!.push(id);
+  #addToSideTables({ id, kind, node, peer, name, reason, fault, data }: TraceEvent): void {
+    switch (kind) {
+      case "fault":
+        this.faults.set(fault, id);
+        if (isCutLink(name, Object(data))) this.#linkCuttingFaults.add(fault);
+        return;
+      case "drop": {
+        const isOnCutLink = reason === "loss" && this.#linkCuttingFaults.has(fault);
+        this.#reasons.set(id, isOnCutLink ? CUT_LINK : reason);
+        return;
+      }
+      case "send":
+        if (Object(data).type === REDIRECT) this.#reasons.set(id, REDIRECT);
+        return;
+      case "crash":
+      case "pause":
+      case "resume":
+        this.stops.push(this.at(id)!);
+        return;
+      case "emit": {
+        const isWon = withinPart(name) === ELECTED;
+        const isElection = isWon || withinPart(name) === "election.started";
+        if (isElection) this.elections.push({ ...this.at(id)!, isWon, term: Object(data).term });
+        return;
+      }
+      case "packetLoss": {
+        const link = linkKey(node, peer);
+        if (!this.#packetLosses.has(link)) this.#packetLosses.set(link, []);
+        this.#packetLosses.get(link)!.push(id);
+        return;
+      }
     }
   }
 
   #grow(): void {
-    const numbers = new Int32Array(WIDTH * Math.min(MOST_INDEXED, 4 * this.#times.length));
-    const times = new Float64Array(numbers.length / WIDTH);
-    numbers.set(this.#numbers);
+    const rows = Math.min(MOST_INDEXED, 4 * this.#times.length);
+    const cells = new Int32Array(COLUMNS * rows);
+    const times = new Float64Array(rows);
+    cells.set(this.#cells);
     times.set(this.#times);
-    this.#numbers = numbers;
+    this.#cells = cells;
     this.#times = times;
+  }
+
+  // Look-ups.
+
+  /** The id of its last event. */
+  get last(): number {
+    return this.first + this.#kinds.length - 1;
   }
 
   nameOf(endpoint: number): string {
@@ -122,6 +172,7 @@ export class CausalTrace implements TraceSink {
     return endpoint >= this.#names.nodes.length;
   }
 
+  /** Undefined if that event is not in the index. */
   at(id: number): CausalEvent | undefined {
     const row = id - this.first;
     const kind = this.#kinds[row];
@@ -130,100 +181,135 @@ export class CausalTrace implements TraceSink {
       id,
       kind,
       time: this.#times[row]!,
-      cause: this.#field(id, CAUSE),
-      node: this.#field(id, NODE),
-      peer: this.#field(id, PEER),
-      message: this.#field(id, MESSAGE),
-      operation: this.#field(id, OPERATION),
-      fault: this.#field(id, FAULT),
+      cause: this.#cell(id, CAUSE),
+      node: this.#cell(id, NODE),
+      peer: this.#cell(id, PEER),
+      message: this.#cell(id, MESSAGE),
+      operation: this.#cell(id, OPERATION),
+      fault: this.#cell(id, FAULT),
       name: this.#eventNames[row]!,
       reason: this.#reasons.get(id) ?? "",
     };
   }
 
-  #field(id: number, field: number): number {
-    return this.#numbers[WIDTH * (id - this.first) + field] ?? 0;
+  #cell(id: number, column: number): number {
+    return this.#cells[COLUMNS * (id - this.first) + column] ?? 0;
   }
 
+  #timeOf(id: number): number | undefined {
+    return this.#times[id - this.first];
+  }
+
+  /** An endpoint that is undefined matches all. */
+  #matches(id: number, kind: EventKind, node?: number, peer?: number): boolean {
+    if (this.#kinds[id - this.first] !== kind) return false;
+    if (node !== undefined && this.#cell(id, NODE) !== node) return false;
+    return peer === undefined || this.#cell(id, PEER) === peer;
+  }
+
+  /** An event's direct effects, oldest first. */
   effectsOf(id: number): CausalEvent[] {
     const effects: CausalEvent[] = [];
-    for (let row = this.#field(id, LAST_EFFECT); row > 0; row = this.#field(this.first + row, SIBLING))
-      effects.push(this.at(this.first + row)!);
+    let row = this.#cell(id, LAST_EFFECT);
+    while (row > 0) {
+      const effectId = this.first + row;
+      effects.push(this.at(effectId)!);
+      row = this.#cell(effectId, PREVIOUS_SIBLING);
+    }
     return effects.reverse();
   }
 
-  /** Its delivery or drop. It may pass an inbox on the way. */
+  /** A message's delivery or drop. It may pass an inbox on the way. */
   endOf(send: CausalEvent): CausalEvent | undefined {
     for (const effect of this.effectsOf(send.id)) {
       if (effect.message !== send.message) continue;
-      const end = effect.kind === "deliver" || effect.kind === "drop" ? effect : this.endOf(effect);
+      if (effect.kind === "deliver" || effect.kind === "drop") return effect;
+
+      const end = this.endOf(effect);
       if (end !== undefined) return end;
     }
     return undefined;
   }
 
-  /** Whether it left later than its handler ran, when a sync ended. A send names only that handler as its cause. */
-  isHeldBySync({ id, node, time, cause }: CausalEvent): boolean {
-    if (this.#times[cause - this.first] === time) return false;
-    for (let at = id; this.#times[at - this.first] === time; at -= 1) if (this.#is(at, "synced", node)) return true;
+  // Scans.
+
+  /**
+   * Whether a message left only when a disk sync ended. A send names only its handler as its cause, so this looks for a
+   * sync of its node at the same instant.
+   */
+  isHeldBySync(send: CausalEvent): boolean {
+    const leftAtOnce = this.#timeOf(send.cause) === send.time;
+    if (leftAtOnce) return false;
+
+    for (let id = send.id; this.#timeOf(id) === send.time; id -= 1) {
+      if (this.#matches(id, "synced", send.node)) return true;
+    }
     return false;
   }
 
   /** The last event, up to this one, in which a fault acted on a node or on a message to it, or else from it. */
   lastFaultAt(node: number, upTo: number): CausalEvent | undefined {
-    for (const end of [NODE, PEER])
-      for (let id = upTo; id >= this.first; id -= 1)
-        if (this.#field(id, FAULT) >= 0 && this.#field(id, end) === node) return this.at(id);
+    for (const column of [NODE, PEER]) {
+      for (let id = upTo; id >= this.first; id -= 1) {
+        const hasFault = this.#cell(id, FAULT) >= 0;
+        if (hasFault && this.#cell(id, column) === node) return this.at(id);
+      }
+    }
     return undefined;
   }
 
   /** For each sender, the last message that a node received up to this event. The latest comes first. */
   lastDeliveriesTo(node: number, upTo: number): CausalEvent[] {
     const bySender = new Map<number, CausalEvent>();
-    for (let id = upTo; id >= Math.max(this.first, upTo - MOST_SCANNED); id -= 1)
-      if (this.#is(id, "deliver", node) && !bySender.has(this.#field(id, PEER)))
-        bySender.set(this.#field(id, PEER), this.at(id)!);
+    const oldest = Math.max(this.first, upTo - MAX_SCANNED);
+    for (let id = upTo; id >= oldest; id -= 1) {
+      if (!this.#matches(id, "deliver", node)) continue;
+      const sender = this.#cell(id, PEER);
+      if (!bySender.has(sender)) bySender.set(sender, this.at(id)!);
+    }
     return [...bySender.values()];
   }
 
   /** The sends between two events. An endpoint that is undefined matches all. */
   sendsBetween(after: number, before: number, from?: number, to?: number): CausalEvent[] {
     const sends: CausalEvent[] = [];
-    const end = Math.min(before, after + MOST_SCANNED, this.last + 1);
-    for (let id = after + 1; id < end; id += 1) if (this.#is(id, "send", from, to)) sends.push(this.at(id)!);
+    const end = Math.min(before, after + MAX_SCANNED, this.last + 1);
+    for (let id = after + 1; id < end; id += 1) {
+      if (this.#matches(id, "send", from, to)) sends.push(this.at(id)!);
+    }
     return sends;
   }
 
-  #is(id: number, kind: EventKind, node?: number, peer?: number): boolean {
-    return (
-      this.#kinds[id - this.first] === kind &&
-      (node === undefined || this.#field(id, NODE) === node) &&
-      (peer === undefined || this.#field(id, PEER) === peer)
-    );
-  }
-
   /** The client's sends for an operation, and the event that ended it. */
-  courseOf({ id: invoke, node, operation }: CausalEvent): { attempts: CausalEvent[]; end: CausalEvent | undefined } {
+  courseOf(invocation: CausalEvent): { attempts: CausalEvent[]; end: CausalEvent | undefined } {
     const attempts: CausalEvent[] = [];
-    for (let id = invoke + 1, { last } = this; id <= last; id += 1) {
-      if (this.#field(id, OPERATION) !== operation || this.#field(id, NODE) !== node) continue;
+    const { last } = this;
+    for (let id = invocation.id + 1; id <= last; id += 1) {
+      if (this.#cell(id, OPERATION) !== invocation.operation || this.#cell(id, NODE) !== invocation.node) continue;
+
       const event = this.at(id)!;
+      if (event.kind === "ok" || event.kind === "fail" || event.kind === "info") return { attempts, end: event };
       if (event.kind === "send") attempts.push(event);
-      else if (event.kind === "ok" || event.kind === "fail" || event.kind === "info") return { attempts, end: event };
     }
     return { attempts, end: undefined };
   }
 
   /**
-   * Whether its connection lost a packet before the event `until`, and after the link's last delivered message was
-   * sent. Either direction counts, because a lost acknowledgement stalls the sender too.
+   * Whether a message's connection lost a packet before the event `until`, and after the link's last delivered message
+   * was sent. Either direction counts, because a lost acknowledgement stalls the sender too.
    */
-  isRetransmitted({ id, node, peer }: CausalEvent, until: number): boolean {
-    const losses = this.#losses.get(pairOf(node, peer));
-    const loss = losses?.[firstWhere(losses, (one) => one >= until) - 1];
-    if (loss === undefined || loss > id) return loss !== undefined;
-    for (let at = id; at > Math.max(loss, id - MOST_SCANNED); at -= 1)
-      if (this.#is(at, "deliver", peer, node)) return this.#field(at, CAUSE) < loss;
-    return id - loss < MOST_SCANNED;
+  isRetransmitted(send: CausalEvent, until: number): boolean {
+    const losses = this.#packetLosses.get(linkKey(send.node, send.peer)) ?? [];
+    const lastLoss = losses[firstWhere(losses, (loss) => loss >= until) - 1];
+    if (lastLoss === undefined) return false;
+    if (lastLoss > send.id) return true;
+
+    // The loss preceded this send. The link has recovered if a message that was sent after the loss has arrived.
+    const scanEnd = Math.max(lastLoss, send.id - MAX_SCANNED);
+    for (let id = send.id; id > scanEnd; id -= 1) {
+      if (this.#matches(id, "deliver", send.peer, send.node)) return this.#cell(id, CAUSE) < lastLoss;
+    }
+    const hasScannedToLoss = send.id - lastLoss < MAX_SCANNED;
+    return hasScannedToLoss;
   }
 }

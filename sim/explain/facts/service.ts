@@ -2,7 +2,7 @@
 import type { Utilization } from "../../metrics/utilization.ts";
 import { formatInstant } from "../../text/times.ts";
 import { byCount, countOf, formatCount, formatDuration } from "../../text/units.ts";
-import { operations } from "../disruptions.ts";
+import { operations } from "../unserved.ts";
 import { resourceName } from "../utilization.ts";
 import type { Share } from "./data.ts";
 import { qualifierText, stateText, were, type ClusterState, type Qualifier } from "./state.ts";

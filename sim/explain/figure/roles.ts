@@ -1,117 +1,182 @@
-/** Follows which nodes lead or are candidates, and which nodes and clients are down or paused. */
+/**
+ * Follows which nodes lead or are candidates, and which nodes and clients are down or paused. The result is a list of
+ * labelled spans, which a run's figure shows as bars on each node's lane:
+ *
+ *     n1    ├ candidate, term 1 ┼ leader, term 1 ┼ down ┤
+ *     n2                                           ├ candidate, term 2 ┼ leader, term 2 ───
+ *
+ * A running follower has no span. Roles come from the changes to the state's fields `role` and `term` or `currentTerm`.
+ * In a protocol with partitions, such as Kafka, a node also leads if its own view names it as a partition's leader.
+ */
 import { LEAVES, type Annotation, type FieldChange, type TraceEvent, type TraceSink } from "../../trace/event.ts";
 import { endpointName, roleName, termName, type Names } from "../names.ts";
 import type { RoleSpan } from "./model.ts";
 
-const MOST_NAMED = 2;
+/** With more partitions, a label has only their number. */
+const MAX_NAMED_PARTITIONS = 2;
 
-interface NodeState {
+interface EndpointState {
   status: "up" | "down" | "left" | "paused";
   role: string;
   term: number | undefined;
   /** The partitions that it leads, by its own view. */
-  readonly led: Set<string>;
-  open?: Omit<RoleSpan, "untilNs"> | undefined;
-}
-
-export const isLeading = (role: string): boolean => role === "leader" || role === "primary";
-
-export const roleType = (role: string) =>
-  isLeading(role) ? "leads" : /candidate/i.test(role) ? "candidate" : "follows";
-
-export function leaderLabel(role: string, term: number | undefined, names: Names): string {
-  return `${roleName(role, names)}${term === undefined ? "" : `, ${termName(names)} ${term}`}`;
-}
-
-/** Applies a change of a node's views of its partitions. Internal topics, whose names start with `_`, are left out. */
-export function followLed(led: Set<string>, node: string, change: FieldChange | { readonly type: "log" }): void {
-  if (change.type === "log") return;
-  if (change.type === "set") led.clear();
-  else for (const partition of change.gone) led.delete(partition);
-  for (const [partition, view] of Object.entries(Object(change.type === "set" ? change.value : change.set))) {
-    if (Object(view).leader === node && !partition.startsWith("_")) led.add(partition);
-    else led.delete(partition);
-  }
-}
-
-function ledLabel(led: ReadonlySet<string>): string | undefined {
-  if (led.size === 0) return undefined;
-  return `leader, ${led.size > MOST_NAMED ? `${led.size} partitions` : [...led].sort().join(" and ")}`;
+  readonly ledPartitions: Set<string>;
+  /** Its span that has not ended. */
+  openSpan?: Omit<RoleSpan, "untilNs"> | undefined;
 }
 
 export class RoleRecorder implements TraceSink {
   readonly #names: Names;
-  readonly #nodes: readonly NodeState[];
-  readonly #ended: RoleSpan[] = [];
+  /** By endpoint: the nodes, and then the clients. */
+  readonly #states: readonly EndpointState[];
+  readonly #endedSpans: RoleSpan[] = [];
+  /** The field of a node's state that has its view of each partition, if the protocol has one. */
   readonly #partitionsField: string | undefined;
   #nowNs = 0;
 
   constructor(names: Names) {
     this.#names = names;
-    this.#nodes = [...names.nodes, ...names.clients].map(() => ({
+    this.#states = [...names.nodes, ...names.clients].map(() => ({
       status: "up",
       role: "",
       term: undefined,
-      led: new Set(),
+      ledPartitions: new Set(),
     }));
     this.#partitionsField = Object(Object(names.drawn).partitions).field;
   }
 
-  /** In order of their start. */
+  /** In order of their start. Open spans end now, and those without a length are left out. */
   get spans(): RoleSpan[] {
-    const open = this.#nodes.flatMap(({ open }) => (open === undefined ? [] : { ...open, untilNs: this.#nowNs }));
-    return [...this.#ended, ...open].filter((one) => one.untilNs > one.fromNs).sort((a, b) => a.fromNs - b.fromNs);
+    const spans = [...this.#endedSpans];
+    for (const { openSpan } of this.#states) {
+      if (openSpan !== undefined) spans.push({ ...openSpan, untilNs: this.#nowNs });
+    }
+    return spans.filter(({ fromNs, untilNs }) => untilNs > fromNs).sort((a, b) => a.fromNs - b.fromNs);
   }
 
   /** The running nodes that lead now, with the protocol's word for that. */
   get leaders(): [node: string, title: string][] {
-    return this.#nodes.flatMap(({ status, role }, node): [string, string][] =>
-      status === "up" && isLeading(role) ? [[endpointName(node, this.#names), roleName(role, this.#names)]] : [],
-    );
+    const leaders: [string, string][] = [];
+    for (const [node, { status, role }] of this.#states.entries()) {
+      if (status === "up" && isLeading(role)) {
+        leaders.push([endpointName(node, this.#names), roleName(role, this.#names)]);
+      }
+    }
+    return leaders;
   }
 
-  event({ kind, node, time, reason }: TraceEvent): void {
-    this.#nowNs = time;
-    const state = this.#nodes[node];
-    if (state === undefined) return;
-    if (kind === "boot" || kind === "resume") state.status = "up";
-    else if (kind === "crash") state.status = reason === LEAVES ? "left" : "down";
-    else if (kind === "pause") state.status = "paused";
-    else return;
-    if (kind === "crash") state.led.clear();
-    this.#update(node);
+  event(event: TraceEvent): void {
+    this.#nowNs = event.time;
+    const state = this.#states[event.node];
+    const status = statusAfter(event);
+    if (state === undefined || status === undefined) return;
+
+    state.status = status;
+    if (event.kind === "crash") state.ledPartitions.clear();
+    this.#updateSpan(event.node);
   }
 
   annotation(annotation: Annotation): void {
-    if (annotation.type !== "change" || annotation.node >= this.#names.nodes.length) return;
-    const state = this.#nodes[annotation.node];
-    const partitions = this.#partitionsField === undefined ? undefined : annotation.change[this.#partitionsField];
-    if (state !== undefined && partitions !== undefined) {
-      followLed(state.led, this.#names.nodes[annotation.node]!, partitions);
-      this.#update(annotation.node);
+    if (annotation.type !== "change") return;
+    const { node, change } = annotation;
+    const state = this.#states[node];
+    const isClient = node >= this.#names.nodes.length;
+    if (state === undefined || isClient) return;
+
+    const partitionsChange = this.#partitionsField === undefined ? undefined : change[this.#partitionsField];
+    if (partitionsChange !== undefined) {
+      followLed(state.ledPartitions, this.#names.nodes[node]!, partitionsChange);
+      this.#updateSpan(node);
     }
-    const { role, currentTerm, term = currentTerm } = annotation.change;
-    if (state === undefined || (role === undefined && term === undefined)) return;
-    if (role?.type === "set") state.role = String(role.value);
-    if (term?.type === "set") state.term = typeof term.value === "number" ? term.value : undefined;
-    this.#update(annotation.node, state.status === "up" && !isLeading(state.role) ? annotation.event : undefined);
+
+    const roleChange = change["role"];
+    const termChange = change["term"] ?? change["currentTerm"];
+    if (roleChange === undefined && termChange === undefined) return;
+    if (roleChange?.type === "set") state.role = String(roleChange.value);
+    if (termChange?.type === "set") state.term = typeof termChange.value === "number" ? termChange.value : undefined;
+
+    const mayHaveSteppedDown = state.status === "up" && !isLeading(state.role);
+    this.#updateSpan(node, mayHaveSteppedDown ? annotation.event : undefined);
   }
 
-  #update(node: number, stepDown?: number): void {
-    const state = this.#nodes[node]!;
-    const { status, role, term, open, led } = state;
-    const own = roleType(role);
-    const label = status !== "up" ? status : own !== "follows" ? leaderLabel(role, term, this.#names) : ledLabel(led);
-    if (label === open?.label) return;
-    if (open !== undefined)
-      this.#ended.push({
-        ...open,
-        untilNs: this.#nowNs,
-        ...(stepDown !== undefined && open.type === "leads" && { stepDown }),
-      });
-    const type = status === "up" ? (own === "follows" ? "leads" : own) : status === "paused" ? "paused" : "down";
-    const span = { node: endpointName(node, this.#names), type, term, fromNs: this.#nowNs } as const;
-    const isOfPartitions = status === "up" && own === "follows";
-    state.open = label === undefined ? undefined : { ...span, label, ...(isOfPartitions && { isOfPartitions }) };
+  /** If the node's label has changed, this ends its span and opens the next. A leader's span ends with `stepDown`. */
+  #updateSpan(node: number, stepDown?: number): void {
+    const state = this.#states[node]!;
+    const { openSpan } = state;
+    const label = labelOf(state, this.#names);
+    if (label === openSpan?.label) return;
+
+    if (openSpan !== undefined) {
+      const isStepDown = stepDown !== undefined && openSpan.type === "leads";
+      this.#endedSpans.push({ ...openSpan, untilNs: this.#nowNs, ...(isStepDown && { stepDown }) });
+    }
+    state.openSpan = label === undefined ? undefined : this.#newSpan(node, label);
+  }
+
+  #newSpan(node: number, label: string): Omit<RoleSpan, "untilNs"> {
+    const state = this.#states[node]!;
+    const isOfPartitions = state.status === "up" && roleType(state.role) === "follows";
+    return {
+      node: endpointName(node, this.#names),
+      type: spanTypeOf(state),
+      term: state.term,
+      fromNs: this.#nowNs,
+      label,
+      ...(isOfPartitions && { isOfPartitions }),
+    };
+  }
+}
+
+/** Undefined if the event does not change its endpoint's status. */
+function statusAfter({ kind, reason }: TraceEvent): EndpointState["status"] | undefined {
+  if (kind === "boot" || kind === "resume") return "up";
+  if (kind === "crash") return reason === LEAVES ? "left" : "down";
+  if (kind === "pause") return "paused";
+  return undefined;
+}
+
+/** Undefined for a running follower that leads no partition. */
+function labelOf({ status, role, term, ledPartitions }: EndpointState, names: Names): string | undefined {
+  if (status !== "up") return status;
+  if (roleType(role) !== "follows") return leaderLabel(role, term, names);
+
+  if (ledPartitions.size === 0) return undefined;
+  if (ledPartitions.size > MAX_NAMED_PARTITIONS) return `leader, ${ledPartitions.size} partitions`;
+  return `leader, ${[...ledPartitions].sort().join(" and ")}`;
+}
+
+function spanTypeOf({ status, role }: EndpointState): RoleSpan["type"] {
+  if (status === "paused") return "paused";
+  if (status !== "up") return "down";
+  // A follower has a span only while it leads partitions.
+  return roleType(role) === "candidate" ? "candidate" : "leads";
+}
+
+export const isLeading = (role: string): boolean => role === "leader" || role === "primary";
+
+export function roleType(role: string): "leads" | "candidate" | "follows" {
+  if (isLeading(role)) return "leads";
+  return /candidate/i.test(role) ? "candidate" : "follows";
+}
+
+/** Such as `leader, term 3`, in the protocol's own words. */
+export function leaderLabel(role: string, term: number | undefined, names: Names): string {
+  const title = roleName(role, names);
+  return term === undefined ? title : `${title}, ${termName(names)} ${term}`;
+}
+
+/** Updates the partitions that a node leads, after a change to its views of them. */
+export function followLed(led: Set<string>, node: string, change: FieldChange | { readonly type: "log" }): void {
+  if (change.type === "log") return;
+
+  // A change either replaces all views, or removes some and sets others.
+  if (change.type === "set") led.clear();
+  else for (const partition of change.gone) led.delete(partition);
+  const newViews = change.type === "set" ? change.value : change.set;
+
+  for (const [partition, view] of Object.entries(Object(newViews))) {
+    const isInternalTopic = partition.startsWith("_");
+    if (Object(view).leader === node && !isInternalTopic) led.add(partition);
+    else led.delete(partition);
   }
 }

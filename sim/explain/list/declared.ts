@@ -1,5 +1,15 @@
-/** The steps for a protocol's own events: those of its `timeline`, those that a metric calls harm, or else new ones. */
+/**
+ * The timeline's items for the events that a protocol emits. An event gets an item if
+ *
+ * 1. the protocol's `timeline` has a sentence for it;
+ * 2. or one of the protocol's metrics declares it harmful, such as a job that ran twice;
+ * 3. or the protocol has no `timeline`, and the event first occurs after a fault.
+ *
+ * Repeats of one event are folded by an `EventSeries`, of which there is one for each period. Period 0 is the time
+ * before the first fault, and each fault starts the next. A "detail" is an item that the default report leaves out.
+ */
 import type { MetricsConfig } from "../../metrics/index.ts";
+import type { EventMetric, Observer } from "../../protocol/metric.ts";
 import { partOf } from "../../record/leaders.ts";
 import { countOf } from "../../text/units.ts";
 import type { TraceEvent } from "../../trace/event.ts";
@@ -25,178 +35,248 @@ export interface Declarations extends Pick<MetricsConfig, "declared" | "refusals
 
 type Emitted = Pick<TraceEvent, "id" | "time" | "node" | "name" | "data">;
 
+/** The severity of a harmful event's item. */
+const HARMFUL = 1;
+/** A live session keeps so many series in each map. */
+const MAX_LIVE_SERIES = COLLECTED_MOMENTS / 4;
+
 /** By the event of a failure detector's decision: the field that names the member. */
 export function detectionsOf({ declared = {}, timeline = {}, hasWork }: Declarations): Map<string, string> {
-  const detectors = hasWork ? [] : Object.values(declared).filter(({ event }) => timeline[event]?.kind === "decision");
-  return new Map(detectors.flatMap(({ event, detects }) => (detects === undefined ? [] : [[event, detects]])));
+  const memberFields = new Map<string, string>();
+  if (hasWork) return memberFields;
+
+  for (const { event, detects } of Object.values(declared)) {
+    if (detects !== undefined && timeline[event]?.kind === "decision") memberFields.set(event, detects);
+  }
+  return memberFields;
 }
 
 export class DeclaredSteps {
+  // `RunSteps` sets these four.
+
+  /** The current period. */
+  period = 0;
+  /** A live session also starts a period for its details at each operation. Otherwise this stays 0. */
+  detailPeriod = 0;
+  takesDetails = true;
+  /** Events that the timeline calls `routine` are then no details, and do not fold into one item. */
+  showsRoutine = false;
+
+  /**
+   * The items of elections and decisions, without folding. Undefined unless the constructor's `keepsUnfolded` is set.
+   */
+  readonly unfoldedDecisions: Moment[] | undefined;
+
   readonly #names: Names;
   readonly #timeline: Timeline;
   readonly #declarations: Declarations;
-  readonly #harmful = new Set<string>();
-  /** Periodic measurements, and events that occurred before the first fault. */
-  readonly #routine = new Set<string>();
-  readonly #detections: ReadonlyMap<string, string>;
-  readonly #observers: ((event: TraceEvent) => void)[];
-  /** The nodes and clients whose processes are alive, and whether each is paused. */
-  readonly #alive = new Map<string, boolean>();
+  readonly #harmfulEvents: ReadonlySet<string>;
+  /** The events that never count as new: periodic measurements, and those that occurred before the first fault. */
+  readonly #knownEvents: Set<string>;
+  /** The result of `detectionsOf`. */
+  readonly #memberFields: ReadonlyMap<string, string>;
+  /** The observers that derive harmful events. Each gets its memory when it is first called. */
+  readonly #observers: ReadonlySet<Observer>;
+  readonly #observerMemories = new Map<Observer, unknown>();
+  /** By name: the nodes and clients whose processes are alive. */
+  readonly #aliveEndpoints = new Map<string, "running" | "only paused">();
+
   /** By period and event. */
   readonly #series = new Map<string, EventSeries>();
   /** The same for the events that only a small run shows. */
-  readonly #details = new Map<string, EventSeries>();
-  /** The events of one instant that share a step, by their sentence without the values of `groupBy`. */
-  readonly #groups = new Map<string, { readonly moment: Moment; readonly values: string[] }>();
-  #groupsNs = 0;
-  /** Events fold within one period. A live session also starts one for its details at each operation. */
-  period = 0;
-  detailPeriod = 0;
-  takesDetails = true;
-  /** Its routine events are no details, and do not fold into one step. */
-  showsRoutine = false;
-  /** Its elections and decisions, unfolded, if that was asked for. */
-  readonly rulings: Moment[] | undefined;
+  readonly #detailSeries = new Map<string, EventSeries>();
+  /** The events of one instant that share an item, by their sentence without the values of `groupBy`. */
+  readonly #groups = new Map<string, { readonly item: Moment; readonly values: string[] }>();
+  #groupsTimeNs = 0;
 
-  constructor(names: Names, declarations: Declarations, keepsRulings: boolean) {
+  constructor(names: Names, declarations: Declarations, keepsUnfolded: boolean) {
     this.#names = names;
     this.#declarations = declarations;
     this.#timeline = declarations.timeline ?? {};
-    this.rulings = keepsRulings ? [] : undefined;
+    this.unfoldedDecisions = keepsUnfolded ? [] : undefined;
+    this.#memberFields = detectionsOf(declarations);
+
     const metrics = Object.values(declarations.declared ?? {});
-    const harms = metrics.filter(({ harm, field, kind = "count" }) => harm === true && !field && kind === "count");
-    for (const { event } of harms) this.#harmful.add(event);
-    for (const { event, kind, gauge } of metrics) if (kind === "gauge" || gauge !== undefined) this.#routine.add(event);
-    this.#detections = detectionsOf(declarations);
-    const observers = new Set(harms.flatMap(({ derivedBy }) => derivedBy ?? []));
-    this.#observers = Array.from(observers, (observer) => {
-      let memory: { readonly value: unknown } | undefined;
-      return (event) => {
-        const { kind, name, data, time, node } = event;
-        if (kind === "emit" && !Object.hasOwn(observer.onEvent, name)) return;
-        const at = {
-          timeNs: time,
-          source: node,
-          emit: (own: string, fields?: unknown) => this.#derive(own, fields, event),
-        };
-        memory ??= { value: observer.begin() };
-        if (kind === "crash") observer.onCrash?.(memory.value, at);
-        else observer.onEvent[name]?.(memory.value, data, at);
-      };
-    });
+    const harmMetrics = metrics.filter(countsHarmfulEvents);
+    this.#harmfulEvents = new Set(harmMetrics.map(({ event }) => event));
+    this.#observers = new Set(harmMetrics.flatMap(({ derivedBy }) => derivedBy ?? []));
+    this.#knownEvents = new Set(metrics.filter(isGauge).map(({ event }) => event));
   }
 
+  /** A node or client has booted, paused, resumed or crashed. */
   follow(event: TraceEvent): void {
-    const { kind, node } = event;
-    const name = endpointName(node, this.#names);
-    if (kind !== "crash") return void this.#alive.set(name, kind === "pause");
-    this.#alive.delete(name);
-    this.#observe(event);
+    const name = endpointName(event.node, this.#names);
+    if (event.kind === "crash") {
+      this.#aliveEndpoints.delete(name);
+      this.#runObservers(event);
+    } else {
+      this.#aliveEndpoints.set(name, event.kind === "pause" ? "only paused" : "running");
+    }
   }
 
   emit(event: TraceEvent): void {
     const { name } = event;
-    this.#observe(event);
-    if (Object.hasOwn(this.#timeline, name)) return this.#addDeclared(event);
-    if (this.#harmful.has(name)) return this.addOnce(event, name, () => this.#describe(event), 1);
-    if (!this.#declarations.showsNewEvents || this.#routine.has(name)) return;
-    if (this.period === 0 || partOf(name) !== "" || isOfLeaders(name)) this.#routine.add(name);
-    else this.addOnce(event, name, () => this.#describe(event));
+    this.#runObservers(event);
+
+    if (Object.hasOwn(this.#timeline, name)) this.#addFromTimeline(event);
+    else if (this.#harmfulEvents.has(name)) this.addOnce(event, name, () => this.#describe(event), HARMFUL);
+    else if (this.#declarations.showsNewEvents) this.#addIfNew(event);
   }
 
-  #observe(event: TraceEvent): void {
+  #addIfNew(event: TraceEvent): void {
+    const { name } = event;
+    if (this.#knownEvents.has(name)) return;
+
+    const isNoteworthy = this.period > 0 && partOf(name) === "" && !isOfLeaders(name);
+    if (isNoteworthy) this.addOnce(event, name, () => this.#describe(event));
+    else this.#knownEvents.add(name);
+  }
+
+  /** Gives an event one item for each period, with a count. Only the first occurrence is worded. */
+  addOnce({ id, time }: Pick<Emitted, "id" | "time">, name: string, describe: () => string, severity?: number): void {
+    const key = `${this.period} ${name}`;
+    const text = this.#series.has(key) ? "" : describe();
+    const item: Moment = { timeNs: time, event: id, kind: "node", text, severity };
+    this.#findOrAddSeries(this.#series, key, true).add(item, "", "");
+  }
+
+  #describe(event: Emitted): string {
+    const meanings = this.#declarations.meanings ?? {};
+    return describeEmitted(event, this.#names, { meanings, timeline: this.#timeline });
+  }
+
+  // Events that have a sentence in the protocol's `timeline`.
+
+  #addFromTimeline(event: Emitted): void {
+    const { id, time, node, name, data } = event;
+    const { kind: effect, groupBy, detail, routine } = this.#timeline[name]!;
+    const isHarm = this.#harmfulEvents.has(name);
+    const isDetail = detail === true && !isHarm;
+    const isRoutine = routine === true && !isHarm && !this.showsRoutine;
+    if (isDetail && !this.takesDetails) return;
+
+    const source = endpointName(node, this.#names);
+    const sentence = timelineText(this.#timeline, name, data, source);
+    if (sentence === undefined) return;
+
+    const falseAlarm = this.#falseAlarmClause(event);
+    const item: Moment = {
+      timeNs: time,
+      event: id,
+      kind: effect === "election" || effect === "decision" ? "leader" : "node",
+      effect,
+      text: sentence + falseAlarm,
+      isDetail: isDetail || isRoutine,
+      severity: isHarm || falseAlarm !== "" ? HARMFUL : undefined,
+    };
+    if (groupBy !== undefined && this.#mergeIntoGroup(item, event, groupBy)) return;
+    if (item.kind === "leader") this.unfoldedDecisions?.push(item);
+
+    const key = `${this.period} ${isDetail ? this.detailPeriod : ""} ${name}`;
+    const series = this.#findOrAddSeries(isDetail ? this.#detailSeries : this.#series, key, isRoutine);
+    const textWithoutSource = timelineText(this.#timeline, name, data, "") + falseAlarm;
+    series.add(item, textWithoutSource, source);
+  }
+
+  /**
+   * Events of one instant that differ only in `field` share the first one's item, whose sentence then lists all their
+   * values. Returns false for that first event.
+   */
+  #mergeIntoGroup(item: Moment, { name, node, data }: Emitted, field: string): boolean {
+    if (item.timeNs !== this.#groupsTimeNs) this.#groups.clear();
+    this.#groupsTimeNs = item.timeNs;
+
+    const source = endpointName(node, this.#names);
+    const sentenceWith = (fieldText: string): string | undefined =>
+      timelineText(this.#timeline, name, { ...Object(data), [field]: fieldText }, source);
+    const key = sentenceWith("") ?? "";
+    const value = String(Object(data)[field]);
+
+    const group = this.#groups.get(key);
+    if (group === undefined) {
+      this.#groups.set(key, { item, values: [value] });
+      return false;
+    }
+
+    const { values } = group;
+    values.push(value);
+    const shown = values.length > MOST_ALIKE ? [values[0]!, countOf(values.length - 1, `other ${field}`)] : values;
+    Object.assign(group.item, { text: sentenceWith(listOf(shown)) ?? key });
+    return true;
+  }
+
+  /** The clause for a failure detector's decision about a member that is alive. Otherwise it is empty. */
+  #falseAlarmClause({ name, data }: Emitted): string {
+    const field = this.#memberFields.get(name);
+    if (field === undefined) return "";
+
+    const member = String(Object(data)[field]);
+    const status = this.#aliveEndpoints.get(member);
+    return status === undefined ? "" : `, although ${member} is ${status}`;
+  }
+
+  // Events that observers derive.
+
+  #runObservers(event: TraceEvent): void {
     try {
-      for (const observe of this.#observers) observe(event);
+      for (const observer of this.#observers) this.#runObserver(observer, event);
     } catch {
       // The run's report warns of an observer that throws.
     }
   }
 
-  #derive(name: string, data: unknown, origin: TraceEvent): void {
-    if (!this.#harmful.has(name)) return;
+  /** `event` is an emitted event or a crash. */
+  #runObserver(observer: Observer, event: TraceEvent): void {
+    const { kind, name, data, time, node } = event;
+    if (kind === "emit" && !Object.hasOwn(observer.onEvent, name)) return;
+
+    if (!this.#observerMemories.has(observer)) this.#observerMemories.set(observer, observer.begin());
+    const memory = this.#observerMemories.get(observer);
+    const emit = (derivedName: string, fields?: unknown): void => this.#addDerived(derivedName, fields, event);
+    const observation = { timeNs: time, source: node, emit };
+
+    if (kind === "crash") observer.onCrash?.(memory, observation);
+    else observer.onEvent[name]?.(memory, data, observation);
+  }
+
+  #addDerived(name: string, data: unknown, origin: TraceEvent): void {
+    if (!this.#harmfulEvents.has(name)) return;
     const derived = { id: origin.id, time: origin.time, node: origin.node, name, data };
-    if (Object.hasOwn(this.#timeline, name)) return this.#addDeclared(derived);
-    const hasMeaning = origin.kind !== "emit" || Object.hasOwn(this.#declarations.meanings ?? {}, name);
-    const text = () => (hasMeaning ? this.#describe(derived) : withConsequence(this.#describe(origin), name));
-    this.addOnce(derived, name, text, 1);
+    if (Object.hasOwn(this.#timeline, name)) return this.#addFromTimeline(derived);
+
+    // Without a meaning of its own, it is worded as a consequence of the emitted event.
+    const standsAlone = origin.kind !== "emit" || Object.hasOwn(this.#declarations.meanings ?? {}, name);
+    const describe = (): string =>
+      standsAlone ? this.#describe(derived) : withConsequence(this.#describe(origin), name);
+    this.addOnce(derived, name, describe, HARMFUL);
   }
 
-  #describe(event: Emitted): string {
-    return describeEmitted(event, this.#names, {
-      meanings: this.#declarations.meanings ?? {},
-      timeline: this.#timeline,
-    });
+  // Folding.
+
+  #findOrAddSeries(seriesByKey: Map<string, EventSeries>, key: string, foldsIntoOne: boolean): EventSeries {
+    if (!seriesByKey.has(key)) seriesByKey.set(key, new EventSeries(foldsIntoOne));
+
+    // Only a live session has so many, and it shows its latest items.
+    const isLive = this.detailPeriod > 0;
+    if (isLive && seriesByKey.size > MAX_LIVE_SERIES) {
+      const [oldestKey] = seriesByKey.keys();
+      seriesByKey.delete(oldestKey!);
+    }
+    return seriesByKey.get(key)!;
   }
 
-  /** One step for each period, with a count. Only the first occurrence is worded. */
-  addOnce({ id, time }: Pick<Emitted, "id" | "time">, name: string, text: () => string, severity?: number): void {
-    const key = `${this.period} ${name}`;
-    const moment: Moment = {
-      timeNs: time,
-      event: id,
-      kind: "node",
-      text: this.#series.has(key) ? "" : text(),
-      severity,
-    };
-    this.#seriesOf(key, true).add(moment, "", "");
-  }
-
-  #addDeclared({ id, time, node, name, data }: Emitted): void {
-    const { kind: effect, groupBy, detail, routine } = this.#timeline[name]!;
-    const isHarm = this.#harmful.has(name);
-    const isDetail = detail === true && !isHarm;
-    if (isDetail && !this.takesDetails) return;
-    const source = endpointName(node, this.#names);
-    const say = (who: string, fields = data) => timelineText(this.#timeline, name, fields, who);
-    const sentence = say(source);
-    if (sentence === undefined) return;
-    const clause = this.#ifAlive(name, data);
-    const kind = effect === "election" || effect === "decision" ? "leader" : "node";
-    const severity = isHarm || clause !== "" ? 1 : undefined;
-    const isRoutine = routine === true && !isHarm && !this.showsRoutine;
-    const text = sentence + clause;
-    const moment: Moment = { timeNs: time, event: id, kind, effect, text, isDetail: isDetail || isRoutine, severity };
-    if (groupBy !== undefined && this.#joinsGroup(moment, groupBy, Object(data), (fields) => say(source, fields)))
-      return;
-    if (kind === "leader") this.rulings?.push(moment);
-    const key = `${this.period} ${isDetail ? this.detailPeriod : ""} ${name}`;
-    this.#seriesOf(key, isRoutine, isDetail ? this.#details : this.#series).add(moment, say("") + clause, source);
-  }
-
-  #joinsGroup(moment: Moment, field: string, data: any, say: (fields: object) => string | undefined): boolean {
-    if (moment.timeNs !== this.#groupsNs) this.#groups.clear();
-    this.#groupsNs = moment.timeNs;
-    const key = say({ ...data, [field]: "" }) ?? "";
-    const group = this.#groups.get(key) ?? { moment, values: [] };
-    this.#groups.set(key, group);
-    const { values } = group;
-    if (values.push(String(data[field])) === 1) return false;
-    const shown = values.length > MOST_ALIKE ? [values[0]!, countOf(values.length - 1, `other ${field}`)] : values;
-    Object.assign(group.moment, { text: say({ ...data, [field]: listOf(shown) }) ?? key });
-    return true;
-  }
-
-  /** The clause for a failure detector's decision about a member that is alive. */
-  #ifAlive(name: string, data: unknown): string {
-    const field = this.#detections.get(name);
-    const member = field === undefined ? "" : String(Object(data)[field]);
-    const isPaused = this.#alive.get(member);
-    if (isPaused === undefined) return "";
-    return `, although ${member} is ${isPaused ? "only paused" : "running"}`;
-  }
-
-  #seriesOf(key: string, isOneStep: boolean, all = this.#series): EventSeries {
-    if (!all.has(key)) all.set(key, new EventSeries(isOneStep));
-    // Only a live session has so many, and it shows its latest steps.
-    if (this.detailPeriod > 0 && all.size > COLLECTED_MOMENTS / 4) all.delete(all.keys().next().value!);
-    return all.get(key)!;
-  }
-
+  /** The folded items. */
   steps(hasFewOperations: boolean): Moment[] {
-    const series = [...this.#series.values(), ...(this.takesDetails ? this.#details.values() : [])];
-    const all = series.flatMap((one) => one.steps(hasFewOperations));
-    // The sentence of a derived harm includes that of its origin.
-    const harmed = new Set(all.flatMap(({ severity, event }) => (severity ? event : [])));
-    return all.filter(({ isDetail, event }) => !isDetail || !harmed.has(event));
+    const detailSeries = this.takesDetails ? this.#detailSeries.values() : [];
+    const items = [...this.#series.values(), ...detailSeries].flatMap((series) => series.steps(hasFewOperations));
+
+    // The sentence of a derived harm includes that of its origin, so a detail for the same event would repeat it.
+    const eventsWithHarm = new Set(items.filter(({ severity }) => severity).map(({ event }) => event));
+    return items.filter(({ isDetail, event }) => !(isDetail && eventsWithHarm.has(event)));
   }
 }
+
+const countsHarmfulEvents = ({ harm, field, kind = "count" }: EventMetric): boolean =>
+  harm === true && !field && kind === "count";
+
+const isGauge = ({ kind, gauge }: EventMetric): boolean => kind === "gauge" || gauge !== undefined;

@@ -1,4 +1,12 @@
-/** The steps for elections, step-downs, and terms that no node wins. They need no declaration. */
+/**
+ * The timeline's items for elections, step-downs, and terms that no node wins. They come from the conventional events,
+ * such as `election.started`, so a protocol need not declare them. Without those events, they come from the nodes'
+ * `role`.
+ *
+ * Each part of a system, such as a shard, has its own elections, and the protocol itself is the part "". Items are kept
+ * by period, and each period's items are folded together. Period 0 is the time before the first fault, and each fault
+ * starts the next.
+ */
 import { groupBy } from "../../data/group-by.ts";
 import { ELECTED, partOf, PROMOTED, withinPart } from "../../record/leaders.ts";
 import { formatInstant } from "../../text/times.ts";
@@ -12,11 +20,12 @@ import type { Moment } from "./moment.ts";
 import { StepDowns } from "./step-downs.ts";
 
 const STARTED = "election.started";
-const OF_LEADERS = new Set([STARTED, ELECTED, PROMOTED, "leader.stepped-down", "primary.stepped-down"]);
+const LEADERSHIP_EVENTS = new Set([STARTED, ELECTED, PROMOTED, "leader.stepped-down", "primary.stepped-down"]);
 
-export const isOfLeaders = (event: string): boolean => OF_LEADERS.has(withinPart(event));
+export const isOfLeaders = (event: string): boolean => LEADERSHIP_EVENTS.has(withinPart(event));
 
 interface Term {
+  /** The first event in this term, and its time and period. */
   readonly event: number;
   readonly timeNs: number;
   readonly period: number;
@@ -24,144 +33,190 @@ interface Term {
   isWon: boolean;
 }
 
-/** The protocol itself, or one of its parts. */
-interface Group {
-  /** By period. */
-  readonly series: Map<number, Moment[]>;
+/** The elections of one part. */
+interface PartHistory {
+  readonly itemsByPeriod: Map<number, Moment[]>;
+  /** By the term's number, in order of their start. */
   readonly terms: Map<unknown, Term>;
+  /** Set only if it came before the first fault. */
   firstElection?: Moment;
 }
 
 export class LeaderSteps {
-  /** Unfolded, if that was asked for. */
-  readonly all: Moment[] | undefined;
-  readonly #names: Names;
-  readonly #timeline: Timeline;
+  /** Every item, without folding. Undefined unless the constructor's `keepsUnfolded` is set. */
+  unfolded: Moment[] | undefined;
   readonly stepDowns: StepDowns;
-  /** By part. */
-  readonly #groups = new Map<string, Group>();
-  /** Until the protocol reports an election, the roles that its nodes show say who leads. */
-  #hasElections = false;
-  #byRole = false;
-  /** The latest leader of each part. */
+  /** By part: its latest leader. The protocol itself is left out. */
   readonly ofParts = new Map<string, string>();
   /** The events that began the terms in which the vote was split. Only a run's result has them. */
   splitVotes: ReadonlySet<number> = new Set();
 
-  constructor(names: Names, timeline: Timeline, keepsAll: boolean, hasDetails: boolean) {
+  readonly #names: Names;
+  readonly #timeline: Timeline;
+  readonly #parts = new Map<string, PartHistory>();
+  /** Until the protocol emits a won election, the roles that its nodes show say who leads. */
+  #emitsElections = false;
+  #hasItemsFromRoles = false;
+
+  constructor(names: Names, timeline: Timeline, keepsUnfolded: boolean, hasDetails: boolean) {
     this.#names = names;
     this.#timeline = timeline;
     this.stepDowns = new StepDowns(names, hasDetails);
-    this.all = keepsAll ? [] : undefined;
+    this.unfolded = keepsUnfolded ? [] : undefined;
   }
 
-  /** True if the event is a step-down with a step. */
+  /** Takes an emitted event. If that is a step-down which deserves an item, it adds one and returns true. */
   stepDown(event: TraceEvent, period: number): boolean {
-    const cause = this.stepDowns.event(event);
-    if (cause === undefined) return false;
+    const causeClause = this.stepDowns.event(event);
+    if (causeClause === undefined) return false;
+
     const { name, data, node, id, time } = event;
-    const who = endpointName(node, this.#names);
-    const text = (timelineText(this.#timeline, name, data, who) ?? `${who} steps down`) + cause;
-    this.#add({ timeNs: time, event: id, kind: "node", effect: "stepDown", text }, period);
+    const leader = endpointName(node, this.#names);
+    const sentence = timelineText(this.#timeline, name, data, leader) ?? `${leader} steps down`;
+    this.#addItem({ timeNs: time, event: id, kind: "node", effect: "stepDown", text: sentence + causeClause }, period);
     return true;
   }
 
-  emit({ name, data, node, id, time }: TraceEvent, period: number): void {
-    const what = withinPart(name);
-    const part = partOf(name) || undefined;
-    const { term, primary } = Object(data);
-    if (term !== undefined && (what === STARTED || what === ELECTED)) {
-      const { terms } = this.#groupOf(part);
-      if (!terms.has(term)) terms.set(term, { event: id, timeNs: time, period, candidates: [], isWon: false });
-      terms.get(term)!.isWon ||= what === ELECTED;
-      terms.get(term)!.candidates.push(node);
-    }
-    if (Object.hasOwn(this.#timeline, name) || (what !== ELECTED && what !== PROMOTED)) return;
-    if (name === ELECTED && !this.#hasElections) this.#forgetRoles();
-    // In traces of earlier versions the controller emits a promotion, and names the promoted node in `primary`.
-    const who = what === PROMOTED && typeof primary === "string" ? primary : endpointName(node, this.#names);
-    const text =
-      what === ELECTED
-        ? this.#electionText(who, term, part)
-        : `${who} is promoted to primary${part ? ` of ${part}` : ""}`;
-    this.#elect(who, { timeNs: time, event: id, kind: "leader", effect: "election", part, text }, period);
+  /** Takes any other emitted event. */
+  emit(event: TraceEvent, period: number): void {
+    const type = withinPart(event.name);
+    if (type === STARTED || type === ELECTED) this.#recordTerm(event, type === ELECTED, period);
+
+    // If the protocol words the event itself, `DeclaredSteps` adds its item.
+    if (Object.hasOwn(this.#timeline, event.name)) return;
+    if (type === ELECTED) this.#onElected(event, period);
+    else if (type === PROMOTED) this.#onPromoted(event, period);
   }
 
+  #recordTerm({ name, data, node, id, time }: TraceEvent, isWon: boolean, period: number): void {
+    const termNumber: unknown = Object(data).term;
+    if (termNumber === undefined) return;
+
+    const { terms } = this.#historyOf(partOf(name));
+    if (!terms.has(termNumber)) {
+      terms.set(termNumber, { event: id, timeNs: time, period, candidates: [], isWon: false });
+    }
+    const term = terms.get(termNumber)!;
+    term.candidates.push(node);
+    if (isWon) term.isWon = true;
+  }
+
+  #onElected({ name, data, node, id, time }: TraceEvent, period: number): void {
+    const part = partOf(name) || undefined;
+    if (name === ELECTED && !this.#emitsElections) {
+      this.#emitsElections = true;
+      if (this.#hasItemsFromRoles) this.#discardItemsFromRoles();
+    }
+
+    const leader = endpointName(node, this.#names);
+    const text = this.#electionText(leader, Object(data).term, part);
+    this.#addElection(leader, { timeNs: time, event: id, kind: "leader", effect: "election", part, text }, period);
+  }
+
+  #onPromoted({ name, data, node, id, time }: TraceEvent, period: number): void {
+    const part = partOf(name) || undefined;
+    // In traces of earlier versions the controller emits a promotion, and names the promoted node in `primary`.
+    const { primary } = Object(data);
+    const leader = typeof primary === "string" ? primary : endpointName(node, this.#names);
+
+    const text = part ? `${leader} is promoted to primary of ${part}` : `${leader} is promoted to primary`;
+    this.#addElection(leader, { timeNs: time, event: id, kind: "leader", effect: "election", part, text }, period);
+  }
+
+  /** Takes a change to a node's state. */
   change({ change, node, event }: Extract<Annotation, { type: "change" }>, timeNs: number, period: number): void {
     this.stepDowns.change(event, change);
+
     const { role } = change;
-    if (this.#hasElections || role?.type !== "set" || role.value !== "leader") return;
-    const who = endpointName(node, this.#names);
-    this.#byRole = true;
-    this.#elect(who, { timeNs, event, kind: "leader", effect: "election", text: `${who} becomes leader` }, period);
+    const becomesLeader = role?.type === "set" && role.value === "leader";
+    if (this.#emitsElections || !becomesLeader) return;
+
+    this.#hasItemsFromRoles = true;
+    const leader = endpointName(node, this.#names);
+    const text = `${leader} becomes leader`;
+    this.#addElection(leader, { timeNs, event, kind: "leader", effect: "election", text }, period);
   }
 
-  #forgetRoles(): void {
-    this.#hasElections = true;
-    if (!this.#byRole) return;
-    this.#groups.set("", { series: new Map(), terms: this.#groupOf(undefined).terms });
-    this.all?.splice(0, Infinity, ...this.all.filter(({ part }) => part !== undefined));
+  /** Removes the protocol's own items so far. Those of other parts stay. */
+  #discardItemsFromRoles(): void {
+    const { terms } = this.#historyOf("");
+    this.#parts.set("", { itemsByPeriod: new Map(), terms });
+    this.unfolded = this.unfolded?.filter(({ part }) => part !== undefined);
   }
 
-  #electionText(who: string, term: number | undefined, part: string | undefined): string {
+  #electionText(leader: string, term: number | undefined, part: string | undefined): string {
     const names = this.#names;
-    const role = part ? "leader" : roleName("leader", names);
-    const when = term === undefined ? "" : ` in ${termName(names)} ${term}`;
+    const inTerm = term === undefined ? "" : ` in ${termName(names)} ${term}`;
+    if (part) return `${leader} is elected leader of the ${part} group${inTerm}`;
+
     // Roles other than Raft's may rotate without a vote.
-    const verb = part || names.drawn?.roleNames === undefined ? "is elected" : "becomes";
-    return `${who} ${verb} ${role}${part ? ` of the ${part} group` : ""}${when}`;
+    const verb = names.drawn?.roleNames === undefined ? "is elected" : "becomes";
+    return `${leader} ${verb} ${roleName("leader", names)}${inTerm}`;
   }
 
-  #elect(leader: string, moment: Moment, period: number): void {
-    if (period === 0) this.#groupOf(moment.part).firstElection ??= moment;
-    if (moment.part !== undefined) this.ofParts.set(moment.part, leader);
-    this.#add(moment, period);
+  #addElection(leader: string, item: Moment, period: number): void {
+    if (period === 0) this.#historyOf(item.part).firstElection ??= item;
+    if (item.part !== undefined) this.ofParts.set(item.part, leader);
+    this.#addItem(item, period);
   }
 
-  #add(moment: Moment, period: number): void {
-    const { series } = this.#groupOf(moment.part);
-    if (!series.has(period)) series.set(period, []);
-    series.get(period)!.push(moment);
-    this.all?.push(moment);
+  #addItem(item: Moment, period: number): void {
+    const { itemsByPeriod } = this.#historyOf(item.part);
+    if (!itemsByPeriod.has(period)) itemsByPeriod.set(period, []);
+    itemsByPeriod.get(period)!.push(item);
+    this.unfolded?.push(item);
   }
 
-  #groupOf(part = ""): Group {
-    if (!this.#groups.has(part)) this.#groups.set(part, { series: new Map(), terms: new Map() });
-    return this.#groups.get(part)!;
+  #historyOf(part = ""): PartHistory {
+    if (!this.#parts.has(part)) this.#parts.set(part, { itemsByPeriod: new Map(), terms: new Map() });
+    return this.#parts.get(part)!;
   }
 
-  /** A part's only election before the faults is a detail of a small run. The protocol's own is one if `isRoutine`. */
-  steps(isSmall: boolean, isRoutine: (election: Moment) => boolean, violationNs?: number): Moment[] {
-    return [...this.#groups].flatMap(([part, group]) => [
-      ...[...group.series].flatMap(([period, series]) => {
-        const own = leaderSteps(series, violationNs);
-        if (period > 0 || own.length > 1) return own;
-        return part === "" || isSmall ? own.map((one) => ({ ...one, isDetail: part !== "" || isRoutine(one) })) : [];
-      }),
-      ...this.#lostTerms(part, group),
-    ]);
+  /** The folded items. */
+  steps(isSmallRun: boolean, isRoutine: (election: Moment) => boolean, violationNs?: number): Moment[] {
+    const steps: Moment[] = [];
+    for (const [part, history] of this.#parts) {
+      for (const [period, items] of history.itemsByPeriod) {
+        const folded = leaderSteps(items, violationNs);
+        // A single election before the faults is usually a detail. That of a part appears only in a small run.
+        const isPlainStartUp = period === 0 && folded.length <= 1;
+        for (const item of folded) {
+          if (!isPlainStartUp) steps.push(item);
+          else if (part === "") steps.push({ ...item, isDetail: isRoutine(item) });
+          else if (isSmallRun) steps.push({ ...item, isDetail: true });
+        }
+      }
+      steps.push(...this.#failedElections(part, history));
+    }
+    return steps;
   }
 
-  /** The newest term may still be won, and those of the start-up are no news. */
-  #lostTerms(part: string, { terms, firstElection }: Group): Moment[] {
-    const lost = [...terms.values()]
-      .slice(0, -1)
-      .filter(({ isWon, event }) => !isWon && event > (firstElection?.event ?? -1));
-    return Array.from(groupBy(lost, ({ period }) => period).values(), (own) => {
-      const { event, timeNs } = own[0]!;
-      const nodes = [...new Set(own.flatMap(({ candidates }) => candidates))].sort((a, b) => a - b);
-      const names = nodes.map((node) => endpointName(node, this.#names));
-      const who = names.length > MOST_ALIKE ? countOf(names.length, "node") : listOf(names);
-      const elections = own.length === 1 ? "an election" : countOf(own.length, "election");
-      const until = own.length === 1 ? "" : `, until ${formatInstant(own.at(-1)!.timeNs)}`;
-      const group = part && ` in the ${part} group`;
-      const split = own.filter((term) => this.splitVotes.has(term.event)).length;
-      const some = split > 0 ? ` (${countOf(split, "split vote")})` : "";
-      const what =
-        split === own.length
-          ? `split the vote in ${elections}${group}`
-          : `${byCount(names.length, "starts", "start")} ${elections}${group} that no node wins${some}`;
-      return { event, timeNs, kind: "node", text: `${who} ${what}${until}` };
+  /** One item for each period with terms that no node won. */
+  #failedElections(part: string, { terms, firstElection }: PartHistory): Moment[] {
+    // The newest term may still be won, and failures during the start-up are normal.
+    const decided = [...terms.values()].slice(0, -1);
+    const startUpEnd = firstElection?.event ?? -1;
+    const failed = decided.filter(({ isWon, event }) => !isWon && event > startUpEnd);
+
+    return Array.from(groupBy(failed, ({ period }) => period).values(), (periodTerms) => {
+      const { event, timeNs } = periodTerms[0]!;
+      return { event, timeNs, kind: "node", text: this.#failedElectionsText(part, periodTerms) };
     });
+  }
+
+  #failedElectionsText(part: string, terms: readonly Term[]): string {
+    const nodes = [...new Set(terms.flatMap(({ candidates }) => candidates))].sort((a, b) => a - b);
+    const names = nodes.map((node) => endpointName(node, this.#names));
+    const candidates = names.length > MOST_ALIKE ? countOf(names.length, "node") : listOf(names);
+
+    const inGroup = part === "" ? "" : ` in the ${part} group`;
+    const elections = (terms.length === 1 ? "an election" : countOf(terms.length, "election")) + inGroup;
+    const until = terms.length === 1 ? "" : `, until ${formatInstant(terms.at(-1)!.timeNs)}`;
+
+    const splitCount = terms.filter(({ event }) => this.splitVotes.has(event)).length;
+    if (splitCount === terms.length) return `${candidates} split the vote in ${elections}${until}`;
+
+    const splits = splitCount > 0 ? ` (${countOf(splitCount, "split vote")})` : "";
+    return `${candidates} ${byCount(names.length, "starts", "start")} ${elections} that no node wins${splits}${until}`;
   }
 }

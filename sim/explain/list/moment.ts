@@ -1,9 +1,13 @@
-/** One step of a run's list, and the limit on how many are shown. */
+/**
+ * One item of a run's timeline, such as "n1 crashes" or "n2 is elected leader in term 2". An item's type is
+ * `Moment`, and reports call it a step. This file orders the items, and chooses which to show if there are too many.
+ */
 import { groupBy } from "../../data/group-by.ts";
 import { countOf } from "../../text/units.ts";
 
+/** The number of items that a timeline shows by default. */
 export const MOST_MOMENTS = 32;
-/** The maximum number of steps of one kind that are collected. The rest are only counted. */
+/** The maximum number of items of one kind that are collected. The rest are only counted. */
 export const COLLECTED_MOMENTS = 2_000;
 
 /** In order of importance. */
@@ -46,44 +50,73 @@ export interface Moment {
   readonly details?: readonly string[];
 }
 
-/** A violation has the id of its handler's input, and follows what that handler reports. */
-const turnOf = ({ isAtTime, kind }: Moment): number => (isAtTime ? 2 : Number(kind === "violation"));
-
+/** Compares two items by time. */
 export const inOrder = (a: Moment, b: Moment): number =>
-  a.timeNs - b.timeNs || turnOf(a) - turnOf(b) || a.event - b.event;
+  a.timeNs - b.timeNs || orderWithinInstant(a) - orderWithinInstant(b) || a.event - b.event;
 
-/** Decisions share the kind `leader` with elections, and harms the kind `outage` with outages. Both are counted apart. */
+function orderWithinInstant({ isAtTime, kind }: Moment): number {
+  if (isAtTime) return 2;
+  // A violation has the id of its handler's input, but must follow what that handler reports.
+  return kind === "violation" ? 1 : 0;
+}
+
+/** How many items of each category are not shown. */
 export type LeftOut = { [Kind in MomentKind | "decision" | "harm"]?: number };
 
+/** Counts an item that is not shown. */
 export function leaveOut(leftOut: LeftOut, { kind, effect }: Pick<Moment, "kind" | "effect">): void {
   if (effect === "served") return;
-  const counted = effect === "decision" || effect === "harm" ? effect : kind;
-  leftOut[counted] = (leftOut[counted] ?? 0) + 1;
+  // Decisions share the kind `leader` with elections, and harms the kind `outage` with outages. Both are counted apart.
+  const category = effect === "decision" || effect === "harm" ? effect : kind;
+  leftOut[category] = (leftOut[category] ?? 0) + 1;
 }
 
 /**
- * Keeps one step of each kind in turn, so that a hundred violations leave room for what led to them. The protocol's
- * steps get their turns only after every harm, and details last. Operations take no other step's place.
+ * Keeps the `limit` most important items, in their original order, and adds the others to the counts of
+ * `leftOutBefore`. The items of operations are always kept, and do not count towards the limit.
  */
-export function withinLimit(all: readonly Moment[], most: number, earlier: Readonly<LeftOut> = {}) {
-  const harms = all.filter(({ severity }) => severity).length;
-  const queueOf = ({ kind, effect }: Moment) =>
-    harms > 0 && (effect === "restart" || effect === "loss") ? effect : kind;
-  const worstFirst = all
-    .filter(({ effect }) => effect !== "operation")
-    .sort((a, b) => Number(a.isDetail ?? false) - Number(b.isDetail ?? false) || (b.severity ?? 0) - (a.severity ?? 0));
-  const ranked = [...groupBy(worstFirst, queueOf)].flatMap(([queue, own]) =>
-    own.map((moment, turn) => {
-      const usual = moment.effect === "served" ? all.length : queue === "leader" || queue === "node" ? harms : 0;
-      const delay = moment.isDetail ? 2 * all.length : usual;
-      return { moment, rank: (turn + delay) * KINDS.length + KINDS.indexOf(moment.kind) };
-    }),
-  );
-  ranked.sort((a, b) => a.rank - b.rank);
-  const dropped = new Set(ranked.slice(most).map(({ moment }) => moment));
-  const leftOut = { ...earlier };
-  for (const moment of dropped) leaveOut(leftOut, moment);
-  return { moments: all.filter((moment) => !dropped.has(moment)), leftOut };
+export function withinLimit(items: readonly Moment[], limit: number, leftOutBefore: Readonly<LeftOut> = {}) {
+  const dropped = new Set(byImportance(items).slice(limit));
+
+  const leftOut = { ...leftOutBefore };
+  for (const item of dropped) leaveOut(leftOut, item);
+  return { moments: items.filter((item) => !dropped.has(item)), leftOut };
+}
+
+/**
+ * Each kind of item has a queue, with its worst item first. Every round takes one item from each queue, so that a
+ * hundred violations leave room for what led to them. Some items must wait for a later round.
+ */
+function byImportance(items: readonly Moment[]): Moment[] {
+  const harmCount = items.filter(({ severity }) => severity).length;
+
+  // In a run with harm, restarts and losses get their own queues, so that they need not wait like other node events.
+  const queueOf = ({ kind, effect }: Moment): string => {
+    const hasOwnQueue = harmCount > 0 && (effect === "restart" || effect === "loss");
+    return hasOwnQueue ? effect : kind;
+  };
+
+  // The protocol's items wait for every harm, a fault that did no harm waits for all of those, and details come last.
+  const roundsToWait = (item: Moment, queue: string): number => {
+    if (item.isDetail) return 2 * items.length;
+    if (item.effect === "served") return items.length;
+    return queue === "leader" || queue === "node" ? harmCount : 0;
+  };
+
+  const candidates = items.filter(({ effect }) => effect !== "operation").sort(worstFirst);
+  const turns: { item: Moment; round: number }[] = [];
+  for (const [queue, queued] of groupBy(candidates, queueOf)) {
+    for (const [position, item] of queued.entries()) turns.push({ item, round: position + roundsToWait(item, queue) });
+  }
+
+  turns.sort((a, b) => a.round - b.round || KINDS.indexOf(a.item.kind) - KINDS.indexOf(b.item.kind));
+  return turns.map(({ item }) => item);
+}
+
+/** Details come last, and the others by severity. */
+function worstFirst(a: Moment, b: Moment): number {
+  if (Boolean(a.isDetail) !== Boolean(b.isDetail)) return a.isDetail ? 1 : -1;
+  return (b.severity ?? 0) - (a.severity ?? 0);
 }
 
 const NOUNS = {
@@ -96,11 +129,12 @@ const NOUNS = {
   decision: "protocol decision",
 } as const;
 
-/** `not shown: 3 leader changes`, or nothing where everything is. */
+/** `not shown: 3 leader changes`. Empty if everything is shown. */
 export function describeLeftOut(leftOut: Readonly<LeftOut>): string {
-  const parts = Object.entries(NOUNS).flatMap(([kind, noun]) => {
-    const count = leftOut[kind as keyof LeftOut];
-    return count ? countOf(count, noun) : [];
-  });
-  return parts.length === 0 ? "" : `not shown: ${parts.join(", ")}`;
+  const counts: string[] = [];
+  for (const [category, noun] of Object.entries(NOUNS)) {
+    const count = leftOut[category as keyof LeftOut];
+    if (count) counts.push(countOf(count, noun));
+  }
+  return counts.length === 0 ? "" : `not shown: ${counts.join(", ")}`;
 }

@@ -1,4 +1,7 @@
-/** The clients' operations: the steps of a small run. */
+/**
+ * The timeline's items for the clients' operations, such as "n1 acknowledges c1's write k1 = 1". They are listed only
+ * for a script, or for a small run: one with at most `FEW_OPERATIONS`. A larger run's operations are only counted.
+ */
 import { MIN_OUTAGE_NS } from "../../metrics/outages/outage.ts";
 import { formatDuration } from "../../text/units.ts";
 import type { TraceEvent } from "../../trace/event.ts";
@@ -12,98 +15,127 @@ import type { Declarations } from "./declared.ts";
 import { FEW_OPERATIONS } from "./folds.ts";
 import type { Moment } from "./moment.ts";
 
-interface Operation {
+interface ListedOperation {
   readonly invocation: TraceEvent;
+  /** Undefined while it is pending. */
   end?: TraceEvent;
   /** The node whose reply completed it. */
   responder?: number | undefined;
-  /** It crashed while its reply was in flight. */
+  /** That node crashed while its reply was in flight. */
   isResponderDown?: boolean;
+  /** The consistency level that its request asked for. */
   level?: unknown;
 }
 
 export class OperationSteps {
-  /** Those of the workload, without the ones that client programs start themselves. */
+  /** The number of the workload's operations, without those that client programs start themselves. */
   count = 0;
-  /** The errors of its refusals. */
+  /** The errors with which operations were refused. */
   readonly refusalErrors = new Set<string>();
+  /** By the operation's number. Empty once there are too many to list. */
+  readonly listed = new Map<number, ListedOperation>();
+  /** The nodes that are down. `RunSteps` keeps it current. */
+  readonly down = new Set<number>();
   readonly #names: Names;
   readonly #declarations: Declarations;
-  readonly #stepOf: ReturnType<typeof workloadSteps>;
-  readonly #most: number;
-  /** Empty once there are too many to list. */
-  readonly listed = new Map<number, Operation>();
-  /** The nodes that are down. */
-  readonly down = new Set<number>();
+  /** Returns undefined for an event that does not belong to the workload. */
+  readonly #workloadStepOf: ReturnType<typeof workloadSteps>;
+  readonly #maxListed: number;
 
   /** `isScript`: all operations are listed, however many. */
   constructor(names: Names, declarations: Declarations, isScript: boolean) {
     this.#names = names;
     this.#declarations = declarations;
-    this.#stepOf = workloadSteps({ names });
-    this.#most = isScript ? Infinity : FEW_OPERATIONS;
+    this.#workloadStepOf = workloadSteps({ names });
+    this.#maxListed = isScript ? Infinity : FEW_OPERATIONS;
   }
 
-  /** `responder`: the sender of the message that caused the event, if one did. */
+  /** Takes an operation's start or end. `responder`: the sender of the message that caused the event, if one did. */
   event(event: TraceEvent, responder: number | undefined): void {
-    const { kind, operation, reason } = event;
-    if (this.#stepOf(event) === undefined) return;
-    if (kind === "invoke") return this.#invoke(event);
-    if (kind === "fail" && Object.hasOwn(this.#declarations.refusals ?? {}, reason)) this.refusalErrors.add(reason);
-    if (this.listed.size > 0 && reason !== "end of run")
-      Object.assign(this.listed.get(operation) ?? {}, {
-        end: { ...event },
-        responder,
-        isResponderDown: this.down.has(responder ?? -1),
-      });
+    if (this.#workloadStepOf(event) === undefined) return;
+    if (event.kind === "invoke") this.#onInvoke(event);
+    else this.#onEnd(event, responder);
   }
 
-  #invoke(event: TraceEvent): void {
-    const { name, operation } = event;
-    if (this.#declarations.ownOperations?.includes(name)) return;
+  #onInvoke(event: TraceEvent): void {
+    if (this.#declarations.ownOperations?.includes(event.name)) return;
+
     this.count += 1;
-    if (this.count <= this.#most) this.listed.set(operation, { invocation: { ...event } });
+    if (this.count <= this.#maxListed) this.listed.set(event.operation, { invocation: { ...event } });
     else if (this.listed.size > 0) this.listed.clear();
   }
 
-  /** Only a request shows an operation's own consistency level. */
-  send({ operation, node, data }: TraceEvent): void {
-    const own = this.listed.get(operation);
-    if (own?.invocation.node === node) own.level ??= Object(data).level;
+  #onEnd(event: TraceEvent, responder: number | undefined): void {
+    const { kind, reason } = event;
+    const isRefusal = kind === "fail" && Object.hasOwn(this.#declarations.refusals ?? {}, reason);
+    if (isRefusal) this.refusalErrors.add(reason);
+
+    // An operation that the end of the run interrupts stays pending.
+    const operation = this.listed.get(event.operation);
+    if (operation === undefined || reason === "end of run") return;
+    operation.end = { ...event };
+    operation.responder = responder;
+    operation.isResponderDown = responder !== undefined && this.down.has(responder);
   }
 
-  /** Each at its end. One that is pending stands at its start. */
+  /** Takes a sent message. Only the client's request shows an operation's own consistency level. */
+  send(event: TraceEvent): void {
+    const operation = this.listed.get(event.operation);
+    if (operation?.invocation.node === event.node) operation.level ??= Object(event.data).level;
+  }
+
+  /** Each operation's item is at its end, or at its start if it is pending. */
   steps(): Moment[] {
-    return Array.from(this.listed.values(), ({ invocation, end = invocation, responder, isResponderDown, level }) => {
-      const tookNs = end.time - invocation.time;
-      const wait = tookNs > MIN_OUTAGE_NS ? ` after ${formatDuration(tookNs)}` : "";
-      const own = level === undefined ? "" : ` (level ${String(level)})`;
-      const late = isResponderDown ? ` (${endpointName(responder!, this.#names)} replied before it crashed)` : "";
-      const text = describeOperation(invocation, end, late ? undefined : responder, this.#names) + wait + own + late;
-      return { timeNs: end.time, event: end.id, kind: "node", effect: "operation", text };
+    return Array.from(this.listed.values(), (operation) => {
+      const { time, id } = operation.end ?? operation.invocation;
+      return { timeNs: time, event: id, kind: "node", effect: "operation", text: this.#textOf(operation) };
     });
+  }
+
+  #textOf({ invocation, end = invocation, responder, isResponderDown, level }: ListedOperation): string {
+    // A responder that is down by now is named in a separate note.
+    let text = describeOperation(invocation, end, isResponderDown ? undefined : responder, this.#names);
+
+    const latencyNs = end.time - invocation.time;
+    if (latencyNs > MIN_OUTAGE_NS) text += ` after ${formatDuration(latencyNs)}`;
+    if (level !== undefined) text += ` (level ${String(level)})`;
+    if (isResponderDown) text += ` (${endpointName(responder!, this.#names)} replied before it crashed)`;
+    return text;
   }
 }
 
-/** `n1 acknowledges c1's write k1 = 1`. `last` is the operation's completion, or else its invocation. */
+/**
+ * `n1 acknowledges c1's write k1 = 1`. `last` is the operation's completion, or else its invocation. `label` is a name
+ * for a transaction.
+ */
 export function describeOperation(
   invocation: TraceEvent,
   last: TraceEvent,
-  by: number | undefined,
+  responder: number | undefined,
   names: Names,
   label?: string,
 ): string {
   const client = endpointName(last.node, names);
   const call = structuredCall(invocation) ?? callText(invocation);
+
   if (last.kind === "invoke") return `${client} starts its ${call}, which stays in progress`;
-  if (last.kind === "info")
-    return `${client}'s ${call} ${last.reason === "timeout" ? "times out" : `has an unknown outcome (${last.reason})`}`;
+  if (last.kind === "info" && last.reason === "timeout") return `${client}'s ${call} times out`;
+  if (last.kind === "info") return `${client}'s ${call} has an unknown outcome (${last.reason})`;
   if (last.kind !== "ok") return describeEvent(last, names);
-  const node = by === undefined || isClient(by, names) ? undefined : endpointName(by, names);
-  if (last.name === "txn")
-    return `${client} commits ${label ? `${label}, which` : "a transaction that"} ${transactionText(last.data)}`;
-  if (isSameValue(last.data, invocation.data) && last.name !== "read")
+
+  if (last.name === "txn") {
+    const transaction = label ? `${label}, which` : "a transaction that";
+    return `${client} commits ${transaction} ${transactionText(last.data)}`;
+  }
+
+  const node = responder === undefined || isClient(responder, names) ? undefined : endpointName(responder, names);
+  const onlyEchoesInput = isSameValue(last.data, invocation.data) && last.name !== "read";
+  if (onlyEchoesInput) {
     return node === undefined ? `${client}'s ${call} succeeds` : `${node} acknowledges ${client}'s ${call}`;
-  const result = structuredResult(last) ?? formatValue(last.data);
-  return `${client}'s ${call} returns ${last.name === "send" ? "offset " : ""}${result}${node === undefined ? "" : ` from ${node}`}`;
+  }
+
+  const value = structuredResult(last) ?? formatValue(last.data);
+  const result = last.name === "send" ? `offset ${value}` : value;
+  const source = node === undefined ? "" : ` from ${node}`;
+  return `${client}'s ${call} returns ${result}${source}`;
 }

@@ -1,7 +1,19 @@
 /**
- * The one list of a run's steps. A run, a trace's reader and the live page feed it events, and every output filters it.
- * It never sees the scenario's title. Repeats fold within a period, from one fault's start to the next one's: a fault's
- * end would cut a spreading suspicion in two.
+ * Builds a run's timeline: the one list of items, or steps, that the report, the replay and the live page all filter.
+ * It never sees the scenario's title.
+ *
+ * `RunSteps` passes each event to a collector for its subject:
+ *
+ * - `NodeSteps`: faults, crashes, restarts and violations;
+ * - `LeaderSteps`: elections and step-downs;
+ * - `DeclaredSteps`: the protocol's own events;
+ * - `OperationSteps`: the clients' operations, if the run is small, which means that it has few of them.
+ *
+ * `finish` merges their items with those from the run's result: what the clients suffered ("harms"), alerts and
+ * catch-up. A "detail" is an item that the default report leaves out.
+ *
+ * Repeats are folded within a period, from one fault's start to the next one's. A fault's end starts no period, because
+ * that would cut in two a suspicion that is still spreading.
  */
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import type { Impact } from "../../metrics/impact/record.ts";
@@ -28,7 +40,8 @@ import { Overcounts } from "./overcounts.ts";
 import { LogRepairs } from "./repairs.ts";
 import { withoutRepeats, type SeriesFacts } from "./repeated-faults.ts";
 
-const MOST_LEADERS = 2;
+/** A fault's item names the leaders that it hits, unless there are more than this. */
+const MAX_NAMED_LEADERS = 2;
 
 export interface ListOptions {
   /** Every operation gets a step. */
@@ -63,26 +76,31 @@ export interface StepList {
 export class RunSteps implements TraceSink {
   readonly #names: Cluster;
   readonly #options: ListOptions;
+
   readonly #nodes: NodeSteps;
   readonly #leaders: LeaderSteps;
   readonly #declared: DeclaredSteps;
   readonly #operations: OperationSteps;
+  /** Set for a counter that may apply an update twice. */
   readonly #overcounts: Overcounts | undefined;
   readonly #roles: RoleRecorder;
   /** Set if the list has details. */
   readonly #repairs: LogRepairs | undefined;
-  /** By the event that began a fault. */
+
+  /** By the event that began a fault: the note on the leaders that it hit. */
   readonly #leaderNotes = new Map<number, string>();
   /** When each period but the first began. */
-  readonly #faultsNs: number[] = [];
+  readonly #faultStartsNs: number[] = [];
   #nowNs = 0;
-  #delivery = -1;
-  #sender = -1;
+  /** The latest event that delivered a message, and that message's sender. */
+  #lastDelivery = -1;
+  #lastSender = -1;
 
   constructor(names: Cluster, declarations: Declarations = {}, options: ListOptions = {}) {
     const { isScript = false, hasDetails = true, keepsLeaders = false } = options;
     this.#names = names;
     this.#options = options;
+
     this.#nodes = new NodeSteps(names);
     this.#leaders = new LeaderSteps(names, declarations.timeline ?? {}, keepsLeaders, hasDetails);
     this.#declared = new DeclaredSteps(names, declarations, keepsLeaders);
@@ -94,17 +112,20 @@ export class RunSteps implements TraceSink {
     this.#repairs = hasDetails ? new LogRepairs(names) : undefined;
   }
 
+  // Collecting.
+
   event(event: TraceEvent): void {
     this.#nowNs = event.time;
     this.#overcounts?.event(event);
     this.#roles.event(event);
+
     switch (event.kind) {
       case "send":
         if (this.#operations.listed.size > 0) this.#operations.send(event);
         return;
       case "deliver":
-        this.#delivery = event.id;
-        this.#sender = event.peer;
+        this.#lastDelivery = event.id;
+        this.#lastSender = event.peer;
         this.#repairs?.event(event);
         return this.#leaders.stepDowns.input(event);
       case "timer":
@@ -115,45 +136,83 @@ export class RunSteps implements TraceSink {
         this.#nodes.hasUnsynced[event.node] = event.kind !== "synced";
         return;
       case "emit":
-        return this.#emit(event);
+        return this.#onEmit(event);
       case "invoke":
       case "ok":
       case "fail":
       case "info":
-        return this.#operation(event);
+        return this.#onOperation(event);
+      case "boot":
+      case "pause":
+      case "resume":
+      case "crash":
+        return this.#onStartOrStop(event);
+      case "fault":
+        return this.#onFault(event);
       default:
-        return this.#other(event);
+        return this.#nodes.event(event);
     }
   }
 
-  #emit(event: TraceEvent): void {
+  #onEmit(event: TraceEvent): void {
     const { period } = this.#declared;
-    const { name, node, data } = event;
-    if (this.#leaders.stepDown(event, period)) return;
+    const isStepDown = this.#leaders.stepDown(event, period);
+    if (isStepDown) return;
+
     this.#leaders.emit(event, period);
     this.#declared.emit(event);
-    const failover = name === "redis.failover" && describeServerEvent(endpointName(node, this.#names), name, data);
-    if (failover) this.#nodes.add(event, "node", failover);
+
+    if (event.name !== "redis.failover") return;
+    const text = describeServerEvent(endpointName(event.node, this.#names), event.name, event.data);
+    if (text) this.#nodes.add(event, "node", text);
   }
 
-  #operation(event: TraceEvent): void {
-    this.#operations.event(event, event.cause === this.#delivery ? this.#sender : undefined);
+  #onOperation(event: TraceEvent): void {
+    const responder = event.cause === this.#lastDelivery ? this.#lastSender : undefined;
+    this.#operations.event(event, responder);
     if (event.kind !== "invoke") return;
+
     if (this.#options.isLive) this.#declared.detailPeriod += 1;
-    else if (this.#operations.count > FEW_OPERATIONS) this.#declared.takesDetails = false;
+    else if (!this.#hasFewOperations) this.#declared.takesDetails = false;
   }
 
-  #other(event: TraceEvent): void {
-    const { kind, name, data, time } = event;
+  #onStartOrStop(event: TraceEvent): void {
     this.#nodes.event(event);
-    if (kind === "boot" || kind === "pause" || kind === "resume" || kind === "crash") this.#declared.follow(event);
-    if (kind === "crash") this.#operations.down.add(event.node);
-    else if (kind === "boot") this.#operations.down.delete(event.node);
-    const startsFault = kind === "fault" && name !== "heal" && Object(data).did !== false;
-    if (startsFault && this.#leaderNotes.size < COLLECTED_MOMENTS)
-      this.#leaderNotes.set(event.id, this.#leadersIn(Object(data)));
-    if (startsFault && time !== this.#faultsNs.at(-1) && this.#faultsNs.length < COLLECTED_MOMENTS)
-      this.#declared.period = this.#faultsNs.push(time);
+    this.#declared.follow(event);
+    if (event.kind === "crash") this.#operations.down.add(event.node);
+    else if (event.kind === "boot") this.#operations.down.delete(event.node);
+  }
+
+  #onFault(event: TraceEvent): void {
+    this.#nodes.event(event);
+    const data: FaultData = Object(event.data);
+    if (event.name === "heal" || data.did === false) return;
+
+    if (this.#leaderNotes.size < COLLECTED_MOMENTS) this.#leaderNotes.set(event.id, this.#leaderNoteFor(data));
+
+    // Faults that begin at the same instant share a period.
+    const startsPeriod = event.time !== this.#faultStartsNs.at(-1);
+    if (startsPeriod && this.#faultStartsNs.length < COLLECTED_MOMENTS) {
+      this.#faultStartsNs.push(event.time);
+      this.#declared.period = this.#faultStartsNs.length;
+    }
+  }
+
+  /** ` (leader: n3)`, if the fault names a node that leads now. The leaders of parts are only a fallback. */
+  #leaderNoteFor({ nodes = [], groups = [] }: FaultData): string {
+    const named = new Set([nodes, groups].flat(2));
+    let leaders = this.#roles.leaders.filter(([node]) => named.has(node));
+    if (leaders.length === 0) {
+      leaders = partTitles(this.#leaders.ofParts).filter(([node]) => named.has(node) && !this.#isDown(node));
+    }
+
+    if (leaders.length === 0 || leaders.length > MAX_NAMED_LEADERS) return "";
+    const titles = leaders.map(([node, title]) => `${title}: ${node}`);
+    return ` (${titles.join(", ")})`;
+  }
+
+  #isDown(node: string): boolean {
+    return this.#operations.down.has(this.#names.nodes.indexOf(node));
   }
 
   annotation(annotation: Annotation): void {
@@ -163,91 +222,105 @@ export class RunSteps implements TraceSink {
       this.#nodes.add({ id: event, time }, "violation", `invariant “${invariant}” is violated${where}`);
     }
     if (annotation.type !== "change") return;
+
     this.#leaders.change(annotation, this.#nowNs, this.#declared.period);
     this.#roles.annotation(annotation);
     this.#repairs?.annotation(annotation);
-    const again = this.#overcounts?.change(annotation.event, annotation.node);
-    if (again) this.#declared.addOnce({ id: annotation.event, time: this.#nowNs }, "(overcount)", () => again, 1);
+
+    const overcountText = this.#overcounts?.change(annotation.event, annotation.node);
+    if (!overcountText) return;
+    const severity = 1;
+    this.#declared.addOnce({ id: annotation.event, time: this.#nowNs }, "(overcount)", () => overcountText, severity);
+  }
+
+  // The results.
+
+  get #hasFewOperations(): boolean {
+    return this.#operations.count <= FEW_OPERATIONS;
   }
 
   /** Every election and decision, unfolded. It needs `keepsLeaders`. */
   get leaderChanges(): Moment[] {
-    const all = [...(this.#leaders.all ?? []), ...(this.#declared.rulings ?? [])];
-    return all.filter(({ kind }) => kind === "leader").sort(inOrder);
+    const items = [...(this.#leaders.unfolded ?? []), ...(this.#declared.unfoldedDecisions ?? [])];
+    return items.filter(({ kind }) => kind === "leader").sort(inOrder);
   }
 
-  /** The steps that the events alone show. `harms` are those of the run's result. */
-  soFar(harms: readonly Moment[] = [], keptAll = false, violationNs?: number): Moment[] {
-    const { isLive = false } = this.#options;
-    const operations = isLive || this.#names.protocol === SERVICES ? [] : this.#operations.steps();
-    const isSmall = isLive || this.#operations.count <= FEW_OPERATIONS;
-    // A start-up that kept clients waiting is news.
-    const isRoutine = ({ timeNs }: Moment) => !isSmall && !harms.some((one) => one.severity && one.timeNs <= timeNs);
-    const leaders = this.#leaders.steps(isSmall, isRoutine, violationNs);
-    const [faultNs = 0] = this.#faultsNs;
-    const isStartUp = (one: Moment) => !one.severity && one.timeNs < faultNs && faultNs <= (violationNs ?? faultNs);
-    const declared = this.#declared
-      .steps(isLive || (isSmall && operations.length > 0))
-      .map((one) => (isStartUp(one) && isRoutine(one) ? { ...one, isDetail: true } : one));
-    const nodes = this.#nodes.moments;
-    const details = this.#details([...leaders, ...declared], keptAll);
-    return [...nodes, ...leaders, ...declared, ...details, ...withHarms(operations, harms)].sort(inOrder);
-  }
-
-  /** ` (leader: n3)`, if the fault names a node that leads now. */
-  #leadersIn({ nodes = [], groups = [] }: FaultData): string {
-    const ofParts = partTitles(this.#leaders.ofParts);
-    const named = new Set([nodes, groups].flat(2));
-    const own = this.#roles.leaders.filter(([node]) => named.has(node));
-    const all = own.length > 0 ? own : ofParts.filter(([node]) => named.has(node) && !this.#isDown(node));
-    const isFew = all.length > 0 && all.length <= MOST_LEADERS;
-    return isFew ? ` (${all.map(([node, title]) => `${title}: ${node}`).join(", ")})` : "";
-  }
-
-  #isDown(node: string): boolean {
-    return this.#operations.down.has(this.#names.nodes.indexOf(node));
-  }
-
-  /** It comes after folding, for which a fault is the same whichever node leads. */
-  #withLeaders(moment: Moment): Moment {
-    const note = moment.kind === "fault" && moment.count === undefined && this.#leaderNotes.get(moment.event);
-    return note ? { ...moment, text: moment.text + note } : moment;
-  }
-
-  /** The step-down of a leader that was already replaced, and log repairs, unless the protocol reports them itself. */
-  #details(reported: readonly Moment[], keptAll: boolean): Moment[] {
-    const repairs = this.#repairs;
-    if (repairs === undefined) return [];
-    const times = new Set(reported.map(({ timeNs }) => timeNs));
-    const late = new Map<number, EventSeries>();
-    for (const { stepDown: event, untilNs: timeNs, node, label } of this.#roles.spans) {
-      const period = this.#faultsNs.findLastIndex((ns) => ns <= timeNs);
-      if (event === undefined || period < 0 || times.has(timeNs)) continue;
-      const text = `${node} steps down (${label})`;
-      if (!late.has(period)) late.set(period, new EventSeries());
-      late.get(period)!.add({ event, timeNs, kind: "node", text, isDetail: true }, text, node);
-    }
-    const rollbacks = reported.flatMap(({ effect, timeNs }) => (effect === "loss" ? timeNs : []));
-    return [...[...late.values()].flatMap((one) => one.steps(false)), ...repairs.stepsBesides(rollbacks, keptAll)];
-  }
-
+  /** The complete timeline of a run that has ended. */
   finish(result: ListedResult): StepList {
     const { isScript, hasDetails = true, keepsRepeats } = this.#options;
-    const operations = this.#operations;
-    const errors = [...operations.refusalErrors];
+    const errors = [...this.#operations.refusalErrors];
     const facts = { ...result, hasDetails, refusalErrors: errors.length === 1 ? errors : [] };
     const harms = disruptionMoments(facts, isScript) ?? outageMoments(result.outages ?? []);
-    const ofResult = [...alertSteps(result), ...(operations.count <= FEW_OPERATIONS ? catchUpSteps(result) : [])];
+
     this.#leaders.splitVotes = new Set(result.conditions?.splitVotes);
     const violationNs = result.violations?.[0]?.atNs ?? result.expectations?.find(({ atNs }) => atNs)?.atNs;
-    const all = [...this.soFar(harms, keptAllWrites(result), violationNs), ...ofResult].sort(inOrder);
-    // A script's steps need the faults between them.
-    const once =
-      keepsRepeats || (operations.listed.size > 0 && this.#names.protocol !== SERVICES)
-        ? all
-        : withoutRepeats(all, result);
-    const moments = once.filter(({ isDetail }) => hasDetails || !isDetail).map((one) => this.#withLeaders(one));
-    return { moments, leftOut: this.#nodes.leftOut };
+    const fromEvents = this.soFar(harms, keptAllWrites(result), violationNs);
+    const catchUps = this.#hasFewOperations ? catchUpSteps(result) : [];
+    let items: readonly Moment[] = [...fromEvents, ...alertSteps(result), ...catchUps].sort(inOrder);
+
+    // If the operations are listed, they need every fault between them.
+    const listsOperations = this.#operations.listed.size > 0 && this.#names.protocol !== SERVICES;
+    if (!keepsRepeats && !listsOperations) items = withoutRepeats(items, result);
+    if (!hasDetails) items = items.filter(({ isDetail }) => !isDetail);
+
+    // The notes come after folding, for which a fault is the same whichever node leads.
+    return { moments: items.map((item) => this.#withLeaderNote(item)), leftOut: this.#nodes.leftOut };
+  }
+
+  #withLeaderNote(item: Moment): Moment {
+    const isSingleFault = item.kind === "fault" && item.count === undefined;
+    const note = isSingleFault ? this.#leaderNotes.get(item.event) : undefined;
+    return note ? { ...item, text: item.text + note } : item;
+  }
+
+  /** The items of the events so far, and `harms`. The three parameters come from the run's result, if there is one. */
+  soFar(harms: readonly Moment[] = [], hasKeptAllWrites = false, violationNs?: number): Moment[] {
+    const { isLive = false } = this.#options;
+    const isSmall = isLive || this.#hasFewOperations;
+    const operations = isLive || this.#names.protocol === SERVICES ? [] : this.#operations.steps();
+
+    // In a large run the start-up is a detail, unless it kept clients waiting.
+    const isRoutine = ({ timeNs }: Moment): boolean =>
+      !isSmall && !harms.some((harm) => harm.severity && harm.timeNs <= timeNs);
+    const leaders = this.#leaders.steps(isSmall, isRoutine, violationNs);
+
+    const firstFaultNs = this.#faultStartsNs[0] ?? 0;
+    const isViolatedBeforeFaults = violationNs !== undefined && violationNs < firstFaultNs;
+    const showsOperations = isLive || (isSmall && operations.length > 0);
+    const declared = this.#declared.steps(showsOperations).map((item) => {
+      const isStartUp = !item.severity && item.timeNs < firstFaultNs && !isViolatedBeforeFaults;
+      return isStartUp && isRoutine(item) ? { ...item, isDetail: true } : item;
+    });
+
+    const reported = [...leaders, ...declared];
+    const inferred = this.#inferredDetails(reported, hasKeptAllWrites);
+    return [...this.#nodes.moments, ...reported, ...inferred, ...withHarms(operations, harms)].sort(inOrder);
+  }
+
+  /** The step-downs and log repairs that the nodes' states show, unless the protocol has `reported` them itself. */
+  #inferredDetails(reported: readonly Moment[], hasKeptAllWrites: boolean): Moment[] {
+    if (this.#repairs === undefined) return [];
+    const rollbacksNs = reported.filter(({ effect }) => effect === "loss").map(({ timeNs }) => timeNs);
+    return [...this.#silentStepDowns(reported), ...this.#repairs.stepsBesides(rollbacksNs, hasKeptAllWrites)];
+  }
+
+  /**
+   * The step-downs after the first fault that have no item yet, such as that of a leader which was already replaced.
+   */
+  #silentStepDowns(reported: readonly Moment[]): Moment[] {
+    const reportedTimesNs = new Set(reported.map(({ timeNs }) => timeNs));
+    const seriesByFault = new Map<number, EventSeries>();
+
+    for (const { stepDown: event, untilNs: timeNs, node, label } of this.#roles.spans) {
+      if (event === undefined || reportedTimesNs.has(timeNs)) continue;
+      const lastFault = this.#faultStartsNs.findLastIndex((startNs) => startNs <= timeNs);
+      if (lastFault < 0) continue;
+
+      const text = `${node} steps down (${label})`;
+      if (!seriesByFault.has(lastFault)) seriesByFault.set(lastFault, new EventSeries());
+      seriesByFault.get(lastFault)!.add({ event, timeNs, kind: "node", text, isDetail: true }, text, node);
+    }
+    return [...seriesByFault.values()].flatMap((series) => series.steps(false));
   }
 }
 
@@ -255,44 +328,64 @@ export class RunSteps implements TraceSink {
 export const keptAllWrites = ({ fates }: ListedResult): boolean =>
   fates?.copies !== undefined && fates.lost?.length === 0;
 
-/** A harm that starts with an operation's result, such as a stale read, shares that operation's step. */
+/**
+ * Returns both lists. A harm that starts with an operation's result, such as a stale read, shares that operation's
+ * item.
+ */
 function withHarms(operations: readonly Moment[], harms: readonly Moment[]): Moment[] {
-  const rest = new Set(harms);
-  const joined = operations.map((step) => {
-    const harm = harms.find(({ event, clause }) => event === step.event && clause !== undefined);
-    if (harm === undefined) return step;
-    rest.delete(harm);
-    return { ...step, text: step.text + harm.clause, severity: harm.severity };
-  });
-  return [...joined, ...rest];
+  const separateHarms = new Set(harms);
+  const items: Moment[] = [];
+
+  for (const operation of operations) {
+    const harm = harms.find(({ event, clause }) => event === operation.event && clause !== undefined);
+    if (harm === undefined) {
+      items.push(operation);
+    } else {
+      items.push({ ...operation, text: operation.text + harm.clause, severity: harm.severity });
+      separateHarms.delete(harm);
+    }
+  }
+  return [...items, ...separateHarms];
 }
 
 /** For services, and for traces of 0.13 and earlier, which have no disruptions. */
 export const outageMoments = (outages: readonly Outage[]): Moment[] =>
-  outages.map((one) => ({
-    timeNs: one.fromNs,
-    event: one.event,
+  outages.map((outage) => ({
+    timeNs: outage.fromNs,
+    event: outage.event,
     kind: "outage",
-    severity: lengthOf(one),
-    text: explainedOutageText(one),
+    severity: lengthOf(outage),
+    text: explainedOutageText(outage),
   }));
 
-/** They are details, because the report has a section for them. */
+/** The alerts, and what was wrong with them. They are details, because the report has a section for them. */
 function alertSteps({ alerts }: ListedResult): Moment[] {
-  return (alerts === undefined ? [] : alertMoments(alerts)).map(({ timeNs, kind, text }) => {
+  if (alerts === undefined) return [];
+
+  return alertMoments(alerts).map(({ timeNs, kind, text }) => {
     const common = { timeNs, event: 0, isAtTime: true, isDetail: true } as const;
     if (kind === "alert") return { ...common, kind: "node", text };
-    const grade = kind === "unknown" ? "ungraded" : kind === "false alarm" ? "false alarm:" : kind;
-    return { ...common, kind: "outage", effect: "harm", severity: 1, text: `${grade} ${text}` };
+    return { ...common, kind: "outage", effect: "harm", severity: 1, text: `${gradePrefix(kind)} ${text}` };
   });
 }
 
+function gradePrefix(grade: string): string {
+  if (grade === "unknown") return "ungraded";
+  return grade === "false alarm" ? "false alarm:" : grade;
+}
+
+/** For each group of faults: when the last replica that was behind had caught up, if all of them did. */
 function catchUpSteps({ impact }: ListedResult): Moment[] {
-  return (impact?.groups ?? []).flatMap(({ catchUp = [], untilNs }): Moment[] => {
-    const late = catchUp.filter(({ behind }) => behind > 0);
-    if (late.length === 0 || late.some(({ afterNs }) => afterNs === null)) return [];
-    const timeNs = untilNs! + Math.max(...late.map(({ afterNs }) => afterNs!));
-    const text = `${listOf(late.map(({ replica }) => replica))} ${late.length === 1 ? "has" : "have"} caught up`;
-    return [{ timeNs, event: 0, kind: "node", effect: "end", text, isAtTime: true, isDetail: true }];
-  });
+  const items: Moment[] = [];
+  for (const { catchUp = [], untilNs } of impact?.groups ?? []) {
+    const lagging = catchUp.filter(({ behind }) => behind > 0);
+    const haveCaughtUp = lagging.every(({ afterNs }) => afterNs !== null);
+    if (lagging.length === 0 || !haveCaughtUp) continue;
+
+    const timeNs = untilNs! + Math.max(...lagging.map(({ afterNs }) => afterNs!));
+    const replicas = listOf(lagging.map(({ replica }) => replica));
+    const text = `${replicas} ${lagging.length === 1 ? "has" : "have"} caught up`;
+    items.push({ timeNs, event: 0, kind: "node", effect: "end", text, isAtTime: true, isDetail: true });
+  }
+  return items;
 }

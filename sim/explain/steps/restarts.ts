@@ -1,11 +1,22 @@
-/** What each crash cost its node: the writes that were not synced, and the state that was missing after the restart. */
+/**
+ * Finds what each crash cost its node: the disk writes that were not synced, and the state that was missing after the
+ * restart. An explanation can then say "n2 restarts with votedFor = null (was n1)".
+ *
+ * It keeps a summary of each node's state, from the trace's changes. The change that a node reports at its boot is the
+ * difference between what it had before the crash and what it recovered, so the losses are read from that.
+ */
+import { isRecord } from "../../data/is-record.ts";
+import { countOf } from "../../text/units.ts";
 import type { Annotation, FieldChange, TraceEvent } from "../../trace/event.ts";
 import { lostFileOf, type LostFile } from "../../trace/lost-files.ts";
 import { describeLostFiles } from "../disks.ts";
-import { countOf } from "../../text/units.ts";
-import { formatValue, listOf } from "../value.ts";
 import { FilePaths, journalEntryOf } from "../services/files.ts";
-import { isRecord } from "../../data/is-record.ts";
+import { formatValue, listOf } from "../value.ts";
+
+/**
+ * A phrase for each lost thing, by that thing. Records are often parallel, and lose the same keys, which count once.
+ */
+type Losses = Map<string, string>;
 
 export interface Crash {
   readonly event: number;
@@ -14,21 +25,32 @@ export interface Crash {
   readonly fault: number;
   /** The files whose unsynced changes it lost. */
   readonly files: LostFile[];
-  /** `losses`: a phrase for each lost thing. Records are often parallel, and lose the same keys, which count once. */
-  restart?: { readonly event: number; readonly timeNs: number; readonly losses: Map<string, string> };
+  restart?: { readonly event: number; readonly timeNs: number; readonly losses: Losses };
 }
 
-/** A log is remembered by its length. */
-type Shown = { readonly entries: number } | { readonly keys: Map<string, unknown> } | { readonly value: unknown };
+/** What is remembered of one field of a node's state. */
+type FieldSummary =
+  | { readonly type: "log"; readonly length: number }
+  | { readonly type: "record"; readonly entries: Map<string, unknown> }
+  | { readonly type: "value"; readonly value: unknown };
+
+type RecordChange = Extract<FieldChange, { readonly type: "record" }>;
 
 interface NodeState {
-  readonly fields: Map<string, Shown>;
-  readonly unsynced: Set<string>;
-  crash?: Crash;
+  readonly fields: Map<string, FieldSummary>;
+  /** The files that it has written since its last sync. */
+  readonly unsyncedPaths: Set<string>;
+  lastCrash?: Crash;
 }
 
-/** Every protocol is meant to forget these. */
-const VOLATILE = /^(role|leader|commit|applied|lastApplied|next|match|votes|incarnation)|\//i;
+/** Every protocol is meant to forget these fields. */
+const VOLATILE_FIELD = /^(role|leader|commit|applied|lastApplied|next|match|votes|incarnation)|\//i;
+/** The names of the crashes that can lose unsynced writes. */
+const LOSSY_CRASHES = ["unsynced", "torn", "reordered"];
+
+const MAX_LISTED_LOSSES = 3;
+const MAX_LISTED_KEYS = 2;
+const MAX_VALUE_WIDTH = 20;
 
 export class Restarts {
   readonly crashes: Crash[] = [];
@@ -36,99 +58,118 @@ export class Restarts {
   readonly #paths = new FilePaths();
 
   event(event: TraceEvent): void {
-    const { kind, id, time, node, name, fault } = event;
+    const { kind, node } = event;
     const lostFile = lostFileOf(event);
-    if (kind === "write") this.#write(event);
-    else if (lostFile !== undefined) this.#stateOf(node).crash?.files.push(lostFile);
-    else if (kind === "synced") this.#stateOf(node).unsynced.clear();
-    else if (kind === "crash") {
-      const state = this.#stateOf(node);
-      const paths = name === "unsynced" || name === "torn" || name === "reordered" ? [...state.unsynced] : [];
-      const files = paths.map((path): LostFile => ({ path, lost: "writes" }));
-      state.unsynced.clear();
-      this.crashes.push((state.crash = { event: id, timeNs: time, node, fault, files }));
-    } else if (kind === "boot") {
-      const { crash } = this.#stateOf(node);
-      if (crash !== undefined) crash.restart ??= { event: id, timeNs: time, losses: new Map() };
-    }
+
+    if (kind === "write") this.#onWrite(event);
+    else if (lostFile !== undefined) this.#stateOf(node).lastCrash?.files.push(lostFile);
+    else if (kind === "synced") this.#stateOf(node).unsyncedPaths.clear();
+    else if (kind === "crash") this.#onCrash(event);
+    else if (kind === "boot") this.#onBoot(event);
   }
 
-  change({ event, node, change }: Extract<Annotation, { readonly type: "change" }>): void {
-    const { fields, crash } = this.#stateOf(node);
-    for (const [field, one] of Object.entries(change)) {
-      const before = fields.get(field);
-      const isLoss = crash?.restart?.event === event && before !== undefined && !VOLATILE.test(field);
-      const losses = isLoss ? crash!.restart!.losses : undefined;
-      if (one.type === "record") {
-        if (before !== undefined && "keys" in before) changeKeys(field, before.keys, one, losses);
-        continue;
-      }
-      const after = shownBy(one);
-      fields.set(field, after);
-      if (losses !== undefined) noteLoss(field, before!, after, losses);
-    }
-  }
-
-  /** An async node's file system records operations on inodes, all under one name. */
-  #write(event: TraceEvent): void {
+  #onWrite(event: TraceEvent): void {
     this.#paths.event(event);
-    const { unsynced } = this.#stateOf(event.node);
+    const { unsyncedPaths } = this.#stateOf(event.node);
+
+    // An async node's file system records operations on inodes, all under one name. The path is in the journal entry.
     const entry = journalEntryOf(this.#paths.withPath(event));
-    if (entry === undefined) unsynced.add(event.name);
-    else if (entry.op === "write") unsynced.add(entry.path ?? "a file");
+    if (entry === undefined) unsyncedPaths.add(event.name);
+    else if (entry.op === "write") unsyncedPaths.add(entry.path ?? "a file");
+  }
+
+  #onCrash({ id, time, node, name, fault }: TraceEvent): void {
+    const state = this.#stateOf(node);
+    const lostPaths = LOSSY_CRASHES.includes(name) ? [...state.unsyncedPaths] : [];
+    const files = lostPaths.map((path): LostFile => ({ path, lost: "writes" }));
+    state.unsyncedPaths.clear();
+
+    state.lastCrash = { event: id, timeNs: time, node, fault, files };
+    this.crashes.push(state.lastCrash);
+  }
+
+  #onBoot({ id, time, node }: TraceEvent): void {
+    const { lastCrash } = this.#stateOf(node);
+    if (lastCrash !== undefined) lastCrash.restart ??= { event: id, timeNs: time, losses: new Map() };
+  }
+
+  /** Takes a change to a node's state. If it belongs to a restart, it also notes what the node lost. */
+  change({ event, node, change }: Extract<Annotation, { readonly type: "change" }>): void {
+    const { fields, lastCrash } = this.#stateOf(node);
+    const restart = lastCrash?.restart?.event === event ? lastCrash.restart : undefined;
+
+    for (const [field, fieldChange] of Object.entries(change)) {
+      const before = fields.get(field);
+      const losses = restart !== undefined && !VOLATILE_FIELD.test(field) ? restart.losses : undefined;
+
+      if (fieldChange.type === "record") {
+        if (before?.type !== "record") continue;
+        if (losses !== undefined) noteRecordLosses(field, before.entries, fieldChange, losses);
+        applyRecordChange(before.entries, fieldChange);
+      } else {
+        const after = summarize(fieldChange);
+        fields.set(field, after);
+        if (losses !== undefined && before !== undefined) noteFieldLoss(field, before, after, losses);
+      }
+    }
   }
 
   #stateOf(node: number): NodeState {
-    return (this.#nodes[node] ??= { fields: new Map(), unsynced: new Set() });
+    return (this.#nodes[node] ??= { fields: new Map(), unsyncedPaths: new Set() });
   }
-}
-
-function shownBy(change: Exclude<FieldChange, { readonly type: "record" }>): Shown {
-  if (change.type === "log") return { entries: change.from + change.entries.length };
-  const { value } = change;
-  return isRecord(value) ? { keys: new Map(Object.entries(value)) } : { value };
-}
-
-/** Applies a change to a record. At a restart, it also adds what the record lost to `losses`. */
-function changeKeys(
-  field: string,
-  keys: Map<string, unknown>,
-  { set, gone }: Extract<FieldChange, { readonly type: "record" }>,
-  losses: Map<string, string> | undefined,
-): void {
-  if (losses !== undefined) noteGone(field, gone, losses);
-  for (const key of gone) keys.delete(key);
-  for (const [key, value] of Object.entries(set)) {
-    if (losses !== undefined) noteLoss(`${field}[${key}]`, { value: keys.get(key) }, { value }, losses);
-    keys.set(key, value);
-  }
-}
-
-function noteGone(field: string, gone: readonly string[], losses: Map<string, string>): void {
-  const which = gone.length > 2 ? countOf(gone.length, "key") : listOf(gone);
-  if (gone.length > 0 && !losses.has(which)) losses.set(which, `${which} missing from its ${field}`);
-}
-
-function noteLoss(field: string, before: Shown, after: Shown, losses: Map<string, string>): void {
-  if ("entries" in before && "entries" in after && after.entries < before.entries)
-    losses.set(field, `${countOf(after.entries, "entry")} in its ${field} (had ${before.entries})`);
-  if ("keys" in before && "keys" in after) {
-    const gone = [...before.keys.keys()].filter((key) => !after.keys.has(key));
-    noteGone(field, gone, losses);
-  }
-  if (!("value" in before) || !("value" in after) || after.value === undefined) return;
-  const [was, is] = [before.value, after.value];
-  if (was !== undefined && typeof was !== "object" && was !== is)
-    losses.set(field, `${field} = ${formatValue(is, 20)} (was ${formatValue(was, 20)})`);
 }
 
 /** `restarts with votedFor = null (was n1)` */
 export function describeRestart({ restart }: Crash): string {
-  const losses = [...(restart?.losses.values() ?? [])].slice(0, 3);
+  const losses = [...(restart?.losses.values() ?? [])].slice(0, MAX_LISTED_LOSSES);
   return losses.length === 0 ? "restarts" : `restarts with ${listOf(losses)}`;
 }
 
 /** `loses its unsynced writes to /app/kv.log`; undefined if all was synced. */
 export function describeUnsynced({ files }: Crash): string | undefined {
   return files.length === 0 ? undefined : `loses ${describeLostFiles(files)}`;
+}
+
+function summarize(change: Exclude<FieldChange, RecordChange>): FieldSummary {
+  if (change.type === "log") return { type: "log", length: change.from + change.entries.length };
+  if (isRecord(change.value)) return { type: "record", entries: new Map(Object.entries(change.value)) };
+  return { type: "value", value: change.value };
+}
+
+function applyRecordChange(entries: Map<string, unknown>, { set, gone }: RecordChange): void {
+  for (const key of gone) entries.delete(key);
+  for (const [key, value] of Object.entries(set)) entries.set(key, value);
+}
+
+/** For a record of which some keys changed. */
+function noteRecordLosses(field: string, before: Map<string, unknown>, change: RecordChange, losses: Losses): void {
+  noteMissingKeys(field, change.gone, losses);
+  for (const [key, value] of Object.entries(change.set)) {
+    noteChangedValue(`${field}[${key}]`, before.get(key), value, losses);
+  }
+}
+
+/** For a field that was replaced as a whole. */
+function noteFieldLoss(field: string, before: FieldSummary, after: FieldSummary, losses: Losses): void {
+  if (before.type === "log" && after.type === "log" && after.length < before.length) {
+    losses.set(field, `${countOf(after.length, "entry")} in its ${field} (had ${before.length})`);
+  } else if (before.type === "record" && after.type === "record") {
+    const missingKeys = [...before.entries.keys()].filter((key) => !after.entries.has(key));
+    noteMissingKeys(field, missingKeys, losses);
+  } else if (before.type === "value" && after.type === "value") {
+    noteChangedValue(field, before.value, after.value, losses);
+  }
+}
+
+function noteMissingKeys(field: string, keys: readonly string[], losses: Losses): void {
+  if (keys.length === 0) return;
+  const keysText = keys.length > MAX_LISTED_KEYS ? countOf(keys.length, "key") : listOf(keys);
+  if (!losses.has(keysText)) losses.set(keysText, `${keysText} missing from its ${field}`);
+}
+
+/** Only a number, string or boolean counts as lost. */
+function noteChangedValue(path: string, before: unknown, after: unknown, losses: Losses): void {
+  const wasScalar = before !== undefined && typeof before !== "object";
+  if (!wasScalar || after === undefined || after === before) return;
+  losses.set(path, `${path} = ${formatValue(after, MAX_VALUE_WIDTH)} (was ${formatValue(before, MAX_VALUE_WIDTH)})`);
 }

@@ -1,4 +1,11 @@
-/** One pass over a run, which collects the evidence for its failure or its metric. */
+/**
+ * Reads a run's events once, and collects what the steps of an explanation are built from: what the nodes emitted and
+ * logged, the faults, the operations, the disk errors and the restarts. The other files in this folder then select from
+ * these lists, depending on the failure or the metric that is explained. Events are given by id.
+ */
+import type { Observer } from "../../protocol/metric.ts";
+import { firstWhere } from "../../record/copies/notes.ts";
+import { FaultSpans } from "../../record/faults.ts";
 import { TraceEvent, VERSION, type Annotation, type TraceHeader, type TraceSink } from "../../trace/event.ts";
 import { BY_CRASH } from "../../trace/lost-files.ts";
 import { describeHttp, isSegment } from "../../wire/segments.ts";
@@ -6,7 +13,6 @@ import type { Statements } from "../services/statements.ts";
 import { Replies } from "./replies.ts";
 import { Restarts } from "./restarts.ts";
 import type { RunFacts } from "./step.ts";
-import { FaultSpans } from "../../record/faults.ts";
 
 /** Something that a node reported: a protocol event, or a line of its log. */
 export interface Report {
@@ -29,12 +35,19 @@ export interface FaultOccurrence {
   end?: TraceEvent;
 }
 
+/** A protocol's observer, which derives events for its metrics, and that observer's state. */
+interface RunningObserver {
+  readonly observer: Observer;
+  readonly memory: unknown;
+}
+
 export class Survey implements TraceSink {
   readonly header: TraceHeader;
-  /** By event. */
+  /** By event: its time. */
   readonly times: number[] = [];
+  /** In order of time. */
   readonly reports: Report[] = [];
-  /** By name, in order of time. */
+  /** Those that are emitted or derived events, by name. */
   readonly emitted = new Map<string, Report[]>();
   /** By number. Faults without an effect are left out. */
   readonly faults = new Map<number, FaultOccurrence>();
@@ -42,107 +55,162 @@ export class Survey implements TraceSink {
   readonly completions = new Map<number, number>();
   /** The events that invoked operations. */
   readonly invocations: number[] = [];
-  /** By event, up to a violation: the `votes` that a node showed when it became leader there. */
+  /** By the event of a won election: the `votes` that the winner's state showed then. */
   readonly voters = new Map<number, readonly string[]>();
-  /** Disk errors and damage. */
+  /** Disk errors, and damage that no crash caused. */
   readonly diskEvents: number[] = [];
   readonly statements: Statements | undefined;
   readonly restarts = new Restarts();
   readonly replies: Replies;
-  #emission: { readonly report: Report; readonly cause: number } | undefined;
-  readonly #spans = new FaultSpans();
+
+  /** The latest emitted event, and the event whose handler emitted it. */
+  #lastEmission: { readonly report: Report; readonly cause: number } | undefined;
+  readonly #faultSpans = new FaultSpans();
+  /** By node: the latest value of its field `votes`. */
   readonly #votes = new Map<number, unknown>();
-  readonly #violation: number;
-  readonly #observers: readonly ((event: TraceEvent) => void)[];
+  /** The last event for which `voters` is needed. */
+  readonly #lastVoteEvent: number;
+  readonly #observers: readonly RunningObserver[];
 
   constructor(header: TraceHeader, { metrics, subject, statements }: RunFacts) {
-    this.#violation = subject.kind === "violation" ? (subject.event ?? -1) : subject.kind === "none" ? Infinity : -1;
     this.header = header;
     this.replies = new Replies(header);
     this.statements = statements;
+    this.#lastVoteEvent = lastVoteEventFor(subject);
+
     const observers = new Set(Object.values(metrics.declared ?? {}).flatMap(({ derivedBy }) => derivedBy ?? []));
-    this.#observers = [...observers].map(({ begin, onEvent, onCrash }) => {
-      const memory = begin();
-      return ({ kind, name, data, id, time, node }) => {
-        const origin = kind === "emit" ? this.#emission?.report : undefined;
-        const emit = (derived: string, fields?: unknown): void =>
-          this.#report({ event: id, timeNs: time, node, name: derived, data: fields, origin });
-        const at = { timeNs: time, source: node, emit };
-        if (kind === "crash") onCrash?.(memory, at);
-        else if (Object.hasOwn(onEvent, name)) onEvent[name]?.(memory, data, at);
-      };
+    this.#observers = [...observers].map((observer) => {
+      const { begin } = observer;
+      return { observer, memory: begin() };
     });
   }
 
   event(event: TraceEvent): void {
-    const { id, kind, time, node, name, data, cause } = event;
-    this.times.push(time);
+    this.times.push(event.time);
     this.restarts.event(event);
     this.replies.event(event);
     this.statements?.event(event);
-    if (kind === "send" && name === "HTTP" && isSegment(data))
-      this.reports.push({ event: id, timeNs: time, node, name: "", data: describeHttp(data), receiver: event.peer });
-    if (kind === "send" && this.#emission?.cause === cause && typeof Object(data).outcome === "string")
-      this.#emission.report.outcome ??= Object(data).outcome;
-    if (kind === "emit") {
-      this.#emission = { report: { event: id, timeNs: time, node, name, data }, cause };
-      this.#report(this.#emission.report);
+    this.#collect(event);
+
+    for (const span of this.#faultSpans.event(event)) {
+      const fault = this.faults.get(span.id);
+      const hadDuration = span.event !== event.id;
+      if (fault !== undefined && hadDuration) fault.end = copyOf(event);
     }
-    if (kind === "emit" && name === "election.won" && id <= this.#violation) this.#onElection(id, node);
-    if (kind === "emit" || kind === "crash") this.#observe(event);
-    else if (kind === "invoke") this.invocations.push(id);
-    else if (kind === "ok" || kind === "fail" || kind === "info") this.completions.set(event.operation, id);
-    else if ((kind === "damage" && event.reason !== BY_CRASH) || kind === "diskError") this.diskEvents.push(id);
-    else if (kind === "fault" && Object(data).did !== false) this.faults.set(event.fault, { start: copyOf(event) });
-    for (const { id: fault, event: start } of this.#spans.event(event))
-      if (start !== id && this.faults.has(fault)) this.faults.get(fault)!.end = copyOf(event);
   }
 
-  annotation(annotation: Annotation): void {
-    if (annotation.type === "change") this.#change(annotation);
-    if (annotation.type !== "log" || annotation.level === VERSION) return;
-    const { event, node, text } = annotation;
-    this.reports.push({ event, timeNs: this.times.at(-1) ?? 0, node, name: "", data: text });
-  }
-
-  /** The last event at or before a time. */
-  eventAt(timeNs: number): number {
-    let low = 0;
-    for (let high = this.times.length; low < high;) {
-      const middle = (low + high) >> 1;
-      if (this.times[middle]! <= timeNs) low = middle + 1;
-      else high = middle;
+  #collect(event: TraceEvent): void {
+    switch (event.kind) {
+      case "send":
+        return this.#onSend(event);
+      case "emit":
+        return this.#onEmit(event);
+      case "crash":
+        return this.#runObservers(event);
+      case "invoke":
+        this.invocations.push(event.id);
+        return;
+      case "ok":
+      case "fail":
+      case "info":
+        this.completions.set(event.operation, event.id);
+        return;
+      case "damage":
+        if (event.reason !== BY_CRASH) this.diskEvents.push(event.id);
+        return;
+      case "diskError":
+        this.diskEvents.push(event.id);
+        return;
+      case "fault":
+        if (Object(event.data).did !== false) this.faults.set(event.fault, { start: copyOf(event) });
+        return;
     }
-    return Math.max(0, low - 1);
   }
 
-  #change(annotation: Extract<Annotation, { readonly type: "change" }>): void {
-    const { event, node, change } = annotation;
-    this.restarts.change(annotation);
-    if (event > this.#violation) return;
-    if (change["votes"]?.type === "set") this.#votes.set(node, change["votes"].value);
+  #onSend({ id, time, node, peer, name, data, cause }: TraceEvent): void {
+    if (name === "HTTP" && isSegment(data)) {
+      this.reports.push({ event: id, timeNs: time, node, name: "", data: describeHttp(data), receiver: peer });
+    }
+
+    const emission = this.#lastEmission;
+    const isFromSameHandler = emission?.cause === cause;
+    if (!isFromSameHandler) return;
+    const { outcome } = Object(data);
+    if (typeof outcome === "string") emission.report.outcome ??= outcome;
   }
 
-  #onElection(event: number, node: number): void {
-    const votes = this.#votes.get(node);
-    if (Array.isArray(votes) && votes.length > 0 && votes.every((voter) => this.header.nodes.includes(voter)))
-      this.voters.set(event, votes.toSorted());
+  #onEmit(event: TraceEvent): void {
+    const { id, time, node, name, data, cause } = event;
+    const report = { event: id, timeNs: time, node, name, data };
+    this.#lastEmission = { report, cause };
+    this.#addEmitted(report);
+
+    if (name === "election.won" && id <= this.#lastVoteEvent) this.#recordVoters(id, node);
+    this.#runObservers(event);
   }
 
-  #observe(event: TraceEvent): void {
+  #addEmitted(report: Report): void {
+    this.reports.push(report);
+    const sameName = this.emitted.get(report.name);
+    if (sameName === undefined) this.emitted.set(report.name, [report]);
+    else sameName.push(report);
+  }
+
+  /** `votes` is just a conventional name, so the field counts only if it is a list of nodes. */
+  #recordVoters(event: number, winner: number): void {
+    const votes = this.#votes.get(winner);
+    if (!Array.isArray(votes) || votes.length === 0) return;
+    if (votes.every((voter) => this.header.nodes.includes(voter))) this.voters.set(event, votes.toSorted());
+  }
+
+  /** Passes an emitted event or a crash to the observers, and collects the events that they derive. */
+  #runObservers(event: TraceEvent): void {
     try {
-      for (const observe of this.#observers) observe(event);
+      for (const running of this.#observers) this.#runObserver(running, event);
     } catch {
       // The run's report warns of an observer that throws.
     }
   }
 
-  #report(report: Report): void {
-    this.reports.push(report);
-    const alike = this.emitted.get(report.name);
-    if (alike === undefined) this.emitted.set(report.name, [report]);
-    else alike.push(report);
+  #runObserver({ observer, memory }: RunningObserver, { kind, name, data, id, time, node }: TraceEvent): void {
+    const origin = kind === "emit" ? this.#lastEmission?.report : undefined;
+    const emit = (derivedName: string, fields?: unknown): void =>
+      this.#addEmitted({ event: id, timeNs: time, node, name: derivedName, data: fields, origin });
+    const observation = { timeNs: time, source: node, emit };
+
+    const { onCrash, onEvent } = observer;
+    if (kind === "crash") onCrash?.(memory, observation);
+    else if (Object.hasOwn(onEvent, name)) onEvent[name]?.(memory, data, observation);
   }
+
+  annotation(annotation: Annotation): void {
+    if (annotation.type === "change") {
+      this.#onChange(annotation);
+    } else if (annotation.type === "log" && annotation.level !== VERSION) {
+      const { event, node, text } = annotation;
+      this.reports.push({ event, timeNs: this.times.at(-1) ?? 0, node, name: "", data: text });
+    }
+  }
+
+  #onChange(annotation: Extract<Annotation, { readonly type: "change" }>): void {
+    this.restarts.change(annotation);
+    if (annotation.event > this.#lastVoteEvent) return;
+
+    const votes = annotation.change["votes"];
+    if (votes?.type === "set") this.#votes.set(annotation.node, votes.value);
+  }
+
+  /** The last event at or before a time, or else the first event. */
+  eventAt(timeNs: number): number {
+    const firstLater = firstWhere(this.times, (eventNs) => eventNs > timeNs);
+    return Math.max(0, firstLater - 1);
+  }
+}
+
+/** Voters are needed up to a violation, and throughout a run that has no failure or metric to explain. -1 is never. */
+function lastVoteEventFor(subject: RunFacts["subject"]): number {
+  if (subject.kind === "violation") return subject.event ?? -1;
+  return subject.kind === "none" ? Infinity : -1;
 }
 
 const copyOf = (event: TraceEvent): TraceEvent => Object.assign(new TraceEvent(), event);
