@@ -1,6 +1,8 @@
 /**
- * Parts that run several times, such as the Raft groups of a sharded store. The instances of `shard` are the ordinary
- * parts `shard-1`, `shard-2`, …, which share its options and mutants.
+ * Parts that run several times, such as the Raft groups of a sharded store. (A part is a protocol inside another one;
+ * see parts.ts.) A protocol declares the part once, as `shard`, and its instances are the ordinary parts `shard-1`,
+ * `shard-2`, …, which share its options and mutants. This file converts between the two kinds of name, and places the
+ * instances on nodes.
  */
 import type { AnyProtocol, Mutant, Role, Shape } from "../protocol.ts";
 
@@ -23,19 +25,21 @@ export const isInstanceCount = (value: unknown): value is number =>
 /** The name under which a part is declared: `shard` for the instance `shard-2`. */
 export function declaredName({ instances }: System, part: string): string {
   if (instances === undefined) return part;
-  const stem = part.replace(/-\d+$/, "");
-  return Object.hasOwn(instances, stem) ? stem : part;
+  const withoutNumber = part.replace(/-\d+$/, "");
+  return Object.hasOwn(instances, withoutNumber) ? withoutNumber : part;
 }
 
 /** The instances of a declared part, in order. A part that runs once is its only instance. */
 export function instancesOf({ instances = {} }: System, part: string): string[] {
   if (!Object.hasOwn(instances, part)) return [part];
-  return Array.from({ length: (instances[part] as Instances).count }, (_, index) => `${part}-${index + 1}`);
+  const { count } = instances[part] as Instances;
+  return Array.from({ length: count }, (_, index) => `${part}-${index + 1}`);
 }
 
-/** The two options that a scenario sets beside the part's own. */
+/** Declares the options `instances` and `replicas`, which a scenario sets beside the part's own. */
 export function instanceOptions({ instances = {} }: System, part: string): Table<Shape> {
   if (!Object.hasOwn(instances, part)) return {};
+
   const { count, replicas } = instances[part] as Instances;
   const range = { type: "integer", min: 1, max: MAX_INSTANCES } as const;
   return {
@@ -48,63 +52,91 @@ export function instanceOptions({ instances = {} }: System, part: string): Table
   };
 }
 
-/** The options that a part's own code receives. */
+/** The options that a part's own code receives, which do not include `instances` and `replicas`. */
 export function optionsOfPart(system: System, options: Table<unknown>, part: string): Table<unknown> {
   const declared = declaredName(system, part);
   const given = (options[declared] ?? {}) as Table<unknown>;
-  if (declared === part) return given;
-  const { instances: _instances, replicas: _replicas, ...own } = given;
-  return own;
+  const runsOnce = declared === part;
+  if (runsOnce) return given;
+
+  const { instances: _instances, replicas: _replicas, ...partOptions } = given;
+  return partOptions;
 }
 
-/** Those of the initial nodes that run a part. */
+/**
+ * Selects the initial nodes that run a part. Instances are placed round-robin: with five nodes and `replicas: 3`,
+ * `shard-1` runs on n1, n2 and n3, and `shard-2` on n4, n5 and n1.
+ */
 export function placePart<Node>(
   system: System,
   part: string,
   nodes: readonly Node[],
   roleOf: (node: Node) => string | undefined,
 ): Node[] {
-  const eligible = nodes.filter((node) => roleRuns(system, roleOf(node), part));
-  const declared = declaredName(system, part);
+  const eligible = nodes.filter((node) => roleRunsPart(system, roleOf(node), part));
   const replicas = replicaLimit(system, part);
   if (replicas === undefined || replicas >= eligible.length) return eligible;
-  const first = (instancesOf(system, declared).indexOf(part) * replicas) % eligible.length;
-  return eligible.filter((_, index) => (index - first + eligible.length) % eligible.length < replicas);
+
+  const instanceIndex = instancesOf(system, declaredName(system, part)).indexOf(part);
+  const firstNode = (instanceIndex * replicas) % eligible.length;
+  return eligible.filter((_, node) => {
+    const distanceFromFirst = (node - firstNode + eligible.length) % eligible.length;
+    return distanceFromFirst < replicas;
+  });
 }
 
 /** Whether a node that joins later runs a part. An instance with a fixed number of replicas keeps its first nodes. */
 export function admitsNewcomer(system: System, part: string, role: string | undefined): boolean {
-  return replicaLimit(system, part) === undefined && roleRuns(system, role, part);
+  return replicaLimit(system, part) === undefined && roleRunsPart(system, role, part);
 }
 
-const replicaLimit = (system: System, part: string): number | undefined =>
-  system.instances?.[declaredName(system, part)]?.replicas;
+function replicaLimit(system: System, part: string): number | undefined {
+  return system.instances?.[declaredName(system, part)]?.replicas;
+}
 
-const roleRuns = ({ roles }: System, role: string | undefined, part: string): boolean =>
-  roles === undefined || role === undefined || roles[role]?.parts?.includes(part) === true;
+function roleRunsPart({ roles }: System, role: string | undefined, part: string): boolean {
+  if (roles === undefined || role === undefined) return true;
+  return roles[role]?.parts?.includes(part) === true;
+}
 
-/** The protocol with one entry per instance wherever it names a part. It may have been expanded before. */
+/**
+ * Replaces `shard` with `shard-1`, `shard-2`, … wherever the protocol names a part: in `parts`, in its mutants and in
+ * its roles. The protocol may have been expanded before, with another number of instances.
+ */
 export function expandInstances(protocol: AnyProtocol): AnyProtocol {
   const { instances, parts = {}, roles, mutants = {} } = protocol;
   if (instances === undefined) return protocol;
-  const names = (listed: readonly string[]): string[] =>
-    [...new Set(listed.map((part) => declaredName(protocol, part)))].flatMap((part) => instancesOf(protocol, part));
-  const table = <Item>(items: Table<Item>): Table<Item> =>
-    Object.fromEntries(
-      names(Object.keys(items)).map((part) => {
-        const declared = declaredName(protocol, part);
-        return [part, (items[declared] ?? items[`${declared}-1`]) as Item];
-      }),
-    );
-  const role = (one: Role): Role => (one.parts === undefined ? one : { ...one, parts: names(one.parts) });
-  const mutant = (one: Mutant): Mutant => (one.parts === undefined ? one : { ...one, parts: table(one.parts) });
+
+  const expandRole = (role: Role): Role =>
+    role.parts === undefined ? role : { ...role, parts: expandNames(protocol, role.parts) };
+  const expandMutant = (mutant: Mutant): Mutant =>
+    mutant.parts === undefined ? mutant : { ...mutant, parts: expandTable(protocol, mutant.parts) };
+
   return {
     ...protocol,
-    parts: table(parts),
-    mutants: mapValues(mutants as Table<Mutant>, mutant),
-    ...(roles !== undefined && { roles: mapValues(roles, role) }),
+    parts: expandTable(protocol, parts),
+    mutants: mapValues(mutants as Table<Mutant>, expandMutant),
+    ...(roles !== undefined && { roles: mapValues(roles, expandRole) }),
   };
 }
 
-const mapValues = <Item>(items: Table<Item>, change: (item: Item) => Item): Table<Item> =>
-  Object.fromEntries(Object.entries(items).map(([name, item]) => [name, change(item)]));
+function expandNames(system: System, parts: readonly string[]): string[] {
+  const declaredNames = new Set(parts.map((part) => declaredName(system, part)));
+  return [...declaredNames].flatMap((part) => instancesOf(system, part));
+}
+
+/** Gives each instance the entry of its declared part. */
+function expandTable<Item>(system: System, byPart: Table<Item>): Table<Item> {
+  const entries: [string, Item][] = [];
+  for (const instance of expandNames(system, Object.keys(byPart))) {
+    const declared = declaredName(system, instance);
+    // A table that was expanded before has only instances.
+    const item = byPart[declared] ?? byPart[`${declared}-1`];
+    entries.push([instance, item as Item]);
+  }
+  return Object.fromEntries(entries);
+}
+
+function mapValues<Item>(items: Table<Item>, change: (item: Item) => Item): Table<Item> {
+  return Object.fromEntries(Object.entries(items).map(([name, item]) => [name, change(item)]));
+}
