@@ -1,5 +1,11 @@
 /**
- * The one loop that drives a run. It owns the limits, the guard against endless handlers, and aborts.
+ * The one loop that drives a run. It owns the limits, the guard against endless handlers, and aborts. Its units are:
+ *
+ *     step     one entry of the event queue
+ *     batch    one call of `Run.advance`: as many steps as `Pace` allows, which is fewer for a slow protocol
+ *     slice    the batches that fit into about 50 ms of wall time, under one call of the guard
+ *
+ * Between two slices the caller gets control, and may abort or abandon the run.
  *
  * Probes, controls, recordings of handlers, late final reads, the debugger and the real host call `Run.advance`
  * themselves, through `probe`, `rerun` or `openRun`. Pending operations and explained steps continue a copy of the
@@ -14,29 +20,39 @@ import { Whereabouts } from "./driving/whereabouts.ts";
 import { review, Run, type RunOptions, type RunOutcome } from "./run.ts";
 import { wallLimitMs } from "./subject.ts";
 
-/** Calls `part` under a limit of wall time, because a handler may never return. The rest is for its message. */
+/** Calls `work` under a limit of wall time, because a handler may never return. The rest is for its error message. */
 export type Guard = <Result>(
-  part: () => Result,
-  whereabouts: () => string,
+  work: () => Result,
+  describeHandler: () => string,
   scenario?: Scenario,
-  input?: () => string,
+  describeInput?: () => string,
 ) => Result;
 
+/** How to drive a run. Without any of these, it runs to its end. */
 export interface Driving {
-  /** The run is cut off after this many steps of the event queue. */
-  readonly mostSteps?: number | undefined;
+  // Limits on wall time. Exceeding one throws.
+
+  /** Limits the time of one slice, and so of one handler. */
   readonly guard?: Guard | undefined;
   /** True: the guard does not cover the start, at which real programs may be set up for minutes. */
   readonly trustsStart?: boolean;
   /** The wall time that 100,000 steps may take. A slower run throws a SlowRunError. */
   readonly patienceMs?: number | undefined;
-  /** Cuts the run off once it has shown enough. It is asked at fixed steps, so the cut is the same on every machine. */
+
+  // Deterministic limits. They stop the run at the same step on every machine.
+
+  /** The maximum number of steps. */
+  readonly mostSteps?: number | undefined;
+  /** Stops the run once it has shown enough. `isReached` is called after every `everySteps` steps. */
   readonly cutoff?: { readonly everySteps: number; isReached(run: Run): boolean } | undefined;
-  /** Asked after each slice of a run that is not over. A reason aborts the run, and appears in its result. */
+
+  // Callbacks that are polled once per slice.
+
+  /** Called while the run is not over. A reason aborts the run, and appears in its result. */
   readonly abortReason?: (steps: number) => string | undefined;
-  /** True ends the run where it is, and keeps what it has shown. */
+  /** True ends the run where it is, and keeps its results so far. */
   readonly isInterrupted?: () => boolean;
-  /** True ends the run and its programs. It must not be reviewed then. */
+  /** True ends the run and its programs, with no result. It must not be passed to `review` then. */
   readonly isAbandoned?: () => boolean;
 }
 
@@ -44,38 +60,47 @@ export interface Driven {
   /** For `review`, or for `finish` if it is a rerun. */
   readonly run: Run;
   readonly isAbandoned: boolean;
+  /** Knows the handler that ran last, for error messages. */
   readonly whereabouts: Whereabouts;
 }
 
 /** The guard starts a thread each time, so one call covers as many steps as fit into this wall time. */
 const SLICE_MS = 50;
-/** The clock may stand still, as under a test runner's fake timers. */
-const SLICE_STEPS = 500_000;
-/** Handlers can become slow at any time. The slice then ends early, so that the guard's limit is one on a handler. */
-const PAUSE_MS = 100;
-const EVENTS_PER_LOOK = 16;
+/** A slice is also limited in steps, because the clock may stand still, as under a test runner's fake timers. */
+const MAX_SLICE_STEPS = 500_000;
+/** Handlers can become slow at any time. A batch is then interrupted, so that the guard's limit is one on a handler. */
+const INTERRUPT_AFTER_MS = 100;
+/** Reading the clock at every event would slow a fast run. */
+const EVENTS_PER_CLOCK_READ = 16;
 
 /** Yields the run between two slices, so that the caller can show progress or serve its event loop. */
 export function* drive(scenario: Scenario, options: RunOptions, driving: Driving = {}): Generator<Run, Driven, void> {
-  const { guard = (part) => part(), abortReason, isAbandoned = () => false } = driving;
-  const loop = new Loop(scenario, options, driving);
-  const { whereabouts } = loop;
-  const slice = () => loop.slice();
-  if (driving.trustsStart === true) loop.start();
+  const { guard = (work) => work(), abortReason, isAbandoned = () => false } = driving;
+  const slicer = new Slicer(scenario, options, driving);
+  const { whereabouts } = slicer;
+  const runSlice = () => slicer.runSlice();
+  const describeHandler = () => String(whereabouts);
+  const describeInput = () => whereabouts.input;
+
+  if (driving.trustsStart === true) slicer.start();
   for (;;) {
-    const run = guard(
-      slice,
-      () => String(whereabouts),
-      scenario,
-      () => whereabouts.input,
-    );
-    const reason = run.isOver || run.isInterrupted ? undefined : abortReason?.(run.world.steps());
-    if (reason !== undefined) run.giveUp(reason + whereabouts.busiest.clause((one) => run.world.nameOf(one)));
-    if (reason !== undefined || loop.hasEnded) return { run, whereabouts, isAbandoned: false };
+    const run = guard(runSlice, describeHandler, scenario, describeInput);
+
+    const isInProgress = !run.isOver && !run.isInterrupted;
+    const reason = isInProgress ? abortReason?.(run.world.steps()) : undefined;
+    if (reason !== undefined) {
+      const busiestInputs = whereabouts.busiest.clause((endpoint) => run.world.nameOf(endpoint));
+      run.giveUp(reason + busiestInputs);
+      return { run, whereabouts, isAbandoned: false };
+    }
+    if (slicer.hasEnded) return { run, whereabouts, isAbandoned: false };
+
     yield run;
-    if (!isAbandoned()) continue;
-    run.world.supervisor.finish();
-    return { run, whereabouts, isAbandoned: true };
+
+    if (isAbandoned()) {
+      run.world.supervisor.finish();
+      return { run, whereabouts, isAbandoned: true };
+    }
   }
 }
 
@@ -91,56 +116,73 @@ export const driveNow = (
 export const driveToEnd = (scenario: Scenario, options: RunOptions = {}): RunOutcome =>
   review(driveNow(scenario, options).run);
 
-class Loop {
+/** Creates a run, and advances it one slice at a time. */
+class Slicer {
   readonly whereabouts: Whereabouts;
+  /** The run has no more steps, or has reached a deterministic limit. */
   hasEnded = false;
   readonly #scenario: Scenario;
   readonly #options: RunOptions;
   readonly #driving: Driving;
+  /** Adapts the size of a batch to the protocol's speed. */
   readonly #pace = new Pace();
   readonly #wallClockLimit: WallClockLimit;
   #run: Run | undefined;
 
   constructor(scenario: Scenario, options: RunOptions, driving: Driving) {
-    const { patienceMs } = driving;
     this.whereabouts = Whereabouts.of(scenario);
     this.#scenario = scenario;
     this.#options = { ...options, sinks: [...(options.sinks ?? []), this.whereabouts] };
     this.#driving = driving;
+
+    const { patienceMs } = driving;
     this.#wallClockLimit = new WallClockLimit(patienceMs === undefined ? Infinity : wallLimitMs(patienceMs, scenario));
   }
 
+  /** Creates the run on the first call, which boots its nodes. */
   start(): Run {
-    return (this.#run ??= new Run(this.#scenario, this.#options));
+    this.#run ??= new Run(this.#scenario, this.#options);
+    return this.#run;
   }
 
-  slice(): Run {
-    const begunMs = wallMs();
+  runSlice(): Run {
+    const startMs = wallMs();
     const run = this.start();
     if (this.#driving.isInterrupted?.() === true) run.interrupt();
-    // On a fast machine a whole run fits into one slice. The first is short, so that limits are checked there too.
+
+    // On a fast machine a whole run fits into one slice. The first is short, so that `abortReason` is called there too.
     const isShort = this.#driving.abortReason !== undefined && run.world.steps() === 0;
-    const lastStep = run.world.steps() + (isShort ? 1 : SLICE_STEPS);
-    do this.#advance(run, begunMs);
-    while (!this.hasEnded && wallMs() < begunMs + SLICE_MS && run.world.steps() < lastStep);
+    const lastStep = run.world.steps() + (isShort ? 1 : MAX_SLICE_STEPS);
+    do {
+      this.#runBatch(run, startMs);
+    } while (!this.hasEnded && wallMs() < startMs + SLICE_MS && run.world.steps() < lastStep);
     return run;
   }
 
-  #advance(run: Run, sliceBegunMs: number): void {
+  #runBatch(run: Run, sliceStartMs: number): void {
     const { mostSteps = Infinity, cutoff } = this.#driving;
     const { world } = run;
-    const before = world.steps();
-    const begunMs = wallMs();
+    const stepsBefore = world.steps();
+    const startMs = wallMs();
+
     // What follows the end of a run has its own limit.
-    const steps = Math.min(cutoff?.everySteps ?? this.#pace.steps, run.isOver ? Infinity : mostSteps - before);
+    const stepsLeft = run.isOver ? Infinity : mostSteps - stepsBefore;
+    const batchSteps = Math.min(cutoff?.everySteps ?? this.#pace.steps, stepsLeft);
+
+    // A cutoff must be checked at fixed steps, so the clock may not interrupt its batches.
     if (cutoff === undefined) {
-      const everyEvents = this.#pace.isSlow ? 1 : EVENTS_PER_LOOK;
-      this.whereabouts.setAlarm({ atMs: sliceBegunMs + PAUSE_MS, everyEvents, ring: () => world.interrupt() });
+      this.whereabouts.setAlarm({
+        atMs: sliceStartMs + INTERRUPT_AFTER_MS,
+        everyEvents: this.#pace.isSlow ? 1 : EVENTS_PER_CLOCK_READ,
+        ring: () => world.interrupt(),
+      });
     }
-    const hasMore = run.advance(steps);
+    const hasMore = run.advance(batchSteps);
     this.whereabouts.setAlarm(undefined);
-    this.#pace.took(wallMs() - begunMs);
-    this.hasEnded = !hasMore || cutoff?.isReached(run) === true || (!run.isOver && world.steps() >= mostSteps);
-    if (!this.hasEnded) this.#wallClockLimit.spend(world.steps() - before);
+    this.#pace.took(wallMs() - startMs);
+
+    const isOutOfSteps = !run.isOver && world.steps() >= mostSteps;
+    this.hasEnded = !hasMore || cutoff?.isReached(run) === true || isOutOfSteps;
+    if (!this.hasEnded) this.#wallClockLimit.spend(world.steps() - stepsBefore);
   }
 }

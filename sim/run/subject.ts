@@ -13,7 +13,7 @@ import type { Ending } from "./checks/calm.ts";
 import type { FaultLog } from "./fault-log.ts";
 import { protocolRunning } from "./checks/protocol-judge.ts";
 import type { Run, RunOptions } from "./run.ts";
-import type { Aftermath } from "./warnings/unchecked.ts";
+import type { EndState } from "./warnings/unchecked.ts";
 import type { WorkDone } from "./work.ts";
 
 /** What a run has shown when it ends. */
@@ -54,7 +54,7 @@ export interface Judge {
   /** Decides what needs a second run, such as whether a failure also occurs without faults. */
   control?(judgement: Judgement): Judgement;
   remarks(): Remark[];
-  harm(aftermath: Aftermath): UncheckedHarm[];
+  harm(endState: EndState): UncheckedHarm[];
   report?(verdicts: Verdicts): Partial<RunResult>;
   explain?(result: RunResult): RunResult;
 }

@@ -1,6 +1,13 @@
 /**
- * How far each replica is behind, and when it catches up after each fault. The record of copies gives both exactly. A
- * reader's samples say which nodes are replicas, and estimate both for a protocol without `sb_copies`.
+ * Measures two things about replicas:
+ *
+ * - lag: how many acknowledged writes each one lacks, at 200 evenly spaced times;
+ * - catch-up: how long after the end of a fault each one has the writes that were acknowledged by then. If a partition
+ *   heals at 5 s, n3 lacks 40 writes, and it has them all at 5.2 s, the result is `{ behind: 40, afterNs: 200 ms }`.
+ *
+ * There are two sources. The record of copies (sim/record/copies) gives both exactly, but needs the protocol's hook
+ * `sb_copies`. Samples of a `ReplicaReader` say which nodes are replicas, and estimate both for other protocols.
+ * A replica is identified by its index in the reader's `names`.
  */
 import { ms } from "../../kernel/time.ts";
 import type { ReplicaCatchUp, ReplicaLag } from "../../metrics/impact/record.ts";
@@ -8,85 +15,114 @@ import type { CopyRecord } from "../../record/copies/record.ts";
 import type { CopyObserver } from "../observers/copies.ts";
 import type { Mark, ReplicaReader } from "./reader.ts";
 
-const SAMPLES = 200;
-const MOST_SERIES = 12;
+const SAMPLES_PER_RUN = 200;
+/** The report has the lag of this many replicas, those with the highest peaks. */
+const MAX_SERIES = 12;
 /** A replica that is catching up is read at this share of the time since the fault's end, but at most every 1 ms. */
 const PRECISION = 0.02;
 
-interface CatchUpFigures {
+const precisionAfter = (elapsedNs: number): number => Math.max(ms(1), PRECISION * elapsedNs);
+
+interface CatchUp {
+  /** The number of writes that the replica lacked when the fault ended. */
   behind: number;
+  /** Null until it has caught up. */
   afterNs: number | null;
 }
 
-interface Recovery {
-  readonly fromNs: number;
-  readonly mark: Mark;
-  readonly replicas: Map<number, CatchUpFigures>;
+interface FaultEnd {
+  readonly atNs: number;
+  /** Counts how many of the writes that were acknowledged by `atNs` a replica lacks. */
+  readonly countMissing: Mark;
+}
+
+/** The replicas' progress since the end of one fault. */
+interface Recovery extends FaultEnd {
+  readonly byReplica: Map<number, CatchUp>;
 }
 
 export class LagTracker {
   /** `advance` must be called before the first event after this time. */
   dueNs = 0;
+
   readonly #reader: ReplicaReader;
-  readonly #stepNs: number;
-  /** Null while a node has no copy. */
-  readonly #series: (number | null)[][];
   #copies: CopyObserver | undefined;
-  /** Whether each node had a copy when it was last running, and whether it ever had one. */
+  #hasReaderThrown = false;
+  /** Whether each node had a copy of the data when it was last running. */
   readonly #hasCopy: boolean[] = [];
+  /** The nodes that have ever had one. */
   readonly #replicas = new Set<number>();
+
+  readonly #sampleIntervalNs: number;
+  #sampleCount = 0;
+  /** By node: its lag at each sample. Null while it has no copy. */
+  readonly #lagSeries: (number | null)[][];
+
+  /** By the time at which the fault ended. */
   readonly #recoveries = new Map<number, Recovery>();
-  /** By replica: those that it has not completed, the oldest first. */
-  readonly #waiting = new Map<number, Recovery[]>();
-  /** Until the next fault, a replica that loses one of its writes has to catch up again. */
-  #latest: Recovery | undefined;
-  #samples = 0;
-  #ended: { readonly atNs: number; readonly mark: Mark; readonly behind: readonly number[] } | undefined;
-  #lastEndNs = 0;
-  #hasThrown = false;
+  /** By replica: the recoveries that it has not completed, the oldest first. */
+  readonly #unfinished = new Map<number, Recovery[]>();
+  /** Until the next fault, a replica that loses one of this recovery's writes has to catch up again. */
+  #latestRecovery: Recovery | undefined;
+  /** A fault has ended, and the next `advance` begins its recovery. `behind` is by node. */
+  #justEnded: (FaultEnd & { readonly behind: readonly number[] }) | undefined;
+  #lastFaultEndNs = 0;
 
   constructor(reader: ReplicaReader, durationNs: number) {
     this.#reader = reader;
-    this.#stepNs = Math.max(1, Math.floor(durationNs / SAMPLES));
-    this.#series = reader.names.map(() => []);
+    this.#sampleIntervalNs = Math.max(1, Math.floor(durationNs / SAMPLES_PER_RUN));
+    this.#lagSeries = reader.names.map(() => []);
   }
 
-  /** Call it before the first write. */
+  // Called during the run.
+
+  /** Connects the record of copies, if the run has one. Call it before the first write. */
   follow(copies: CopyObserver | undefined): void {
     this.#copies = copies;
     copies?.record.measureLag({
-      stepNs: this.#stepNs,
+      stepNs: this.#sampleIntervalNs,
       nodes: copies.record.downtimes.length,
       replicaSince: (node, key, sinceNs) => copies.ownership.since(node, key, sinceNs),
     });
   }
 
-  /** Once the run has ended, if the hook was usable. */
-  get #record(): CopyRecord | undefined {
-    return this.#copies?.findings && this.#copies.record;
-  }
-
-  /** The nodes have not changed since `sinceNs`, and will not before `untilNs`. */
+  /** Takes the readings that are due. The nodes have not changed since `sinceNs`, and will not before `untilNs`. */
   advance(sinceNs: number, untilNs: number): void {
-    if (this.#ended !== undefined) this.#beginRecovery();
-    if (this.#samples * this.#stepNs < untilNs) this.#sample(untilNs);
-    for (const [replica, recoveries] of this.#waiting) {
-      if (this.#refresh(replica) !== true) continue;
-      while (recoveries[0]?.mark(replica) === 0) {
-        const { replicas, fromNs } = recoveries.shift()!;
-        replicas.get(replica)!.afterNs = sinceNs - fromNs;
-      }
-      if (recoveries.length === 0) this.#waiting.delete(replica);
-    }
-    const pauseNs = this.#waiting.size === 0 ? Infinity : Math.max(ms(1), PRECISION * (untilNs - this.#lastEndNs));
-    this.dueNs = Math.min(this.#samples * this.#stepNs, untilNs + pauseNs);
+    if (this.#justEnded !== undefined) this.#beginRecovery();
+    if (this.#nextSampleNs < untilNs) this.#sample(untilNs);
+    this.#completeRecoveries(sinceNs);
+
+    const isCatchingUp = this.#unfinished.size > 0;
+    const pauseNs = isCatchingUp ? precisionAfter(untilNs - this.#lastFaultEndNs) : Infinity;
+    this.dueNs = Math.min(this.#nextSampleNs, untilNs + pauseNs);
   }
 
-  /** A node cannot be read once it has crashed. */
+  /** Reads every node now, because one cannot be read once it has crashed. */
   beginFault(): void {
-    this.#latest = undefined;
+    this.#latestRecovery = undefined;
     this.#copies?.ownership.remember();
-    this.#refreshAll();
+    this.#readAll();
+  }
+
+  endFault(atNs: number): void {
+    this.#copies?.ownership.remember();
+    this.#copies?.record.endFault(atNs);
+    this.#readAll();
+
+    const countMissing = this.#reader.mark();
+    if (countMissing === undefined) return; // No write has been acknowledged yet.
+
+    if (this.#justEnded === undefined) {
+      const behind = this.#lagSeries.map((_, node) => (this.#replicas.has(node) ? countMissing(node) : 0));
+      this.#justEnded = { atNs, countMissing, behind };
+    }
+    this.#lastFaultEndNs = atNs;
+    this.dueNs = atNs;
+  }
+
+  /** A node has left the cluster, or is down permanently. */
+  remove(name: string): void {
+    this.#hasCopy[this.#reader.names.indexOf(name)] = false;
   }
 
   endRun(sinceNs: number, endNs: number): void {
@@ -95,112 +131,141 @@ export class LagTracker {
     this.advance(sinceNs, endNs + 1);
   }
 
-  #refreshAll(): void {
-    for (let replica = 0; replica < this.#series.length; replica += 1) this.#refresh(replica);
-  }
-
-  endFault(atNs: number): void {
-    this.#copies?.ownership.remember();
-    this.#copies?.record.endFault(atNs);
-    this.#refreshAll();
-    const mark = this.#reader.mark();
-    if (mark === undefined) return;
-    this.#ended ??= { atNs, mark, behind: this.#series.map((_, at) => (this.#replicas.has(at) ? mark(at) : 0)) };
-    this.dueNs = this.#lastEndNs = atNs;
-  }
-
-  /** A node has left the cluster, or is down permanently. */
-  remove(name: string): void {
-    this.#hasCopy[this.#reader.names.indexOf(name)] = false;
-  }
-
-  /** Runs after the last event at the fault's end, when restarted nodes and new members are up. */
-  #beginRecovery(): void {
-    const { atNs, mark, behind } = this.#ended!;
-    const recovery: Recovery = { fromNs: atNs, mark, replicas: new Map() };
-    this.#ended = undefined;
-    this.#refreshAll();
-    this.#latest = recovery;
-    this.#recoveries.set(atNs, recovery);
-    for (const replica of [...this.#replicas].sort((a, b) => a - b)) {
-      recovery.replicas.set(replica, { behind: behind[replica]! || mark(replica), afterNs: null });
-      if (!this.#waiting.has(replica)) this.#waiting.set(replica, []);
-      this.#waiting.get(replica)!.push(recovery);
-    }
-  }
-
-  #sample(untilNs: number): void {
-    this.#refreshAll();
-    const mark = this.#reader.mark();
-    this.#samples = Math.ceil(untilNs / this.#stepNs);
-    this.#series.forEach((series, replica) => {
-      const behind = this.#hasCopy[replica] ? (mark?.(replica) ?? 0) : null;
-      while (series.length < this.#samples) series.push(behind);
-    });
-    for (const [replica, figures] of this.#latest?.replicas ?? []) {
-      if (figures.afterNs === null || this.#latest!.mark(replica) === 0) continue;
-      figures.afterNs = null;
-      this.#waiting.set(replica, [this.#latest!]);
-    }
-  }
-
-  #refresh(replica: number): boolean | undefined {
-    try {
-      const hasCopy = this.#reader.refresh(replica);
-      if (hasCopy !== undefined) this.#hasCopy[replica] = hasCopy;
-      if (hasCopy === true) this.#replicas.add(replica);
-      return hasCopy;
-    } catch {
-      // A user's `replicated` or `inspect` threw. Measuring must not change the verdict.
-      this.#hasThrown = true;
-      return undefined;
-    }
-  }
-
-  get #isMeasured(): boolean {
-    return (this.#reader.isMeasured || this.#record !== undefined) && !this.#hasThrown;
-  }
+  // The results.
 
   /** After the fault that ended at this time. It leaves out nodes that stopped being replicas before catching up. */
   catchUp(endNs: number): ReplicaCatchUp[] | undefined {
-    const found = [...(this.#recoveries.get(endNs)?.replicas ?? [])]
-      .filter(([replica, { afterNs }]) => afterNs !== null || this.#hasCopy[replica])
-      .map(([replica, figures]) => ({
-        replica: this.#reader.names[replica]!,
-        ...this.#recorded(endNs, replica, figures),
-      }));
-    return this.#isMeasured && found.length > 0 ? found : undefined;
+    const results: ReplicaCatchUp[] = [];
+    for (const [replica, sampled] of this.#recoveries.get(endNs)?.byReplica ?? []) {
+      if (sampled.afterNs === null && !this.#hasCopy[replica]) continue;
+      results.push({ replica: this.#reader.names[replica]!, ...this.#correctedByRecord(endNs, replica, sampled) });
+    }
+    return this.#isMeasured && results.length > 0 ? results : undefined;
   }
 
-  /**
-   * A replica has caught up once it shows every write that is not lost, or as soon as the samples find an equal or
-   * concurrent value. The sampled time stands if the two agree within its precision.
-   */
-  #recorded(endNs: number, replica: number, sampled: CatchUpFigures): CatchUpFigures {
-    if (this.#record === undefined) return sampled;
-    const { behind, afterNs } = this.#record.catchUp(endNs, replica);
-    const isEarlier = afterNs + Math.max(ms(1), PRECISION * afterNs) < (sampled.afterNs ?? Infinity);
-    return { behind, afterNs: isEarlier ? afterNs : sampled.afterNs };
-  }
-
-  /** Those that `catchUp` leaves out. */
+  /** The nodes that `catchUp` leaves out. */
   formerReplicas(endNs: number): string[] {
-    const found = [...this.#replicas].filter((replica) => !this.#hasCopy[replica]);
-    const recovery = this.#recoveries.get(endNs)?.replicas;
-    return found.flatMap((at) => (typeof recovery?.get(at)?.afterNs === "number" ? [] : this.#reader.names[at]!));
+    const byReplica = this.#recoveries.get(endNs)?.byReplica;
+    const names: string[] = [];
+    for (const replica of this.#replicas) {
+      const hasCaughtUp = typeof byReplica?.get(replica)?.afterNs === "number";
+      if (!this.#hasCopy[replica] && !hasCaughtUp) names.push(this.#reader.names[replica]!);
+    }
+    return names;
   }
 
   lag(): ReplicaLag | undefined {
     if (!this.#isMeasured) return undefined;
-    const all = this.#series.map((sampled, replica) => {
-      const recorded = this.#record?.stored!.series(replica, sampled.length);
+
+    const seriesByNode = this.#lagSeries.map((sampled, node) => {
+      const recorded = this.#record?.stored!.series(node, sampled.length);
       return sampled.map((behind, at) => (behind === null ? 0 : (recorded?.[at] ?? behind)));
     });
-    const peaks = all.map((series) => Math.max(...series));
-    const shown = [...this.#replicas].sort((a, b) => peaks[b]! - peaks[a]!).slice(0, MOST_SERIES);
-    const { names } = this.#reader;
-    const unit = this.#record !== undefined && this.#reader.unit === "log entry" ? "write" : this.#reader.unit;
-    const replicas = shown.sort((a, b) => a - b).map((at) => ({ replica: names[at]!, behind: all[at]! }));
-    return { unit, stepNs: this.#stepNs, replicas, omitted: this.#replicas.size - shown.length };
+    const peaks = seriesByNode.map((series) => Math.max(...series));
+    const worstFirst = [...this.#replicas].sort((a, b) => peaks[b]! - peaks[a]!);
+    const shown = worstFirst.slice(0, MAX_SERIES).sort((a, b) => a - b);
+
+    const { names, unit } = this.#reader;
+    return {
+      unit: this.#record !== undefined && unit === "log entry" ? "write" : unit,
+      stepNs: this.#sampleIntervalNs,
+      replicas: shown.map((node) => ({ replica: names[node]!, behind: seriesByNode[node]! })),
+      omitted: this.#replicas.size - shown.length,
+    };
+  }
+
+  /** The record of copies, once the run has ended, if `sb_copies` was usable. */
+  get #record(): CopyRecord | undefined {
+    return this.#copies?.findings && this.#copies.record;
+  }
+
+  get #isMeasured(): boolean {
+    return (this.#reader.isMeasured || this.#record !== undefined) && !this.#hasReaderThrown;
+  }
+
+  get #nextSampleNs(): number {
+    return this.#sampleCount * this.#sampleIntervalNs;
+  }
+
+  /**
+   * A replica has caught up once it shows every write that is not lost, or as soon as the samples find an equal or
+   * concurrent value. The sampled time is kept if the two agree within its precision.
+   */
+  #correctedByRecord(endNs: number, replica: number, sampled: CatchUp): CatchUp {
+    if (this.#record === undefined) return sampled;
+
+    const { behind, afterNs } = this.#record.catchUp(endNs, replica);
+    const isRecordEarlier = afterNs + precisionAfter(afterNs) < (sampled.afterNs ?? Infinity);
+    return { behind, afterNs: isRecordEarlier ? afterNs : sampled.afterNs };
+  }
+
+  /** Runs after the last event at the fault's end, when restarted nodes and new members are up. */
+  #beginRecovery(): void {
+    const { atNs, countMissing, behind } = this.#justEnded!;
+    this.#justEnded = undefined;
+    this.#readAll();
+
+    const recovery: Recovery = { atNs, countMissing, byReplica: new Map() };
+    this.#latestRecovery = recovery;
+    this.#recoveries.set(atNs, recovery);
+
+    for (const replica of [...this.#replicas].sort((a, b) => a - b)) {
+      recovery.byReplica.set(replica, { behind: behind[replica]! || countMissing(replica), afterNs: null });
+      if (!this.#unfinished.has(replica)) this.#unfinished.set(replica, []);
+      this.#unfinished.get(replica)!.push(recovery);
+    }
+  }
+
+  #completeRecoveries(nowNs: number): void {
+    for (const [replica, recoveries] of this.#unfinished) {
+      const hasCopy = this.#read(replica);
+      if (hasCopy !== true) continue;
+
+      while (recoveries[0]?.countMissing(replica) === 0) {
+        const { byReplica, atNs } = recoveries.shift()!;
+        byReplica.get(replica)!.afterNs = nowNs - atNs;
+      }
+      if (recoveries.length === 0) this.#unfinished.delete(replica);
+    }
+  }
+
+  /** Fills in every sample before `untilNs` with the present lag. */
+  #sample(untilNs: number): void {
+    this.#readAll();
+    const countMissing = this.#reader.mark();
+    this.#sampleCount = Math.ceil(untilNs / this.#sampleIntervalNs);
+    this.#lagSeries.forEach((series, node) => {
+      const behind = this.#hasCopy[node] ? (countMissing?.(node) ?? 0) : null;
+      while (series.length < this.#sampleCount) series.push(behind);
+    });
+
+    if (this.#latestRecovery !== undefined) this.#reopenIfWritesWereLost(this.#latestRecovery);
+  }
+
+  #reopenIfWritesWereLost(recovery: Recovery): void {
+    for (const [replica, catchUp] of recovery.byReplica) {
+      const isBehindAgain = catchUp.afterNs !== null && recovery.countMissing(replica) !== 0;
+      if (!isBehindAgain) continue;
+      catchUp.afterNs = null;
+      this.#unfinished.set(replica, [recovery]);
+    }
+  }
+
+  #readAll(): void {
+    for (let node = 0; node < this.#lagSeries.length; node += 1) this.#read(node);
+  }
+
+  /** Returns whether the node has a copy of the data, or undefined if it cannot be read. */
+  #read(node: number): boolean | undefined {
+    try {
+      const hasCopy = this.#reader.refresh(node);
+      if (hasCopy !== undefined) this.#hasCopy[node] = hasCopy;
+      if (hasCopy === true) this.#replicas.add(node);
+      return hasCopy;
+    } catch {
+      // A user's `replicated` or `inspect` threw. Measuring must not change the verdict.
+      this.#hasReaderThrown = true;
+      return undefined;
+    }
   }
 }

@@ -1,4 +1,12 @@
-/** Reads lag by comparing each node's `replicated` values with the writes that were acknowledged to clients. */
+/**
+ * Estimates how many acknowledged writes each replica lacks, from the values that its `replicated` hook returns. If
+ * clients wrote x = 1, 2 and 3 in turn, and a replica has x = 1, it lacks two. key-writes.ts has that rule for each
+ * data type.
+ *
+ * Each replica has a backlog of missing writes. Every acknowledged write enters it, and leaves it once the replica's
+ * value reflects it. It is not looked for again until the replica restarts, so a sample costs only the backlog.
+ * Times are event ids.
+ */
 import { Log } from "../../data/log.ts";
 import { PassingMap } from "../../data/passing-map.ts";
 import { SortedMap } from "../../data/sorted-map.ts";
@@ -8,123 +16,158 @@ import type { Run } from "../run.ts";
 import type { DataType, KeyWrites, Reflects, Write } from "./key-writes.ts";
 import type { Mark, ReplicaReader } from "./reader.ts";
 
+interface KeyedWrite extends Write {
+  readonly key: string;
+}
+
+interface Replica {
+  /** The backlog by key, in the order of acknowledgement. */
+  missing: Map<string, Write[]>;
+  /** How many of the acknowledged writes have entered the backlog so far. */
+  writesAdded: number;
+  /** It may have lost writes that it had, so the backlog must start again. */
+  needsReset?: boolean;
+  /** Whether it is meant to store a key, as of the last time that it was running. */
+  holds?: (key: string) => boolean;
+}
+
 export class ValueReader implements ReplicaReader {
   readonly unit = "write";
   readonly names: readonly string[];
   readonly #run: Run;
-  readonly #type: DataType;
-  readonly #keys = new Map<string, KeyWrites>();
+  readonly #dataType: DataType;
+  readonly #replicas: Replica[];
+  readonly #writesByKey = new Map<string, KeyWrites>();
+  /** By operation. */
   readonly #pending = new PassingMap<KeyedWrite>();
   /** In the order of their acknowledgement. */
-  readonly #writes: KeyedWrite[] = [];
-  readonly #replicas: Replica[];
-  #now = 0;
-  #hasMatch = false;
+  readonly #acknowledged: KeyedWrite[] = [];
+  #lastEvent = 0;
+  /** Some replica has shown a value that the clients' writes explain. */
+  #hasRecognizedValue = false;
   /** A decrement or a custom update can hide a missing write, or look like one. */
   #hasOtherUpdates = false;
 
-  constructor(run: Run, type: DataType) {
+  constructor(run: Run, dataType: DataType) {
     this.names = run.scenario.world.nodes;
     this.#run = run;
-    this.#type = type;
-    this.#replicas = this.names.map(() => ({ missing: new Map(), checked: 0 }));
+    this.#dataType = dataType;
+    this.#replicas = this.names.map(() => ({ missing: new Map(), writesAdded: 0 }));
   }
 
   get isMeasured(): boolean {
-    return this.#hasMatch && !this.#hasOtherUpdates;
+    return this.#hasRecognizedValue && !this.#hasOtherUpdates;
   }
 
-  event({ id, kind, name, key, data, node, operation }: TraceEvent): void {
-    this.#now = id;
-    if (kind === "boot" && node < this.names.length) this.#replicas[node]!.mayHaveLost = true;
-    if (kind === "boot" || kind === "emit" || isReadOnly(name)) return;
-    if (!this.#type.updates.includes(name)) return void (this.#hasOtherUpdates ||= kind === "ok");
-    if (kind === "invoke") {
-      const write = { key, name, argument: data, invoked: id, acknowledged: Infinity };
-      if (!this.#keys.has(key)) this.#keys.set(key, new this.#type.Writes());
-      this.#keys.get(key)!.invoke(write);
-      return this.#pending.set(operation, write);
+  event(event: TraceEvent): void {
+    const { id, kind, name, node } = event;
+    this.#lastEvent = id;
+    if (kind === "boot") {
+      if (node < this.names.length) this.#replicas[node]!.needsReset = true;
+      return;
     }
-    const write = this.#pending.get(operation);
-    this.#pending.delete(operation);
-    if (write === undefined || kind !== "ok") return;
-    write.applied = write.acknowledged = id;
-    this.#keys.get(write.key)!.acknowledge?.(write);
-    this.#writes.push(write);
+    if (kind === "emit" || isReadOnly(name)) return;
+
+    if (!this.#dataType.updates.includes(name)) this.#hasOtherUpdates ||= kind === "ok";
+    else if (kind === "invoke") this.#onWriteInvoked(event);
+    else this.#onWriteEnded(event);
   }
 
   forget(): void {
-    for (const replica of this.#replicas) replica.mayHaveLost = true;
+    for (const replica of this.#replicas) replica.needsReset = true;
   }
 
-  refresh(index: number): boolean | undefined {
-    const { acting, isByzantine } = this.#run.world.nodes[index]!;
-    const replica = this.#replicas[index]!;
-    if (acting !== undefined && replica.mayHaveLost) {
-      Object.assign(replica, { missing: new Map(), checked: 0, mayHaveLost: false });
+  /** Updates a node's backlog. Returns whether it has a copy of the data, or undefined if it is down. */
+  refresh(node: number): boolean | undefined {
+    // `acting` is the node's running protocol and state.
+    const { acting, isByzantine } = this.#run.world.nodes[node]!;
+    const replica = this.#replicas[node]!;
+    if (acting !== undefined && replica.needsReset) {
+      replica.missing = new Map();
+      replica.writesAdded = 0;
+      replica.needsReset = false;
     }
     if (acting?.protocol.holds !== undefined) {
       const { protocol, state } = acting;
       replica.holds = (key) => protocol.holds!(state, key);
     }
-    this.#addWrites(replica);
+
+    this.#addNewWrites(replica);
     if (acting === undefined) return undefined;
-    const held: unknown = isByzantine ? undefined : acting.replicated();
-    if (held === undefined) return false;
+
+    const data: unknown = isByzantine ? undefined : acting.replicated();
+    if (data === undefined) return false;
+
     for (const [key, writes] of replica.missing) {
-      const entry: unknown = held instanceof SortedMap ? held.get(key) : Object(held)[key];
-      const isAbsent = entry === undefined || acting.protocol.isTombstone?.(entry) === true;
-      const reflects = this.#read(key, isAbsent ? null : entry instanceof Log ? entry.slice() : entry, writes);
-      const rest = replica.holds?.(key) === false ? [] : writes.filter((write) => !reflects?.(write));
-      if (rest.length > 0) replica.missing.set(key, rest);
+      const reflects = this.#interpret(key, entryOf(data, key, acting.protocol), writes);
+      const stillMissing = replica.holds?.(key) === false ? [] : writes.filter((write) => !reflects?.(write));
+      if (stillMissing.length > 0) replica.missing.set(key, stillMissing);
       else replica.missing.delete(key);
     }
     return true;
   }
 
-  #addWrites(replica: Replica): void {
-    for (; replica.checked < this.#writes.length; replica.checked += 1) {
-      const write = this.#writes[replica.checked]!;
-      const others = replica.missing.get(write.key);
-      if (others !== undefined) others.push(write);
-      else if (replica.holds?.(write.key) !== false) replica.missing.set(write.key, [write]);
-    }
-  }
-
-  /** An entry is the value itself, or a record with the value and its version. */
-  #read(key: string, entry: unknown, asked: readonly Write[]): Reflects | undefined {
-    const writes = this.#keys.get(key)!;
-    const oldest = asked.reduce((least, { invoked }) => Math.min(least, invoked), Infinity);
-    const inner: unknown = Object(entry)[this.#run.scenario.protocol.drawn?.replicas?.value ?? "value"];
-    const reflects =
-      (inner === undefined ? undefined : writes.read(inner, this.#now, oldest)) ??
-      writes.read(entry, this.#now, oldest);
-    this.#hasMatch ||= entry !== null && reflects !== undefined;
-    return reflects;
-  }
-
+  /** Returns a function that counts how many of the writes acknowledged by now a replica lacks. */
   mark(): Mark | undefined {
-    const last = this.#writes.at(-1)?.acknowledged;
-    if (last === undefined) return undefined;
+    const markedEvent = this.#acknowledged.at(-1)?.acknowledged;
+    if (markedEvent === undefined) return undefined;
+
     return (replica) => {
       let count = 0;
-      for (const writes of this.#replicas[replica]!.missing.values())
-        count += writes.findLastIndex(({ acknowledged }) => acknowledged <= last) + 1;
+      for (const writes of this.#replicas[replica]!.missing.values()) {
+        count += writes.findLastIndex(({ acknowledged }) => acknowledged <= markedEvent) + 1;
+      }
       return count;
     };
   }
+
+  #onWriteInvoked({ id, name, key, data, operation }: TraceEvent): void {
+    const write = { key, name, argument: data, invoked: id, acknowledged: Infinity };
+    if (!this.#writesByKey.has(key)) this.#writesByKey.set(key, new this.#dataType.Writes());
+    this.#writesByKey.get(key)!.invoke(write);
+    this.#pending.set(operation, write);
+  }
+
+  #onWriteEnded({ id, kind, operation }: TraceEvent): void {
+    const write = this.#pending.get(operation);
+    this.#pending.delete(operation);
+    if (write === undefined || kind !== "ok") return;
+
+    write.acknowledged = id;
+    write.applied = id;
+    this.#writesByKey.get(write.key)!.acknowledge?.(write);
+    this.#acknowledged.push(write);
+  }
+
+  #addNewWrites(replica: Replica): void {
+    while (replica.writesAdded < this.#acknowledged.length) {
+      const write = this.#acknowledged[replica.writesAdded]!;
+      const backlog = replica.missing.get(write.key);
+      if (backlog !== undefined) backlog.push(write);
+      else if (replica.holds?.(write.key) !== false) replica.missing.set(write.key, [write]);
+      replica.writesAdded += 1;
+    }
+  }
+
+  /** Returns a test of whether an entry reflects a write of the backlog. Undefined if no writes explain the entry. */
+  #interpret(key: string, entry: unknown, backlog: readonly Write[]): Reflects | undefined {
+    const writes = this.#writesByKey.get(key)!;
+    const oldest = backlog.reduce((earliest, { invoked }) => Math.min(earliest, invoked), Infinity);
+
+    // An entry is a record with the value and its version, or else the value itself.
+    const valueField = this.#run.scenario.protocol.drawn?.replicas?.value ?? "value";
+    const innerValue: unknown = Object(entry)[valueField];
+    let reflects = innerValue === undefined ? undefined : writes.read(innerValue, this.#lastEvent, oldest);
+    reflects ??= writes.read(entry, this.#lastEvent, oldest);
+
+    if (entry !== null && reflects !== undefined) this.#hasRecognizedValue = true;
+    return reflects;
+  }
 }
 
-interface KeyedWrite extends Write {
-  readonly key: string;
-}
-
-/** A write that a replica has had is not looked for again until it restarts, so a sample costs only its backlog. */
-interface Replica {
-  missing: Map<string, Write[]>;
-  /** How many of the acknowledged writes `missing` covers. */
-  checked: number;
-  mayHaveLost?: boolean;
-  /** As of the last time that it was running. */
-  holds?: (key: string) => boolean;
+/** What a replica stores under a key. Null if the key is absent or deleted. */
+function entryOf(data: unknown, key: string, protocol: Run["scenario"]["protocol"]): unknown {
+  const entry: unknown = data instanceof SortedMap ? data.get(key) : Object(data)[key];
+  if (entry === undefined || protocol.isTombstone?.(entry) === true) return null;
+  return entry instanceof Log ? entry.slice() : entry;
 }

@@ -1,9 +1,16 @@
-/** Calls a recorded handler again, outside its run: on another state, with other code, or to see which lines it runs. */
+/**
+ * Calls a recorded handler again, outside its run: on another state, with other code, or to see which lines it runs.
+ *
+ * The handler gets two proxies. One wraps a copy of the state, and reports each use of a field. The other is a fake
+ * context: it lists calls such as `ctx.send` without carrying them out, and returns the clock, the picks and the files
+ * that the recorded call got.
+ */
 import { copyState } from "../../protocol.ts";
 import type { State } from "../../runtime/snapshot.ts";
 import { isPlainRecord } from "../../trace/change.ts";
 import { contextPosition, type HandlerCall } from "./recorder.ts";
 
+/** The state after the call, and its effects. If it threw, the state is unchanged, and there are no effects. */
 export type Repeated = Pick<HandlerCall, "after" | "effects"> & { readonly error?: unknown };
 
 export interface Substitutes {
@@ -17,93 +24,121 @@ export interface Substitutes {
 }
 
 /** A state that no run produced can make a correct loop endless. */
-const MOST_USES = 50_000;
+const MAX_USES = 50_000;
 
-/** The context has no effects. It returns the clock, the picks and the files that the recorded call got. */
 export function repeatCall(call: HandlerCall, state: State, substitutes: Substitutes = {}): Repeated {
   const { handler = call.handler, context, onUse, onWrite } = substitutes;
   const after = copyState(state);
   const effects: HandlerCall["effects"] = [];
+
   let uses = 0;
-  const use = (name: string): void => {
+  function noteUse(name: string): void {
     uses += 1;
-    if (uses > MOST_USES) throw new RangeError("the handler does not return");
+    if (uses > MAX_USES) throw new RangeError("the handler does not return");
     onUse?.(name, after);
-  };
-  const resultOf = resultsOf(call);
-  const silent = (real: object, prefix: string, fixed: State): object => {
-    const get = (_: object, name: string): unknown => {
-      if (Object.hasOwn(fixed, name)) return fixed[name];
-      const value = Reflect.get(real, name);
-      if (name === "disk") return silent(value, "disk.", {});
-      if (typeof value !== "function") return value;
-      return (...args: unknown[]) => {
-        use(`ctx.${prefix}${name}`);
-        effects.push({ method: prefix + name, args });
-        return name === "nodesOf" || name === "instancesOf" ? value.apply(real, args) : resultOf(prefix + name, args);
-      };
-    };
-    return new Proxy({}, { get });
-  };
-  const watched = watchedState(after, use, onWrite);
-  const ctx = silent(call.ctx, "", { now: call.now, incarnation: call.incarnation, ...context });
+  }
+  function noteCall(method: string, args: unknown[]): void {
+    noteUse(`ctx.${method}`);
+    effects.push({ method, args });
+  }
+
+  const fixedFields = { now: call.now, incarnation: call.incarnation, ...context };
+  const ctx = fakeContext(call.ctx, "", fixedFields, { noteCall, resultOf: recordedResults(call) });
+  const watched = watchedState(after, noteUse, onWrite);
   try {
-    handler([watched, ...call.input].toSpliced(contextPosition(call, call.input.length + 2), 0, ctx));
+    const args: unknown[] = [watched, ...call.input];
+    args.splice(contextPosition(call, args.length + 1), 0, ctx);
+    handler(args);
     return { after, effects };
   } catch (error) {
     return { after: state, effects: [], error };
   }
 }
 
-function watchedState(state: State, use: (field: string) => void, onWrite: Substitutes["onWrite"]): State {
+interface FakeMethods {
+  noteCall(method: string, args: unknown[]): void;
+  resultOf(method: string, args: readonly any[]): unknown;
+}
+
+/** These methods only look something up, so the real ones are called. */
+const LOOKUPS = ["nodesOf", "instancesOf"];
+
+/** `prefix` is "" for the context itself, and "disk." for `ctx.disk`. */
+function fakeContext(real: object, prefix: string, fixedFields: State, methods: FakeMethods): object {
+  function get(_: object, name: string): unknown {
+    if (Object.hasOwn(fixedFields, name)) return fixedFields[name];
+
+    const value = Reflect.get(real, name);
+    if (name === "disk") return fakeContext(value, "disk.", {}, methods);
+    if (typeof value !== "function") return value;
+
+    return (...args: unknown[]) => {
+      methods.noteCall(prefix + name, args);
+      return LOOKUPS.includes(name) ? value.apply(real, args) : methods.resultOf(prefix + name, args);
+    };
+  }
+  return new Proxy({}, { get });
+}
+
+/** For each method and first argument, the recorded results are returned in turn, and the last one from then on. */
+function recordedResults({ effects }: HandlerCall): FakeMethods["resultOf"] {
+  const unused = effects.filter(({ result }) => result !== undefined);
+
+  return (method, [argument]) => {
+    const matchesArgument = (recorded: unknown): boolean => typeof argument === "object" || recorded === argument;
+    const matches = unused.filter((effect) => effect.method === method && matchesArgument(effect.args[0]));
+    const [next] = matches;
+    if (matches.length > 1) unused.splice(unused.indexOf(next!), 1);
+    if (method !== "pick") return next?.result;
+
+    // The choices may differ from the recorded ones, so it picks the same position.
+    const position = next?.args[0].indexOf(next.result);
+    return argument[position] ?? argument[0];
+  };
+}
+
+function watchedState(state: State, noteUse: (field: string) => void, onWrite: Substitutes["onWrite"]): State {
   const proxies = new WeakMap<object, object>();
-  const watchedField = (field: string): unknown => {
+
+  /** A field that holds a mutable record or array gets a proxy too, which reports writes to its entries. */
+  function watchedField(field: string): unknown {
     const value = state[field];
     const isMutable = (Array.isArray(value) || isPlainRecord(value)) && !Object.isFrozen(value);
     if (onWrite === undefined || !isMutable) return value;
-    if (!proxies.has(value))
-      proxies.set(
-        value,
-        new Proxy(
-          value,
-          writeTraps((key) => onWrite(state, field, key)),
-        ),
-      );
+
+    if (!proxies.has(value)) {
+      const entryTraps = writeTraps((key) => onWrite(state, field, key));
+      proxies.set(value, new Proxy(value, entryTraps));
+    }
     return proxies.get(value);
-  };
-  const { set, deleteProperty } = writeTraps((field) => onWrite?.(state, field));
+  }
+
+  const fieldTraps = writeTraps((field) => onWrite?.(state, field));
   return new Proxy<State>(state, {
     get(_, field: string) {
-      use(field);
+      noteUse(field);
       return watchedField(field);
     },
     set(target, field: string, value) {
-      use(field);
-      return set(target, field, value);
+      noteUse(field);
+      return fieldTraps.set(target, field, value);
     },
-    deleteProperty,
+    deleteProperty: fieldTraps.deleteProperty,
   });
 }
 
+/** Proxy traps that carry out an assignment or a deletion, and then report it. */
 function writeTraps(onWritten: (key: string) => void) {
-  const done = (key: string, isDone: boolean): boolean => {
-    onWritten(key);
-    return isDone;
-  };
   return {
-    set: (target: object, key: string, value: unknown) => done(key, Reflect.set(target, key, value)),
-    deleteProperty: (target: object, key: string) => done(key, Reflect.deleteProperty(target, key)),
-  };
-}
-
-/** Each recorded result is returned in turn, and the last one from then on. */
-function resultsOf({ effects }: HandlerCall): (method: string, args: readonly any[]) => unknown {
-  const left = effects.filter(({ result }) => result !== undefined);
-  return (method, [first]) => {
-    const [next, later] = left.filter(
-      (one) => one.method === method && (typeof first === "object" || one.args[0] === first),
-    );
-    if (later !== undefined) left.splice(left.indexOf(next!), 1);
-    return method === "pick" ? (first[next?.args[0].indexOf(next.result)] ?? first[0]) : next?.result;
+    set(target: object, key: string, value: unknown): boolean {
+      const hasSucceeded = Reflect.set(target, key, value);
+      onWritten(key);
+      return hasSucceeded;
+    },
+    deleteProperty(target: object, key: string): boolean {
+      const hasSucceeded = Reflect.deleteProperty(target, key);
+      onWritten(key);
+      return hasSucceeded;
+    },
   };
 }

@@ -1,43 +1,102 @@
-/** Follows one group that has a leader: the protocol itself, or one of its parts. */
-import type { LeaderGap } from "../../metrics/leader-gap.ts";
+/**
+ * Finds the leader gaps of one group: the protocol itself (part ""), or one of its parts. A gap is a period in which no
+ * leader can reach a quorum. It is divided into phases by cause, such as "no quorum", "no candidate yet" and "elections".
+ *
+ * watch.ts calls `review` whenever leadership may have changed. Each call reads the nodes' roles, and opens, continues
+ * or closes a gap.
+ */
+import type { GapCause, LeaderGap } from "../../metrics/leader-gap.ts";
 import { floorsFor } from "../../metrics/outages/outage.ts";
 import type { World } from "../../world/world.ts";
 import { noLeaderReason } from "../obstacles.ts";
 import { Electorate } from "./electorate.ts";
 import { Phases } from "./phases.ts";
 
-const ELECTING = ["follower", "candidate"];
+/** The timer that started the chain of events which led to an event, such as n2's election timeout. */
+export interface TimerOrigin {
+  readonly node: string;
+  readonly timer: string;
+}
+
+/** `lost` says what happened to the previous leader. */
+type OpenGap = Pick<LeaderGap, "event" | "fromNs" | "lost"> & { readonly phases: Phases };
+
+const ELECTION_ROLES = ["follower", "candidate"];
 
 export class Group {
+  /** The gaps that have ended and are worth reporting. */
   readonly gaps: LeaderGap[] = [];
-  /** Whether the protocol emits `election.started` for it. */
+  openGap: OpenGap | undefined;
+  /** Whether the protocol emits `election.started` for this group. */
   reportsElections: boolean;
-  /** Set during a gap. */
-  open: (Pick<LeaderGap, "event" | "fromNs" | "lost"> & { readonly phases: Phases }) | undefined;
   readonly #world: World;
   readonly #part: string;
+  /** During a gap, the previous leader. */
   #leader: string | undefined;
-  #showsRoles = false;
-  /** At the last review. */
+  /** By node, at the last review. */
   #roles: ReadonlyMap<string, string> = new Map();
+  /** Without roles, nothing shows which node leads. */
+  #showsRoles = false;
   /** Roles alone do not show that a leader needs votes: a lock or an operator may appoint it. */
-  #hasVoters: boolean;
+  #needsVotes: boolean;
 
   constructor(world: World, part: string) {
+    const { events = {}, quorums } = part === "" ? world.protocol : world.protocol.parts![part]!;
     this.#world = world;
     this.#part = part;
-    const { events = {}, quorums } = part === "" ? world.protocol : world.protocol.parts![part]!;
     this.reportsElections = Object.hasOwn(events, "election.started");
-    this.#hasVoters = quorums !== undefined;
+    this.#needsVotes = quorums !== undefined;
+  }
+
+  review(event: number, nowNs: number, origin?: TimerOrigin): void {
+    const electorate = new Electorate(this.#world, this.#part);
+    const { roles, leaders } = electorate;
+    const candidates = [...roles.keys()].filter((node) => roles.get(node) === "candidate");
+    this.#roles = roles;
+    this.#showsRoles ||= leaders.length > 0 || [...roles.values()].some((role) => ELECTION_ROLES.includes(role));
+    this.#needsVotes ||= this.reportsElections || candidates.length > 0;
+
+    const canLead = (node: string): boolean => !this.#needsVotes || electorate.shortfallOf(node) === undefined;
+    const newLeader = leaders.find((node) => node !== this.#leader && canLead(node));
+    const leader = newLeader ?? leaders.find(canLead);
+
+    // A protocol can say why it has no leader, with `live.noLeader`. If it needs no votes, only that hook opens a gap.
+    const hasHook = this.#part === "" && this.#world.protocol.live?.noLeader !== undefined;
+    const declaredReason = hasHook ? noLeaderReason(this.#world) : undefined;
+    const goesByRoles = this.#needsVotes || !hasHook;
+    const lacksLeader = leader === undefined && this.#showsRoles && goesByRoles;
+    if (declaredReason === undefined && !lacksLeader) {
+      if (this.openGap !== undefined || leaders.length === 1) this.#leader = leader;
+      this.#closeGap(nowNs, true);
+      return;
+    }
+
+    const lost = this.#leader !== undefined && goesByRoles && electorate.fateOf(this.#leader);
+    this.openGap ??= { event, fromNs: nowNs, phases: new Phases(nowNs), ...(lost && { lost }) };
+    const { phases } = this.openGap;
+    phases.block(this.#obstacleToElection(declaredReason, electorate), nowNs);
+
+    // Without election events, only their roles show which nodes stand for election.
+    if (this.reportsElections) return;
+    for (const node of candidates.filter(canLead)) {
+      phases.stand(node, nowNs, origin?.node === node ? origin.timer : undefined);
+    }
+  }
+
+  /** Call it at the end of the run. */
+  finish(nowNs: number): void {
+    this.#closeGap(nowNs, false);
   }
 
   hasQuorum(node: string): boolean {
     return new Electorate(this.#world, this.#part).shortfallOf(node) === undefined;
   }
 
-  /** During a gap of a protocol that has no election events: whether the node has taken another role. */
+  /** During a gap of a protocol that has no election events: whether the node's role changed since the last review. */
   hasNewRole(node: number): boolean {
-    if (this.open === undefined || this.reportsElections || node >= this.#world.nodes.length) return false;
+    const isClient = node >= this.#world.nodes.length;
+    if (this.openGap === undefined || this.reportsElections || isClient) return false;
+
     const { id, acting } = this.#world.node(node);
     try {
       return this.#roles.has(id) && Object(acting?.show()).role !== this.#roles.get(id);
@@ -46,52 +105,40 @@ export class Group {
     }
   }
 
-  /** `origin`: the timer from which the event descends. */
-  review(event: number, nowNs: number, origin?: { readonly node: string; readonly timer: string }): void {
-    const electorate = new Electorate(this.#world, this.#part);
-    this.#roles = electorate.roles;
-    // Without roles, nothing shows who leads.
-    this.#showsRoles ||=
-      electorate.leaders.length > 0 || [...electorate.roles.values()].some((role) => ELECTING.includes(role));
-    const candidates = [...electorate.roles].flatMap(([node, role]) => (role === "candidate" ? node : []));
-    this.#hasVoters ||= this.reportsElections || candidates.length > 0;
-    const isQuorate = (node: string): boolean => !this.#hasVoters || electorate.shortfallOf(node) === undefined;
-    const { leaders } = electorate;
-    const leader = leaders.find((node) => node !== this.#leader && isQuorate(node)) ?? leaders.find(isQuorate);
-    const hasReasons = this.#part === "" && this.#world.protocol.live?.noLeader !== undefined;
-    const text = hasReasons ? noLeaderReason(this.#world) : undefined;
-    const isExpected = this.#showsRoles && (this.#hasVoters || !hasReasons);
-    if (text === undefined && (leader !== undefined || !isExpected)) {
-      if (this.open !== undefined || leaders.length === 1) this.#leader = leader;
-      return this.close(nowNs, false);
-    }
-    const lost = this.#leader !== undefined && (this.#hasVoters || !hasReasons) && electorate.fateOf(this.#leader);
-    const { phases } = (this.open ??= { event, fromNs: nowNs, phases: new Phases(nowNs), ...(lost && { lost }) });
-    phases.block(
-      text !== undefined ? { type: "declared", text } : this.#hasVoters ? electorate.shortfall : undefined,
-      nowNs,
-    );
-    if (this.reportsElections) return;
-    for (const node of candidates.filter(isQuorate))
-      phases.stand(node, nowNs, origin?.node === node ? origin.timer : undefined);
+  #obstacleToElection(declaredReason: string | undefined, electorate: Electorate): GapCause | undefined {
+    if (declaredReason !== undefined) return { type: "declared", text: declaredReason };
+    return this.#needsVotes ? electorate.shortfall : undefined;
   }
 
-  close(nowNs: number, isOpen: boolean): void {
-    if (this.open === undefined) return;
-    const { event, fromNs, lost } = this.open;
-    const phases = this.open.phases.finish(nowNs, !isOpen);
-    const successor = isOpen ? undefined : this.#leader;
-    this.open = undefined;
+  /** `isResolved` is false if the run ended during the gap. */
+  #closeGap(nowNs: number, isResolved: boolean): void {
+    if (this.openGap === undefined) return;
+    const { event, fromNs, lost } = this.openGap;
+    const phases = this.openGap.phases.finish(nowNs, isResolved);
+    this.openGap = undefined;
+
+    const shortestOutageNs = floorsFor(this.#world.config.workload.timeout).totalNs;
+    if (nowNs - fromNs < shortestOutageNs) return;
+
     // Every run starts with an election, which needs no explanation if it succeeds at once.
-    const isPlain = phases.every(
-      ({ cause }) => cause.type === "noCandidate" || (cause.type === "elections" && cause.splitTerms === 0),
-    );
-    if (
-      nowNs - fromNs < floorsFor(this.#world.config.workload.timeout).totalNs ||
-      (lost === undefined && isPlain && !isOpen)
-    )
-      return;
-    const gap = { part: this.#part, event, fromNs, untilNs: nowNs, isOpen, phases };
-    this.gaps.push({ ...gap, ...(lost && { lost }), ...(successor !== undefined && { successor }) });
+    const isRoutineStart = lost === undefined && isResolved && phases.every(({ cause }) => isRoutine(cause));
+    if (isRoutineStart) return;
+
+    const successor = isResolved ? this.#leader : undefined;
+    this.gaps.push({
+      part: this.#part,
+      event,
+      fromNs,
+      untilNs: nowNs,
+      isOpen: !isResolved,
+      phases,
+      ...(lost && { lost }),
+      ...(successor !== undefined && { successor }),
+    });
   }
+}
+
+/** Waiting for a candidate, or elections without a split vote. */
+function isRoutine(cause: GapCause): boolean {
+  return cause.type === "noCandidate" || (cause.type === "elections" && cause.splitTerms === 0);
 }

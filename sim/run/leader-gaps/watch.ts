@@ -1,21 +1,31 @@
-/** Finds the periods without a leader. It reads the cluster after faults and election events, and at intervals. */
+/**
+ * Finds the periods without a leader, called gaps. A review reads every node's role (see group.ts), which is too
+ * expensive to do at each event. So this file decides when to review:
+ *
+ * - just after a fault starts or ends, and after a node boots, crashes, pauses or resumes;
+ * - at each event of the protocol that may change which node leads;
+ * - at intervals, for protocols whose roles change without an event.
+ *
+ * During a gap it also notes which timer started each election, and which votes were denied.
+ */
 import type { LeaderGap } from "../../metrics/leader-gap.ts";
 import { partOf, withinPart } from "../../record/leaders.ts";
 import { SOMETIMES, type Annotation, type EventKind, type TraceEvent, type TraceSink } from "../../trace/event.ts";
 import type { World } from "../../world/world.ts";
-import { Group } from "./group.ts";
+import { Group, type TimerOrigin } from "./group.ts";
 
-const MOST_GAPS = 20;
-/** Over the whole run, for protocols whose roles change without an event. */
-const SAMPLES = 200;
-const FINER_IN_GAP = 10;
+const MAX_REPORTED_GAPS = 20;
+const PERIODIC_REVIEWS_PER_RUN = 200;
+/** During a gap, periodic reviews are this many times as frequent. */
+const SPEEDUP_IN_GAP = 10;
 /** A review may examine every pair of nodes, so a large cluster gets fewer. */
-const PAIRS = 2_000_000;
-const MOST_REVIEWS = 20_000;
-const MOST_ORIGINS = 20_000;
+const MAX_PAIRS_EXAMINED = 2_000_000;
+const MAX_REVIEWS = 20_000;
+const MAX_ORIGINS = 20_000;
 
-const DISTURBING: ReadonlySet<EventKind> = new Set(["boot", "crash", "pause", "resume", "fault", "faultEnd"]);
+const DISTURBANCES: ReadonlySet<EventKind> = new Set(["boot", "crash", "pause", "resume", "fault", "faultEnd"]);
 const ELECTION_EVENTS = ["election.started", "election.won", "leader.stepped-down", "primary.stepped-down"];
+/** By the name that a protocol passes to `ctx.sometimes`: the counter of denied votes that it adds to. */
 const DENIALS = new Map<string, "staleLogs" | "deniedPreVotes">([
   ["vote.denied-outdated", "staleLogs"],
   ["prevote.denied", "deniedPreVotes"],
@@ -23,111 +33,137 @@ const DENIALS = new Map<string, "staleLogs" | "deniedPreVotes">([
 
 export class LeaderGapWatch implements TraceSink {
   readonly takesAnnotations = "lines";
-  /** By part. Empty before the start, and once the watch has given up. */
-  readonly #groups = new Map<string, Group>();
-  readonly #closed: LeaderGap[] = [];
-  /** During a gap, by event: the timer from which it descends. */
-  readonly #origins = new Map<number, { readonly node: string; readonly timer: string }>();
   #world!: World;
-  /** By name: whether that event of the protocol may change who leads. */
-  readonly #isRelevant = new Map<string, boolean>();
-  /** A fault or a boot takes effect after its event, so it is reviewed at the next instant. */
-  #disturbance: { readonly id: number; readonly time: number } | undefined;
-  /** During a gap: the latest message. A vote is denied to the sender of its request. */
-  #delivery = { id: -1, peer: -1 };
-  #nextNs = 0;
-  #reviewsLeft = 0;
+  /** By part, with "" for the protocol itself. Empty before the start, and once the watch has stopped. */
+  readonly #groups = new Map<string, Group>();
+  /** The groups' gaps, once the watch has stopped. */
+  readonly #gaps: LeaderGap[] = [];
   #isInGap = false;
+
+  #reviewsLeft = 0;
+  #nextPeriodicReviewNs = 0;
+  /** A fault or a boot takes effect after its event, so it is reviewed at the next instant. */
+  #unreviewedDisturbance: { readonly id: number; readonly time: number } | undefined;
+  /** Caches `#mayChangeLeader`. */
+  readonly #mayChangeLeaderByName = new Map<string, boolean>();
+
+  /** During a gap, by event. */
+  readonly #origins = new Map<number, TimerOrigin>();
+  /** During a gap. A vote is denied to the sender of the request that was just delivered. */
+  #lastDelivery = { id: -1, sender: -1 };
 
   start(world: World): void {
     this.#world = world;
-    this.#reviewsLeft = Math.min(MOST_REVIEWS, PAIRS / world.nodes.length ** 2);
-    for (const part of ["", ...Object.keys(world.protocol.parts ?? {})]) this.#groups.set(part, new Group(world, part));
+    this.#reviewsLeft = Math.min(MAX_REVIEWS, MAX_PAIRS_EXAMINED / world.nodes.length ** 2);
+    for (const part of ["", ...Object.keys(world.protocol.parts ?? {})]) {
+      this.#groups.set(part, new Group(world, part));
+    }
   }
 
   event(event: TraceEvent): void {
     if (this.#groups.size === 0) return;
     const { id, kind, time, name } = event;
-    const earlier = this.#disturbance;
-    if (earlier !== undefined && time > earlier.time && kind !== "boot") {
-      this.#disturbance = undefined;
-      this.#review(earlier.id, earlier.time);
+
+    const disturbance = this.#unreviewedDisturbance;
+    if (disturbance !== undefined && time > disturbance.time && kind !== "boot") {
+      this.#unreviewedDisturbance = undefined;
+      this.#review(disturbance.id, disturbance.time);
     }
-    if (this.#isInGap) this.#follow(event);
-    if (DISTURBING.has(kind)) this.#disturbance = { id, time };
-    else if (kind === "emit" && this.#changesRoles(name)) {
-      if (withinPart(name) === "election.started") this.#onElection(event);
+
+    if (this.#isInGap) this.#trackCauses(event);
+
+    if (DISTURBANCES.has(kind)) {
+      this.#unreviewedDisturbance = { id, time };
+    } else if (kind === "emit" && this.#mayChangeLeader(name)) {
+      if (withinPart(name) === "election.started") this.#onElectionStarted(event);
       else this.#review(id, time);
-    } else if (this.#disturbance === undefined) {
-      const hasNewRole = this.#isInGap && kind === "send" && this.#groups.get("")?.hasNewRole(event.node);
-      if (hasNewRole || time >= this.#nextNs) this.#review(id, time);
+    } else if (this.#unreviewedDisturbance === undefined) {
+      const senderHasNewRole = this.#isInGap && kind === "send" && this.#groups.get("")?.hasNewRole(event.node);
+      if (senderHasNewRole || time >= this.#nextPeriodicReviewNs) this.#review(id, time);
     }
   }
 
+  /** Counts denied votes. */
   annotation(annotation: Annotation): void {
     if (!this.#isInGap || annotation.type !== "log" || annotation.level !== SOMETIMES) return;
     const denial = DENIALS.get(withinPart(annotation.text));
-    const group = this.#groups.get(partOf(annotation.text));
-    const { id, peer } = this.#delivery;
-    const candidate = id === annotation.event ? this.#world.nameOf(peer) : undefined;
-    if (denial) group?.open?.phases.deny(denial, candidate, this.#world.now, this.#origins.get(annotation.event) ?? {});
+    if (denial === undefined) return;
+
+    const { id, sender } = this.#lastDelivery;
+    const candidate = id === annotation.event ? this.#world.nameOf(sender) : undefined;
+    const gap = this.#groups.get(partOf(annotation.text))?.openGap;
+    gap?.phases.deny(denial, candidate, this.#world.now, this.#origins.get(annotation.event) ?? {});
   }
 
-  /** The longest, in order of time. */
+  /** Returns the longest gaps, in order of time. */
   finish(): LeaderGap[] {
-    for (const group of this.#groups.values()) group.close(this.#world.now, true);
+    for (const group of this.#groups.values()) group.finish(this.#world.now);
     this.#stop();
-    const longest = this.#closed.sort((a, b) => b.untilNs - b.fromNs - (a.untilNs - a.fromNs)).slice(0, MOST_GAPS);
+
+    const lengthOf = ({ fromNs, untilNs }: LeaderGap): number => untilNs - fromNs;
+    const longest = this.#gaps.sort((a, b) => lengthOf(b) - lengthOf(a)).slice(0, MAX_REPORTED_GAPS);
     return longest.sort((a, b) => a.fromNs - b.fromNs);
   }
 
-  #changesRoles(name: string): boolean {
-    if (!this.#isRelevant.has(name)) {
+  /** True for the usual election events, and for any that the protocol lists in its `timeline`. */
+  #mayChangeLeader(eventName: string): boolean {
+    if (!this.#mayChangeLeaderByName.has(eventName)) {
       const { timeline = {} } = this.#world.protocol;
-      const isListed = ELECTION_EVENTS.includes(withinPart(name)) || name === "primary.promoted";
-      this.#isRelevant.set(name, isListed || Object.hasOwn(timeline, name));
+      const isUsual = ELECTION_EVENTS.includes(withinPart(eventName)) || eventName === "primary.promoted";
+      this.#mayChangeLeaderByName.set(eventName, isUsual || Object.hasOwn(timeline, eventName));
     }
-    return this.#isRelevant.get(name)!;
+    return this.#mayChangeLeaderByName.get(eventName)!;
   }
 
-  #follow({ id, kind, cause, node, name, peer }: TraceEvent): void {
-    if (kind === "deliver") this.#delivery = { id, peer };
-    if (this.#origins.size > MOST_ORIGINS) this.#origins.clear();
+  #trackCauses({ id, kind, cause, node, name, peer }: TraceEvent): void {
+    if (kind === "deliver") this.#lastDelivery = { id, sender: peer };
+    if (this.#origins.size > MAX_ORIGINS) this.#origins.clear();
+
+    // A timer is its own origin, and any other event inherits that of its cause.
     const origin =
       kind === "timer" ? { node: this.#world.nameOf(node), timer: withinPart(name) } : this.#origins.get(cause);
     if (origin !== undefined) this.#origins.set(id, origin);
   }
 
-  #onElection({ id, name, node, time, data }: TraceEvent): void {
+  #onElectionStarted({ id, name, node, time, data }: TraceEvent): void {
     const group = this.#groups.get(partOf(name));
     if (group === undefined || node >= this.#world.nodes.length) return;
+
     const candidate = this.#world.nameOf(node);
     const origin = this.#origins.get(id);
+    const timer = origin?.node === candidate ? origin.timer : undefined;
     group.reportsElections = true;
     this.#review(id, time, () => {
-      const timer = origin?.node === candidate ? origin.timer : undefined;
-      if (group.open && group.hasQuorum(candidate))
-        group.open.phases.stand(candidate, time, timer, { term: Object(data).term });
+      if (group.openGap === undefined || !group.hasQuorum(candidate)) return;
+      group.openGap.phases.stand(candidate, time, timer, { term: Object(data).term });
     });
   }
 
-  #review(event: number, nowNs: number, andThen?: () => void): void {
-    if ((this.#reviewsLeft -= 1) < 0) return this.#stop();
+  /** `afterwards` may call the protocol's hooks too, so it runs under the same `try`. */
+  #review(event: number, nowNs: number, afterwards?: () => void): void {
+    this.#reviewsLeft -= 1;
+    if (this.#reviewsLeft < 0) return this.#stop();
+
     try {
       for (const group of this.#groups.values()) group.review(event, nowNs, this.#origins.get(event));
-      andThen?.();
+      afterwards?.();
     } catch {
       // The run reports an `inspect` or a `quorums` that throws.
       return this.#stop();
     }
-    this.#isInGap = [...this.#groups.values()].some(({ open }) => open !== undefined);
+
+    this.#isInGap = [...this.#groups.values()].some(({ openGap }) => openGap !== undefined);
     if (!this.#isInGap) this.#origins.clear();
-    this.#nextNs = nowNs + this.#world.config.duration / SAMPLES / (this.#isInGap ? FINER_IN_GAP : 1);
+
+    const intervalNs = this.#world.config.duration / PERIODIC_REVIEWS_PER_RUN;
+    this.#nextPeriodicReviewNs = nowNs + (this.#isInGap ? intervalNs / SPEEDUP_IN_GAP : intervalNs);
   }
 
-  /** A gap that is open has no known end, and is left out. */
+  /** Stops watching. A gap that is still open has no known end, and is left out. */
   #stop(): void {
-    for (const { gaps } of this.#groups.values()) for (const gap of gaps) this.#closed.push(gap);
+    for (const group of this.#groups.values()) {
+      for (const gap of group.gaps) this.#gaps.push(gap);
+    }
     this.#groups.clear();
   }
 }

@@ -1,4 +1,10 @@
-/** Reads `sb_copies` after each handler, for the record of where every write is. */
+/**
+ * Fills the record of copies (sim/record/copies), which knows which nodes store each write, and since when. The
+ * protocol's optional hook `sb_copies` lists what one node stores, and this observer calls it after each handler.
+ * Other observers use the record's findings for lost, discarded and undone writes, and for catch-up times.
+ *
+ * A hook that throws is not called again. The run then has no findings, and gets a note.
+ */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { isReadOnly } from "../../metrics/operations.ts";
 import { withoutMachine } from "../../platform/guard.ts";
@@ -15,32 +21,48 @@ import type { Run } from "../run.ts";
 import type { Observer } from "./observer.ts";
 import { observeMetrics } from "./metrics.ts";
 
+/** The metrics that always use the record. */
 const METRICS = ["writes.lost", "writes.discarded", "writes.undone", "catchUp.time"];
 
-/** A lean run records nothing, unless it checks one of the metrics. */
 export function observeCopies(run: Run): CopyObserver | undefined {
   const { scenario, options } = run;
   if (typeof scenario.protocol.sb_copies !== "function" || options.host !== undefined) return undefined;
-  const losesWork = Object.values(scenario.protocol.work ?? {}).some(({ derivedBy }) => derivedBy?.lostWrite);
-  const needsCopies = (metric: string): boolean =>
-    METRICS.includes(metric) ||
-    (scenario.model === "counter" && metric.startsWith("staleness.time.")) ||
-    (losesWork && metric.startsWith("work."));
-  const isAsked =
-    expectationsOf(scenario).some((one) => one.type === "metric" && needsCopies(one.metric)) ||
-    options.measure?.some(needsCopies) ||
-    METRICS.some((metric) => checksMetric(scenario, metric)) ||
-    // Without `expect`, the verdict depends on the work.
-    (losesWork && scenario.promised !== undefined);
+  if (isNeededByMetric(run)) return new CopyObserver(run);
+
+  // A lean run, as in a hunt, records nothing unless it checks one of the metrics.
+  if (run.skipsRoutine) return undefined;
   const isShown = hasReport(options) || options.history !== false || options.findsHarm || scenario.protocol.timestampOf;
-  return isAsked || (isShown && !run.skipsRoutine) ? new CopyObserver(run) : undefined;
+  return isShown ? new CopyObserver(run) : undefined;
 }
 
-export const isWrite = ({ name, data }: TraceEvent): boolean =>
-  name === "txn" && Array.isArray(data) ? data.some((step) => Object(step)[0] !== "r") : !isReadOnly(name);
+/** Whether the run checks or measures a metric that depends on the record. */
+function isNeededByMetric({ scenario, options }: Run): boolean {
+  // Work is what a protocol accepts and completes, such as messages. A lost write can lose some.
+  const mayLoseWork = Object.values(scenario.protocol.work ?? {}).some(({ derivedBy }) => derivedBy?.lostWrite);
+  function needsRecord(metric: string): boolean {
+    if (metric.startsWith("staleness.time.")) return scenario.model === "counter";
+    if (metric.startsWith("work.")) return mayLoseWork;
+    return METRICS.includes(metric);
+  }
+
+  const expectations = expectationsOf(scenario);
+  if (expectations.some((expectation) => expectation.type === "metric" && needsRecord(expectation.metric))) return true;
+  if (options.measure?.some(needsRecord)) return true;
+  if (METRICS.some((metric) => checksMetric(scenario, metric))) return true;
+
+  // Without `expect`, the protocol's guarantees are checked, and the verdict depends on the work.
+  return mayLoseWork && scenario.promised !== undefined;
+}
+
+/** Whether an `invoke` event is of a write. A transaction is one if any of its steps is not a read. */
+export function isWrite({ name, data }: TraceEvent): boolean {
+  if (name === "txn" && Array.isArray(data)) return data.some((step) => Object(step)[0] !== "r");
+  return !isReadOnly(name);
+}
 
 export class CopyObserver implements Observer {
   readonly record: CopyRecord;
+  /** Which nodes are meant to store which keys. */
   readonly ownership: Ownership;
   readonly sinks: readonly TraceSink[];
   readonly worldOptions: WorldOptions;
@@ -48,8 +70,8 @@ export class CopyObserver implements Observer {
   findings: CopyFindings | undefined;
   readonly #run: Run;
   /** Why the hook cannot be used. */
-  #error: string | undefined;
-  #hasReadDisks = false;
+  #hookError: string | undefined;
+  #hasReadDownNodes = false;
 
   constructor(run: Run) {
     this.#run = run;
@@ -62,8 +84,10 @@ export class CopyObserver implements Observer {
       isReplicaOf: (node, key) => this.ownership.holds(node, key),
     });
     this.sinks = [this.record];
+
     this.worldOptions = {
-      // Files change with the effects. But an armed crash may come between two effects, and leave nothing to read.
+      // A handler's effects change files, so the node is read after them. But if a crash is armed (an "ambush"), it may
+      // come between two effects, and leave nothing to read.
       onHandler: (node, event, hasEffectsLeft) => {
         const simulated = node as SimulatedNode;
         if (!hasEffectsLeft || !simulated.ambushes.isEmpty) this.#read(simulated, event);
@@ -71,31 +95,67 @@ export class CopyObserver implements Observer {
     };
   }
 
-  /** A variant may keep its data where its base's hook does not look, so such a hook never raises a released count. */
+  /**
+   * Whether the protocol is a variant that uses its base's hook. It may keep its data where that hook does not look, so
+   * such a hook never raises a count above what the metric's other source gives.
+   */
   get isInherited(): boolean {
     return inheritsCopies(this.#run.scenario.protocol);
   }
 
-  #read({ acting, index, storage }: SimulatedNode, event: number): void {
-    if (acting === undefined || this.#error !== undefined || index >= this.record.downtimes.length) return;
+  /** Reads the nodes that are down at the end. That takes one call, so it always returns false, for "no more steps". */
+  followUp(): boolean {
+    // A world that follows an explicit schedule cannot be copied.
+    const canCopyWorld = this.#run.world.stepper === undefined;
+    if (canCopyWorld && !this.#hasReadDownNodes && this.#hookError === undefined) {
+      this.#hasReadDownNodes = true;
+      this.#readDownNodes();
+    }
+    return false;
+  }
+
+  end(): void {
+    const { world, isInterrupted } = this.#run;
+    const hasByzantineNode = world.nodes.some(({ isByzantine }) => isByzantine);
+    if (this.#hookError !== undefined || isInterrupted || hasByzantineNode) return;
+
     try {
-      this.record.read(index, event, acting.protocol.sb_copies!(acting.state, storage.buffer.files));
+      const findings = withoutMachine(() => this.record.end());
+      if (findings !== undefined) this.#publish(findings);
+      else if (this.record.writes.acknowledged.length > 0) this.#hookError = "it never showed an acknowledged write";
     } catch (error) {
-      this.#fail(error);
+      this.#disableHook(error);
     }
   }
 
-  #fail(error: unknown): void {
-    this.#error = String(Object(error).message ?? error);
+  /** The error of a custom hook gets a note, and that of a bundled one does not. */
+  remarks(): Remark[] {
+    const error = this.#hookError;
+    if (error === undefined || hasBundledCopies(this.#run.scenario.protocol)) return [];
+    return [remark("copies.unread", "", { error })];
   }
 
-  /** A node that is still down stores what it would boot with. One that cannot boot is taken to have lost nothing. */
-  followUp(): boolean {
+  #publish(findings: CopyFindings): void {
+    if (this.isInherited) {
+      if (!findings.hasOtherOrder) this.findings = findings;
+      return;
+    }
+
+    this.findings = findings;
+    if (this.#run.scenario.model === "counter" && findings.missed !== undefined) {
+      this.#run.observer(observeMetrics).fold.clients.dateStaleReads(findings.missed);
+    }
+  }
+
+  /**
+   * A node that is down stores what it would boot with, so it is booted in a copy of the world. One that cannot boot is
+   * taken to have lost nothing.
+   */
+  #readDownNodes(): void {
     const { world } = this.#run;
-    if (this.#hasReadDisks || world.stepper !== undefined || this.#error !== undefined) return false;
-    this.#hasReadDisks = true;
     const down = world.nodes.filter(({ index, isUp, isThere }) => !isUp && isThere && this.record.isReplica(index));
-    if (down.length === 0) return false;
+    if (down.length === 0) return;
+
     try {
       withoutMachine(() => {
         const copy = world.copy({ watches: false, strict: world.isStrict });
@@ -105,30 +165,22 @@ export class CopyObserver implements Observer {
         }
       });
     } catch (error) {
-      this.#fail(error);
+      this.#disableHook(error);
     }
-    return false;
   }
 
-  end(): void {
-    const { world, isInterrupted } = this.#run;
-    if (this.#error !== undefined || isInterrupted || world.nodes.some(({ isByzantine }) => isByzantine)) return;
+  #read({ acting, index, storage }: SimulatedNode, event: number): void {
+    const nodeCount = this.record.downtimes.length;
+    if (acting === undefined || this.#hookError !== undefined || index >= nodeCount) return;
+
     try {
-      const findings = withoutMachine(() => this.record.end());
-      if (findings === undefined && this.record.writes.acknowledged.length > 0)
-        this.#error = "it never showed an acknowledged write";
-      if (!findings?.hasOtherOrder || !this.isInherited) this.findings = findings;
-      if (this.#run.scenario.model === "counter" && findings?.missed !== undefined && !this.isInherited)
-        this.#run.observer(observeMetrics).fold.clients.dateStaleReads(findings.missed);
+      this.record.read(index, event, acting.protocol.sb_copies!(acting.state, storage.buffer.files));
     } catch (error) {
-      this.#fail(error);
+      this.#disableHook(error);
     }
   }
 
-  remarks(): Remark[] {
-    const error = this.#error;
-    return error === undefined || hasBundledCopies(this.#run.scenario.protocol)
-      ? []
-      : [remark("copies.unread", "", { error })];
+  #disableHook(error: unknown): void {
+    this.#hookError = String(Object(error).message ?? error);
   }
 }

@@ -1,7 +1,14 @@
-/** Checks what the scenario expects, or its protocol guarantees, against the facts of the other observers. */
-import { remark } from "../../explain/remarks/remark.ts";
+/**
+ * Checks what the scenario expects, or its protocol guarantees, once the run has ended. This observer measures almost
+ * nothing itself. It gathers the other observers' results into one `Facts` object, and passes that to the judge of the
+ * system under test (the "subject": a protocol, or services).
+ *
+ * Many facts are functions, so that a check, such as that of linearizability, runs only if an expectation asks for it.
+ */
+import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { MetricValues } from "../../metrics/index.ts";
 import { judge, type Facts } from "../../scenario/outcome/expectations.ts";
+import type { ExpectationResult } from "../../scenario/outcome/result.ts";
 import { SometimesWatch } from "../../scenario/outcome/sometimes.ts";
 import { alertEvidence } from "../alert-evidence.ts";
 import { resultFigures } from "../figures.ts";
@@ -23,53 +30,76 @@ import { observeWork } from "./work.ts";
 
 export function observeExpectations(run: Run): Observer & { facts(): Facts } {
   const { scenario, options } = run;
-  const sometimes = scenario.sometimes && new SometimesWatch();
+  // `sometimes` lists what should happen in at least some runs.
+  const sometimesWatch = scenario.sometimes && new SometimesWatch();
+  /** Set by `checks`, which runs before the hooks that read it. */
   let facts: Facts;
+
   return {
-    sinks: sometimes === undefined ? [] : [sometimes],
-    checks(figures) {
-      facts = factsOf(run, figures);
-      return judgementOf(run, facts);
-    },
+    sinks: sometimesWatch === undefined ? [] : [sometimesWatch],
     facts: () => facts,
-    report: () => ({
-      ...(sometimes && { sometimes: sometimes.results(scenario.sometimes ?? [], facts) }),
-      ...resultFigures(scenario, facts, run.observer(observeMetrics).fold, options.measure),
-    }),
-    remarks: ({ expectations }) =>
-      expectations.flatMap(({ name, warning, isOfBlockedKeys }) =>
-        warning ? remark(isOfBlockedKeys ? "progress.blockedKeys" : "expectation.warning", name, warning) : [],
-      ),
+
+    checks(metrics) {
+      facts = gatherFacts(run, metrics);
+      return judgeRun(run, facts);
+    },
+
+    report() {
+      const sometimes = sometimesWatch?.results(scenario.sometimes ?? [], facts);
+      const figures = resultFigures(scenario, facts, run.observer(observeMetrics).fold, options.measure);
+      return { ...(sometimes && { sometimes }), ...figures };
+    },
+
+    remarks: ({ expectations }) => warningsOf(expectations),
   };
 }
 
-function factsOf(run: Run, metrics: MetricValues): Facts {
+function gatherFacts(run: Run, metrics: MetricValues): Facts {
+  // `fold` has accumulated the metrics from the run's events.
   const { fold, bounds } = run.observer(observeMetrics);
   const { undone, balances } = run.observer(observeWork).done();
   const replicas = run.observer(observeReplicas);
-  const alerts = run.observer(observeMonitoring)?.alerts();
+  const monitoring = run.observer(observeMonitoring);
+  const alerts = monitoring?.alerts();
   const end = { ...run.runEnd, undone, work: balances.map(({ name }) => name) };
+
   return {
     ...run.observer(observeInvariants).facts(),
+    // The caller then judges over many runs what the scenario's own invariants examined.
     ...(run.options.poolsEvidence === true && { ownInvariants: [] }),
+
+    // The verdicts. `afterBackoff` starts a deadline only when TCP has retransmitted over a repaired link.
     check: (level) => run.observer(observeHistory).levels.of(level),
-    convergence: (withinNs) =>
-      run.observer(observeSubject).judge.convergence?.() ?? afterBackoff(run, withinNs, (ns) => replicas.verdict(ns)),
+    convergence(withinNs) {
+      const ofSubject = run.observer(observeSubject).judge.convergence?.();
+      return ofSubject ?? afterBackoff(run, withinNs, (ns) => replicas.verdict(ns));
+    },
     lateConvergence: () => replicas.lateVerdict(),
     progress: (withinNs) => afterBackoff(run, withinNs, (ns) => run.observer(observeProgress).verdict(ns)),
+
+    // The metrics, and their values if the warm-up had counted.
     metrics,
-    withWarmup: (metric) => fold.withWarmup(metric) ?? run.observer(observeMonitoring)?.withWarmup()?.[metric],
+    withWarmup: (metric) => fold.withWarmup(metric) ?? monitoring?.withWarmup()?.[metric],
     lowerBounds: bounds,
-    evidenceOf: (claim) =>
-      alertEvidence(claim.metric, alerts) ?? fold.evidence(claim, end, replicas.lag.evidence(claim, end)),
+
+    // For the report on a metric's expectation: what the value is based on, and when it was reached.
+    evidenceOf(claim) {
+      const ofAlert = alertEvidence(claim.metric, alerts);
+      return ofAlert ?? fold.evidence(claim, end, replicas.lag.evidence(claim, end));
+    },
     momentOf: (metric) => alertMoment(metric, alerts) ?? fold.momentOf(metric),
   };
 }
 
-function judgementOf(run: Run, facts: Facts): Judgement {
+function judgeRun(run: Run, facts: Facts): Judgement {
   const { scenario } = run;
-  if (run.givenUp !== undefined) return { expectations: judgeGivenUp(expectationsOf(scenario), facts), notAsked: [] };
-  return run.observer(observeSubject).judge.judge({
+  const wasAborted = run.givenUp !== undefined;
+  if (wasAborted) return { expectations: judgeGivenUp(expectationsOf(scenario), facts), notAsked: [] };
+
+  const subjectJudge = run.observer(observeSubject).judge;
+  return subjectJudge.judge({
+    // The results of the scenario's `expect`. The subject's judge adds its default checks.
+    // oxlint-disable-next-line id-denylist
     own: judge(scenario.expect, facts),
     facts,
     tallies: run.observer(observeMetrics).fold.tallies,
@@ -79,4 +109,12 @@ function judgementOf(run: Run, facts: Facts): Judgement {
     ending: run.ending,
     end: run.runEnd,
   });
+}
+
+function warningsOf(expectations: readonly ExpectationResult[]): Remark[] {
+  const remarks: Remark[] = [];
+  for (const { name, warning, isOfBlockedKeys } of expectations) {
+    if (warning) remarks.push(remark(isOfBlockedKeys ? "progress.blockedKeys" : "expectation.warning", name, warning));
+  }
+  return remarks;
 }

@@ -2,7 +2,7 @@
 import { harmRemark } from "../../explain/remarks/remark.ts";
 import { hasEffect } from "../../faults/kinds.ts";
 import type { Run } from "../run.ts";
-import { lostWrites, uncheckedHarm, type Aftermath } from "../warnings/unchecked.ts";
+import { lostWrites, uncheckedHarm, type EndState } from "../warnings/unchecked.ts";
 import { observeExpectations } from "./expectations.ts";
 import { observeHistory } from "./history.ts";
 import { observeMetrics } from "./metrics.ts";
@@ -19,7 +19,7 @@ export function observeHarm(run: Run): Observer | undefined {
       // A lean run counts its lost writes if a check needs the history anyway.
       if (!run.seesHarm) return lostWrites({ facts, expectations }).map(harmRemark);
       const { world } = run;
-      const aftermath: Aftermath = {
+      const endState: EndState = {
         scenario: run.scenario,
         expectations,
         faults,
@@ -35,7 +35,7 @@ export function observeHarm(run: Run): Observer | undefined {
           .filter(({ fault, untilNs }) => untilNs === null && hasEffect(fault, "partition"))
           .every(({ fault, nodes }) => fault === "block" && nodes.every((id) => !world.isUp(world.endpoint(id)))),
       };
-      return uncheckedHarm(aftermath, run.observer(observeSubject).judge).map(harmRemark);
+      return uncheckedHarm(endState, run.observer(observeSubject).judge).map(harmRemark);
     },
   };
 }

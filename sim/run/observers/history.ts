@@ -1,4 +1,11 @@
-/** What the clients saw: its consistency, and the acknowledged writes that were lost. */
+/**
+ * Records the history, which is every operation that the clients invoked, with its result. Two things are computed
+ * from it:
+ *
+ * - a verdict for each consistency level, such as `linearizable`, when it is first asked for;
+ * - the metric `writes.lost`, by comparing the acknowledged writes with the nodes' final state and the final reads. The
+ *   record of copies (see copies.ts) can show more lost writes.
+ */
 import { isEventual } from "../../check/eventual.ts";
 import type { HistoryEvent, Operation } from "../../check/history.ts";
 import { isRegister, snapshotOf, type Wipe } from "../../check/lost.ts";
@@ -27,59 +34,61 @@ import { observeMetrics } from "./metrics.ts";
 import type { Observer } from "./observer.ts";
 import { observeProgress } from "./progress.ts";
 
-const needsHistory = (metric: string, { model }: Scenario): boolean =>
-  metric === "writes.lost" || (metric === "writes.discarded" && model === "mv-register");
-
 export const observeHistory = (run: Run): HistoryObserver => new HistoryObserver(run);
 
 class HistoryObserver implements Observer {
   readonly sinks: readonly TraceSink[];
   readonly levels: LevelVerdicts;
-  /** Undefined if nothing needs it. */
+  /** Undefined if nothing needs the history. */
   readonly log: HistoryLog | undefined;
-  /** `writes.lost`, once the run has ended. */
+  /** `writes.lost`, once the run has ended. Null if it is unknown. */
   lost: number | null = null;
   /** The events that invoked those writes, if they can be identified. */
   lostWrites: readonly number[] = [];
-  readonly #expectsLostWrites: boolean;
+
   readonly #run: Run;
+  readonly #expectsLostWrites: boolean;
+  /** Repeats the run with final reads after its end, for a scenario that has too few. */
   readonly #finalReads: LateFinalReads;
-  readonly #wipes: WipeWatch | undefined;
+  /** Notes what the nodes held when a fault wiped a disk. */
+  readonly #wipeWatch: WipeWatch | undefined;
   /** Cached while the run is judged. */
   #operations: readonly Operation[] | undefined;
+  /** Only the last write to each register could be looked for. */
   #checksLastWrites = false;
-  /** The lost writes that only an inherited `sb_copies` shows. */
-  #uncounted = 0;
+  /** The lost writes that only an inherited `sb_copies` shows. They get a note, and are not in `lost`. */
+  #uncountedLosses = 0;
 
   constructor(run: Run) {
-    this.#run = run;
     const { scenario, options } = run;
     const config = scenario.world;
-    const asked = expectationsOf(scenario);
-    const levels = [
-      ...asked.flatMap((one) => (one.type === "consistency" ? one.level : [])),
-      ...(options.levels ?? []),
-    ];
-    const finalReads = (this.#finalReads = new LateFinalReads(run, () => this.log?.operations() ?? []));
-    this.levels = new LevelVerdicts(levels, (level) =>
-      isEventual(level) ? finalReads.verdict((operations) => this.#check(level, operations)) : this.#check(level),
-    );
+    const expectations = expectationsOf(scenario);
+    const expectedLevels = expectations.flatMap((expected) => (expected.type === "consistency" ? expected.level : []));
+    const expectedMetrics = expectations.flatMap((expected) => (expected.type === "metric" ? expected.metric : []));
+    const levels = [...expectedLevels, ...(options.levels ?? [])];
+
+    this.#run = run;
+    this.#expectsLostWrites = expectedMetrics.includes("writes.lost");
+    this.#finalReads = new LateFinalReads(run, () => this.log?.operations() ?? []);
+    this.levels = new LevelVerdicts(levels, (level) => this.#verdictOn(level));
+
+    const isReturned = options.history !== false;
     const countsLostWrites =
-      options.findsHarm === true || asked.some((one) => one.type === "metric" && needsHistory(one.metric, scenario));
-    this.#expectsLostWrites = asked.some((one) => one.type === "metric" && one.metric === "writes.lost");
-    const isKept = options.history !== false || levels.length > 0 || countsLostWrites;
-    // A counter's sum shows a loss only if repeated requests do not explain it.
-    const needsRoutes = levels.length > 0 || (countsLostWrites && scenario.model === "counter");
-    const routes = options.history !== false || needsRoutes ? routesFor(scenario.model, config.nodes) : undefined;
-    this.log = isKept ? new HistoryLog(config.nodes.length, outsiders(config), routes) : undefined;
-    const held = (): unknown[] | undefined => heldBy(run.world)?.map(snapshotOf);
-    const losesDisks = config.faults.some(({ params }) => Object(params).lose === "disk");
-    this.#wipes = isKept && losesDisks ? new WipeWatch(config.nodes.length, held) : undefined;
-    this.sinks = [this.log, this.#wipes].filter((sink) => sink !== undefined);
+      options.findsHarm === true || expectedMetrics.some((metric) => needsLostWrites(metric, scenario));
+    if (isReturned || levels.length > 0 || countsLostWrites) {
+      // Routes say which nodes got each request. A counter's sum shows a loss only if repeated requests do not explain it.
+      const needsRoutes = isReturned || levels.length > 0 || scenario.model === "counter";
+      const routes = needsRoutes ? routesFor(scenario.model, config.nodes) : undefined;
+      this.log = new HistoryLog(config.nodes.length, outsiders(config), routes);
+
+      const losesDisks = config.faults.some(({ params }) => Object(params).lose === "disk");
+      if (losesDisks) this.#wipeWatch = new WipeWatch(config.nodes.length, () => heldBy(run.world)?.map(snapshotOf));
+    }
+    this.sinks = [this.log, this.#wipeWatch].filter((sink) => sink !== undefined);
   }
 
   get wipes(): readonly Wipe[] {
-    return this.#wipes?.wipes ?? [];
+    return this.#wipeWatch?.wipes ?? [];
   }
 
   baseline(repeat: typeof rerun): void {
@@ -88,11 +97,13 @@ class HistoryObserver implements Observer {
 
   end(): void {
     const { scenario, world } = this.#run;
-    const lost = (this.lost = this.#writesLost());
+    this.lost = this.#countLostWrites();
+
     const copies = this.#run.observer(observeCopies);
-    const isRecorded = copies?.findings !== undefined && !copies.isInherited;
-    this.#checksLastWrites = lost !== null && isRegister(scenario.model) && !isRecorded && logsOf(world) === undefined;
-    this.#run.observer(observeMetrics).fold.set("writes.lost", lost);
+    const hasReliableCopies = copies?.findings !== undefined && !copies.isInherited;
+    const isCountOfRegisters = this.lost !== null && isRegister(scenario.model);
+    this.#checksLastWrites = isCountOfRegisters && !hasReliableCopies && logsOf(world) === undefined;
+    this.#run.observer(observeMetrics).fold.set("writes.lost", this.lost);
   }
 
   report(): Partial<RunResult> {
@@ -100,7 +111,7 @@ class HistoryObserver implements Observer {
   }
 
   remarks(): Remark[] {
-    return this.#uncounted > 0 ? [remark("copies.inherited", "", { count: this.#uncounted })] : [];
+    return this.#uncountedLosses > 0 ? [remark("copies.inherited", "", { count: this.#uncountedLosses })] : [];
   }
 
   /** The events that invoked the operations of a violated level's counterexample. */
@@ -110,11 +121,12 @@ class HistoryObserver implements Observer {
 
   close(): Partial<RunOutcome> {
     const { options, isOver } = this.#run;
-    const levels = (options.levels ?? []).map((level) => [level, isOver ? this.levels.of(level).verdict : "unknown"]);
+    const verdicts = (options.levels ?? []).map((level) => [level, isOver ? this.levels.of(level).verdict : "unknown"]);
     this.#operations = undefined;
+
     const log = options.history === false ? undefined : this.log;
     return {
-      levels: Object.fromEntries(levels),
+      levels: Object.fromEntries(verdicts),
       events: log ?? [],
       get history() {
         return log?.events ?? [];
@@ -123,60 +135,92 @@ class HistoryObserver implements Observer {
   }
 
   /** Operations take less memory than events, but the checkers of transactions need events. */
-  get #seen(): readonly HistoryEvent[] | readonly Operation[] {
+  get #historyForChecker(): readonly HistoryEvent[] | readonly Operation[] {
     const { model } = this.#run.scenario;
-    const isOfEvents = model === undefined || (typeof model === "string" && Object.hasOwn(transactionModels, model));
-    if (isOfEvents) return this.log?.events ?? [];
-    return (this.#operations ??= this.log?.operations() ?? []);
+    const needsEvents = model === undefined || (typeof model === "string" && Object.hasOwn(transactionModels, model));
+    if (needsEvents) return this.log?.events ?? [];
+
+    this.#operations ??= this.log?.operations() ?? [];
+    return this.#operations;
   }
 
-  /** Unknown without the history, or if the run was interrupted. */
-  #writesLost(): number | null {
-    const { scenario, world, faults, isInterrupted } = this.#run;
-    if (this.log === undefined || isInterrupted) return null;
-    const found = new Set<Operation>();
-    const ending = { wipes: this.#wipes?.wipes, settledNs: faults.lastChangeNs, found };
-    let lost = countLostWrites(world, scenario, this.#seen, ending);
-    const longer = lost === null && this.#expectsLostWrites ? this.#finalReads.added() : undefined;
-    if (longer !== undefined) {
-      found.clear();
-      // The nodes are as the run left them, and the history goes on.
-      const byReads = { held: undefined, logs: undefined, unapplied: undefined, settledNs: longer.atNs };
-      lost = countLostWrites(world, scenario, longer.operations, { ...ending, ...byReads });
-    }
-    if (!lost) return this.#withCopies(lost, []);
-    const consumed = scenario.model === "kafka" ? this.#consumedBeforeExpiry([...found]) : [];
-    for (const send of consumed) found.delete(send);
-    return this.#withCopies(lost - consumed.length, [...found]);
-  }
-
-  /** A final reader misses the records that retention has deleted. Those that a consumer had read are not lost. */
-  #consumedBeforeExpiry(missing: readonly Operation[]): Operation[] {
-    const { findings, record } = this.#run.observer(observeCopies) ?? {};
-    if (findings === undefined) return [];
-    const writes = new Map(record!.writes.acknowledged.map((write) => [write.id, write]));
-    const isExpired = ({ invokeEvent: id }: Operation): boolean =>
-      writes.has(id) && findings.lossOf(writes.get(id)!)?.how === "expired";
-    return polledSends(this.#operations ?? this.log!.operations(), missing.filter(isExpired));
-  }
-
-  #withCopies(lost: number | null, found: readonly Operation[]): number | null {
-    const copies = this.#run.observer(observeCopies);
-    const all = withGoneWrites(lost, found, [...(copies?.findings?.lost.keys() ?? [])]);
-    const counted = all.count !== lost && copies!.isInherited ? withGoneWrites(lost, found, []) : all;
-    this.#uncounted = (all.count ?? 0) - (counted.count ?? 0);
-    this.lostWrites = counted.ids;
-    return counted.count;
+  /** An eventual level needs final reads. */
+  #verdictOn(level: string): Verdict {
+    if (isEventual(level)) return this.#finalReads.verdict((operations) => this.#check(level, operations));
+    return this.#check(level);
   }
 
   #check(consistency: string, history?: readonly Operation[]): Verdict {
     const run = this.#run;
     const { budget } = run.options;
-    return checkHistory(run.world, run.scenario, history ?? this.#seen, {
+    return checkHistory(run.world, run.scenario, history ?? this.#historyForChecker, {
       consistency,
       failed: run.observer(observeMetrics).fold.failed,
       hasIdleClients: run.observer(observeProgress).hasIdleClients(),
       ...(budget !== undefined && { budget }),
     });
   }
+
+  /** Also sets `lostWrites`. Unknown without the history, or if the run was interrupted. */
+  #countLostWrites(): number | null {
+    const { scenario, isInterrupted } = this.#run;
+    if (this.log === undefined || isInterrupted) return null;
+
+    const { count, found } = this.#lostByHistory();
+    if (!count) return this.#addLossesOfCopies(count, []);
+
+    const consumed = scenario.model === "kafka" ? this.#consumedBeforeExpiry([...found]) : [];
+    for (const send of consumed) found.delete(send);
+    return this.#addLossesOfCopies(count - consumed.length, [...found]);
+  }
+
+  /** `found` has the writes behind the count, as far as they can be identified. */
+  #lostByHistory(): { count: number | null; found: Set<Operation> } {
+    const { scenario, world, faults } = this.#run;
+    const found = new Set<Operation>();
+    const ending = { wipes: this.#wipeWatch?.wipes, settledNs: faults.lastChangeNs, found };
+    const count = countLostWrites(world, scenario, this.#historyForChecker, ending);
+    if (count !== null || !this.#expectsLostWrites) return { count, found };
+
+    // The scenario expects a count, so final reads are added.
+    const longer = this.#finalReads.added();
+    if (longer === undefined) return { count, found };
+
+    // Only the reads count then, because the nodes are as the run left them, while the history goes on.
+    found.clear();
+    const byReadsOnly = { ...ending, held: undefined, logs: undefined, unapplied: undefined, settledNs: longer.atNs };
+    return { count: countLostWrites(world, scenario, longer.operations, byReadsOnly), found };
+  }
+
+  /** A final reader misses the records that retention has deleted. Those that a consumer had read are not lost. */
+  #consumedBeforeExpiry(missing: readonly Operation[]): Operation[] {
+    const copies = this.#run.observer(observeCopies);
+    if (copies?.findings === undefined) return [];
+
+    const { findings, record } = copies;
+    const writeById = new Map(record.writes.acknowledged.map((write) => [write.id, write]));
+    const expired = missing.filter(({ invokeEvent }) => {
+      const write = writeById.get(invokeEvent);
+      return write !== undefined && findings.lossOf(write)?.how === "expired";
+    });
+    return polledSends(this.#operations ?? this.log!.operations(), expired);
+  }
+
+  /** Adds the lost writes that only the record of copies shows, unless its hook is inherited. Returns the new count. */
+  #addLossesOfCopies(count: number | null, found: readonly Operation[]): number | null {
+    const copies = this.#run.observer(observeCopies);
+    const goneFromCopies = [...(copies?.findings?.lost.keys() ?? [])];
+    const combined = withGoneWrites(count, found, goneFromCopies);
+
+    const isRaisedByInheritedHook = combined.count !== count && copies!.isInherited;
+    const counted = isRaisedByInheritedHook ? withGoneWrites(count, found, []) : combined;
+    this.#uncountedLosses = (combined.count ?? 0) - (counted.count ?? 0);
+    this.lostWrites = counted.ids;
+    return counted.count;
+  }
+}
+
+/** For a multi-value register, `writes.discarded` is derived from the lost writes. */
+function needsLostWrites(metric: string, { model }: Scenario): boolean {
+  return metric === "writes.lost" || (metric === "writes.discarded" && model === "mv-register");
 }

@@ -1,25 +1,27 @@
-/** What each fault did to the clients and the replicas. */
+/**
+ * Reports what each fault did to the clients and the replicas, and sets the metric `catchUp.time`. Faults that overlap
+ * or repeat are reported as one group, because their effects cannot be told apart.
+ *
+ * During the run, this observer tells a `LagTracker` when faults begin and end, and when to read the replicas. The
+ * clients' side is computed afterwards from the log of operations, in ../client-impact.ts.
+ */
 import type { FaultData } from "../../explain/fault.ts";
 import type { Remark } from "../../explain/remarks/remark.ts";
-import { effectOn } from "../../metrics/impact/compare.ts";
 import { cutOffBy, groupFaults, type FaultGroup } from "../../metrics/impact/groups.ts";
-import { countOperations, countSlow, rowsByPhase } from "../../metrics/impact/phases.ts";
 import { CATCH_UP, type FaultImpact, type ReplicaCatchUp } from "../../metrics/impact/record.ts";
-import { sidesOf } from "../../metrics/impact/sides.ts";
-import type { FaultSpan } from "../../record/faults.ts";
-import { type OutageFloors, lengthOf, type Outage } from "../../metrics/outages/outage.ts";
 import { withoutMachine } from "../../platform/guard.ts";
+import type { FaultSpan } from "../../record/faults.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { LEAVES, type TraceEvent, type TraceSink } from "../../trace/event.ts";
-import { outsiders } from "../../world/endpoints.ts";
 import { stays } from "../../world/faults/index.ts";
 import { readerFor } from "../catch-up/choose.ts";
 import type { ReplicaReader } from "../catch-up/reader.ts";
 import { LagTracker } from "../catch-up/tracker.ts";
-import { warmupRemarks } from "../warnings/first-election.ts";
+import { impactOnClients } from "../client-impact.ts";
 import { checksMetric } from "../measured.ts";
 import { hasReport } from "../options.ts";
 import type { Run } from "../run.ts";
+import { warmupRemarks } from "../warnings/first-election.ts";
 import { observeCopies } from "./copies.ts";
 import { observeHistory } from "./history.ts";
 import { observeMetrics } from "./metrics.ts";
@@ -27,25 +29,24 @@ import type { Observer } from "./observer.ts";
 
 /** The runs of hunts and sweeps have no report, so they need it only if they ask for its metric. */
 export function observeImpact(run: Run): Observer | undefined {
-  const { measure } = run.options;
-  const isAsked = measure?.includes(CATCH_UP) || checksMetric(run.scenario, CATCH_UP);
-  return hasReport(run.options) || (isAsked && !run.skipsRoutine) ? new ImpactObserver(run) : undefined;
+  const isMetricRequested = run.options.measure?.includes(CATCH_UP) || checksMetric(run.scenario, CATCH_UP);
+  const isNeeded = hasReport(run.options) || (isMetricRequested && !run.skipsRoutine);
+  return isNeeded ? new ImpactObserver(run) : undefined;
 }
-
-/** A fault also hits the operations in flight, so its outage may begin just before it. */
-const precedes = ({ fromNs, untilNs }: Outage, next: FaultGroup | undefined, floors: OutageFloors): boolean =>
-  next === undefined || untilNs <= next.fromNs || fromNs < next.fromNs - floors.totalNs;
 
 class ImpactObserver implements Observer, TraceSink {
   readonly sinks = [this];
   readonly takesAnnotations = false;
   readonly #run: Run;
   readonly #nodes: readonly string[];
+  /** Both are undefined if the protocol's replicas cannot be read. */
   readonly #reader: ReplicaReader | undefined;
   readonly #tracker: LagTracker | undefined;
-  readonly #withoutTarget = new Set<number>();
+  /** The ids of the faults that found nothing to affect. */
+  readonly #missedFaults = new Set<number>();
+  #lastEventNs = 0;
+  /** Set at the end. */
   #groups: readonly FaultGroup[] = [];
-  #nowNs = 0;
 
   constructor(run: Run) {
     this.#run = run;
@@ -60,23 +61,64 @@ class ImpactObserver implements Observer, TraceSink {
 
   event(event: TraceEvent): void {
     const { time, kind } = event;
-    if (kind === "fault") this.#noteFault(event);
-    // Such a fault must not shift the times at which the replicas are read.
-    if ((kind === "fault" || kind === "faultEnd") && this.#withoutTarget.has(event.fault)) return;
+
+    // A fault without a target must not shift the times at which the replicas are read.
+    if (kind === "fault" && hasNoTarget(event.data as FaultData)) this.#missedFaults.add(event.fault);
+    const isOfFault = kind === "fault" || kind === "faultEnd";
+    if (isOfFault && this.#missedFaults.has(event.fault)) return;
+
     // An event is recorded before its handler runs, so the nodes are still as the previous instant left them.
-    if (this.#tracker !== undefined && time > this.#tracker.dueNs) this.#tracker.advance(this.#nowNs, time);
-    this.#nowNs = time;
-    if (kind !== "send" && kind !== "deliver" && kind !== "timer") this.#observe(event);
+    if (this.#tracker !== undefined && time > this.#tracker.dueNs) this.#tracker.advance(this.#lastEventNs, time);
+    this.#lastEventNs = time;
+
+    const isRoutine = kind === "send" || kind === "deliver" || kind === "timer";
+    if (!isRoutine) this.#forward(event);
   }
 
-  #observe(event: TraceEvent): void {
+  end(): void {
+    const { world, faults } = this.#run;
+    withoutMachine(() => this.#tracker?.endRun(this.#lastEventNs, world.now));
+
+    const permanentCrashes = faults.effective.filter(({ kind, untilNs }) => kind === "crash" && untilNs === Infinity);
+    for (const node of permanentCrashes.flatMap(({ sides }) => sides.flat())) this.#tracker?.remove(node);
+
+    this.#groups = groupFaults(faults.effective, world.schedules.positions);
+    this.#setCatchUpTime();
+  }
+
+  report(): Partial<RunResult> {
+    const { fromNs, impacts: onClients } = impactOnClients(this.#run, this.#groups);
+    const groups = this.#groups.map((group, at): FaultImpact => {
+      const background = this.#permanentFaultsBefore(group).map(({ index }) => index);
+      return {
+        faults: group.members.map(({ index }) => index),
+        fromNs: group.fromNs,
+        untilNs: group.untilNs === Infinity ? null : group.untilNs,
+        ...(background.length > 0 && { background }),
+        ...onClients[at]!,
+        ...this.#impactOnReplicas(group),
+      };
+    });
+
+    const lag = this.#tracker?.lag();
+    return { impact: { fromNs, groups, ...(lag && { lag }) } };
+  }
+
+  remarks(result: RunResult): Remark[] {
+    const { log, record } = this.#run.observer(observeMetrics).fold.clients;
+    return warmupRemarks(this.#run.scenario, result, log, record.readyNs);
+  }
+
+  /** Passes an event on to the tracker or the reader. */
+  #forward(event: TraceEvent): void {
     switch (event.kind) {
       case "fault":
         return this.#beginFault(event);
       case "faultEnd":
         return this.#tracker?.endFault(event.time);
       case "crash":
-        return event.reason === LEAVES ? this.#tracker?.remove(this.#nodes[event.node]!) : undefined;
+        if (event.reason === LEAVES) this.#tracker?.remove(this.#nodes[event.node]!);
+        return;
       case "emit":
       case "boot":
       case "invoke":
@@ -87,11 +129,7 @@ class ImpactObserver implements Observer, TraceSink {
     }
   }
 
-  #noteFault({ fault, data }: TraceEvent): void {
-    const { nodes = [], groups, did } = data as FaultData;
-    if (did === false && nodes.length === 0 && groups === undefined) this.#withoutTarget.add(fault);
-  }
-
+  /** A fault that takes no time ends as it begins. */
   #beginFault({ fault, name, data, time }: TraceEvent): void {
     const { command } = data as FaultData;
     const isInstant = command === undefined && (!stays(name) || this.#run.isClockJump(fault));
@@ -99,55 +137,55 @@ class ImpactObserver implements Observer, TraceSink {
     else this.#tracker?.beginFault();
   }
 
-  end(): void {
-    const { world, faults } = this.#run;
-    withoutMachine(() => this.#tracker?.endRun(this.#nowNs, world.now));
-    for (const { kind, untilNs, sides } of faults.effective)
-      if (kind === "crash" && untilNs === Infinity) for (const node of sides.flat()) this.#tracker?.remove(node);
-    this.#groups = groupFaults(faults.effective, world.schedules.positions);
-    // A fault that repeats has one group, and the replicas catch up after each occurrence.
-    const times = this.#groups.flatMap((group) =>
-      group.spans.flatMap(({ untilNs }) =>
-        (this.#catchUp({ ...group, untilNs }) ?? []).map(({ afterNs }) => ({
-          afterNs,
-          ns: afterNs ?? world.now - untilNs,
-        })),
-      ),
-    );
-    const longestNs = times.length === 0 ? null : times.reduce((most, { ns }) => Math.max(most, ns), 0);
-    const isOpen = times.some(({ afterNs }) => afterNs === null);
-    const { fold } = this.#run.observer(observeMetrics);
-    fold.set(CATCH_UP, longestNs, isOpen ? "a replica had not caught up when the run ended" : undefined);
+  /** The longest time that any replica took. One that has not caught up counts until the end of the run. */
+  #setCatchUpTime(): void {
+    let longestNs: number | null = null;
+    let isUnfinished = false;
+    for (const group of this.#groups) {
+      // A fault that repeats has one group, and the replicas catch up after each occurrence.
+      for (const { untilNs } of group.spans) {
+        for (const { afterNs } of this.#catchUpAfter(group, untilNs) ?? []) {
+          longestNs = Math.max(longestNs ?? 0, afterNs ?? this.#run.world.now - untilNs);
+          if (afterNs === null) isUnfinished = true;
+        }
+      }
+    }
+
+    const caveat = isUnfinished ? "a replica had not caught up when the run ended" : undefined;
+    this.#run.observer(observeMetrics).fold.set(CATCH_UP, longestNs, caveat);
   }
 
-  /** The earlier faults that never ended. */
-  #backgroundOf(group: FaultGroup): FaultSpan[] {
+  /** A replica that an earlier fault has cut off for good may overwrite the writes that it lacks, but never gets them. */
+  #catchUpAfter(group: FaultGroup, endNs: number): ReplicaCatchUp[] | undefined {
+    const cutOff = this.#permanentFaultsBefore(group).flatMap((fault) => cutOffBy(fault, this.#nodes));
+    const findings = this.#run.observer(observeCopies)?.findings;
+    // Only registers overwrite. For a log or a version vector, the record shows what the replica received.
+    const isReceiptRecorded = findings !== undefined && findings.conflicts === undefined;
+
+    return this.#tracker?.catchUp(endNs)?.map((catchUp) => {
+      const isBehindAndCutOff = catchUp.behind > 0 && cutOff.includes(catchUp.replica);
+      const hasReceivedWrites = isReceiptRecorded && catchUp.afterNs !== null;
+      return isBehindAndCutOff && !hasReceivedWrites ? { ...catchUp, afterNs: null, isCutOff: true } : catchUp;
+    });
+  }
+
+  #permanentFaultsBefore(group: FaultGroup): FaultSpan[] {
     const earlier = this.#groups.filter(({ fromNs, untilNs }) => untilNs === Infinity && fromNs < group.fromNs);
     return earlier.flatMap(({ members }) => members.filter(({ untilNs }) => untilNs === Infinity));
   }
 
-  /** A replica that stays cut off may overwrite the writes that it lacks, but it never receives them. */
-  #catchUp(group: FaultGroup): ReplicaCatchUp[] | undefined {
-    const cutOff = this.#backgroundOf(group).flatMap((one) => cutOffBy(one, this.#nodes));
-    const { findings } = this.#run.observer(observeCopies) ?? {};
-    // Only registers overwrite. For a log or a version vector, the record shows what the replica received.
-    const isRecorded = findings !== undefined && findings.conflicts === undefined;
-    const isCutOff = ({ replica, behind, afterNs }: ReplicaCatchUp): boolean =>
-      cutOff.includes(replica) && behind > 0 && (afterNs === null || !isRecorded);
-    return this.#tracker
-      ?.catchUp(group.untilNs)
-      ?.map((one) => (isCutOff(one) ? { ...one, afterNs: null, isCutOff: true } : one));
-  }
-
-  #replicasAfter(group: FaultGroup): Partial<FaultImpact> {
+  #impactOnReplicas(group: FaultGroup): Partial<FaultImpact> {
     const { log } = this.#run.observer(observeMetrics).fold.clients;
-    const lost = this.#run.observer(observeHistory).lostWrites;
-    const lostWrites = lost.filter((id) => log.endsNs[log.rowOf(id) ?? -1]! <= group.untilNs).length;
-    const catchUp = this.#catchUp(group);
-    const { world } = this.#run;
-    const former = this.#tracker?.formerReplicas(group.untilNs) ?? [];
-    const formerReplicas = former.filter((name) => world.nodes.some(({ id, isUp }) => id === name && isUp));
-    const downReplicas = catchUp === undefined ? [] : former.filter((name) => !formerReplicas.includes(name));
+    const acknowledgedNs = (id: number): number => log.endsNs[log.rowOf(id) ?? -1]!;
+    const lostIds = this.#run.observer(observeHistory).lostWrites;
+    const lostWrites = lostIds.filter((id) => acknowledgedNs(id) <= group.untilNs).length;
+
+    const catchUp = this.#catchUpAfter(group, group.untilNs);
+    const leftOut = this.#tracker?.formerReplicas(group.untilNs) ?? [];
+    const isUp = (name: string): boolean => this.#run.world.nodes.some((node) => node.id === name && node.isUp);
+    const formerReplicas = leftOut.filter(isUp);
+    const downReplicas = catchUp === undefined ? [] : leftOut.filter((name) => !isUp(name));
+
     return {
       ...(catchUp && { catchUp }),
       ...(downReplicas.length > 0 && { downReplicas }),
@@ -155,54 +193,8 @@ class ImpactObserver implements Observer, TraceSink {
       ...(formerReplicas.length > 0 && { formerReplicas }),
     };
   }
+}
 
-  report(): Partial<RunResult> {
-    const { fold } = this.#run.observer(observeMetrics);
-    const groups = this.#groups;
-    const { log, hung, measuresStaleness } = fold.clients;
-    const { fates, allOutages, allWaits } = fold.downtime;
-    const endpoints = [...this.#nodes, ...outsiders(this.#run.scenario.world)];
-    const fromNs = Math.max(Math.min(fold.warmupEndNs, groups[0]?.fromNs ?? Infinity), fates.record.readyNs);
-    const hanging = new Set(hung.map(({ event }) => event));
-    const counted = log
-      .rowsBetween(fromNs)
-      .filter((row) => log.endings[row] !== "pending" || hanging.has(log.ids[row]!));
-    const rows = rowsByPhase(fates, counted, groups);
-    const counts = rows.map((own) => countOperations(fates, own, measuresStaleness));
-    const impacts = groups.map((group, at): FaultImpact => {
-      const isOwn = (one: Outage): boolean => one.untilNs > group.fromNs && precedes(one, groups[at + 1], fates.floors);
-      const outages = allOutages.filter(isOwn);
-      const failoverWaitNs = outages.length > 0 ? 0 : Math.max(0, ...allWaits.filter(isOwn).map(lengthOf));
-      const sides = sidesOf(group, rows[at]!, { fates, endpoints, nodes: this.#nodes.length, measuresStaleness });
-      const stale = measuresStaleness ? rows[at]!.during.filter((row) => log.lags.has(row)) : [];
-      const staleClients = [...new Set(stale.map((row) => log.clients[row]!))].sort((a, b) => a - b);
-      const background = this.#backgroundOf(group).map(({ index }) => index);
-      const circumstances = {
-        isInstant: group.spans.every((span) => span.fromNs === span.untilNs),
-        isScript: fates.rules.isScript === true,
-        slow: countSlow(fates, rows[at]!, counts[0]!),
-      };
-      return {
-        faults: group.members.map(({ index }) => index),
-        fromNs: group.fromNs,
-        untilNs: group.untilNs === Infinity ? null : group.untilNs,
-        ...(background.length > 0 && { background }),
-        effect:
-          outages.length > 0 || failoverWaitNs || sides ? "some" : effectOn(counts[at]!, counts[0]!, circumstances),
-        operations: counts[at]!,
-        ...(sides && { sides }),
-        ...(staleClients.length > 0 && { staleClients: staleClients.map((client) => endpoints[client]!) }),
-        outages,
-        ...(failoverWaitNs > 0 && { failoverWaitNs }),
-        ...this.#replicasAfter(group),
-      };
-    });
-    const lag = this.#tracker?.lag();
-    return { impact: { fromNs, groups: impacts, ...(lag && { lag }) } };
-  }
-
-  remarks(result: RunResult): Remark[] {
-    const { log, record } = this.#run.observer(observeMetrics).fold.clients;
-    return warmupRemarks(this.#run.scenario, result, log, record.readyNs);
-  }
+function hasNoTarget({ nodes = [], groups, did: hadEffect }: FaultData): boolean {
+  return hadEffect === false && nodes.length === 0 && groups === undefined;
 }

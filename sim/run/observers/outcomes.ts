@@ -1,4 +1,7 @@
-/** The facts of a report that follow from the scenario, and that a trace's events do not show. */
+/**
+ * Adds two facts to the result that follow from the scenario, and that a trace's events do not show: which faults
+ * recur, and why its settings allow stale reads.
+ */
 import { listOf } from "../../explain/value.ts";
 import type { LiveWorkload, TypedReason } from "../../protocol/live.ts";
 import { architectureOf } from "../../runtime/architecture.ts";
@@ -13,53 +16,86 @@ import type { Observer } from "./observer.ts";
 
 export function observeOutcomes(run: Run): Observer | undefined {
   if (!hasReport(run.options)) return undefined;
+
   return {
     report() {
       const { scenario } = run;
-      const recurringFaults = scenario.world.faults.flatMap(({ start, name, kind }) =>
-        start.type === "every" ? (name ?? kind) : [],
-      );
+      const recurring = scenario.world.faults.filter(({ start }) => start.type === "every");
+      const recurringFaults = recurring.map(({ name, kind }) => name ?? kind);
+
       const hasReads = run.observer(observeMetrics).fold.clients.log.names.includes("read");
-      const stale = hasReads ? whyStale(scenario) : undefined;
+      const staleness = hasReads ? whyStaleReadsAreAllowed(scenario) : undefined;
+
       return {
         ...(recurringFaults.length > 0 && { recurringFaults }),
-        ...(stale?.text && { staleReadsAllowed: stale.text }),
-        ...(stale?.type === "noOverlap" && { staleReadsRule: stale.general }),
+        ...(staleness?.text && { staleReadsAllowed: staleness.text }),
+        ...(staleness?.type === "noOverlap" && { staleReadsRule: staleness.general }),
       };
     },
   };
 }
 
-function operationsOf({ world: { workload } }: Scenario): LiveWorkload["operations"] {
-  const withLevels = ({ f }: { readonly f: string }) => {
-    const mix = workload.levels?.[f];
-    return mix === undefined ? { f } : Object.keys(mix).flatMap((level) => (mix[level]! > 0 ? { f, level } : []));
-  };
-  const steps: LiveWorkload["operations"] = workload.script ?? workload.operations;
-  return steps.flatMap((step) => (step.level === undefined ? withLevels(step) : step));
+/** Undefined if the settings do not allow them, or if the protocol does not say. */
+function whyStaleReadsAreAllowed(scenario: Scenario): Partial<TypedReason> | undefined {
+  const { protocol, protocolName, world } = scenario;
+  if (architectureOf(protocol) !== undefined) return undefined;
+
+  const guarantees = promisesUnder(protocol, world.options ?? {});
+  if (guarantees["linearizable"] === true || guarantees["strictSerializable"] === true) return undefined;
+
+  // An operation can have its own consistency level, such as a read at QUORUM.
+  const operations = operationsOf(scenario);
+  const hasOperationLevels = operations.some(({ level }) => level !== undefined);
+
+  const declared = declaredReason(scenario, operations);
+  if (declared === null) return undefined;
+  if (declared !== undefined) {
+    // A plain string may come from a hook that ignores the operations' own levels.
+    const isPlainString = declared.type === "other";
+    return hasOperationLevels && isPlainString ? undefined : declared;
+  }
+
+  // A scenario that expects linearizability knows more of its protocol than the protocol declares.
+  if (hasOperationLevels || expectsLinearizability(scenario)) return undefined;
+
+  const weakerLevels = Object.keys(guarantees).filter((name) => guarantees[name] === true && isLevel(name));
+  if (weakerLevels.length > 0) {
+    return { text: `${protocolName} guarantees only ${listOf(weakerLevels.map((name) => `\`${name}\``))}` };
+  }
+  return guarantees["converged"] ? { text: `${protocolName} guarantees only convergence` } : undefined;
 }
 
-/** Why the scenario's settings allow stale reads. Undefined if they do not, or if its protocol does not say. */
-function whyStale(scenario: Scenario): Partial<TypedReason> | undefined {
-  const { protocol, protocolName, world, expect } = scenario;
-  if (architectureOf(protocol) !== undefined) return undefined;
+/** From the protocol's hook `live.staleReads`. Null: they are not allowed. Undefined: it does not say. */
+function declaredReason(
+  { protocol, world }: Scenario,
+  operations: LiveWorkload["operations"],
+): TypedReason | null | undefined {
   const { options = {}, nodes } = world;
-  const guarantees = promisesUnder(protocol, options);
-  if (guarantees["linearizable"] === true || guarantees["strictSerializable"] === true) return undefined;
-  const operations = operationsOf(scenario);
-  const hasLevels = operations.some(({ level }) => level !== undefined);
   try {
-    const own = typedReason((sink) => protocol.live?.staleReads?.(options, nodes, { ...sink, operations }));
-    // A plain string may come from a hook that ignores the operations' own levels.
-    if (own !== undefined) return own === null || (hasLevels && own.type === "other") ? undefined : own;
+    return typedReason((sink) => protocol.live?.staleReads?.(options, nodes, { ...sink, operations }));
   } catch {
     // A variant may inherit the function, and have other options.
-  }
-  // A scenario that expects linearizability knows more of its protocol than the protocol declares.
-  if (hasLevels || expect.some((one) => one.type === "consistency" && one.level === "linearizable" && one.holds))
     return undefined;
-  const weaker = Object.keys(guarantees).filter((name) => guarantees[name] === true && isLevel(name));
-  if (weaker.length === 0 && !guarantees["converged"]) return undefined;
-  const guaranteed = weaker.length === 0 ? "convergence" : listOf(weaker.map((name) => `\`${name}\``));
-  return { text: `${protocolName} guarantees only ${guaranteed}` };
+  }
+}
+
+function expectsLinearizability({ expect }: Scenario): boolean {
+  return expect.some(
+    (expected) => expected.type === "consistency" && expected.level === "linearizable" && expected.holds,
+  );
+}
+
+/** The kinds of operation that the clients send, once for each consistency level that they use. */
+function operationsOf({ world: { workload } }: Scenario): LiveWorkload["operations"] {
+  const listed: LiveWorkload["operations"] = workload.script ?? workload.operations;
+  return listed.flatMap((operation) => {
+    if (operation.level !== undefined) return [operation];
+
+    const { f } = operation;
+    const weightByLevel = workload.levels?.[f];
+    if (weightByLevel === undefined) return [{ f }];
+
+    const usedLevels = Object.keys(weightByLevel).filter((level) => weightByLevel[level]! > 0);
+    return usedLevels.map((level) => ({ f, level }));
+  });
 }

@@ -1,4 +1,10 @@
-/** How far the replicas lag, and when they converge. */
+/**
+ * Measures how far the replicas lag, and checks that they converge: `converged` holds if they agree within a deadline
+ * after the run has settled, which is when its last write or fault ended.
+ *
+ * A run may end too soon after that to tell. Then `followUp` continues a copy of the world, without new operations or
+ * faults. That is "late" convergence. It serves the default check of `converged`, and a measured `convergence.time`.
+ */
 import type { Verdict } from "../../check/verdict.ts";
 import { formatDuration, formatInstant, formatTime, listOf } from "../../explain/index.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
@@ -23,7 +29,7 @@ import type { Observer } from "./observer.ts";
 import { isAsyncNode } from "../../runtime/async-node.ts";
 import { observeCopies } from "./copies.ts";
 
-const MOST_NAMES = 5;
+const MAX_NAMED_NODES = 5;
 
 export const observeReplicas = (run: Run): ReplicaObserver => new ReplicaObserver(run);
 
@@ -34,48 +40,130 @@ class ReplicaObserver implements Observer {
   readonly #run: Run;
   readonly #lastWrite: LastWrite;
   readonly #convergence: ConvergenceCheck;
-  /** From here on a client drains the queue, so the replicas differ again. */
-  readonly #drainedNs: number;
-  readonly #isCompared: boolean;
-  readonly #isTimed: boolean;
+  /** From this time on a client drains the queue, so the replicas differ again. Infinity if none does. */
+  readonly #drainStartNs: number;
+  readonly #checksConvergence: boolean;
+  readonly #measuresConvergenceTime: boolean;
   #late: LateConvergence | undefined;
-  /** The nodes that were replicas when the run began. */
-  #founders: readonly string[] = [];
+  #initialReplicas: readonly string[] = [];
 
   constructor(run: Run) {
-    this.#run = run;
     const { scenario, options } = run;
     const config = scenario.world;
     const { final } = config.workload;
-    this.#drainedNs = final?.drains === true ? final.at : Infinity;
+    this.#run = run;
+    this.#drainStartNs = final?.drains === true ? final.at : Infinity;
     this.#lastWrite = new LastWrite(config);
     this.sinks = [this.#lastWrite];
-    const { convergence, told } = convergenceOf(scenario.protocol, config.nodes.length, this.#drainedNs);
+
+    const { convergence, told: worldHooks } = convergenceOf(scenario.protocol, config.nodes.length, this.#drainStartNs);
+    const measured = options.measure ?? scenario.experiment?.measure ?? [];
     this.#convergence = convergence;
-    this.#isCompared = expectationsOf(scenario).some(({ type }) => type === "converged");
-    this.#isTimed = (options.measure ?? scenario.experiment?.measure ?? []).includes("convergence.time");
-    const isExpected = this.#isTimed || options.measuresConvergence === true || expectsConvergence(scenario);
+    this.#checksConvergence = expectationsOf(scenario).some(({ type }) => type === "converged");
+    this.#measuresConvergenceTime = measured.includes("convergence.time");
+
+    const isRequested =
+      this.#measuresConvergenceTime || options.measuresConvergence === true || expectsConvergence(scenario);
+    const comparesReplicas = run.seesHarm || this.#checksConvergence;
     this.worldOptions = {
-      ...told,
-      replicatedFromNs: run.seesHarm || this.#isCompared ? comparedFromNs(config, isExpected) : Infinity,
-      onMeasure: (world) =>
-        run.skipsRoutine || options.isClientsOnly ? Infinity : this.lag.sample(world.now, shownByName(world)),
+      ...worldHooks,
+      replicatedFromNs: comparesReplicas ? comparedFromNs(config, isRequested) : Infinity,
+      // Returns the time of the next sample.
+      onMeasure: (world) => {
+        if (run.skipsRoutine || options.isClientsOnly) return Infinity;
+        return this.lag.sample(world.now, shownByName(world));
+      },
     };
   }
 
   start(): void {
-    if (this.#isCompared && this.#run.options.host === undefined) this.#founders = replicaNames(this.#run.world);
+    const isSimulated = this.#run.options.host === undefined;
+    if (this.#checksConvergence && isSimulated) this.#initialReplicas = replicaNames(this.#run.world);
   }
 
-  /** `; left out: n1 (down)`, for the replicas that are not compared at the end. */
-  get #leftOut(): string {
-    const { world } = this.#run;
-    const former = this.#founders.length === 0 ? [] : formerReplicas(world, this.#founders, membersOf(world));
-    const named = former.flatMap(({ node, why }) =>
-      why === "left" ? [] : `${node} (${why === "dropped" ? "no longer a replica" : why})`,
+  /** Advances the copy of the world, if one is needed. Returns whether it has more steps. */
+  followUp(maxSteps: number): boolean {
+    if (this.#late === undefined) {
+      if (!this.#defaultCheckNeedsTime && !this.#metricNeedsTime) return false;
+      const hasConverged = this.#lastWrite.pending === 0 && this.#convergence.convergedAt !== null;
+      if (hasConverged) return false;
+
+      const { world } = this.#run;
+      this.#late = new LateConvergence(world, this.#lastWrite.copy(world.config));
+    }
+    return this.#late.advance(maxSteps);
+  }
+
+  /** Sets `convergence.time`. */
+  end(): void {
+    const { world, isStopped } = this.#run;
+    const settledNs = this.#settledNs;
+    if (isStopped && world.now < settledNs) return;
+
+    const lateMeasurement = this.#metricNeedsTime ? this.#late?.timeSince(settledNs) : undefined;
+    const measurement = lateMeasurement ?? convergenceTime(this.#convergence, settledNs, this.#comparedUntilNs);
+    this.#run.observer(observeMetrics).fold.set("convergence.time", ...measurement);
+  }
+
+  figures(): MetricValues {
+    return this.lag.values(this.#run.observer(observeMetrics).fold.percentiles);
+  }
+
+  /** If the default check was skipped, and the extra time did not help, says why. */
+  remarks({ notAsked: skippedChecks = [] }: RunResult): Remark[] {
+    const late = this.#late;
+    const wasSkipped = skippedChecks.some(({ name }) => name === "converged");
+    if (late === undefined || !wasSkipped || !this.#defaultCheckNeedsTime) return [];
+
+    const hasLastingFault = this.#run.ending.lasting.length > 0;
+    if (hasLastingFault) return [];
+    if (late.hasThrown) return [remark("converged.thrown", "")];
+    return late.check.isDiverged ? [remark("converged.differed", "", { afterNs: late.waitedNs })] : [];
+  }
+
+  /** Whether the replicas agreed within this time after the run had settled. */
+  verdict(withinNs: number): Verdict {
+    const { world, scenario, faults, isStopped } = this.#run;
+    const settledNs = this.#settledNs;
+    const endNs = this.#comparedUntilNs;
+    const verdict = this.#convergence.verdict(
+      settledNs,
+      withinNs,
+      endNs,
+      scenario.world.nodes,
+      formatInstant,
+      endNs === world.now ? this.#differenceFinder() : undefined,
+      this.#leftOutText,
     );
-    const more = named.length > MOST_NAMES ? [`${named.length - MOST_NAMES} more`] : [];
-    return named.length === 0 ? "" : `; left out: ${listOf([...named.slice(0, MOST_NAMES), ...more])}`;
+
+    // An event-triggered fault can end so late that the run does not reach the deadline. Parsing cannot rule that out.
+    const deadlineNs = settledNs + withinNs;
+    const hasFaultEndedTooLate = verdict.verdict === "fail" && faults.lastEndNs === settledNs && world.now < deadlineNs;
+    const wasStoppedEarly = isStopped && endNs < deadlineNs;
+    if (!hasFaultEndedTooLate && !wasStoppedEarly) return verdict;
+
+    const { failure: _, ...withoutFailure } = verdict;
+    const detail = `the run stopped at ${formatInstant(endNs)}, less than ${formatTime(withinNs)} after the last write or fault`;
+    return { ...withoutFailure, verdict: "unknown", detail };
+  }
+
+  /** A pass, if the default check lacks time but the replicas agreed at the end or soon after it. */
+  lateVerdict(): Verdict | undefined {
+    if (!this.#defaultCheckNeedsTime) return undefined;
+
+    const { world, scenario } = this.#run;
+    const check = this.#late?.check ?? this.#convergence;
+    const endNs = this.#late?.now ?? world.now;
+    if (this.#late?.hasThrown === true || check.convergedAt === null) return undefined;
+
+    const leftOut = this.#leftOutText;
+    const { nodes } = scenario.world;
+    const verdict = check.verdict(this.#settledNs, Infinity, endNs, nodes, formatInstant, undefined, leftOut);
+    if (check.convergedAt <= world.now) return verdict;
+
+    const delay = formatDuration(check.convergedAt - world.now);
+    const detail = `the replicas agreed ${delay} after the end of the run, without new operations${leftOut}`;
+    return { ...verdict, detail };
   }
 
   get uncompared(): ConvergenceCheck["uncompared"] {
@@ -87,104 +175,58 @@ class ReplicaObserver implements Observer {
     return Math.max(this.#lastWrite.endedNs(this.#run.world.now), this.#run.faults.lastChangeNs);
   }
 
+  get #comparedUntilNs(): number {
+    return Math.min(this.#run.world.now, this.#drainStartNs);
+  }
+
   /** Whether `converged` is checked by default, and lacks only the quiet time that its protocol asks for. */
-  get #lacksTime(): boolean {
+  get #defaultCheckNeedsTime(): boolean {
     const { scenario, ending } = this.#run;
-    const { expectation, without } = scenario.promised?.find((one) => one.expectation.type === "converged") ?? {};
-    if (expectation?.type !== "converged" || !expectation.holds || without !== undefined) return false;
-    return this.#canContinue && ending.settledNs + expectation.within > ending.endNs;
+    const guarantee = scenario.promised?.find(({ expectation }) => expectation.type === "converged");
+    if (guarantee?.expectation.type !== "converged") return false;
+
+    // `without` names something that the check needs, and that the scenario lacks.
+    const { holds, within: withinNs } = guarantee.expectation;
+    if (!holds || guarantee.without !== undefined) return false;
+    return this.#canContinue && ending.settledNs + withinNs > ending.endNs;
   }
 
   /** Whether an experiment measures `convergence.time`. The workload usually leaves no quiet time for that. */
-  get #isMeasured(): boolean {
+  get #metricNeedsTime(): boolean {
     const hasReplicas = this.#convergence.isDiverged || this.#convergence.convergedAt !== null;
-    return this.#isTimed && hasReplicas && !isAsyncNode(this.#run.scenario.protocol) && this.#canContinue;
+    if (!this.#measuresConvergenceTime || !hasReplicas) return false;
+    return !isAsyncNode(this.#run.scenario.protocol) && this.#canContinue;
   }
 
+  /** Whether a copy of the world could continue, and converge. */
   get #canContinue(): boolean {
     const { scenario, options, ending } = this.#run;
-    const isSplit = ending.lasting.some((kind) => kind === "pause" || hasEffect(kind, "partition"));
-    if (ending.isCutShort || isSplit || scenario.world.workload.clients === 0) return false;
-    return options.host === undefined && this.#drainedNs === Infinity;
+    const isStillSplit = ending.lasting.some((kind) => kind === "pause" || hasEffect(kind, "partition"));
+    if (ending.isCutShort || isStillSplit || scenario.world.workload.clients === 0) return false;
+    return options.host === undefined && this.#drainStartNs === Infinity;
   }
 
-  followUp(maxSteps: number): boolean {
+  /** Describes how the replicas differ now, for a failure's message. */
+  #differenceFinder(): ReturnType<typeof differenceFinder> {
+    const run = this.#run;
+    const operations = () => run.observer(observeHistory).log?.operations() ?? [];
+    return differenceFinder(run.world, operations, run.observer(observeCopies)?.findings);
+  }
+
+  /** `; left out: n1 (down)`, for the replicas that are not compared at the end. */
+  get #leftOutText(): string {
+    if (this.#initialReplicas.length === 0) return "";
+
     const { world } = this.#run;
-    if (this.#late === undefined) {
-      if (!this.#lacksTime && !this.#isMeasured) return false;
-      if (this.#lastWrite.pending === 0 && this.#convergence.convergedAt !== null) return false;
-      this.#late = new LateConvergence(world, this.#lastWrite.copy(world.config));
+    const leftOut: string[] = [];
+    for (const { node, why } of formerReplicas(world, this.#initialReplicas, membersOf(world))) {
+      if (why === "left") continue;
+      leftOut.push(`${node} (${why === "dropped" ? "no longer a replica" : why})`);
     }
-    return this.#late.advance(maxSteps);
-  }
+    if (leftOut.length === 0) return "";
 
-  /** A pass, if the default check lacks time but the replicas agreed at the end or soon after it. */
-  lateVerdict(): Verdict | undefined {
-    if (!this.#lacksTime) return undefined;
-    const { world, scenario } = this.#run;
-    const { check = this.#convergence, now = world.now, hasThrown } = this.#late ?? {};
-    if (hasThrown === true || check.convergedAt === null) return undefined;
-    const verdict = check.verdict(
-      this.#settledNs,
-      Infinity,
-      now,
-      scenario.world.nodes,
-      formatInstant,
-      undefined,
-      this.#leftOut,
-    );
-    if (check.convergedAt <= world.now) return verdict;
-    const after = formatDuration(check.convergedAt - world.now);
-    return {
-      ...verdict,
-      detail: `the replicas agreed ${after} after the end of the run, without new operations${this.#leftOut}`,
-    };
-  }
-
-  remarks({ notAsked = [] }: RunResult): Remark[] {
-    const late = this.#late;
-    if (late === undefined || !notAsked.some(({ name }) => name === "converged")) return [];
-    if (!this.#lacksTime || this.#run.ending.lasting.length > 0) return [];
-    if (late.hasThrown) return [remark("converged.thrown", "")];
-    return late.check.isDiverged ? [remark("converged.differed", "", { afterNs: late.waitedNs })] : [];
-  }
-
-  end(): void {
-    const { world, isStopped } = this.#run;
-    if (isStopped && world.now < this.#settledNs) return;
-    const late = this.#isMeasured ? this.#late?.timeSince(this.#settledNs) : undefined;
-    const converged = late ?? convergenceTime(this.#convergence, this.#settledNs, Math.min(world.now, this.#drainedNs));
-    this.#run.observer(observeMetrics).fold.set("convergence.time", ...converged);
-  }
-
-  figures(): MetricValues {
-    return this.lag.values(this.#run.observer(observeMetrics).fold.percentiles);
-  }
-
-  verdict(withinNs: number): Verdict {
-    const { world, scenario, faults, isStopped } = this.#run;
-    const settledNs = this.#settledNs;
-    const endNs = Math.min(world.now, this.#drainedNs);
-    const operations = () => this.#run.observer(observeHistory).log?.operations() ?? [];
-    const find =
-      endNs === world.now
-        ? differenceFinder(world, operations, this.#run.observer(observeCopies)?.findings)
-        : undefined;
-    const verdict = this.#convergence.verdict(
-      settledNs,
-      withinNs,
-      endNs,
-      scenario.world.nodes,
-      formatInstant,
-      find,
-      this.#leftOut,
-    );
-    // An event-triggered fault can end so late that the run does not reach the deadline. Parsing cannot rule that out.
-    const endedTooLate =
-      verdict.verdict === "fail" && faults.lastEndNs === settledNs && world.now < settledNs + withinNs;
-    if (!endedTooLate && (!isStopped || endNs >= settledNs + withinNs)) return verdict;
-    const { failure: _, ...rest } = verdict;
-    const detail = `the run stopped at ${formatInstant(endNs)}, less than ${formatTime(withinNs)} after the last write or fault`;
-    return { ...rest, verdict: "unknown", detail };
+    const named = leftOut.slice(0, MAX_NAMED_NODES);
+    if (leftOut.length > MAX_NAMED_NODES) named.push(`${leftOut.length - MAX_NAMED_NODES} more`);
+    return `; left out: ${listOf(named)}`;
   }
 }

@@ -1,8 +1,15 @@
-/** Says which figures include the first election. */
+/**
+ * A cluster usually starts without a leader. Its first election is easily mistaken for the effect of a fault, so this
+ * observer adds a note to the metrics that include it:
+ *
+ * - the counts of elections and of leader changes;
+ * - the clients' latency and availability, if they started before the election was won.
+ */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { seconds } from "../../kernel/time.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import { leaderChangeOf } from "../../record/leaders.ts";
+import type { RunResult } from "../../scenario/outcome/result.ts";
 import { formatDuration } from "../../scenario/values/quantities.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import type { Run } from "../run.ts";
@@ -10,54 +17,83 @@ import { observeMetrics } from "./metrics.ts";
 import type { Observer } from "./observer.ts";
 
 const ELECTION_COUNTS = ["leader.changes", "elections.started"];
+const CLIENT_METRIC_KINDS = ["latency", "outage", "operations"];
 /** Fewer operations than this share do not reach the 99th percentile. */
 const VISIBLE_SHARE = 0.01;
 
-const isOfClients = (metric: string): boolean =>
-  ["latency", "outage", "operations"].includes(metricInfo(metric)?.kind ?? "");
-
 export function observeStartup(run: Run): Observer | undefined {
-  const { scenario, options } = run;
-  if (run.skipsRoutine || options.host !== undefined) return undefined;
-  const { measure = [] } = options;
-  const firstWins = new Map<string, number>();
-  const event = (one: TraceEvent): void => {
-    const change = one.kind === "emit" ? leaderChangeOf(one, scenario.world.nodes) : undefined;
-    if (change?.isElection && !firstWins.has(change.group)) firstWins.set(change.group, change.timeNs);
-  };
+  if (run.skipsRoutine || run.options.host !== undefined) return undefined;
+
+  /** A group is what has one leader, such as the protocol or one of its parts. */
+  const firstWinNsByGroup = new Map<string, number>();
+  function noteElection(event: TraceEvent): void {
+    if (event.kind !== "emit") return;
+    const change = leaderChangeOf(event, run.scenario.world.nodes);
+    if (change?.isElection && !firstWinNsByGroup.has(change.group)) firstWinNsByGroup.set(change.group, change.timeNs);
+  }
+
   return {
-    sinks: [{ takesRoutine: false, takesAnnotations: false, event }],
-    remarks(result) {
-      const faultNs = result.faults.find(({ did }) => did)?.fromNs ?? Infinity;
-      // An election after a fault may be its result, in a protocol that boots with a leader.
-      const wins = [...firstWins.values()].filter((time) => time < faultNs);
-      if (wins.length === 0) return [];
-      // A passing test in version 1 asks about its expectations, and not about the other figures.
-      const isTest = scenario.defaults?.waitsForCluster !== true && scenario.promised === undefined;
-      const checked = result.expectations.flatMap(({ name, verdict }) => (!isTest || verdict === "fail" ? name : []));
-      const counts = ELECTION_COUNTS.filter((name) => measure.includes(name) || checked.includes(name));
-      return [
-        ...(!isTest || measure.some(isOfClients) ? waitRemarks(run, Math.max(...wins), faultNs) : []),
-        ...counts.map((name) => remark("meaning.firstElectionCounted", name)),
-      ];
-    },
+    sinks: [{ takesRoutine: false, takesAnnotations: false, event: noteElection }],
+    remarks: (result) => firstElectionRemarks(run, result, [...firstWinNsByGroup.values()]),
   };
 }
 
-function waitRemarks(run: Run, electedNs: number, faultNs: number): Remark[] {
+function firstElectionRemarks(run: Run, { faults, expectations }: RunResult, firstWinsNs: readonly number[]): Remark[] {
+  // An election after a fault may be its result, in a protocol that boots with a leader.
+  const firstFaultNs = faults.find(({ did }) => did)?.fromNs ?? Infinity;
+  const startupWinsNs = firstWinsNs.filter((timeNs) => timeNs < firstFaultNs);
+  if (startupWinsNs.length === 0) return [];
+
+  // A scenario of version 1 with `expect` is a test. It gets notes only on what failed, or was asked for as a measure.
+  const { defaults, promised } = run.scenario;
+  const { measure = [] } = run.options;
+  const isVersion1Test = defaults?.waitsForCluster !== true && promised === undefined;
+  const relevantChecks = isVersion1Test ? expectations.filter(({ verdict }) => verdict === "fail") : expectations;
+  const relevantMetrics = [...measure, ...relevantChecks.map(({ name }) => name)];
+
+  const remarks: Remark[] = [];
+  if (!isVersion1Test || measure.some(isClientMetric)) {
+    const electedNs = Math.max(...startupWinsNs);
+    if (haveClientsWaited(run, electedNs)) remarks.push(waitRemark(run, electedNs, firstFaultNs));
+  }
+  for (const metric of ELECTION_COUNTS) {
+    if (relevantMetrics.includes(metric)) remarks.push(remark("meaning.firstElectionCounted", metric));
+  }
+  return remarks;
+}
+
+function isClientMetric(metric: string): boolean {
+  return CLIENT_METRIC_KINDS.includes(metricInfo(metric)?.kind ?? "");
+}
+
+/** Whether enough operations waited for the first leader to show in the metrics. */
+function haveClientsWaited(run: Run, electedNs: number): boolean {
   const { world, warmupNs = 0 } = run.scenario;
   const { from, until, script, rate } = world.workload;
-  if ((script ?? world.schedule) !== undefined || electedNs <= from + warmupNs) return [];
+  const measuredFromNs = from + warmupNs;
+  const isScripted = (script ?? world.schedule) !== undefined;
+  if (isScripted || electedNs <= measuredFromNs) return false;
+
+  // A row is an operation's index in this log.
   const { log } = run.observer(observeMetrics).fold.clients;
-  const all = log.rowsBetween(from + warmupNs).length;
-  const early = log.rowsBetween(from + warmupNs, electedNs);
+  const operationCount = log.rowsBetween(measuredFromNs).length;
+  const earlyRows = log.rowsBetween(measuredFromNs, electedNs);
+  if (operationCount === 0) return false;
+
   // A client in a closed loop waits with one operation, and loses throughput for the whole time.
-  const share = rate === undefined ? (electedNs - from - warmupNs) / (until - from - warmupNs) : early.length / all;
-  if (all === 0 || share < VISIBLE_SHARE) return [];
+  const isClosedLoop = rate === undefined;
+  const shareOfTime = (electedNs - measuredFromNs) / (until - measuredFromNs);
+  const affectedShare = isClosedLoop ? shareOfTime : earlyRows.length / operationCount;
+  if (affectedShare < VISIBLE_SHARE) return false;
+
   // Clients may not need that leader, as with Patroni's etcd.
-  const served = early.filter((row) => log.endings[row] === "ok" && log.endsNs[row]! < electedNs);
-  if (served.length === early.length) return [];
+  const wasServedEarly = (row: number): boolean => log.endings[row] === "ok" && log.endsNs[row]! < electedNs;
+  return !earlyRows.every(wasServedEarly);
+}
+
+/** The note suggests the next whole second after the election. */
+function waitRemark({ scenario }: Run, electedNs: number, firstFaultNs: number): Remark {
   const readyNs = seconds(Math.ceil(electedNs / seconds(1)));
-  const facts = { hasEarlyFault: faultNs < readyNs, isTooShort: until <= readyNs };
-  return [remark("meaning.firstElection", formatDuration(readyNs), facts)];
+  const facts = { hasEarlyFault: firstFaultNs < readyNs, isTooShort: scenario.world.workload.until <= readyNs };
+  return remark("meaning.firstElection", formatDuration(readyNs), facts);
 }

@@ -7,7 +7,7 @@ import { judgeAnswers } from "../../run/checks/answers.ts";
 import type { FaultLog } from "../../run/fault-log.ts";
 import type { Run, RunOptions } from "../../run/run.ts";
 import type { Judge, Judgement, RunFacts, Verdicts } from "../../run/subject.ts";
-import type { Aftermath } from "../../run/warnings/unchecked.ts";
+import type { EndState } from "../../run/warnings/unchecked.ts";
 import { verdictOf } from "../../scenario/outcome/expectations.ts";
 import type { ExpectationResult, RunResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -173,7 +173,7 @@ export class ServicesJudge implements Judge, TraceSink {
   }
 
   readonly convergence = () => this.#finalReads?.verdict();
-  readonly harm = (aftermath: Aftermath) => harmToServices(this.facts, aftermath, this.#idle);
+  readonly harm = (endState: EndState) => harmToServices(this.facts, endState, this.#idle);
   readonly explain = (all: RunResult) =>
     this.tracer ? withClusterStacks(withCauses(all, this.#run, this.tracer, this.facts), this.#run, this.facts) : all;
 

@@ -2,7 +2,7 @@
 import { listOf } from "../../explain/index.ts";
 import { formatInstant } from "../../text/times.ts";
 import { countOf, formatCount } from "../../text/units.ts";
-import { expects, type Aftermath } from "../../run/warnings/unchecked.ts";
+import { expects, type EndState } from "../../run/warnings/unchecked.ts";
 import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
 import { DEFECTS } from "../../scenario/services/config.ts";
 import { unsettledClusters } from "../state/settling.ts";
@@ -105,7 +105,7 @@ function crashes(run: ServicesFacts): UncheckedHarm[] {
   );
 }
 
-export function harmToServices(test: ServicesFacts, run: Aftermath, idle: readonly UncheckedHarm[]): UncheckedHarm[] {
+export function harmToServices(test: ServicesFacts, run: EndState, idle: readonly UncheckedHarm[]): UncheckedHarm[] {
   const isCovered = expects(run, "availability", "operations.fail", "unavailable.total");
   const endpoints = doubtfulSuccesses(test).length > 0 ? [] : failingEndpoints(test);
   const seen = [...hiddenOutages(test), ...endpoints, ...failingInstances(test)];
