@@ -1,53 +1,28 @@
-/** Builds the cluster's picture from the nodes' fields, following the protocol's `drawn` declaration. */
+/**
+ * Works out what the cluster's picture shows at one moment. It applies the protocol's `drawn` declaration (see
+ * declaration.ts) to the nodes' fields. The result is plain data, which the page renders:
+ *
+ * - at each node: its copy of one key, its log, its queue, and some fields as text;
+ * - for the cluster: the links between neighbours, and the nodes' order if they form a row, as in a chain.
+ */
 import { withRoundedTimes } from "../../sim/explain/time-fields.ts";
 import type { Drawn, DrawnLog } from "../../sim/protocol.ts";
-import type { TraceHeader } from "../../sim/trace/event.ts";
+import { livenessOf } from "../model/layout/membership.ts";
+import { briefText } from "../model/layout/plainText.ts";
 import { copiesOf } from "./copies.ts";
 import type { Copy, Drawing, NodeDrawn } from "./data.ts";
+import { drawnIn, type DrawnInTrace } from "./declaration.ts";
 import { inWords, isRecord, type Fields, type Known } from "./fields.ts";
 import { logsOf } from "./logs.ts";
 import { queueOf } from "./queues.ts";
-import { briefText } from "../model/layout/plainText.ts";
-import { livenessOf } from "../model/layout/membership.ts";
 
-/** The `drawn` declarations of a protocol and of its parts, as a trace stores them. */
-export type DrawnInTrace = Drawn & { readonly parts?: { readonly [part: string]: Drawn } };
+export { drawnIn, type DrawnInTrace };
 
-/** Reads the declaration from a trace's header, if it has one. Malformed entries are dropped. */
-export function drawnIn({ drawn }: Pick<TraceHeader, "drawn">): DrawnInTrace | undefined {
-  if (!isRecord(drawn)) return undefined;
-  const { parts, ...own } = drawn;
-  return {
-    ...readDrawn(own),
-    ...(isRecord(parts) && {
-      parts: Object.fromEntries(
-        Object.entries(parts).map(([part, one]) => [part, isRecord(one) ? readDrawn(one) : {}]),
-      ),
-    }),
-  };
-}
+const MAX_VALUE_LENGTH = 24;
 
-function readDrawn({ fields, notes, row, ...groups }: { readonly [what: string]: unknown }): Drawn {
-  const ofGroups = Object.entries(groups).flatMap(([what, group]) =>
-    isRecord(group) ? [[what, Object.fromEntries(Object.entries(group).filter(([, name]) => isName(name)))]] : [],
-  );
-  return {
-    ...(Object.fromEntries(ofGroups) as Drawn),
-    ...(typeof row === "string" && { row }),
-    ...(Array.isArray(fields) && { fields: fields.filter((name) => typeof name === "string") }),
-    ...(Array.isArray(notes) && { notes: notes.filter((name) => typeof name === "string") }),
-  };
-}
+type Link = [lowerNode: number, higherNode: number];
 
-const isName = (value: unknown): boolean =>
-  typeof value === "string" ||
-  typeof value === "boolean" ||
-  (Array.isArray(value) && value.every((name) => typeof name === "string"));
-
-/**
- * Builds the picture. `key` is the key whose copies are drawn. With `hasRoles`, a part's log is drawn in preference to
- * the protocol's own, because a node that runs a part exists for that purpose.
- */
+/** `names` and `nodes` are by node. `key` is the key whose copies are drawn. */
 export function drawingOf(
   drawn: DrawnInTrace,
   names: readonly string[],
@@ -57,103 +32,143 @@ export function drawingOf(
   known: Known,
 ): Drawing {
   const copies = drawn.replicas === undefined ? undefined : copiesOf(drawn.replicas, nodes, key, known.replicasOf);
+  // In a membership protocol the key is a node's name, and each copy is an opinion about that node.
   const isAboutNode = copies?.key !== undefined && names.includes(copies.key);
-  const [own, ofParts] = [drawn.log === undefined ? [] : [drawn.log], logsOfParts(drawn)];
-  const logs = hasRoles ? [...ofParts, ...own] : [...own, ...ofParts];
-  // A field that changes on other nodes, but never on this one, belongs to another role and is hidden.
-  const changing = new Map<string, boolean>();
-  const isLive = (node: number, name: string): boolean => {
-    if (!changing.has(name))
-      changing.set(
-        name,
-        nodes.some((_, other) => known.hasChanged(other, name)),
-      );
-    return known.hasChanged(node, name) || changing.get(name) === false;
-  };
+  function copyAt(node: number): Copy | undefined {
+    if (copies?.key === undefined) return undefined;
+    return isAboutNode ? asOpinionAbout(copies.key, copies.of[node]!) : copies.of[node]!;
+  }
+
+  const logs = logsByPreference(drawn, hasRoles);
+  const usesField = fieldUsage(nodes, known);
+  const drawnNodes = nodes.map((fields, node): NodeDrawn => {
+    const isUsed = (name: string): boolean => usesField(node, name);
+    return {
+      copy: copyAt(node),
+      logs: firstPresentLogs(logs, fields, isUsed),
+      queue: queueAt(node, drawn, fields, known),
+      fields: fieldLines(drawn, fields, isUsed),
+    };
+  });
+
   return {
-    nodes: nodes.map((fields, node): NodeDrawn => {
-      const { queue, fields: told = [], notes = [] } = drawn;
-      return {
-        copy: copies?.key === undefined ? undefined : labelled(copies.of[node]!, isAboutNode ? copies.key : undefined),
-        logs:
-          logs
-            .map(({ readers, ...log }) =>
-              logsOf({ ...log, ...(readers !== undefined && isLive(node, readers) && { readers }) }, fields),
-            )
-            .find(({ length }) => length > 0) ?? [],
-        queue:
-          queue === undefined
-            ? undefined
-            : queueOf(queue, fields, queue.leases === undefined ? 0 : known.aheadNs(node, queue.leases)),
-        fields: [...told, ...notes]
-          .filter((name) => fields.has(name) && isLive(node, name))
-          .map((name) => `${inWords(name)} ${fieldText(name, fields.get(name), notes.includes(name))}`),
-      };
-    }),
+    nodes: drawnNodes,
     key: copies?.key,
     keys: copies?.keys ?? [],
     isAboutNode,
     links: drawn.links === undefined ? undefined : linksOf(drawn.links, names, nodes),
-    row: rowOf(drawn, names, nodes),
+    row: rowOrder(drawn, names, nodes),
   };
 }
 
-/** A note that is a string is a label, so it has no quotes. */
-const fieldText = (name: string, value: unknown, isNote: boolean): string =>
-  isNote && typeof value === "string" ? value : briefText(withRoundedTimes(value, name), 24);
-
-/** The logs of the protocol's parts, with their field names prefixed by the part's name. */
-function logsOfParts({ parts = {} }: DrawnInTrace): DrawnLog[] {
-  return Object.entries(parts).flatMap(([part, { log }]) =>
-    log === undefined
-      ? []
-      : [
-          Object.fromEntries(
-            Object.entries(log).map(([what, name]) => [what, `${part}/${name}`]),
-          ) as unknown as DrawnLog,
-        ],
-  );
-}
-
 /** Prefixes an opinion with the member that it is about. A bare "dead" would read as the node's own status. */
-function labelled(copy: Copy, member: string | undefined): Copy {
-  if (member === undefined) return copy;
+function asOpinionAbout(member: string, copy: Copy): Copy {
   return { ...copy, values: copy.values.map((value) => `${member}: ${value}`), liveness: livenessOf(copy.values[0]) };
 }
 
-/** The pairs of neighbours. A pair is dropped if either node lists the other in `without`. */
+/** A field that changes on other nodes, but never on this one, belongs to another role and is hidden. */
+function fieldUsage(nodes: readonly Fields[], known: Known): (node: number, field: string) => boolean {
+  const changesAnywhere = new Map<string, boolean>();
+  return (node, field) => {
+    if (!changesAnywhere.has(field)) {
+      const hasChanged = nodes.some((_, other) => known.hasChanged(other, field));
+      changesAnywhere.set(field, hasChanged);
+    }
+    return known.hasChanged(node, field) || !changesAnywhere.get(field);
+  };
+}
+
+/** With roles, a part's log is preferred to the protocol's own, because a node that runs a part exists for that purpose. */
+function logsByPreference({ log, parts = {} }: DrawnInTrace, hasRoles: boolean): DrawnLog[] {
+  const ofProtocol = log === undefined ? [] : [log];
+  const ofParts: DrawnLog[] = [];
+  for (const [part, { log: partLog }] of Object.entries(parts)) {
+    if (partLog === undefined) continue;
+    // A node shows a part's fields with the part's name as a prefix.
+    const prefixed = Object.entries(partLog).map(([setting, field]) => [setting, `${part}/${field}`]);
+    ofParts.push(Object.fromEntries(prefixed) as unknown as DrawnLog);
+  }
+  return hasRoles ? [...ofParts, ...ofProtocol] : [...ofProtocol, ...ofParts];
+}
+
+/** Uses the first declaration for which the node has a log. */
+function firstPresentLogs(
+  declarations: readonly DrawnLog[],
+  fields: Fields,
+  isUsed: (field: string) => boolean,
+): NodeDrawn["logs"] {
+  for (const { readers, ...declaration } of declarations) {
+    const showsReaders = readers !== undefined && isUsed(readers);
+    const logs = logsOf(showsReaders ? { ...declaration, readers } : declaration, fields);
+    if (logs.length > 0) return logs;
+  }
+  return [];
+}
+
+function queueAt(node: number, { queue }: Drawn, fields: Fields, known: Known): NodeDrawn["queue"] {
+  if (queue === undefined) return undefined;
+  const clockOffsetNs = queue.leases === undefined ? 0 : known.aheadNs(node, queue.leases);
+  return queueOf(queue, fields, clockOffsetNs);
+}
+
+/** Each line is a field's name and its value. */
+function fieldLines(drawn: Drawn, fields: Fields, isUsed: (field: string) => boolean): string[] {
+  const { fields: listed = [], notes = [] } = drawn;
+  const visible = [...listed, ...notes].filter((name) => fields.has(name) && isUsed(name));
+
+  return visible.map((name) => {
+    const value = fields.get(name);
+    // A note that is a string is a label, so it has no quotes.
+    const isLabel = notes.includes(name) && typeof value === "string";
+    return `${inWords(name)} ${isLabel ? value : briefText(withRoundedTimes(value, name), MAX_VALUE_LENGTH)}`;
+  });
+}
+
+/** Two nodes are linked if either lists the other in `field`, and neither lists the other in `without`. */
 function linksOf(
   { field, without = "" }: NonNullable<Drawn["links"]>,
   names: readonly string[],
   nodes: readonly Fields[],
-): [number, number][] {
-  const numbers = new Map(names.map((name, node) => [name, node]));
-  const named = (value: unknown): string[] =>
-    Array.isArray(value) ? value.map(String) : isRecord(value) ? Object.keys(value) : [];
-  const links = new Map<number, [number, number]>();
-  const left = new Set<number>();
-  nodes.forEach((fields, node) => {
-    const each = (value: unknown, act: (pair: [number, number]) => void): void => {
-      for (const name of named(value)) {
-        const other = numbers.get(name);
-        if (other !== undefined && other !== node) act([Math.min(node, other), Math.max(node, other)]);
+): Link[] {
+  const nodeByName = new Map(names.map((name, node) => [name, node]));
+
+  /** By a number that identifies the pair. */
+  function linksListedIn(listField: string): Map<number, Link> {
+    const links = new Map<number, Link>();
+    for (const [node, fields] of nodes.entries()) {
+      for (const name of namesIn(fields.get(listField))) {
+        const other = nodeByName.get(name);
+        if (other === undefined || other === node) continue;
+        const link: Link = [Math.min(node, other), Math.max(node, other)];
+        links.set(link[0] * names.length + link[1], link);
       }
-    };
-    each(fields.get(field), (pair) => links.set(pair[0] * names.length + pair[1], pair));
-    each(fields.get(without), ([a, b]) => left.add(a * names.length + b));
-  });
-  return [...links].flatMap(([key, pair]) => (left.has(key) ? [] : [pair]));
+    }
+    return links;
+  }
+
+  const links = linksListedIn(field);
+  for (const id of linksListedIn(without).keys()) links.delete(id);
+  return [...links.values()];
+}
+
+/** A field lists nodes as an array, or as the keys of a record. */
+function namesIn(value: unknown): string[] {
+  if (Array.isArray(value)) return value.map(String);
+  return isRecord(value) ? Object.keys(value) : [];
 }
 
 /** The order of the nodes in a row. If the nodes disagree, the most common order wins. */
-function rowOf({ row }: DrawnInTrace, names: readonly string[], nodes: readonly Fields[]): number[] {
+function rowOrder({ row }: Drawn, names: readonly string[], nodes: readonly Fields[]): number[] {
   if (row === undefined) return [];
-  const said = new Map<string, number>();
+
+  const votesByJson = new Map<string, number>();
   for (const fields of nodes) {
-    const order = JSON.stringify(fields.get(row) ?? []);
-    said.set(order, (said.get(order) ?? 0) + 1);
+    const json = JSON.stringify(fields.get(row) ?? []);
+    votesByJson.set(json, (votesByJson.get(json) ?? 0) + 1);
   }
-  const [most] = [...said].sort((a, b) => b[1] - a[1]);
-  const order: unknown = JSON.parse(most?.[0] ?? "[]");
-  return Array.isArray(order) ? order.map((name) => names.indexOf(String(name))).filter((node) => node >= 0) : [];
+  const [winner = "[]"] = [...votesByJson.keys()].sort((a, b) => votesByJson.get(b)! - votesByJson.get(a)!);
+
+  const order: unknown = JSON.parse(winner);
+  if (!Array.isArray(order)) return [];
+  return order.map((name) => names.indexOf(String(name))).filter((node) => node >= 0);
 }

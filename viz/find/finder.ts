@@ -1,5 +1,11 @@
 /**
- * Navigation in a run: the filter, bookmarks, the highlighted path from a fault to the failure, and the jump history.
+ * The ways to move through a replay other than playing it. A `Finder` can jump to:
+ *
+ * - an event number or a time that the user types;
+ * - the next match of the filter, bookmark, or operation of the counterexample;
+ * - the next step of the causal path from a fault to the failure (the "way"), which it highlights ("lights").
+ *
+ * It remembers its jumps, so that they can be undone. Events are identified by number, and -1 means none.
  */
 import type { Address } from "../model/navigation/address.ts";
 import { nextOf, previousOf } from "../model/indexing/effects.ts";
@@ -11,8 +17,13 @@ import { Filter } from "./filter.ts";
 import { LitWay } from "./litWay.ts";
 import { targetOf } from "./target.ts";
 
-/** The maximum number of jumps that can be undone. */
-const MOST_BACK = 50;
+const MAX_UNDOABLE_JUMPS = 50;
+/** The margin around the causal path is the larger of these shares of its length and of the present window. */
+const MARGIN_OF_PATH = 0.08;
+const MARGIN_OF_WINDOW = 0.02;
+
+/** Forwards or backwards. */
+type Direction = 1 | -1;
 
 export class Finder {
   readonly filter: Filter;
@@ -26,71 +37,80 @@ export class Finder {
   openNote: () => void = () => {};
   readonly #run: Run;
   readonly #session: Session;
-  #before: readonly number[] = [];
+  /** The events from which jumps started, the latest last. */
+  readonly #jumpOrigins: number[] = [];
 
   constructor(run: Run, session: Session, link: Pick<Link, "find">) {
     this.#run = run;
     this.#session = session;
-    const changed = (): void => session.onChange();
-    this.filter = new Filter(run, link, changed);
+    this.filter = new Filter(run, link, () => session.onChange());
     this.way = new LitWay(link, () => {
       // Playback narrates the path while it is highlighted.
       session.tell(this.way.isLit ? this.way.steps : undefined);
-      changed();
+      session.onChange();
     });
   }
 
   /** Jumps to an event, and remembers the current one. */
   goTo(event: number): void {
-    const session = this.#session;
     if (event < 0) return;
-    if (event !== session.event) this.#before = [...this.#before, session.event].slice(-MOST_BACK);
-    this.#show(event);
+
+    if (event !== this.#session.event) this.#jumpOrigins.push(this.#session.event);
+    if (this.#jumpOrigins.length > MAX_UNDOABLE_JUMPS) this.#jumpOrigins.shift();
+    this.#pauseAt(event);
   }
 
   /** Returns to the position before the last jump. */
   goBack(): void {
-    const event = this.#before.at(-1);
-    this.#before = this.#before.slice(0, -1);
-    if (event !== undefined) this.#show(event);
-  }
-
-  #show(event: number): void {
-    const session = this.#session;
-    session.playing = false;
-    session.goTo(event);
-    session.keepInView();
+    const origin = this.#jumpOrigins.pop();
+    if (origin !== undefined) this.#pauseAt(origin);
   }
 
   /** Jumps to a target such as `#4112` or `7.3s`. Returns an error message if it is invalid. */
   goToTarget(text: string): string | undefined {
     const target = targetOf(text);
     if (target === undefined) return "Enter an event number such as #4112, or a time such as 7.3s";
+
     const { count, endNs } = this.#run;
-    if ("event" in target && target.event >= count) return `The last event of this run is #${count - 1}`;
-    if ("timeNs" in target && target.timeNs > endNs) return `This run ends at ${endNs / 1e9}s`;
-    if ("event" in target) return void this.goTo(target.event);
-    this.goTo(this.#run.eventAt(target.timeNs));
-    this.#session.goToTime(target.timeNs);
+    if ("event" in target) {
+      if (target.event >= count) return `The last event of this run is #${count - 1}`;
+      this.goTo(target.event);
+    } else {
+      if (target.timeNs > endNs) return `This run ends at ${endNs / 1e9}s`;
+      this.goTo(this.#run.eventAt(target.timeNs));
+      this.#session.goToTime(target.timeNs);
+    }
     return undefined;
   }
 
-  goToMatch(by: 1 | -1): void {
-    this.goTo(this.filter.matchFrom(this.#session.event, by));
+  goToMatch(direction: Direction): void {
+    this.goTo(this.filter.matchFrom(this.#session.event, direction));
   }
 
-  goToBookmark(by: 1 | -1): void {
-    this.goTo(this.bookmarks.from(this.#session.event, by));
+  goToBookmark(direction: Direction): void {
+    this.goTo(this.bookmarks.from(this.#session.event, direction));
   }
 
-  /** A key that changes whenever the timeline's marks do. */
-  get marked(): string {
-    return [...this.way.steps, ...this.bookmarks.list].map(({ event }) => event).join(" ");
-  }
-
-  goToRefuting(by: 1 | -1): void {
+  /** Jumps to the next or the previous operation of the counterexample. */
+  goToRefuting(direction: Direction): void {
     const { event } = this.#session;
-    this.goTo(by > 0 ? nextOf(this.refuting, event) : previousOf(this.refuting, event));
+    this.goTo(direction > 0 ? nextOf(this.refuting, event) : previousOf(this.refuting, event));
+  }
+
+  /**
+   * Steps along the highlighted path. Without one, it highlights the path to the failure at the current event, or else to
+   * the run's main failure.
+   */
+  async walk(direction: Direction): Promise<void> {
+    const { event } = this.#session;
+    if (this.way.isLit) {
+      const step = this.way.from(event, direction);
+      this.goTo(step?.event ?? -1);
+      return;
+    }
+
+    const hasFoundPath = await this.way.light(this.#failureAt(event));
+    if (hasFoundPath) this.#showWholePath();
   }
 
   toggleClients(): void {
@@ -98,35 +118,12 @@ export class Finder {
     this.#session.onChange();
   }
 
-  /**
-   * Steps along the highlighted path. Without one, it highlights the path to the current failure, or else to the main
-   * one.
-   */
-  async walk(by: 1 | -1): Promise<void> {
-    const { way } = this;
-    const { event } = this.#session;
-    if (way.isLit) return this.goTo(way.from(event, by)?.event ?? -1);
-    const [trouble] = this.#run.troublesAt(event);
-    const refuting = this.refuting.includes(event) ? { kind: "level", name: "", event } : undefined;
-    const isLit = await way.light(
-      trouble === undefined
-        ? refuting
-        : { kind: trouble.type === "violation" ? "violation" : "level", name: trouble.title, event },
-    );
-    if (isLit) this.#showWay();
+  /** A key that changes whenever the timeline's marks do. */
+  get marked(): string {
+    return [...this.way.steps, ...this.bookmarks.list].map(({ event }) => event).join(" ");
   }
 
-  /** Brings the whole path into view, and jumps to its start. */
-  #showWay(): void {
-    const session = this.#session;
-    const positions = this.way.steps.map((step) => session.axis.ofMoment(step.event, step.timeNs));
-    const [first, last] = [positions[0] ?? 0, positions.at(-1) ?? 0];
-    const [from, to] = session.window;
-    const margin = Math.max((last - first) * 0.08, (to - from) * 0.02);
-    if (first < from || last > to) session.setWindow(first - margin, last + margin);
-    this.goTo(this.way.steps[0]?.event ?? -1);
-  }
-
+  /** The settings to keep in the page's URL. Those that have their default value are undefined. */
   get address(): Address {
     const { bookmarks, filter } = this;
     return {
@@ -139,9 +136,42 @@ export class Finder {
 
   /** Restores the settings that a URL contains. */
   visit({ bookmarks = [], clients, filter, neighbours }: Address): void {
-    for (const { event, note } of bookmarks) if (event < this.#run.count) this.bookmarks.put(event, note);
+    for (const { event, note } of bookmarks) {
+      if (event < this.#run.count) this.bookmarks.put(event, note);
+    }
     if (clients !== undefined) this.showsClients = clients;
     if (neighbours !== undefined) this.filter.neighbours = neighbours;
     if (filter !== undefined) this.filter.write(filter);
+  }
+
+  #pauseAt(event: number): void {
+    this.#session.playing = false;
+    this.#session.goTo(event);
+    this.#session.keepInView();
+  }
+
+  /** A failure's kind is `violation` for an invariant, and `level` for a consistency level or another expectation. */
+  #failureAt(event: number): Parameters<LitWay["light"]>[0] {
+    const [failure] = this.#run.troublesAt(event);
+    if (failure !== undefined) {
+      return { kind: failure.type === "violation" ? "violation" : "level", name: failure.title, event };
+    }
+    return this.refuting.includes(event) ? { kind: "level", name: "", event } : undefined;
+  }
+
+  /** Brings the whole path into view, and jumps to its start. */
+  #showWholePath(): void {
+    const session = this.#session;
+    const { steps } = this.way;
+    const positions = steps.map((step) => session.axis.ofMoment(step.event, step.timeNs));
+    const pathStart = positions[0] ?? 0;
+    const pathEnd = positions.at(-1) ?? 0;
+
+    const [windowStart, windowEnd] = session.window;
+    if (pathStart < windowStart || pathEnd > windowEnd) {
+      const margin = Math.max((pathEnd - pathStart) * MARGIN_OF_PATH, (windowEnd - windowStart) * MARGIN_OF_WINDOW);
+      session.setWindow(pathStart - margin, pathEnd + margin);
+    }
+    this.goTo(steps[0]?.event ?? -1);
   }
 }

@@ -1,91 +1,172 @@
-/** What happened: the outcome in a sentence, the numbered steps that led to it, and the scenario's description. */
+/**
+ * The panel "What happened". From top to bottom it has the outcome in a sentence, the numbered steps that led to it, and
+ * notes and tables about the run. A click on a step jumps to its event, and as the replay moves, the current step is
+ * marked and scrolled into view. summaryNotes.ts builds the notes.
+ */
+import type { Step } from "../../sim/explain/steps/index.ts";
+import { skippedText } from "../../sim/explain/steps/text.ts";
 import { formatStepTimes } from "../../sim/text/times.ts";
 import { h, setAttribute, setText, withCode } from "../dom.ts";
-import { isNeutral, measurementOf, metricText } from "../model/narrative/outcome.ts";
 import { openingStep } from "../model/narrative/opening.ts";
+import { isNeutral } from "../model/narrative/outcome.ts";
 import { currentRow } from "../model/narrative/rows.ts";
 import type { RunSummary } from "../model/narrative/story.ts";
-import { openStep } from "../step/replay.ts";
+import { firstClause } from "../panes/heading.ts";
 import type { Panel, View } from "../view.ts";
+import { rowList } from "./failureRows.ts";
 import { hideCutLine } from "./fitting.ts";
 import { impactTables } from "./plot/impact.ts";
-import { rowList } from "./failureRows.ts";
 import { remarkElements } from "./remarks.ts";
 import { settingsTable } from "./settings.ts";
-import type { Step } from "../../sim/explain/steps/index.ts";
-import { answerRows, skippedText } from "../../sim/explain/steps/text.ts";
-import { firstClause } from "../panes/heading.ts";
+import {
+  bottleneckNote,
+  laterViolationsNote,
+  note,
+  openingNotes,
+  scenarioNotes,
+  staleReadsNote,
+} from "./summaryNotes.ts";
 
 /** Undefined for a run without a result, such as a truncated trace. */
 export function summaryPanel(view: View, title = "What happened"): Panel | undefined {
   const { summary } = view.run.story;
   if (summary === undefined) return undefined;
+  const { steps } = summary;
+
   const buttons = stepButtons(view, summary);
-  const items = buttons.map((button, at) => stepItem(button, summary.steps[at]!));
+  const items = buttons.map((button, index) => stepItem(button, steps[index]!));
+  // Some failures are summarized in a few rows, which then hold the steps.
   const rows = summary.rows?.length ? rowList(view, summary, items) : undefined;
-  const body = h(
-    "div",
-    { class: "summary-body", tabindex: 0, role: "group", "aria-label": "Steps" },
-    h(
-      "p",
-      { class: `summary-headline is-${toneOf(view, summary)}` },
-      ...headlineParts(summary),
-      summary.absentBug && h("small", {}, h("strong", {}, "The bug: "), ...withCode(summary.absentBug.summary)),
-    ),
-    ...openingNotes(view, summary),
-    buttons.length > 0 && (rows?.element ?? h("ol", { class: "steps" }, ...items)),
-    laterViolationsNote(view, summary),
-    ...remarkElements(summary.remarks, isViolation(summary) ? 0 : undefined),
-    ...(summary.facts?.rest ?? []).map((text) => h("p", { class: "summary-note" }, ...withCode(`${text}.`))),
-    staleNote(view),
-    impactTables(view),
-    settingsTable(view),
-    bottleneckNote(view),
-    disclosure("Scenario and notes", summary.notes.map(termNote), summary.verdict === "fail"),
-  );
-  const head = h("div", { class: "panel-head" }, h("h2", {}, title), toggleOf(body));
+  const stepList = steps.length === 0 ? undefined : (rows?.element ?? h("ol", { class: "steps" }, ...items));
+
+  const body = panelBody(view, summary, stepList);
+  const head = h("div", { class: "panel-head" }, h("h2", {}, title), hideButton(body));
   const element = h("section", { class: "panel summary", "aria-label": title }, head, body);
   hideCutLine(body, element);
-  let revealed = -1;
+
+  let markedStep = -1;
   // The replay opens on a late step. What precedes the steps stays in view until another one is chosen.
-  let showsStart = rows !== undefined || (summary.sides?.length ?? 0) > 0;
-  new ResizeObserver(() => showsStart || reveal(buttons[revealed], body)).observe(body);
+  let staysAtTop = rows !== undefined || (summary.sides?.length ?? 0) > 0;
+  function scrollToMarkedStep(): void {
+    if (!staysAtTop) scrollToStep(buttons[markedStep], body);
+  }
+  new ResizeObserver(scrollToMarkedStep).observe(body);
+
   return {
     element,
     update() {
-      const row = view.run.story.sequence?.[currentRow(view.session)];
-      const ofRow = row?.event === view.session.event ? row.step : undefined;
-      const current = view.session.playedStep ?? ofRow ?? view.session.currentStep;
-      buttons.forEach((button, at) => setAttribute(button, "aria-current", at === current ? "step" : undefined));
-      if (current === revealed) return;
-      showsStart &&= revealed === -1 && summary.steps[current]?.event === summary.steps[openingStep(summary)]?.event;
-      revealed = current;
-      rows?.select(current, !showsStart);
-      if (!showsStart) reveal(buttons[current], body);
+      const current = currentStep(view);
+      buttons.forEach((button, index) => setAttribute(button, "aria-current", index === current ? "step" : undefined));
+      if (current === markedStep) return;
+
+      if (staysAtTop) staysAtTop = markedStep === -1 && steps[current]?.event === steps[openingStep(summary)]?.event;
+      markedStep = current;
+      rows?.select(current, !staysAtTop);
+      scrollToMarkedStep();
     },
   };
 }
 
-/** The report's headline. It starts with a failure, and is followed by any other verdict. */
-function headlineParts({ facts, headline, kind, absentBug }: RunSummary): ReturnType<typeof withCode> {
-  if (!facts?.text || absentBug) return withCode(headline);
-  return [...withCode(facts.text), ...(kind === "none" ? [h("small", {}, ...withCode(headline))] : [])];
+function panelBody(view: View, summary: RunSummary, stepList: HTMLElement | undefined): HTMLElement {
+  const { kind, verdict, remarks, facts } = summary;
+  // A violation stands whatever the remarks say, so none of them starts open.
+  const isViolation = verdict === "fail" && (kind === "violation" || kind === "level");
+  const otherFacts = facts?.rest ?? [];
+
+  return h(
+    "div",
+    { class: "summary-body", tabindex: 0, role: "group", "aria-label": "Steps" },
+    headlineOf(view, summary),
+    ...openingNotes(view, summary),
+    stepList,
+    laterViolationsNote(view, summary),
+    ...remarkElements(remarks, isViolation ? 0 : undefined),
+    ...otherFacts.map((text) => note(...withCode(`${text}.`))),
+    staleReadsNote(view),
+    impactTables(view),
+    settingsTable(view),
+    bottleneckNote(view),
+    scenarioNotes(summary),
+  );
 }
 
-const termNote = ({ term, text }: RunSummary["notes"][number]): HTMLElement =>
-  h("p", { class: "summary-note" }, h("strong", {}, `${term}: `), ...withCode(text));
+/** The step that is playing, or that of the sequence diagram's row at this event, or the one that the replay is at. */
+function currentStep({ run, session }: View): number {
+  const row = run.story.sequence?.[currentRow(session)];
+  const stepOfRow = row?.event === session.event ? row.step : undefined;
+  return session.playedStep ?? stepOfRow ?? session.currentStep;
+}
 
-const disclosure = (title: string, notes: readonly HTMLElement[], open = false): HTMLElement | false =>
-  notes.length > 0 && h("details", { class: "disclosure", open }, h("summary", {}, h("strong", {}, title)), ...notes);
+function headlineOf(view: View, summary: RunSummary): HTMLElement {
+  return h("p", { class: `summary-headline is-${toneOf(view, summary)}` }, ...headlineContents(summary));
+}
 
-function toggleOf(body: HTMLElement): HTMLElement {
-  const toggle = h("button", { type: "button", class: "link", "aria-expanded": "true" }, "Hide");
-  toggle.addEventListener("click", () => {
+function headlineContents({ facts, headline, kind, absentBug }: RunSummary): ReturnType<typeof withCode> {
+  // The scenario is meant to catch a bug, which this run does not have.
+  if (absentBug) {
+    const bug = h("small", {}, h("strong", {}, "The bug: "), ...withCode(absentBug.summary));
+    return [...withCode(headline), bug];
+  }
+  if (!facts?.text) return withCode(headline);
+
+  // The report's headline, `facts.text`, starts with a failure. Any other verdict follows it.
+  const verdict = kind === "none" && h("small", {}, ...withCode(headline));
+  return [...withCode(facts.text), verdict];
+}
+
+/** A pass is green only if nothing bad happened on the way. */
+function toneOf({ run: { outcome, story } }: View, { verdict, steps }: RunSummary): string {
+  if (verdict !== "pass") return verdict;
+
+  const hasBadFact = story.result?.facts?.some(({ kind }) => kind !== "completed");
+  const hasHarmfulStep = steps.some(({ kind }) => kind === "harm");
+  const hasNeutralCheck = outcome.checks.some((check) => isNeutral(outcome, check));
+  return hasBadFact || hasHarmfulStep || hasNeutralCheck ? "neutral" : "pass";
+}
+
+function hideButton(body: HTMLElement): HTMLElement {
+  const button = h("button", { type: "button", class: "link", "aria-expanded": "true" }, "Hide");
+  button.addEventListener("click", () => {
     body.hidden = !body.hidden;
-    toggle.setAttribute("aria-expanded", String(!body.hidden));
-    setText(toggle, body.hidden ? "Show" : "Hide");
+    button.setAttribute("aria-expanded", String(!body.hidden));
+    setText(button, body.hidden ? "Show" : "Hide");
   });
-  return toggle;
+  return button;
+}
+
+function stepButtons({ run, session }: View, { steps, suspect }: RunSummary): HTMLElement[] {
+  const times = formatStepTimes(steps.map(({ timeNs }) => timeNs));
+
+  return steps.map(({ kind, text, handler }, index) => {
+    const isSuspect = suspect?.step === index;
+    const sourceLine = (isSuspect && suspect.place) || run.story.places?.[index];
+    const [clause, rest] = firstClause(text);
+    const description = h(
+      "span",
+      { class: "step-text" },
+      clause,
+      h("span", { class: "step-rest" }, rest),
+      handlerLabel(handler, sourceLine),
+      isSuspect && h("strong", { class: "suspect-tag" }, "suspect"),
+    );
+
+    return h(
+      "button",
+      { type: "button", class: `step is-${kind}`, click: () => session.showStep(index) },
+      h("span", { class: "step-number" }, String(index + 1)),
+      description,
+      h("span", { class: "step-time" }, times[index]),
+    );
+  });
+}
+
+/** The handler's name, and its line in the source if that is known. A restart is labelled only with a line. */
+function handlerLabel(handler: string | undefined, sourceLine: string | undefined): HTMLElement | undefined {
+  if (handler === undefined) return undefined;
+  if (handler === "restart" && sourceLine === undefined) return undefined;
+
+  const line = sourceLine && h("span", { class: "step-line" }, `, ${sourceLine}`);
+  return h("span", { class: "step-place" }, ` ${handler}`, line);
 }
 
 function stepItem(button: HTMLElement, step: Step): HTMLElement {
@@ -94,120 +175,19 @@ function stepItem(button: HTMLElement, step: Step): HTMLElement {
   return h("li", {}, skipped && h("p", { class: "step-skipped" }, skipped), button, ...details);
 }
 
-/** A violation stands whatever the remarks say, so they start closed. */
-const isViolation = ({ kind, verdict }: RunSummary): boolean =>
-  verdict === "fail" && (kind === "violation" || kind === "level");
-
 /** The headline stays in view, so nothing scrolls if there is no room for it and two such steps. */
-function reveal(step: HTMLElement | undefined, body: HTMLElement): void {
-  if (step === undefined) return;
-  const inner = step.parentElement!.getBoundingClientRect();
-  const outer = body.getBoundingClientRect();
+function scrollToStep(button: HTMLElement | undefined, body: HTMLElement): void {
+  if (button === undefined) return;
+  const itemBox = button.parentElement!.getBoundingClientRect();
+  const bodyBox = body.getBoundingClientRect();
   const headline = body.firstElementChild!;
-  const hasRoom = headline.clientHeight + 2 * step.clientHeight <= outer.height;
-  if (!body.classList.toggle("has-fixed-headline", hasRoom)) return;
-  body.scrollTop += Math.min(
-    inner.top - headline.getBoundingClientRect().bottom,
-    Math.max(0, inner.bottom - outer.bottom),
-  );
-}
 
-function openingNotes(view: View, summary: RunSummary): (HTMLElement | undefined)[] {
-  return [missedWriteNote(view, summary), ...sideNotes(view, summary), suspectNote(view, summary)];
-}
+  const hasRoom = headline.clientHeight + 2 * button.clientHeight <= bodyBox.height;
+  body.classList.toggle("has-fixed-headline", hasRoom);
+  if (!hasRoom) return;
 
-function missedWriteNote({ session }: View, { missedWrite, focus }: RunSummary): HTMLElement | undefined {
-  if (missedWrite === undefined) return undefined;
-  const link = h("button", { type: "button", class: "link", click: () => session.showStep(focus) }, "Follow the write");
-  return h("p", { class: "summary-note" }, `${missedWrite} `, link);
-}
-
-function sideNotes({ session }: View, { rows, sides = [], steps, repeatedEffect }: RunSummary): HTMLElement[] {
-  const notes = answerRows({ rows, sides }).map(([label, text], at) => {
-    const click = (): void => session.showEvent(steps[sides[at]!.step]!.event);
-    return h("p", { class: "summary-note" }, h("button", { type: "button", class: "link", click }, label), ` ${text}`);
-  });
-  return repeatedEffect === undefined ? notes : [h("p", { class: "summary-note" }, `${repeatedEffect}.`), ...notes];
-}
-
-function suspectNote(view: View, { suspect, steps }: RunSummary): HTMLElement | undefined {
-  const step = steps[suspect?.step ?? -1];
-  if (suspect === undefined || step === undefined) return undefined;
-  const click = (): void => void openStep(view, step.event);
-  const source = h("button", { type: "button", class: "link", "aria-haspopup": "dialog", click }, "Changes and source");
-  return h(
-    "p",
-    { class: "summary-note is-suspect" },
-    h("strong", {}, "Suspect: "),
-    ...withCode(suspect.text),
-    " ",
-    source,
-  );
-}
-
-/** The story ends at the first violation, but a hunt's title may name a later one. */
-function laterViolationsNote({ run, session }: View, { kind }: RunSummary): HTMLElement | undefined {
-  const violations = run.story.troubles.filter(({ type }) => type === "violation");
-  const [, ...later] = violations.filter((one) => violations.find(({ title }) => title === one.title) === one);
-  if (kind !== "violation" || later.length === 0) return undefined;
-  const links = later.flatMap(({ title, event }, at) => [
-    at === 0 ? "" : ", ",
-    h("button", { type: "button", class: "link", click: () => session.showEvent(event) }, title),
-  ]);
-  return h("p", { class: "summary-note" }, h("strong", {}, "Also violated: "), ...links);
-}
-
-function bottleneckNote({ run: { outcome } }: View): HTMLElement | undefined {
-  if (outcome.bottleneck === undefined) return undefined;
-  return h("p", { class: "summary-note" }, h("strong", {}, "Bottleneck: "), `${outcome.bottleneck}.`);
-}
-
-/** Stale reads are reported even if no expectation covers them. */
-function staleNote({ run, session }: View): HTMLElement | undefined {
-  const isStated = run.story.summary?.kind === "level" && run.story.summary.verdict === "fail";
-  if (isStated || !measurementOf(run.outcome, "staleness.share")?.value) return undefined;
-  const events = [...(run.story.staleReads ?? [])];
-  const click = (): void => session.showEvent(events.find((event) => event > session.event) ?? events[0]!);
-  const share = `${metricText(run.outcome, "staleness.share")} of the reads were stale. `;
-  return h(
-    "p",
-    { class: "summary-note is-stale" },
-    run.story.summary?.facts === undefined && h("strong", {}, share),
-    events.length > 0 && h("button", { type: "button", class: "link", click }, "Go to the next stale read"),
-  );
-}
-
-/** A pass is green only if nothing bad happened on the way. */
-function toneOf({ run: { outcome, story } }: View, { verdict, steps }: RunSummary): string {
-  const hasFacts = story.result?.facts?.some(({ kind }) => kind !== "completed");
-  const isMixed =
-    hasFacts || steps.some(({ kind }) => kind === "harm") || outcome.checks.some((one) => isNeutral(outcome, one));
-  return verdict === "pass" && isMixed ? "neutral" : verdict;
-}
-
-function stepButtons({ run, session }: View, { steps, suspect }: RunSummary): HTMLElement[] {
-  const times = formatStepTimes(steps.map(({ timeNs }) => timeNs));
-  const placeOf = (at: number): HTMLElement | false => {
-    const { handler } = steps[at]!;
-    const line = (suspect?.step === at && suspect.place) || run.story.places?.[at];
-    if (handler === undefined || (handler === "restart" && line === undefined)) return false;
-    return h("span", { class: "step-place" }, ` ${handler}`, line && h("span", { class: "step-line" }, `, ${line}`));
-  };
-  const tagOf = (at: number) => suspect?.step === at && h("strong", { class: "suspect-tag" }, "suspect");
-  return steps.map(({ kind, text }, at) =>
-    h(
-      "button",
-      { type: "button", class: `step is-${kind}`, click: () => session.showStep(at) },
-      h("span", { class: "step-number" }, String(at + 1)),
-      h(
-        "span",
-        { class: "step-text" },
-        firstClause(text)[0],
-        h("span", { class: "step-rest" }, firstClause(text)[1]),
-        placeOf(at),
-        tagOf(at),
-      ),
-      h("span", { class: "step-time" }, times[at]),
-    ),
-  );
+  // It scrolls down until the step's end is visible, but keeps its start below the headline, which may mean scrolling up.
+  const spaceBelowHeadline = itemBox.top - headline.getBoundingClientRect().bottom;
+  const overflowAtBottom = Math.max(0, itemBox.bottom - bodyBox.bottom);
+  body.scrollTop += Math.min(spaceBelowHeadline, overflowAtBottom);
 }

@@ -1,4 +1,13 @@
-/** What each region of a replay shows. The reader's own choices are remembered; a link or a shortcut lasts for one run. */
+/**
+ * Decides what each region of a replay's page shows. There are three choices:
+ *
+ *     the main region    the timeline, or the failure as a sequence diagram
+ *     `side`             the steps of the summary, or the list of events
+ *     `selection`        the nodes' state, the current event, its source, or the operations
+ *
+ * The reader's own choices are stored for the next visit. A link or a shortcut changes them for this run only. Selecting
+ * a node or an operation opens its tab, until it is deselected.
+ */
 import { SERVICES } from "../../sim/trace/service-names.ts";
 import { h, isNarrow, setAttribute } from "../dom.ts";
 import type { Address } from "../model/navigation/address.ts";
@@ -9,51 +18,66 @@ import { Tabs } from "./tabs.ts";
 
 type SelectionTab = "state" | "event" | "source" | "operations";
 
+/** The parts of the view whose changes switch panes. */
+interface ViewState {
+  readonly node?: number | undefined;
+  readonly operation?: number | undefined;
+  readonly playing?: boolean;
+  readonly showsClients: boolean;
+}
+
 export class Panes {
+  /** The element that holds all regions. Its classes tell the style sheet what to show. */
   readonly desk = h("main", { class: "desk" });
+  /** Undefined if the run has no sequence diagram. */
   readonly sequenceButton: HTMLElement | undefined;
   readonly selection: Tabs<SelectionTab>;
   readonly side: Tabs<"steps" | "events">;
   readonly isOfServices: boolean;
   /** Checking the history takes time, so it waits until the reader opens its tab or its rows. */
   wantsVerdict = false;
+
   readonly #view: View;
   readonly #onResize: () => void;
   #splitters: readonly Splitter[] = [];
   #showsSequence: boolean;
   /** The tab to return to when a node or an operation is deselected. */
   #chosenTab: SelectionTab;
-  #before: { node?: number | undefined; operation?: number | undefined; playing?: boolean; showsClients: boolean };
+  #atLastUpdate: ViewState;
 
   constructor(view: View, onResize: () => void) {
+    const { sequence, header, summary } = view.run.story;
+    const { open: storedPanes } = storedLayout();
+    const prefersEvents = storedPanes.includes("details");
     this.#view = view;
     this.#onResize = onResize;
-    const { sequence, header, summary } = view.run.story;
-    const { open } = storedLayout();
-    const hasDetails = open.includes("details");
-    this.#chosenTab = hasDetails ? "event" : "state";
+
+    this.#chosenTab = prefersEvents ? "event" : "state";
     this.selection = new Tabs<SelectionTab>("Selection", this.#chosenTab, (tab) => {
       this.#chosenTab = tab;
-      this.wantsVerdict ||= tab === "operations";
+      if (tab === "operations") this.wantsVerdict = true;
       this.#rearrange();
     });
-    this.side = new Tabs("Steps or events", hasDetails || summary === undefined ? "events" : "steps", (tab) => {
-      remember("details", tab === "events");
+
+    const firstSideTab = prefersEvents || summary === undefined ? "events" : "steps";
+    this.side = new Tabs<"steps" | "events">("Steps or events", firstSideTab, (tab) => {
+      storeChoice("details", tab === "events");
       this.#rearrange();
     });
-    this.desk.style.setProperty("--longest-name", String(view.run.longestLaneName));
+
     this.isOfServices = header.protocol === SERVICES;
+    this.desk.style.setProperty("--longest-name", String(view.run.longestLaneName));
     this.desk.classList.toggle("of-services", this.isOfServices);
-    // A failure opens on its story, unless the reader has chosen the events. Services have their source lines there.
-    this.#showsSequence =
-      sequence !== undefined &&
-      (open.includes("sequence") ||
-        this.isOfServices ||
-        (summary?.verdict === "fail" && !hasDetails && !summary.missedWrite));
-    view.find.showsClients = open.includes("history");
-    this.#before = { showsClients: view.find.showsClients };
+
+    // A failure opens on its diagram, unless the reader has chosen the events. Services have their source lines there.
+    const opensOnFailure = summary?.verdict === "fail" && !prefersEvents && !summary.missedWrite;
+    const prefersSequence = storedPanes.includes("sequence") || this.isOfServices || opensOnFailure;
+    this.#showsSequence = sequence !== undefined && prefersSequence;
     const attributes = { type: "button", class: "pane-button of-sequence", title: "The failure as a sequence diagram" };
     this.sequenceButton = sequence && h("button", { ...attributes, click: () => this.toggleSequence() }, "Sequence");
+
+    view.find.showsClients = storedPanes.includes("history");
+    this.#atLastUpdate = { showsClients: view.find.showsClients };
   }
 
   fill(...regions: readonly (HTMLElement | undefined)[]): void {
@@ -62,28 +86,34 @@ export class Panes {
     this.update();
   }
 
-  /** The sequence takes the place of the timeline. */
   isOpen(name: "timeline" | "events"): boolean {
     return name === "timeline" ? !this.#showsSequence : this.side.current === "events";
   }
 
-  /** The same panel, which does no work while it is hidden. */
+  /** Wraps a panel, so that it does no work while it is hidden. */
   whileOpen(name: "timeline" | "events", panel: Panel): Panel {
     return {
       element: panel.element,
-      update: () => void (this.isOpen(name) && panel.update()),
-      resize: () => void (this.isOpen(name) && panel.resize?.()),
+      update: () => {
+        if (this.isOpen(name)) panel.update();
+      },
+      resize: () => {
+        if (this.isOpen(name)) panel.resize?.();
+      },
     };
   }
 
   toggleSequence(): void {
-    remember("sequence", (this.#showsSequence = !this.#showsSequence));
+    this.#showsSequence = !this.#showsSequence;
+    storeChoice("sequence", this.#showsSequence);
     this.#rearrange();
     if (this.#showsSequence) this.#scrollTo(".sequence");
   }
 
+  /** Opens a pane without storing the choice. Services keep their sequence diagram. */
   reveal(name: "timeline" | "events"): void {
     if (this.isOpen(name)) return;
+
     if (name === "events") this.side.current = name;
     else if (!this.isOfServices) this.#showsSequence = false;
     this.#rearrange();
@@ -91,9 +121,14 @@ export class Panes {
 
   /** Opens what a link refers to. */
   visit({ window, axis, step, filter, neighbours, bookmarks, tab, selected, operation }: Address): void {
-    if ((window ?? axis ?? step) !== undefined) this.reveal("timeline");
-    if ((filter ?? neighbours ?? bookmarks ?? axis) !== undefined) this.reveal("events");
-    if (tab !== undefined && (selected ?? operation) === undefined) this.selection.current = this.#chosenTab = "state";
+    if (isAnySet(window, axis, step)) this.reveal("timeline");
+    if (isAnySet(filter, neighbours, bookmarks, axis)) this.reveal("events");
+
+    // `tab` is one of the state panel's tabs. A selection has priority.
+    if (tab !== undefined && !isAnySet(selected, operation)) {
+      this.#chosenTab = "state";
+      this.selection.current = "state";
+    }
   }
 
   resize(): void {
@@ -101,26 +136,41 @@ export class Panes {
     for (const splitter of this.#splitters) splitter.announce();
   }
 
+  /** Reacts to what has changed since the last call. */
   update(): void {
-    const { selectedNode: node, operation, playing } = this.#view.session;
-    const { showsClients } = this.#view.find;
-    const before = this.#before;
-    const expands = showsClients && !before.showsClients;
-    const starts = playing && !before.playing;
-    this.#before = { node, operation, playing, showsClients };
-    if (showsClients !== before.showsClients) remember("history", showsClients);
-    if (node !== before.node && node !== undefined) this.selection.current = "event";
-    else if (expands || (operation !== before.operation && operation !== undefined))
-      this.selection.current = "operations";
-    else if (node !== before.node || operation !== before.operation) this.selection.current = this.#chosenTab;
+    const { session, find, isCalm } = this.#view;
+    const { selectedNode: node, operation, playing } = session;
+    const before = this.#atLastUpdate;
+    const now = { node, operation, playing, showsClients: find.showsClients };
+    this.#atLastUpdate = now;
+
+    const hasOpenedClients = now.showsClients && !before.showsClients;
+    const hasStartedPlaying = now.playing && !before.playing;
+    if (now.showsClients !== before.showsClients) storeChoice("history", now.showsClients);
+    this.#followSelection(before, now, hasOpenedClients);
+
     // The diagram takes the place of the cluster, which is what moves.
-    if (expands || (starts && !this.isOfServices)) this.#showsSequence = false;
-    const classes = { "shows-sequence": this.#showsSequence, "is-calm": this.#view.isCalm, "is-playing": playing };
-    for (const [name, isOn] of Object.entries(classes)) this.desk.classList.toggle(name, isOn);
+    if (hasOpenedClients || (hasStartedPlaying && !this.isOfServices)) this.#showsSequence = false;
+
+    this.desk.classList.toggle("shows-sequence", this.#showsSequence);
+    this.desk.classList.toggle("is-calm", isCalm);
+    this.desk.classList.toggle("is-playing", playing);
     if (this.sequenceButton) setAttribute(this.sequenceButton, "aria-pressed", String(this.#showsSequence));
     this.selection.update();
     this.side.update();
-    if (starts) this.#scrollTo(".cluster");
+
+    if (hasStartedPlaying) this.#scrollTo(".cluster");
+  }
+
+  #followSelection(before: ViewState, now: ViewState, hasOpenedClients: boolean): void {
+    const hasNodeChanged = now.node !== before.node;
+    const hasOperationChanged = now.operation !== before.operation;
+    const hasSelectedNode = hasNodeChanged && now.node !== undefined;
+    const hasSelectedOperation = hasOperationChanged && now.operation !== undefined;
+
+    if (hasSelectedNode) this.selection.current = "event";
+    else if (hasSelectedOperation || hasOpenedClients) this.selection.current = "operations";
+    else if (hasNodeChanged || hasOperationChanged) this.selection.current = this.#chosenTab;
   }
 
   #rearrange(): void {
@@ -131,12 +181,17 @@ export class Panes {
   /** Only a phone's page scrolls. `scrollIntoView` would also scroll a page that embeds the replay. */
   #scrollTo(selector: string): void {
     if (!isNarrow()) return;
-    const [pane, bar] = [selector, ".transport"].map((one) => this.desk.querySelector(one)!.getBoundingClientRect());
-    if (pane!.top < 0 || pane!.bottom > bar!.top) scrollBy(0, pane!.top);
+
+    const pane = this.desk.querySelector(selector)!.getBoundingClientRect();
+    const playbackBar = this.desk.querySelector(".transport")!.getBoundingClientRect();
+    const isPartlyHidden = pane.top < 0 || pane.bottom > playbackBar.top;
+    if (isPartlyHidden) scrollBy(0, pane.top);
   }
 }
 
-function remember(name: PaneName, isOpen: boolean): void {
-  const others = storedLayout().open.filter((one) => one !== name);
+function storeChoice(name: PaneName, isOpen: boolean): void {
+  const others = storedLayout().open.filter((pane) => pane !== name);
   storeLayout({ open: isOpen ? [...others, name] : others });
 }
+
+const isAnySet = (...settings: unknown[]): boolean => settings.some((setting) => setting !== undefined);

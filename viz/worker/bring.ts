@@ -1,4 +1,15 @@
-/** Identifies a user's file by its content, and reads it as the command line does. Only the worker imports this. */
+/**
+ * Reads a file that the user has opened in the viewer, or dropped on it ("brought"). It identifies the file by its content,
+ * as the command line does:
+ *
+ *     a trace                           is returned for replay
+ *     a scenario                        is validated, with the files that it refers to
+ *     a real system's configuration     gets a generated scenario, if that system has a model
+ *     a history                         is checked
+ *     anything else                     gives a "problem", which says what to open instead
+ *
+ * Any of them may be compressed with gzip. Only the worker imports this.
+ */
 import { experimentText } from "../../sim/scenario/experiment/write.ts";
 import { protocols } from "../../protocols/index.ts";
 import { beginReading, HistoryError } from "../../sim/check/index.ts";
@@ -21,150 +32,178 @@ import { loadText } from "../../sim/app/load/loaded.ts";
 
 const CHUNK_BYTES = 1 << 20;
 /** The number of leading bytes by which a file is identified. */
-const BEGINNING = 4096;
+const IDENTIFYING_BYTES = 4096;
+const TRACE_MAGIC = "SPLITBRN";
+const MAX_NAMED_FILES = 5;
+
+/** The file, the others that were opened with it (`beside`), and the custom protocols that the page has loaded. */
+type OpenedFiles = Omit<BringAsk, "type">;
 
 export async function broughtIn(ask: BringAsk): Promise<Brought> {
   const { name } = ask.file;
   try {
-    return await read(ask);
+    return await readFile(ask);
   } catch (error) {
-    if (error instanceof InputError)
-      return {
-        type: "problem",
-        title: `${name} cannot be read`,
-        message: formatDiagnostics(error.diagnostics, { color: false }),
-      };
-    if (error instanceof DOMException)
-      return {
-        type: "problem",
-        title: `${name} cannot be read`,
-        message: "If this is a folder, open the files inside it instead.",
-      };
-    if (!(error instanceof Error)) throw error;
-    return { type: "problem", title: `${name} cannot be opened`, message: error.message };
+    if (error instanceof InputError) return problem(`${name} cannot be read`, diagnosticsText(error));
+    if (error instanceof DOMException) {
+      return problem(`${name} cannot be read`, "If this is a folder, open the files inside it instead.");
+    }
+    if (error instanceof Error) return problem(`${name} cannot be opened`, error.message);
+    throw error;
   }
 }
 
-async function read({ file, beside, modules }: BringAsk): Promise<Brought> {
+async function readFile({ file, beside, modules }: OpenedFiles): Promise<Brought> {
   const { name } = file;
-  const blob = await unpacked(file);
-  const [first = new Uint8Array()] = chunksIn(blob);
-  if (first.length === 0)
-    return { type: "problem", title: `${name} is empty`, message: "Open a trace, a scenario or a history instead." };
-  const characters = byCharacters(first.subarray(0, BEGINNING));
-  if (characters.startsWith("SPLITBRN")) return { type: "trace", trace: blob };
-  const kind =
-    kindOf(characters) ??
-    (encodingOf(first) === "binary" ? undefined : kindOf(textDecoder(first, name)(first).slice(0, BEGINNING)));
-  const isSmallText = blob.size <= CHUNK_BYTES && encodingOf(first) !== "binary";
-  const trial = isSmallText && kind !== HISTORY && kind !== RESULT && trialOf(name, wholeText([first], name));
-  if (trial) return scenarioIn(new Blob([trial]), { file, beside: [new File([blob], name)], modules });
-  if (kind === SCENARIO || (kind === undefined && /\.ya?ml$/i.test(name)))
-    return scenarioIn(blob, { file, beside, modules });
-  if (kind === RESULT) return { type: "problem", ...resultIn(wholeText([...chunksIn(blob)], name), name) };
-  if (kind === undefined || kind === HISTORY) return { type: "history", history: historyIn(blob, name) };
-  return { type: "problem", title: `${name} is ${kind.what}`, message: sentence(kind.cure) };
+  const blob = await decompressed(file);
+  const [firstChunk = new Uint8Array()] = chunksIn(blob);
+  if (firstChunk.length === 0) return problem(`${name} is empty`, "Open a trace, a scenario or a history instead.");
+
+  // The first bytes, as one character each, identify binary formats. Other files may have to be decoded first.
+  const rawStart = byCharacters(firstChunk.subarray(0, IDENTIFYING_BYTES));
+  if (rawStart.startsWith(TRACE_MAGIC)) return { type: "trace", trace: blob };
+
+  const isText = encodingOf(firstChunk) !== "binary";
+  let kind = kindOf(rawStart);
+  if (kind === undefined && isText) {
+    const decode = textDecoder(firstChunk, name);
+    kind = kindOf(decode(firstChunk).slice(0, IDENTIFYING_BYTES));
+  }
+
+  const mayBeConfiguration = isText && blob.size <= CHUNK_BYTES && kind !== HISTORY && kind !== RESULT;
+  const generated = mayBeConfiguration ? trialOf(name, wholeText([firstChunk], name)) : undefined;
+  if (generated) return readScenario(new Blob([generated]), { file, beside: [new File([blob], name)], modules });
+
+  const isUnknownYaml = kind === undefined && /\.ya?ml$/i.test(name);
+  if (kind === SCENARIO || isUnknownYaml) return readScenario(blob, { file, beside, modules });
+  if (kind === RESULT) return problemOfResult(textOf(blob, name), name);
+  if (kind === undefined || kind === HISTORY) return { type: "history", history: checkHistory(blob, name) };
+  return problem(`${name} is ${kind.what}`, asSentence(kind.cure));
 }
 
-/** Decompresses a gzip file. Any other file is returned unchanged. */
-async function unpacked(file: Blob): Promise<Blob> {
-  const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
-  return first === 0x1f && second === 0x8b
-    ? new Response(file.stream().pipeThrough(new DecompressionStream("gzip"))).blob()
-    : file;
-}
+/** Returns a scenario whose text is self-contained, and the names of the other files that it `used`. */
+function readScenario(blob: Blob, { file, beside, modules }: OpenedFiles): Brought {
+  const source = textOf(blob, file.name);
+  const registry: Registry = modules.length > 0 ? registryWith(modules) : protocols;
 
-function* chunksIn(blob: Blob): Generator<Uint8Array> {
-  const reader = new FileReaderSync();
-  for (let at = 0; at < blob.size; at += CHUNK_BYTES)
-    yield new Uint8Array(reader.readAsArrayBuffer(blob.slice(at, at + CHUNK_BYTES)));
-}
-
-function scenarioIn(blob: Blob, { file, beside, modules }: Omit<BringAsk, "type">): Brought {
-  const source = wholeText([...chunksIn(blob)], file.name);
   const used: string[] = [];
-  const known: { readonly [name: string]: AnyProtocol } = modules.length > 0 ? registryWith(modules) : protocols;
-  const lookUp = (asked: string): string | undefined => {
-    const found = beside.find(({ name }) => name === asked.split(/[/\\]/).at(-1));
+  /** A browser gives no folders, so files are matched by their base name. */
+  function readReferencedFile(path: string): string | undefined {
+    const baseName = path.split(/[/\\]/).at(-1);
+    const found = beside.find(({ name }) => name === baseName);
     if (found === undefined) return undefined;
     used.push(found.name);
-    return wholeText([...chunksIn(found)], found.name);
-  };
+    return textOf(found, found.name);
+  }
+
   try {
-    const scenario = loadText({ text: source, file: file.name, protocols: known, files: lookUp });
+    const scenario = loadText({ text: source, file: file.name, protocols: registry, files: readReferencedFile });
+    const { name, experiment, protocol } = scenario;
+    if (experiment === undefined) return { type: "scenario", scenario: { name, source: scenario.source }, used };
+
     // The parsed source has only the first cell of an experiment.
-    const whole = scenario.experiment && new ScenarioDocument(source, file.name);
-    if (whole !== undefined) embedTables(whole, lookUp);
-    const hasConfiguration = used.length > 0 && (scenario.protocol.sb_preset ?? scenario.protocol.properties);
-    const text = scenario.experiment && hasConfiguration ? experimentText(scenario.experiment) : whole?.text;
-    return { type: "scenario", scenario: { name: scenario.name, source: text ?? scenario.source }, used };
+    const document = new ScenarioDocument(source, file.name);
+    embedTables(document, readReferencedFile);
+    const usesConfiguration = used.length > 0 && (protocol.sb_preset ?? protocol.properties);
+    const text = usesConfiguration ? experimentText(experiment) : document.text;
+    return { type: "scenario", scenario: { name, source: text }, used };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    const own = protocolsOf(source, []).find((name) => isModuleName(name) && !Object.hasOwn(known, name));
-    if (own !== undefined)
-      return {
-        type: "problem",
-        title: `${file.name} uses a custom protocol`,
-        message: `This page cannot load ${own}. Run \`splitbrain view ${shellQuoted(file.name)}\` to see the replay, or \`splitbrain export ${shellQuoted(file.name)}\` to write a page that includes the protocol.`,
-      };
-    return {
-      type: "problem",
-      title: `${file.name} cannot be run`,
-      message: formatDiagnostics(error.diagnostics, { color: false }),
-      scenario: { name: file.name, source },
-    };
+    return problemOfScenario(error, file.name, source, registry);
   }
 }
 
-function historyIn(blob: Blob, name: string): ReturnType<typeof pictureData> {
+type Registry = { readonly [name: string]: AnyProtocol };
+
+function problemOfScenario(error: InputError, name: string, source: string, registry: Registry): Brought {
+  const isMissingModule = (protocol: string): boolean => isModuleName(protocol) && !Object.hasOwn(registry, protocol);
+  const missingModule = protocolsOf(source, []).find(isMissingModule);
+  if (missingModule === undefined) {
+    return { ...problem(`${name} cannot be run`, diagnosticsText(error)), scenario: { name, source } };
+  }
+
+  const quoted = shellQuoted(name);
+  return problem(
+    `${name} uses a custom protocol`,
+    `This page cannot load ${missingModule}. Run \`splitbrain view ${quoted}\` to see the replay, or ` +
+      `\`splitbrain export ${quoted}\` to write a page that includes the protocol.`,
+  );
+}
+
+/** A history may be large, so it is read in chunks. The lines that a message quotes are read again. */
+function checkHistory(blob: Blob, name: string): ReturnType<typeof pictureData> {
   const linesAt = (numbers: readonly number[]): ReadonlyMap<number, string> =>
-    linesIn(textsIn(blob, name), new Set(numbers));
+    linesIn(textChunksIn(blob, name), new Set(numbers));
   try {
     const reading = beginReading({ file: name, keep: "operations" });
-    for (const text of textsIn(blob, name)) reading.push(text);
-    return pictureData(
-      name,
-      judge({ file: name, recording: reading.end(), linesAt }, { lattice: false, isBlackBox: false, verify: false }),
-    );
+    for (const text of textChunksIn(blob, name)) reading.push(text);
+
+    const history = { file: name, recording: reading.end(), linesAt };
+    return pictureData(name, judge(history, { lattice: false, isBlackBox: false, verify: false }));
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    const [beginning = ""] = textsIn(blob, name);
+    const [beginning = ""] = textChunksIn(blob, name);
     throw notAHistory(new InputError(diagnosticsOf(name, error.problems, linesAt)), beginning, name);
   }
 }
 
-function* textsIn(blob: Blob, name: string): Generator<string> {
-  let decode: ReturnType<typeof textDecoder> | undefined;
-  for (const chunk of chunksIn(blob)) {
-    decode ??= textDecoder(chunk, name);
-    yield decode(chunk);
-  }
-  yield decode?.() ?? "";
-}
-
 /** The output of `--json`, which names the files that can be opened. */
-interface Result {
+interface JsonResult {
   readonly files?: { readonly trace?: string; readonly page?: string };
   readonly file?: string;
   readonly histories?: readonly { readonly file: string }[];
   readonly failures?: readonly { readonly trace?: string; readonly scenario?: string }[];
 }
 
-function resultIn(text: string, name: string): Problem {
-  const { files, file, histories = [], failures = [] } = JSON.parse(text) as Result;
-  const named = [
-    files?.trace,
-    files?.page,
-    file,
-    ...histories.map((one) => one.file),
-    ...failures.flatMap(({ trace, scenario }) => [trace ?? scenario]),
-  ].filter((one) => typeof one === "string");
-  const message =
-    named.length === 0
+function problemOfResult(text: string, name: string): Brought {
+  const { files, file, histories = [], failures = [] } = JSON.parse(text) as JsonResult;
+  const ofHistories = histories.map((history) => history.file);
+  const ofFailures = failures.map(({ trace, scenario }) => trace ?? scenario);
+  const paths = [files?.trace, files?.page, file, ...ofHistories, ...ofFailures].filter(
+    (path) => typeof path === "string",
+  );
+
+  const advice =
+    paths.length === 0
       ? "It does not refer to a trace. Run the scenario again and open the trace that it writes."
-      : `Open a file that it refers to: ${named.slice(0, 5).join(", ")}.`;
-  return { title: `${name} is a JSON result, not a trace`, message };
+      : `Open a file that it refers to: ${paths.slice(0, MAX_NAMED_FILES).join(", ")}.`;
+  return problem(`${name} is a JSON result, not a trace`, advice);
 }
 
-const sentence = (text: string): string =>
-  `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? "" : "."}`;
+function problem(title: string, message: string): Problem & { readonly type: "problem" } {
+  return { type: "problem", title, message };
+}
+
+const diagnosticsText = ({ diagnostics }: InputError): string => formatDiagnostics(diagnostics, { color: false });
+
+function asSentence(text: string): string {
+  const capitalized = text.charAt(0).toUpperCase() + text.slice(1);
+  return /[.!?]$/.test(text) ? capitalized : `${capitalized}.`;
+}
+
+/** Decompresses a gzip file. Any other file is returned unchanged. */
+async function decompressed(file: Blob): Promise<Blob> {
+  const magic = new Uint8Array(await file.slice(0, 2).arrayBuffer());
+  const isGzip = magic[0] === 0x1f && magic[1] === 0x8b;
+  if (!isGzip) return file;
+  return new Response(file.stream().pipeThrough(new DecompressionStream("gzip"))).blob();
+}
+
+const textOf = (blob: Blob, name: string): string => wholeText([...chunksIn(blob)], name);
+
+function* chunksIn(blob: Blob): Generator<Uint8Array> {
+  const reader = new FileReaderSync();
+  for (let offset = 0; offset < blob.size; offset += CHUNK_BYTES) {
+    yield new Uint8Array(reader.readAsArrayBuffer(blob.slice(offset, offset + CHUNK_BYTES)));
+  }
+}
+
+/** The first chunk decides the encoding. */
+function* textChunksIn(blob: Blob, name: string): Generator<string> {
+  let decode: ReturnType<typeof textDecoder> | undefined;
+  for (const chunk of chunksIn(blob)) {
+    decode ??= textDecoder(chunk, name);
+    yield decode(chunk);
+  }
+  yield decode?.() ?? ""; // Flushes the decoder.
+}

@@ -1,4 +1,8 @@
-/** Rebuilds a run's scenario as a standalone file, optionally with a change. Only the worker imports this. */
+/**
+ * Rebuilds a run's scenario from its trace, so that the viewer can run it again with one change: another seed from some
+ * time on ("luck"), one more fault, another option, a fix, or no mutant. The resulting text is self-contained, so
+ * `splitbrain run` accepts it too. Only the worker imports this.
+ */
 import { isMap, parseDocument } from "yaml";
 import { remediesOf } from "../../sim/campaign/assess/remedies.ts";
 import { formatTime } from "../../sim/text/units.ts";
@@ -15,9 +19,9 @@ import { optionsShown, settingChoices } from "./options.ts";
 import { isKnown, scenarioFrom } from "../workerRun.ts";
 
 /** The checks that need enough time after the last fault. */
-const SETTLING = ["converged", "progress"];
+const CHECKS_THAT_NEED_TIME = ["converged", "progress"];
 
-/** The resulting text is self-contained, so `splitbrain run` accepts it too. */
+/** Without a change, it returns the scenario as it is, with the choices that the user has for changing it. */
 export function changedScenario(
   header: Pick<TraceHeader, "protocol" | "scenario" | "seed" | "source"> & { readonly program?: string },
   change: Change | undefined,
@@ -27,56 +31,86 @@ export function changedScenario(
   const source = header.source.replace(`# ${name}\n`, "");
   if (source.trim() === "") return { problem: "This trace does not include its scenario, so it cannot be rerun." };
   if (protocol === SERVICES) return changedServices({ scenario: name, seed, source }, change);
-  if (!isKnown(protocol))
+  if (!isKnown(protocol)) {
     return {
       problem:
         `This page cannot rerun the scenario, because it does not include the protocol ${protocol}. ` +
         "Pass the scenario's .yaml file to splitbrain view, in place of the trace.",
     };
+  }
+
   try {
-    const before = scenarioFrom(source, { name, seed, writtenBy: header.program });
-    if (change === undefined)
-      return {
-        name,
-        source: before.source,
-        mutant: before.mutant,
-        mutants: mutantsOf(before),
-        settings: settingChoices(before),
-        hasSchedule: before.world.schedule !== undefined,
-        options: optionsShown(before.protocol, before.world.options as { readonly [name: string]: unknown }),
-      };
-    const named = `${change.name} · ${change.type === "luck" ? withoutLuck(name, (before.luck ?? []).filter(({ fromNs }) => fromNs >= change.fromNs).length) : name}`;
-    const overrides = [{ path: "name", value: JSON.stringify(named) }, ...overridesOf(change, before)];
-    const base = change.type === "fix" ? (before.incident?.cured ?? before.question?.changed ?? before) : before;
-    const text = change.type === "unmutated" ? withoutMutant(base.source) : base.source;
-    return { name: named, source: withOverrides(text, { name: named, seed, overrides }).source };
+    const original = scenarioFrom(source, { name, seed, writtenBy: header.program });
+    return change === undefined ? withChoices(original, name) : withChange(original, change, name, seed);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     return { problem: `Cannot run the scenario: ${error.diagnostics[0]?.message}.` };
   }
 }
 
-function mutantsOf({ protocol, source }: Scenario): MutantShown[] {
-  const named = caughtBy(source, protocol)?.name;
-  const mutants = Object.entries<{ readonly summary: string }>(protocol.mutants ?? {});
-  return mutants.map(([name, { summary }]) => ({ name, summary, isNamed: name === named }));
+function withChoices(scenario: Scenario, name: string): Changed {
+  const { source, mutant, protocol, world } = scenario;
+  return {
+    name,
+    source,
+    mutant,
+    mutants: mutantsOf(scenario),
+    settings: settingChoices(scenario),
+    hasSchedule: world.schedule !== undefined,
+    options: optionsShown(protocol, world.options as { readonly [name: string]: unknown }),
+  };
 }
 
-function overridesOf(change: Change, before: Scenario): Override[] {
+/** `isNamed` marks the mutant that the scenario is meant to catch. */
+function mutantsOf({ protocol, source }: Scenario): MutantShown[] {
+  const caught = caughtBy(source, protocol)?.name;
+  const mutants = Object.entries<{ readonly summary: string }>(protocol.mutants ?? {});
+  return mutants.map(([name, { summary }]) => ({ name, summary, isNamed: name === caught }));
+}
+
+function withChange(original: Scenario, change: Change, originalName: string, seed: TraceHeader["seed"]): Changed {
+  const name = nameAfter(change, original, originalName);
+  const overrides = [{ path: "name", value: JSON.stringify(name) }, ...overridesOf(change, original)];
+  const changed = loadWithOverrides(sourceAfter(change, original), { name, seed, overrides });
+  return { name, source: changed.source };
+}
+
+/** A name lists the changes, the latest first: `seed 7 from 2s · leader-isolated`. */
+function nameAfter(change: Change, original: Scenario, originalName: string): string {
+  let name = originalName;
+  if (change.type === "luck") {
+    // Reseeding at an earlier time discards the later reseedings, so they leave the name.
+    const discarded = (original.luck ?? []).filter(({ fromNs }) => fromNs >= change.fromNs).length;
+    for (let count = 0; count < discarded; count += 1) name = name.replace(/(?:luck|seed) \d+ from \S+ · /, "");
+  }
+  return `${change.name} · ${name}`;
+}
+
+/** Two kinds of change replace the scenario's text. The others are overrides. */
+function sourceAfter(change: Change, original: Scenario): string {
+  if (change.type === "unmutated") return withoutMutant(original.source);
+  if (change.type !== "fix") return original.source;
+
+  const fixed = original.incident?.cured ?? original.question?.changed ?? original;
+  return fixed.source;
+}
+
+/** As `--set path=value` would give them. */
+function overridesOf(change: Change, original: Scenario): Override[] {
   switch (change.type) {
-    case "luck":
-      return [
-        {
-          path: "luck",
-          value: `[${(withLuck(before, change).luck ?? []).map(({ fromNs, seed }) => `{ from: ${formatTime(fromNs)}, seed: ${seed} }`).join(", ")}]`,
-        },
-      ];
+    case "luck": {
+      const reseedings = withLuck(original, change).luck ?? [];
+      const items = reseedings.map(({ fromNs, seed }) => `{ from: ${formatTime(fromNs)}, seed: ${seed} }`);
+      return [{ path: "luck", value: `[${items.join(", ")}]` }];
+    }
     case "fault":
-      return [{ path: `faults.${before.world.faults.length}`, value: change.fault }];
+      return [{ path: `faults.${original.world.faults.length}`, value: change.fault }];
     case "option":
       return [{ path: `options.${change.path}`, value: change.value }];
-    case "remedy":
-      return [...(remediesOf(before).find(({ name }) => name === change.name)?.overrides ?? [])];
+    case "remedy": {
+      const remedy = remediesOf(original).find(({ name }) => name === change.name);
+      return [...(remedy?.overrides ?? [])];
+    }
     case "fix":
     case "faultless":
     case "unmutated":
@@ -84,29 +118,30 @@ function overridesOf(change: Change, before: Scenario): Override[] {
   }
 }
 
-/** Removes the latest reseedings from a name, because reseeding at an earlier time discards them. */
-function withoutLuck(name: string, times: number): string {
-  return times === 0 ? name : withoutLuck(name.replace(/(?:luck|seed) \d+ from \S+ · /, ""), times - 1);
-}
-
 /** Removes the mutant, and expects the guarantees that it was meant to break. */
 function withoutMutant(source: string): string {
   const document = parseDocument(source);
   document.deleteIn(["options", "mutant"]);
+
   const expect = document.get("expect");
-  if (isMap(expect)) for (const { key } of expect.items) if (expect.get(key) === false) expect.set(key, true);
+  if (isMap(expect)) {
+    for (const { key } of expect.items) {
+      if (expect.get(key) === false) expect.set(key, true);
+    }
+  }
   return document.toString({ lineWidth: 0 });
 }
 
-/** Applies the overrides. If a new fault leaves too little time to settle, the checks that need it are dropped. */
-function withOverrides(source: string, settings: Parameters<typeof scenarioFrom>[1]): Scenario {
+/** A new fault may leave too little time to settle. So if the scenario is rejected, it tries without those checks. */
+function loadWithOverrides(source: string, settings: Parameters<typeof scenarioFrom>[1]): Scenario {
   try {
     return scenarioFrom(source, settings);
   } catch (error) {
     const document = parseDocument(source);
-    const asked = SETTLING.filter((name) => document.hasIn(["expect", name]));
-    if (asked.length === 0) throw error;
-    for (const name of asked) document.deleteIn(["expect", name]);
+    const checks = CHECKS_THAT_NEED_TIME.filter((name) => document.hasIn(["expect", name]));
+    if (checks.length === 0) throw error;
+
+    for (const name of checks) document.deleteIn(["expect", name]);
     return scenarioFrom(document.toString({ lineWidth: 0 }), settings);
   }
 }

@@ -1,4 +1,9 @@
-/** Derives a run's outcome from its result and its scenario. Only the worker imports this. */
+/**
+ * Turns a run's result into what the page shows of it: each check with its status, the metrics with their units, the
+ * bottleneck, and the scenario's `question` or `incident`, if it has one. Only the worker imports this.
+ *
+ * That needs a few parts of the scenario. If the scenario cannot be loaded, they are read from its plain YAML.
+ */
 import { parse } from "yaml";
 import { bottleneckText, isBusy } from "../../sim/explain/utilization.ts";
 import { withBounds } from "../../sim/metrics/bounds.ts";
@@ -14,9 +19,12 @@ import type { Measurement, OutageShown, RunOutcome, Status } from "../model/narr
 import { isKnown, scenarioFrom } from "../workerRun.ts";
 
 /** The parts of a scenario that an outcome needs. */
-interface Stated extends Pick<Scenario, "expect" | "question"> {
-  readonly incident?: Omit<Incident, "cured"> | undefined;
+interface ScenarioClaims extends Pick<Scenario, "expect" | "question"> {
+  readonly incident?: IncidentFacts | undefined;
 }
+
+/** A real outage that the scenario reproduces. `cured`, the scenario with its fix, is not needed here. */
+type IncidentFacts = Omit<Incident, "cured">;
 
 type Mapping = { readonly [key: string]: unknown };
 
@@ -28,59 +36,69 @@ export function outcomeOfTrace(header: TraceHeader, result: RunResult): RunOutco
   } catch {
     // This version rejects the scenario, but its trace still has to open.
   }
+
   declareUnits(result);
-  return outcomeOf(statedIn(source), result);
+  return outcomeOf(claimsInYaml(source), result);
 }
 
-export function outcomeOf({ expect, question, incident }: Stated, result: RunResult): RunOutcome {
+export function outcomeOf({ expect, question, incident }: ScenarioClaims, result: RunResult): RunOutcome {
   // Results written before `harm` existed do not have the flag, so the scenario is consulted as well.
-  const harmful = expect.filter(showsProblem).map((one) => {
-    if (one.type === "metric") return one.metric;
-    return one.type === "consistency" ? one.level : one.type;
-  });
+  const expectedProblems = expect.filter(showsProblem).map(checkNameOf);
+  const checks = result.expectations.map((check) => ({
+    name: check.name,
+    status: statusOf(check, expectedProblems.includes(check.name)),
+    detail: check.detail,
+    finding: check.finding ?? check.detail,
+    comparison: check.limit?.comparison,
+    event: check.event,
+  }));
+
   const answer = question && withAnswer(result, question).question?.answer;
+  const bottlenecks = result.utilization?.filter(isBusy).map(bottleneckText) ?? [];
   return {
-    checks: result.expectations.map((one) => ({
-      name: one.name,
-      status: statusOf(one, harmful.includes(one.name)),
-      detail: one.detail,
-      finding: one.finding ?? one.detail,
-      comparison: one.limit?.comparison,
-      event: one.event,
-    })),
-    metrics: Object.fromEntries(
-      Object.entries(withBounds(result) ?? {}).map(([key, value]) => measured(key, value, result)),
-    ),
-    bottleneck: result.utilization?.filter(isBusy).map(bottleneckText).join(", then ") || undefined,
+    checks,
+    metrics: measurementsOf(result),
+    bottleneck: bottlenecks.join(", then ") || undefined,
     question: question && { asks: question.asks, answer: answer ?? "", change: settingsText(question.change) },
     outage: incident && outageOf(incident),
   };
 }
 
-function statusOf({ verdict, harm, event }: ExpectationResult, isHarmDemanded: boolean): Status {
+function checkNameOf(expectation: Scenario["expect"][number]): string {
+  if (expectation.type === "metric") return expectation.metric;
+  if (expectation.type === "consistency") return expectation.level;
+  return expectation.type;
+}
+
+/** If a check expects a problem, such as `linearizable: false`, a pass means `harm`, and a failure means `absent`. */
+function statusOf({ verdict, harm, event }: ExpectationResult, expectsProblem: boolean): Status {
   if (verdict === "unknown") return "unknown";
-  if (verdict === "fail") return isHarmDemanded ? "absent" : "fail";
-  return harm === true || isHarmDemanded || event !== undefined ? "harm" : "pass";
+  if (verdict === "fail") return expectsProblem ? "absent" : "fail";
+
+  const showsHarm = harm === true || expectsProblem || event !== undefined;
+  return showsHarm ? "harm" : "pass";
 }
 
-/** In a result, the key of a duration ends in `Ns`. */
-function measured(key: string, value: number | null, { lowerBounds = {} }: RunResult): [name: string, Measurement] {
-  const name = key.replace(/Ns$/, "");
-  const info = metricInfo(name);
-  const better = info?.isWelcome === true ? "higher" : info?.isHarmful === true ? "lower" : undefined;
-  return [
-    name,
-    {
-      value,
-      unit: shownUnit(name) ?? (name === key ? "number" : "duration"),
-      better,
-      ...(Object.hasOwn(lowerBounds, name) && { isLowerBound: true }),
-    },
-  ];
+function measurementsOf(result: RunResult): RunOutcome["metrics"] {
+  const { lowerBounds = {} } = result;
+  const measurements: [string, Measurement][] = [];
+  for (const [key, value] of Object.entries(withBounds(result) ?? {})) {
+    // In a result, the key of a duration ends in `Ns`.
+    const name = key.replace(/Ns$/, "");
+    const unit = shownUnit(name) ?? (name === key ? "number" : "duration");
+    const isLowerBound = Object.hasOwn(lowerBounds, name);
+    measurements.push([name, { value, unit, better: betterDirection(name), ...(isLowerBound && { isLowerBound }) }]);
+  }
+  return Object.fromEntries(measurements);
 }
 
-function outageOf(incident: Omit<Incident, "cured">): OutageShown {
-  const { date, source, note, reported, cure, fitted = {}, differences } = incident;
+function betterDirection(metric: string): Measurement["better"] {
+  const info = metricInfo(metric);
+  if (info?.isWelcome === true) return "higher";
+  return info?.isHarmful === true ? "lower" : undefined;
+}
+
+function outageOf({ date, source, note, reported, cure, fitted = {}, differences }: IncidentFacts): OutageShown {
   const texts = Object.entries(reported).map(([name, value]) => [
     name,
     typeof value === "number" ? formatMeasured(name, value) : String(value),
@@ -88,22 +106,54 @@ function outageOf(incident: Omit<Incident, "cured">): OutageShown {
   return { date, source, note, reported: Object.fromEntries(texts), fitted, differences, change: settingsText(cure) };
 }
 
+/** `options.preVote: true, nodes: 5` */
 function settingsText(settings: readonly Override[] = []): string {
-  return settings.map(({ path, value }) => `${path}: ${value.replace(/^"(.*)"$/, "$1")}`).join(", ");
+  const unquoted = (value: string): string => value.replace(/^"(.*)"$/, "$1");
+  return settings.map(({ path, value }) => `${path}: ${unquoted(value)}`).join(", ");
 }
 
-/** The result records the unit of each metric that its protocol declared. */
+// The rest is for a scenario that cannot be loaded.
+
+/** The result's time series (`courses`) record the unit of each metric that its protocol declared. */
 function declareUnits({ courses = {} }: RunResult): void {
-  for (const [name, { unit }] of Object.entries(courses))
+  for (const [name, { unit }] of Object.entries(courses)) {
     declareMetrics({ [name]: { event: name, field: "value", unit: unit === "money" ? "number" : unit, summary: "" } });
+  }
 }
 
-export const mappingOf = (value: unknown): Mapping =>
-  typeof value === "object" && value !== null ? (value as Mapping) : {};
-const textOf = (value: unknown): string => (typeof value === "string" ? value : "");
-const settingsOf = (value: unknown): Override[] =>
-  Object.entries(mappingOf(value)).map(([path, setting]) => ({ path, value: flowText(setting) }));
+/** Reads the scenario as plain YAML, because it cannot be validated without its protocol. */
+function claimsInYaml(source: string): ScenarioClaims {
+  const file = mappingOf(plainData(source));
+  const question = mappingOf(file["question"]);
+  const incident = mappingOf(file["incident"]);
 
+  // Only the checks that expect a problem matter, and of those only the name.
+  const negated = Object.entries(mappingOf(file["expect"])).filter(([, holds]) => holds === false);
+  return {
+    expect: negated.map(([level]) => ({ type: "consistency", level, holds: false })),
+    ...("asks" in question && { question: readQuestion(question) }),
+    ...("cure" in incident && { incident: readIncident(incident) }),
+  };
+}
+
+function readQuestion({ asks, answer, change }: Mapping): NonNullable<Scenario["question"]> {
+  return { asks: textOf(asks), answer: textOf(answer), change: settingsOf(change) };
+}
+
+function readIncident({ date, source, reported, fitted, differences, cure }: Mapping): IncidentFacts {
+  const { note, ...reportedMetrics } = mappingOf(reported);
+  return {
+    date: textOf(date),
+    source: textOf(source),
+    ...(typeof note === "string" && { note }),
+    reported: reportedMetrics as Incident["reported"],
+    fitted: mappingOf(fitted) as Incident["fitted"],
+    differences: textOf(differences) || undefined,
+    cure: settingsOf(cure),
+  };
+}
+
+/** Parses YAML. Undefined if it is invalid. */
 export function plainData(source: string): unknown {
   try {
     return parse(source, { logLevel: "error" });
@@ -112,32 +162,11 @@ export function plainData(source: string): unknown {
   }
 }
 
-/** Reads the scenario as plain YAML, because it cannot be validated without its protocol. */
-function statedIn(source: string): Stated {
-  const file = mappingOf(plainData(source));
-  const [question, incident] = [mappingOf(file["question"]), mappingOf(file["incident"])];
-  const { note, ...reported } = mappingOf(incident["reported"]);
-  return {
-    expect: Object.entries(mappingOf(file["expect"])).flatMap(([level, holds]) =>
-      holds === false ? [{ type: "consistency", level, holds }] : [],
-    ),
-    ...("asks" in question && {
-      question: {
-        asks: textOf(question["asks"]),
-        answer: textOf(question["answer"]),
-        change: settingsOf(question["change"]),
-      },
-    }),
-    ...("cure" in incident && {
-      incident: {
-        date: textOf(incident["date"]),
-        source: textOf(incident["source"]),
-        ...(typeof note === "string" && { note }),
-        reported: reported as Incident["reported"],
-        fitted: mappingOf(incident["fitted"]) as Incident["fitted"],
-        differences: textOf(incident["differences"]) || undefined,
-        cure: settingsOf(incident["cure"]),
-      },
-    }),
-  };
-}
+/** The value if it is an object, and otherwise an empty one. */
+export const mappingOf = (value: unknown): Mapping =>
+  typeof value === "object" && value !== null ? (value as Mapping) : {};
+
+const textOf = (value: unknown): string => (typeof value === "string" ? value : "");
+
+const settingsOf = (value: unknown): Override[] =>
+  Object.entries(mappingOf(value)).map(([path, setting]) => ({ path, value: flowText(setting) }));
