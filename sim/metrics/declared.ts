@@ -30,7 +30,7 @@ import type { MetricMoment, MetricUnit, MetricValues } from "./metric.ts";
 import { Presence } from "./presence.ts";
 
 export { DECLARED_METRIC, declaredInfo, declaredInfos, declareMetrics, labelledInfo } from "./declared-infos.ts";
-export type { DeclaredMetrics };
+export type { DeclaredMetrics, EventMetric, Observer };
 
 /** A metric's time series. The run is divided into buckets of equal length. */
 export interface Course {

@@ -8,8 +8,8 @@
  * Repeats of one event are folded by an `EventSeries`, of which there is one for each period. Period 0 is the time
  * before the first fault, and each fault starts the next. A "detail" is an item that the default report leaves out.
  */
+import type { EventMetric, Observer } from "../../metrics/declared.ts";
 import type { MetricsConfig } from "../../metrics/index.ts";
-import type { EventMetric, Observer } from "../../protocol/metric.ts";
 import { partOf } from "../../record/leaders.ts";
 import { countOf } from "../../text/units.ts";
 import type { TraceEvent } from "../../trace/event.ts";

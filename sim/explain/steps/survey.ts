@@ -3,7 +3,7 @@
  * logged, the faults, the operations, the disk errors and the restarts. The other files in this folder then select from
  * these lists, depending on the failure or the metric that is explained. Events are given by id.
  */
-import type { Observer } from "../../protocol/metric.ts";
+import type { Observer } from "../../metrics/declared.ts";
 import { firstWhere } from "../../record/copies/notes.ts";
 import { FaultSpans } from "../../record/faults.ts";
 import { TraceEvent, VERSION, type Annotation, type TraceHeader, type TraceSink } from "../../trace/event.ts";
