@@ -11,8 +11,8 @@ import type { Quorum } from "../protocol/quorums.ts";
 import { thrownInWords } from "../runtime/thrown.ts";
 import type { World } from "../world/world.ts";
 
-/** `serviceInstances`: in a run of services, the instances among which the leader is elected. */
-export function watchLeaders(leaderships: Leaderships, world: World, serviceInstances?: readonly string[]): void {
+/** `electors`: the nodes that elect a leader, in place of the protocol's quorums. A service's instances are such. */
+export function watchLeaders(leaderships: Leaderships, world: World, electors?: readonly string[]): void {
   const { network, clogs } = world;
   const indexByName = new Map(world.nodes.map(({ id, index }) => [id, index]));
 
@@ -30,9 +30,7 @@ export function watchLeaders(leaderships: Leaderships, world: World, serviceInst
     isOpen: (from, to) => network.canDeliver(from, to) && !clogs.isClogged({ from, to }),
     quorums(part, leader) {
       try {
-        const quorums = serviceInstances
-          ? [quorumOfServices(world, serviceInstances, leader)]
-          : declaredQuorums(world, part, leader);
+        const quorums = electors ? [quorumOfElectors(world, electors, leader)] : declaredQuorums(world, part, leader);
         return quorums.map(({ voters, size }) => ({ voters: voters.map((name) => nodeOfVoter(name, leader)), size }));
       } catch (error) {
         view.problem ??= `the protocol's \`quorums\` failed with ${thrownInWords(error)}`;
@@ -46,11 +44,11 @@ export function watchLeaders(leaderships: Leaderships, world: World, serviceInst
 }
 
 /**
- * Only the instances that the leader has exchanged messages with count. Those that elect their leader through a lock in
+ * Only the electors that the leader has exchanged messages with count. Those that elect their leader through a lock in
  * a database do not need each other.
  */
-function quorumOfServices(world: World, instances: readonly string[], leader: number): Quorum {
-  const voters = instances.filter((name) => {
+function quorumOfElectors(world: World, electors: readonly string[], leader: number): Quorum {
+  const voters = electors.filter((name) => {
     const node = world.endpoint(name);
     return node === leader || world.network.wasUsed(leader, node);
   });

@@ -35,7 +35,7 @@ export function summaryPanel(view: View, title = "What happened"): Panel | undef
 
   const buttons = stepButtons(view, summary);
   const items = buttons.map((button, index) => stepItem(button, steps[index]!));
-  // Some failures are summarized in a few rows, which then hold the steps.
+  // A failure may be summarized in a few rows, each of which unfolds into its steps.
   const rows = summary.rows?.length ? rowList(view, summary, items) : undefined;
   const stepList = steps.length === 0 ? undefined : (rows?.element ?? h("ol", { class: "steps" }, ...items));
 

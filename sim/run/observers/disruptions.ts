@@ -30,8 +30,8 @@ import type { Observer } from "./observer.ts";
 
 export function observeDisruptions(run: Run): (Observer & { found(): readonly Disrupted[] }) | undefined {
   if (!hasReport(run.options)) return undefined;
-  const isOfServices = runningOf(run.scenario.protocol) !== protocolRunning;
-  if (isOfServices) return undefined;
+  const testsProtocol = runningOf(run.scenario.protocol) === protocolRunning;
+  if (!testsProtocol) return undefined;
 
   const trace = new CausalTrace(headerOf(run.scenario));
   let found: Disrupted[] = [];
