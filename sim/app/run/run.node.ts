@@ -1,4 +1,12 @@
-/** `run`: a scenario's runs, and the files that they leave. */
+/**
+ * The job `run` on Node.js: does the runs that a scenario needs (see `run.ts`), and writes their files.
+ *
+ * The usual path is `run` → `runToFiles` → `runWith` → `simulate`, once. Three things may follow it:
+ *
+ * - a second run, for an outage's fix or a question (`second-runs.ts`);
+ * - after a failure of services or real programs, a rerun that checks whether they are deterministic;
+ * - after a pass, a probe that tries the user's invariants on damaged states (`app/probe`).
+ */
 import type { Caller } from "../caller.ts";
 import { prepareFolder, RunFiles, type Texts } from "../files/output.node.ts";
 import { explicitText, fileName } from "../files/scenario-file.node.ts";
@@ -24,8 +32,10 @@ import type { TraceSink } from "../../trace/event.ts";
 import { declarationsOf } from "../../run/declarations.ts";
 import { headerOf } from "../../run/header.ts";
 import { isAsyncNode } from "../../runtime/async-node.ts";
+import type { NeededRun } from "./second-runs.ts";
 
 export interface RunSettings extends Pick<RunOptions, "programs"> {
+  /** Where the files are written. */
   readonly folder: string;
   readonly budget: Budget;
   readonly hasTrace: boolean;
@@ -37,6 +47,7 @@ export interface RunSettings extends Pick<RunOptions, "programs"> {
   sinksFor(scenario: Scenario): TraceSink[];
 }
 
+/** What the report of a run needs. */
 export interface ScenarioRun extends StepList {
   /** The report's lines about WebSocket traffic. They are set only if the run did not pass. */
   readonly webSocketLines?: readonly string[];
@@ -47,71 +58,57 @@ export interface ScenarioRun extends StepList {
 }
 
 export async function run(loaded: LoadedScenario, settings: RunSettings, caller: Caller): Promise<ScenarioRun> {
+  const doRun = async (needed: NeededRun): Promise<ScenarioRun> => {
+    if (needed.role !== "own") return runToFiles(loadedSecondRun(loaded, needed), settings, caller);
+    const mainRun = await runToFiles(loaded, settings, caller);
+    return checkRepeatable(mainRun);
+  };
+
   const removeFolder = prepareFolder(settings.folder);
   try {
-    const { own, ...whole } = await completeAsync(runScenario<ScenarioRun>(loaded.scenario), async (needed) => {
-      const { scenario, role } = needed;
-      if (role === "own") return withRerun(await runToFiles(loaded, settings, caller));
-      const slug = `${slugOf(loaded.slug ?? loaded.scenario.name)}-${role}`;
-      return runToFiles(
-        { ...loaded, scenario: { ...scenario, origin: loaded.scenario.origin }, slug },
-        settings,
-        caller,
-      );
-    });
-    return { ...own, ...whole, result: settings.isReal ? whole.result : await withProbe(whole.result, loaded) };
+    const { own: mainRun, ...combined } = await completeAsync(runScenario<ScenarioRun>(loaded.scenario), doRun);
+    const result = settings.isReal ? combined.result : await probeInvariants(combined.result, loaded);
+    return { ...mainRun, ...combined, result };
   } catch (error) {
     removeFolder();
     throw located(error, loaded) ?? error;
   }
 }
 
-async function withProbe(result: RunResult, loaded: LoadedScenario): Promise<RunResult> {
-  const { parseWith } = loaded;
-  if (result.verdict !== "pass" || isCutOff(result) || parseWith === undefined) return result;
-  return withRemarks(result, await probeModules(loaded, (registry) => parseWith(registry), 1));
-}
-
-/** Only these need the analysis of services and the decoders of their traffic, which are loaded on demand. */
-const hasGuests = (scenario: Scenario): boolean =>
-  scenario.deployment !== undefined || isAsyncNode(scenario.protocol) || hasRealPrograms(scenario);
-
-/** A failure of real programs is repeated, to see whether they are deterministic. */
-async function withRerun(ran: ScenarioRun): Promise<ScenarioRun> {
-  const { scenario, result } = ran;
-  if (result.verdict !== "fail" || isCutOff(result) || !hasGuests(scenario)) return ran;
-  const { rerunWithServers } = await import("../../services/cause/reruns/servers.ts");
-  const mismatch = rerunWithServers(scenario, result)?.mismatch;
-  if (!mismatch) return ran;
-  const { mismatchText } = await import("./mismatch.node.ts");
-  return { ...ran, result: withRemarks(result, [remark("run.unrepeatable", "", mismatchText(mismatch))]) };
-}
-
-export type Execute = (options: Pick<RunOptions, "write" | "sinks">) => Promise<RunOutcome>;
-
+/** Does one run, in the simulator or on real processes. If it throws, its files are discarded. */
 async function runToFiles(loaded: LoadedScenario, settings: RunSettings, caller: Caller): Promise<ScenarioRun> {
   const { folder, budget, hasTrace, isReal, programs } = settings;
   const files = new RunFiles(folder, `${fileName(loaded)}${isReal ? "-real" : ""}`, hasTrace);
-  const story = hasTrace ? finderFor(loaded, { effort: "quick" }) : undefined;
-  const execute: Execute = isReal
-    ? async (options) => (await import("./real.ts")).runOnProcesses(loaded, { ...options, folder, budget }, caller)
-    : (options) => simulate(loaded, { ...options, programs, story, runsControls: true }, budget, caller);
+  const explainFailure = hasTrace ? finderFor(loaded, { effort: "quick" }) : undefined;
+
+  const inSimulator: Execute = (options) =>
+    simulate(loaded, { ...options, programs, story: explainFailure, runsControls: true }, budget, caller);
+  const onProcesses: Execute = async (options) => {
+    const { runOnProcesses } = await import("./real.ts");
+    return runOnProcesses(loaded, { ...options, folder, budget }, caller);
+  };
+  const execute = isReal ? onProcesses : inSimulator;
+
   try {
     // A real run cannot be repeated, so no scenario is left in place of its trace.
-    const texts = textsOf(loaded, folder, hasTrace || isReal);
+    const texts = scenarioTexts(loaded, folder, hasTrace || isReal);
     const sinks = settings.sinksFor(loaded.scenario);
-    const outcome = await runWith(files, loaded.scenario, texts, execute, sinks, settings.isVerbose);
-    if (outcome.result.services === undefined) return outcome;
+    const finished = await runWith(files, loaded.scenario, texts, execute, sinks, settings.isVerbose);
+    if (finished.result.services === undefined) return finished;
+
     const { withStory } = await import("./story.ts");
-    const trace = (write: RunOptions["write"]) => simulate(loaded, { write, explains: true }, budget, caller);
-    return { ...outcome, result: await withStory(outcome.result, trace) };
+    const rerunWithTrace = (write: RunOptions["write"]) => simulate(loaded, { write, explains: true }, budget, caller);
+    return { ...finished, result: await withStory(finished.result, rerunWithTrace) };
   } catch (error) {
     files.abort();
     throw error;
   }
 }
 
-/** Executes one run into `files`, and collects what its report needs. */
+/** Does a run, passing its trace to `write` and its events to `sinks`. */
+export type Execute = (options: Pick<RunOptions, "write" | "sinks">) => Promise<RunOutcome>;
+
+/** Executes one run into `files`, times it, and collects what its report needs. */
 export async function runWith(
   files: RunFiles,
   scenario: Scenario,
@@ -120,29 +117,76 @@ export async function runWith(
   sinks: readonly TraceSink[],
   isVerbose = false,
 ): Promise<ScenarioRun> {
-  const names = headerOf(scenario);
+  const header = headerOf(scenario);
   const isScript = scenario.world.workload.script !== undefined;
-  const options = { isScript, hasDetails: isVerbose, keepsRepeats: isVerbose };
-  const list = new RunSteps(names, declarationsOf(scenario.protocol), options);
-  const sockets = hasGuests(scenario)
-    ? [new (await import("../../explain/services/websockets.ts")).WebSocketLog(names)]
-    : [];
+  const listOptions = { isScript, hasDetails: isVerbose, keepsRepeats: isVerbose };
+  const stepList = new RunSteps(header, declarationsOf(scenario.protocol), listOptions);
+  const webSocketLogs = [];
+  if (hasGuests(scenario)) {
+    const { WebSocketLog } = await import("../../explain/services/websockets.ts");
+    webSocketLogs.push(new WebSocketLog(header));
+  }
+
   const cpuClock = hasRealPrograms(scenario) ? startCpuClock() : undefined;
-  const begun = performance.now();
-  const { result, events } = await execute({ write: files.write, sinks: [list, ...sinks, ...sockets] });
-  const written = files.finish(events, texts);
-  const wallTimeMs = Math.round((performance.now() - begun) * 10) / 10;
+  const startedAtMs = performance.now();
+  const { result, events } = await execute({ write: files.write, sinks: [stepList, ...sinks, ...webSocketLogs] });
+  const writtenFiles = files.finish(events, texts);
+  const wallTimeMs = Math.round((performance.now() - startedAtMs) * 10) / 10;
+
   return {
     scenario,
-    webSocketLines: result.verdict === "pass" ? [] : sockets.flatMap((log) => log.lines()),
-    result: { ...result, wallTimeMs, ...(cpuClock && { cpuTimeMs: cpuClock() }), files: written },
-    ...list.finish(result),
+    webSocketLines: result.verdict === "pass" ? [] : webSocketLogs.flatMap((log) => log.lines()),
+    result: { ...result, wallTimeMs, ...(cpuClock && { cpuTimeMs: cpuClock() }), files: writtenFiles },
+    ...stepList.finish(result),
   };
 }
 
-/** What to run again for a trace, and the scenario with its random schedule drawn, as files in that folder. */
-function textsOf({ scenario, folder: from }: LoadedScenario, folder: string, hasTrace: boolean): Texts {
-  if (hasTrace && scenario.random === undefined) return {};
-  const text = explicitText(scenario, from, folder);
-  return { ...(!hasTrace && { scenario: text }), ...(scenario.random !== undefined && { schedule: text }) };
+/**
+ * The scenario files to write into `folder`. Both have the same text, in which the random faults are spelt out:
+ * `scenario` can be run again if there is no trace, and `schedule` is written if there are random faults.
+ */
+function scenarioTexts(loaded: LoadedScenario, folder: string, hasTrace: boolean): Texts {
+  const hasRandomFaults = loaded.scenario.random !== undefined;
+  if (hasTrace && !hasRandomFaults) return {};
+
+  const text = explicitText(loaded.scenario, loaded.folder, folder);
+  return { ...(!hasTrace && { scenario: text }), ...(hasRandomFaults && { schedule: text }) };
+}
+
+/** The files of a second run have its role in their names, as in `NAME-cured`. */
+function loadedSecondRun(loaded: LoadedScenario, { scenario, role }: NeededRun): LoadedScenario {
+  const slug = `${slugOf(loaded.slug ?? loaded.scenario.name)}-${role}`;
+  return { ...loaded, scenario: { ...scenario, origin: loaded.scenario.origin }, slug };
+}
+
+/** Repeats a failure of real programs, and adds a remark if they are not deterministic. */
+async function checkRepeatable(finished: ScenarioRun): Promise<ScenarioRun> {
+  const { scenario, result } = finished;
+  const hasFailed = result.verdict === "fail" && !isCutOff(result);
+  if (!hasFailed || !hasGuests(scenario)) return finished;
+
+  const { rerunWithServers } = await import("../../services/cause/reruns/servers.ts");
+  const mismatch = rerunWithServers(scenario, result)?.mismatch;
+  if (!mismatch) return finished;
+
+  const { mismatchText } = await import("./mismatch.node.ts");
+  return { ...finished, result: withRemarks(result, [remark("run.unrepeatable", "", mismatchText(mismatch))]) };
+}
+
+/** After a pass, adds remarks about the user's invariants that reject no damaged state. */
+async function probeInvariants(result: RunResult, loaded: LoadedScenario): Promise<RunResult> {
+  const { parseWith } = loaded;
+  const hasPassed = result.verdict === "pass" && !isCutOff(result);
+  if (!hasPassed || parseWith === undefined) return result;
+
+  const remarks = await probeModules(loaded, (registry) => parseWith(registry), 1);
+  return withRemarks(result, remarks);
+}
+
+/**
+ * Whether the nodes are services, async JavaScript or real programs. Only these need the analysis of services and the
+ * decoders of their traffic, which are loaded on demand.
+ */
+function hasGuests(scenario: Scenario): boolean {
+  return scenario.deployment !== undefined || isAsyncNode(scenario.protocol) || hasRealPrograms(scenario);
 }

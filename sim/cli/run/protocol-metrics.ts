@@ -1,121 +1,157 @@
-/** The table of the metrics that a protocol declares, each with a sparkline of its course over the run. */
+/**
+ * The table of the metrics that a protocol declares, each with a sparkline of its time series (`result.courses`):
+ *
+ *     metric  count  p50  p99  max  last  over time
+ *     lag       120    2    9   12     0  ▁▁▂▇█▃▁▁
+ *       max by node: n2 12, n3 4
+ *
+ * A metric such as `lag` has several figures, which are named `lag.max`, or `lag(n2).max` for one labelled series.
+ */
 import { countOf, formatInstant } from "../../explain/index.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { alignRows, paragraph, width, type Paint } from "../output/terminal.ts";
 import { figuresOf, type Figures } from "../../app/run/figures.ts";
 
-type Input = Figures & Pick<RunResult, "courses" | "series">;
+type MetricResults = Figures & Pick<RunResult, "courses" | "series">;
+type Style = { readonly paint: Paint; readonly columns: number };
 
 const STATISTICS = ["p50", "p99", "max", "last"];
 /** A longer name gets a line of its own, so that it does not push every row to the right. */
 const WIDEST_NAME = 22;
-const HEIGHTS = "▁▂▃▄▅▆▇█";
-/** A course has 60 intervals. Each character shows the highest of three. */
+/** So many series of a labelled metric are named. */
+const MAX_NAMED_SERIES = 3;
+const BARS = "▁▂▃▄▅▆▇█";
+/** A time series has 60 intervals. Each character shows the highest of three. */
 const INTERVALS_PER_CHARACTER = 3;
 
-function sparkline(values: readonly (number | null)[]): string {
-  const greatest = Math.max(...values.map((value) => value ?? 0));
-  let line = "";
-  for (let at = 0; at < values.length; at += INTERVALS_PER_CHARACTER) {
-    const known = values.slice(at, at + INTERVALS_PER_CHARACTER).filter((value) => value !== null);
-    const height = greatest === 0 ? 0 : Math.round((Math.max(...known) / greatest) * (HEIGHTS.length - 1));
-    line += known.length === 0 ? " " : HEIGHTS[height];
-  }
-  return line.trimEnd();
+/** The lines of the table; none if there is nothing to show. With `figures`, it has only the metrics of those. */
+export function protocolMetricLines(result: MetricResults, style: Style, figures?: readonly string[]): string[] {
+  const notable = notableMetrics(result);
+  const isWanted = (name: string) => figures === undefined || figures.some((figure) => isFigureOf(figure, name));
+  const names = notable.filter(isWanted);
+  if (names.length === 0) return [];
+
+  const lines = tableLines(names, result, style);
+  const hidden = notable.length - names.length;
+  if (hidden > 0) lines.push(style.paint.dim(`  --verbose shows ${countOf(hidden, "more metric")}.`));
+  return lines;
 }
 
+/** The metrics that did not stay at zero, or that an expectation names. */
+function notableMetrics(result: MetricResults): string[] {
+  const { isShown } = figuresOf(result);
+  const expectations = result.expectations ?? [];
+
+  return Object.keys(result.courses ?? {}).filter((name) => {
+    if (expectations.some((expectation) => isFigureOf(expectation.name, name))) return true;
+    const statistic = hasValues(name) ? "max" : "count";
+    return isShown(`${name}.${statistic}`) || isShown(`${name}.falseAlarms`);
+  });
+}
+
+/** False for a metric that only counts events. */
 const hasValues = (name: string): boolean => metricInfo(`${name}.max`) !== undefined;
 
 const isFigureOf = (figure: string, name: string): boolean =>
   figure.startsWith(`${name}.`) || figure.startsWith(`${name}(`);
 
-/** The metrics that did not stay at zero, or that an expectation names. */
-function shownNames(result: Input): string[] {
-  const { isShown } = figuresOf(result);
-  const isExpected = (name: string): boolean => (result.expectations ?? []).some((one) => isFigureOf(one.name, name));
-  return Object.keys(result.courses ?? {}).filter(
-    (name) =>
-      isExpected(name) || isShown(`${name}.${hasValues(name) ? "max" : "count"}`) || isShown(`${name}.falseAlarms`),
-  );
+function tableLines(names: readonly string[], result: MetricResults, { paint, columns }: Style): string[] {
+  const statistics = names.some(hasValues) ? STATISTICS : [];
+  const widestName = statistics.length === 0 ? columns / 2 : WIDEST_NAME;
+  const hasOwnLine = (name: string): boolean => name.length > widestName;
+
+  const heading = ["  metric", "count", ...statistics, "over time"];
+  const rows = names.map((name) => [hasOwnLine(name) ? "" : `  ${name}`, ...valueCells(name, statistics, result)]);
+  const [headingLine = "", ...rowLines] = alignWithin([heading, ...rows], columns);
+
+  const lines = [paint.dim(headingLine)];
+  for (const [index, name] of names.entries()) {
+    if (hasOwnLine(name)) lines.push(`  ${name}`);
+    lines.push(rowLines[index] ?? "");
+    const notes = notesOn(name, result).join(", ");
+    if (notes !== "") lines.push(paragraph(notes, columns, "    "));
+  }
+  return lines;
 }
 
-/** So many series of a labelled metric are named. */
-const HIGHEST = 3;
+/** The count, each statistic and the sparkline. A cell that does not apply to the metric is empty. */
+function valueCells(name: string, statistics: readonly string[], result: MetricResults): string[] {
+  const { text } = figuresOf(result);
+  const countsSamples = metricInfo(`${name}.count`)?.samplesOf !== undefined;
+  // An amount's count is its total. How that was spread over events does not matter.
+  const isTotal = metricInfo(`${name}.sum`)?.unit === "count" && text(`${name}.sum`) === text(`${name}.count`);
+  const showsStatistics = hasValues(name) && !isTotal;
 
-/** The series with the highest values, if there are several. */
-function highestSeries(name: string, result: Input): string[] {
-  const { number, text } = figuresOf(result);
-  const statistic = metricInfo(`${name}.sum`) !== undefined ? "sum" : hasValues(name) ? "max" : "count";
-  const figure = (labels: string): string => `${name}(${labels}).${statistic}`;
-  const all = (result.series ?? []).flatMap(({ metric, labels }) =>
-    metric === name ? [Object.values(labels).join("/")] : [],
-  );
-  if (all.length < 2) return [];
-  const highest = all.sort((a, b) => number(figure(b)) - number(figure(a))).slice(0, HIGHEST);
-  const list = highest.map((labels) => `${labels} ${text(figure(labels))}`).join(", ");
-  const by = Object.keys(result.series?.find(({ metric }) => metric === name)?.labels ?? {}).join("/");
-  return [`${statistic} by ${by}: ${list}${all.length > HIGHEST ? `, and ${all.length - HIGHEST} more` : ""}`];
-}
-
-function notesOn(name: string, result: Input): string[] {
-  const { part, counted, number } = figuresOf(result);
-  const { staleSinceNs, open } = result.courses?.[name] ?? {};
   return [
-    ...(staleSinceNs === undefined ? [] : [`stale after ${formatInstant(staleSinceNs)}`]),
-    ...(open === undefined ? [] : [`${open} still open at the end`]),
-    ...part(`${name}.perNode`, "per node"),
-    ...part(`${name}.residue`, "of nodes never reached"),
-    ...counted(`${name}.falseAlarms`, "false positive").map((text) => `${text} about members without a fault`),
-    ...(number(`${name}.sum`) === number(`${name}.count`) ? [] : part(`${name}.sum`, "in total")),
-    ...highestSeries(name, result),
+    countsSamples ? "" : text(`${name}.count`),
+    ...statistics.map((statistic) => (showsStatistics ? text(`${name}.${statistic}`) : "")),
+    sparkline(result.courses?.[name]?.values ?? []),
   ];
 }
 
-/** Aligned lines. In a narrow terminal the last columns are left out. */
-function narrowed(rows: readonly (readonly string[])[], columns: number): string[] {
+/** An interval without a value is null, and shows as a space. */
+function sparkline(values: readonly (number | null)[]): string {
+  const greatest = Math.max(...values.map((value) => value ?? 0));
+
+  let line = "";
+  for (let start = 0; start < values.length; start += INTERVALS_PER_CHARACTER) {
+    const known = values.slice(start, start + INTERVALS_PER_CHARACTER).filter((value) => value !== null);
+    const height = greatest === 0 ? 0 : Math.round((Math.max(...known) / greatest) * (BARS.length - 1));
+    line += known.length === 0 ? " " : BARS[height];
+  }
+  return line.trimEnd();
+}
+
+/** Aligns the rows. In a narrow terminal it leaves out the last columns, but never the first two. */
+function alignWithin(rows: readonly (readonly string[])[], columns: number): string[] {
   const lines = alignRows(rows);
   const fits = lines.every((line) => width(line) <= columns);
-  return fits || (rows[0]?.length ?? 0) <= 2
-    ? lines
-    : narrowed(
-        rows.map((row) => row.slice(0, -1)),
-        columns,
-      );
+  const cellsPerRow = rows[0]?.length ?? 0;
+  if (fits || cellsPerRow <= 2) return lines;
+
+  const narrower = rows.map((row) => row.slice(0, -1));
+  return alignWithin(narrower, columns);
 }
 
-type Style = { readonly paint: Paint; readonly columns: number };
+/** The phrases under a metric's row. */
+function notesOn(name: string, result: MetricResults): string[] {
+  const { part, counted, number } = figuresOf(result);
+  const { staleSinceNs, open } = result.courses?.[name] ?? {};
 
-/** The lines of the table; none if there is nothing to show. With `asked`, it has only the metrics of these figures. */
-export function protocolMetricLines(result: Input, style: Style, asked?: readonly string[]): string[] {
-  const all = shownNames(result);
-  const names = all.filter((name) => asked?.some((figure) => isFigureOf(figure, name)) ?? true);
-  if (names.length === 0) return [];
-  const more = `--verbose shows ${countOf(all.length - names.length, "more metric")}.`;
-  return [...tableLines(names, result, style), ...(names.length < all.length ? [style.paint.dim(`  ${more}`)] : [])];
+  const notes: string[] = [];
+  if (staleSinceNs !== undefined) notes.push(`stale after ${formatInstant(staleSinceNs)}`);
+  if (open !== undefined) notes.push(`${open} still open at the end`);
+  notes.push(...part(`${name}.perNode`, "per node"));
+  notes.push(...part(`${name}.residue`, "of nodes never reached"));
+  for (const text of counted(`${name}.falseAlarms`, "false positive")) {
+    notes.push(`${text} about members without a fault`);
+  }
+  if (number(`${name}.sum`) !== number(`${name}.count`)) notes.push(...part(`${name}.sum`, "in total"));
+  notes.push(...highestSeriesNote(name, result));
+  return notes;
 }
 
-function tableLines(names: readonly string[], result: Input, { paint, columns }: Style): string[] {
-  const { text } = figuresOf(result);
-  const statistics = names.some(hasValues) ? STATISTICS : [];
-  const isLong = (name: string): boolean => name.length > (statistics.length === 0 ? columns / 2 : WIDEST_NAME);
-  // An amount's count is its total. How that was spread over events does not matter.
-  const isTotal = (name: string): boolean =>
-    metricInfo(`${name}.sum`)?.unit === "count" && text(`${name}.sum`) === text(`${name}.count`);
-  const rows = names.map((name) => [
-    isLong(name) ? "" : `  ${name}`,
-    metricInfo(`${name}.count`)?.samplesOf === undefined ? text(`${name}.count`) : "",
-    ...statistics.map((statistic) => (hasValues(name) && !isTotal(name) ? text(`${name}.${statistic}`) : "")),
-    sparkline(result.courses?.[name]?.values ?? []),
-  ]);
-  const [head = "", ...lines] = narrowed([["  metric", "count", ...statistics, "over time"], ...rows], columns);
-  const body = names.flatMap((name, index) => {
-    const notes = notesOn(name, result).join(", ");
-    return [
-      ...(isLong(name) ? [`  ${name}`] : []),
-      lines[index] ?? "",
-      ...(notes === "" ? [] : [paragraph(notes, columns, "    ")]),
-    ];
-  });
-  return [paint.dim(head), ...body];
+/** Such as `max by node: n2 12, n3 4`. Nothing unless the metric has several labelled series. */
+function highestSeriesNote(name: string, result: MetricResults): string[] {
+  const series = (result.series ?? []).filter(({ metric }) => metric === name);
+  if (series.length < 2) return [];
+
+  const { number, text } = figuresOf(result);
+  const statistic = rankingStatistic(name);
+  const figureOf = (label: string): string => `${name}(${label}).${statistic}`;
+  const highest = series
+    .map(({ labels }) => Object.values(labels).join("/"))
+    .sort((a, b) => number(figureOf(b)) - number(figureOf(a)))
+    .slice(0, MAX_NAMED_SERIES);
+
+  const labelNames = Object.keys(series[0]!.labels).join("/");
+  const list = highest.map((label) => `${label} ${text(figureOf(label))}`).join(", ");
+  const rest = series.length > highest.length ? `, and ${series.length - highest.length} more` : "";
+  return [`${statistic} by ${labelNames}: ${list}${rest}`];
+}
+
+function rankingStatistic(name: string): string {
+  if (metricInfo(`${name}.sum`) !== undefined) return "sum";
+  return hasValues(name) ? "max" : "count";
 }
