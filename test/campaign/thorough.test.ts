@@ -1,7 +1,7 @@
 /** `search: "thorough"`, the refusals of a property's options, and the manual's invariant on persisted state. */
 import { afterEach, expect, test, vi } from "vitest";
 import { assertProperty, defineInvariant, type RaftShown } from "../../sim/index.ts";
-import { expandThorough } from "../../sim/property.ts";
+import { expandThorough } from "../../sim/app/property/options.ts";
 import { emptyFolder } from "../cli/cli.ts";
 
 afterEach(() => void vi.restoreAllMocks());

@@ -1,0 +1,194 @@
+/** The arguments of `assertProperty`, and the errors for invalid ones. A JavaScript test may pass anything. */
+import { protocols } from "../../../protocols/index.ts";
+import type { PassedOptions, WrittenOptions } from "../../campaign/arbitraries/lists.ts";
+import type { ScenariosOptions } from "../../campaign/arbitraries/scenarios.ts";
+import type { AnyProtocol } from "../../protocol.ts";
+import { didYouMean } from "../../scenario/reading/diagnostics.ts";
+
+export interface PropertyOptions extends ScenariosOptions {
+  /** "hunt": the runs and walks of `splitbrain hunt`, seed for seed. Default: "basic", which costs less. */
+  readonly search?: "basic" | "hunt";
+  /** As `hunt --long-faults`: a violation under faults that outlast a timer fails the test. Implies `search: "hunt"`. */
+  readonly longFaults?: boolean;
+  /** The number of scenarios. Default: 100. */
+  readonly runs?: number;
+  /** That of the first scenario. The others follow it. Default: 1. */
+  readonly seed?: number;
+  /** The folder for a failure's scenario and trace. Default: .splitbrain. */
+  readonly out?: string;
+  /** After the runs, also takes walks, as a hunt does. Default: only with `search: "hunt"`. */
+  readonly walks?: boolean;
+  /** After a pass, calls your invariants with damaged states, and reports those that reject none. Default: false. */
+  readonly probe?: boolean;
+}
+
+interface WrittenSearch {
+  /** "thorough": a hunt, 800,000 steps of walks and `probe`, as far as the other options allow them. */
+  readonly search?: "basic" | "hunt" | "thorough";
+  /** After the runs, also takes walks. `{ steps }` adds a search of that size, which goes mostly into depth. */
+  readonly walks?: boolean | { readonly steps: number };
+}
+
+/** The same, but `nodes` and `options` may be single values, `walks` a budget, and `search` "thorough". */
+export type WrittenPropertyOptions = Omit<PropertyOptions, keyof WrittenOptions | keyof WrittenSearch> &
+  WrittenOptions &
+  WrittenSearch;
+
+/** What `Parameters<typeof assertProperty>` gives, whose `walks` a program may read as a boolean. */
+export type PassedPropertyOptions = Omit<PropertyOptions, keyof WrittenOptions> & PassedOptions;
+
+const OPTIONS = Object.keys({
+  invariants: true,
+  runs: true,
+  seed: true,
+  out: true,
+  walks: true,
+  probe: true,
+  nodes: true,
+  faults: true,
+  mostFaults: true,
+  duration: true,
+  options: true,
+  expect: true,
+  fixed: true,
+  tolerated: true,
+  search: true,
+  longFaults: true,
+  faultLength: true,
+} satisfies Record<keyof PropertyOptions, true>);
+
+const FIXED_SECTIONS = Object.keys({
+  network: true,
+  clocks: true,
+  disk: true,
+  cpu: true,
+  workload: true,
+} satisfies Record<keyof NonNullable<PropertyOptions["fixed"]>, true>);
+
+const THOROUGH_STEPS = 800_000;
+
+const NOT_WITH_WALKS = ["faults", "mostFaults", "duration", "fixed", "expect"] as const;
+
+/** Throws a RangeError if no bundled protocol has that name. */
+export function protocolFrom(given: AnyProtocol | string): AnyProtocol {
+  if (typeof given === "string") {
+    if (Object.hasOwn(protocols, given)) return protocols[given]!;
+    throw new RangeError(`there is no protocol '${given}'${didYouMean(given, Object.keys(protocols))}`);
+  }
+  if (typeof given?.name !== "string") {
+    throw new TypeError('the first argument must be a protocol, or a name such as "raft"');
+  }
+  return given;
+}
+
+export const isHunt = (options: WrittenPropertyOptions): boolean =>
+  options.search === "hunt" || options.longFaults === true;
+
+export const walkStepsOf = ({ walks }: WrittenPropertyOptions): number | undefined =>
+  typeof walks === "object" ? walks?.steps : undefined;
+
+/** The first option that a walk would not keep to. A hunt can keep only to `expect`, which comes last. */
+const restrictingOption = (options: WrittenPropertyOptions) =>
+  NOT_WITH_WALKS.find((name) => options[name] !== undefined);
+
+/**
+ * Spells out `search: "thorough"`, without the parts that other options rule out. An explicit option wins. `omission`
+ * is the warning about those parts.
+ */
+export function expandThorough(given: WrittenPropertyOptions): { options: WrittenPropertyOptions; omission?: string } {
+  if (given?.search !== "thorough") return { options: given };
+  const { search: _, ...rest } = given;
+  const options = { ...rest, probe: given.probe ?? true };
+
+  const restriction = restrictingOption(given);
+  if (restriction === undefined) {
+    return { options: { ...options, search: "hunt", walks: given.walks ?? { steps: THOROUGH_STEPS } } };
+  }
+
+  const leavesOut = (parts: string) => `\`search: "thorough"\` leaves out ${parts}, because you set \`${restriction}\``;
+  const expectsViolation = Object.values(given.expect ?? {}).includes(false);
+  if (restriction === "expect" && !expectsViolation) {
+    return { options: { ...options, search: "hunt" }, omission: leavesOut("the walks") };
+  }
+  return { options, omission: leavesOut("the hunt and the walks") };
+}
+
+/** Throws for the first invalid option or combination. */
+export function checkOptions(options: WrittenPropertyOptions, protocol: AnyProtocol | string): void {
+  if (typeof options !== "object" || options === null || Array.isArray(options)) {
+    throw new TypeError("the second argument must be an object, such as { invariants, runs: 20 }");
+  }
+  const unknownName = Object.keys(options).find((name) => !OPTIONS.includes(name));
+  if (unknownName !== undefined) {
+    throw new RangeError(`assertProperty has no option \`${unknownName}\`${unknownOptionHint(unknownName, protocol)}`);
+  }
+
+  checkInteger("runs", options.runs, 1);
+  checkInteger("seed", options.seed, 0);
+  checkWalks(options);
+  if (![undefined, "basic", "hunt"].includes(options.search)) {
+    throw new RangeError(`\`search\` must be "basic", "hunt" or "thorough", not ${JSON.stringify(options.search)}`);
+  }
+  checkBoolean("longFaults", options.longFaults);
+  checkBoolean("probe", options.probe);
+
+  if (isHunt(options)) checkHunt(options);
+  if (options.invariants !== undefined && options.expect?.["invariants"] === "off") {
+    throw new RangeError("your invariants would not be checked, because `expect.invariants` is off");
+  }
+}
+
+/** Says where the option belongs, or which one may be meant. */
+function unknownOptionHint(name: string, protocol: AnyProtocol | string): string {
+  if (FIXED_SECTIONS.includes(name)) return `; write \`fixed: { ${name}: { … } }\``;
+
+  const isProtocolOption = name === "mutant" || Object.hasOwn(protocolFrom(protocol).options ?? {}, name);
+  if (isProtocolOption) return `; write \`options: { ${name}: … }\``;
+
+  const usual = "invariants, runs, seed, search, nodes, options, faults and expect";
+  return didYouMean(name, OPTIONS) || `; the usual ones are ${usual} (see scenarios/manual/reference/library.md)`;
+}
+
+function checkInteger(name: string, given: number | undefined, least: number): void {
+  const value = given ?? least;
+  if (Number.isSafeInteger(value) && value >= least) return;
+  throw new RangeError(`\`${name}\` must be an integer of at least ${least}, not ${JSON.stringify(value)}`);
+}
+
+function checkBoolean(name: string, value: unknown): void {
+  if (value === undefined || typeof value === "boolean") return;
+  throw new RangeError(`\`${name}\` must be true or false, not ${JSON.stringify(value)}`);
+}
+
+function checkWalks(options: WrittenPropertyOptions): void {
+  const { walks } = options;
+  const hasBudget = typeof walks === "object" && walks !== null;
+  if (hasBudget && !(Number.isSafeInteger(walks.steps) && walks.steps >= 1)) {
+    throw new RangeError(`\`walks\` must be true, false or { steps: 800_000 }, not ${JSON.stringify(walks)}`);
+  }
+
+  const restriction = restrictingOption(options);
+  if ((walks === true || hasBudget) && restriction !== undefined) {
+    throw new RangeError(`\`walks\` cannot be used with \`${restriction}\`, which a walk would not keep to`);
+  }
+}
+
+function checkHunt(options: WrittenPropertyOptions): void {
+  if (options.longFaults === true && (options.search === "basic" || options.faultLength !== undefined)) {
+    throw new RangeError('`longFaults` cannot be used with `search: "basic"` or `faultLength`');
+  }
+
+  const restriction = restrictingOption(options);
+  if (restriction !== undefined && restriction !== "expect") {
+    throw new RangeError(
+      `\`search: "hunt"\` and \`longFaults\` cannot be used with \`${restriction}\`, which a hunt chooses`,
+    );
+  }
+
+  const expectedToFail = Object.keys(options.expect ?? {}).find((name) => options.expect![name] === false);
+  if (expectedToFail !== undefined) {
+    throw new RangeError(
+      `a hunt looks for violations, so write \`${expectedToFail}: true\`, and expect the call to reject`,
+    );
+  }
+}
