@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { guaranteesOf } from "../../sim/campaign/checks/plan.ts";
 import { inheritedTolerance, toleranceOf } from "../../sim/campaign/swarm/liveness/tolerance.ts";
-import { readOptions } from "../../sim/campaign/swarm/options.ts";
+import { readOptions } from "../../sim/campaign/swarm/written-options.ts";
 import { swarmPlan } from "../../sim/campaign/swarm/plan.ts";
 import { scenarioOf } from "../../sim/campaign/jobs/run-job.ts";
 import { defineSystem, run } from "../../sim/index.ts";

@@ -1,4 +1,11 @@
-/** Accounts for every guarantee and invariant that a protocol declares: a run evaluated it, or has a reason why not. */
+/**
+ * Accounts for every guarantee and invariant that a protocol declares: either a run evaluated it in full, or the run
+ * has a gap. A gap is the check's name with a reason, such as `{ name: "linearizable", reason: "options" }` if the
+ * protocol does not guarantee it with the run's options.
+ *
+ * `explain/remarks/checks.ts` lists the reasons. Each has an effect: the check was "dropped", its deadline was
+ * "extended", or the gap is only a "note".
+ */
 import { implies } from "../../check/index.ts";
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import { withRemarks } from "../../explain/remarks/fields.ts";
@@ -27,80 +34,119 @@ import { hasOwnSwarmGuarantees, isOwnProtocol } from "./ownership.ts";
 import { misplacedGaps, namesIn, otherOptionGaps, partGaps, promisedNames, type IsEvaluated } from "./unapplied.ts";
 import { skipReason } from "./written.ts";
 
-export const withGaps = <One extends Pick<Outcome, "checkGaps">>(outcome: One, gaps: readonly CheckGap[]): One =>
-  gaps.length === 0 ? outcome : { ...outcome, checkGaps: [...(outcome.checkGaps ?? []), ...gaps] };
-
-/** Keeps what an additional run checked. The seed's own run does not vouch for a check that this one left out. */
-export function withChecksOf<One extends Pick<Outcome, "additionalChecks">>(
-  own: One,
-  additional: string,
-  { checked, checkGaps }: Pick<Outcome, "checked" | "checkGaps">,
-): One {
-  return { ...own, additionalChecks: [...(own.additionalChecks ?? []), { additional, checked, checkGaps }] };
-}
-
-/** What the run evaluated decides which checks are missing. The plan, such as `dropped`, only supplies their reasons. */
+/**
+ * What the run evaluated decides which checks are missing. The plan only supplies their reasons, which are in the
+ * generated scenario and in `dropped`.
+ */
 export function gapsOfRun(run: Run, outcome: RunOutcome, dropped: readonly CheckGap[] = []): CheckGap[] {
   const scenario: PlannedScenario = run.scenario;
-  const { protocol, world, generated } = scenario;
+  const { protocol, generated } = scenario;
   if (!huntingOf(protocol).isAccounted) return [];
+
   const { result } = outcome;
   const isEvaluated = evaluatedIn(outcome);
   const swarm = swarmGuarantees(scenario);
-  const options = (world.options ?? {}) as Fields;
+  const options = optionsOf(scenario);
   const promised = { ...swarm.expect, ...promisesUnder(protocol, options) };
-  const usual = [...promisedNames(protocol, {}), ...namesIn(protocol.promises ?? {})];
-  const planned = [...(generated?.gaps ?? []), ...dropped];
-  // The first reason for each check counts.
-  const missing = [
-    ...planned.filter((gap) => effectOf(gap) === "dropped"),
+  const promisedByDefault = [...promisedNames(protocol, {}), ...namesIn(protocol.promises ?? {})];
+  const plannedGaps = [...(generated?.gaps ?? []), ...dropped];
+
+  // Every reason why a check could be missing. The first for each check counts.
+  const candidates = [
+    ...plannedGaps.filter(isDropped),
     ...skippedGaps(run, result).filter(({ name }) => name in promised),
     ...namesIn(promised).map((name): CheckGap => ({ name, reason: "expect" })),
-    ...swarm.gaps.filter((gap) => effectOf(gap) === "dropped"),
-    ...usual.map((name): CheckGap => ({ name, reason: "options" })),
+    ...swarm.gaps.filter(isDropped),
+    ...promisedByDefault.map((name): CheckGap => ({ name, reason: "options" })),
     ...misplacedGaps(protocol),
     ...otherOptionGaps(protocol, options),
-  ].filter(({ name }, at, all) => !isEvaluated(name) && all.findIndex((one) => one.name === name) === at);
+  ];
+  const missing = firstForEachCheck(candidates).filter(({ name }) => !isEvaluated(name));
+
   const gaps = [
     ...missing,
-    ...extensions(scenario, promised),
+    ...extendedDeadlines(scenario, promised),
     ...partGaps(protocol, options, isEvaluated),
     ...uncomparedGaps(run, result),
     ...undecidedGaps(scenario, result),
   ];
-  const isOwn = isOwnProtocol(scenario);
-  return [...gaps.map((gap) => (isOwn ? { ...gap, isOwn } : gap)), ...gapsOfInvariants(run, result)];
+  const marked = isOwnProtocol(scenario) ? gaps.map((gap): CheckGap => ({ ...gap, isOwn: true })) : gaps;
+  return [...marked, ...gapsOfInvariants(run, result)];
 }
 
-/** A single run lists its checks and those that it had no room for. This adds a note on the user's other checks. */
+/** The report of a single run lists its checks and those that it skipped. This adds a remark on the user's other checks. */
 export function withOmittedChecks(run: Run, outcome: RunOutcome): RunResult {
   const { result } = outcome;
   if (result.verdict !== "pass" || isCutOff(result)) return result;
-  const gaps = gapsOfRun(run, outcome)
+
+  const isListedAsSkipped = (gap: CheckGap) => result.notAsked?.some(({ name }) => name === gap.name);
+  const omitted = gapsOfRun(run, outcome)
     .filter((gap) => effectOf(gap) !== "note" && gap.reason !== "otherOptions")
-    .filter(({ name, isOwn }) => isOwn && !result.notAsked?.some((one) => one.name === name))
-    .filter(({ name, hook }, _, all) => hook === undefined || !all.some((one) => one.name === name && !one.hook));
+    .filter((gap) => gap.isOwn && !isListedAsSkipped(gap));
+
+  // If a whole check is missing, the gaps of its single hooks are left out.
+  const wholeChecks = omitted.filter(({ hook }) => !hook).map(({ name }) => name);
+  const gaps = omitted.filter(({ name, hook }) => hook === undefined || !wholeChecks.includes(name));
   return gaps.length === 0 ? result : withRemarks(result, [remark("checks.omitted", "", { gaps })]);
 }
 
-/** A level covers the weaker ones unless it was violated. A sweep may measure a level in place of expecting it. */
-function evaluatedIn({ result: { expectations, remarks = [] }, levels }: RunOutcome): IsEvaluated {
-  const measured = Object.entries(levels).flatMap(([name, verdict]) =>
-    verdict === "unknown" ? [] : { name, verdict },
-  );
-  const all = [...expectations, ...measured];
-  const held = all.filter((one) => isLevel(one.name) && one.verdict !== "fail" && !("harm" in one));
-  return (name) =>
-    all.some((one) => one.name === name) ||
-    (isLevel(name) && held.some((one) => implies(one.name, name))) ||
-    remarks.some(({ kind, subject }) => kind === "checks.unenforced" && subject === name);
+export function withGaps<Target extends Pick<Outcome, "checkGaps">>(
+  outcome: Target,
+  gaps: readonly CheckGap[],
+): Target {
+  if (gaps.length === 0) return outcome;
+  return { ...outcome, checkGaps: [...(outcome.checkGaps ?? []), ...gaps] };
+}
+
+/**
+ * Adds what an additional run of the kind `additional` checked to its seed's outcome. It is kept apart, because the
+ * seed's own run does not make up for a check that this one left out.
+ */
+export function withChecksOf<Target extends Pick<Outcome, "additionalChecks">>(
+  seedOutcome: Target,
+  additional: string,
+  { checked, checkGaps }: Pick<Outcome, "checked" | "checkGaps">,
+): Target {
+  const earlier = seedOutcome.additionalChecks ?? [];
+  return { ...seedOutcome, additionalChecks: [...earlier, { additional, checked, checkGaps }] };
+}
+
+const optionsOf = ({ world }: Scenario): Fields => (world.options ?? {}) as Fields;
+
+const isDropped = (gap: CheckGap): boolean => effectOf(gap) === "dropped";
+
+function firstForEachCheck(gaps: readonly CheckGap[]): CheckGap[] {
+  const byName = new Map<string, CheckGap>();
+  for (const gap of gaps) {
+    if (!byName.has(gap.name)) byName.set(gap.name, gap);
+  }
+  return [...byName.values()];
+}
+
+/** Returns a test for whether the run evaluated the check with a given name. */
+function evaluatedIn({ result, levels }: RunOutcome): IsEvaluated {
+  const { expectations, remarks = [] } = result;
+  // A sweep may measure a consistency level in place of expecting it.
+  const measuredLevels = Object.entries(levels)
+    .map(([name, verdict]) => ({ name, verdict }))
+    .filter(({ verdict }) => verdict !== "unknown");
+  const checks = [...expectations, ...measuredLevels];
+  // A level covers the weaker ones, unless it was violated.
+  const heldLevels = checks.filter((check) => isLevel(check.name) && check.verdict !== "fail" && !("harm" in check));
+
+  return (name) => {
+    if (checks.some((check) => check.name === name)) return true;
+    if (isLevel(name) && heldLevels.some((level) => implies(level.name, name))) return true;
+    return remarks.some(({ kind, subject }) => kind === "checks.unenforced" && subject === name);
+  };
 }
 
 const NO_CHECKS: CheckPlan = { expect: {}, gaps: [] };
 
-/** A scenario with its own checks lacks what a module declares only in `swarm.guarantees`. */
+/** The checks that a user's module declares in `swarm.guarantees`, which a scenario that is not generated may lack. */
 function swarmGuarantees({ protocol, source, generated }: PlannedScenario): CheckPlan {
   if (generated !== undefined || !hasOwnSwarmGuarantees(protocol)) return NO_CHECKS;
+
   try {
     return guaranteed(protocol, readData(source));
   } catch {
@@ -110,41 +156,53 @@ function swarmGuarantees({ protocol, source, generated }: PlannedScenario): Chec
   }
 }
 
-const skippedGaps = ({ scenario, ending }: Run, { notAsked = [] }: RunResult): CheckGap[] =>
-  notAsked.map(({ name, reason: detail }) => {
+/** The checks that the run skipped because its scenario cannot test them. */
+function skippedGaps({ scenario, ending }: Run, { notAsked = [] }: RunResult): CheckGap[] {
+  return notAsked.map(({ name, reason: detail }) => {
     const reason = skipReason(name, scenario, ending.lasting.length > 0);
-    return { name, reason, ...(reason === "unsuitable" && { detail }) };
+    return reason === "unsuitable" ? { name, reason, detail } : { name, reason };
   });
-
-/** A deadline that is later than declared, and that the plan did not extend, comes from an option or from `expect`. */
-function extensions(scenario: PlannedScenario, promised: Fields): CheckGap[] {
-  const { protocol, world, generated } = scenario;
-  const planned = generated?.gaps.filter((gap) => effectOf(gap) === "extended") ?? [];
-  const slow = slowOptionGaps(protocol, (world.options ?? {}) as Fields);
-  const others = expectationsOf(scenario).flatMap((one): CheckGap[] => {
-    if (!("within" in one) || !promised[one.type] || planned.some(({ name }) => name === one.type)) return [];
-    const usedMs = one.within / NS_PER_MS;
-    if (usedMs > withinMs(promised, one.type)) return [{ name: one.type, reason: "stated", withinMs: usedMs }];
-    return slow.filter((gap) => gap.name === one.type && gap.withinMs === usedMs);
-  });
-  return [...planned, ...others];
 }
 
-/** `converged` passes if `replicated` or `holds` leaves only one replica: of everything, of a part, or of some keys. */
+/** The deadlines that are later than the protocol declares: because of the plan, the scenario's `expect` or an option. */
+function extendedDeadlines(scenario: PlannedScenario, promised: Fields): CheckGap[] {
+  const byPlan = scenario.generated?.gaps.filter((gap) => effectOf(gap) === "extended") ?? [];
+  const byOptions = slowOptionGaps(scenario.protocol, optionsOf(scenario));
+
+  const gaps = [...byPlan];
+  for (const expectation of expectationsOf(scenario)) {
+    if (!("within" in expectation)) continue;
+    const name = expectation.type;
+    if (!promised[name] || byPlan.some((gap) => gap.name === name)) continue;
+
+    const usedMs = expectation.within / NS_PER_MS;
+    if (usedMs > withinMs(promised, name)) gaps.push({ name, reason: "stated", withinMs: usedMs });
+    else gaps.push(...byOptions.filter((gap) => gap.name === name && gap.withinMs === usedMs));
+  }
+  return gaps;
+}
+
+/**
+ * `converged` passes without comparing anything if the protocol's `replicated` or `holds` leaves only one replica: of
+ * everything, of a part, or of some keys.
+ */
 function uncomparedGaps(run: Run, { expectations }: RunResult): CheckGap[] {
   const name = "converged";
-  const hasHeld = expectations.some((one) => one.name === name && one.verdict === "pass" && !one.harm);
+  const hasHeld = expectations.some((check) => check.name === name && check.verdict === "pass" && !check.harm);
   if (!hasHeld || !isOwnProtocol(run.scenario)) return [];
+
   return run.observer(observeReplicas).uncompared.map(({ part, keys }): CheckGap => {
     if (keys === "some") return { name, hook: part ? `some keys of ${part}` : "some keys", reason: "oneHolder" };
-    return { name, ...(part && { hook: `the part ${part}` }), reason: "oneReplica" };
+    if (part) return { name, hook: `the part ${part}`, reason: "oneReplica" };
+    return { name, reason: "oneReplica" };
   });
 }
 
+/** The scenario's expectations that got no verdict. In a run that was cut off, that is all of them. */
 function undecidedGaps(scenario: Scenario, result: RunResult): CheckGap[] {
-  const reason = isCutOff(result) ? "aborted" : "undecided";
-  const own = expectationsOf(scenario).map(expectationName);
-  return result.expectations
-    .filter(({ name }) => name !== "invariants" && own.includes(name))
-    .flatMap(({ name, verdict }) => (reason === "aborted" || verdict === "unknown" ? { name, reason } : []));
+  const expectedNames = expectationsOf(scenario).map(expectationName);
+  const checks = result.expectations.filter(({ name }) => name !== "invariants" && expectedNames.includes(name));
+
+  if (isCutOff(result)) return checks.map(({ name }) => ({ name, reason: "aborted" }));
+  return checks.filter(({ verdict }) => verdict === "unknown").map(({ name }) => ({ name, reason: "undecided" }));
 }

@@ -1,14 +1,30 @@
-/** The one loop over seeds. It loads no simulator, so a page can run it to keep its workers busy. */
+/**
+ * The loop over seeds, which hunts, sweeps, properties and the browser share. A job is the work for one seed, and a
+ * campaign is a numbered series of jobs. This file loads no simulator, so a page can run it to keep its workers busy.
+ *
+ * A failure takes this path from a hunt to its replay:
+ *
+ * 1. The caller makes a plan with `planHunt`, and passes it to `hunt` (`app/hunt/hunt.ts`), which opens the journal and
+ *    the workers.
+ * 2. `runJobs`, in this file, hands out the seeds.
+ * 3. `runJob` (`run-job.ts`) does the searches that are due (`campaign/search/table.ts`). Each run calls `drive` and
+ *    `review`. For speed, most runs are lean (`run/lean.ts`).
+ * 4. `Tally` counts the outcomes, and `huntVerdict` decides.
+ * 5. `shrinker` (`app/hunt/shrinker.ts`) shrinks a failure, within the assumptions in `campaign/shrink/assumptions.ts`.
+ * 6. `writeSmallest` (`app/hunt/replay.ts`) writes the scenario, and runs that file into a trace with its explanation.
+ *    `app/explain/failure` reruns it, slices its calls (`handlers`), and groups those into `rows`.
+ * 7. `splitbrain view` serves the trace to `viz/worker.ts`, which indexes it for the replay.
+ */
 import type { Executor } from "./executor.ts";
 import type { Job, Outcome } from "./job.ts";
 import { plainly, type Steering } from "../guidance/steering.ts";
 
 export type Workers = Pick<Executor, "width" | "run">;
 
-/** Takes the outcomes in the order of their jobs. */
+/** Receives the outcomes in the order of their jobs. */
 export interface Counter {
   add(outcome: Outcome, job: Job): void;
-  /** Ends the loop. */
+  /** If this is true after an `add`, the loop ends. */
   readonly cannotStart: boolean;
 }
 
@@ -29,116 +45,76 @@ export interface HuntOptions {
   readonly onOutcome?: ((outcome: Outcome) => void) | undefined;
 }
 
-/** A sweep's plan decides the rest. */
+/** A sweep's plan decides the other options. */
 export type SweepOptions = Pick<HuntOptions, "isOver" | "done" | "onOutcome">;
 
-export const runJobs = (workers: Workers, options: HuntOptions, counter?: Counter): Promise<void> =>
-  new Campaign(workers, options, counter).run();
+export function runJobs(workers: Workers, options: HuntOptions, counter?: Counter): Promise<void> {
+  return new Campaign(workers, options, counter).run();
+}
 
-/** The same in this thread and without a pause, for a test that cannot await. */
+/** `runJobs` in this thread and without a pause, for a test that cannot await. */
 export function runJobsNow(run: (job: Job) => Outcome, options: HuntOptions, counter?: Counter): void {
-  new Campaign({ width: 1, run: async (job) => run(job) }, options, counter).runNow(run);
+  const thisThread: Workers = { width: 1, run: async (job) => run(job) };
+  new Campaign(thisThread, options, counter).runNow(run);
 }
 
 /**
- * A campaign in progress. Jobs are planned in batches and run in any order, but their outcomes are counted in job order.
- * The result therefore depends neither on the number of workers nor on interruptions.
+ * A campaign in progress. Each job goes through these states:
+ *
+ *     #planBatch ──▶ waiting ──#startJobs──▶ running ──#store──▶ finished ──#countFinished──▶ counted
+ *
+ * Jobs finish in any order, but their outcomes are counted in job order. The result therefore depends neither on the
+ * number of workers nor on interruptions.
  */
 class Campaign {
   readonly #counter: Counter | undefined;
-  readonly #executor: Workers;
+  readonly #workers: Workers;
   readonly #options: HuntOptions;
   readonly #steering: Steering;
+
+  /** By index: the jobs that are planned, and not counted yet. */
+  readonly #planned = new Map<number, Job>();
   /** Planned but not started, in order. */
   readonly #waiting: Job[] = [];
   readonly #running = new Set<Promise<void>>();
-  /** Planned, and not counted yet. */
-  readonly #planned = new Map<number, Job>();
-  readonly #outcomes = new Map<number, Outcome>();
-  #learning: Outcome[] = [];
-  #nextPlanned = 0;
-  #nextCounted = 0;
-  /** The index of the last run that counts. */
-  #last = Infinity;
-  /** The executor returns no more outcomes. */
+  /** By index: the outcomes that are not counted yet. */
+  readonly #finished = new Map<number, Outcome>();
+  /** The counted outcomes that the steering has not seen yet. */
+  #currentBatch: Outcome[] = [];
+
+  #nextToPlan = 0;
+  #nextToCount = 0;
+  /** The index of the last job that counts. */
+  #lastIndex = Infinity;
+  /** Whether the workers have stopped returning outcomes. */
   #isClosed = false;
 
-  constructor(executor: Workers, options: HuntOptions, counter: Counter | undefined) {
+  constructor(workers: Workers, options: HuntOptions, counter: Counter | undefined) {
     this.#counter = counter;
-    this.#executor = executor;
+    this.#workers = workers;
     this.#options = options;
     this.#steering = options.steering ?? plainly(options.firstSeed);
   }
 
   async run(): Promise<void> {
     for (let batch = 0; batch < this.#steering.ahead; batch += 1) this.#planBatch();
+
     for (;;) {
-      this.#count();
-      if (this.#nextCounted > this.#last) return;
-      this.#begin();
+      this.#countFinished();
+      if (this.#nextToCount > this.#lastIndex) return;
+
+      this.#startJobs();
       if (this.#running.size > 0) await Promise.race(this.#running);
-      else if (!this.#outcomes.has(this.#nextCounted)) return;
+      else if (!this.#finished.has(this.#nextToCount)) return;
     }
   }
 
   runNow(run: (job: Job) => Outcome): void {
     this.#planBatch();
-    for (let job = this.#next(); job !== undefined; job = this.#next()) {
-      this.#take(run(job));
-      this.#count();
+    for (let job = this.#takeWaiting(); job !== undefined; job = this.#takeWaiting()) {
+      this.#store(run(job));
+      this.#countFinished();
     }
-  }
-
-  #next(): Job | undefined {
-    const [job] = this.#waiting;
-    const hasEnded = job === undefined || job.index > this.#last || this.#isClosed || this.#options.isOver();
-    return hasEnded ? undefined : this.#waiting.shift();
-  }
-
-  /** Counts the available outcomes in job order, and passes complete batches to the steering. */
-  #count(): void {
-    for (;;) {
-      const outcome = this.#outcomes.get(this.#nextCounted);
-      if (outcome === undefined || this.#nextCounted > this.#last) return;
-      this.#counter?.add(outcome, this.#planned.get(outcome.index) as Job);
-      if (this.#counter?.cannotStart) this.#last = outcome.index;
-      this.#outcomes.delete(outcome.index);
-      this.#planned.delete(outcome.index);
-      this.#nextCounted += 1;
-      this.#learning.push(outcome);
-      if (this.#learning.length < this.#steering.batch) continue;
-      this.#steering.learn(this.#learning);
-      this.#learning = [];
-      this.#planBatch();
-    }
-  }
-
-  /** Starts jobs until every worker is busy. */
-  #begin(): void {
-    while (this.#running.size < this.#executor.width) {
-      const job = this.#next();
-      if (job === undefined) return;
-      const running: Promise<void> = this.#do(job).finally(() => this.#running.delete(running));
-      // `run` rethrows the error. One that comes after `run` has returned must not be an unhandled rejection.
-      running.catch(() => undefined);
-      this.#running.add(running);
-    }
-  }
-
-  async #do(job: Job): Promise<void> {
-    const outcome = await this.#executor.run(job);
-    if (outcome === undefined) {
-      this.#isClosed = true;
-      return;
-    }
-    this.#options.onOutcome?.(outcome);
-    this.#take(outcome);
-  }
-
-  #take(outcome: Outcome): void {
-    this.#outcomes.set(outcome.index, outcome);
-    // Runs after the first failure are not counted, so that the report does not depend on how many were in progress.
-    if (!this.#options.keepGoing && isEnd(outcome)) this.#last = Math.min(this.#last, outcome.index);
   }
 
   /**
@@ -146,16 +122,79 @@ class Campaign {
    * planned from the same outcomes, however far the workers are ahead.
    */
   #planBatch(): void {
-    const count = Math.min(this.#steering.batch, this.#options.runs - this.#nextPlanned);
+    const count = Math.min(this.#steering.batch, this.#options.runs - this.#nextToPlan);
     if (count <= 0) return;
-    const jobs = this.#steering.jobs(this.#nextPlanned, count);
-    this.#nextPlanned += count;
+    const jobs = this.#steering.jobs(this.#nextToPlan, count);
+    this.#nextToPlan += count;
+
     for (const job of jobs) {
       this.#planned.set(job.index, job);
-      const known = this.#options.done?.get(job.index);
-      if (known === undefined || known.seed !== job.seed) this.#waiting.push(job);
-      else this.#take(known);
+      const earlierOutcome = this.#options.done?.get(job.index);
+      if (earlierOutcome !== undefined && earlierOutcome.seed === job.seed) this.#store(earlierOutcome);
+      else this.#waiting.push(job);
     }
+  }
+
+  /** Starts jobs until every worker is busy. */
+  #startJobs(): void {
+    while (this.#running.size < this.#workers.width) {
+      const job = this.#takeWaiting();
+      if (job === undefined) return;
+
+      const running: Promise<void> = this.#runOnWorker(job).finally(() => this.#running.delete(running));
+      // `run` rethrows the error. One that comes after `run` has returned must not be an unhandled rejection.
+      running.catch(() => undefined);
+      this.#running.add(running);
+    }
+  }
+
+  /** Undefined if no job is waiting, or if no more may start. */
+  #takeWaiting(): Job | undefined {
+    const [job] = this.#waiting;
+    if (job === undefined || job.index > this.#lastIndex) return undefined;
+    if (this.#isClosed || this.#options.isOver()) return undefined;
+    return this.#waiting.shift();
+  }
+
+  async #runOnWorker(job: Job): Promise<void> {
+    const outcome = await this.#workers.run(job);
+    if (outcome === undefined) {
+      this.#isClosed = true;
+      return;
+    }
+    this.#options.onOutcome?.(outcome);
+    this.#store(outcome);
+  }
+
+  #store(outcome: Outcome): void {
+    this.#finished.set(outcome.index, outcome);
+    // Runs after the first failure are not counted, so that the report does not depend on how many were in progress.
+    if (!this.#options.keepGoing && isEnd(outcome)) this.#lastIndex = Math.min(this.#lastIndex, outcome.index);
+  }
+
+  /** Counts outcomes in job order, up to the first job that has not finished. */
+  #countFinished(): void {
+    while (this.#nextToCount <= this.#lastIndex) {
+      const outcome = this.#finished.get(this.#nextToCount);
+      if (outcome === undefined) return;
+
+      this.#counter?.add(outcome, this.#planned.get(outcome.index) as Job);
+      if (this.#counter?.cannotStart) this.#lastIndex = outcome.index;
+      this.#finished.delete(outcome.index);
+      this.#planned.delete(outcome.index);
+      this.#nextToCount += 1;
+      this.#addToBatch(outcome);
+    }
+  }
+
+  /** The steering learns from whole batches, and then plans the next. */
+  #addToBatch(outcome: Outcome): void {
+    this.#currentBatch.push(outcome);
+    if (this.#currentBatch.length < this.#steering.batch) return;
+
+    this.#steering.learn(this.#currentBatch);
+    this.#currentBatch = [];
+    this.#planBatch();
   }
 }
 

@@ -11,7 +11,7 @@ import { Dice } from "../../scenario/random/dice.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Fields } from "../swarm/data.ts";
 import type { Generation } from "../swarm/generate.ts";
-import { DEFAULT_TIMESCALE_MS } from "../swarm/options.ts";
+import { DEFAULT_TIMESCALE_MS } from "../swarm/timescale.ts";
 import type { RunKind } from "../swarm/run-kinds.ts";
 import { ifAllowed, ifValid, regenerated, withOutage, type WatchedJob } from "./scenarios.ts";
 import { assumedLimitNs, LONG_TIMER, type Watched } from "./timers.ts";

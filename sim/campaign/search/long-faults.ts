@@ -13,7 +13,7 @@ import { fold, replacedBy } from "./fold.ts";
 import { breaksLinks } from "./generated.ts";
 import type { Search, Searched, SeedRuns } from "./search.ts";
 import type { Fields } from "../swarm/data.ts";
-import { LONGEST_HEARTBEAT_MS, MAX_DELAY_RATIO } from "../swarm/options.ts";
+import { LONGEST_HEARTBEAT_MS, MAX_DELAY_RATIO } from "../swarm/timescale.ts";
 import { hasOwnTiming } from "../timing/durations.ts";
 import { every, positionOf } from "./schedule.ts";
 

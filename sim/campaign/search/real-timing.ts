@@ -17,7 +17,7 @@ import { assumedLimitNs } from "../long-faults/timers.ts";
 import { readData, writeData } from "../shrink/data.ts";
 import { compact, omit, type Fields, type SwarmData } from "../swarm/data.ts";
 import type { Generation } from "../swarm/generate.ts";
-import { mergeOptions, readOptions } from "../swarm/options.ts";
+import { mergeOptions, readOptions } from "../swarm/written-options.ts";
 import { generationOf, type PlannedScenario } from "../swarm/plan.ts";
 import { withinMs } from "../swarm/timeline.ts";
 import { scaledTogether } from "../timing/affordable.ts";

@@ -1,4 +1,7 @@
-/** The size of a generated cluster, and the names of its nodes. */
+/**
+ * The size of a generated cluster, and the names of its nodes. A scenario has `nodes: 5`, or for a protocol with roles
+ * a count for each, as in `roles: { broker: 3, controller: 1 }`. With roles, `nodes` counts the role that holds the data.
+ */
 import type { AnyProtocol } from "../../protocol.ts";
 import { namesByRole, usualCount } from "../../scenario/cluster/roles.ts";
 import { isFields, type Fields } from "./data.ts";
@@ -9,7 +12,9 @@ import { dataRole } from "../../scenario/cluster/data-nodes.ts";
 
 /** Three nodes are the cheapest cluster with a majority and a minority. Even sizes expose errors in quorum arithmetic. */
 const SIZES = [1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5];
+/** Added to a role's usual number of nodes. */
 const EXTRA_NODES = [0, 0, 1, 1, 2];
+const DEFAULT_NODES = 3;
 
 interface Sizing {
   readonly leastNodes: number;
@@ -18,20 +23,44 @@ interface Sizing {
   readonly needsSpare?: boolean;
 }
 
-/** The order of messages matters most where two majorities can share a single node. */
-function sizesFor(kind: RunKind, sizes: readonly unknown[]): readonly unknown[] {
-  const odd = sizes.filter((size) => typeof size === "number" && size >= 3 && size % 2 === 1);
-  return hasEpisodes(kind) && odd.length > 0 ? odd : sizes;
+/** The scenario's `nodes` or `roles`. Sizes that the user `stated` are kept. */
+export function generateCluster(protocol: AnyProtocol, stated: Fields, sizing: Sizing, choose: Choose): Fields {
+  let factors = clusterFactors(protocol, sizing);
+  if (sizing.needsSpare === true) factors = factors.map(withSpare);
+  const sizes = factors.map(choose);
+  if (protocol.roles === undefined) return { nodes: stated["nodes"] ?? sizes[0] ?? DEFAULT_NODES };
+
+  const counts = Object.entries(protocol.roles).map(([name, role], index) => {
+    const count = nodesOfRole(protocol, stated, name) ?? sizes[index] ?? usualCount(role);
+    return [name, count];
+  });
+  const roles = Object.fromEntries(counts);
+  // A stated `nodes` is now among the roles, so it is cleared.
+  return "nodes" in stated ? { nodes: undefined, roles } : { roles };
 }
 
-/** The number of nodes, or that of each role. */
+/** The sizes to choose from: one factor for the whole cluster, or one for each role. */
 export function clusterFactors({ roles, swarm = {} }: AnyProtocol, { leastNodes, kind }: Sizing): Factor[] {
-  const usual = SIZES.filter((size) => size >= leastNodes);
-  if (roles === undefined)
-    return [factor("nodes", sizesFor(kind, swarm.nodes ?? (usual.length > 0 ? usual : [leastNodes])))];
-  return Object.entries(roles).map(([name, role]) =>
-    factor(`roles.${name}`, swarm.roles?.[name] ?? EXTRA_NODES.map((extra) => usualCount(role) + extra)),
-  );
+  if (roles === undefined) {
+    const sizes = swarm.nodes ?? usualSizes(leastNodes);
+    return [factor("nodes", hasEpisodes(kind) ? preferOdd(sizes) : sizes)];
+  }
+
+  return Object.entries(roles).map(([name, role]) => {
+    const sizes = swarm.roles?.[name] ?? EXTRA_NODES.map((extra) => usualCount(role) + extra);
+    return factor(`roles.${name}`, sizes);
+  });
+}
+
+function usualSizes(leastNodes: number): number[] {
+  const sizes = SIZES.filter((size) => size >= leastNodes);
+  return sizes.length > 0 ? sizes : [leastNodes];
+}
+
+/** Episodes vary the order of messages, which matters most where two majorities can share a single node. */
+function preferOdd(sizes: readonly unknown[]): readonly unknown[] {
+  const odd = sizes.filter((size) => typeof size === "number" && size >= 3 && size % 2 === 1);
+  return odd.length > 0 ? odd : sizes;
 }
 
 /** The sizes from three up, all equally likely. */
@@ -40,34 +69,27 @@ function withSpare(sizes: Factor): Factor {
   return large.length > 0 ? factor(`${sizes.name} with a spare`, large) : sizes;
 }
 
-/** The scenario's `nodes` or `roles`. */
-export function generateCluster(protocol: AnyProtocol, stated: Fields, sizing: Sizing, choose: Choose): Fields {
-  const factors = clusterFactors(protocol, sizing);
-  const sizes = (sizing.needsSpare === true ? factors.map(withSpare) : factors).map(choose);
-  if (protocol.roles === undefined) return { nodes: stated["nodes"] ?? sizes[0] ?? 3 };
-  const fixed = isFields(stated["roles"]) ? stated["roles"] : {};
-  const counts = Object.entries(protocol.roles).map(([name, role], at) => [
-    name,
-    fixed[name] ?? (name === dataRole(protocol) ? stated["nodes"] : undefined) ?? sizes[at] ?? usualCount(role),
-  ]);
-  return { ...("nodes" in stated && { nodes: undefined }), roles: Object.fromEntries(counts) };
+/** What the scenario says about a role's nodes, if anything. */
+function nodesOfRole(protocol: AnyProtocol, scenario: Fields, role: string): unknown {
+  const counts = isFields(scenario["roles"]) ? scenario["roles"] : {};
+  return counts[role] ?? (role === dataRole(protocol) ? scenario["nodes"] : undefined);
 }
 
 /** The names of the nodes that a scenario starts with. */
-export function nodeNames(protocol: AnyProtocol, data: Fields): string[] {
-  const { roles } = protocol;
-  if (roles === undefined) return namesOf(data["nodes"] ?? 3, "");
-  const counts = isFields(data["roles"]) ? data["roles"] : {};
-  const sizes = Object.entries(roles).map(([name, role]) => [
-    name,
-    namesOf(counts[name] ?? (name === dataRole(protocol) ? data["nodes"] : undefined) ?? usualCount(role), "").length,
-  ]);
-  return namesByRole(Object.fromEntries(sizes));
+export function nodeNames(protocol: AnyProtocol, scenario: Fields): string[] {
+  if (protocol.roles === undefined) return expandNodes(scenario["nodes"] ?? DEFAULT_NODES, "");
+
+  const counts = Object.entries(protocol.roles).map(([name, role]) => {
+    const nodes = nodesOfRole(protocol, scenario, name) ?? usualCount(role);
+    return [name, expandNodes(nodes, "").length];
+  });
+  return namesByRole(Object.fromEntries(counts));
 }
 
-function namesOf(nodes: unknown, prefix: string): string[] {
+/** `2` gives n1 and n2, `{ eu: 2 }` gives eu-1 and eu-2, and a list has the names themselves. */
+function expandNodes(nodes: unknown, prefix: string): string[] {
   if (Array.isArray(nodes)) return nodes.map(String);
-  if (isFields(nodes)) return Object.entries(nodes).flatMap(([zone, inner]) => namesOf(inner, `${prefix}${zone}-`));
+  if (isFields(nodes)) return Object.entries(nodes).flatMap(([zone, inner]) => expandNodes(inner, `${prefix}${zone}-`));
   return Array.from({ length: Number(nodes) }, (_, index) => `${prefix || "n"}${index + 1}`);
 }
 

@@ -1,4 +1,7 @@
-/** Checks a protocol's `swarm`. A hunt discards invalid scenarios, so an error there would silently narrow it. */
+/**
+ * Validates a protocol's `swarm` field, in which it says how a hunt should generate its scenarios. A hunt discards
+ * invalid scenarios, so an error there would silently narrow it.
+ */
 import type { AnyProtocol, Swarm } from "../../protocol.ts";
 import { lineageOf } from "../../protocol/variants/added-names.ts";
 import { brokenLinksClaim } from "../../protocol/variants/claims.ts";
@@ -11,73 +14,102 @@ import { faults } from "../../world/faults/index.ts";
 import { isFields } from "./data.ts";
 import { actionsOf } from "./faults/actions.ts";
 import { FEATURES } from "./features.ts";
-import { mergeOptions, optionPaths } from "./options.ts";
+import { mergeOptions, optionPaths } from "./written-options.ts";
 
-const isList = (value: unknown): boolean => Array.isArray(value) && value.length > 0;
-const isFunction = (value: unknown): boolean => typeof value === "function";
-const tableOf = (check: (value: unknown) => boolean) => (value: unknown) =>
-  isFields(value) && Object.values(value).every(check);
-const isExemption = (value: unknown): boolean =>
-  isFields(value) && isList(value["skips"]) && typeof value["because"] === "string" && isFunction(value["when"]);
+type Validator = (value: unknown) => boolean;
 
-const FIELDS: { readonly [Name in keyof Required<Swarm>]: readonly [(value: unknown) => boolean, string] } = {
-  nodes: [isList, "a list of cluster sizes, such as [3, 5]"],
-  roles: [tableOf(isList), "an object with a list of node counts for each role"],
-  options: [tableOf(Array.isArray), "an object with a list of values for each option"],
-  workload: [tableOf(isList), "an object with a list of values for each key of the workload"],
-  targets: [Array.isArray, 'a list of selectors, such as ["role(primary)"]'],
-  without: [Array.isArray, 'a list of features, such as ["skew"]'],
-  actions: [tableOf(isFunction), "an object of functions"],
-  asynchronous: [(value) => typeof value === "boolean", "true or false"],
-  plan: [isFunction, "a function"],
-  guarantees: [isFunction, "a function"],
-  tolerates: [isFunction, "a function, such as () => ({ down: 1 })"],
-  toleratesBrokenLinks: [isFunction, "a function, such as () => true"],
-  exemptions: [
-    (value) => Array.isArray(value) && value.every(isExemption),
-    'a list such as [{ skips: ["progress"], because: "clocks are skewed", when: (run) => run.uses("skew") }]',
-  ],
+interface FieldRule {
+  readonly isValid: Validator;
+  /** Completes the sentence "it must be …". */
+  readonly expected: string;
+}
+
+const isNonEmptyList: Validator = (value) => Array.isArray(value) && value.length > 0;
+const isFunction: Validator = (value) => typeof value === "function";
+
+function objectOf(isValid: Validator): Validator {
+  return (value) => isFields(value) && Object.values(value).every(isValid);
+}
+
+function isExemption(value: unknown): boolean {
+  if (!isFields(value)) return false;
+  return isNonEmptyList(value["skips"]) && typeof value["because"] === "string" && isFunction(value["when"]);
+}
+
+const FIELDS: { readonly [Name in keyof Required<Swarm>]: FieldRule } = {
+  nodes: { isValid: isNonEmptyList, expected: "a list of cluster sizes, such as [3, 5]" },
+  roles: { isValid: objectOf(isNonEmptyList), expected: "an object with a list of node counts for each role" },
+  options: { isValid: objectOf(Array.isArray), expected: "an object with a list of values for each option" },
+  workload: {
+    isValid: objectOf(isNonEmptyList),
+    expected: "an object with a list of values for each key of the workload",
+  },
+  targets: { isValid: Array.isArray, expected: 'a list of selectors, such as ["role(primary)"]' },
+  without: { isValid: Array.isArray, expected: 'a list of features, such as ["skew"]' },
+  actions: { isValid: objectOf(isFunction), expected: "an object of functions" },
+  asynchronous: { isValid: (value) => typeof value === "boolean", expected: "true or false" },
+  plan: { isValid: isFunction, expected: "a function" },
+  guarantees: { isValid: isFunction, expected: "a function" },
+  tolerates: { isValid: isFunction, expected: "a function, such as () => ({ down: 1 })" },
+  toleratesBrokenLinks: { isValid: isFunction, expected: "a function, such as () => true" },
+  exemptions: {
+    isValid: (value) => Array.isArray(value) && value.every(isExemption),
+    expected: 'a list such as [{ skips: ["progress"], because: "clocks are skewed", when: (run) => run.uses("skew") }]',
+  },
 };
 
 /** The first error, as a sentence without a full stop. */
 export function swarmProblem(protocol: AnyProtocol): string | undefined {
+  return wrongType(protocol) ?? missingTolerance(protocol) ?? unknownName(protocol) ?? invalidOptionValue(protocol);
+}
+
+function wrongType({ swarm = {} }: AnyProtocol): string | undefined {
+  for (const [name, { isValid, expected }] of Object.entries(FIELDS)) {
+    const value = swarm[name as keyof Swarm];
+    if (value !== undefined && !isValid(value)) return `\`swarm.${name}\` must be ${expected}`;
+  }
+  return undefined;
+}
+
+function missingTolerance(protocol: AnyProtocol): string | undefined {
+  if (brokenLinksClaim(protocol) === undefined || protocol.swarm?.tolerates !== undefined) return undefined;
+
+  const derivesFromBundled = lineageOf(protocol) !== undefined;
+  if (derivesFromBundled) return undefined;
+  return "`swarm.toleratesBrokenLinks` needs `swarm.tolerates`, which says how many nodes may be faulty";
+}
+
+function unknownName(protocol: AnyProtocol): string | undefined {
   const { swarm = {} } = protocol;
-  const unknown = (what: string, names: readonly string[], known: readonly string[]): string | undefined => {
-    const name = names.find((one) => !known.includes(one));
-    return name && `\`swarm\` names the unknown ${what} \`${name}\`${didYouMean(name, known)}`;
-  };
-  const invalid = Object.entries(FIELDS).find(
-    ([name, [check]]) => swarm[name as keyof Swarm] !== undefined && !check(swarm[name as keyof Swarm]),
-  );
-  if (invalid !== undefined) return `\`swarm.${invalid[0]}\` must be ${invalid[1][1]}`;
-  if (brokenLinksClaim(protocol) !== undefined && swarm.tolerates === undefined && lineageOf(protocol) === undefined)
-    return "`swarm.toleratesBrokenLinks` needs `swarm.tolerates`, which says how many nodes may be faulty";
+  const options = optionPaths(protocol).map(([path]) => path);
   const features = [...FEATURES, ...Object.keys({ ...faults, ...protocol.commands }), ...actionsOf(protocol)];
   return (
-    unknown("field", Object.keys(swarm), Object.keys(FIELDS)) ??
-    unknown("role", Object.keys(swarm.roles ?? {}), Object.keys(protocol.roles ?? {})) ??
-    unknown(
-      "option",
-      Object.keys(swarm.options ?? {}),
-      optionPaths(protocol).map(([path]) => path),
-    ) ??
-    unknown("feature", swarm.without ?? [], features) ??
-    invalidValue(protocol)
+    firstUnknown("field", Object.keys(swarm), Object.keys(FIELDS)) ??
+    firstUnknown("role", Object.keys(swarm.roles ?? {}), Object.keys(protocol.roles ?? {})) ??
+    firstUnknown("option", Object.keys(swarm.options ?? {}), options) ??
+    firstUnknown("feature", swarm.without ?? [], features)
   );
 }
 
-function invalidValue(protocol: AnyProtocol): string | undefined {
+function firstUnknown(noun: string, names: readonly string[], known: readonly string[]): string | undefined {
+  const unknown = names.find((name) => !known.includes(name));
+  return unknown && `\`swarm\` names the unknown ${noun} \`${unknown}\`${didYouMean(unknown, known)}`;
+}
+
+function invalidOptionValue(protocol: AnyProtocol): string | undefined {
   for (const [path, values] of Object.entries(protocol.swarm?.options ?? {})) {
     for (const value of values) {
-      const reader = new Reader(
-        new ScenarioDocument(JSON.stringify(mergeOptions(protocol, { [path]: value })), "-"),
-        readers,
-      );
-      reader.read(optionsShape(protocol), reader.root());
-      const [first] = reader.diagnostics;
-      if (first !== undefined)
-        return `\`swarm.options\` lists ${JSON.stringify(value)} for \`${path}\`: ${first.message}`;
+      const error = readingError(protocol, path, value);
+      if (error !== undefined) return `\`swarm.options\` lists ${JSON.stringify(value)} for \`${path}\`: ${error}`;
     }
   }
   return undefined;
+}
+
+/** The error that a scenario file would get for this value of the option. */
+function readingError(protocol: AnyProtocol, path: string, value: unknown): string | undefined {
+  const text = JSON.stringify(mergeOptions(protocol, { [path]: value }));
+  const reader = new Reader(new ScenarioDocument(text, "-"), readers);
+  reader.read(optionsShape(protocol), reader.root());
+  return reader.diagnostics[0]?.message;
 }

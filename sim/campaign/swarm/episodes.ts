@@ -14,7 +14,7 @@ import type { Burst } from "./workload/bursts.ts";
 import type { Episode, FaultWindow, RunContext } from "./context.ts";
 import { time } from "./data.ts";
 import { factor, type Choose, type Factor } from "./design.ts";
-import { DEFAULT_TIMESCALE_MS } from "./options.ts";
+import { DEFAULT_TIMESCALE_MS } from "./timescale.ts";
 import type { RunKind } from "./run-kinds.ts";
 
 export const hasEpisodes = (kind: RunKind): boolean => kind === "phased" || kind === "tiny";

@@ -1,4 +1,8 @@
-/** Which of the features that vary between runs a scenario uses. */
+/**
+ * Finds the features that a scenario uses. A feature is something that varies between generated runs: a kind of fault
+ * such as `crash`, a command, or a trait such as `retries`. A protocol can exclude features with `swarm.without`, and a
+ * hunt reports those that it never used.
+ */
 import { isFields, type Fields, type SwarmData } from "./data.ts";
 
 /** The features that are neither fault kinds nor commands. */
@@ -24,7 +28,8 @@ export const FEATURES = [
 /** The ways in which a node can stay down. */
 export const OUTAGES = ["crash", "pause", "isolate"];
 
-const NOT_KINDS = [
+/** The keys of a fault's item that give its timing or its settings. Any other key is the kind of the fault. */
+const SETTING_KEYS = [
   "at",
   "every",
   "between",
@@ -43,50 +48,69 @@ const NOT_KINDS = [
   "detected",
 ];
 
-/** The fault's kind, and what its targets make of it. */
-export function featuresOfFault(item: Fields): string[] {
-  const kinds = Object.keys(item).filter((key) => !NOT_KINDS.includes(key));
-  return [
-    ...kinds,
-    ...(isFields(item["clog"]) && item["clog"]["copy"] === true ? ["duplicate"] : []),
-    ...(item["lose"] === "disk" ? ["diskLoss"] : []),
-    ...(item["crash"] === "all" ? ["powerLoss"] : []),
-    ...(kinds.some((kind) => kind !== "upgrade" && /"c\d+"/.test(JSON.stringify(item[kind]))) ? ["clientFaults"] : []),
-  ];
-}
-
-/** A `block` between nodes. One that involves only clients on a side leaves the cluster connected. */
-export function blocksNodes({ block }: Fields): boolean {
-  const hasNode = (side: unknown): boolean => [side].flat().some((name) => !/^(c\d+|clients)$/.test(String(name)));
-  return isFields(block) && hasNode(block["from"]) && hasNode(block["to"]);
-}
-
-const isSet = (value: unknown): boolean => value !== undefined && !/^0[a-z%/]*$/.test(String(value));
-
 export function featuresOf({ network = {}, workload = {}, faults = [], clocks, cpu }: SwarmData): Set<string> {
-  const { retry, hedge, values, operations, script, rate, bursts } = workload;
-  const scripted = Array.isArray(script) ? (script as readonly Fields[]) : [];
-  const ofClients = isFields(workload["network"]) ? workload["network"] : {};
-  const used = {
-    idleGaps: bursts !== undefined || (Array.isArray(rate) && rate.some((stage: Fields) => !isSet(stage["rate"]))),
+  const { retry, hedge, values } = workload;
+  const clientNetwork = isFields(workload["network"]) ? workload["network"] : {};
+  const permanentFaults = faults.filter((item) => !("for" in item));
+
+  const usage = {
+    idleGaps: hasIdleGaps(workload),
     retries: retry !== false,
     hedging: hedge !== undefined,
     repeatedValues: isFields(values) && values["distinct"] !== undefined,
     descendingValues: isFields(values) && values["descending"] === true,
-    transactions: [operations, ...scripted].some((one) => isFields(one) && "txn" in one),
+    transactions: hasTransactions(workload),
     fifo: network["fifo"] === true,
     datagrams: network["fifo"] !== true,
-    flaky: isSet(network["loss"]) || isSet(ofClients["loss"]),
-    duplicate: isSet(network["duplicate"]) || isSet(ofClients["duplicate"]),
-    skew: isFields(clocks) && Object.values(clocks).some(isSet),
+    flaky: isNonZero(network["loss"]) || isNonZero(clientNetwork["loss"]),
+    duplicate: isNonZero(network["duplicate"]) || isNonZero(clientNetwork["duplicate"]),
+    skew: isFields(clocks) && Object.values(clocks).some(isNonZero),
     cpu: cpu !== undefined,
     regions: network["zones"] !== undefined,
     bandwidth: network["bandwidth"] !== undefined,
-    brokenLinks: faults.some((item) => !("for" in item) && blocksNodes(item)),
-    permanentOutage: faults.some((item) => !("for" in item) && OUTAGES.some((kind) => kind in item)),
+    brokenLinks: permanentFaults.some(blocksNodes),
+    permanentOutage: permanentFaults.some((item) => OUTAGES.some((kind) => kind in item)),
   };
-  return new Set([
-    ...Object.entries(used).flatMap(([name, isUsed]) => (isUsed ? [name] : [])),
-    ...faults.flatMap(featuresOfFault),
-  ]);
+
+  const features = new Set<string>();
+  for (const [feature, isUsed] of Object.entries(usage)) {
+    if (isUsed) features.add(feature);
+  }
+  for (const feature of faults.flatMap(featuresOfFault)) features.add(feature);
+  return features;
+}
+
+/** The fault's kind, and what its settings add: `{ at: "1s", crash: "all" }` has `crash` and `powerLoss`. */
+export function featuresOfFault(item: Fields): string[] {
+  const kinds = Object.keys(item).filter((key) => !SETTING_KEYS.includes(key));
+
+  const features = [...kinds];
+  if (isFields(item["clog"]) && item["clog"]["copy"] === true) features.push("duplicate");
+  if (item["lose"] === "disk") features.push("diskLoss");
+  if (item["crash"] === "all") features.push("powerLoss");
+  if (kinds.some((kind) => kind !== "upgrade" && namesClient(item[kind]))) features.push("clientFaults");
+  return features;
+}
+
+/** Whether a name such as `c1` occurs anywhere in a fault's target. */
+const namesClient = (target: unknown): boolean => /"c\d+"/.test(JSON.stringify(target));
+
+/** Whether the item is a `block` between nodes. One with only clients on a side leaves the cluster connected. */
+export function blocksNodes({ block }: Fields): boolean {
+  const isClient = (name: unknown): boolean => /^(c\d+|clients)$/.test(String(name));
+  const hasNode = (side: unknown): boolean => !([side].flat() as unknown[]).every(isClient);
+  return isFields(block) && hasNode(block["from"]) && hasNode(block["to"]);
+}
+
+/** False for an absent setting, and for a zero in any unit, such as `0%` or `0/s`. */
+const isNonZero = (value: unknown): boolean => value !== undefined && !/^0[a-z%/]*$/.test(String(value));
+
+function hasIdleGaps({ bursts, rate }: Fields): boolean {
+  if (bursts !== undefined) return true;
+  return Array.isArray(rate) && rate.some((stage: Fields) => !isNonZero(stage["rate"]));
+}
+
+function hasTransactions({ operations, script }: Fields): boolean {
+  const hasTxnKey = (value: unknown): boolean => isFields(value) && "txn" in value;
+  return hasTxnKey(operations) || (Array.isArray(script) && script.some(hasTxnKey));
 }

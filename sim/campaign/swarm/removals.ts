@@ -2,7 +2,7 @@
 import type { AnyProtocol, Shape, SwarmRun } from "../../protocol.ts";
 import { commandsOf } from "../../scenario/random/item.ts";
 import { isFields, millisecondsOf, type Fields } from "./data.ts";
-import { DEFAULT_TIMESCALE_MS, timescaleOf } from "./options.ts";
+import { DEFAULT_TIMESCALE_MS, timescaleOf } from "./timescale.ts";
 
 const HEARTBEATS_PER_TIMEOUT = 3;
 

@@ -1,61 +1,78 @@
-/** A scenario as the functions of `swarm` see it. */
+/**
+ * Turns a scenario's data into the `SwarmRun` that a protocol's `swarm.guarantees` and `swarm.exemptions` receive. An
+ * exemption skips checks in some runs, as in `{ skips: ["progress"], when: (run) => run.uses("skew"), because: … }`.
+ */
 import type { AnyProtocol, Settings, SwarmRun } from "../../protocol.ts";
 import type { SwarmExemption } from "../../protocol/swarm.ts";
 import { drawable } from "../../scenario/random/kinds.ts";
 import { LEAST_RETRANSMISSION_NS } from "../../world/network/connection.ts";
 import { nodeNames } from "./cluster.ts";
-import { isFields, millisecondsOf, type SwarmData } from "./data.ts";
+import { isFields, millisecondsOf, type Fields, type SwarmData } from "./data.ts";
 import { callDeclared } from "./declared.ts";
 import { featuresOf } from "./features.ts";
-import { readOptions } from "./options.ts";
-
-/** If no later message follows a lost one, an ordered link waits for its retransmission timer. */
-const stallOf = (network: Settings): number =>
-  network["fifo"] === true && Number.parseFloat(String(network["loss"])) > 0 ? LEAST_RETRANSMISSION_NS : 0;
+import { readOptions } from "./written-options.ts";
 
 export function runOf(protocol: AnyProtocol, data: SwarmData): SwarmRun {
   const options = readOptions(protocol, data.options ?? {});
   const features = featuresOf(data);
+  const network = (data.network ?? {}) as Settings;
   return {
     options,
     nodes: nodeNames(protocol, data),
-    network: (data.network ?? {}) as Settings,
+    network,
     clocks: (data["clocks"] ?? {}) as Settings,
     workload: (data.workload ?? {}) as Settings,
     faults: (data.faults ?? []) as readonly Settings[],
     faultsEndMs: faultsEndMs(data),
-    stallNs: stallOf((data.network ?? {}) as Settings),
-    uses: (feature) => features.has(feature) || (features.has("random") && mayGenerate(data, feature)),
+    stallNs: stallNsOf(network),
+    uses: (feature) => features.has(feature) || (features.has("random") && mayOccurAtRandom(data, feature)),
   };
 }
 
-export const exemptionsIn = ({ swarm }: AnyProtocol, run: SwarmRun): SwarmExemption[] =>
-  callDeclared("exemptions", () => swarm?.exemptions?.filter(({ when }) => when(run)) ?? []);
-
 /** The protocol's exemptions that apply to the scenario. */
-export const exemptionsOf = (protocol: AnyProtocol, data: SwarmData): SwarmExemption[] =>
-  protocol.swarm?.exemptions === undefined ? [] : exemptionsIn(protocol, runOf(protocol, data));
+export function exemptionsOf(protocol: AnyProtocol, data: SwarmData): SwarmExemption[] {
+  if (protocol.swarm?.exemptions === undefined) return [];
+  return exemptionsIn(protocol, runOf(protocol, data));
+}
+
+export function exemptionsIn({ swarm }: AnyProtocol, run: SwarmRun): SwarmExemption[] {
+  return callDeclared("exemptions", () => swarm?.exemptions?.filter(({ when }) => when(run)) ?? []);
+}
+
+/** If no later message follows a lost one, an ordered link waits for its retransmission timer. */
+function stallNsOf(network: Settings): number {
+  const losesMessages = Number.parseFloat(String(network["loss"])) > 0;
+  return network["fifo"] === true && losesMessages ? LEAST_RETRANSMISSION_NS : 0;
+}
 
 /** Whether one of the scenario's `random` items may generate the feature. */
-function mayGenerate({ faults = [] }: SwarmData, feature: string): boolean {
-  const kind = feature === "powerLoss" || feature === "clientFaults" ? "crash" : feature;
+function mayOccurAtRandom({ faults = [] }: SwarmData, feature: string): boolean {
+  const isFormOfCrash = feature === "powerLoss" || feature === "clientFaults";
+  const kind = isFormOfCrash ? "crash" : feature;
+
   return faults.some(({ random }) => {
-    const kinds = isFields(random) ? random["kinds"] : undefined;
-    return random !== undefined && (Array.isArray(kinds) ? kinds : Object.keys(drawable)).includes(kind);
+    if (random === undefined) return false;
+    const listedKinds = isFields(random) ? random["kinds"] : undefined;
+    const kinds = Array.isArray(listedKinds) ? listedKinds : Object.keys(drawable);
+    return kinds.includes(kind);
   });
 }
 
 /** The latest end of the scenario's faults, leaving out `random` items without a window. */
 export function faultsEndMs({ faults = [], duration }: SwarmData): number {
-  const latest = (value: unknown): number =>
-    millisecondsOf(
-      String(value ?? 0)
-        .split("..")
-        .at(-1),
-    ) ?? 0;
-  const ends = faults.map((item) => {
-    if (Array.isArray(item["between"])) return latest(item["between"][1]);
-    return "every" in item || "when" in item ? latest(duration ?? "10s") : latest(item["at"]) + latest(item["for"]);
-  });
-  return Math.max(0, ...ends);
+  return Math.max(0, ...faults.map((item) => faultEndMs(item, duration ?? "10s")));
+}
+
+function faultEndMs(item: Fields, runDuration: unknown): number {
+  if (Array.isArray(item["between"])) return upperEndMs(item["between"][1]);
+
+  const mayOccurAnyTime = "every" in item || "when" in item;
+  if (mayOccurAnyTime) return upperEndMs(runDuration);
+  return upperEndMs(item["at"]) + upperEndMs(item["for"]);
+}
+
+/** 3,000 for both `3s` and `1s..3s`, and 0 for anything that is no duration. */
+function upperEndMs(value: unknown): number {
+  const ends = String(value ?? 0).split("..");
+  return millisecondsOf(ends.at(-1)) ?? 0;
 }

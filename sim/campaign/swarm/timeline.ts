@@ -1,6 +1,12 @@
 /**
- * The phases of a generated run: a warm-up, the faults, a recovery in which clients continue, and a quiet period for
- * convergence, final reads and end-of-run invariants.
+ * The length of the last two phases of a generated run, which are its "tail":
+ *
+ *     warm-up │ faults │ recovery │ quiet period
+ *
+ * In the recovery, clients continue without faults, so that progress can be checked. The quiet period has no workload.
+ * It is for convergence, final reads and end-of-run invariants.
+ *
+ * Many lengths are in timescales. A timescale is the time that the protocol takes to react to a fault.
  */
 import { EVENTUAL_LEVELS } from "../../check/eventual.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
@@ -11,7 +17,6 @@ import { supportsFinalReads } from "../../scenario/workload/final.ts";
 import type { RunContext } from "./context.ts";
 import { isFields, millisecondsOf, time, type Fields, type SwarmData } from "./data.ts";
 
-/** What follows the faults. */
 export interface Tail {
   /** How long clients continue after the last fault. */
   readonly recoveryMs: number;
@@ -33,63 +38,97 @@ const NEED_FINAL_READS = ["delivered", ...EVENTUAL_LEVELS];
 const DRAINING = { quick: 8, full: 100, long: 400, inBatches: 2 };
 /** In timescales: how soon most runs make progress and converge. */
 export const USUAL_RECOVERY = 4;
-
 /** In timescales. Long enough for about 500 operations. */
 const SUSTAINED_LOAD = 100;
-
-export function withinMs(expect: Fields, name: "progress" | "converged"): number {
-  const value = expect[name];
-  if (value === undefined) return 0;
-  const usual = (name === "progress" ? PROGRESS_WITHIN : CONVERGED_WITHIN) / NS_PER_MS;
-  return Math.ceil((isFields(value) ? millisecondsOf(value["within"]) : undefined) ?? usual);
-}
-
 /** After a partition, an ordered connection may take this long to retransmit or to break. */
 const RECONNECT_MS = 2_000;
+const MIN_FINAL_READS_MS = 300;
 
-export const reconnectMs = ({ network }: SwarmData): number => (network?.["fifo"] === true ? RECONNECT_MS : 0);
-
-/** Changes the deadlines of progress and convergence. */
-export function withDeadlines(expect: Fields, change: (withinMs: number, name: string) => number): Fields {
-  const deadlines = (["progress", "converged"] as const)
-    .filter((name) => expect[name] !== undefined && expect[name] !== false)
-    .map((name) => [name, { within: time(Math.ceil(change(withinMs(expect, name), name))) }]);
-  return { ...expect, ...Object.fromEntries(deadlines) };
-}
-
+/** `expect` has the run's checks, which decide how much time it needs. */
 export function tailOf(context: RunContext, data: SwarmData, expect: Fields, ending: Ending): Tail {
-  const { protocol, plan, timescaleMs } = context;
+  const { protocol, timescaleMs } = context;
   const { workload } = data;
+  const hasClients = workload !== undefined && workload["clients"] !== 0;
+
   // The repair after a long fault may wait for the same long timer.
   const repairMs = Math.ceil(context.outageMs ?? USUAL_RECOVERY * (context.scaledToMs ?? 0));
   const extraMs = context.isQuick ? 0 : reconnectMs(data) + repairMs;
-  const hasClients = workload !== undefined && workload["clients"] !== 0;
-  const convergedMs = withinMs(expect, "converged");
-  const recoveryMs =
-    hasClients && ending.recovers ? withinMs(expect, "progress") || Math.ceil(USUAL_RECOVERY * timescaleMs) : 0;
+  const settleMs = extraMs + usualSettleMs(context, expect);
+
+  const wantsFinalReads = needsFinalReads(expect) || (ending.readsAtEnd && checksHistory(expect));
+  const hasFinalReads = hasClients && supportsFinalReads(protocol) && wantsFinalReads;
+  const statedAfterMs = isFields(workload?.["final"]) ? millisecondsOf(workload["final"]["after"]) : undefined;
+  const finalAfterMs = statedAfterMs ?? (hasFinalReads ? settleMs : undefined);
+
+  // The quiet period is as long as its most demanding check needs.
+  const needsMs = [Math.ceil(timescaleMs / 3), withinMs(expect, "converged")];
+  if (finalAfterMs !== undefined) needsMs.push(finalAfterMs + finalReadsMs(context, expect));
+  if (Object.keys(expect).some((name) => name.endsWith(".last"))) needsMs.push(settleMs);
+  if (looksAtEnd(protocol)) needsMs.push(quietTimeOf(protocol, context.options) / NS_PER_MS + extraMs, settleMs);
+
+  const recoveryMs = recoveryLengthMs(context, expect, hasClients && ending.recovers);
+  return { recoveryMs, quietMs: Math.max(...needsMs), finalAfterMs };
+}
+
+function recoveryLengthMs(
+  { timescaleMs, additional, liveness }: RunContext,
+  expect: Fields,
+  recovers: boolean,
+): number {
+  const usualMs = Math.ceil(USUAL_RECOVERY * timescaleMs);
+
+  let lengthMs = 0;
+  if (recovers) lengthMs += withinMs(expect, "progress") || usualMs;
+  if (additional === "sustainedLoad") lengthMs += Math.ceil(SUSTAINED_LOAD * timescaleMs);
   // A stall can also begin after the first operations have completed.
-  const relapseMs = context.liveness === undefined ? 0 : Math.ceil(USUAL_RECOVERY * timescaleMs);
-  const sustainedMs = context.additional === "sustainedLoad" ? Math.ceil(SUSTAINED_LOAD * timescaleMs) : 0;
-  const needsReads = NEED_FINAL_READS.some((level) => level in expect);
-  const checksHistory = Object.keys(expect).some((name) => isLevel(name) || name === "writes.lost");
-  const hasReads = hasClients && supportsFinalReads(protocol) && (needsReads || (ending.readsAtEnd && checksHistory));
-  const settleMs =
-    extraMs +
-    Math.ceil(
-      plan.settleMs ?? Math.max(convergedMs, USUAL_RECOVERY * timescaleMs, needsReads ? 1_000 + timescaleMs : 0),
-    );
-  const stated = isFields(workload?.["final"]) ? millisecondsOf(workload["final"]["after"]) : undefined;
-  const finalAfterMs = stated ?? (hasReads ? settleMs : undefined);
-  const inFull = context.kind === "long" ? DRAINING.long : DRAINING.full;
-  const oneByOne = context.isQuick || "duration" in context.stated ? DRAINING.quick : inFull;
-  const draining = finalKindOf(protocol) === undefined ? oneByOne : DRAINING.inBatches;
-  const readingMs = Math.ceil(Math.max(300, timescaleMs * ("delivered" in expect ? draining : 1)));
-  const quietMs = Math.max(
-    Math.ceil(timescaleMs / 3),
-    convergedMs,
-    finalAfterMs === undefined ? 0 : finalAfterMs + readingMs,
-    Object.keys(expect).some((name) => name.endsWith(".last")) ? settleMs : 0,
-    looksAtEnd(protocol) ? Math.max(quietTimeOf(protocol, context.options) / NS_PER_MS + extraMs, settleMs) : 0,
+  if (liveness !== undefined) lengthMs += usualMs;
+  return lengthMs;
+}
+
+/** How long the replicas get to settle once the clients have stopped, unless the protocol's plan says. */
+function usualSettleMs({ plan, timescaleMs }: RunContext, expect: Fields): number {
+  const beforeReadsMs = needsFinalReads(expect) ? 1_000 + timescaleMs : 0;
+  return Math.ceil(
+    plan.settleMs ?? Math.max(withinMs(expect, "converged"), USUAL_RECOVERY * timescaleMs, beforeReadsMs),
   );
-  return { recoveryMs: recoveryMs + sustainedMs + relapseMs, quietMs, finalAfterMs };
+}
+
+const needsFinalReads = (expect: Fields): boolean => NEED_FINAL_READS.some((level) => level in expect);
+
+const checksHistory = (expect: Fields): boolean =>
+  Object.keys(expect).some((name) => isLevel(name) || name === "writes.lost");
+
+/** How long the final reads may take. For `delivered`, they must drain a queue. */
+function finalReadsMs(context: RunContext, expect: Fields): number {
+  const timescales = "delivered" in expect ? drainingTimescales(context) : 1;
+  return Math.ceil(Math.max(MIN_FINAL_READS_MS, context.timescaleMs * timescales));
+}
+
+function drainingTimescales({ protocol, isQuick, stated, kind }: RunContext): number {
+  if (finalKindOf(protocol) !== undefined) return DRAINING.inBatches;
+  if (isQuick || "duration" in stated) return DRAINING.quick;
+  return kind === "long" ? DRAINING.long : DRAINING.full;
+}
+
+export const reconnectMs = ({ network }: SwarmData): number => (network?.["fifo"] === true ? RECONNECT_MS : 0);
+
+/** The deadline of a check, as in `progress: { within: "2s" }`, or its default. 0 if `expect` lacks the check. */
+export function withinMs(expect: Fields, name: "progress" | "converged"): number {
+  const check = expect[name];
+  if (check === undefined) return 0;
+
+  const statedMs = isFields(check) ? millisecondsOf(check["within"]) : undefined;
+  const defaultNs = name === "progress" ? PROGRESS_WITHIN : CONVERGED_WITHIN;
+  return Math.ceil(statedMs ?? defaultNs / NS_PER_MS);
+}
+
+/** Changes the deadlines of progress and convergence, if those are expected to hold. */
+export function withDeadlines(expect: Fields, change: (withinMs: number, name: string) => number): Fields {
+  const changed = { ...expect };
+  for (const name of ["progress", "converged"] as const) {
+    if (expect[name] === undefined || expect[name] === false) continue;
+    const deadlineMs = Math.ceil(change(withinMs(expect, name), name));
+    changed[name] = { within: time(deadlineMs) };
+  }
+  return changed;
 }

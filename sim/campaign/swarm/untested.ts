@@ -20,7 +20,7 @@ import { featuresOf } from "./features.ts";
 import { exemptionsOf } from "./swarm-run.ts";
 import { slowLinkOptionsIn } from "./liveness/slow-links.ts";
 import { harmlessCommands } from "./liveness/tolerance.ts";
-import { optionPaths, readOptions } from "./options.ts";
+import { optionPaths, readOptions } from "./written-options.ts";
 import { statedIn } from "./plan.ts";
 import { gapRows, neverCheckedNames } from "../checks/report.ts";
 import { tiedIn } from "../timing/durations.ts";

@@ -3,7 +3,8 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { formatDurationRange } from "../../scenario/values/quantities.ts";
 import { LONG_TIMER } from "../long-faults/timers.ts";
 import type { Fields } from "../swarm/data.ts";
-import { MAX_DELAY_RATIO, optionPaths, readOptions } from "../swarm/options.ts";
+import { optionPaths, readOptions } from "../swarm/written-options.ts";
+import { MAX_DELAY_RATIO } from "../swarm/timescale.ts";
 import { tiedIn } from "./durations.ts";
 
 interface Scaling {

@@ -1,7 +1,7 @@
 /** Deadlines that a correct protocol cannot meet in a generated run. */
 import type { AnyProtocol } from "../../protocol.ts";
 import type { Fields } from "../swarm/data.ts";
-import { MIN_TIMESCALE_MS, timeoutOf } from "../swarm/options.ts";
+import { MIN_TIMESCALE_MS, timeoutOf } from "../swarm/timescale.ts";
 import type { Profile } from "../swarm/profile.ts";
 import { USUAL_RECOVERY } from "../swarm/timeline.ts";
 import { hasOwnTiming } from "./durations.ts";

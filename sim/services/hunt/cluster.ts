@@ -9,9 +9,9 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { ELECTED } from "../../scenario/services/config.ts";
 import { clusterKinds, namesOf, sparesReliable, stopsClock } from "../../scenario/services/random.ts";
 import { isFields, omit, scaleTimes, type Fields } from "../../campaign/swarm/data.ts";
-import { PATTERNS } from "../../campaign/swarm/faults/faults.ts";
+import { PATTERNS } from "../../campaign/swarm/faults/choose-patterns.ts";
 import { anyTarget, fault, type Pattern, type Stage } from "../../campaign/swarm/faults/patterns.ts";
-import { DEFAULT_TIMESCALE_MS } from "../../campaign/swarm/options.ts";
+import { DEFAULT_TIMESCALE_MS } from "../../campaign/swarm/timescale.ts";
 
 export interface ClusterPlan {
   readonly instances: readonly string[];

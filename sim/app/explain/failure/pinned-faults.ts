@@ -1,5 +1,5 @@
 /** The pins of `timing` that are faults. Any other pin chooses a short delay, which a story shows where it ends. */
-import { durationsOf } from "../../../campaign/swarm/options.ts";
+import { durationsOf } from "../../../campaign/swarm/timescale.ts";
 import type { Fields } from "../../../campaign/swarm/data.ts";
 import { median } from "../../../kernel/distribution.ts";
 import { withoutConsole } from "../../../platform/console.ts";

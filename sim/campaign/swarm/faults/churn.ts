@@ -7,7 +7,7 @@ import type { Dice } from "../../../scenario/random/dice.ts";
 import type { RunContext } from "../context.ts";
 import { time, type Fields } from "../data.ts";
 import { factor, weighted, type Factor } from "../design.ts";
-import { DEFAULT_TIMESCALE_MS as TIMESCALE } from "../options.ts";
+import { DEFAULT_TIMESCALE_MS as TIMESCALE } from "../timescale.ts";
 import { anyTarget, clientFaults, crashOf, fault, independentFaults, SHORTEST, type Stage } from "./patterns.ts";
 import { anyRoute, routesOf } from "./traffic.ts";
 

@@ -2,7 +2,7 @@
 import type { RunContext } from "../context.ts";
 import type { Fields } from "../data.ts";
 import { factor } from "../design.ts";
-import { retentionsOf } from "../options.ts";
+import { retentionsOf } from "../timescale.ts";
 import { anyTarget, crashOf, fault, type Stage } from "./patterns.ts";
 
 /** In timescales: the longest period that the outage outlasts. Few runs can afford a period of production size. */

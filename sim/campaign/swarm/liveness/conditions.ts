@@ -4,7 +4,7 @@ import { isProgram } from "../../../runtime/program.ts";
 import type { Dice } from "../../../scenario/random/dice.ts";
 import type { RunContext } from "../context.ts";
 import { omit, time, type Fields, type SwarmData } from "../data.ts";
-import { durationsOf } from "../options.ts";
+import { durationsOf } from "../timescale.ts";
 import { WARM_UP } from "../outline.ts";
 import { rateOf } from "../workload/pace.ts";
 import { isLoaded } from "./runs.ts";

@@ -3,7 +3,7 @@ import type { Dice } from "../../../scenario/random/dice.ts";
 import type { FaultWindow, RunContext } from "../context.ts";
 import { clientCount, isFields, time, type Fields, type SwarmData } from "../data.ts";
 import { sampleCommands } from "../faults/actions.ts";
-import { stageOf } from "../faults/faults.ts";
+import { stageOf } from "../faults/stage.ts";
 import { featuresOfFault, OUTAGES } from "../features.ts";
 import { brokenLinks } from "./broken-links.ts";
 import { harmlessCommands, toleranceOf } from "./tolerance.ts";

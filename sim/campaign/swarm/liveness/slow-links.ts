@@ -3,7 +3,7 @@ import { equal, type AnyProtocol } from "../../../protocol.ts";
 import { nodeNames } from "../cluster.ts";
 import { isFields, type Fields, type SwarmData } from "../data.ts";
 import { DeclarationError } from "../declared.ts";
-import { optionPaths, readOptions } from "../options.ts";
+import { optionPaths, readOptions } from "../written-options.ts";
 import { toleranceOf } from "./tolerance.ts";
 
 /** The alternatives in `onSlowLinks`. */

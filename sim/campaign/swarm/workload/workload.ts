@@ -1,4 +1,11 @@
-/** What the clients of a generated run do. */
+/**
+ * What the clients of a generated run do: the scenario's `workload`, without its timing (`pace.ts`). For example:
+ *
+ *     { clients: 3, keys: { count: 2 }, operations: { read: 4, write: 2 }, target: "any", timeout: "1s", retry: false }
+ *
+ * Each key comes from the last of these that has it: the usual choices in this file, the protocol's `swarm.workload`,
+ * the protocol's plan, and the settings that the user stated.
+ */
 import { modelOf, models } from "../../../check/index.ts";
 import type { AnyProtocol } from "../../../protocol.ts";
 import { isProgram } from "../../../runtime/program.ts";
@@ -6,12 +13,12 @@ import type { Dice } from "../../../scenario/random/dice.ts";
 import { isOptIn, operationsOf } from "../../../scenario/workload/operations.ts";
 import { singleOperations, transactionsOf } from "../../../scenario/workload/transactions.ts";
 import type { RunContext } from "../context.ts";
-import { compact, isFields, omit, time, type Fields } from "../data.ts";
-import { factor, weighted, type Factor } from "../design.ts";
-import { hasEpisodes } from "../episodes.ts";
+import { compact, isFields, omit, type Fields } from "../data.ts";
+import { factor, type Factor } from "../design.ts";
 import { loadFactors } from "./load.ts";
 import type { Profile } from "../profile.ts";
 import type { RunKind } from "../run-kinds.ts";
+import { generateRequestSettings, requestFactors } from "./requests.ts";
 
 /** Operations that create the data that the others act on. Every mix has the first that the protocol serves. */
 const PRODUCERS = [
@@ -29,144 +36,125 @@ const PRODUCERS = [
 ];
 const VALUES = factor("values", ["ascending", "descending", "repeated"]);
 const TRANSACTIONS = factor("transactions", [false, false, false, false, true]);
-const TARGET = factor("target", [undefined, "any", "any", "sticky"]);
-const TARGET_WITH_LEADER = factor("target", [...TARGET.values, "leader"]);
-/** A burst must reach several nodes. */
-const TARGET_OF_BURSTS = factor("target", [undefined, "any", "any", "any"]);
-const RETRY = factor("retry", ["never", "hedge", ...weighted([["retry", 5]])]);
-/** In timescales. */
-const RETRY_AFTER = factor("retry after", [0.15, 0.3, 0.6]);
-/** Without a leader, an early retry competes with the attempt before it. A cluster may then complete nothing, at great cost. */
-const WITHOUT_LEADER = [
-  factor("retry", ["never", "never", "hedge", ...weighted([["retry", 6]])]),
-  factor("retry after", [0.15, 0.6, 0.6, 1, 1]),
-] as const;
-const retryFactors = (hasLeader: boolean): readonly [Factor<string>, Factor<number>] =>
-  hasLeader ? [RETRY, RETRY_AFTER] : WITHOUT_LEADER;
-/** In timescales. A patient client still retries after several changes of leader. */
-const PATIENCE = factor("patience", [3, 3, 10]);
-const DEFAULT_RETRY_MS = 200;
-const targetOf = (kind: RunKind, hasLeader: boolean): Factor<string | undefined> =>
-  hasEpisodes(kind) || kind === "churn" ? TARGET_OF_BURSTS : hasLeader ? TARGET_WITH_LEADER : TARGET;
-const listedFactors = ({ swarm }: AnyProtocol): [key: string, Factor][] =>
-  Object.entries(swarm?.workload ?? {}).map(([key, listed]) => [key, factor(`workload.${key}`, listed)]);
 
+/** The settings of the workload that the design spreads over the seeds. */
 export function workloadFactors(protocol: AnyProtocol, { hasLeader }: Profile, kind: RunKind): Factor[] {
   if (operationsOf(protocol).length === 0) return [];
+
+  const usual = Object.values<Factor>(loadFactors(kind));
+  if (isRegister(protocol) || toleratesRepeats(protocol)) usual.push(VALUES);
+  if (transactionsOf(protocol).length > 0) usual.push(TRANSACTIONS);
+  if (!isProgram(protocol.client)) usual.push(...requestFactors(kind, hasLeader));
+
   const listed = listedFactors(protocol);
-  const usual = [
-    ...Object.values<Factor>(loadFactors(kind)),
-    ...(isRegister(protocol) || toleratesRepeats(protocol) ? [VALUES] : []),
-    ...(transactionsOf(protocol).length > 0 ? [TRANSACTIONS] : []),
-    ...(isProgram(protocol.client) ? [] : [targetOf(kind, hasLeader), ...retryFactors(hasLeader)]),
-  ];
-  return [...usual.filter(({ name }) => !listed.some(([key]) => key === name)), ...listed.map(([, one]) => one)];
+  return [...usual.filter(({ name }) => !listed.has(name)), ...listed.values()];
 }
 
-/** The workload without its timing. Undefined if the protocol serves no operations. */
+/** By the key of the workload: a factor for each list in the protocol's `swarm.workload`. */
+function listedFactors({ swarm }: AnyProtocol): Map<string, Factor> {
+  const lists = Object.entries(swarm?.workload ?? {});
+  return new Map(lists.map(([key, values]) => [key, factor(`workload.${key}`, values)]));
+}
+
+/** Undefined if the protocol serves no operations. */
 export function generateWorkload(context: RunContext, dice: Dice): Fields | undefined {
-  const { protocol, plan, stated, kind, choose } = context;
-  if (operationsOf(protocol).length === 0 || context.exact?.includes("workload") === true) return stated.workload;
-  const listed = listedFactors(protocol).map(([key, one]) => [key, choose(one)]);
+  const { protocol, plan, kind, choose } = context;
+  const isExact = context.exact?.includes("workload") === true;
+  if (operationsOf(protocol).length === 0 || isExact) return context.stated.workload;
+
+  const listed = [...listedFactors(protocol)].map(([key, listedFactor]) => [key, choose(listedFactor)]);
   const usual = {
     clients: choose(loadFactors(kind).clients),
     keys: { count: choose(loadFactors(kind).keys) },
-    values: values(context, dice),
-    ...operations(context, dice),
-    ...requests(context, dice),
+    values: generateValues(context, dice),
+    ...generateOperations(context, dice),
+    ...generateRequestSettings(context, dice),
   };
   const generated: Fields = { ...usual, ...Object.fromEntries(listed), ...plan.workload };
-  const fixed = stated.workload ?? {};
-  const conflicts = [
-    ...("script" in fixed ? ["clients", "keys", "operations", "txn", "think", "rate"] : []),
-    ...("rate" in fixed || "bursts" in fixed || "arrivals" in fixed ? ["think"] : []),
-    ...("think" in fixed ? ["rate"] : []),
-    ...("retry" in fixed || "timeout" in fixed ? ["hedge"] : []),
-    ...(context.allows("repeatedValues") || !repeats(generated["values"]) ? [] : ["values"]),
-    ...("at" in fixed ? ["clients"] : []),
-  ];
-  const workload = compact({ ...omit(generated, conflicts), ...fixed });
-  const isTransactional = isFields(workload["operations"]) && "txn" in workload["operations"];
-  // The checkers of transactions need unique values.
-  const unused = isTransactional || "txn" in fixed ? "values" : "txn";
-  return unused in fixed ? workload : omit(workload, [unused]);
+
+  const stated = context.stated.workload ?? {};
+  const droppedKeys = keysInConflictWith(stated);
+  const repeatsValues = isFields(generated["values"]) && "distinct" in generated["values"];
+  if (repeatsValues && !context.allows("repeatedValues")) droppedKeys.push("values");
+  const workload = compact({ ...omit(generated, droppedKeys), ...stated });
+
+  // The checkers of transactions need unique values. Without transactions, their settings have no use.
+  const hasTransactions = (isFields(workload["operations"]) && "txn" in workload["operations"]) || "txn" in stated;
+  const unusedKey = hasTransactions ? "values" : "txn";
+  return unusedKey in stated ? workload : omit(workload, [unusedKey]);
 }
 
-function values({ protocol, allows, choose }: RunContext, dice: Dice): Fields | undefined {
+/** The keys that must not be generated beside those that the user stated. */
+function keysInConflictWith(stated: Fields): string[] {
+  const keys: string[] = [];
+  if ("script" in stated) keys.push("clients", "keys", "operations", "txn", "think", "rate");
+  if ("rate" in stated || "bursts" in stated || "arrivals" in stated) keys.push("think");
+  if ("think" in stated) keys.push("rate");
+  if ("retry" in stated || "timeout" in stated) keys.push("hedge");
+  if ("at" in stated) keys.push("clients");
+  return keys;
+}
+
+/** The values that clients write. Undefined stands for unique, ascending ones. */
+function generateValues({ protocol, allows, choose }: RunContext, dice: Dice): Fields | undefined {
   const style = choose(VALUES);
   if (style === "repeated" && toleratesRepeats(protocol)) return { distinct: dice.pick([1, 2, 3, 5]) };
-  return style === "descending" && isRegister(protocol) && allows("descendingValues")
-    ? { descending: true }
-    : undefined;
+  if (style === "descending" && isRegister(protocol) && allows("descendingValues")) return { descending: true };
+  return undefined;
 }
 
-const repeats = (values: unknown): boolean => isFields(values) && "distinct" in values;
 const isRegister = ({ model }: AnyProtocol): boolean => ["register", "cas-register", "kv"].includes(String(model));
 
 /** Invariants and most checkers may rely on unique values. A set must not, and a linearizable register need not. */
 function toleratesRepeats(protocol: AnyProtocol): boolean {
   const { model, promises = {}, invariants = [] } = protocol;
-  return (
-    model === "set" ||
-    model === "2p-set" ||
-    (isRegister(protocol) && "linearizable" in promises && invariants.length === 0)
-  );
+  if (model === "set" || model === "2p-set") return true;
+  return isRegister(protocol) && "linearizable" in promises && invariants.length === 0;
 }
 
-function operations({ protocol, allows, choose }: RunContext, dice: Dice): Fields {
+/** Either transactions only, or a weighted mix of some single operations. */
+function generateOperations({ protocol, allows, choose }: RunContext, dice: Dice): Fields {
   const served = checkableOperations(protocol);
-  const transactions = transactionsOf(protocol);
-  if (transactions.length > 0 && (served.length === 0 || (allows("transactions") && choose(TRANSACTIONS)))) {
-    const txn = { length: dice.pick(["1..2", "1..4", "3..5"]), model: dice.pick(transactions) };
+  const transactionModels = transactionsOf(protocol);
+  const prefersTransactions = served.length === 0 || (allows("transactions") && choose(TRANSACTIONS));
+  if (transactionModels.length > 0 && prefersTransactions) {
+    const txn = { length: dice.pick(["1..2", "1..4", "3..5"]), model: dice.pick(transactionModels) };
     return { operations: { txn: 1 }, txn, keys: { count: dice.pick([1, 2, 3, 6]) } };
   }
-  const producer = PRODUCERS.find((f) => served.includes(f));
-  const chosen = served.filter(
-    (f) => f === producer || producer === undefined || dice.chance(f === "read" ? 0.9 : 0.75),
-  );
-  // Only a read sees a wrong value, and the next write replaces it.
-  const weightsOf = (f: string): number[] =>
-    f === producer ? [2, 2, 4] : f === "read" ? [1, 2, 4, 4, 8] : [1, 2, 2, 4];
-  const weights = chosen.map((f) => [f, dice.pick(weightsOf(f))]);
+
+  const producer = PRODUCERS.find((name) => served.includes(name));
+  const chosen = served.filter((name) => {
+    if (producer === undefined || name === producer) return true;
+    return dice.chance(name === "read" ? 0.9 : 0.75);
+  });
+  const weights = chosen.map((name) => [name, dice.pick(possibleWeights(name, producer))]);
   return { operations: Object.fromEntries(weights) };
 }
 
-/** The single operations that the protocol serves and its model defines. */
+function possibleWeights(operation: string, producer: string | undefined): number[] {
+  if (operation === producer) return [2, 2, 4];
+  // Only a read sees a wrong value, and the next write replaces it.
+  if (operation === "read") return [1, 2, 4, 4, 8];
+  return [1, 2, 2, 4];
+}
+
+/** The single operations that the protocol serves and its model defines. If the model defines none of them, all. */
 function checkableOperations(protocol: AnyProtocol): string[] {
-  const served = singleOperations(protocol).filter((f) => !isOptIn(protocol, f));
-  const { model } = protocol;
-  const known = typeof model === "string" ? Object.hasOwn(models, model) && modelOf(model) : model;
-  const { functions, anyFunction } = (known || {}) as { functions?: readonly string[]; anyFunction?: boolean };
-  const defined = served.filter((f) => anyFunction === true || functions?.includes(f) !== false);
+  const served = singleOperations(protocol).filter((name) => !isOptIn(protocol, name));
+  const { functions, anyFunction } = modelDefinition(protocol) ?? {};
+  if (anyFunction === true || functions === undefined) return served;
+
+  const defined = served.filter((name) => functions.includes(name));
   return defined.length > 0 ? defined : served;
 }
 
-/** Where clients send requests, and how soon they send them again. */
-function requests(context: RunContext, dice: Dice): Fields {
-  const { protocol, profile, stated, kind, liveness, timescaleMs, allows, choose } = context;
-  const timeout = time(Math.max(1_000, (kind === "churn" ? choose(PATIENCE) : 3) * timescaleMs));
-  if (isProgram(protocol.client)) {
-    // The settings of `network` do not apply to clients, and a program's messages may be all that the protocol sends.
-    const duplicate =
-      dice.chance(0.25) && allows("duplicate") && allows("datagrams") ? dice.pick(["5%", "30%"]) : undefined;
-    const loss = dice.chance(0.15) && allows("flaky") ? "2%" : undefined;
-    return { timeout, network: compact({ duplicate, loss }) };
-  }
-  const target = choose(targetOf(kind, profile.hasLeader));
-  const [policy, after] = retryFactors(profile.hasLeader);
-  // Early retries on top of a heavy load can congest a protocol so much that nothing completes.
-  const isBusy = kind === "tiny" || kind === "long";
-  // A stated network may be so slow that the generated delays would repeat every request.
-  const leastMs = "network" in stated ? DEFAULT_RETRY_MS : 0;
-  const afterMs = Math.max(leastMs, timescaleMs * (isBusy ? 1 : choose(after)));
-  const retry = { after: time(afterMs), backoff: time(timescaleMs / 30), max: time(timescaleMs / 2) };
-  // A client that does not retry follows no redirects, and may never find a primary that is not a `leader`.
-  const needsRedirects = (protocol.client?.target ?? "any") !== "any" && !profile.hasLeader;
-  const retries =
-    ((choose(policy) !== "never" || needsRedirects || liveness !== undefined) && allows("retries")) ||
-    "progress" in (stated.expect ?? {});
-  const hedges = retries && allows("hedging") && !isBusy && choose(policy) === "hedge";
-  const hedge = hedges ? { after: time(afterMs * dice.pick([0.02, 0.1, 0.5])) } : undefined;
-  // Without retries, a request that is redirected does not complete.
-  return { target: !retries && profile.hasLeader ? "leader" : target, timeout, retry: retries && retry, hedge };
+interface ModelOperations {
+  readonly functions?: readonly string[];
+  readonly anyFunction?: boolean;
+}
+
+/** A protocol has its own model, or the name of a bundled one. */
+function modelDefinition({ model }: AnyProtocol): ModelOperations | undefined {
+  if (typeof model !== "string") return model as ModelOperations | undefined;
+  return Object.hasOwn(models, model) ? (modelOf(model) as ModelOperations) : undefined;
 }
