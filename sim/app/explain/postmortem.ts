@@ -12,7 +12,7 @@ import { CUT_LINK } from "../../explain/links.ts";
 import { turnsBefore } from "../../explain/reading.ts";
 import type { FailureStory, Step, Summary } from "../../explain/steps/index.ts";
 import type { Told } from "../../explain/way.ts";
-import { subjectOf } from "./failure/run-summary.ts";
+import { subjectOf } from "./failure/run-subject.ts";
 import { summaryOf } from "./failure/summary.ts";
 import type { FaultResult, RunResult } from "../../scenario/outcome/result.ts";
 import { clientRows } from "../run/figures.ts";

@@ -10,9 +10,8 @@ import { formatDuration, formatInstant, countOf, formatCount } from "../../expla
 import { metricInfo } from "../../metrics/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { fitRows, paragraph } from "../output/terminal.ts";
-import { floorsFor, lengthOf, totalOf } from "../../metrics/outages/outage.ts";
+import { floorsFor, lengthOf, totalOf, type Outage } from "../../metrics/outages/outage.ts";
 import type { ReportInput } from "./report.ts";
-import type { Outage } from "../../metrics/outages/outage.ts";
 
 /** `facts` are the sentences that the headline had no room for. A verbose report has only those. */
 export function summaryLines(input: ReportInput, facts: readonly string[], columns: number): string[] {

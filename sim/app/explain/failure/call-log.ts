@@ -12,7 +12,8 @@ import { record, type Guard } from "./handlers/calls.ts";
 import { windowOf } from "./handlers/failure.ts";
 import { Messages } from "./handlers/messages.ts";
 import { addTo, Slice } from "./handlers/slice.ts";
-import { detailsOf, inputText } from "./handlers/words.ts";
+import { inputText } from "./handlers/words.ts";
+import { detailsOf } from "./handlers/details.ts";
 
 export interface LoggedCall {
   /** What follows the node's name. */

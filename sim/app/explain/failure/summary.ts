@@ -6,7 +6,8 @@ import { storyFor } from "../../../scenario/services/describe.ts";
 import type { Searchable } from "../../../trace/lookup.ts";
 import type { Subject, Summary } from "../../../explain/steps/index.ts";
 import type { RunResult } from "../../../scenario/outcome/result.ts";
-import { endingOf, phraseOf, summaryOfRun, type SummaryOptions } from "./run-summary.ts";
+import { summaryOfRun, type SummaryOptions } from "./run-summary.ts";
+import { endingOf, phraseOf } from "./summary-words.ts";
 import { Statements } from "../../../explain/services/statements.ts";
 
 export function summaryOf(trace: Searchable, result: RunResult, options: SummaryOptions): Summary {

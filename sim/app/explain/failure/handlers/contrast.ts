@@ -1,11 +1,12 @@
 /** The one path in which two versions of a call differ. */
 import { equal, Log, SortedMap } from "../../../../protocol.ts";
 import type { Repeated } from "../../../../run/handlers/repeat.ts";
-import { outputsOf, type Effect } from "./calls.ts";
+import { outputsOf, type HandlerEffect } from "./calls.ts";
 import type { Need } from "./slice.ts";
 import { valueText } from "./values.ts";
 import { effectText } from "./words.ts";
-import { contains, isTable, nameOf, pathOf, writesBetween } from "./writes.ts";
+import { writesBetween } from "./writes.ts";
+import { contains, isTable, nameOf, pathOf } from "./entries.ts";
 
 /** What the failing code does, and what the other version does instead. One of them may do nothing. */
 export interface Contrast {
@@ -32,15 +33,16 @@ function firstDifference(path: string, name: string, one: unknown, other: unknow
   return sides.map((value) => `${path} = ${valueText(value, name, LONGEST_VALUE)}`);
 }
 
-const isSame = (one: Effect, other: Effect): boolean => one.method === other.method && equal(one.args, other.args);
+const isSame = (one: HandlerEffect, other: HandlerEffect): boolean =>
+  one.method === other.method && equal(one.args, other.args);
 
-const onlyIn = (one: Repeated, other: Repeated): Effect[] =>
+const onlyIn = (one: Repeated, other: Repeated): HandlerEffect[] =>
   outputsOf(one).filter((effect) => !other.effects.some((made) => isSame(effect, made)));
 
-const outputText = (effect: Effect): string =>
+const outputText = (effect: HandlerEffect): string =>
   effect.method === "send" ? `sends ${effect.args[1].type} to ${effect.args[0]}` : effectText(effect);
 
-function outputContrast(own: Effect, others: readonly Effect[]): Contrast {
+function outputContrast(own: HandlerEffect, others: readonly HandlerEffect[]): Contrast {
   const alike = others.filter(({ method, args }) => method === own.method && equal(args[0], own.args[0]));
   const twin = alike.find(({ method, args }) => method === "send" && args[1].type === own.args[1].type);
   if (twin === undefined) return { own: outputText(own), other: alike[0] && outputText(alike[0]) };
@@ -73,11 +75,11 @@ export function contrastOf(
   return output ? outputContrast(output, missing) : missing[0] && { own: undefined, other: outputText(missing[0]) };
 }
 
-const timerOf = ({ method, args }: Effect): unknown[] => [method, args[0], args[method === "setTimer" ? 2 : 1]];
+const timerOf = ({ method, args }: HandlerEffect): unknown[] => [method, args[0], args[method === "setTimer" ? 2 : 1]];
 
 /** A timer that only one version sets or cancels, whatever its delay. A call that gives up may differ in nothing else. */
 export function timerContrast(one: Repeated, other: Repeated): Contrast | undefined {
-  const onlyOf = ({ effects }: Repeated, rival: Repeated): Effect | undefined =>
+  const onlyOf = ({ effects }: Repeated, rival: Repeated): HandlerEffect | undefined =>
     effects.find(
       (effect) =>
         ["setTimer", "cancelTimer"].includes(effect.method) &&

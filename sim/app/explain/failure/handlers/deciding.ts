@@ -3,16 +3,18 @@ import { equal } from "../../../../protocol.ts";
 import { outside } from "../../../../protocol/parts.ts";
 import { repeatCall } from "../../../../run/handlers/repeat.ts";
 import { shownBy, type State } from "../../../../runtime/snapshot.ts";
-import { codeOf, isRestart, outputsOf, type Call, type Effect } from "./calls.ts";
-import { asksFor, lastThat, rootOf, type Slice, type Written } from "./slice.ts";
+import { codeOf, isRestart, outputsOf, type Call, type HandlerEffect } from "./calls.ts";
+import { rootOf, type Slice } from "./slice.ts";
+import { asksFor, lastThat, type Written } from "./history.ts";
 import { answeredBy, type Failure, type Start } from "./start.ts";
-import { deltaOf, entryAt, isTable, pathOf, withEntry, type Write } from "./writes.ts";
+import { deltaOf, type Write } from "./writes.ts";
+import { entryAt, isTable, pathOf, withEntry } from "./entries.ts";
 
 /** A call, and what the check saw of it. */
 export interface Decider {
   readonly call: Call;
   readonly writes: readonly Write[];
-  readonly outputs: readonly Effect[];
+  readonly outputs: readonly HandlerEffect[];
 }
 
 const MOST_DECIDERS = 4;
@@ -41,7 +43,7 @@ const asDecider = ({ call, write }: Written): Decider => ({ call, writes: [write
 function ofViolation(failure: Failure, slice: Slice, { last, remembered = [] }: Start): Decider[] {
   if (last?.thrown !== undefined) return writesBehind(last, slice).map(asDecider);
   const { onEvent = {}, onReply } = failure.protocol.invariants?.find((one) => one.name === failure.subject.name) ?? {};
-  const checkedOutputs = ({ effects, part }: Call): Effect[] =>
+  const checkedOutputs = ({ effects, part }: Call): HandlerEffect[] =>
     effects.filter(({ method, args: [name] }) =>
       method === "emit" ? name in onEvent || outside(part ?? "", name) in onEvent : method === "reply" && onReply,
     );

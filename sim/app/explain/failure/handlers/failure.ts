@@ -7,7 +7,7 @@ import { EventLookup } from "../../../../trace/lookup.ts";
 import { record, type Call, type Guard } from "./calls.ts";
 import { answeredBy, operationsOf, type Failure } from "./start.ts";
 import { ViolationReads } from "./violation-reads.ts";
-import { isTable } from "./writes.ts";
+import { isTable } from "./entries.ts";
 
 /** The calls of so many events before the failure are recorded. The rerun ends as many after it. */
 const WINDOW = 20_000;

@@ -1,4 +1,8 @@
-/** The source lines of a call: that of each change and of each output. */
+/**
+ * Finds the source line of each of a call's writes and outputs, such as `paxos.ts:71`. Stacks are too costly to take
+ * for every recorded call. So a call that an explanation shows is repeated, and a stack is taken whenever the handler
+ * changes its state or makes an output. A stack is kept as an `Error`.
+ */
 import type { SourceLine } from "../../../../explain/steps/index.ts";
 import { copyState, equal } from "../../../../protocol.ts";
 import { repeatCall, type Repeated } from "../../../../run/handlers/repeat.ts";
@@ -6,48 +10,47 @@ import { stackHere } from "../../../../run/handlers/recorder.ts";
 import { isInOwnScript } from "../../../../run/places.ts";
 import type { State } from "../../../../runtime/snapshot.ts";
 import { placeOfThrow } from "../../../../runtime/thrown.ts";
-import { outputsOf, type Call, type Effect } from "./calls.ts";
+import { outputsOf, type Call, type HandlerEffect } from "./calls.ts";
 import type { Need } from "./slice.ts";
-import { entryAt, type Write } from "./writes.ts";
+import { type Write } from "./writes.ts";
+import { entryAt } from "./entries.ts";
 
 /** The frames of the protocol's own code, from the handler inwards. */
 export type FramesOf = (error: Error) => readonly SourceLine[];
 
-/** Stacks are costly, and a handler may loop. */
-const MOST_STACKS = 16;
-const MOST_STACKS_OF_CHANGES = 200;
-
-export function placeOf(frame: SourceLine | undefined, error: Error | undefined): string | undefined {
-  if (frame === undefined && error !== undefined && isInOwnScript(error)) return undefined;
-  return (frame ? `${frame.file}:${frame.line}` : placeOfThrow(error))?.replace(/^.*[/\\]/, "");
+interface Location {
+  readonly stack: readonly SourceLine[];
+  /** The innermost frame, as in `paxos.ts:71`. */
+  readonly place: string | undefined;
 }
+
+/** Stacks are costly, and a handler may loop. */
+const MAX_STACKS = 16;
+const MAX_STACKS_OF_WRITES = 200;
 
 /** Repeats each call once, when its lines are first needed. */
 export class Lines {
   readonly #framesOf: FramesOf | undefined;
-  readonly #calls = new Map<Call, CallLines>();
+  readonly #byCall = new Map<Call, CallLines>();
 
   constructor(framesOf: FramesOf | undefined) {
     this.#framesOf = framesOf;
   }
 
   of(call: Call): CallLines {
-    if (!this.#calls.has(call)) this.#calls.set(call, new CallLines(call, this.#framesOf));
-    return this.#calls.get(call)!;
+    if (!this.#byCall.has(call)) this.#byCall.set(call, new CallLines(call, this.#framesOf));
+    return this.#byCall.get(call)!;
   }
-}
-
-interface Location {
-  readonly stack: readonly SourceLine[];
-  readonly place: string | undefined;
 }
 
 class CallLines {
   readonly #call: Call;
   readonly #framesOf: FramesOf | undefined;
-  readonly #callers = framesIn(stackHere(Infinity));
-  readonly #stacks = new Map<Write | Effect, Error>();
+  /** How many frames at the bottom of each stack belong to our callers. */
+  readonly #callerFrames = countFrames(stackHere(Infinity));
+  readonly #stacks = new Map<Write | HandlerEffect, Error>();
   readonly #locations = new Map<Error, Location>();
+  /** For a call without writes and outputs: where it last used its state or `ctx`. */
   #lastUse: Error | undefined;
 
   constructor(call: Call, framesOf: FramesOf | undefined) {
@@ -56,24 +59,28 @@ class CallLines {
     if (call.thrown === undefined) this.#repeat();
   }
 
-  /** Such as `paxos.ts:71`. Of a change, the last line that changed its entry. */
-  placeOf(made: Write | Effect): string | undefined {
+  /** For a write, this is the last line that changed its entry. */
+  placeOf(made: Write | HandlerEffect): string | undefined {
     return this.#locate(this.#stacks.get(made)).place;
   }
 
-  /** Where it made the change or the output that the failure needs. Without any, where it last read its state. */
-  main({ writes, effects }: Need): Location {
+  /** Where the call made the write or the output that the failure needs. Without any, where it last read its state. */
+  main(need: Need): Location {
     const call = this.#call;
     // A repeat may be cut short inside a long loop, so only the recorded error has the line that threw.
     if (call.thrown !== undefined) return this.#locate(call.stacks.at(-1), 0);
-    const made = [...call.writes.filter((one) => writes.has(one)), ...call.writes, ...effects, ...outputsOf(call)];
-    return this.#locate(made.map((one) => this.#stacks.get(one)).find(Boolean) ?? this.#lastUse);
+
+    const neededWrites = call.writes.filter((write) => need.writes.has(write));
+    const byRelevance = [...neededWrites, ...call.writes, ...need.effects, ...outputsOf(call)];
+    const best = byRelevance.find((made) => this.#stacks.has(made));
+    return this.#locate(best === undefined ? this.#lastUse : this.#stacks.get(best));
   }
 
-  #locate(error: Error | undefined, callers = this.#callers): Location {
+  #locate(error: Error | undefined, callerFrames = this.#callerFrames): Location {
     if (error === undefined) return { stack: [], place: undefined };
+
     if (!this.#locations.has(error)) {
-      if (callers > 0) withoutCallers(error, callers);
+      if (callerFrames > 0) dropCallerFrames(error, callerFrames);
       const stack = this.#framesOf?.(error) ?? [];
       this.#locations.set(error, { stack, place: placeOf(stack.at(-1), error) });
     }
@@ -81,64 +88,112 @@ class CallLines {
   }
 
   #repeat(): void {
+    repeatCall(this.#call, this.#call.booted, { onUse: this.#outputWatcher(), onWrite: this.#writeWatcher() });
+  }
+
+  /** The returned function is called whenever the handler uses its state or a method of `ctx`. */
+  #outputWatcher(): (name: string) => void {
     const call = this.#call;
-    const outputs = new Set(outputsOf(call).slice(0, MOST_STACKS));
-    const isIdle = call.writes.length + outputs.size === 0;
-    const values = new Map(call.writes.map((write) => [write, entryAt(call.booted, write)]));
-    let effects = 0;
-    let stacks = 0;
-    const onUse = (name: string): void => {
-      const effect = name.startsWith("ctx.") ? call.effects[effects++] : undefined;
-      if (effect !== undefined && outputs.has(effect)) this.#stacks.set(effect, stackHere(Infinity));
-      if (isIdle && stacks++ < MOST_STACKS) this.#lastUse = stackHere(Infinity);
+    const outputs = new Set(outputsOf(call).slice(0, MAX_STACKS));
+    const isIdle = call.writes.length === 0 && outputs.size === 0;
+    let nextEffect = 0;
+    let uses = 0;
+
+    return (name) => {
+      // The repeated call makes the recorded effects, in the same order.
+      if (name.startsWith("ctx.")) {
+        const effect = call.effects[nextEffect];
+        nextEffect += 1;
+        if (effect !== undefined && outputs.has(effect)) this.#stacks.set(effect, stackHere(Infinity));
+      }
+
+      uses += 1;
+      if (isIdle && uses <= MAX_STACKS) this.#lastUse = stackHere(Infinity);
     };
-    const onWrite = (state: State, field: string, key?: string): void => {
-      if (stacks >= MOST_STACKS_OF_CHANGES) return;
+  }
+
+  /** The returned function is called after the handler has changed a field, or one key of it. */
+  #writeWatcher(): (state: State, field: string, key?: string) => void {
+    const call = this.#call;
+    const latestValues = new Map(call.writes.map((write) => [write, entryAt(call.booted, write)]));
+    let stacksTaken = 0;
+
+    return (state, field, key) => {
+      if (stacksTaken >= MAX_STACKS_OF_WRITES) return;
       const changed = call.writes.filter(
-        (write) =>
-          write.field === field &&
-          (key === undefined || key === (write.segments[0]?.name ?? key)) &&
-          !equal(entryAt(state, write), values.get(write)),
+        (write) => mayAffect(field, key, write) && !equal(entryAt(state, write), latestValues.get(write)),
       );
       if (changed.length === 0) return;
+
       const stack = stackHere(Infinity);
-      stacks += 1;
+      stacksTaken += 1;
       for (const write of changed) {
-        values.set(write, entryAt(write.segments.length === 0 ? copyState({ [field]: state[field] }) : state, write));
+        const isWholeField = write.segments.length === 0;
+        const snapshot = isWholeField ? copyState({ [field]: state[field] }) : state;
+        latestValues.set(write, entryAt(snapshot, write));
         this.#stacks.set(write, stack);
       }
     };
-    repeatCall(call, call.booted, { onUse, onWrite });
   }
 }
 
-/** Where a call reads an option or a rule, if it `differs` once that read returns the other version's. */
+/** Whether a change of that field, or of that key in it, can concern the write's entry. */
+function mayAffect(field: string, key: string | undefined, write: Write): boolean {
+  if (write.field !== field) return false;
+
+  const writtenKey = write.segments[0]?.name;
+  return key === undefined || writtenKey === undefined || key === writtenKey;
+}
+
+/** The file's name and the line: of the frame if there is one, or else of the error's own stack. */
+export function placeOf(frame: SourceLine | undefined, error: Error | undefined): string | undefined {
+  if (frame) return withoutFolders(`${frame.file}:${frame.line}`);
+  if (error !== undefined && isInOwnScript(error)) return undefined;
+
+  const place = placeOfThrow(error);
+  return place && withoutFolders(place);
+}
+
+const withoutFolders = (path: string): string => path.replace(/^.*[/\\]/, "");
+
+/**
+ * Finds the read of an option or a rule at which two versions of a protocol diverge. `otherValues` has the other
+ * version's. The call is repeated with only its first such read switched to the other value, then with only its second,
+ * and so on, until the result `differs`.
+ */
 export function stackOfSwitch(
   call: Call,
   table: "options" | "rules",
-  other: State,
-  differs: (again: Repeated) => boolean,
+  otherValues: State,
+  differs: (repeated: Repeated) => boolean,
 ): Error | undefined {
-  const own: State = { ...Reflect.get(call.ctx, table) };
-  const callers = framesIn(stackHere(Infinity));
-  for (let wanted = 1; wanted <= MOST_STACKS; wanted += 1) {
+  const values: State = { ...Reflect.get(call.ctx, table) };
+  const callerFrames = countFrames(stackHere(Infinity));
+
+  for (let switchedRead = 1; switchedRead <= MAX_STACKS; switchedRead += 1) {
     let reads = 0;
     let stack: Error | undefined;
     const get = (_: State, name: string): unknown => {
-      if (!Object.hasOwn(other, name) || other[name] === own[name] || ++reads !== wanted) return own[name];
+      const isDifferent = Object.hasOwn(otherValues, name) && otherValues[name] !== values[name];
+      if (!isDifferent) return values[name];
+
+      reads += 1;
+      if (reads !== switchedRead) return values[name];
       stack = stackHere(Infinity);
-      return other[name];
+      return otherValues[name];
     };
-    const again = repeatCall(call, call.booted, { context: { [table]: new Proxy(own, { get }) } });
-    if (stack === undefined || differs(again)) return withoutCallers(stack, callers);
+
+    const repeated = repeatCall(call, call.booted, { context: { [table]: new Proxy(values, { get }) } });
+    if (stack === undefined) return undefined; // The call has no further such read.
+    if (differs(repeated)) return dropCallerFrames(stack, callerFrames);
   }
   return undefined;
 }
 
-const framesIn = ({ stack }: Error): number => stack?.match(/:\d+\)?$/gm)?.length ?? 0;
+const countFrames = ({ stack }: Error): number => stack?.match(/:\d+\)?$/gm)?.length ?? 0;
 
-/** Our caller may be a user's test, which must not pass for the handler's line. */
-function withoutCallers(error: Error | undefined, callers: number): Error | undefined {
-  if (error?.stack !== undefined) error.stack = error.stack.trimEnd().split("\n").slice(0, -callers).join("\n");
+/** Changes the error, and returns it. Our caller may be a user's test, which must not pass for the handler's line. */
+function dropCallerFrames(error: Error, count: number): Error {
+  if (error.stack !== undefined) error.stack = error.stack.trimEnd().split("\n").slice(0, -count).join("\n");
   return error;
 }

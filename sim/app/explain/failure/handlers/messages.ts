@@ -1,17 +1,15 @@
-/** When each message of a recording was sent, and what became of it. */
+/**
+ * An index of the messages in a range of a trace: when each was sent, and whether it was delivered, lost, late or
+ * overtaken. A message has a `send` event, and an "end": its first `deliver` event, or else its `drop`.
+ *
+ * It also follows each node's disk syncs, because a node holds back its messages until its `persist` is on the disk.
+ */
 import { endpointName } from "../../../../explain/names.ts";
 import { equal } from "../../../../protocol.ts";
 import type { TraceEvent } from "../../../../trace/event.ts";
 import type { EventLookup } from "../../../../trace/lookup.ts";
-import type { Call, Effect } from "./calls.ts";
+import type { Call, HandlerEffect } from "./calls.ts";
 import { addTo, type Slice } from "./slice.ts";
-
-const LEAST_LATE_NS = 5_000_000;
-
-const linkOf = ({ node, peer }: TraceEvent): string => `${node} ${peer}`;
-
-const affects = ({ writes }: Call, other: Call): boolean =>
-  writes.some(({ field }) => other.reads.has(field) || other.writes.some((write) => write.field === field));
 
 /** How a message or a request reached its handler. */
 export interface Arrival {
@@ -24,100 +22,161 @@ export interface Arrival {
   readonly overtakenBy?: string | undefined;
 }
 
+/** No faster message counts as late. */
+const MIN_LATE_NS = 5_000_000;
+
 export class Messages {
   readonly drops: TraceEvent[] = [];
   /** The crashes that came between a `persist` and the end of its sync. */
   readonly interruptedSyncs: { readonly crash: TraceEvent; readonly sinceNs: number }[] = [];
   /** A message that takes longer is late: three times the median delay. */
   readonly lateNs: number;
+
   readonly #events: EventLookup;
   readonly #slice: Slice;
   /** By the event of the call that sent them. */
   readonly #sends = new Map<number, TraceEvent[]>();
-  /** By the event of a send: its first delivery, or else its loss. */
+  /** By the id of a send. */
   readonly #ends = new Map<number, TraceEvent>();
   /** By link: the sends of the messages in flight. */
   readonly #inFlight = new Map<string, TraceEvent[]>();
-  /** By the event of a send: the send of the other message. */
+  /** By the id of a send: the send of the other message. */
   readonly #overtakes = new Map<number, TraceEvent>();
   readonly #overtakenBy = new Map<number, TraceEvent>();
+  /** Those of the messages that were delivered to another node. */
+  readonly #delaysNs: number[] = [];
 
-  /** The inputs that a node handled while a `persist` was not yet on its disk. */
-  readonly #unsynced = new Set<number>();
+  /** By node: when each unfinished sync was requested. */
+  readonly #pendingSyncs = new Map<number, readonly number[]>();
+  /** The events that occurred on a node while a `persist` was not yet on its disk. */
+  readonly #eventsDuringSync = new Set<number>();
 
+  /** Reads the events with the ids `from` to `until`. */
   constructor(events: EventLookup, slice: Slice, from: number, until: number) {
     this.#events = events;
     this.#slice = slice;
-    const delays: number[] = [];
-    // By node: when each unfinished sync was requested. A `persist` during a sync needs one more.
-    const syncs = new Map<number, readonly number[]>();
+
     for (let id = from; id <= Math.min(until, events.count - 1); id += 1) {
       const event = events.at(id)!;
-      const left = syncs.get(event.node) ?? [];
-      if (event.kind === "persist") syncs.set(event.node, [...left, event.time].slice(0, 2));
-      else if (event.kind === "synced") syncs.set(event.node, left.slice(1));
-      else if (event.kind === "crash") syncs.delete(event.node);
-      else if (left.length > 0) this.#unsynced.add(id);
-      if (event.kind === "crash" && left.length > 0) this.interruptedSyncs.push({ crash: event, sinceNs: left[0]! });
-      if (event.kind === "drop") this.drops.push(event);
-      if (event.kind === "send") addTo(this.#inFlight, linkOf(event), event);
-      if (event.kind === "send") addTo(this.#sends, slice.callsBehind(id)[0]?.event ?? -1, event);
-      const send = event.kind === "deliver" || event.kind === "drop" ? events.sendOf(event) : undefined;
-      if (send === undefined || this.#ends.get(send.id)?.kind === "deliver") continue;
-      this.#ends.set(send.id, event);
-      this.#land(send, event.kind === "deliver");
-      if (event.kind === "deliver" && event.node !== event.peer) delays.push(event.time - send.time);
+      this.#followSyncs(id, event);
+      if (event.kind === "send") this.#onSend(id, event);
+      else if (event.kind === "deliver" || event.kind === "drop") this.#onEnd(event);
     }
-    this.lateNs = Math.max(LEAST_LATE_NS, 3 * (delays.sort((a, b) => a - b)[(delays.length - 1) >> 1] ?? 0));
+
+    const sortedNs = this.#delaysNs.sort((a, b) => a - b);
+    const medianNs = sortedNs[Math.floor((sortedNs.length - 1) / 2)] ?? 0;
+    this.lateNs = Math.max(MIN_LATE_NS, 3 * medianNs);
   }
 
-  #land(send: TraceEvent, isDelivered: boolean): void {
-    const others = this.#inFlight.get(linkOf(send))?.filter(({ id }) => id !== send.id) ?? [];
-    this.#inFlight.set(linkOf(send), others);
-    for (const earlier of others.filter(({ id }) => isDelivered && id < send.id)) {
-      this.#overtakes.set(send.id, earlier);
-      this.#overtakenBy.set(earlier.id, send);
-    }
-  }
-
-  /** An overtaking is left out if neither handler uses a field that the other changes. */
   arrivalOf(call: Call): Arrival {
-    const { event: id, hook } = call;
-    const event = this.#events.at(id)!;
-    const isReceipt = event.kind === "deliver" && (hook === "onMessage" || hook === "onRequest");
+    const event = this.#events.at(call.event)!;
+    const isReceipt = event.kind === "deliver" && (call.hook === "onMessage" || call.hook === "onRequest");
     const send = isReceipt ? this.#events.sendOf(event) : undefined;
     if (send === undefined) return { sentNs: event.time };
-    const typeOf = (other: TraceEvent | undefined): string | undefined => {
-      const end = other && this.#ends.get(other.id);
-      const rivals = end?.kind === "deliver" ? this.#slice.callsBehind(end.id) : [];
-      const conflicts = rivals.some((rival) => affects(rival, call) || affects(call, rival));
-      return end === undefined || conflicts ? other?.name : undefined;
-    };
+
     return {
       sentNs: send.time,
       isLate: event.time - send.time > this.lateNs,
       isDuplicate: this.#events.at(event.cause)?.kind === "duplicate",
-      overtakes: typeOf(this.#overtakes.get(send.id)),
-      overtakenBy: typeOf(this.#overtakenBy.get(send.id)),
+      overtakes: this.#typeIfOrderMatters(this.#overtakes.get(send.id), call),
+      overtakenBy: this.#typeIfOrderMatters(this.#overtakenBy.get(send.id), call),
     };
   }
 
-  /** Whether a reply to a client still waited for its node's disk at the failure, or when the node crashed. */
-  isHeld(call: Call, effect: Effect): boolean {
-    if (effect.method !== "reply" || !this.#events.trace.header.clients.includes(effect.args[0].client)) return false;
-    const persists = call.effects.some(({ method, args }) => method === "persist" && !args[0]?.background);
-    return (persists || this.#unsynced.has(call.event)) && this.fateOf(call, effect).send === undefined;
-  }
-
   /**
-   * The events of a sent message or reply. Without `send`, it has not left its node. Without `end`, it is in flight.
+   * The events of a message or a reply that a call sent. Without `send`, it has not left its node. Without `end`, it is
+   * in flight.
    */
-  fateOf({ event }: Call, { method, args: [to, body] }: Effect) {
-    const send = this.#sends.get(event)?.find(({ peer, data, name, operation }) => {
-      if (method === "reply") return name === "reply" && operation === to.operation;
-      const receiver = endpointName(peer, this.#events.trace.header);
-      return (to === receiver || to.startsWith(`${receiver}.`)) && equal(data, body);
-    });
+  fateOf(call: Call, effect: HandlerEffect) {
+    const send = this.#sends.get(call.event)?.find((candidate) => this.#isSendOf(effect, candidate));
     return { send, end: send && this.#ends.get(send.id) };
   }
+
+  /** Whether a reply to a client still waited for its node's disk at the failure, or when the node crashed. */
+  isHeld(call: Call, effect: HandlerEffect): boolean {
+    if (effect.method !== "reply") return false;
+    const [request] = effect.args;
+    if (!this.#events.trace.header.clients.includes(request.client)) return false;
+
+    const persists = call.effects.some(({ method, args }) => method === "persist" && !args[0]?.background);
+    const waitsForDisk = persists || this.#eventsDuringSync.has(call.event);
+    return waitsForDisk && this.fateOf(call, effect).send === undefined;
+  }
+
+  #followSyncs(id: number, event: TraceEvent): void {
+    const pending = this.#pendingSyncs.get(event.node) ?? [];
+    switch (event.kind) {
+      case "persist":
+        // However many calls of `persist` come during a sync, they need only one more.
+        this.#pendingSyncs.set(event.node, [...pending, event.time].slice(0, 2));
+        break;
+      case "synced":
+        this.#pendingSyncs.set(event.node, pending.slice(1));
+        break;
+      case "crash":
+        this.#pendingSyncs.delete(event.node);
+        if (pending.length > 0) this.interruptedSyncs.push({ crash: event, sinceNs: pending[0]! });
+        break;
+      default:
+        if (pending.length > 0) this.#eventsDuringSync.add(id);
+    }
+  }
+
+  #onSend(id: number, send: TraceEvent): void {
+    addTo(this.#inFlight, linkOf(send), send);
+    const [sender] = this.#slice.callsBehind(id);
+    addTo(this.#sends, sender?.event ?? -1, send);
+  }
+
+  #onEnd(end: TraceEvent): void {
+    if (end.kind === "drop") this.drops.push(end);
+    const send = this.#events.sendOf(end);
+    if (send === undefined) return;
+    const wasDelivered = this.#ends.get(send.id)?.kind === "deliver";
+    if (wasDelivered) return;
+
+    this.#ends.set(send.id, end);
+    const stillInFlight = this.#inFlight.get(linkOf(send))?.filter(({ id }) => id !== send.id) ?? [];
+    this.#inFlight.set(linkOf(send), stillInFlight);
+    if (end.kind !== "deliver") return;
+
+    for (const earlier of stillInFlight.filter(({ id }) => id < send.id)) {
+      this.#overtakes.set(send.id, earlier);
+      this.#overtakenBy.set(earlier.id, send);
+    }
+    if (end.node !== end.peer) this.#delaysNs.push(end.time - send.time);
+  }
+
+  /** The type of the other message, unless it was lost, or neither handler uses a field that the other changes. */
+  #typeIfOrderMatters(otherSend: TraceEvent | undefined, call: Call): string | undefined {
+    if (otherSend === undefined) return undefined;
+    const end = this.#ends.get(otherSend.id);
+    if (end === undefined) return otherSend.name;
+    if (end.kind !== "deliver") return undefined;
+
+    const otherCalls = this.#slice.callsBehind(end.id);
+    const conflicts = otherCalls.some((other) => changesFieldOf(other, call) || changesFieldOf(call, other));
+    return conflicts ? otherSend.name : undefined;
+  }
+
+  #isSendOf({ method, args }: HandlerEffect, send: TraceEvent): boolean {
+    if (method === "reply") {
+      const [request] = args;
+      return send.name === "reply" && send.operation === request.operation;
+    }
+
+    const [address, message] = args;
+    const receiver = endpointName(send.peer, this.#events.trace.header);
+    const isToReceiver = address === receiver || address.startsWith(`${receiver}.`);
+    return isToReceiver && equal(send.data, message);
+  }
+}
+
+const linkOf = ({ node, peer }: TraceEvent): string => `${node} ${peer}`;
+
+/** Whether `writer` changes a field that `user` reads or changes. */
+function changesFieldOf(writer: Call, user: Call): boolean {
+  const isUsed = (field: string): boolean =>
+    user.reads.has(field) || user.writes.some((write) => write.field === field);
+  return writer.writes.some(({ field }) => isUsed(field));
 }

@@ -5,7 +5,7 @@ import { codeOf, effectsOf, isLost, type Call } from "./calls.ts";
 import { rootOf, type Slice } from "./slice.ts";
 import { replicatedFields, type Failure } from "./start.ts";
 import { isRequest, requestText } from "./values.ts";
-import { entryAt, isTable, pathOf, type Entry } from "./writes.ts";
+import { entryAt, isTable, pathOf, type Entry } from "./entries.ts";
 
 /** A change of a key's entry on behalf of one attempt. */
 interface AppliedAttempt {

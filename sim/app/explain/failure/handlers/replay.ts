@@ -7,9 +7,9 @@
 import { equal, type AnyProtocol } from "../../../../protocol.ts";
 import { repeatCall, type Repeated } from "../../../../run/handlers/repeat.ts";
 import type { State } from "../../../../runtime/snapshot.ts";
-import { codeOf, isRestart, outputsOf, type Call, type Effect } from "./calls.ts";
+import { codeOf, isRestart, outputsOf, type Call, type HandlerEffect } from "./calls.ts";
 import { satisfies, type Slice } from "./slice.ts";
-import { entryAt } from "./writes.ts";
+import { entryAt } from "./entries.ts";
 
 /** The search stops after so many replayed calls, and keeps the calls that it has not examined. */
 const MOST_REPLAYED = 5_000;
@@ -70,7 +70,8 @@ class Replay {
     const origin = this.#origins.get(call);
     if (origin === undefined || (call.hook === "onTimer" && origin.call.name === call.name)) return true;
     const made = done.get(origin.call)?.effects;
-    const isMade = ({ method, args }: Effect) => made!.some((one) => one.method === method && equal(one.args, args));
+    const isMade = ({ method, args }: HandlerEffect) =>
+      made!.some((one) => one.method === method && equal(one.args, args));
     return made !== undefined && (origin.effect ? [origin.effect] : outputsOf(origin.call)).every(isMade);
   }
 

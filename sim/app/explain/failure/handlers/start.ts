@@ -8,9 +8,12 @@ import type { FailedAssertion } from "../../../../world/schedule/obstacle.ts";
 import type { ViolationReads } from "./violation-reads.ts";
 import { effectsOf, outputsOf, type Call, type Guard } from "./calls.ts";
 import { withoutReorderings } from "./loops.ts";
-import type { Slice, Written } from "./slice.ts";
+import type { Slice } from "./slice.ts";
+import type { Written } from "./history.ts";
 import type { Scenario } from "../../../../scenario/scenario.ts";
-import { addTokens, contains, deltaOf, isTable, pathOf, writesBetween, type Write } from "./writes.ts";
+import { deltaOf, writesBetween, type Write } from "./writes.ts";
+import { addTokens } from "./tokens.ts";
+import { contains, isTable, pathOf } from "./entries.ts";
 
 export interface Failure {
   readonly subject: Subject;

@@ -1,4 +1,8 @@
-/** The first call in which the failing code differs from code that passes the same scenario. */
+/**
+ * Finds the suspect of a failure: the first call in which the failing code acts differently from an alternative
+ * (`../alternatives.ts`) that passes the same scenario. Each recorded call is repeated twice on its recorded state, with
+ * the failing code and with the alternative's, and `contrast.ts` compares the two results.
+ */
 import type { SourceLine, Suspect } from "../../../../explain/steps/index.ts";
 import { listOf } from "../../../../explain/value.ts";
 import { repeatCall, type Repeated } from "../../../../run/handlers/repeat.ts";
@@ -12,128 +16,188 @@ import { stackOfSwitch } from "./lines.ts";
 import type { Need } from "./slice.ts";
 import type { AnyProtocol } from "../../../../protocol.ts";
 
+/** From `Contrast`, `own` says what the failing code does in the call, and `other` what the alternative does. */
 export interface Divergence extends Contrast {
   readonly call: Call;
   readonly alternative: Alternative;
   /** Where it reads the option or calls the rule that makes the difference. */
   readonly stack?: Error | undefined;
   /** The replaced rules that make the difference. */
-  readonly rules: readonly (readonly [name: string, rule: object])[];
+  readonly rules: readonly NamedRule[];
 }
 
-/** Looks among the needed calls first. A call that gave up changed nothing, so it is not among them. */
+type NamedRule = readonly [name: string, rule: object];
+
+type Differs = (repeated: Repeated) => boolean;
+
 export function firstDivergence(
   needs: ReadonlyMap<Call, Need>,
   alternatives: readonly Alternative[],
   failure: Failure,
 ): Divergence | undefined {
-  const needed = failure.calls.filter((call) => needs.has(call));
-  const untried = new Set(alternatives);
+  const neededCalls = failure.calls.filter((call) => needs.has(call));
+  const sameInNeededCalls: Alternative[] = [];
   for (const alternative of alternatives) {
-    let found: Divergence | undefined;
-    for (const call of needed) found ??= divergenceAt(call, needs.get(call)!, alternative, failure);
-    if (found === undefined) continue;
-    if (passes(alternative, failure)) return found;
-    untried.delete(alternative);
+    const divergence = divergenceAmong(neededCalls, needs, alternative, failure);
+    if (divergence === undefined) sameInNeededCalls.push(alternative);
+    else if (passes(alternative, failure)) return divergence;
   }
-  for (const alternative of untried) {
+
+  // A call that gave up changed nothing, so it is not among the needed ones.
+  for (const alternative of sameInNeededCalls) {
     if (!passes(alternative, failure)) continue;
-    let found: Divergence | undefined;
-    for (const call of failure.calls) found ??= divergenceAt(call, undefined, alternative, failure);
-    if (found !== undefined) return found;
+    const divergence = divergenceAmong(failure.calls, undefined, alternative, failure);
+    if (divergence !== undefined) return divergence;
   }
   return undefined;
 }
 
+/** Reruns the scenario with the alternative, and says whether the failure is gone. */
 function passes({ protocol, options }: Alternative, { scenario, subject, guard, steps }: Failure): boolean {
   const world = { ...scenario.world, options: { ...scenario.world.options, ...options } };
   const changed: Scenario = { ...scenario, protocol, world };
   try {
     const { result, isComplete } = record(changed, { maxSteps: 4 * steps + 10_000, wants: () => false, guard });
-    const name = subject.kind === "violation" ? "invariants" : subject.name;
-    const own = result.expectations.find((one) => one.name === name);
     if (!isComplete || result.violations.length > 0) return false;
-    return subject.isExpected ? own?.symptom === "absent" || name === "invariants" : own?.verdict === "pass";
+
+    const name = subject.kind === "violation" ? "invariants" : subject.name;
+    const check = result.expectations.find((expectation) => expectation.name === name);
+    if (!subject.isExpected) return check?.verdict === "pass";
+    // The scenario expects the failure, so a correct version lacks it.
+    return name === "invariants" || check?.symptom === "absent";
   } catch {
     // The base may lack an operation or a command that the scenario uses.
     return false;
   }
 }
 
-/** Without a `need`, it also compares timers. */
-function divergenceAt(
+function divergenceAmong(
+  calls: readonly Call[],
+  needs: ReadonlyMap<Call, Need> | undefined,
+  alternative: Alternative,
+  failure: Failure,
+): Divergence | undefined {
+  for (const call of calls) {
+    const divergence =
+      divergenceInDurability(call, alternative, failure) ??
+      divergenceInHandler(call, needs?.get(call), alternative, failure);
+    if (divergence !== undefined) return divergence;
+  }
+  return undefined;
+}
+
+/** A restart diverges if it loses a field that only the alternative declares as durable. */
+function divergenceInDurability(call: Call, alternative: Alternative, { protocol }: Failure): Divergence | undefined {
+  const isDurableIn = (version: AnyProtocol, field: string) => codeOf(version, call).durable?.includes(field);
+  const lostFields = call.writes
+    .filter((write) => isLost(write, call))
+    .map(({ field }) => field)
+    .filter((field) => isDurableIn(alternative.protocol, field) && !isDurableIn(protocol, field));
+  if (lostFields.length === 0) return undefined;
+
+  return { call, alternative, ...inWords(`loses ${listOf([...new Set(lostFields)])}`, "restores that"), rules: [] };
+}
+
+/** Without a `need`, this also compares the timers that the two versions set. */
+function divergenceInHandler(
   call: Call,
   need: Need | undefined,
   alternative: Alternative,
   { protocol, calls }: Failure,
 ): Divergence | undefined {
-  const code = codeOf(alternative.protocol, call);
-  const failing = codeOf(protocol, call);
-  const isKept = (field: string) => code.durable?.includes(field) && !failing.durable?.includes(field);
-  const lost = call.writes.filter((write) => isLost(write, call) && isKept(write.field)).map(({ field }) => field);
-  if (lost.length > 0)
-    return { call, alternative, own: `loses ${listOf([...new Set(lost)])}`, other: "restores that", rules: [] };
+  const failingCode = codeOf(protocol, call);
+  const otherCode = codeOf(alternative.protocol, call);
+  const otherHandler = handlerFor(call, otherCode);
+  if (typeof otherHandler !== "function" && !alternative.isBase) return undefined;
 
-  const hook = Object(call.isClient ? code.client : code)[call.hook];
-  const handler = call.entry === "" ? hook : hook?.[call.entry];
-  // A variant's own handler differs from its base wherever it adds a feature, so only the rules that it calls count.
-  if (typeof handler !== "function" && !alternative.isBase) return undefined;
   const options = { ...(call.options as State), ...(call.part === undefined && alternative.options) };
-  const same = repeatCall(call, call.booted);
-  const changed = repeatCall(call, call.booted, {
-    ...(!alternative.isBase && { handler: (args) => handler(...args) }),
-    context: { options, rules: alternative.isBase ? { ...failing.rules, ...code.rules } : code.rules },
-  });
-  if (changed.error !== undefined || contrastOf(call, same) !== undefined) return undefined;
-  const keys = call.writes.flatMap(({ segments }) => segments.flatMap(({ name, isKey }) => (isKey ? name : [])));
+  // A variant's own handler differs from its base wherever it adds a feature, so only the rules that it calls count.
+  const replacements = alternative.isBase
+    ? { context: { options, rules: { ...failingCode.rules, ...otherCode.rules } } }
+    : { handler: (args: readonly unknown[]) => otherHandler(...args), context: { options, rules: otherCode.rules } };
+  const failing = repeatCall(call, call.booted);
+  const other = repeatCall(call, call.booted, replacements);
+  if (other.error !== undefined) return undefined;
+  const isRepeatable = contrastOf(call, failing) === undefined;
+  if (!isRepeatable) return undefined;
+
+  const contrastInTimers = (repeated: Repeated) => (need === undefined ? timerContrast(failing, repeated) : undefined);
   // A `persist` makes no difference to a node that never restarts.
-  const restarts = calls.some((one) => one.owner === call.owner && one.index > call.index && isRestart(one));
-  const compared = (one: Repeated): Repeated => ({
-    ...one,
-    effects: one.effects.filter(({ method }) => restarts || method !== "persist"),
-  });
-  const inTimers = (again: Repeated) => (need === undefined ? timerContrast(same, again) : undefined);
+  const restartsLater = calls.some(
+    (later) => later.owner === call.owner && later.index > call.index && isRestart(later),
+  );
+  const relevantPart = (repeated: Repeated): Repeated => (restartsLater ? repeated : withoutPersists(repeated));
   const contrast =
     call.thrown === undefined
-      ? (contrastOf(compared(same), compared(changed), need, keys) ?? inTimers(changed))
-      : { own: "throws", other: undefined };
+      ? (contrastOf(relevantPart(failing), relevantPart(other), need, writtenKeys(call)) ?? contrastInTimers(other))
+      : inWords("throws", undefined);
   if (contrast === undefined) return undefined;
-  const differs = (again: Repeated): boolean => (contrastOf(same, again) ?? inTimers(again)) !== undefined;
-  const rules = decidingRules(call, failing, code, differs);
-  const stack = stackOfSwitch(
-    call,
-    alternative.options ? "options" : "rules",
-    alternative.options ?? code.rules ?? {},
-    differs,
-  );
+
+  const differs: Differs = (repeated) => (contrastOf(failing, repeated) ?? contrastInTimers(repeated)) !== undefined;
+  const rules = decidingRules(call, failingCode, otherCode, differs);
+  const stack = alternative.options
+    ? stackOfSwitch(call, "options", alternative.options, differs)
+    : stackOfSwitch(call, "rules", otherCode.rules ?? {}, differs);
   return { call, alternative, ...contrast, rules, stack };
 }
 
-function decidingRules(call: Call, failing: AnyProtocol, correct: AnyProtocol, differs: (again: Repeated) => boolean) {
-  return Object.entries(correct.rules ?? {}).flatMap(([name, rule]): Divergence["rules"] => {
-    if (rule === failing.rules?.[name]) return [];
-    const restored = repeatCall(call, call.booted, { context: { rules: { ...failing.rules, [name]: rule } } });
-    return differs(restored) ? [[name, failing.rules?.[name]]] : [];
-  });
+// oxlint-disable-next-line id-denylist
+const inWords = (failing: string, other: string | undefined): Contrast => ({ own: failing, other });
+
+/** The function in `code` that would handle the call's input, such as `code.onMessage.Accept`, if there is one. */
+function handlerFor({ isClient, hook, entry }: Call, code: AnyProtocol) {
+  const handlerOrTable = Object(isClient ? code.client : code)[hook];
+  return entry === "" ? handlerOrTable : handlerOrTable?.[entry];
 }
 
+function withoutPersists(repeated: Repeated): Repeated {
+  return { ...repeated, effects: repeated.effects.filter(({ method }) => method !== "persist") };
+}
+
+function writtenKeys({ writes }: Call): string[] {
+  const segments = writes.flatMap((write) => write.segments);
+  return segments.filter(({ isKey }) => isKey).map(({ name }) => name);
+}
+
+/** The failing rules for which the call acts differently once that rule alone is the correct one. */
+function decidingRules(call: Call, failing: AnyProtocol, correct: AnyProtocol, differs: Differs): NamedRule[] {
+  const deciding: NamedRule[] = [];
+  for (const [name, correctRule] of Object.entries(correct.rules ?? {})) {
+    const failingRule = failing.rules?.[name];
+    if (correctRule === failingRule) continue;
+
+    const repeated = repeatCall(call, call.booted, { context: { rules: { ...failing.rules, [name]: correctRule } } });
+    if (differs(repeated)) deciding.push([name, failingRule]);
+  }
+  return deciding;
+}
+
+/** Words a divergence. `step` is the position of its call among the steps, and `place` its source line. */
 export function suspectOf(
-  { call, alternative, own, other, rules: replaced }: Divergence,
+  divergence: Divergence,
   step: number,
   place: string | undefined,
   lineOfRule: ((name: string, rule: object) => SourceLine | undefined) | undefined,
 ): Suspect {
-  const rules = replaced.map(([name, rule]) => {
+  const { call, alternative } = divergence;
+  const rules = divergence.rules.map(([name, rule]) => {
     const source = lineOfRule?.(name, rule);
     return source === undefined ? name : `${name} (${source.file}:${source.line})`;
   });
-  const behaviour = own ?? "omits an effect";
+
+  const handler = place === undefined ? call.name : `${call.name} (${place})`;
   const through = rules.length === 0 ? "" : `, through the replaced rule ${listOf(rules)}`;
-  const difference =
-    `${call.name}${place === undefined ? "" : ` (${place})`}${through}. ` +
-    `Here it ${behaviour}; ${alternative.what}, it ${other ?? "does not"}.`;
-  const brief = `${call.node}'s ${difference}`;
-  const text = `step ${step + 1}, ${difference} The failure does not occur ${alternative.what}, and this is the first step that differs.`;
-  const counts = { passing: { runs: 1, alike: 0 }, failing: { runs: 1, alike: 1 } };
-  return { step, handler: call.name, place, behaviour, ...counts, strength: alternative.strength, text, brief };
+  const behaviour = divergence.own ?? "omits an effect";
+  const difference = `${handler}${through}. Here it ${behaviour}; ${alternative.what}, it ${divergence.other ?? "does not"}.`;
+  return {
+    step,
+    handler: call.name,
+    place,
+    behaviour,
+    passing: { runs: 1, alike: 0 },
+    failing: { runs: 1, alike: 1 },
+    strength: alternative.strength,
+    text: `step ${step + 1}, ${difference} The failure does not occur ${alternative.what}, and this is the first step that differs.`,
+    brief: `${call.node}'s ${difference}`,
+  };
 }

@@ -1,28 +1,35 @@
-/** What a call changed in its node's state, entry by entry. */
+/**
+ * Compares a node's state before and after a call, and lists the entries (`entries.ts`) that changed. For example, from
+ * `{ accepted: { k1: { ballot: 5 } } }` to `{ accepted: { k1: { ballot: 4 } } }` there is one write:
+ *
+ *     accepted[k1].ballot, before: 5, after: 4, direction: "lowers"
+ *
+ * The comparison descends into records, sorted maps and lists of records. A log, or any other list, is one entry.
+ */
 import { equal, Log, SortedMap } from "../../../../protocol.ts";
 import type { State } from "../../../../runtime/snapshot.ts";
-import { isRecord } from "../../../../trace/value.ts";
+import { isTable, type Segment } from "./entries.ts";
 
-/** A key that is data, such as `k1` or a node, or else the name of a record's field. */
-export interface Segment {
-  readonly name: string;
-  readonly isKey: boolean;
-}
-
+/** What a write does to its entry. */
 export type Direction =
   | "sets"
   | "clears"
+  // Of a number:
   | "raises"
   | "lowers"
-  | "replaces"
+  // Of a list or a log:
   | "extends"
+  // Of a list:
   | "shortens"
   | "duplicates"
+  // Of a log:
   | "truncates"
   | "rewrites"
-  | "compacts";
+  | "compacts"
+  // Anything else:
+  | "replaces";
 
-/** A side is undefined if the entry does not exist there. A log is one entry. */
+/** `before` or `after` is undefined if the entry does not exist there. */
 export interface Write {
   readonly field: string;
   readonly segments: readonly Segment[];
@@ -31,137 +38,104 @@ export interface Write {
   readonly direction: Direction;
 }
 
-export type Entry = Pick<Write, "field" | "segments">;
+/** A record or a list that has so many segments is compared as a whole. */
+const MAX_DEPTH = 4;
 
-const DEEPEST = 4;
-const MOST_TOKENS = 60;
-
-/** `keys`: texts that are data even though they have no digit, such as the names of nodes. */
-export function writesBetween(before: State, after: State, keys: ReadonlySet<string>): Write[] {
+/** A name with a digit is taken for a key. `knownKeys` are keys even without one, such as the names of nodes. */
+export function writesBetween(oldState: State, newState: State, knownKeys: ReadonlySet<string>): Write[] {
   const writes: Write[] = [];
-  const compare = (field: string, segments: readonly Segment[], old: unknown, now: unknown): void => {
-    if (old === now) return;
-    const descend = (name: string, isKey: boolean, was: unknown, is: unknown): void => {
-      if (was !== is)
-        compare(field, [...segments, { name, isKey: isKey || keys.has(name) || /\d/.test(name) }], was, is);
+
+  function compare(field: string, segments: readonly Segment[], before: unknown, after: unknown): void {
+    if (before === after) return;
+    const mayDescend = segments.length < MAX_DEPTH;
+    const compareChild = (name: string, isSurelyKey: boolean, childBefore: unknown, childAfter: unknown): void => {
+      if (childBefore === childAfter) return;
+      const isKey = isSurelyKey || knownKeys.has(name) || /\d/.test(name);
+      compare(field, [...segments, { name, isKey }], childBefore, childAfter);
     };
-    if (old instanceof SortedMap && now instanceof SortedMap)
-      for (const one of now.changes(old)) descend(String(one.key), true, one.before, one.after);
-    else if (isTable(old) && isTable(now) && segments.length < DEEPEST)
-      for (const name of Object.keys({ ...old, ...now }))
-        descend(name, segments.length === 0 && !(name in old && name in now), old[name], now[name]);
-    else if (
-      isListOfRecords(old) &&
-      isListOfRecords(now) &&
-      old.length === now.length &&
-      !isShifted(old, now) &&
-      segments.length < DEEPEST
-    )
-      old.forEach((item, at) => compare(field, [...segments, { name: String(at), isKey: true }], item, now[at]));
-    else if (!equal(old, now))
-      writes.push({ field, segments, before: old, after: now, direction: directionOf(old, now) });
-  };
-  for (const field in { ...before, ...after }) compare(field, [], before[field], after[field]);
+
+    if (before instanceof SortedMap && after instanceof SortedMap) {
+      for (const change of after.changes(before)) compareChild(String(change.key), true, change.before, change.after);
+    } else if (mayDescend && isTable(before) && isTable(after)) {
+      for (const name of Object.keys({ ...before, ...after })) {
+        // A name that comes or goes directly in a field is taken for a key too.
+        const comesOrGoes = !(name in before && name in after);
+        compareChild(name, segments.length === 0 && comesOrGoes, before[name], after[name]);
+      }
+    } else if (mayDescend && isListOfRecords(before) && isListOfRecords(after) && areAligned(before, after)) {
+      before.forEach((item, index) => compareChild(String(index), true, item, after[index]));
+    } else if (!equal(before, after)) {
+      writes.push({ field, segments, before, after, direction: directionOf(before, after) });
+    }
+  }
+
+  for (const field in { ...oldState, ...newState }) compare(field, [], oldState[field], newState[field]);
   return writes;
 }
 
-export const isTable = (value: unknown): value is State =>
-  typeof value === "object" && value !== null && isRecord(value);
-
 const isListOfRecords = (value: unknown): value is readonly State[] => Array.isArray(value) && isTable(value[0]);
+
+/** Whether two lists can be compared position by position. */
+function areAligned(before: readonly unknown[], after: readonly unknown[]): boolean {
+  return before.length === after.length && !isShifted(before, after);
+}
 
 /** Whether a list lost one item and gained one at its end. By position, every item in between would seem to change. */
 function isShifted(before: readonly unknown[], after: readonly unknown[]): boolean {
-  if (before.length !== after.length || equal(before.at(-1), after.at(-1))) return false;
-  const first = before.findIndex((item, at) => !equal(item, after[at]));
-  return first < before.length - 1 && equal(before.slice(first + 1), after.slice(first, -1));
+  if (equal(before.at(-1), after.at(-1))) return false;
+
+  const firstChanged = before.findIndex((item, index) => !equal(item, after[index]));
+  return firstChanged < before.length - 1 && equal(before.slice(firstChanged + 1), after.slice(firstChanged, -1));
 }
 
 export function directionOf(before: unknown, after: unknown): Direction {
   if (after === undefined) return "clears";
   if (before === undefined || before === null) return "sets";
   if (after === null) return "clears";
+
   if (typeof before === "number" && typeof after === "number") return after > before ? "raises" : "lowers";
-  if (before instanceof Log && after instanceof Log) {
-    const kept = keptEntries(before, after);
-    if (kept < before.length) return kept < after.length ? "rewrites" : "truncates";
-    return after.base === before.base ? "extends" : "compacts";
-  }
-  if (!Array.isArray(before) || !Array.isArray(after) || before.length === after.length) return "replaces";
+  if (before instanceof Log && after instanceof Log) return directionOfLog(before, after);
+  if (Array.isArray(before) && Array.isArray(after)) return directionOfList(before, after);
+  return "replaces";
+}
+
+function directionOfLog(before: Log<unknown>, after: Log<unknown>): Direction {
+  const kept = keptEntries(before, after);
+  if (kept < before.length) return kept < after.length ? "rewrites" : "truncates";
+  return after.base === before.base ? "extends" : "compacts";
+}
+
+function directionOfList(before: readonly unknown[], after: readonly unknown[]): Direction {
+  if (after.length === before.length) return "replaces";
   if (after.length < before.length) return "shortens";
-  const repeats = (items: readonly unknown[]): number => items.length - new Set(items).size;
-  return repeats(after) > repeats(before) ? "duplicates" : "extends";
+
+  const duplicatesIn = (items: readonly unknown[]): number => items.length - new Set(items).size;
+  return duplicatesIn(after) > duplicatesIn(before) ? "duplicates" : "extends";
 }
 
 /** The length of the prefix that two logs share. */
 export function keptEntries(before: Log<unknown>, after: Log<unknown>): number {
+  const shorterLength = Math.min(before.length, after.length);
   let kept = after.commonPrefix(before);
-  while (kept < Math.min(before.length, after.length) && equal(before.at(kept), after.at(kept))) kept += 1;
+  while (kept < shorterLength && equal(before.at(kept), after.at(kept))) kept += 1;
   return kept;
 }
 
-/** What the write added and what it removed. Of a list or a log, only those entries. */
+/** What the write added and what it removed. Of a list or a log, only the items that differ. */
 export function deltaOf({ before, after }: Write): { readonly added: unknown; readonly removed: unknown } {
   if (before instanceof Log && after instanceof Log) {
     const kept = keptEntries(before, after);
     return { added: after.slice(kept), removed: before.slice(kept) };
   }
   if (!Array.isArray(before) || !Array.isArray(after)) return { added: after, removed: before };
-  const rest = [...before];
-  const added = after.filter((item) => {
-    const at = rest.findIndex((one) => equal(one, item));
-    return at < 0 || rest.splice(at, 1).length === 0;
+
+  // Each new item cancels one equal old item, if there is one.
+  const added: unknown[] = [];
+  const removed = [...before];
+  after.forEach((item) => {
+    const index = removed.findIndex((oldItem) => equal(oldItem, item));
+    if (index < 0) added.push(item);
+    else removed.splice(index, 1);
   });
-  return { added, removed: rest };
-}
-
-/** `accepted[k1].ballot`, or `accepted[…].ballot` with a placeholder for its keys. */
-export const pathOf = ({ field, segments }: Entry, placeholder?: string): string =>
-  field + segments.map(({ name, isKey }) => (isKey ? `[${placeholder ?? name}]` : `.${name}`)).join("");
-
-/** The name of the field that holds what was written. */
-export const nameOf = ({ field, segments }: Entry): string => segments.findLast(({ isKey }) => !isKey)?.name ?? field;
-
-/** Adds the texts and numbers in a value, and the keys of its records, up to a limit. */
-export function addTokens(value: unknown, tokens: Set<string>, depth = 0): Set<string> {
-  if (typeof value === "string" || typeof value === "number") return tokens.add(String(value));
-  if (typeof value !== "object" || value === null || depth > DEEPEST || tokens.size > MOST_TOKENS) return tokens;
-  if (value instanceof Log) return addTokens(value.last(), tokens, depth + 1);
-  if (value instanceof SortedMap) return tokens;
-  const isList = Array.isArray(value);
-  for (const [key, inner] of Object.entries(value)) {
-    if (!isList && /\d/.test(key)) tokens.add(key);
-    addTokens(inner, tokens, depth + 1);
-  }
-  return tokens;
-}
-
-export const contains = (outer: Entry, inner: Entry): boolean =>
-  outer.field === inner.field && outer.segments.every(({ name }, at) => name === inner.segments[at]?.name);
-
-const keyIn = (map: SortedMap<any, unknown>, name: string) => (map.hasNumericKeys ? Number(name) : name);
-
-function childOf(parent: any, { name }: Segment): unknown {
-  if (parent instanceof SortedMap)
-    return Number.isNaN(keyIn(parent, name)) ? undefined : parent.get(keyIn(parent, name));
-  return typeof parent === "object" && parent !== null && Object.hasOwn(parent, name) ? parent[name] : undefined;
-}
-
-export const entryAt = (state: State, { field, segments }: Entry): unknown => segments.reduce(childOf, state[field]);
-
-/** A copy with that value, or without the entry. Nothing changes if the entry's parent no longer exists. */
-export function withEntry(state: State, { field, segments }: Entry, value: unknown): State {
-  const replaced = (parent: unknown, [segment, ...rest]: readonly Segment[]): unknown => {
-    if (segment === undefined) return value;
-    const { name } = segment;
-    const child = replaced(childOf(parent, segment), rest);
-    if (parent instanceof SortedMap)
-      return child === undefined ? parent.delete(keyIn(parent, name)) : parent.set(keyIn(parent, name), child);
-    if (Array.isArray(parent)) return name in parent ? parent.with(Number(name), child) : parent;
-    if (!isTable(parent)) return parent;
-    const copy = { ...parent, [name]: child };
-    if (child === undefined) delete copy[name];
-    return copy;
-  };
-  return { ...state, [field]: replaced(state[field], segments) };
+  return { added, removed };
 }

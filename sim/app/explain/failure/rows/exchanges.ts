@@ -2,7 +2,8 @@
 import type { TraceEvent } from "../../../../trace/event.ts";
 import type { Call } from "../handlers/calls.ts";
 import type { Wording } from "../handlers/words.ts";
-import { contains, type Write } from "../handlers/writes.ts";
+import { type Write } from "../handlers/writes.ts";
+import { contains } from "../handlers/entries.ts";
 import type { Focus } from "./focus.ts";
 
 export interface Exchange {

@@ -7,7 +7,8 @@ import { codeOf, type Call } from "../handlers/calls.ts";
 import { carries, type Decider } from "../handlers/deciding.ts";
 import type { Messages } from "../handlers/messages.ts";
 import { addTo, rootOf, type Slice } from "../handlers/slice.ts";
-import { contains, deltaOf, pathOf, withEntry, writesBetween, type Write } from "../handlers/writes.ts";
+import { deltaOf, writesBetween, type Write } from "../handlers/writes.ts";
+import { contains, pathOf, withEntry } from "../handlers/entries.ts";
 import { isSetback, onlyTracksRequest } from "./values.ts";
 
 /** What the search for the failure's causes found. */

@@ -8,7 +8,7 @@ import { countOf } from "../../../../text/units.ts";
 import { isRestart, type Call } from "../handlers/calls.ts";
 import { addTo } from "../handlers/slice.ts";
 import type { StoryWording } from "../handlers/words.ts";
-import { pathOf } from "../handlers/writes.ts";
+import { pathOf } from "../handlers/entries.ts";
 import { exchangesOf, isKey, isShown, type Exchange } from "./exchanges.ts";
 import { endingRow, faultRow, lossRows } from "./faults.ts";
 import { focusOf, isDivergence, type Findings, type Focus } from "./focus.ts";

@@ -2,9 +2,11 @@
 import { equal, Log } from "../../../../protocol.ts";
 import type { State } from "../../../../runtime/snapshot.ts";
 import type { Call } from "../handlers/calls.ts";
-import { addTo, type Written } from "../handlers/slice.ts";
+import { addTo } from "../handlers/slice.ts";
+import { type Written } from "../handlers/history.ts";
 import { isRequest, requestText, valueText } from "../handlers/values.ts";
-import { contains, deltaOf, directionOf, entryAt, isTable, nameOf, pathOf, type Write } from "../handlers/writes.ts";
+import { deltaOf, directionOf, type Write } from "../handlers/writes.ts";
+import { contains, entryAt, isTable, nameOf, pathOf } from "../handlers/entries.ts";
 
 const LONGEST = 60;
 /** Of a longer list, a change shows only the items that it added or removed. */

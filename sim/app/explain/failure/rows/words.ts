@@ -7,12 +7,14 @@ import { outside } from "../../../../protocol/parts.ts";
 import { shorten } from "../../../../text/shorten.ts";
 import { formatInstant } from "../../../../text/times.ts";
 import { countOf } from "../../../../text/units.ts";
-import { codeOf, isLost, isRestart, outputsOf, tokensOf, type Call, type Effect } from "../handlers/calls.ts";
+import { codeOf, isLost, isRestart, outputsOf, type Call, type HandlerEffect } from "../handlers/calls.ts";
+import { tokensOf } from "../handlers/tokens.ts";
 import { addTo } from "../handlers/slice.ts";
 import { answeredBy } from "../handlers/start.ts";
 import { narrowed, requestText } from "../handlers/values.ts";
 import { inputPhrase, outputText, replyText, type StoryWording } from "../handlers/words.ts";
-import { contains, entryAt, nameOf, pathOf, type Entry, type Write } from "../handlers/writes.ts";
+import { type Write } from "../handlers/writes.ts";
+import { contains, entryAt, nameOf, pathOf, type Entry } from "../handlers/entries.ts";
 import { isKey, isShown, type Exchange } from "./exchanges.ts";
 import { isDivergence, type Findings, type Focus } from "./focus.ts";
 import { briefText, ChangeWords, hasLargeState, isSetback, netChanges, onlyTracksRequest } from "./values.ts";
@@ -244,11 +246,11 @@ export class ExchangeWords {
   }
 
   /** What the check saw of it, and its responses to clients. */
-  #outputsOf(call: Call): Effect[] {
+  #outputsOf(call: Call): HandlerEffect[] {
     const { deciders, failure } = this.#findings;
     const { central, detailed, shown } = this.#focus;
     const seen = deciders.find((one) => one.call === call)?.outputs ?? [];
-    const isOfHistory = (effect: Effect): boolean =>
+    const isOfHistory = (effect: HandlerEffect): boolean =>
       !isDivergence(failure) && answeredBy({ effects: [effect] }).some((one) => failure.operations.includes(one));
     return outputsOf(call).filter((effect) => {
       if (seen.includes(effect)) return true;
@@ -259,7 +261,7 @@ export class ExchangeWords {
     });
   }
 
-  #outputText(call: Call, effect: Effect, { calls }: Exchange): string {
+  #outputText(call: Call, effect: HandlerEffect, { calls }: Exchange): string {
     const { hook, input } = calls[0]!;
     const isOfHeading =
       effect.method === "reply" && hook === "onRequest" && requestText(input[0]) === requestText(effect.args[0]);

@@ -1,0 +1,131 @@
+/**
+ * Decides which of the recorded calls an explanation shows. `sliceFailure` grows the set of calls that the failure
+ * needs (`slice.ts`), and `selectCalls` shortens it for the reader. A "pinned" call is never left out.
+ */
+import type { Alternative } from "../alternatives.ts";
+import type { Call } from "./calls.ts";
+import { decidersOf, type Decider } from "./deciding.ts";
+import { fold, similarCalls, withoutValues, type Folded } from "./loops.ts";
+import { dispensable } from "./replay.ts";
+import { Slice } from "./slice.ts";
+import { markLoops, markStart, type Failure, type Start } from "./start.ts";
+import { firstDivergence, type Divergence } from "./suspect.ts";
+import { sendingTimers, withoutRoutineTicks } from "./ticks.ts";
+
+/** A missing update leaves no dependence to follow. So a run of this many calls shows all updates and deliveries. */
+const FEW_CALLS = 25;
+/** Up to this many needed calls, only identical ones and timers without outputs are folded. */
+const MAX_UNFOLDED = 40;
+/** With more steps, the run has not been shrunk, and its steady workload is folded too. */
+const MANY_STEPS = 120;
+/** A longer explanation is shortened by replaying its calls. */
+const FEW_STEPS = 25;
+
+interface SlicedFailure {
+  readonly slice: Slice;
+  /** All recorded calls, in groups of similar ones. */
+  readonly groups: readonly Call[][];
+  /** What the failed check read. */
+  readonly start: Start;
+  /** The calls whose writes or outputs decided that check. */
+  readonly deciders: Decider[];
+  /** For a failure at the end of the run: the last calls of the loops that were still going on. */
+  readonly lastTurns: ReturnType<typeof markLoops>;
+  readonly pinned: ReadonlySet<Call>;
+  /** The suspect, if an alternative version of the protocol passes. */
+  readonly divergence: Divergence | undefined;
+}
+
+export function sliceFailure(failure: Failure, alternatives: readonly Alternative[]): SlicedFailure {
+  const { calls, events, guard = (act) => act() } = failure;
+  const slice = new Slice(calls, events);
+  const groups = similarCalls(calls);
+
+  const start = markStart(failure, slice);
+  const pinned = new Set(slice.needs.keys());
+  const lastTurns = failure.isAtEnd ? markLoops(failure, groups, slice) : [];
+
+  const isShort = calls.length <= FEW_CALLS;
+  if (isShort) markUpdates(calls, slice);
+  guard(() => slice.close());
+  if (isShort) slice.addReceivers(lastAnswerIndex(start));
+
+  const divergence = firstDivergence(slice.needs, alternatives, failure);
+  if (divergence !== undefined) {
+    pinned.add(divergence.call);
+    if (!slice.needs.has(divergence.call)) {
+      slice.need(divergence.call).isWhole = true;
+      guard(() => slice.close());
+    }
+  }
+
+  const deciders = guard(() => addDeciders(failure, slice, start));
+  for (const { call } of deciders) pinned.add(call);
+  return { slice, groups, start, deciders, lastTurns, pinned, divergence };
+}
+
+function markUpdates(calls: readonly Call[], slice: Slice): void {
+  for (const call of calls) {
+    if (call.hook === "onRequest" && call.writes.length > 0) slice.need(call);
+  }
+}
+
+/** Later deliveries are left out. A response may still be in flight to the client long after the call that decided it. */
+function lastAnswerIndex({ answers = [] }: Start): number {
+  return answers.length === 0 ? Infinity : Math.max(...answers.map(({ index }) => index));
+}
+
+/** Adds the writes that decided the failure to the slice, and returns them. */
+function addDeciders(failure: Failure, slice: Slice, start: Start): Decider[] {
+  const deciders = decidersOf(failure, slice, start);
+  const isInSlice = ({ call, writes }: Decider): boolean => {
+    const need = slice.needs.get(call);
+    if (need === undefined) return false;
+    return need.isWhole || writes.every((write) => need.writes.has(write));
+  };
+  const wereAllInSlice = deciders.every(isInSlice);
+
+  for (const { call, writes } of deciders) {
+    for (const write of writes) slice.need(call).writes.add(write);
+  }
+  if (!wereAllInSlice) slice.close();
+  return deciders;
+}
+
+/**
+ * The calls to show, and the loops that they stand for. `timers` has the timers that get no step, by the calls that
+ * receive their messages. `otherSteps` is the number of steps that are not calls.
+ */
+export function selectCalls(failure: Failure, sliced: SlicedFailure, otherSteps: number) {
+  const { slice, pinned, start, divergence } = sliced;
+  const { shown: folded, loops } = shortestFolding(failure, sliced, otherSteps);
+
+  const checkedFields = divergence ? start.read : [];
+  const kept = failure.isAtEnd ? withoutRoutineTicks(folded, slice, pinned, checkedFields) : folded;
+
+  const timers = sendingTimers(kept, slice, pinned);
+  const timerCalls = new Set(timers.values());
+  return { shown: kept.filter((call) => !timerCalls.has(call)), loops, timers };
+}
+
+/** Folds the loops. The calls that a replay does without leave the slice, if that shortens the explanation. */
+function shortestFolding(failure: Failure, { groups, slice, pinned }: SlicedFailure, otherSteps: number): Folded {
+  const { calls, protocol, isAtEnd, guard = (act) => act() } = failure;
+  const originalNeeds = [...slice.needs];
+  const foldSlice = (): Folded => {
+    const folded = fold(groups, slice, pinned, originalNeeds.length > MAX_UNFOLDED);
+    if (folded.shown.length <= MANY_STEPS) return folded;
+    return fold(similarCalls(calls, withoutValues), slice, pinned, true);
+  };
+
+  const full = foldSlice();
+  // Without its messages, correct code also stalls or diverges, so a replay says nothing about those failures.
+  if (isAtEnd || full.shown.length + otherSteps <= FEW_STEPS) return full;
+
+  for (const call of guard(() => dispensable(calls, slice, pinned, protocol))) slice.needs.delete(call);
+  const reduced = slice.needs.size < originalNeeds.length ? foldSlice() : full;
+  if (reduced.shown.length < full.shown.length) return reduced;
+
+  for (const [call, need] of originalNeeds) slice.needs.set(call, need);
+  return full;
+}
