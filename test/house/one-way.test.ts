@@ -40,7 +40,7 @@ test("only the debugger and the real host advance a run that stays open", () => 
 
 test("one function adds a fix and an answer to a result", () => {
   expect(using(/\bwith(Cure|Answer)\(/).filter(outside("sim/scenario/"))).toEqual([
-    "sim/app/run/run.ts",
+    "sim/app/run/second-runs.ts",
     // It words the answer of a stored trace, and starts no run.
     "viz/worker/outcome.ts",
   ]);
