@@ -1,6 +1,6 @@
 /** Every protocol that comes with the simulator, by the name that a scenario gives. */
 import type { AnyProtocol } from "../sim/protocol.ts";
-import { declareBundled } from "../sim/protocol/bundled.ts";
+import { declareBundled } from "../sim/protocol/invariants/bundled.ts";
 import { declareLiveStory } from "../sim/protocol/variants/live-story.ts";
 import { abd } from "./abd/index.ts";
 import { causalStore } from "./causal-store/index.ts";

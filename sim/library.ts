@@ -44,7 +44,7 @@ export { multiPaxosWith } from "../protocols/multi-paxos/index.ts";
 export type { ApplyCtx, Command, Query, QueryCtx, StateMachine } from "../protocols/raft/index.ts";
 export type * from "../protocols/types.ts";
 export type { Readable } from "./data/readable/types.ts";
-export { defineInvariant, type InvariantContext } from "./protocol/define-invariant.ts";
+export { defineInvariant, type InvariantContext } from "./protocol/invariants/define-invariant.ts";
 export { check, defineModel, ModelError } from "./check/index.ts";
 export type { Model, ModelDefinition } from "./check/index.ts";
 export type { HistoryEvent, Operation, OperationType } from "./check/history.ts";

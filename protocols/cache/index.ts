@@ -4,7 +4,7 @@
  */
 import { defineProtocol, ms, SortedMap } from "../../sim/protocol.ts";
 import type { Ctx, NodeId, Request, Value } from "../../sim/protocol.ts";
-import { decideUpdate, type Update } from "../../sim/protocol/conditional-write.ts";
+import { decideUpdate, type Update } from "../../sim/protocol/parts/conditional-write.ts";
 import { invariants, NO_LEASE } from "./invariants.ts";
 
 interface Entry {

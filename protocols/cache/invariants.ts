@@ -1,6 +1,6 @@
 /** What the cache guarantees. */
 import type { Invariant, NodeId, View } from "../../sim/protocol.ts";
-import type { Update } from "../../sim/protocol/conditional-write.ts";
+import type { Update } from "../../sim/protocol/parts/conditional-write.ts";
 
 /** The reply to `lease` while another client holds it. */
 export const NO_LEASE = 0;

@@ -5,7 +5,7 @@
  * `inspect`. For other fields, the machine's declaration wins. Its operations become the rules `isQuery`, `execute` and
  * `query`.
  */
-import { withBaseChecks } from "../../sim/protocol/bundled.ts";
+import { withBaseChecks } from "../../sim/protocol/invariants/bundled.ts";
 import type { AnyProtocol, Value } from "../../sim/protocol.ts";
 import { MachineHost, type MachineRules } from "./machine-host.ts";
 import { checkMachine, type StateMachine } from "./state-machine.ts";

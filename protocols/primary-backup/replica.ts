@@ -3,7 +3,7 @@
  * PostgreSQL and MySQL it does not wait for the entry to commit, so it can return a row that a failover rolls back.
  */
 import { sample, SortedMap, type Reply, type Request, type Value } from "../../sim/protocol.ts";
-import { scan, type ScanRange } from "../../sim/protocol/scan.ts";
+import { scan, type ScanRange } from "../../sim/protocol/parts/scan.ts";
 import { epochBefore } from "./log.ts";
 import { hasReplicas } from "./options.ts";
 import type { Context, Position, State, Token } from "./state.ts";

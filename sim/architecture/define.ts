@@ -2,11 +2,11 @@
  * `defineArchitecture`: a system whose parts are the `models/`, and whose own protocol runs the services. `service/`
  * replays handlers and makes their calls, and `follows/` checks the copies. Its events are in `trace/architecture.ts`.
  */
-import { withBundledChecks } from "../protocol/bundled.ts";
+import { withBundledChecks } from "../protocol/invariants/bundled.ts";
 import { placeOfThrow } from "../runtime/thrown.ts";
 import type { HandlerDoubt } from "../trace/architecture.ts";
 import { defineSystem, seconds, type AnyProtocol, type Role, type Shape } from "../protocol.ts";
-import { withSettlingTime } from "../protocol/settling.ts";
+import { withSettlingTime } from "../protocol/invariants/settling.ts";
 import { withArchitecture, type EndCheck } from "../runtime/architecture.ts";
 import { ASSERTIONS, assertionsHold } from "./assertions.ts";
 import { consumerInvariants } from "./consumers.ts";

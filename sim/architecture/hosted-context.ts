@@ -11,7 +11,7 @@ import type {
   Request,
   Value,
 } from "../protocol.ts";
-import { REJECTIONS, type KeyedUpdate, type Rejection, type Update } from "../protocol/conditional-write.ts";
+import { REJECTIONS, type KeyedUpdate, type Rejection, type Update } from "../protocol/parts/conditional-write.ts";
 import { outside } from "../protocol/parts.ts";
 import { OPERATOR } from "../runtime/topology.ts";
 import {

@@ -13,7 +13,7 @@ import {
   type Role,
   type View,
 } from "../protocol.ts";
-import { ownedBy } from "../protocol/nesting.ts";
+import { ownedBy } from "../protocol/parts/nesting.ts";
 import { fieldsOf, insideOf, outside } from "../protocol/parts.ts";
 import { FORWARDED, HostedContext, isWriteCall, nestedName } from "./hosted-context.ts";
 import { filterTable, mapTable, packetOf, SESSION, type Call, type HostCtx, type Table } from "./messages.ts";

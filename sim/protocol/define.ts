@@ -5,7 +5,7 @@
  */
 import type { AnyMessage, AnyProtocol, Ctx, Protocol } from "../protocol.ts";
 import { withOwnClaims } from "./variants/claims.ts";
-import type { WrittenInvariant } from "./invariant.ts";
+import type { WrittenInvariant } from "./invariants/invariant.ts";
 import { withPartsOutside, type SystemCtx } from "./parts.ts";
 
 /** Declares a protocol: it returns what it is given, with its types checked. */

@@ -11,7 +11,7 @@
  *     instances.ts           runs a part several times
  */
 import type { AnyMessage, AnyProtocol, Ctx, Mutant, NodeId, Recovery, Reply, Request, Value } from "../protocol.ts";
-import { optionsOfPart } from "./instances.ts";
+import { optionsOfPart } from "./parts/instances.ts";
 import { declaredParts } from "./parts/compose.ts";
 import { insideOf, type Table } from "./parts/names.ts";
 

@@ -2,7 +2,7 @@
 import { declaredInfos } from "../metrics/index.ts";
 import { WORK_FIGURES } from "../metrics/work/balance.ts";
 import type { AnyProtocol } from "../protocol.ts";
-import { declaredName, instanceOptions } from "../protocol/instances.ts";
+import { declaredName, instanceOptions } from "../protocol/parts/instances.ts";
 import { declaredParts, ownMutants } from "../protocol/parts.ts";
 import { aliasesOf } from "../scenario/protocol/aliases.ts";
 import { faultItem } from "../scenario/format/faults.ts";

@@ -5,9 +5,9 @@
  * `part` names the inner protocol whose leader is meant, and is "" for the protocol itself.
  */
 import type { ClusterView, Leaderships } from "../metrics/leaderships.ts";
-import { optionsOfPart } from "../protocol/instances.ts";
+import { optionsOfPart } from "../protocol/parts/instances.ts";
 import { fieldsOf } from "../protocol/parts.ts";
-import type { Quorum } from "../protocol/quorums.ts";
+import type { Quorum } from "../protocol/observation/quorums.ts";
 import { thrownInWords } from "../runtime/thrown.ts";
 import type { World } from "../world/world.ts";
 

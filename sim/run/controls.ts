@@ -10,7 +10,7 @@ import type { FateLog } from "../record/operations.ts";
 import { observeMetrics } from "./observers/metrics.ts";
 import type { Run } from "./run.ts";
 import { withoutFaults } from "../scenario/cluster/fault-list.ts";
-import { observeWork } from "./observers/work.ts";
+import { observeWork } from "./observers/checks/work.ts";
 import { compareFigures, type Comparable } from "../record/difference.ts";
 
 const MOST_FAULTS = 4;

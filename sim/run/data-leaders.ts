@@ -1,7 +1,7 @@
 /** Which of a protocol's leaders hold the clients' data, as opposed to those of an inner part such as Patroni's etcd. */
 import { ASSIGNED, ELECTED, partOf, PROMOTED, withinPart } from "../record/leaders.ts";
 import type { AnyProtocol } from "../protocol.ts";
-import { declaredName } from "../protocol/instances.ts";
+import { declaredName } from "../protocol/parts/instances.ts";
 import { architectureOf } from "../runtime/architecture.ts";
 
 /** Whether a part's own elections decide who serves clients. */

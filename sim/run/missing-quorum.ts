@@ -5,7 +5,7 @@
  */
 import type { LiveFacts, LiveOperation } from "../protocol.ts";
 import { because } from "../protocol/live.ts";
-import type { Quorum } from "../protocol/quorums.ts";
+import type { Quorum } from "../protocol/observation/quorums.ts";
 import type { World } from "../world/world.ts";
 import { declaredQuorums } from "./cluster-view.ts";
 

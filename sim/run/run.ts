@@ -1,5 +1,5 @@
 import type { HistoryEvent } from "../check/history.ts";
-import type { BegunFault } from "./observers/faults.ts";
+import type { BegunFault } from "./observers/setup/faults.ts";
 import type { VerdictKind } from "../check/verdict.ts";
 import type { FailureStory } from "../explain/steps/index.ts";
 import type { Sample } from "../metrics/bounds.ts";
@@ -15,7 +15,7 @@ import { lastOperationNs, type Ending } from "./checks/calm.ts";
 import { withoutMachine } from "../platform/guard.ts";
 import { readsMetrics } from "./lean.ts";
 import { FaultLog } from "./fault-log.ts";
-import type { Backlog } from "./observers/backlog.ts";
+import type { Backlog } from "./observers/clients/backlog.ts";
 import { OBSERVERS } from "./observers/index.ts";
 import type { Observe, Observer } from "./observers/observer.ts";
 import type { RunOptions } from "./options.ts";

@@ -22,8 +22,8 @@ import type {
   Request,
   Value,
 } from "../protocol.ts";
-import { optionsOfPart } from "../protocol/instances.ts";
-import { ownerOf } from "../protocol/nesting.ts";
+import { optionsOfPart } from "../protocol/parts/instances.ts";
+import { ownerOf } from "../protocol/parts/nesting.ts";
 import { fieldsOf, insideOf, outside } from "../protocol/parts.ts";
 import { Actor, placeOf, type Acting, type Environment, type Place } from "./actor.ts";
 import type { Capture } from "./durability/capture.ts";

@@ -1,6 +1,6 @@
 import type { AnyProtocol, Log, PartView, Value } from "../protocol.ts";
-import { instancesOf } from "../protocol/instances.ts";
-import { atVersion } from "../protocol/version.ts";
+import { instancesOf } from "../protocol/parts/instances.ts";
+import { atVersion } from "../protocol/lifecycle/version.ts";
 import type { Environment, Place } from "./actor.ts";
 import { ClientContext } from "./client-context.ts";
 import { NodeContext, type ContextHost } from "./context.ts";

@@ -1,5 +1,5 @@
 /** Evaluates a protocol's `explore.goal`, for the explorer and for the simulator. */
-import type { GoalView } from "../protocol/explore.ts";
+import type { GoalView } from "../protocol/search/explore.ts";
 
 /** `shown` has the nodes that are up. Throws if the goal does, or if it returns no boolean. */
 export function isGoalReached(

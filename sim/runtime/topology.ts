@@ -11,8 +11,8 @@
  */
 import { interned } from "../data/interned.ts";
 import type { AnyProtocol, ClientId, NodeId } from "../protocol.ts";
-import { admitsNewcomer, placePart } from "../protocol/instances.ts";
-import { atVersion } from "../protocol/version.ts";
+import { admitsNewcomer, placePart } from "../protocol/parts/instances.ts";
+import { atVersion } from "../protocol/lifecycle/version.ts";
 import { clientProgram, kindOf, readSession } from "./program.ts";
 
 /** The endpoint that sends a scenario's commands. */

@@ -6,7 +6,7 @@ import { loadScenario } from "../../sim/app/load/load-scenario.node.ts";
 import { probeModules } from "../../sim/app/probe/probe.node.ts";
 import { assertProperty, defineInvariant, defineSystem, keyValueStore, raftWith, run } from "../../sim/index.ts";
 import type { AnyProtocol, Invariant } from "../../sim/protocol.ts";
-import { isUsersCheck } from "../../sim/protocol/check-record.ts";
+import { isUsersCheck } from "../../sim/protocol/invariants/check-record.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 import { isNightly } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";

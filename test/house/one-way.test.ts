@@ -22,7 +22,7 @@ test("only sim/run constructs a run", () => {
 test("a world without a run only continues one, or belongs to the live cluster", () => {
   expect(using(/\bnew World\(/).filter(outside("viz/live/"))).toEqual([
     "sim/run/handlers/rerun.ts",
-    "sim/run/observers/pending.ts",
+    "sim/run/observers/clients/pending.ts",
     "sim/run/run.ts",
     "sim/run/spread/history.ts",
     "sim/world/world.ts",

@@ -20,7 +20,7 @@ test("only the listed files read the event faultEnd", () => {
       sim/explain/difference sim/explain/event sim/explain/matter
       sim/explain/list/nodes sim/export/jepsen sim/export/logs/lines sim/export/perfetto
       sim/record/faults sim/run/architecture/change-journal sim/run/checks/interim sim/run/leader-gaps/watch
-      sim/run/lost-writes/missed-write sim/run/observers/impact sim/services/cause/data/recorder sim/services/debug/rerun
+      sim/run/lost-writes/missed-write sim/run/observers/clients/impact sim/services/cause/data/recorder sim/services/debug/rerun
       sim/trace/event sim/trace/gist sim/trace/state sim/world/event sim/world/faults/schedule sim/world/world
       viz/live/worker/explainer viz/overviews/requests viz/panels/eventContents
       viz/worker/sequence/of-trace

@@ -1,5 +1,5 @@
 /** `defineCrdt`: a user's state-based type, replicated like the bundled ones. */
-import { withBundledChecks } from "../../../sim/protocol/bundled.ts";
+import { withBundledChecks } from "../../../sim/protocol/invariants/bundled.ts";
 import {
   type SwarmRandom,
   sessionGuarantees,
@@ -7,7 +7,7 @@ import {
   type Request,
   type Swarm,
 } from "../../../sim/protocol.ts";
-import { asBareSearch } from "../../../sim/protocol/bare-search.ts";
+import { asBareSearch } from "../../../sim/protocol/search/bare-search.ts";
 import { TEXT_ARGUMENTS } from "../arguments.ts";
 import { deadlines } from "../deadlines.ts";
 import { onGossipTimeout, start } from "../gossip.ts";

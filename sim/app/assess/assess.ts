@@ -9,7 +9,7 @@ import { BURST } from "../../campaign/assess/timing.ts";
 import type { Outcome } from "../../campaign/jobs/job.ts";
 import type { SweepPlan } from "../../campaign/sweep/sweep.ts";
 import { UsageError } from "../../input/usage-error.ts";
-import { settingsRemarks } from "../../run/observers/settings.ts";
+import { settingsRemarks } from "../../run/observers/setup/settings.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { clusterOf, withLayout } from "./cluster.ts";

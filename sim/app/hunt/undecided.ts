@@ -1,5 +1,5 @@
 /** What a hunt leaves of runs without a verdict, such as hangs: a scenario, and the command that repeats it. */
-import { isBareSearch } from "../../protocol/bare-search.ts";
+import { isBareSearch } from "../../protocol/search/bare-search.ts";
 import { isAborted, planFor, writtenJob } from "../../campaign/hunt/as-written.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import type { OutcomeKind } from "../../campaign/jobs/job.ts";

@@ -2,7 +2,7 @@
  * A protocol module of the user's own: bundled in memory by esbuild, because not every supported Node.js reads TypeScript,
  * with `splitbrain` resolved to the running copy, so that there is one `Log` and one `defineProtocol`.
  */
-import { isBareSearch } from "../../protocol/bare-search.ts";
+import { isBareSearch } from "../../protocol/search/bare-search.ts";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { isBuiltin, SourceMap } from "node:module";
 import { basename, dirname, extname, relative, resolve, sep } from "node:path";

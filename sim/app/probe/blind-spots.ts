@@ -1,7 +1,7 @@
 /** What an invariant cannot see, although it may reject some damaged states, as when half of `a && b` is always true. */
 import type { BlindSpot } from "../../explain/remarks/untested-checks.ts";
 import type { Invariant, View } from "../../protocol.ts";
-import { derivedFrom, recordOf } from "../../protocol/check-record.ts";
+import { derivedFrom, recordOf } from "../../protocol/invariants/check-record.ts";
 import { callHook, hooksCalling } from "../../runtime/invariants/dispatch.ts";
 import { LOOKED_UP } from "../../runtime/invariants/doubts.ts";
 import { sourcesOf } from "../../runtime/invariants/proxy-safety.ts";

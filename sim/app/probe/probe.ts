@@ -8,7 +8,7 @@ import { withoutConsole } from "../../platform/console.ts";
 import { restoreMachine, withoutMachine } from "../../platform/guard.ts";
 import { withTimeLimit } from "../../platform/machine.ts";
 import type { Invariant } from "../../protocol.ts";
-import { isUsersCheck } from "../../protocol/check-record.ts";
+import { isUsersCheck } from "../../protocol/invariants/check-record.ts";
 import { isAsyncNode } from "../../runtime/async-node.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { hiddenViolation, rejectingOnlyWith, suspectedSpots, unlistedFields } from "./blind-spots.ts";

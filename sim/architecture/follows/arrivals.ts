@@ -8,7 +8,7 @@
  */
 import { equal, type Value } from "../../protocol.ts";
 import { outside } from "../../protocol/parts.ts";
-import type { ScannedRow } from "../../protocol/scan.ts";
+import type { ScannedRow } from "../../protocol/parts/scan.ts";
 import type { CallEnded, CallStarted, HandlerEnded, HandlerReceived } from "../../trace/architecture.ts";
 import { READS, valueAfter, type Table, type Written } from "../messages.ts";
 import { mayCall, reachOf } from "../reach.ts";

@@ -12,7 +12,7 @@ import {
   type Write,
 } from "../../../protocols/primary-backup/state.ts";
 import { seconds, type AnyProtocol } from "../../protocol.ts";
-import { decideUpdate, type Update } from "../../protocol/conditional-write.ts";
+import { decideUpdate, type Update } from "../../protocol/parts/conditional-write.ts";
 import type { CallRequest, FeedPosition, Origin } from "../messages.ts";
 import { withFeed, type FeedChange } from "./feed.ts";
 import type { InitialRows, Model, StoredValue } from "./model.ts";

@@ -1,9 +1,9 @@
 /** Raft's key-value store with a conditional write and a change feed. */
-import { scan, type ScanRange } from "../../protocol/scan.ts";
+import { scan, type ScanRange } from "../../protocol/parts/scan.ts";
 import { valueOf, write, type Store } from "../../../protocols/consensus/store.ts";
 import { keyValueStore, raftWith } from "../../../protocols/raft/index.ts";
 import { Log, SortedMap, type AnyProtocol, type Reply, type Value } from "../../protocol.ts";
-import { decideUpdate, type KeyedUpdate, type Update } from "../../protocol/conditional-write.ts";
+import { decideUpdate, type KeyedUpdate, type Update } from "../../protocol/parts/conditional-write.ts";
 import { BATCH, type CallRequest, type Origin } from "../messages.ts";
 import { withFeed, type FeedChange } from "./feed.ts";
 import type { InitialRows, Model } from "./model.ts";

@@ -1,6 +1,6 @@
 /** Reads the arguments of a database's `scan` and `batch`. */
 import type { Value } from "../../protocol.ts";
-import { DEFAULT_SCAN_LIMIT, type ScanRange } from "../../protocol/scan.ts";
+import { DEFAULT_SCAN_LIMIT, type ScanRange } from "../../protocol/parts/scan.ts";
 import { MisuseError } from "../../runtime/forbidden.ts";
 import type { Table } from "../messages.ts";
 import { shownArgument } from "./built-ins.ts";

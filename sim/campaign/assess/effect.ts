@@ -8,7 +8,7 @@ import { metricInfo } from "../../metrics/index.ts";
 import { kindOf } from "../../metrics/operations.ts";
 import { lengthOf, MIN_PARTIAL_NS, type Outage } from "../../metrics/outages/outage.ts";
 import { replicaNames } from "../../run/node-views.ts";
-import { observeHistory } from "../../run/observers/history.ts";
+import { observeHistory } from "../../run/observers/checks/history.ts";
 import { observeMetrics } from "../../run/observers/metrics.ts";
 import type { Run } from "../../run/run.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";

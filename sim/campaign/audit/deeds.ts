@@ -6,7 +6,7 @@
 import { equal } from "../../data/equal.ts";
 import { Immutable } from "../../data/immutable.ts";
 import { copyState, type AnyProtocol, type ClientCtx, type Mutant, type SystemCtx } from "../../protocol.ts";
-import { atVersion } from "../../protocol/version.ts";
+import { atVersion } from "../../protocol/lifecycle/version.ts";
 
 type Part = (...args: readonly unknown[]) => unknown;
 /** Of a node, or of a client that is a program. */

@@ -3,7 +3,7 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { acceptsAnyMessage } from "../../runtime/any-message.ts";
 import type { CodePath } from "../guidance/covered.ts";
 import { outside } from "../../protocol/parts.ts";
-import { asWatched } from "../../protocol/bundled.ts";
+import { asWatched } from "../../protocol/invariants/bundled.ts";
 
 type Rule = (...args: readonly unknown[]) => unknown;
 

@@ -12,7 +12,7 @@ import { withRemarks } from "../../explain/remarks/fields.ts";
 import { remark } from "../../explain/remarks/remark.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
 import { expectationsOf } from "../../run/lean.ts";
-import { observeReplicas } from "../../run/observers/replicas.ts";
+import { observeReplicas } from "../../run/observers/replication/replicas.ts";
 import type { Run, RunOutcome } from "../../run/run.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";

@@ -1,6 +1,6 @@
 /** Adds the protocol's guarantees to the expectations that a hunt checks in each run. */
 import { isMap, type YAMLMap } from "yaml";
-import { settlingTimeOf } from "../../protocol/settling.ts";
+import { settlingTimeOf } from "../../protocol/invariants/settling.ts";
 import { lastOperationNs, notAskedAtEnd } from "../../run/checks/calm.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";

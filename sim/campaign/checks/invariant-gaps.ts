@@ -1,6 +1,6 @@
 /** Accounts for each invariant, by the hooks that the run called. */
 import type { CheckGap } from "../../explain/remarks/checks.ts";
-import { isUsersCheck, recordOf } from "../../protocol/check-record.ts";
+import { isUsersCheck, recordOf } from "../../protocol/invariants/check-record.ts";
 import { quietTimeOf } from "../../run/checks/calm.ts";
 import type { Run } from "../../run/run.ts";
 import { eventHook, unknownHooksOf, type HookUse } from "../../runtime/invariants/hooks.ts";

@@ -1,6 +1,6 @@
 /** Whether the user declared a check. Bundled protocols have checks for features that most scenarios do not use. */
 import type { AnyProtocol } from "../../protocol.ts";
-import { bundledProtocols } from "../../protocol/bundled.ts";
+import { bundledProtocols } from "../../protocol/invariants/bundled.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 
 const someBundled = (matches: (one: AnyProtocol) => unknown): boolean => [...bundledProtocols.values()].some(matches);

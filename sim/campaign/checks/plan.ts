@@ -8,12 +8,12 @@
  *    hooks that it called. The plan only supplies the reasons, so no declared check is missing without a gap.
  * 3. `GapTally` counts the gaps of a hunt, a property or one cell of a sweep. A check that no run made becomes a remark
  *    in the verdict line, unless `isLesser` says otherwise.
- * 4. `run/observers/untested-checks.ts` reports what a protocol no longer declares or compares: the invariants of a
+ * 4. `run/observers/checks/untested-checks.ts` reports what a protocol no longer declares or compares: the invariants of a
  *    variant's base, and a constant `replicated`.
  * 5. After a pass, `probeChecks` (`app/probe`) records some runs again, and tries each user's invariant on damaged
  *    states.
  *
- * Each invariant has one `CheckRecord` (`protocol/check-record.ts`) with its origin and form, which `derivedFrom`
+ * Each invariant has one `CheckRecord` (`protocol/invariants/check-record.ts`) with its origin and form, which `derivedFrom`
  * passes to a wrapper. The probe and the explanation call it with `callHook`, and record its reads with `watchedView`.
  *
  * `campaign/long-faults` watches a seed's timers, and may add a run that outlasts one. Unless the plan's `longFaults`

@@ -6,7 +6,7 @@
  * shrinks a failure itself. The simulator must then reproduce that failure from an explicit schedule.
  */
 import { Stream } from "../../kernel/stream.ts";
-import { isBareSearch, type BareCounterexample } from "../../protocol/bare-search.ts";
+import { isBareSearch, type BareCounterexample } from "../../protocol/search/bare-search.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import { STEP_NS } from "../../world/schedule/step.ts";
 import { timeText, writeData } from "../shrink/data.ts";

@@ -2,7 +2,7 @@
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { WalkObstacle } from "../../explain/remarks/walks.ts";
 import { isAsyncNode } from "../../guests/common/guest.ts";
-import { isBareSearch } from "../../protocol/bare-search.ts";
+import { isBareSearch } from "../../protocol/search/bare-search.ts";
 import { programOf } from "../../runtime/program.ts";
 import { loadFor } from "../../scenario/load.ts";
 import type { CampaignPlan, Failure, Job } from "../jobs/job.ts";

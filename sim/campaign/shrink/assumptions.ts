@@ -2,8 +2,8 @@
 import { median } from "../../kernel/distribution.ts";
 import { ms } from "../../kernel/time.ts";
 import type { AnyProtocol, Shape } from "../../protocol.ts";
-import { baseChecksOf, bundledProtocols } from "../../protocol/bundled.ts";
-import { settlingTimeOf } from "../../protocol/settling.ts";
+import { baseChecksOf, bundledProtocols } from "../../protocol/invariants/bundled.ts";
+import { settlingTimeOf } from "../../protocol/invariants/settling.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Failure } from "../jobs/job.ts";
 import { readOptions } from "../swarm/written-options.ts";

@@ -2,7 +2,7 @@
  * The first step in generating a scenario: its cluster and the protocol's options. They determine the `RunContext` from
  * which the environment, the workload and the faults are generated.
  */
-import { withBlindWrites } from "../../protocol/blind-writes.ts";
+import { withBlindWrites } from "../../protocol/observation/blind-writes.ts";
 import { withInstances } from "../../protocol/parts.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import { generateCluster, nodeNames, zonesOf } from "./cluster.ts";

@@ -1,6 +1,6 @@
 /** Numbers the distinct states of nodes and client programs, and memoises each step by state and input. */
 import type { AnyProtocol } from "../../protocol.ts";
-import { optionsOfPart } from "../../protocol/instances.ts";
+import { optionsOfPart } from "../../protocol/parts/instances.ts";
 import { fieldsOf } from "../../protocol/parts.ts";
 import { withParts, type State } from "../../runtime/snapshot.ts";
 import { declared, ExploreError } from "../refusal.ts";

@@ -1,5 +1,5 @@
 /** A Maelstrom workload as a protocol: its clients, services, model and options. A host supplies the nodes. */
-import { derivedFrom } from "../../protocol/check-record.ts";
+import { derivedFrom } from "../../protocol/invariants/check-record.ts";
 import { kindsWhere } from "../../faults/kinds.ts";
 import type { AnyProtocol, Invariant, TransactionModel } from "../../protocol.ts";
 import { clientProgram } from "./client.ts";

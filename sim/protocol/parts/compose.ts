@@ -15,7 +15,7 @@ import {
   instancesOf,
   isInstanceCount,
   type Instances,
-} from "../instances.ts";
+} from "./instances.ts";
 import type { TimelineEntry } from "../timeline.ts";
 import { withOwnNames } from "../variants/added-names.ts";
 import { invariantsOfPart, withoutRepliesOfParts } from "./invariants.ts";

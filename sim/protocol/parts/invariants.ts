@@ -6,9 +6,9 @@
 import { Layouts } from "../../data/layouts.ts";
 import { originalOf } from "../../data/readable/original.ts";
 import type { Invariant, View } from "../../protocol.ts";
-import { derivedFrom } from "../check-record.ts";
-import { readableView, readerOf } from "../readable-view.ts";
-import { watchedView, watchingOf } from "../watched-view.ts";
+import { derivedFrom } from "../invariants/check-record.ts";
+import { readableView, readerOf } from "../invariants/readable-view.ts";
+import { watchedView, watchingOf } from "../invariants/watched-view.ts";
 import { fieldsOf, insideOf, outside, type Table } from "./names.ts";
 
 type OnChange = NonNullable<Invariant["onChange"]>;

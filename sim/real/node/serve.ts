@@ -2,7 +2,7 @@
 import { createServer, type AddressInfo, type Socket } from "node:net";
 import { decode } from "../../data/codec.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { withBlindWrites } from "../../protocol/blind-writes.ts";
+import { withBlindWrites } from "../../protocol/observation/blind-writes.ts";
 import { withInstances } from "../../protocol/parts.ts";
 import { Topology } from "../../runtime/topology.ts";
 import { frame, FrameReader, MAX_FRAME_BYTES } from "../frames.ts";

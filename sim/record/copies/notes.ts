@@ -1,6 +1,6 @@
 /** What the replicas' states showed, as a result stores it. An operation's id is its `invoke` event. */
 
-export type { ConflictRule } from "../../protocol/copies.ts";
+export type { ConflictRule } from "../../protocol/observation/copies.ts";
 
 /** Each pair is the first and last id of consecutive operations of the workload. The pairs are in ascending order. */
 export type IdRanges = readonly (readonly [first: number, last: number])[];

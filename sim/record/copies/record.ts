@@ -9,7 +9,7 @@
  * current state and a count of holders for each version. So memory grows with the writes and the backlog, and not with
  * writes times nodes.
  */
-import type { Copies } from "../../protocol/copies.ts";
+import type { Copies } from "../../protocol/observation/copies.ts";
 import { VERSION, type Annotation, type TraceEvent, type TraceSink } from "../../trace/event.ts";
 import { Backlog, type Sampling } from "./backlog.ts";
 import { LogStore } from "./logs.ts";

@@ -11,7 +11,7 @@
  * `CopyRecord` reports each write's progress (`invoke` to `acknowledge`), and each node's places (`read`).
  */
 import { SortedMap } from "../../data/sorted-map.ts";
-import type { RegisterCopy } from "../../protocol/copies.ts";
+import type { RegisterCopy } from "../../protocol/observation/copies.ts";
 import { findConflicts, type Conflicts, type WriteRoute } from "./register-conflicts.ts";
 import {
   acknowledgedVersion,

@@ -11,7 +11,7 @@
  * - `SiblingStore`: each key has a vector, and keeps its concurrent values as siblings. The scope is the key.
  */
 import { SortedMap } from "../../data/sorted-map.ts";
-import type { SiblingCopy, UpdateDot, VectorCopy, VersionVector } from "../../protocol/copies.ts";
+import type { SiblingCopy, UpdateDot, VectorCopy, VersionVector } from "../../protocol/observation/copies.ts";
 import { erasureOf, lastErased, type CopyStore, type Frontier, type GoneWrite, type StoreContext } from "./store.ts";
 import { identityOf, Version, type CopyChange, type Write } from "./writes.ts";
 

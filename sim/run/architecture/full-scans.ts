@@ -1,5 +1,5 @@
 /** Finds handlers whose last scan stopped at the default limit, so that they may never have seen the later rows. */
-import { DEFAULT_SCAN_LIMIT, type ScanRange } from "../../protocol/scan.ts";
+import { DEFAULT_SCAN_LIMIT, type ScanRange } from "../../protocol/parts/scan.ts";
 import type { CallEnded, CallStarted, HandlerDoubt } from "../../trace/architecture.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import { handlerOf, type ArchitectureChecks } from "./architecture-checks.ts";

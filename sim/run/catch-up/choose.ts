@@ -2,7 +2,7 @@
 import { isReadOnly } from "../../metrics/operations.ts";
 import { comparedParts, outside } from "../../protocol/parts.ts";
 import { architectureOf } from "../../runtime/architecture.ts";
-import { observeCopies } from "../observers/copies.ts";
+import { observeCopies } from "../observers/replication/copies.ts";
 import type { Run } from "../run.ts";
 import { CopyReader } from "./copies.ts";
 import { dataTypes } from "./key-writes.ts";

@@ -12,7 +12,7 @@
 import { ms } from "../../kernel/time.ts";
 import type { ReplicaCatchUp, ReplicaLag } from "../../metrics/impact/record.ts";
 import type { CopyRecord } from "../../record/copies/record.ts";
-import type { CopyObserver } from "../observers/copies.ts";
+import type { CopyObserver } from "../observers/replication/copies.ts";
 import type { Mark, ReplicaReader } from "./reader.ts";
 
 const SAMPLES_PER_RUN = 200;

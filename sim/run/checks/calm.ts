@@ -3,7 +3,7 @@ import { formatInstant } from "../../text/times.ts";
 import { formatTime } from "../../text/units.ts";
 import { seconds } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { settlingTimeOf } from "../../protocol/settling.ts";
+import { settlingTimeOf } from "../../protocol/invariants/settling.ts";
 import type { WorkloadConfig } from "../../world/config.ts";
 import type { NotAsked } from "../../scenario/outcome/result.ts";
 

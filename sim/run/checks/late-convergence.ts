@@ -8,7 +8,7 @@ import type { LastWrite } from "./last-write.ts";
 import type { World } from "../../world/world.ts";
 import { convergenceOf, type ConvergenceCheck } from "./convergence.ts";
 import { withoutMachine } from "../../platform/guard.ts";
-import { baseChecksOf } from "../../protocol/bundled.ts";
+import { baseChecksOf } from "../../protocol/invariants/bundled.ts";
 import { guaranteedChecks, longestTime } from "../../scenario/protocol/promises.ts";
 
 const LEAST_OVERTIME_NS = seconds(10);

@@ -12,7 +12,7 @@ import type { Judgement, RunFacts, Running } from "../subject.ts";
 import { harmToProtocol } from "../warnings/unchecked.ts";
 import { judgeWork } from "../work.ts";
 import { commandOf } from "../../runtime/process.ts";
-import { checksReturns } from "../observers/script.ts";
+import { checksReturns } from "../observers/checks/script.ts";
 
 function missingHandlers(notes: readonly TimedNote[]): Remark[] {
   const unserved = notes.filter((note) => note.type === "unserved");

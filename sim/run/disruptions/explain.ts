@@ -16,8 +16,8 @@ import type { Disrupted, Disruption } from "../../metrics/disruptions/disruption
 import { isOnlyAbsence, type LeaderGap } from "../../metrics/leader-gap.ts";
 import { floorsFor, lengthOf, overlapOf } from "../../metrics/outages/outage.ts";
 import type { Reason } from "../../record/reasons.ts";
-import { observeFates } from "../observers/fates.ts";
-import { observeLeaderGaps } from "../observers/leader-gaps.ts";
+import { observeFates } from "../observers/clients/fates.ts";
+import { observeLeaderGaps } from "../observers/cluster/leader-gaps.ts";
 import { observeMetrics } from "../observers/metrics.ts";
 import type { Reasons } from "../reasons.ts";
 import type { Run } from "../run.ts";

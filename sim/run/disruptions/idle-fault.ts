@@ -1,7 +1,7 @@
 /** Recognizes a network fault that met no traffic, and so cannot have caused anything. */
 import { faultRecord, hasEffect } from "../../faults/kinds.ts";
 import type { FaultSpan } from "../../record/faults.ts";
-import { observeFates } from "../observers/fates.ts";
+import { observeFates } from "../observers/clients/fates.ts";
 import type { Run } from "../run.ts";
 
 /** Whether it is a partition in a run in which none dropped a message, or a fault of links that no message used. */

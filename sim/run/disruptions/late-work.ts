@@ -8,7 +8,7 @@
 import { groupBy } from "../../data/group-by.ts";
 import type { Disrupted } from "../../metrics/disruptions/disruption.ts";
 import type { FaultSpan } from "../../record/faults.ts";
-import { observeWork } from "../observers/work.ts";
+import { observeWork } from "../observers/checks/work.ts";
 import type { Run } from "../run.ts";
 import { isIdle } from "./idle-fault.ts";
 

@@ -5,7 +5,7 @@ import { hasEffect } from "../../faults/kinds.ts";
 import { kindOf } from "../../metrics/kinds/kind.ts";
 import { MIN_PARTIAL_NS } from "../../metrics/outages/outage.ts";
 import { isReplica } from "../../record/conditions.ts";
-import { observeHistory } from "../observers/history.ts";
+import { observeHistory } from "../observers/checks/history.ts";
 import { stateOfRows, type FactSources, type Finder } from "./sources.ts";
 
 const lostRows = ({ run, log }: FactSources): number[] =>

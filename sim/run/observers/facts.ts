@@ -7,7 +7,7 @@ import { headerOf } from "../header.ts";
 import { hasReport } from "../options.ts";
 import type { Run } from "../run.ts";
 import { runningOf } from "../subject.ts";
-import { observeDisruptions } from "./disruptions.ts";
+import { observeDisruptions } from "./clients/disruptions.ts";
 import { observeMetrics } from "./metrics.ts";
 import type { Observer } from "./observer.ts";
 

@@ -3,7 +3,7 @@ import { Monitor, type Baseline, type Monitored } from "../monitor.ts";
 import type { Run } from "../run.ts";
 import { observeMetrics } from "./metrics.ts";
 import type { Observer } from "./observer.ts";
-import { observeSubject } from "./subject.ts";
+import { observeSubject } from "./checks/subject.ts";
 
 /** Whether the run had faults, and its times can be compared with those of a run that has none. */
 function hasBaseline(run: Run): boolean {

@@ -1,6 +1,6 @@
 /** Finds the write that another lost to. A write that had seen it only overwrites it, which is no defeat. */
-import { baseChecksOf } from "../../protocol/bundled.ts";
-import type { ConflictRule } from "../../protocol/copies.ts";
+import { baseChecksOf } from "../../protocol/invariants/bundled.ts";
+import type { ConflictRule } from "../../protocol/observation/copies.ts";
 import { ownCode } from "../../protocol/variants/name-owners.ts";
 import type { UndoCause } from "../../record/copies/notes.ts";
 import { identityOf, type Write } from "../../record/copies/writes.ts";

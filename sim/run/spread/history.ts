@@ -3,7 +3,7 @@ import { SortedMap } from "../../data/sorted-map.ts";
 import { CausalTrace } from "../../explain/causes/trace.ts";
 import { withoutConsole } from "../../platform/console.ts";
 import { withoutMachine } from "../../platform/guard.ts";
-import type { Copies, VersionVector } from "../../protocol/copies.ts";
+import type { Copies, VersionVector } from "../../protocol/observation/copies.ts";
 import { CopyRecord, type CopyFindings } from "../../record/copies/record.ts";
 import type { Frontier } from "../../record/copies/store.ts";
 import type { Write } from "../../record/copies/writes.ts";
@@ -15,7 +15,7 @@ import { CopyTracker, type Keeper } from "../../world/observe/copies.ts";
 import { World } from "../../world/world.ts";
 import { protocolRunning } from "../checks/protocol-judge.ts";
 import { plain } from "../handlers/changes.ts";
-import { isWrite } from "../observers/copies.ts";
+import { isWrite } from "../observers/replication/copies.ts";
 import { runningOf } from "../subject.ts";
 
 /** A longer run is not repeated. */

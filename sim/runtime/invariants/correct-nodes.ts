@@ -1,6 +1,6 @@
 /** Restricts an invariant to the correct nodes. Nothing is required of a Byzantine one. */
 import type { Breach, Invariant, NodeId, View } from "../../protocol.ts";
-import { derivedFrom, recordOf } from "../../protocol/check-record.ts";
+import { derivedFrom, recordOf } from "../../protocol/invariants/check-record.ts";
 import { breachOf } from "./dispatch.ts";
 
 export function onCorrectNodes(invariant: Invariant, faulty: readonly NodeId[]): Invariant {

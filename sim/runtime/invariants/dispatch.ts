@@ -1,6 +1,6 @@
 /** Calls the right hook of an invariant. The simulator and the explorer share it, so that both check the same thing. */
 import type { Breach, Invariant, NodeId, Reply, Request, View } from "../../protocol.ts";
-import { readsBeforeThrow } from "../../protocol/define-invariant.ts";
+import { readsBeforeThrow } from "../../protocol/invariants/define-invariant.ts";
 import { isForbidden } from "../forbidden.ts";
 import { thrownInWords } from "../thrown.ts";
 

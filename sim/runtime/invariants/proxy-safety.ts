@@ -2,7 +2,7 @@
  * Decides from an invariant's source whether it could tell a proxy from the value behind it. That takes a second way to
  * reach the value: a constant, a request, an event or an outer variable.
  */
-import type { CheckRecord } from "../../protocol/check-record.ts";
+import type { CheckRecord } from "../../protocol/invariants/check-record.ts";
 import { sourceOf } from "../../protocol/variants/function-source.ts";
 import { callsOutside, readsOutside, storesOutside } from "./outer-names.ts";
 

@@ -1,5 +1,5 @@
 /** `{ at: 0s, twin: n1 }` adds the node `n1-twin`, which the rest of the file may name. */
-import { twinOf } from "../../protocol/twins.ts";
+import { twinOf } from "../../protocol/search/twins.ts";
 import type { Selector } from "../../world/config.ts";
 import { EMITTER } from "../../world/faults/select.ts";
 import type { ScenarioFile } from "../file.ts";

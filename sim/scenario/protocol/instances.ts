@@ -1,8 +1,8 @@
 /** Instance counts are read ahead of the rest of a scenario, because they decide which parts its other keys may name. */
 import { isMap, isScalar } from "yaml";
 import type { AnyProtocol } from "../../protocol.ts";
-import { REPLACES, withBlindWrites } from "../../protocol/blind-writes.ts";
-import { isInstanceCount, MAX_INSTANCES } from "../../protocol/instances.ts";
+import { REPLACES, withBlindWrites } from "../../protocol/observation/blind-writes.ts";
+import { isInstanceCount, MAX_INSTANCES } from "../../protocol/parts/instances.ts";
 import { withInstances } from "../../protocol/parts.ts";
 import type { ScenarioDocument } from "../reading/document.ts";
 import { writtenOption } from "./later-options.ts";

@@ -4,7 +4,7 @@
  */
 import { isSeq } from "yaml";
 import type { AnyProtocol, Invariant } from "../../protocol.ts";
-import { asAdded, recordOf } from "../../protocol/check-record.ts";
+import { asAdded, recordOf } from "../../protocol/invariants/check-record.ts";
 import { thrownInWords } from "../../runtime/thrown.ts";
 import type { ScenarioFile } from "../file.ts";
 import { didYouMean } from "../reading/diagnostics.ts";

@@ -20,7 +20,7 @@ import { checkKnownOperations } from "../workload/known-operations.ts";
 import { Reader } from "../reading/reader.ts";
 import { readers } from "../reading/readers.ts";
 import type { Expectation, Promised, Scenario } from "../scenario.ts";
-import { baseChecksOf } from "../../protocol/bundled.ts";
+import { baseChecksOf } from "../../protocol/invariants/bundled.ts";
 
 /** Reads the guarantees under these options like a scenario's `expect`. Errors are collected in the reader. */
 export function readPromises(

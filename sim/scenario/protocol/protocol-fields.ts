@@ -1,6 +1,6 @@
 /** The fields that a protocol can have, each with a run-time check of its type and the words for an error. */
-import { isBareSearch } from "../../protocol/bare-search.ts";
-import { isExplorable } from "../../protocol/explore.ts";
+import { isBareSearch } from "../../protocol/search/bare-search.ts";
+import { isExplorable } from "../../protocol/search/explore.ts";
 import { anyModelOf, CheckError, models, transactionModels } from "../../check/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { instancesField } from "./instances.ts";

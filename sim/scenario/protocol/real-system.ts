@@ -1,6 +1,6 @@
 /** What the fields must be in which a protocol relates itself to the system that it models. */
 import { isRecord } from "../../data/is-record.ts";
-import { TRANSPORTS } from "../../protocol/tcp.ts";
+import { TRANSPORTS } from "../../protocol/real-systems/tcp.ts";
 
 const isListOf = (type: string, value: unknown): boolean =>
   Array.isArray(value) && value.every((item) => typeof item === type);

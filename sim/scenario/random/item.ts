@@ -1,6 +1,6 @@
 /** The `random` items of a file, and what they are drawn for. */
 import type { AnyProtocol, Shape } from "../../protocol.ts";
-import { placePart } from "../../protocol/instances.ts";
+import { placePart } from "../../protocol/parts/instances.ts";
 import { recoveryOf, saysRecovery } from "../../protocol/parts.ts";
 import { takesTime } from "../../world/node/cpu.ts";
 import { shapeOfCommand } from "../../world/faults/command.ts";

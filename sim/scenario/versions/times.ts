@@ -1,7 +1,7 @@
 /** When clients start and how long a run lasts, if the scenario does not say. */
 import { ms, seconds } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { settlingTimeOf } from "../../protocol/settling.ts";
+import { settlingTimeOf } from "../../protocol/invariants/settling.ts";
 import { scheduleDuration } from "../cluster/schedule.ts";
 import type { FaultTimes, ScenarioFile } from "../file.ts";
 import { guaranteedChecks, longestTime } from "../protocol/promises.ts";

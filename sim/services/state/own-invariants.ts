@@ -1,7 +1,7 @@
 /** Evaluates a user's invariants after each report. They see only the instances that have reported. */
 import { countOf, formatInstant, listOf } from "../../explain/index.ts";
 import type { Invariant } from "../../protocol.ts";
-import { asAdded } from "../../protocol/check-record.ts";
+import { asAdded } from "../../protocol/invariants/check-record.ts";
 import { doubtRemarks } from "../../run/checks/invariant-evidence.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
 import { Invariants } from "../../runtime/invariants/invariants.ts";

@@ -1,7 +1,7 @@
 /** A part that does nothing may be broken, or only have nothing to do. A rerun tells which. */
 import { formatInstant } from "../../explain/index.ts";
 import { ms } from "../../kernel/time.ts";
-import { observeSubject } from "../../run/observers/subject.ts";
+import { observeSubject } from "../../run/observers/checks/subject.ts";
 import { advanceToEnd, withoutFaults } from "../../run/rerun.ts";
 import { rerun, type Run } from "../../run/run.ts";
 import type { UncheckedHarm } from "../../scenario/outcome/result.ts";

@@ -1,5 +1,5 @@
 import type { Stream } from "../../kernel/stream.ts";
-import { instancesOf } from "../../protocol/instances.ts";
+import { instancesOf } from "../../protocol/parts/instances.ts";
 import type { Selector } from "../config.ts";
 import { isWithin } from "../network/link.ts";
 import type { Node } from "../node/node.ts";

@@ -1,4 +1,4 @@
-import { twinOf } from "../../protocol/twins.ts";
+import { twinOf } from "../../protocol/search/twins.ts";
 import type { Selector } from "../config.ts";
 import type { FaultDefinition } from "./fault.ts";
 import { select } from "./select.ts";

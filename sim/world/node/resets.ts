@@ -1,5 +1,5 @@
 import type { AnyMessage, AnyProtocol } from "../../protocol.ts";
-import { refusalOf } from "../../protocol/preset.ts";
+import { refusalOf } from "../../protocol/real-systems/preset.ts";
 import type { Actor } from "../../runtime/actor.ts";
 import { socketsOf, type Packet } from "../../runtime/process.ts";
 

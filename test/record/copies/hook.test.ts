@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { writeNotesOf } from "../../../sim/explain/write-fates.ts";
 import { defineProtocol, Log, SortedMap, type AnyProtocol } from "../../../sim/protocol.ts";
-import { inheritsCopies } from "../../../sim/protocol/bundled.ts";
+import { inheritsCopies } from "../../../sim/protocol/invariants/bundled.ts";
 import { run } from "../../../sim/run/run.ts";
 import { apart, during, scenarioWith, scripted, simulate, step, wipe, writes } from "./scripted.ts";
 

@@ -5,7 +5,7 @@
  * - A schedule that replays it in the simulator. An update becomes a client's request. A node whose state is merged
  *   later fires its gossip timer, which sends that state to the others, and the merge delivers one of those messages.
  */
-import type { BareCounterexample } from "../../../../sim/protocol/bare-search.ts";
+import type { BareCounterexample } from "../../../../sim/protocol/search/bare-search.ts";
 import type { Settings } from "../../../../sim/protocol.ts";
 import type { Definition } from "../definition.ts";
 import { show, updateText } from "../words.ts";

@@ -1,5 +1,5 @@
 /** Searches for a failing sequence of updates and merges. Without a network, it tries far more orders per second. */
-import type { BareSearch } from "../../../../sim/protocol/bare-search.ts";
+import type { BareSearch } from "../../../../sim/protocol/search/bare-search.ts";
 import type { SwarmRandom } from "../../../../sim/protocol.ts";
 import { isEncoded, type Definition } from "../definition.ts";
 import { counterexampleOf } from "./counterexample.ts";

@@ -1,7 +1,7 @@
 /** Finds the explanation of a failure at the end of its run. The trace stores it, and every output renders it. */
 import type { FailureStory } from "../../../explain/steps/index.ts";
 import { withoutConsole } from "../../../platform/console.ts";
-import { observeHistory } from "../../../run/observers/history.ts";
+import { observeHistory } from "../../../run/observers/checks/history.ts";
 import type { Run } from "../../../run/run.ts";
 import { isAsyncNode } from "../../../runtime/async-node.ts";
 import type { Registry } from "../../../scenario/load.ts";

@@ -1,5 +1,5 @@
 /** Twins for a protocol that tolerates them, and partitions that give the two instances different inputs. */
-import { twinOf } from "../../../protocol/twins.ts";
+import { twinOf } from "../../../protocol/search/twins.ts";
 import type { RunContext } from "../context.ts";
 import type { Fields } from "../data.ts";
 import { DeclarationError } from "../declared.ts";

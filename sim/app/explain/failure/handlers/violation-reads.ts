@@ -10,8 +10,8 @@
 import { originalOf } from "../../../../data/readable/original.ts";
 import type { Subject } from "../../../../explain/steps/index.ts";
 import { copyState, type AnyProtocol, type Breach, type Invariant, type View } from "../../../../protocol.ts";
-import { derivedFrom, recordOf } from "../../../../protocol/check-record.ts";
-import { watchedView, type FieldRead } from "../../../../protocol/watched-view.ts";
+import { derivedFrom, recordOf } from "../../../../protocol/invariants/check-record.ts";
+import { watchedView, type FieldRead } from "../../../../protocol/invariants/watched-view.ts";
 import { withCloning } from "../../../../runtime/invariants/cloning.ts";
 import { callHook, hooksCalling, type Occasion } from "../../../../runtime/invariants/dispatch.ts";
 import { copyMemory } from "../../../../runtime/invariants/memory.ts";

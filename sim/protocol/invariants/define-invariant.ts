@@ -1,0 +1,145 @@
+/** The short form of an invariant: a predicate on a node's state. */
+import { withPositionRule, type PositionMethod } from "../../data/readable/from-end.ts";
+import { StateReader } from "../../data/readable/reader.ts";
+import type { Readable, ReadableStates } from "../../data/readable/types.ts";
+import type { NodeId } from "../../protocol.ts";
+import { derivedFrom } from "./check-record.ts";
+import { describeReads, valueText } from "./describe-reads.ts";
+import { hasOnlyLiteralCalls } from "../variants/function-source.ts";
+import type { Breach, Invariant, View } from "./invariant.ts";
+import { readableView, readerOf } from "./readable-view.ts";
+
+/** What a predicate can compare a node's state with. */
+export interface InvariantContext<Shown> {
+  /** The node that has just changed or booted. */
+  readonly node: NodeId;
+  /** Its previous state, even if it has crashed since. At its first boot, its present state. */
+  readonly before: Shown;
+  /** Whether it has restarted since `before`, and so has lost what was not on disk. */
+  readonly restarted: boolean;
+  /** The state of every node that has booted, including this one. A node that is down has its last state. */
+  readonly all: readonly Shown[];
+  /** The same without the nodes that are down. */
+  readonly up: readonly Shown[];
+}
+
+interface Memory {
+  readonly boots: Map<NodeId, number>;
+  isViolated: boolean;
+}
+
+interface ReadableContext<Shown> extends InvariantContext<Readable<Shown>> {
+  readonly all: ReadableStates<Shown>;
+  readonly up: ReadableStates<Shown>;
+}
+
+type Predicate<Shown> = (state: Readable<Shown>, context: ReadableContext<NoInfer<Shown>>) => boolean;
+
+/** By exception: what the predicate had read when it threw. */
+export const readsBeforeThrow = new WeakMap<object, string>();
+
+/**
+ * An invariant that is checked whenever a node's state changes. A violation lists the fields that the predicate read.
+ *
+ *     defineInvariant<RaftShown>("applies only committed entries", (node) => node.lastApplied <= node.commitIndex);
+ */
+export function defineInvariant<Shown extends object = any>(
+  name: string,
+  holds: Predicate<Shown>,
+  options?: Pick<Invariant, "mayNeverFail">,
+): Invariant<Shown> {
+  if (typeof name !== "string" || typeof holds !== "function")
+    throw new TypeError('defineInvariant takes a name and a predicate: defineInvariant("name", (node) => …)');
+  const reader = new StateReader("collections");
+  const literal: { [method in PositionMethod]?: boolean } = {};
+  const countsFromEnd = (method: PositionMethod): boolean => (literal[method] ??= hasOnlyLiteralCalls(holds, method));
+  const invariant: Invariant<Shown> = {
+    name,
+    summary: "",
+    ...(options?.mayNeverFail === true && { mayNeverFail: true }),
+    begin: (): Memory => ({ boots: new Map(), isViolated: false }),
+    memoryKey: (memory) => memory,
+    onChange(memory: Memory, node, view) {
+      const { boots, isViolated } = memory;
+      if (isViolated) return undefined; // Two leaders would be reported again at each follower's next change.
+      const boot = view.incarnation(node);
+      const restarted = (boots.get(node) ?? boot) !== boot;
+      boots.set(node, boot);
+      const evaluate = (seen: View<any>): unknown =>
+        withPositionRule(countsFromEnd, () =>
+          holds(seen.shown(node)!, new Context(node, restarted, seen) as ReadableContext<Shown>),
+        );
+      const describe = (): string => describeReads(node, restarted, view, evaluate);
+      let result: unknown;
+      try {
+        result = evaluate(readerOf(view) ? view : readableView(view, reader));
+      } catch (error) {
+        memory.isViolated = true;
+        if (error instanceof Error && !readerOf(view)?.isRepeating) readsBeforeThrow.set(error, describe());
+        throw error;
+      }
+      memory.isViolated = result !== true;
+      if (result === true) return undefined;
+      if (result === false)
+        return readerOf(view)?.isRepeating ? lazyBreach(node, describe) : { message: describe(), nodes: [node] };
+      return { message: `its predicate returned ${valueText(result)}, and must return true or false`, nodes: [node] };
+    },
+  };
+  return derivedFrom(invariant, invariant, { predicate: holds });
+}
+
+/** Describing calls the predicate again, which would disturb a series of repeated evaluations. */
+const lazyBreach = (node: NodeId, describe: () => string): Breach => ({
+  get message() {
+    return describe();
+  },
+  nodes: [node],
+});
+
+/** The other nodes are read on demand: the explorer is much faster for an invariant that does not need them. */
+class Context<Shown> implements InvariantContext<Shown> {
+  readonly node: NodeId;
+  readonly restarted: boolean;
+  readonly #view: View<Shown>;
+
+  // Only the read of a field that does not exist gets this far along the prototype chain.
+  static {
+    const get = (target: object, field: string | symbol, context: object): unknown => {
+      if (#view in context) context.#noteRead("context", target, field);
+      return Reflect.get(target, field, context);
+    };
+    Object.setPrototypeOf(this.prototype, new Proxy({}, { get }));
+  }
+
+  constructor(node: NodeId, restarted: boolean, view: View<Shown>) {
+    this.node = node;
+    this.restarted = restarted;
+    this.#view = view;
+  }
+
+  get before(): Shown {
+    return this.#view.before(this.node) ?? this.#view.shown(this.node)!;
+  }
+
+  get all(): Shown[] {
+    return this.#statesOf("all", this.#view.nodes);
+  }
+
+  get up(): Shown[] {
+    return this.#statesOf(
+      "up",
+      this.#view.nodes.filter((node) => this.#view.isUp(node)),
+    );
+  }
+
+  #statesOf(name: "all" | "up", nodes: readonly NodeId[]): Shown[] {
+    const states = nodes.map((node) => this.#view.shown(node)).filter((state) => state !== undefined);
+    return new Proxy(states, { get: (_, field) => Reflect.get(states, field) ?? this.#noteRead(name, states, field) });
+  }
+
+  /** A position is no mistake: `all[2]` is undefined until the third node has booted. */
+  #noteRead(name: "context" | "all" | "up", owner: object, field: string | symbol): void {
+    if (typeof field === "string" && !(field in owner) && Number.isNaN(Number(field)))
+      readerOf(this.#view)?.listener?.onUnknown?.(name, field);
+  }
+}
