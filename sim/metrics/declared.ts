@@ -4,7 +4,7 @@
  *     lag: { event: "polled", field: "lag", by: ["group"] }
  *
  * samples the field `lag` of each `polled` event. A metric can also just count its events, or time the interval from a
- * `start` event. An observer can derive further events, which only the metrics see.
+ * `start` event. An observer can derive further events, which are counted but are not in the trace.
  *
  * A `Figure` accumulates one metric's samples. With labels, the figures form a tree, and a sample goes to each figure
  * on its path: `lag`, then `lag(billing)`. Each figure also has a "course": its time series over the run.

@@ -7,13 +7,15 @@
  *    decides whether an operation was served in time. `test/house/record.test.ts` lists the other readers of those
  *    events.
  * 2. Latency, availability, slices, outages, failovers, the impact table and the timeline's `disruptions` are functions
- *    of the record. `unavailable.longest` and `election.time` have their own folds. `observeFates` adds what no event
- *    shows: why an operation waited (`run/reasons.ts`), and which writes were lost or discarded. `run/controls.ts`
- *    reruns without each fault, and `record/difference.ts` decides whether two figures differ. Controls, `explain` and
- *    the plan of checks share `scenario/cluster/fault-list.ts`, which says what ends each fault. `record/copies` finds
- *    lost writes, winners and lag by reading `sb_copies` after every handler. `run/conditions` records what no
- *    operation shows, such as a stuck join, and says which nodes are current replicas. `RunSteps` (`explain/list`)
- *    folds the events and those `disruptions` into the list that every output filters.
+ *    of the record. `unavailable.longest` and `election.time` have their own folds. Other code adds to these results:
+ *    - `observeFates` adds what no event shows: why an operation waited (`run/reasons.ts`), and which writes were lost
+ *      or discarded.
+ *    - `run/controls.ts` makes control runs, which each leave out one fault, and `record/difference.ts` decides whether
+ *      two figures differ. Control runs, `explain` and the plan of checks share `scenario/cluster/fault-list.ts`, which
+ *      says what ends each fault.
+ *    - `record/copies` finds lost writes, winners and lag by reading `sb_copies` after every handler.
+ *    - `run/conditions` records what no operation shows, such as a stuck join, and which nodes are current replicas.
+ *    - `RunSteps` (`explain/list`) folds the events and the `disruptions` into the list that every output filters.
  * 3. `fatesOf` (`explain/fates.ts`) joins a trace's events with those notes, and returns one record for each operation.
  * 4. `explain/figure` makes a `RunFigure` of those records, the items of work, the roles and the steps (`read.ts`,
  *    `build.ts`). `plot.ts` draws any range of it: as SVG for files and comparisons, and on a canvas for the replay's

@@ -7,8 +7,8 @@
  *    while B adds y and removes x, an add-wins set keeps both. So a key without a legal order is checked by visibility,
  *    that is, by what each update can have seen.
  *
- * The levels are `eventual`, `eventual(causal)`, which also respects each session's order, and `eventual(realTime)`,
- * which requires the order of step 1.
+ * There are three levels. `eventual` is the weakest. `eventual(causal)` also respects each session's order.
+ * `eventual(realTime)` skips step 2, so it requires one legal order that agrees with real time.
  */
 import { changesOf, EVENTUAL, settledOf } from "../eventual.ts";
 import type { Operation } from "../history.ts";

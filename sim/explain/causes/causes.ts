@@ -14,7 +14,7 @@ import { groupBy } from "../../data/group-by.ts";
 import type { Absence, MessageFate } from "../../record/causes.ts";
 import type { CausalEvent, CausalTrace } from "./trace.ts";
 
-/** A search for missing messages stops after so many. */
+/** A search for missing messages stops after this many messages. */
 export const MOST_MESSAGES = 400;
 /** The limit on a path's length, and on the number of paths that the search for a fault follows. */
 const MAX_CAUSES = 72;

@@ -83,8 +83,7 @@ export class SentOperations {
     const successes = rows.filter((row) => log.isCompleted(row)).sort((a, b) => log.endsNs[a]! - log.endsNs[b]!);
     const silences: Period[] = [];
 
-    // Each round takes the operations that were sent between two consecutive successes: `rows[start]` to `rows[end -
-    // 1]`.
+    // Each round takes `rows.slice(start, end)`: the operations that were sent between two consecutive successes.
     let end = 0;
     for (let round = 0; end < rows.length; round += 1) {
       const nextSuccess = successes[round];

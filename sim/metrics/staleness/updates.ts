@@ -13,7 +13,7 @@ import { AddWinsHistory, SetHistory } from "./set.ts";
 import { SiblingHistory } from "./siblings.ts";
 
 export interface UpdatesConfig {
-  /** The name of the history's model. All but `counter`, `set` and `mv-register` are treated as registers. */
+  /** The name of the history's model. All but `counter`, `set`, `2p-set` and `mv-register` count as registers. */
   readonly model?: string | undefined;
   /** The workload writes the same values again and again. */
   readonly repeatsValues?: boolean | undefined;
