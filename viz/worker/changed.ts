@@ -1,7 +1,7 @@
 /**
  * Rebuilds a run's scenario from its trace, so that the viewer can run it again with one change: another seed from some
- * time on ("luck"), one more fault, another option, a fix, or no mutant. The resulting text is self-contained, so
- * `splitbrain run` accepts it too. Only the worker imports this.
+ * time on ("luck"), one more fault, another option, a remedy, a fix, or no mutant. The resulting text is
+ * self-contained, so `splitbrain run` accepts it too. Only the worker imports this.
  */
 import { isMap, parseDocument } from "yaml";
 import { remediesOf } from "../../sim/campaign/assess/remedies.ts";

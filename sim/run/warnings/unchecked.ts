@@ -3,8 +3,8 @@
  * only `linearizable` passes even if its cluster was down throughout, so the report says so beside the pass. It never
  * changes the verdict.
  *
- * Each rule returns a list of `{ name, text }`, where `name` is the expectation that would have covered the harm. This
- * file orders the rules, and has those for data and for a protocol's own metrics. The others are in harm/.
+ * Each rule returns a list of `{ name, text }`, where `name` is usually the expectation that would have covered the
+ * harm. This file orders the rules, and has those for data and for a protocol's own metrics. The others are in harm/.
  */
 import { formatMeasured } from "../../metrics/index.ts";
 import { kindOf } from "../../metrics/kinds/kind.ts";

@@ -3,7 +3,7 @@
  * node. The gutter on its left has the lanes' labels. There are two canvases:
  *
  * - the ground has the figure and the messages, and `paint` redraws it when the visible range changes;
- * - the overlay has the current event and the selection, and `update` redraws it at every frame.
+ * - the overlay has the current event and the selection, and `update` redraws it whenever the page updates.
  */
 import { laneOf, LEADER_BAR, sharedLanes } from "../../../sim/explain/figure/lanes.ts";
 import type { RunFigure } from "../../../sim/explain/figure/model.ts";

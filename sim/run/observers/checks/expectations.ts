@@ -68,7 +68,7 @@ function gatherFacts(run: Run, metrics: MetricValues): Facts {
     // The caller then judges over many runs what the scenario's own invariants examined.
     ...(run.options.poolsEvidence === true && { ownInvariants: [] }),
 
-    // The verdicts. `afterBackoff` starts a deadline only when TCP has retransmitted over a repaired link.
+    // The verdicts. `afterBackoff` extends a deadline by the time that TCP backed off after the last fault.
     check: (level) => run.observer(observeHistory).levels.of(level),
     convergence(withinNs) {
       const ofSubject = run.observer(observeSubject).judge.convergence?.();

@@ -59,7 +59,7 @@ class FailoverObserver implements Observer, TraceSink {
     for (const group of this.#groups) {
       if (this.#firstLeaders.has(group)) continue;
       const part = group === "" ? undefined : group;
-      const leader = this.#run.world.nodes.find((node) => node.isUp && isLeading(String(node.standing(part).role)));
+      const leader = this.#run.world.nodes.find((node) => node.isUp && leads(node.standing(part).role));
       if (leader !== undefined) this.#firstLeaders.set(group, { event: id, leader: leader.id });
     }
   }
@@ -140,6 +140,9 @@ class FailoverObserver implements Observer, TraceSink {
     return checksMetric(scenario, metric) || options.measure?.includes(metric) === true;
   }
 }
+
+/** A protocol may show any value as its role. */
+const leads = (role: unknown): boolean => typeof role === "string" && isLeading(role);
 
 /** An operator's command counts as affecting every leader. */
 const isCommand = ({ data }: FaultSpan): boolean => data["command"] !== undefined;

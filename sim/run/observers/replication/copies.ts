@@ -3,7 +3,7 @@
  * protocol's optional hook `sb_copies` lists what one node stores, and this observer calls it after each handler.
  * Other observers use the record's findings for lost, discarded and undone writes, and for catch-up times.
  *
- * A hook that throws is not called again. The run then has no findings, and gets a note.
+ * A hook that throws is not called again. The run then has no findings.
  */
 import { remark, type Remark } from "../../../explain/remarks/remark.ts";
 import { isReadOnly } from "../../../metrics/operations.ts";
