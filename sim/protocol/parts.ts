@@ -8,7 +8,7 @@
  *     parts/names.ts         adds and removes the prefix
  *     parts/compose.ts       merges the parts' declarations into the protocol's
  *     parts/invariants.ts    shows a part's invariants only that part
- *     instances.ts           runs a part several times
+ *     parts/instances.ts     runs a part several times
  */
 import type { AnyMessage, AnyProtocol, Ctx, Mutant, NodeId, Recovery, Reply, Request, Value } from "../protocol.ts";
 import { optionsOfPart } from "./parts/instances.ts";

@@ -1,6 +1,6 @@
 /**
  * Parts that run several times, such as the Raft groups of a sharded store. (A part is a protocol inside another one;
- * see parts.ts.) A protocol declares the part once, as `shard`, and its instances are the ordinary parts `shard-1`,
+ * see ../parts.ts.) A protocol declares the part once, as `shard`, and its instances are the ordinary parts `shard-1`,
  * `shard-2`, …, which share its options and mutants. This file converts between the two kinds of name, and places the
  * instances on nodes.
  */

@@ -4,7 +4,7 @@
  *
  * - a verdict for each consistency level, such as `linearizable`, when it is first asked for;
  * - the metric `writes.lost`, by comparing the acknowledged writes with the nodes' final state and the final reads. The
- *   record of copies (see copies.ts) can show more lost writes.
+ *   record of copies (see ../replication/copies.ts) can show more lost writes.
  */
 import { isEventual } from "../../../check/eventual.ts";
 import type { HistoryEvent, Operation } from "../../../check/history.ts";

@@ -3,9 +3,9 @@
  * period, such as operations that failed, stale reads, lost writes, or messages that were processed late. There are
  * three sources:
  *
- *     operations     metrics/disruptions/find.ts finds them, and ../disruptions/explain.ts adds the reasons
+ *     operations     metrics/disruptions/find.ts finds them, and run/disruptions/explain.ts adds the reasons
  *     lost writes    `lostWriteDisruptions`, below
- *     late work      ../disruptions/late-work.ts
+ *     late work      run/disruptions/late-work.ts
  */
 import { countBelow } from "../../../data/count-below.ts";
 import { groupBy } from "../../../data/group-by.ts";
