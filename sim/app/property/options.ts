@@ -87,7 +87,7 @@ export const isHunt = (options: WrittenPropertyOptions): boolean =>
 export const walkStepsOf = ({ walks }: WrittenPropertyOptions): number | undefined =>
   typeof walks === "object" ? walks?.steps : undefined;
 
-/** The first option that a walk would not keep to. A hunt can keep only to `expect`, which comes last. */
+/** The first option that rules out walks. All but `expect` also rule out a hunt, so `expect` is last in the list. */
 const restrictingOption = (options: WrittenPropertyOptions) =>
   NOT_WITH_WALKS.find((name) => options[name] !== undefined);
 

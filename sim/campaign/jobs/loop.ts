@@ -2,18 +2,7 @@
  * The loop over seeds, which hunts, sweeps, properties and the browser share. A job is the work for one seed, and a
  * campaign is a numbered series of jobs. This file loads no simulator, so a page can run it to keep its workers busy.
  *
- * A failure takes this path from a hunt to its replay:
- *
- * 1. The caller makes a plan with `planHunt`, and passes it to `hunt` (`app/hunt/hunt.ts`), which opens the journal and
- *    the workers.
- * 2. `runJobs`, in this file, hands out the seeds.
- * 3. `runJob` (`run-job.ts`) does the searches that are due (`campaign/search/table.ts`). Each run calls `drive` and
- *    `review`. For speed, most runs are lean (`run/lean.ts`).
- * 4. `Tally` counts the outcomes, and `huntVerdict` decides.
- * 5. `shrinker` (`app/hunt/shrinker.ts`) shrinks a failure, within the assumptions in `campaign/shrink/assumptions.ts`.
- * 6. `writeSmallest` (`app/hunt/replay.ts`) writes the scenario, and runs that file into a trace with its explanation.
- *    `app/explain/failure` reruns it, slices its calls (`handlers`), and groups those into `rows`.
- * 7. `splitbrain view` serves the trace to `viz/worker.ts`, which indexes it for the replay.
+ * `app/hunt/plan.ts` describes the whole path from a hunt to a failure's replay.
  */
 import type { Executor } from "./executor.ts";
 import type { Job, Outcome } from "./job.ts";

@@ -4,7 +4,7 @@
  */
 import { withBlindWrites } from "../../protocol/observation/blind-writes.ts";
 import { withInstances } from "../../protocol/parts.ts";
-import { Dice } from "../../scenario/random/dice.ts";
+import type { Dice } from "../../scenario/random/dice.ts";
 import { generateCluster, nodeNames, zonesOf } from "./cluster.ts";
 import type { RunContext } from "./context.ts";
 import { compact, omit, type Fields, type SwarmData } from "./data.ts";

@@ -7,7 +7,7 @@ type AnyFunction = (...args: unknown[]) => unknown;
 type OnCall = (method: string, args: unknown[]) => void;
 
 export function spyOnContext(protocol: AnyProtocol, onCall: OnCall): AnyProtocol {
-  // A guest's handlers are not the user's code, and its tables are not plain objects.
+  // Such a protocol only hosts a program. Its handlers are not the user's code, and its tables are not plain objects.
   if (acceptsAnyMessage(protocol)) return protocol;
 
   const wrap = (handler: AnyFunction): AnyFunction => {

@@ -116,8 +116,8 @@ function toleratesRepeats(protocol: AnyProtocol): boolean {
 function generateOperations({ protocol, allows, choose }: RunContext, dice: Dice): Fields {
   const served = checkableOperations(protocol);
   const transactionModels = transactionsOf(protocol);
-  const prefersTransactions = served.length === 0 || (allows("transactions") && choose(TRANSACTIONS));
-  if (transactionModels.length > 0 && prefersTransactions) {
+  const prefersTransactions = (): boolean => served.length === 0 || (allows("transactions") && choose(TRANSACTIONS));
+  if (transactionModels.length > 0 && prefersTransactions()) {
     const txn = { length: dice.pick(["1..2", "1..4", "3..5"]), model: dice.pick(transactionModels) };
     return { operations: { txn: 1 }, txn, keys: { count: dice.pick([1, 2, 3, 6]) } };
   }

@@ -12,7 +12,7 @@ import { markLoops, markStart, type Failure, type Start } from "./start.ts";
 import { firstDivergence, type Divergence } from "./suspect.ts";
 import { sendingTimers, withoutRoutineTicks } from "./ticks.ts";
 
-/** A missing update leaves no dependence to follow. So a run of this many calls shows all updates and deliveries. */
+/** A missing update leaves no dependence to follow. So a run with at most this many calls shows all updates and deliveries. */
 const FEW_CALLS = 25;
 /** Up to this many needed calls, only identical ones and timers without outputs are folded. */
 const MAX_UNFOLDED = 40;

@@ -3,7 +3,7 @@ import { mentionsOf } from "../../../../explain/steps/calls.ts";
 import type { Step } from "../../../../explain/steps/index.ts";
 import { effectsOf, type Call } from "./calls.ts";
 import type { Loop } from "./loops.ts";
-import { Slice } from "./slice.ts";
+import type { Slice } from "./slice.ts";
 import type { Failure } from "./start.ts";
 import { changeOf, entryText, narrowed } from "./values.ts";
 import { inputPhrase, inputText, type StoryWording } from "./words.ts";

@@ -26,7 +26,7 @@ export interface Wording extends Pick<Failure, "protocol" | "events"> {
   readonly timers?: ReadonlyMap<Call, Call>;
 }
 
-/** That of a failure's explanation, which has every field. */
+/** A failure's explanation sets every field, unlike the debug log. */
 export type StoryWording = Required<Wording>;
 
 const MAX_MESSAGE_LENGTH = 2_000;

@@ -38,7 +38,7 @@ export interface Write {
   readonly direction: Direction;
 }
 
-/** A record or a list that has so many segments is compared as a whole. */
+/** A record or a list whose path has this many segments is compared as a whole. */
 const MAX_DEPTH = 4;
 
 /** A name with a digit is taken for a key. `knownKeys` are keys even without one, such as the names of nodes. */
