@@ -7,8 +7,8 @@ import { isNightly } from "../cases.ts";
 import { ROOT } from "../house/source.ts";
 
 /** The commit and the version of the previous release. Change them after a release, and empty corrected.json. */
-const PREVIOUS = "9d3ec4aa";
-export const PREVIOUS_VERSION = "0.15.0";
+const PREVIOUS = "50c46890";
+export const PREVIOUS_VERSION = "0.16.0";
 
 /** Returns its folder. It is built once, with today's `node_modules`. */
 export function previousRelease(): string {
