@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { afterEach, beforeEach, expect, expectTypeOf, test, vi } from "vitest";
 import { defineInvariant, explore, protocols, run } from "../../sim/index.ts";
 import type { AbdShown, CrdtShown, Invariant, KafkaShown, RaftShown, Readable } from "../../sim/index.ts";
@@ -173,6 +174,41 @@ test("a written negative position counts from the end, and a computed one stays 
   expect(verdictOf(({ log }) => log.slice(-1).length === Math.min(1, log.length))).toBe("pass");
   expect(verdictOf(({ log }) => log.slice(0, -1).length === Math.max(0, log.length - 1))).toBe("pass");
   expect(verdictOf(({ log, commitIndex }) => commitIndex > 0 || log.at(commitIndex - 1) === undefined)).toBe("pass");
+});
+
+test("no second evaluation overrules a violation that a written negative position has found", () => {
+  const resultOf = (holds: (node: any) => boolean) =>
+    run(small(protocols["raft"]!), { invariants: [defineInvariant("mine", holds)] });
+  const NONE = 0;
+  const isNone = (term: number) => term === 0;
+  const lastTerm = (log: any) => log.at(-1)?.term ?? 0;
+
+  // Every entry has a term of at least 1.
+  expect(resultOf(({ log }) => (log.at(-1)?.term ?? 0) === NONE).verdict).toBe("fail");
+  expect(resultOf(({ log }) => isNone(log.at(-1)?.term ?? 0)).verdict).toBe("fail");
+  expect(resultOf(({ log }) => [log].every((entries) => isNone(entries.at(-1)?.term ?? 0))).verdict).toBe("fail");
+  expect(resultOf(({ log }) => log.length < 3 || log.slice(-1).length > NONE + 1).verdict).toBe("fail");
+  // A deep comparison makes the recheck try the log without its proxy.
+  expect(resultOf(({ log }) => isDeepStrictEqual(log, NONE) || log.at(-1) === undefined).verdict).toBe("fail");
+
+  const inHelper = resultOf(({ log }) => lastTerm(log) === 0);
+  expect(inHelper.verdict).toBe("pass");
+  expect(inHelper.warnings).toContainEqual(expect.stringContaining("with a negative position"));
+});
+
+test("a helper's computed position stays outside the log, beside the predicate's written one", () => {
+  const verdictOf = (holds: (node: any) => boolean) =>
+    run(small(protocols["raft"]!), { invariants: [defineInvariant("mine", holds)] }).verdict;
+  const entryAt = (log: any, index: number) => log.at(index - 1);
+
+  expect(verdictOf(({ log }) => log.at(-1) === log.last() && entryAt(log, 0) === undefined)).toBe("pass");
+  expect(verdictOf(({ log }) => log.at(0) === log[0] && entryAt(log, 0) === undefined)).toBe("pass");
+  expect(verdictOf(({ log }) => log.at(-1) === undefined || entryAt(log, 0) !== undefined)).toBe("fail");
+  function overSeveralLines({ log }: any) {
+    const last = log.at(-1);
+    return last === log.last() && entryAt(log, 0) === undefined;
+  }
+  expect(verdictOf(overSeveralLines)).toBe("pass");
 });
 
 test("the entries that a predicate hands to a helper can be cloned after the run", () => {

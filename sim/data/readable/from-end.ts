@@ -4,18 +4,25 @@
  */
 
 export type PositionMethod = "at" | "slice";
-type Rule = (method: PositionMethod) => boolean;
+/** `callee` is the function that stands for the method, and is running. */
+export type PositionRule = (method: PositionMethod, callee: Function) => boolean;
 
-let current: Rule | undefined;
+let currentRule: PositionRule | undefined;
 
-export const countsFromEnd: Rule = (method) => current?.(method) === true;
+export const countsFromEnd: PositionRule = (method, callee) => currentRule?.(method, callee) === true;
 
-export function withPositionRule<Result>(rule: Rule, evaluate: () => Result): Result {
-  const outer = current;
-  current = rule;
+/** Calls a predicate under a rule. */
+export function withPositionRule(
+  rule: PositionRule,
+  predicate: (state: any, context: any) => unknown,
+  state: object,
+  context: object,
+): unknown {
+  const outerRule = currentRule;
+  currentRule = rule;
   try {
-    return evaluate();
+    return predicate(state, context);
   } finally {
-    current = outer;
+    currentRule = outerRule;
   }
 }

@@ -10,21 +10,25 @@ const CHANGING = new Set("push pop shift unshift splice sort reverse fill copyWi
 const SEARCHING = new Set(["indexOf", "lastIndexOf", "includes"]);
 
 export class LogWrapper extends CollectionWrapper<Log<unknown>> {
+  readonly #at = (given: number): unknown => {
+    const position = this.#position("at", given);
+    return position < 0 ? undefined : this.#entry(position);
+  };
+
+  readonly #slice = (from = 0, to?: number): unknown[] =>
+    this.#items(this.#position("slice", from), this.#resolved("slice", to ?? this.original.length));
+
   protected method(name: string | symbol): unknown {
     const log = this.original;
     switch (name) {
       case "length":
         return undefined;
       case "at":
-        return (given: number) => {
-          const position = this.#position("at", given);
-          return position < 0 ? undefined : this.#entry(position);
-        };
+        return this.#at;
       case "last":
         return () => this.#entry(log.length - 1);
       case "slice":
-        return (from = 0, to?: number) =>
-          this.#items(this.#position("slice", from), this.#resolved("slice", to ?? log.length));
+        return this.#slice;
       case "toJSON":
         return () => log.toJSON();
       case Symbol.iterator:
@@ -39,14 +43,23 @@ export class LogWrapper extends CollectionWrapper<Log<unknown>> {
     return CHANGING.has(name) ? refuseChange : (...given: unknown[]) => this.#asArray(name, given);
   }
 
+  protected countsFromEnd(method: PositionMethod): boolean {
+    return countsFromEnd(method, method === "at" ? this.#at : this.#slice);
+  }
+
   #resolved(method: PositionMethod, given: number): number {
-    return given < 0 && countsFromEnd(method) ? this.original.length + given : given;
+    const isFromEnd = given < 0 && this.countsFromEnd(method);
+    return isFromEnd ? this.original.length + given : given;
   }
 
   /** Reports a position that stays negative only because it was not counted from the end. */
   #position(method: PositionMethod, given: number): number {
     const position = this.#resolved(method, given);
-    if (this.original.length > 0 && position === given) this.reader.listener?.onPosition?.(this.path, method, position);
+    if (this.original.length === 0) return position;
+
+    // The log itself never counts from the end, so it cannot stand in for this proxy.
+    if (position !== given) this.noteUse("needsProxy");
+    else this.reader.listener?.onPosition?.(this.path, method, position);
     return position;
   }
 
@@ -77,5 +90,12 @@ export class LogWrapper extends CollectionWrapper<Log<unknown>> {
     const list = SEARCHING.has(name) ? Object.assign<unknown[], object>([], { length: base }).concat(items) : items;
     const result = Reflect.get(list, name).apply(list, given);
     return name.endsWith("Index") && result >= 0 ? base + result : result;
+  }
+}
+
+/** Reads positions as the log itself does. */
+export class LogDecoyWrapper extends LogWrapper {
+  protected override countsFromEnd(): boolean {
+    return false;
   }
 }
