@@ -1,7 +1,6 @@
 /** What a protocol's module may use of the library: all of it but the arbitraries, which nobody needs who only runs it. */
 import { protocols } from "../protocols/index.ts";
 import { type Model, type ModelDefinition, noteModel } from "./check/index.ts";
-import type { HistoryEvent } from "./check/history.ts";
 import { withRemarks } from "./explain/remarks/fields.ts";
 import { remark } from "./explain/remarks/remark.ts";
 import { Exploration, type ExploreSettings } from "./explore/exploration.ts";
@@ -16,7 +15,6 @@ import { asModel } from "./scenario/protocol/own-model.ts";
 import { textOfObject, type ScenarioObject } from "./scenario/object.ts";
 import type { Override } from "./scenario/reading/overrides.ts";
 import type { Scenario } from "./scenario/scenario.ts";
-import type { RunResult } from "./scenario/outcome/result.ts";
 import { movedNameRemarks } from "./run/warnings/suspect-rules.ts";
 import { unrepeatable } from "./run/repeatable.ts";
 import { printWarnings, traceOrigin, warnOnce } from "./campaign/property/printed-warnings.ts";
@@ -29,7 +27,8 @@ import { complete } from "./platform/generators.ts";
 import type { RunOutcome } from "./run/run.ts";
 import { metricKey, metricValue } from "./metrics/result-key.ts";
 import { fullMetricName } from "./metrics/short-names.ts";
-import type { DefinedMark, MetricName, ProtocolChoice } from "./scenario/typed/define.ts";
+import type { DefinedFor, ProtocolChoice } from "./scenario/typed/define.ts";
+import type { ResultOfRun, RunValue } from "./run/run-value.ts";
 import { isLevel } from "./scenario/format/index.ts";
 import type { InCall, WithWrittenInvariants } from "./campaign/arbitraries/lists.ts";
 import { withoutControls } from "./text/controls.ts";
@@ -69,6 +68,7 @@ export type { Scenario } from "./scenario/scenario.ts";
 export { defineScenario } from "./scenario/typed/define.ts";
 export type { DefinedScenario, MetricName, ProtocolName, ScenarioDefinition, ScenarioFault } from "./scenario/typed/define.ts";
 export type { Duration } from "./scenario/typed/values.ts";
+export type { MeasuredRun, RunValue } from "./run/run-value.ts";
 export { VERSION } from "./version.ts";
 
 const bundled = Object.values(protocols);
@@ -92,43 +92,24 @@ export interface RunOptions {
   readonly files?: { readonly [name: string]: string };
 }
 
-interface RunData extends Omit<RunResult, "files" | "wallTimeMs"> {
-  readonly history: readonly HistoryEvent[];
-}
-
-/** One run: its result, as `splitbrain run --json` prints it, and what the clients saw. */
-export interface RunValue extends RunData {
-  /**
-   * `metric(name: string): number | null`, as in {@link MeasuredRun}. Every result of `run` has it, and one that was
-   * loaded from JSON does not. Only `any` lets a member be both optional and callable.
-   */
-  metric?: any;
-}
-
 type WrittenScenario = WithWrittenInvariants<ScenarioObject> & Pick<ScenarioObject, "protocol" | "model">;
-
-interface Measured<Name> {
-  /**
-   * A metric by its name in `expect`, with durations in nanoseconds. Null if there was nothing to measure, or if it had
-   * not ended. Throws a RangeError for an unknown name. For a period or percentile that it lacks, the run is repeated.
-   */
-  metric(name: Name): number | null;
-}
-
-/** The result of a scenario whose metrics the compiler knows. If it knows none, any {@link RunValue} fits. */
-export type MeasuredRun<Name = string> = RunData & (string extends Name ? Pick<RunValue, "metric"> : Measured<Name>);
 
 /**
  * Runs a scenario, given as YAML, as an object or by the name of a bundled one (`raft/steady`), from its beginning to its end. The same
  * scenario and seed give the same value on every machine. Throws an {@link InputError} with every mistake where the scenario is wrong.
  */
-export function run<Chosen extends ProtocolChoice = ProtocolChoice, IsDefined = false, Call = true>(
+export function run<
+  Chosen extends ProtocolChoice = ProtocolChoice,
+  IsDefined = false,
+  Call = true,
+  Inferred extends ProtocolChoice = Chosen,
+>(
   scenario:
     | string
     | InCall<IsDefined, WrittenScenario, ScenarioObject>
-    | (ScenarioObject & DefinedMark<Chosen, IsDefined>),
+    | (ScenarioObject & DefinedFor<Inferred, IsDefined>),
   options?: InCall<Call, WithWrittenInvariants<RunOptions>, RunOptions>,
-): MeasuredRun<ProtocolChoice extends Chosen ? string : MetricName<Chosen>>;
+): ResultOfRun<IsDefined extends true ? Inferred : Chosen, IsDefined>;
 export function run(written: unknown, given: unknown = {}): RunValue {
   return measuredRun(written as string | ScenarioObject, given as RunOptions);
 }

@@ -139,6 +139,20 @@ export const metricOf = <Name,>(result: sb.MeasuredRun<Name>, name: Name): numbe
 export const plain: sb.RunValue[] = [sb.run(withLevels(1, 3)), sb.run({ protocol: "raft" })];
 metricOf(sb.run(withLevels(1, 3)), "availability");
 sb.run({ protocol: "raft" }).metric(String(1));
+sb.run({ ...withLevels(1, 3), protocol: "raft" }).metric("elections.started");
+// @ts-expect-error
+sb.run({ ...withLevels(1, 3), protocol: "raft" }).metric("failover.tim");
+export let fresh = sb.run("raft/steady");
+export const fitsHelper: { metric(name: string): number | null } = fresh;
+export const unchecked: number = fresh.metric("latency.p99") / 1e6;
+export const mapped: (number | null)[] = ["latency.p99"].map(fresh.metric);
+// @ts-expect-error
+export const neverNull: number[] = ["latency.p99"].map(fresh.metric);
+fresh = {} as sb.RunValue;
+fresh = sb.run("raft/learner");
+export const asMeasured: [sb.MeasuredRun, sb.RunValue] = [fresh, fresh];
+export const fromJson = (result: sb.RunResult): ReturnType<typeof sb.run> => ({ ...result, history: [] });
+export interface Labelled extends sb.RunValue { readonly label: string }
 // @ts-expect-error
 sb.run<"raft">(sb.defineScenario({ version: 2, protocol: "raft" })).metric("failover.tim");
 const clusters = (options: Parameters<typeof sb.scenarios>[1]): sb.ScenariosOptions | undefined => options;

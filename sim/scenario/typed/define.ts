@@ -48,10 +48,11 @@ export interface ScenarioDefinition<Chosen extends ProtocolChoice, Names extends
   readonly nodes?: NodeCount | readonly Names[] | undefined;
 }
 
-/** Exists only in the types. It tells `run` which metrics there are. */
-export type DefinedMark<Chosen, IsDefined = true> = { readonly "~defined": IsDefined; readonly "~protocol"?: Chosen };
-
-type DefinedFor<Chosen> = { readonly protocol: Chosen } & DefinedMark<Chosen>;
+/** `~defined` exists only in the types. It tells `run` to take the metrics' names from `protocol`. */
+export type DefinedFor<Chosen, IsDefined = true> = {
+  readonly protocol: Chosen;
+  readonly "~defined": IsDefined;
+};
 
 /** A mapped type, because an interface does not fit the index signature of `ScenarioObject`. */
 export type DefinedScenario<Chosen extends ProtocolChoice, Names extends string = never> = DefinedFor<Chosen> & {
