@@ -7,6 +7,7 @@ import { defineProtocol, type NodeId } from "../../sim/protocol.ts";
 import { withAddedFields } from "../../sim/protocol/variants/added-fields.ts";
 import { withAddedHandlers } from "../../sim/protocol/variants/added-handlers.ts";
 import { lastWriterCopies, siblingCopies } from "./copies.ts";
+import { keepsWriteIds } from "./rule-trial.ts";
 import { addedEvents } from "./events.ts";
 import { isUp } from "./membership/failure-detector.ts";
 import { invariantsOf, readsOutliveTombstones, type Shown } from "./invariants.ts";
@@ -158,8 +159,7 @@ const siblingStore = defineProtocol<State, Message, Timer, Options, SiblingRules
 });
 
 export const quorumStoreSiblings = withAddedFields(withAddedHandlers(siblingStore, { events: addedEvents }), {
-  field: "history",
-  alignedWith: "dots",
   rules: ["written", "merge", "found", "acknowledged"],
+  keepsFields: keepsWriteIds,
   enabledBy: "sb_tracksWrites",
 });

@@ -15,6 +15,7 @@
  * A write's `request.value` is `[the values that the client read, the new value]`.
  */
 import { equal, type Reply, type Request, type Value } from "../../sim/protocol.ts";
+import { noteBundledCall } from "./bundled-calls.ts";
 import { fallbackCopy } from "./repair/hints.ts";
 import type { Versioning } from "./invariants.ts";
 import { replicasOf } from "./ring/placement.ts";
@@ -103,6 +104,7 @@ function dropObsoleteCopies(
 
 /** Reconciles two replicas' versions of a key. */
 export function merge(stored: Siblings, other: Siblings, ctx: StoreCtx<SiblingRules>): Siblings {
+  noteBundledCall("merge");
   if (stored === other) return stored;
   const merged = ctx.options.contexts === "whole" ? mergeWithoutDots(stored, other) : mergeDotted(stored, other);
   const tracksWrites = stored.writes !== undefined || other.writes !== undefined;
@@ -151,6 +153,7 @@ export function beside(stored: Siblings, seen: Context, { options }: StoreCtx): 
  * values. For the same reason, a node that has no copy of the key writes as a new actor.
  */
 export function written(state: State, request: WriteRequest, ctx: StoreCtx<SiblingRules>): Item {
+  noteBundledCall("written");
   const { key, operation } = request;
   // A fallback forgets the key once it has handed it over, and its count of writes with it.
   const isFallback = isSloppy(ctx) && !replicasOf(state, key, ctx).includes(ctx.self);
@@ -264,6 +267,7 @@ export function withReadContext(request: Request, item: Item | undefined): Reque
 
 /** The reply to a read. Its token is the key's context. */
 export function found(item: Item | undefined, _request: Request, ctx: StoreCtx): OkReply {
+  noteBundledCall("found");
   const value = valuesOf(item as Siblings | undefined);
   const context = item === undefined ? {} : contextOf(item);
   ctx.emit("siblings.read", { values: value.length, actors: Object.keys(context).length });
@@ -274,6 +278,7 @@ export function found(item: Item | undefined, _request: Request, ctx: StoreCtx):
  * The reply to a write. Its token, for the invariants, is the new value's dot, or the version vector if none was added.
  */
 export function acknowledged(item: Item, { f, value }: Request): OkReply {
+  noteBundledCall("acknowledged");
   const isNewValue = (sibling: Sibling): boolean => f !== "delete" && sibling.value === (value as readonly Value[])[1];
   const added = siblingsOf(item as Siblings).find(isNewValue);
   return { type: "ok", token: added?.dot ?? contextOf(item) };

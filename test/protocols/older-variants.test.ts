@@ -58,6 +58,29 @@ test("a rule that only wraps the bundled one still has retried writes applied", 
   expect(tracks((a: any, b: any, ctx: any) => ({ ...siblings.rules.merge(a, b, ctx), dots: [] }))).toBe(false);
 });
 
+test.each(["written", "merge", "found", "acknowledged"])("so does a `%s` that calls it through an alias", (name) => {
+  const bundled = siblings.rules[name];
+  const tracks = (rule: object) => withOwnNames(withRules({ [name]: rule })).rules.sb_tracksWrites();
+  expect(tracks((a: any, b: any, ctx: any) => bundled(a, b, ctx))).toBe(true);
+  expect(tracks(bundled.bind(undefined))).toBe(true);
+  // Naming the bundled rule is not calling it.
+  expect(tracks((a: any) => (a === "never" ? siblings.rules.merge(a) : a))).toBe(false);
+});
+
+test("a wrapper that caps or reorders the siblings, and not their write IDs, runs without those", () => {
+  const { merge: bundled } = siblings.rules;
+  const tracksAfter = (change: (list: unknown[]) => unknown[]) => {
+    const changed = (a: any, b: any, ctx: any) => {
+      const item = bundled(a, b, ctx);
+      return { ...item, value: change(item.value), dots: change(item.dots) };
+    };
+    return withOwnNames(withRules({ merge: changed })).rules.sb_tracksWrites();
+  };
+  expect(tracksAfter((list) => [...list])).toBe(true);
+  expect(tracksAfter((list) => list.slice(-10))).toBe(false);
+  expect(tracksAfter((list) => list.toReversed())).toBe(false);
+});
+
 const store = protocols["quorum-store"]!;
 const oneWrite = { version: 2, duration: "3s", script: [{ at: "1s", client: "c1", to: "n1", write: "x" }] };
 const n3Down = { ...oneWrite, faults: [{ at: "500ms", crash: "n3" }], expect: { invariants: true } };

@@ -3,16 +3,12 @@
  * so a variant that has one runs without the feature that needs them.
  */
 import type { AnyProtocol, Mutant } from "../../protocol.ts";
-import { factsOf, literalNamesIn } from "./function-source.ts";
-import { wraps } from "./name-owners.ts";
 
 interface AddedFields {
-  /** A rule that uses this field knows of them all. */
-  readonly field: string;
-  /** The older field that they must stay aligned with. */
-  readonly alignedWith: string;
-  /** The rules that must know of them. */
+  /** The rules that must know of the fields. */
   readonly rules: readonly string[];
+  /** Calls the variant's rule of this name on sample data, and says whether the fields survived. */
+  readonly keepsFields: (name: string, variant: AnyProtocol) => boolean;
   /** A rule that returns whether the fields are in use. If a variant replaces it, that decides. */
   readonly enabledBy: string;
 }
@@ -29,18 +25,22 @@ export const withAddedFields = <P extends AnyProtocol>(origin: P, added: AddedFi
 export function withKnownFields(variant: AnyProtocol): AnyProtocol {
   const added: (AddedFields & { readonly bundled: AnyProtocol["rules"] }) | undefined = Reflect.get(variant, ADDED);
   if (added === undefined) return variant;
-  const { field, alignedWith, rules, enabledBy, bundled } = added;
-  if (![undefined, bundled[enabledBy]].includes(variant.rules?.[enabledBy])) return variant;
-  const keepsFields = (name: string): boolean => {
-    const rule = variant.rules?.[name];
-    if (typeof rule !== "function" || rule === bundled[name]) return true;
-    // A mutant behaves alike whether a scenario names it or `withMutant` has applied it.
-    if (Object.values<Mutant>(variant.mutants ?? {}).some((one) => one?.rules?.[name] === rule)) return true;
-    const set = literalNamesIn(rule).state;
-    const isRead = factsOf(rule).accesses.some(({ root, keys }) => root !== "outer" && keys.at(-1) === field);
-    return isRead || set.includes(field) || (wraps(rule, "rules", name) && !set.includes(alignedWith));
-  };
-  const isEnabled = rules.every(keepsFields);
-  if (isEnabled && variant.rules?.[enabledBy] !== undefined) return variant;
+
+  const { rules, keepsFields, enabledBy, bundled } = added;
+  const declared = variant.rules?.[enabledBy];
+  if (declared !== undefined && declared !== bundled[enabledBy]) return variant;
+
+  const replaced = rules.filter((name) => isUsersRule(name, variant, bundled));
+  const isEnabled = replaced.every((name) => keepsFields(name, variant));
+  if (isEnabled && declared !== undefined) return variant;
   return { ...variant, rules: { ...variant.rules, [enabledBy]: () => isEnabled } };
+}
+
+function isUsersRule(name: string, variant: AnyProtocol, bundled: AnyProtocol["rules"]): boolean {
+  const rule = variant.rules?.[name];
+  if (typeof rule !== "function" || rule === bundled[name]) return false;
+
+  // A mutant behaves alike whether a scenario names it or `withMutant` has applied it.
+  const mutants = Object.values<Mutant>(variant.mutants ?? {});
+  return !mutants.some((mutant) => mutant?.rules?.[name] === rule);
 }

@@ -4,6 +4,7 @@
  * The list of such names is frozen. Later options and rules start with `sb_`, a prefix that users leave to us.
  */
 import type { AnyProtocol, Mutant } from "../../protocol.ts";
+import { baseChecksOf } from "../bundled.ts";
 import { withKnownFields } from "./added-fields.ts";
 import { withOwnHandlers } from "./added-handlers.ts";
 import { withOwnRequests } from "./added-requests.ts";
@@ -54,9 +55,21 @@ export function withOwnNames(variant: AnyProtocol): AnyProtocol {
   const lineage = lineageOf(variant);
   if (!separated.has(variant)) {
     const named = lineage ? separate(variant, lineage) : withOwnHandlers(variant);
-    separated.set(variant, withKnownFields(withOwnRequests(named)));
+    separated.set(variant, withKnownFields(withOwnRequests(withoutLackedInSwarm(named))));
   }
   return separated.get(variant)!;
+}
+
+/** A variant that lists its own options lacks those that its base gained later, and the inherited `swarm` may name one. */
+function withoutLackedInSwarm(variant: AnyProtocol): AnyProtocol {
+  const baseOptions = baseChecksOf(variant)?.origin?.options ?? {};
+  const isLacked = (name: string): boolean =>
+    name.startsWith("sb_") && name in baseOptions && variant.options?.[name] === undefined;
+
+  const hunted = Object.entries(variant.swarm?.options ?? {});
+  const kept = hunted.filter(([name]) => !isLacked(name));
+  if (kept.length === hunted.length) return variant;
+  return { ...variant, swarm: { ...variant.swarm, options: Object.fromEntries(kept) } };
 }
 
 function separate(variant: AnyProtocol, lineage: Lineage): AnyProtocol {
