@@ -204,6 +204,11 @@ test("a helper's computed position stays outside the log, beside the predicate's
   expect(verdictOf(({ log }) => log.at(-1) === log.last() && entryAt(log, 0) === undefined)).toBe("pass");
   expect(verdictOf(({ log }) => log.at(0) === log[0] && entryAt(log, 0) === undefined)).toBe("pass");
   expect(verdictOf(({ log }) => log.at(-1) === undefined || entryAt(log, 0) !== undefined)).toBe("fail");
+  const isCommittedOlder = (node: any) =>
+    (entryAt(node.log, node.commitIndex)?.term ?? 0) <= (node.log.at(-1)?.term ?? 0);
+  const correct = run(small(protocols["raft"]!), { invariants: [defineInvariant("mine", isCommittedOlder)] });
+  expect([correct.verdict, correct.warnings ?? []]).toEqual(["pass", []]);
+
   function overSeveralLines({ log }: any) {
     const last = log.at(-1);
     return last === log.last() && entryAt(log, 0) === undefined;

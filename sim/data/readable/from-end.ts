@@ -4,12 +4,20 @@
  */
 
 export type PositionMethod = "at" | "slice";
+
+/**
+ * - `fromEnd`: the predicate has written the position out, and it counts from the end.
+ * - `inHelper`: the predicate's own would, but this call is a helper's.
+ * - `outside`: none of this method's positions count from the end.
+ */
+export type NegativePosition = "fromEnd" | "inHelper" | "outside";
+
 /** `callee` is the function that stands for the method, and is running. */
-export type PositionRule = (method: PositionMethod, callee: Function) => boolean;
+export type PositionRule = (method: PositionMethod, callee: Function) => NegativePosition;
 
 let currentRule: PositionRule | undefined;
 
-export const countsFromEnd: PositionRule = (method, callee) => currentRule?.(method, callee) === true;
+export const meaningOfNegative: PositionRule = (method, callee) => currentRule?.(method, callee) ?? "outside";
 
 /** Calls a predicate under a rule. */
 export function withPositionRule(

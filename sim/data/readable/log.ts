@@ -1,6 +1,6 @@
 /** A log that reads like an array. Indexes are positions, so those of a compacted log start at its `base`. */
 import type { Log } from "../log.ts";
-import { countsFromEnd, type PositionMethod } from "./from-end.ts";
+import { meaningOfNegative, type NegativePosition, type PositionMethod } from "./from-end.ts";
 import { CollectionWrapper, refuseChange } from "./wrapper.ts";
 
 type Callback = (...given: any[]) => unknown;
@@ -16,7 +16,7 @@ export class LogWrapper extends CollectionWrapper<Log<unknown>> {
   };
 
   readonly #slice = (from = 0, to?: number): unknown[] =>
-    this.#items(this.#position("slice", from), this.#resolved("slice", to ?? this.original.length));
+    this.#items(this.#position("slice", from), this.#sliceEnd(to ?? this.original.length));
 
   protected method(name: string | symbol): unknown {
     const log = this.original;
@@ -43,24 +43,29 @@ export class LogWrapper extends CollectionWrapper<Log<unknown>> {
     return CHANGING.has(name) ? refuseChange : (...given: unknown[]) => this.#asArray(name, given);
   }
 
-  protected countsFromEnd(method: PositionMethod): boolean {
-    return countsFromEnd(method, method === "at" ? this.#at : this.#slice);
+  protected meaningOfNegative(method: PositionMethod): NegativePosition {
+    return meaningOfNegative(method, method === "at" ? this.#at : this.#slice);
   }
 
-  #resolved(method: PositionMethod, given: number): number {
-    const isFromEnd = given < 0 && this.countsFromEnd(method);
-    return isFromEnd ? this.original.length + given : given;
-  }
-
-  /** Reports a position that stays negative only because it was not counted from the end. */
+  /** Resolves the first argument of a method, and reports it unless it counts from the end. */
   #position(method: PositionMethod, given: number): number {
-    const position = this.#resolved(method, given);
-    if (this.original.length === 0) return position;
+    const { length } = this.original;
+    if (length === 0) return given;
+
+    const meaning = given < 0 ? this.meaningOfNegative(method) : undefined;
+    if (meaning !== "fromEnd") {
+      this.reader.listener?.onPosition?.(this.path, method, given, meaning === "inHelper");
+      return given;
+    }
 
     // The log itself never counts from the end, so it cannot stand in for this proxy.
-    if (position !== given) this.noteUse("needsProxy");
-    else this.reader.listener?.onPosition?.(this.path, method, position);
-    return position;
+    this.noteUse("needsProxy");
+    return length + given;
+  }
+
+  #sliceEnd(given: number): number {
+    const isFromEnd = given < 0 && this.meaningOfNegative("slice") === "fromEnd";
+    return isFromEnd ? this.original.length + given : given;
   }
 
   #entry(position: number): unknown {
@@ -95,7 +100,7 @@ export class LogWrapper extends CollectionWrapper<Log<unknown>> {
 
 /** Reads positions as the log itself does. */
 export class LogDecoyWrapper extends LogWrapper {
-  protected override countsFromEnd(): boolean {
-    return false;
+  protected override meaningOfNegative(): NegativePosition {
+    return "outside";
   }
 }

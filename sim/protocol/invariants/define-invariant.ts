@@ -93,12 +93,12 @@ function positionRuleOf(predicate: object): PositionRule {
 
   return (method, callee) => {
     isLiteral[method] ??= hasOnlyLiteralCalls(predicate, method);
-    if (!isLiteral[method]) return false;
+    if (!isLiteral[method]) return "outside";
 
     // A helper may compute its position, and only the call stack shows which of the two is calling.
     mayCallHelper ??= factsOf(predicate).accesses.some(({ root }) => root === "outer");
-    if (!mayCallHelper) return true;
-    return isCalledFromWithin(callee, withPositionRule, sourceOf(predicate)) ?? true;
+    const isInHelper = mayCallHelper && isCalledFromWithin(callee, withPositionRule, sourceOf(predicate)) === false;
+    return isInHelper ? "inHelper" : "fromEnd";
   };
 }
 

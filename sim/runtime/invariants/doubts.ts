@@ -163,7 +163,7 @@ export class Doubts implements ReadListener {
     else known.keys = keys;
   }
 
-  onPosition(path: Path, method: "at" | "slice", position: number): void {
+  onPosition(path: Path, method: "at" | "slice", position: number, isInHelper: boolean): void {
     const isNegative = position < 0;
     if (!isNegative) {
       this.#logsReadFromStart[method].add(path);
@@ -172,7 +172,8 @@ export class Doubts implements ReadListener {
 
     // `at(index - 1)` is sound if it is only sometimes negative. A literal `at(-1)` never is.
     const literalCall = `.${method}(${position})`;
-    const call = this.#source.includes(literalCall) ? literalCall : `.${method}(${ANY})`;
+    const isLiteral = !isInHelper && this.#source.includes(literalCall);
+    const call = isLiteral ? literalCall : `.${method}(${ANY})`;
     this.#misuses.set(path.text + call, method);
   }
 
