@@ -4,7 +4,7 @@
  * The list of such names is frozen. Later options and rules start with `sb_`, a prefix that users leave to us.
  */
 import type { AnyProtocol, Mutant } from "../../protocol.ts";
-import { baseChecksOf } from "../bundled.ts";
+import { baseChecksOf } from "../invariants/bundled.ts";
 import { withKnownFields } from "./added-fields.ts";
 import { withOwnHandlers } from "./added-handlers.ts";
 import { withOwnRequests } from "./added-requests.ts";
