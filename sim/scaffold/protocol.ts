@@ -1,8 +1,8 @@
 /** The files that `splitbrain new` writes: small, whole, and meant to be changed. */
 
-/** A protocol with its scenario's name in place of NAME. At most sixty lines, which a test counts. */
+/** A protocol with its scenario's name in place of NAME. At most seventy lines, which a test counts. */
 export const protocolTemplate = `/** A key-value store with a fixed primary, n1. It acknowledges a write once a majority of the nodes have stored it. */
-import { defineProtocol, type Ctx, type NodeId, type Request, type Value } from "splitbrain";
+import { defineProtocol, seconds, type Ctx, type NodeId, type Request, type Value } from "splitbrain";
 
 interface State {
   role: "leader" | "replica";
@@ -13,7 +13,8 @@ interface State {
 type Message =
   | { type: "Replicate"; operation: string; key: string; value: Value } // primary → replicas
   | { type: "Ack"; operation: string }; // replica → primary
-type Context = Ctx<Message>;
+type Timer = "giveUp"; // The names of all timers, as a union.
+type Context = Ctx<Message, Timer>;
 
 const isPrimary = (ctx: Context): boolean => ctx.self === ctx.nodes[0];
 const redirect = (request: Request, ctx: Context): void => ctx.reply(request, { type: "redirect", to: ctx.nodes[0] });
@@ -32,6 +33,7 @@ function onWrite(state: State, request: Request, ctx: Context): void {
   state.waiting[operation] = { request, acks: [] };
   ctx.persist(); // Persist before sending: an acknowledged write must survive a crash.
   for (const peer of ctx.peers) ctx.send(peer, { type: "Replicate", operation, key, value });
+  ctx.setTimer("giveUp", seconds(1), operation); // The last argument is a key, so each write has its own timer.
   onAck(state, { operation }, ctx.self, ctx); // The primary counts towards the majority.
 }
 
@@ -42,6 +44,7 @@ function onAck(state: State, message: { operation: string }, from: NodeId, ctx: 
   state.waiting[message.operation] = { ...write, acks };
   if (acks.length * 2 <= ctx.nodes.length) return;
   delete state.waiting[message.operation];
+  ctx.cancelTimer("giveUp", message.operation);
   ctx.reply(write.request, { type: "ok" });
 }
 
@@ -51,13 +54,18 @@ function onReplicate(state: State, message: Message & { type: "Replicate" }, fro
   ctx.send(from, { type: "Ack", operation: message.operation });
 }
 
-export default defineProtocol<State, Message>({
+function onGiveUp(state: State, _ctx: Context, operation: string): void {
+  delete state.waiting[operation]; // No reply, because the write may have taken effect.
+}
+
+export default defineProtocol<State, Message, Timer>({
   name: "NAME",
   model: "kv", // The history is checked against a key-value store.
   promises: { linearizable: true, progress: { within: "3s" } }, // Guarantees: linearizable under any fault, and responsive within 3s after the last one.
   boot: (ctx) => ({ role: isPrimary(ctx) ? "leader" : "replica", values: {}, applied: {}, waiting: {} }),
   durable: ["values", "applied"], // The fields that persist() saves. A crash loses the others.
   onMessage: { Replicate: onReplicate, Ack: onAck }, onRequest: { read: onRead, write: onWrite },
+  onTimer: { giveUp: onGiveUp },
   inspect: ({ role, values }) => ({ role, values }), // The fields that the replay and invariants can see.
   replicated: ({ values }) => values, drawn: { replicas: { field: "values" } }, // The data: checked for lost writes, and shown below each node.
 });

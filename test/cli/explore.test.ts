@@ -30,9 +30,12 @@ describe("splitbrain explore", () => {
     const cwd = emptyFolder();
     const { stdout: steps } = await splitbrain(["new", "protocol", "mine"], { cwd });
     const [, module] = /^ {2}splitbrain explore (\S+)$/m.exec(steps)!;
-    const { code, stdout } = await splitbrain(["explore", module!, ...(isNightly ? [] : ["--operations", "1"])], {
-      cwd,
-    });
+    const { code, stdout } = await splitbrain(
+      ["explore", module!, ...(isNightly ? [] : ["--operations=1", "--timeouts=1"])],
+      {
+        cwd,
+      },
+    );
     expect(code).toBe(0);
     for (const part of [
       "PASS",

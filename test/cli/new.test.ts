@@ -17,14 +17,14 @@ interface Workflow {
 }
 
 describe("splitbrain new", () => {
-  it("writes a protocol of at most sixty lines, a test and a scenario beside it, which runs as it is and passes", async () => {
+  it("writes a protocol of at most seventy lines, a test and a scenario beside it, which runs as it is and passes", async () => {
     const cwd = emptyFolder();
     const made = await splitbrain(["new", "protocol", "my-first"], { cwd });
     expect(made.code).toBe(0);
     expect(made.stdout).toContain("Wrote my-first.ts, my-first.test.ts and my-first.yaml.");
     for (const step of ["splitbrain run my-first.yaml", "npx vitest run my-first.test.ts"]) expect(made.stdout).toContain(step);
     expect(readdirSync(cwd).sort()).toEqual(["my-first.test.ts", "my-first.ts", "my-first.yaml"]);
-    expect(readFileSync(join(cwd, "my-first.ts"), "utf8").trimEnd().split("\n").length).toBeLessThanOrEqual(60);
+    expect(readFileSync(join(cwd, "my-first.ts"), "utf8").trimEnd().split("\n").length).toBeLessThanOrEqual(70);
 
     const { code, stdout } = await splitbrain(["run", "my-first.yaml", "--json"], { cwd });
     const result = JSON.parse(stdout) as RunResult;

@@ -57,7 +57,7 @@ async function runExample(fields: string, settings: string): Promise<unknown> {
     'name: "hearsay",',
     (name) => `${name}\n${fields}`,
   );
-  writeFileSync(join(cwd, "hearsay.ts"), `import { ms } from "splitbrain";\n${source}`);
+  writeFileSync(join(cwd, "hearsay.ts"), source);
   writeFileSync(join(cwd, "example.yaml"), `{ version: 1, protocol: ./hearsay.ts, ${settings} }`);
   const { stdout, stderr } = await splitbrain(["run", "example.yaml", "--json", "--no-trace"], { cwd });
   return stdout === "" ? stderr : JSON.parse(stdout);
