@@ -1,5 +1,5 @@
 /** For each bundled protocol: the state that invariants see, and the rules that a variant can replace. */
-import type { Log, Protocol } from "../sim/protocol.ts";
+import type { Log, Protocol, SortedMap } from "../sim/protocol.ts";
 import type { abd } from "./abd/index.ts";
 import type { causalStore } from "./causal-store/index.ts";
 import type { chain } from "./chain/index.ts";
@@ -16,6 +16,8 @@ import type { multiPaxos } from "./multi-paxos/index.ts";
 import type { outbox, saga } from "./outbox/index.ts";
 import type { primaryBackup } from "./primary-backup/index.ts";
 import type { quorumStore, quorumStoreSiblings } from "./quorum-store/index.ts";
+import type { Siblings } from "./quorum-store/siblings.ts";
+import type { Hint } from "./quorum-store/state.ts";
 import type { raft, RaftShown } from "./raft/index.ts";
 import type { replicaSet } from "./replica-set/index.ts";
 import type { shardedTransactions } from "./sharded-transactions/index.ts";
@@ -38,6 +40,17 @@ type OfPart<Part extends string, Shown> = {
   readonly [Field in keyof Shown & string as `${Part}/${Field}`]?: Shown[Field];
 };
 
+interface PresetPrimary {
+  /** On the primary: the epoch of its configuration. */
+  readonly term?: number;
+}
+interface SiblingItems {
+  /** By key: the concurrent values that this replica stores. */
+  readonly items: SortedMap<string, Siblings>;
+  /** The writes that this node stores for unresponsive replicas. */
+  readonly hints: SortedMap<string, Omit<Hint, "item"> & { readonly item: Siblings }>;
+}
+
 export type { Shown as CounterShown } from "./counter/invariants.ts";
 export type { Shown as CrdtShown } from "./crdt/invariants.ts";
 export type { LwwRegisterShown } from "./lww-register/index.ts";
@@ -58,13 +71,18 @@ export type KafkaShown = ShownOf<typeof kafka> &
 export type OutboxShown = ShownOf<typeof outbox>;
 export type OutboxSagaShown = ShownOf<typeof saga>;
 export type PrimaryBackupShown = ShownOf<typeof primaryBackup> & OfPart<"config", RaftShown>;
-export type QuorumStoreSiblingsShown = ShownOf<typeof quorumStoreSiblings>;
+export type QuorumStoreSiblingsShown = SiblingItems & Omit<ShownOf<typeof quorumStoreSiblings>, keyof SiblingItems>;
 export type ReplicaSetShown = ShownOf<typeof replicaSet>;
 export type ShardedTransactionsShown = {
+  /** `coordinator`, or `storage` for a node with replicas of shards. */
   readonly role: string;
+  /** On a coordinator: how many transactions are in progress. */
   readonly running?: number;
+  /** On a storage node: the option of that name. */
   readonly lockTimeout?: number;
-} & OfPart<`shard-${number}`, RaftShown & Pick<Shard, "prepared" | "decisions">>;
+  /** On a storage node: the option of that name. */
+  readonly openingBalance?: number;
+} & OfPart<`shard-${number}`, RaftShown & Pick<Shard, "data" | "prepared" | "decisions">>;
 export type TwoPhaseCommitShown = ShownOf<typeof twoPhaseCommit>;
 export type ViewstampedShown = ShownOf<typeof viewstamped>;
 export type WorkQueueShown = ShownOf<typeof workQueue>;
@@ -73,8 +91,8 @@ export type WorkflowShown = ShownOf<typeof workflow>;
 // A preset has its model's state and rules.
 export type EtcdShown = RaftShown;
 export type MongodbShown = ReplicaSetShown;
-export type PatroniShown = PrimaryBackupShown;
-export type RedisSentinelShown = ShownOf<typeof primaryBackup>;
+export type PatroniShown = PrimaryBackupShown & PresetPrimary;
+export type RedisSentinelShown = ShownOf<typeof primaryBackup> & PresetPrimary;
 export type CassandraShown = ShownOf<typeof quorumStore>;
 export type EtcdRules = RaftRules;
 export type MongodbRules = ReplicaSetRules;

@@ -13,6 +13,7 @@ import type { AnyProtocol } from "./protocol.ts";
 import { bundledScenarios } from "./scenario/bundled.ts";
 import { textOfObject, type ScenarioObject } from "./scenario/object.ts";
 import type { Override } from "./scenario/reading/overrides.ts";
+import { lookUpProtocol } from "./scenario/protocol/protocol-names.ts";
 import { didYouMean } from "./scenario/reading/diagnostics.ts";
 import { NEWEST_VERSION } from "./scenario/versions/defaults.ts";
 
@@ -65,12 +66,13 @@ function textOf(
     const protocol = subject.protocol ?? systemOf({ texts: subject.files }, "`protocol`");
     return generated(protocol, subject.files);
   }
-  if (Object.hasOwn(protocols, subject)) return generated(subject, {});
+  const { found, suggestion } = lookUpProtocol(subject, protocols);
+  if (found !== undefined) return generated(found, {});
   if (Object.hasOwn(bundledScenarios, subject)) return { text: bundledScenarios[subject]!, named: {} };
   if (subject.includes(":")) return { text: subject, named: {} };
-  const known = [...Object.keys(protocols), ...Object.keys(bundledScenarios)];
+  const nearest = didYouMean(subject, Object.keys(bundledScenarios)) || (suggestion ?? "");
   throw new RangeError(
-    `there is no protocol or bundled scenario '${subject}'${didYouMean(subject, known)}; ` +
+    `there is no protocol or bundled scenario '${subject}'${nearest}; ` +
       'for a configuration file, pass its text: { files: { "patroni.yml": text } }',
   );
 }

@@ -10,7 +10,12 @@ import type { AnyProtocol } from "./protocol.ts";
 import { protocolFrom } from "./property.ts";
 import type { InCall, PassedOptions, WithWrittenInvariants, WrittenOptions } from "./campaign/arbitraries/lists.ts";
 
-export type { DrawnScenario, PortableArbitrary, ScenariosOptions } from "./campaign/arbitraries/scenarios.ts";
+export type {
+  DrawnScenario,
+  DrawnWorkload,
+  PortableArbitrary,
+  ScenariosOptions,
+} from "./campaign/arbitraries/scenarios.ts";
 export * from "./library.ts";
 export { assess, type AssessOptions, type AssessSubject } from "./assess.ts";
 export type { AssessedRemedy, Assessment } from "./app/assess/result.ts";

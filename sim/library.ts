@@ -18,7 +18,7 @@ import type { Scenario } from "./scenario/scenario.ts";
 import { movedNameRemarks } from "./run/warnings/suspect-rules.ts";
 import { unrepeatable } from "./run/repeatable.ts";
 import { printWarnings, traceOrigin, warnOnce } from "./campaign/property/printed-warnings.ts";
-import { prepared } from "./app/load/exported.ts";
+import { prepared, requireRequestHandlers } from "./app/load/exported.ts";
 import { invariantsProblem } from "./scenario/protocol/own-invariants.ts";
 import { loadText, registryWith } from "./app/load/loaded.ts";
 import { runAlone, runScenario } from "./app/run/run.ts";
@@ -177,6 +177,7 @@ function parserFor(scenario: string | ScenarioObject, options: RunOptions): (oth
   if (problem !== undefined) throw inputError("invariants", problem);
   if (options.invariants?.length)
     overrides.push({ path: "invariants", value: JSON.stringify(options.invariants.map(({ name }) => name)) });
+  Object.values(named).forEach(requireRequestHandlers);
   const given = Object.entries<AnyProtocol>({ ...options.protocols, ...named });
   const marked = Object.fromEntries(given.map(([name, one]) => [name, one && prepared(one)]));
   const files = (name: string) => options.files?.[name];

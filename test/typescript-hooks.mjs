@@ -31,7 +31,12 @@ export function withScenarios(source) {
 async function compile(path, source) {
   const cached = cache + createHash("sha1").update(path).update(source).digest("hex");
   if (existsSync(cached)) return readFileSync(cached);
-  const { code } = await transform(source, { loader: "ts", target: "node20", sourcefile: path, sourcemap: "inline" });
+  const { code } = await transform(source, {
+    loader: "ts",
+    target: "node20.19",
+    sourcefile: path,
+    sourcemap: "inline",
+  });
   // Renamed into place, because another test process may be reading it.
   writeFileSync(`${cached}.${process.pid}`, code);
   renameSync(`${cached}.${process.pid}`, cached);

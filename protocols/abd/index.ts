@@ -27,6 +27,7 @@ export interface Stored {
   readonly value: Value;
 }
 export interface Replica {
+  /** By key: the stored value and its stamp. */
   registers: Record<string, Stored>;
 }
 

@@ -142,6 +142,7 @@ export type Shown = Pick<State, "values" | "outbox" | "received"> & {
   readonly waiting: State["hidden"];
   /** The size of `waiting`. */
   readonly hidden: number;
+  /** Only in the modes with a stable time: the time up to which remote writes can become visible. */
   readonly stable?: Vector;
 };
 

@@ -3,11 +3,17 @@ import type { Breach, Invariant, Log, NodeId, View } from "../../sim/protocol.ts
 import type { Update } from "./index.ts";
 
 export interface Shown {
+  /** `head`, `middle`, `tail`, `controller`, or `none` for a server outside the chain. */
   readonly role: string;
+  /** The number of the configuration that the node uses. */
   readonly epoch: number;
+  /** The servers of that configuration, from head to tail. */
   readonly chain: readonly NodeId[];
+  /** Whether the server has every update that the chain had when it joined. */
   readonly isWhole: boolean;
+  /** How many updates of `history` are known to have reached the tail. */
   readonly stable: number;
+  /** The updates that the server has applied, in order. */
   readonly history: Log<Update>;
 }
 

@@ -49,7 +49,10 @@ export class MachineHost<State extends object> {
     }
     for (const field in data) this.#addSlot(field);
     const state = this.#boot();
-    this.#store(state, copyState(data) as Fields);
+
+    // A copy of a Map or a Set would be an empty record. The original stays, so that the runtime refuses it.
+    const collections = Object.entries(data).filter(([, value]) => value instanceof Map || value instanceof Set);
+    this.#store(state, { ...copyState(data), ...Object.fromEntries(collections) });
     return state;
   }
 

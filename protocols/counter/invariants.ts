@@ -1,6 +1,7 @@
 import type { Breach, Invariant, View } from "../../sim/protocol.ts";
 
 export interface Shown {
+  /** The counter's value, by key. */
   readonly sums: Readonly<Record<string, number>>;
 }
 /** By key: the operations that were acknowledged to clients. */

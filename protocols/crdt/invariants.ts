@@ -13,6 +13,7 @@ import type { DataType, Seen, Update } from "./type.ts";
 import { balanceOf } from "./types/pn-counter.ts";
 
 export interface Shown {
+  /** By key: what a read returns. */
   readonly values: SortedMap<string, Value>;
   /** The version vector of the updates that the node has applied. */
   readonly seen: Vector;

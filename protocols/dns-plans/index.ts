@@ -8,10 +8,12 @@ import { defineProtocol, ms, type Ctx, type NodeId, type Request } from "../../s
 import { invariants } from "./invariants.ts";
 import { mutants } from "./mutants.ts";
 
-/** `inForce` is the active plan, or 0 if it was deleted and the record is empty. `done` is a worker's last plan. */
 export interface State {
+  /** The plans that exist. */
   plans: number[];
+  /** The active plan, or 0 if it was deleted and the record is empty. */
   inForce: number;
+  /** A worker's last plan. */
   done: number;
 }
 type Message =

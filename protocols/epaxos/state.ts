@@ -74,6 +74,7 @@ export interface Vertex {
 
 export interface State extends Sessions, Requests {
   // Durable.
+  /** By id: what this node has recorded of each instance. */
   instances: SortedMap<Id, Instance>;
   /** With `parallelSync`: this node has sent no instance with a higher number. */
   reserved: number | undefined;
@@ -110,6 +111,7 @@ export interface State extends Sessions, Requests {
   submissions: SortedMap<Id, Submission>;
   /** The submissions that are being recovered, or wait for their recovery to start. */
   overdue: SortedMap<Id, true>;
+  /** By id: the recent part of the dependency graph. */
   graph: SortedMap<Id, Vertex>;
   vertices: number;
 }
@@ -144,8 +146,9 @@ export const boot = (): State => ({
 export const instanceOf = ({ instances }: State, id: Id): Instance => instances.get(id) ?? UNKNOWN;
 
 export interface Shown extends Pick<State, "instances" | "graph"> {
+  /** How many known instances are not committed here. */
   readonly uncommitted: number;
-  /** Committed, but waiting for a dependency. */
+  /** How many are committed, but wait for a dependency. */
   readonly blocked: number;
 }
 

@@ -4,6 +4,7 @@ import type { Item, Items } from "./items.ts";
 import { isNewer } from "./stamps.ts";
 
 export interface Shown {
+  /** By key: the latest write that the node has. */
   readonly items: Items;
 }
 

@@ -33,6 +33,7 @@ export interface State extends Sessions, Takeover {
   role: "follower" | "candidate" | "leader";
   /** How many commands the committed blocks contain. */
   applied: number;
+  /** By id: the tree of blocks. */
   tree: SortedMap<string, TreeNode>;
   /** By operation, the commands that are not executed yet. */
   pending: SortedMap<number, Command>;
@@ -115,11 +116,15 @@ function labelOf(block: Block): string {
 }
 
 export interface Shown extends Pick<State, "role" | "tree" | "committed"> {
+  /** The current term, which has one leader. */
   readonly term: number;
-  /** The ids of the blocks of `lastVote`, `lockedQC` and `highQC`. */
+  /** The id of the block that the node voted for last. */
   readonly voted: string;
+  /** The id of the block that `lockedQC` certifies. */
   readonly locked: string;
+  /** The id of the block that `highQC` certifies. */
   readonly certified: string;
+  /** How many commands are not executed yet. */
   readonly pending: number;
 }
 

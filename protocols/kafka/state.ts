@@ -98,6 +98,7 @@ export interface ReplicaRole {
 
 /** Unless a comment says otherwise, tables are by partition. */
 export interface State {
+  /** `broker` or `controller`. A controller shows only this, `image` and the fields of `metadata`. */
   readonly role: string | undefined;
   image: Image;
 
@@ -106,14 +107,19 @@ export interface State {
   isWriting: boolean;
 
   // A broker.
+  /** Identifies this start of the broker. */
   incarnation: number;
   /** Only with `sb_connections`, and with `sb_controlledShutdown`. */
   sb_heartbeat?: "answered" | "sent" | "connecting";
   sb_isStopping?: boolean;
+  /** By partition: this broker's role in it. */
   partitions: MutableTable<ReplicaRole>;
   logs: MutableTable<Log<Batch>>;
+  /** By partition: the log's first offset. */
   starts: MutableTable<number>;
+  /** By partition: the log end offset. */
   ends: MutableTable<number>;
+  /** By partition: the offset below which records are committed. */
   highWatermarks: MutableTable<number>;
   unflushed: number;
   /** The only durable field. Saving it syncs the log files too, and holds back sends until that is done. */
@@ -131,6 +137,7 @@ export interface State {
   fetchEpochs: MutableTable<Table<number>>;
   /** The log end, without batches that wait for a flush. */
   settledEnds: MutableTable<number>;
+  /** On a leader, by partition: the offset below which no transaction is open. */
   lastStableOffsets: MutableTable<number>;
   producers: MutableTable<Table<ProducerState>>;
   unstable: MutableTable<readonly Unstable[]>;
@@ -143,12 +150,15 @@ export interface State {
   connections: MutableTable<{ readonly next: number; readonly early: readonly Of<"Produce">[] }>;
 
   // The coordinators, by group or by transactional id.
+  /** On a coordinator: its consumer groups. */
   groups: MutableTable<Group>;
+  /** On a coordinator, by group and then by partition: the committed offset. */
   offsets: MutableTable<Table<number>>;
   committedAt: MutableTable<number>;
   /** When the group's last generation began. */
   changedAt: MutableTable<number>;
   pendingOffsets: MutableTable<{ readonly group: string; readonly offsets: Table<number> }>;
+  /** On a coordinator, by transactional id. */
   transactions: MutableTable<Transaction>;
   /** The heartbeats for which an open transaction has been older than its timeout. */
   overdue: MutableTable<number>;

@@ -5,6 +5,7 @@ import { isNewer } from "./rules.ts";
 import type { Register, Registers } from "./state.ts";
 
 export interface Shown {
+  /** By key: the write with the highest timestamp that the node has. */
   readonly registers: Registers;
 }
 

@@ -36,7 +36,9 @@ export interface State extends Replica, Takeover {
   log: Log<Proposal>;
 
   // Volatile.
+  /** A candidate is in phase 1, and a leader has completed it. */
   role: "follower" | "candidate" | "leader";
+  /** The leader, if the node knows one. */
   leader: NodeId | null;
   applied: number;
 
@@ -97,6 +99,7 @@ export const boot = (): State => ({
 export interface Shown extends Pick<State, "role" | "leader" | "votes" | "accepted" | "log"> {
   /** The promised ballot. */
   readonly term: number;
+  /** How many slots are chosen without a gap: the length of `log`. */
   readonly commitIndex: number;
   /** The highest slot that is chosen or accepted. */
   readonly lastSlot: number;

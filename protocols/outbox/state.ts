@@ -20,14 +20,17 @@ export interface State {
   readonly has: "rows" | "view" | "nothing";
 
   // The database, on the first node.
+  /** The database's committed rows, by key. */
   rows: SortedMap<string, Row>;
   /** Transactions in progress, by id. */
   open: Record<number, Request>;
   /** The operations that have committed, to deduplicate a client's retries. */
   committed: SortedMap<number, true>;
+  /** The id of the latest transaction. */
   lastTransaction: number;
   /** Unpublished events, in commit order. */
   outbox: SortedMap<number, Event>;
+  /** How many events have been written to the outbox. */
   commits: number;
   /** The highest id published so far. */
   cursor: number;
@@ -35,6 +38,7 @@ export interface State {
   claims: SortedMap<string, { readonly relay: string; readonly until: number }>;
 
   // The consumer, on the last node.
+  /** The consumer's copy of the rows, by key. */
   view: SortedMap<string, Row>;
   /** By key: the number of events applied. */
   applied: SortedMap<string, number>;

@@ -167,8 +167,11 @@ export const isPrimary = ({ self, config }: State): boolean => config.primary ==
 
 /** What invariants and the replay see. */
 export interface Shown {
+  /** A controller stores the configuration, and no data. */
   readonly role: "primary" | "backup" | "controller";
+  /** The latest configuration that the node knows. */
   readonly config: Config;
+  /** The writes, and an entry for the start of each epoch. */
   readonly log: Log<Entry>;
   /** On a backup that serves reads: how many entries they can see. */
   readonly applied?: number;

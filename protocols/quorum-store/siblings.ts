@@ -28,9 +28,11 @@ export type Context = { readonly [actor: string]: number };
 export type Dot = readonly [actor: string, count: number];
 
 export interface Siblings extends Item {
+  /** The concurrent values. */
   readonly value: readonly Value[];
   /** The dot of each value, in the same order. */
   readonly dots: readonly Dot[];
+  /** The version vector of the writes that this item includes or has replaced. */
   readonly context: Context;
   /** The write that created each value. It is null if a variant has made the sibling without one. */
   readonly writes?: readonly (WriteId | null)[];

@@ -109,8 +109,9 @@ export interface State {
   pingRound: number;
   /** The last known status of each node that has joined or left. */
   memberships: SortedMap<NodeId, Membership>;
-  /** The current ring, and the ring after all pending changes. They are the same array while the ring is stable. */
+  /** The nodes of the current ring. */
   members: readonly NodeId[];
+  /** The ring after all pending changes. It is the same array as `members` while the ring is stable. */
   next: readonly NodeId[];
   /** The rings that can follow the current one, ending with `next`. Empty while the ring is stable. */
   pending: readonly (readonly NodeId[])[];

@@ -177,10 +177,15 @@ export const boot = (ctx: Context): State => ({
 
 /** What invariants and the replay see. The primary is the `leader` of selectors, and the others are its `followers`. */
 export interface Shown {
+  /** The primary is a `leader`, and a secondary a `follower`. */
   readonly role: "leader" | "follower" | "candidate" | "arbiter";
+  /** The election term. */
   readonly term: number;
+  /** The operation log. */
   readonly oplog: Log<Entry>;
+  /** How many entries of `oplog` are known to be on a majority. */
   readonly committed: number;
+  /** Set if no other member stores data. */
   readonly isOnlyReplica?: true;
   /** The members that have voted for this candidate. */
   readonly votes?: readonly NodeId[];

@@ -43,7 +43,9 @@ export type Outcome = Exclude<Reply, { readonly type: "redirect" }>;
 export interface Shard {
   /** By key, newest first. */
   data: SortedMap<string, readonly Stored[]>;
+  /** The transactions that are prepared on this shard, and hold locks. */
   prepared: SortedMap<string, Prepared>;
+  /** The transactions whose outcome this shard has recorded. */
   decisions: SortedMap<string, Decision>;
   /** By operation, on its primary shard. */
   outcomes: SortedMap<string, Outcome>;

@@ -26,8 +26,9 @@ export interface State {
   transactions: Record<number, "voting" | "prepared" | Decision>;
   /** A participant's locks: for each key, the prepared transaction that holds it. */
   locks: Record<string, number>;
-  /** The coordinator's transactions that wait for votes, and its committed values. */
+  /** The coordinator's transactions that wait for votes. */
   voting: Record<number, { readonly request: Request; readonly yes: readonly NodeId[] }>;
+  /** The committed values, by key. */
   values: Record<string, Value>;
 }
 

@@ -79,9 +79,11 @@ export const isNormalIn = (state: State, view: number): boolean => state.status 
 const ROLES = { normal: "follower", "view-change": "candidate", recovering: "recovering" } as const;
 
 export interface Shown extends Pick<State, "lastNormalView" | "log"> {
+  /** The primary is a `leader`, a backup a `follower`, and a node in a view change a `candidate`. */
   readonly role: "leader" | (typeof ROLES)[State["status"]];
   /** The view. */
   readonly term: number;
+  /** How many entries are known to be committed. The last of them is `log[commitIndex - 1]`. */
   readonly commitIndex: number;
   /** During a view change: the nodes whose DoViewChange has arrived. */
   readonly votes?: readonly NodeId[];

@@ -58,11 +58,13 @@ export interface DeadLetter extends Job {
 }
 
 export interface State {
+  /** Whether it is a FIFO queue. */
   isOrdered: boolean;
 
   // The queue, on the first node.
   /** By name. Names sort by key and then by arrival. */
   jobs: SortedMap<string, Job>;
+  /** By job: its current lease. */
   leases: Record<string, Lease>;
   /** The jobs whose leases had run out at the last sweep. */
   expired: readonly string[];
@@ -78,17 +80,23 @@ export interface State {
   polls: readonly Receive[];
   /** By worker: the id of the last receive that got a response. */
   lastReceive: SortedMap<string, number>;
+  /** The number of the latest job. */
   lastJob: number;
+  /** The latest fencing token that the queue has issued. */
   lastToken: number;
 
   // The store and the dead-letter queue, on the last node.
+  /** What the jobs have written to the store. */
   effects: SortedMap<string, Effect>;
   /** The highest fencing token seen for each job, or for each key in a FIFO queue. */
   fences: SortedMap<string, number>;
   /** In a FIFO queue, the jobs of a key read and increment one shared counter. */
   totals: SortedMap<string, number>;
+  /** How many increments of `totals` the store has applied. */
   written: number;
+  /** How many of those were overwritten. */
   lost: number;
+  /** The dead-letter queue, by job. */
   dead: SortedMap<string, DeadLetter>;
   /** By job: the token of its latest move to the dead-letter queue. It outlives a redrive. */
   lastMove: SortedMap<string, number>;

@@ -15,7 +15,7 @@ import type { StuckSpace } from "./stuck/space.ts";
 import { varietyOf, type Variety } from "./variety.ts";
 import { doubtRemarks } from "../run/checks/invariant-evidence.ts";
 import { movedNameRemarks } from "../run/warnings/suspect-rules.ts";
-import { invariantGaps } from "../runtime/invariants/evidence.ts";
+import { invariantGaps } from "../scenario/outcome/invariant-gaps.ts";
 
 export interface Round {
   readonly bounds: Bounds;

@@ -31,6 +31,8 @@ export interface BlockContext {
 
 export type Blocks = { readonly [kind: string]: (context: BlockContext) => string };
 
+const INVARIANTS_PAGE = "scenarios/manual/protocols/invariants.md";
+
 export const blocks: Blocks = {
   options: optionsBlock,
   invariants: invariantsBlock,
@@ -152,9 +154,22 @@ function invariantsBlock(context: BlockContext): string {
       ? "There are no invariants."
       : prose(`${describeCommand(context, "invariants")} defines ${distinctCount(invariants, "invariant")}.`),
     raftSentence(context, inherited, raft),
+    ...stateSentences(context),
   ]
-    .join("\n\n")
-    .trim();
+    .filter((paragraph) => paragraph !== "")
+    .join("\n\n");
+}
+
+/** One sentence for each state type. A part's fields, such as `config/term`, are given by their prefix. */
+function stateSentences(context: BlockContext): string[] {
+  const states = new Map(protocolsIn(context).map(({ name, state }) => [state!.type!, { name, ...state! }]));
+  return [...states].map(([type, { name, fields }]) => {
+    const names = new Set(fields.map((field) => field.name.replace(/\/.*/, "/*")));
+    return prose(
+      `${link(context, "Your own invariants", INVARIANTS_PAGE)} read the type ${code(type)}: ` +
+        `${codeList([...names])}. ${code(`splitbrain describe ${name} state`)} explains each field.`,
+    );
+  });
 }
 
 /** A part's invariants have its name as a prefix: `config/log matching`. */

@@ -15,6 +15,22 @@ export interface Setting extends Listed {
   readonly required?: true;
 }
 
+export interface StateField extends Listed {
+  /** In TypeScript's notation. */
+  readonly type: string;
+  /** Set if some nodes or states lack it. */
+  readonly optional?: boolean;
+}
+
+/** What an invariant can read. */
+export interface StateType {
+  /** The name to import. A user's protocol has none, and its fields are those that a run showed. */
+  readonly type?: string;
+  readonly fields: readonly StateField[];
+  /** The named records that the fields' types mention. */
+  readonly records: readonly { readonly name: string; readonly fields: readonly StateField[] }[];
+}
+
 export interface ProtocolEntry extends Listed {
   readonly kind: "protocol";
   readonly resembles: readonly string[];
@@ -29,6 +45,7 @@ export interface ProtocolEntry extends Listed {
   /** With default options, as `expect` would state them. */
   readonly guarantees: { readonly [expectation: string]: unknown };
   readonly invariants: readonly Listed[];
+  readonly state?: StateType | undefined;
   readonly commands: readonly Setting[];
   readonly events: readonly Listed[];
   readonly metrics: readonly (Listed & { readonly statistics: readonly string[] })[];

@@ -9,6 +9,7 @@ export const sections = [
   "aliases",
   "guarantees",
   "invariants",
+  "state",
   "commands",
   "events",
   "metrics",
@@ -20,6 +21,7 @@ export type Section = (typeof sections)[number];
 
 export function namesIn(entry: ProtocolEntry, section: Section): string[] {
   if (section === "aliases" || section === "guarantees") return Object.keys(entry[section]);
+  if (section === "state") return entry.state?.fields.map(({ name }) => name) ?? [];
   return entry[section].map(({ name }) => name);
 }
 
@@ -33,6 +35,7 @@ export function selectTopic(entry: ProtocolEntry, topic: string): ProtocolEntry 
   const aliased = Object.entries(entry.aliases).flatMap(([alias, option]) => (isWanted(alias) ? [option] : []));
   const isOption = (name: string): boolean => aliased.includes(name) || spellings(name).some(isWanted);
   const selected = filtered(entry, (of, name) => {
+    if (of === "state") return false;
     if (of === "aliases") return isOption(entry.aliases[name] ?? "");
     return of === "options" ? isOption(name) : spellings(name).some(isWanted);
   });
@@ -47,11 +50,13 @@ function spellings(name: string): string[] {
 }
 
 function filtered(entry: ProtocolEntry, keep: (section: Section, name: string) => boolean): ProtocolEntry {
-  const kept = sections.map((section) => [
-    section,
-    section === "aliases" || section === "guarantees"
-      ? Object.fromEntries(Object.entries(entry[section]).filter(([name]) => keep(section, name)))
-      : entry[section].filter(({ name }) => keep(section, name)),
-  ]);
-  return { ...entry, ...Object.fromEntries(kept) };
+  const keptOf = (section: Section): unknown => {
+    // The fields refer to the records, so the state is kept or dropped as a whole.
+    if (section === "state") return keep(section, section) ? entry.state : undefined;
+    if (section === "aliases" || section === "guarantees") {
+      return Object.fromEntries(Object.entries(entry[section]).filter(([name]) => keep(section, name)));
+    }
+    return entry[section].filter(({ name }) => keep(section, name));
+  };
+  return { ...entry, ...Object.fromEntries(sections.map((section) => [section, keptOf(section)])) };
 }

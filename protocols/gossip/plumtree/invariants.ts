@@ -3,7 +3,9 @@ import type { Invariant, NodeId } from "../../../sim/protocol.ts";
 import type { Shown as ShownItems } from "../item-invariants.ts";
 
 export interface Shown extends ShownItems {
+  /** The neighbours that receive only announcements. The others form the tree. */
   readonly lazy: Readonly<Record<string, true>>;
+  /** The node's neighbours. */
   readonly active: readonly NodeId[];
 }
 

@@ -29,7 +29,10 @@ export const gossipRumours = defineProtocol<
   Timer,
   Options,
   Rules,
-  Shown & { readonly telling: number }
+  Shown & {
+    /** How many rumours the node is spreading. */
+    readonly telling: number;
+  }
 >({
   name: "gossip-rumours",
   summary:

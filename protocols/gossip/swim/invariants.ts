@@ -3,10 +3,13 @@ import type { Invariant, MapChange, NodeId, SortedMap, View } from "../../../sim
 import { FIRST_INCARNATION, type Member } from "./state.ts";
 
 export interface Shown {
+  /** The node's own incarnation number, which it raises to refute a suspicion. */
   readonly incarnation: number;
+  /** By node. A founding member without an entry is alive in its first incarnation. */
   readonly members: SortedMap<NodeId, Member>;
   /** The local health score. */
   readonly doubt: number;
+  /** The number of refutations since the node started. */
   readonly refutations: number;
 }
 

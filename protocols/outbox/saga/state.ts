@@ -16,6 +16,7 @@ export type Step = "done" | "refused" | "undone";
 /** Everything is keyed by the order's number. */
 export interface State {
   // The orchestrator, on the first node.
+  /** On the orchestrator: each saga's progress. */
   sagas: SortedMap<number, Saga>;
   /** Clients that wait for the outcome. */
   requests: Record<number, Request>;
@@ -23,6 +24,7 @@ export interface State {
   uncompensated: Record<string, readonly number[]>;
 
   // A service.
+  /** On a service, by saga: the outcome of its step. */
   steps: SortedMap<number, Step>;
   /** Steps that ran after their compensation. */
   late: SortedMap<number, true>;

@@ -2,6 +2,7 @@
 import { protocols } from "../../../protocols/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { withSuspectRules } from "../../run/warnings/suspect-rules.ts";
+import { PROTOCOL_FIELDS } from "../../scenario/protocol/protocol-fields.ts";
 
 export const looksLikeProtocol = (value: unknown): boolean =>
   typeof value === "object" && value !== null && ("onMessage" in value || "onRequest" in value) && "name" in value;
@@ -15,3 +16,10 @@ export function protocolExports(exports: { readonly [name: string]: unknown }): 
 
 /** A user's protocol as it is run. */
 export const prepared = (protocol: AnyProtocol): AnyProtocol => withSuspectRules(protocol, Object.values(protocols));
+
+/** A protocol that a test passes as a value does not go through the loader, which checks a module's required fields. */
+export function requireRequestHandlers(protocol: AnyProtocol): void {
+  if (protocol.onRequest !== undefined) return;
+  const { must, ifUnneeded } = PROTOCOL_FIELDS.onRequest;
+  throw new TypeError(`the protocol has no \`onRequest\`. It must be ${must}. ${ifUnneeded}`);
+}

@@ -3,7 +3,9 @@ import { protocols } from "../../../protocols/index.ts";
 import type { PassedOptions, WrittenOptions } from "../../campaign/arbitraries/lists.ts";
 import type { ScenariosOptions } from "../../campaign/arbitraries/scenarios.ts";
 import type { AnyProtocol } from "../../protocol.ts";
+import { lookUpProtocol } from "../../scenario/protocol/protocol-names.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
+import { requireRequestHandlers } from "../load/exported.ts";
 
 export interface PropertyOptions extends ScenariosOptions {
   /** "hunt": the runs and walks of `splitbrain hunt`, seed for seed. Default: "basic", which costs less. */
@@ -72,12 +74,14 @@ const NOT_WITH_WALKS = ["faults", "mostFaults", "duration", "fixed", "expect"] a
 /** Throws a RangeError if no bundled protocol has that name. */
 export function protocolFrom(given: AnyProtocol | string): AnyProtocol {
   if (typeof given === "string") {
-    if (Object.hasOwn(protocols, given)) return protocols[given]!;
-    throw new RangeError(`there is no protocol '${given}'${didYouMean(given, Object.keys(protocols))}`);
+    const { found, suggestion = "" } = lookUpProtocol(given, protocols);
+    if (found !== undefined) return protocols[found]!;
+    throw new RangeError(`there is no protocol '${given}'${suggestion}`);
   }
   if (typeof given?.name !== "string") {
     throw new TypeError('the first argument must be a protocol, or a name such as "raft"');
   }
+  requireRequestHandlers(given);
   return given;
 }
 

@@ -51,6 +51,23 @@ export interface ScenariosOptions {
   readonly fixed?: { readonly [part in "network" | "clocks" | "disk" | "cpu" | "workload"]?: object };
 }
 
+/** The workload of a generated scenario. Durations and rates are text, such as `1.4s` and `6/s`. */
+export interface DrawnWorkload {
+  /** A count, or one for each kind of client. */
+  readonly clients?: number | { readonly [kind: string]: number };
+  /** A constant rate, or its stages. */
+  readonly rate?: string | readonly { readonly rate: string; readonly for?: string }[];
+  readonly think?: string;
+  readonly from?: string;
+  readonly until?: string;
+  readonly timeout?: string;
+  readonly keys?: { readonly count?: number; readonly [key: string]: any };
+  /** The weight of each operation. */
+  readonly operations?: { readonly [operation: string]: number };
+  /** The other keys of a scenario's `workload`. With `any`, a value of the type `object` still fits. */
+  readonly [key: string]: any;
+}
+
 /** A drawn scenario: what {@link ScenariosOptions} allow, as the YAML would say it. */
 export interface DrawnScenario extends ScenarioObject {
   readonly version: 1;
@@ -59,7 +76,7 @@ export interface DrawnScenario extends ScenarioObject {
   readonly seed: number;
   readonly duration: string;
   readonly options?: object;
-  readonly workload?: object;
+  readonly workload?: DrawnWorkload;
   readonly faults?: readonly object[];
   readonly expect: { readonly [name: string]: unknown };
 }

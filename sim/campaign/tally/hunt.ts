@@ -77,6 +77,8 @@ function ofAllRuns({
   partlyUnfinished,
   runs,
 }: HuntReport): CountedRemark[] {
+  // That failure's message already names the field.
+  if (failures.some(({ inputError }) => inputError !== undefined)) return [];
   // Without a failure, these gaps are the reason for an unknown verdict.
   if (failures.length > 0) return invariantGaps.map((gap) => remark("invariant.gap", gap, gap));
   const isSuspicious = partlyUnfinished !== undefined && partlyUnfinished.runs > SUSPICIOUS_UNFINISHED * runs;

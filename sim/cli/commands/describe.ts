@@ -38,6 +38,7 @@ export const describeCommand: Command = {
   examples: [
     ["$0 describe raft", "A summary of Raft's options, guarantees, mutants and scenarios"],
     ["$0 describe kafka options", "All of Kafka's options, with types and defaults"],
+    ["$0 describe raft state", "The fields that an invariant can read"],
     ["$0 describe kafka acks", "One option"],
     ["$0 describe cassandra", "Which protocol models Cassandra, and how its settings map"],
     ["$0 describe visibilityTimeout", "Our option for a real system's setting"],
@@ -49,7 +50,7 @@ export const describeCommand: Command = {
     const entries = readCatalogue().entries.filter((entry) => kind === undefined || entry.kind === kind);
     const [name, topic] = nameAndTopic(entries, args.text("name") as string, args.text("topic"));
     const isModule = isModuleName(name) && /\.[cm]?[jt]s$/.test(name);
-    const found = isModule ? { matches: [await moduleEntry(name)], others: [] } : findEntries(entries, name);
+    const found = isModule ? { matches: [await moduleEntry(name, topic)], others: [] } : findEntries(entries, name);
     const withCommand = found.matches.length === 0 && topic === undefined ? protocolsWithCommand(entries, name) : [];
     if (withCommand.length > 0) {
       const json = JSON.stringify({ version: 1, name, matches: withCommand }, null, 2);
@@ -172,11 +173,15 @@ function unknownName(entries: readonly Entry[], name: string, kind: string | und
   );
 }
 
-async function moduleEntry(name: string): Promise<Entry> {
+async function moduleEntry(name: string, topic: string | undefined): Promise<Entry> {
   const { loadProtocolModule } = await import("../../app/load/module.node.ts");
   const { protocolEntry } = await import("../../reference/protocol-entry.ts");
   const complain = (message: string, hint?: string): never => {
     throw new UsageError(message, hint);
   };
-  return protocolEntry((await loadProtocolModule({ name, folder: process.cwd(), complain })).protocol);
+  const { protocol } = await loadProtocolModule({ name, folder: process.cwd(), complain });
+  if (topic !== "state") return protocolEntry(protocol);
+
+  const { observedState } = await import("../describe/observed-state.ts");
+  return { ...protocolEntry(protocol), state: observedState(protocol) };
 }

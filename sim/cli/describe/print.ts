@@ -10,6 +10,8 @@ import {
   type ScenarioEntry,
   type Setting,
   type Listed,
+  type StateField,
+  type StateType,
 } from "../../reference/entry.ts";
 import { namesIn, sections } from "../../reference/protocol-sections.ts";
 
@@ -153,11 +155,38 @@ function protocolSections(entry: ProtocolEntry, style: Style): string[] {
       style,
     ),
     section("Invariants", entry.invariants, style),
+    ...(entry.state === undefined ? [] : stateSections(entry.state, style)),
     settingSection("Commands, for use in `faults`", entry.commands, style),
     section("Events, for use in `when` and `stop`", entry.events, style),
     section("Metrics", withStatistics, style),
     section("Mutants", entry.mutants, style),
     section("Scenarios", entry.scenarios, style),
+  ];
+}
+
+function stateSections({ type, fields, records }: StateType, style: Style): string[] {
+  const fieldSection = (title: string, members: readonly StateField[]): string =>
+    settingSection(
+      title,
+      members.map((field) => ({ ...field, name: `${field.name}${field.optional ? "?" : ""}` })),
+      style,
+    );
+  if (type === undefined)
+    return [fieldSection("State that an invariant can read, as a 3-second run showed it", fields)];
+
+  const usage = [
+    `  import { defineInvariant, type ${type} } from "splitbrain";`,
+    `  defineInvariant<${type}>("name", (node, context) => …)`,
+  ];
+  const notation =
+    "A field with ? is absent on some nodes, or at some times. Read a Log as an array, from index 0, " +
+    "and a SortedMap as a record. A Value is any JSON value. Times are in nanoseconds. " +
+    "The context has this node's previous state as `before`, and every node's state as `all`.";
+  return [
+    fieldSection("State that an invariant can read", fields),
+    ...records.map((record) => fieldSection(`Fields of ${record.name}`, record.fields)),
+    paragraph(notation, style.columns),
+    titled("Usage", usage, style),
   ];
 }
 

@@ -3,6 +3,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
+import { stateTypeFiles } from "./state-types.mjs";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 // Inside the package, because the code finds the package's root from its own location.
@@ -10,6 +11,9 @@ const bundle = join(root, ".dist", `.docs-${process.pid}.mjs`);
 const chosen = process.argv.slice(2).map((path) => resolve(path));
 
 try {
+  // The pages quote the state types, so those come first.
+  for (const [path, text] of Object.entries(stateTypeFiles(root))) writeFileSync(join(root, path), text);
+
   await build({
     entryPoints: [join(root, "sim/cli/docs/command-blocks.ts")],
     outfile: bundle,

@@ -1,5 +1,6 @@
 /** Why the absence of failures in a hunt means nothing, in sentences. */
 import { huntGaps, type HuntGap } from "../../campaign/tally/hunt.ts";
+import { stateHint } from "../../scenario/outcome/invariant-gaps.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import type { HuntResult } from "../../app/hunt/result.ts";
 
@@ -14,7 +15,7 @@ export function whyUntested(result: HuntResult): string[] {
     work: `Every run left its work unfinished, so the runs do not show that the protocol works. In the first: ${unfinished}`,
     outages:
       "No run had an outage as long as monitoring.minOutage, so the alerts were not graded. Try more runs or a longer `duration`. If the scenario has its own `random` faults, give them a `length`.",
-    invariants: invariantGaps.map((gap) => `In these runs, ${gap}.`),
+    invariants: invariantGaps.map((gap) => `In these runs, ${gap}.${stateHint(result.protocol)}`),
     checks:
       "The runs checked no expectation. Turn `invariants` on, or add `random: {}` to `faults` to enforce the scenario's limits on metrics.",
     faults:

@@ -30,6 +30,7 @@ import { cpuText } from "../../platform/cpu-time.node.ts";
 import type { ScenarioRun } from "../../app/run/run.node.ts";
 import { abortedText } from "../../app/run/aborted.ts";
 import { debugOfferOf } from "../../services/debug/offer.ts";
+import { failsOnlyOnUnknownField } from "../../scenario/outcome/invariant-gaps.ts";
 import { summaryLines } from "./summary.ts";
 import { timelineLines } from "./timeline.ts";
 import { splitSlice } from "../../metrics/slices.ts";
@@ -70,10 +71,12 @@ export function formatReport(input: ReportInput, style: ReportStyle): string {
     verbose("Settings", () => settingsLines(result.configuration, style)),
   ];
   const { text: headline = "", rest = [] } = reportHeadline(result, scenario.protocol) ?? {};
+  // Both the headline and the timeline would call it a violation.
+  const hasInputError = failsOnlyOnUnknownField(result);
   const sections = [
     opening.filter((text) => text !== "").join(isVerbose ? "\n\n" : "\n"),
-    headline && painted(`${headline}.`, columns, style.paint.bold),
-    plain("Timeline", timelineLines(input, style, isVerbose)),
+    hasInputError ? "" : headline && painted(`${headline}.`, columns, style.paint.bold),
+    hasInputError && !isVerbose ? "" : plain("Timeline", timelineLines(input, style, isVerbose)),
     section("WebSocket messages", input.webSocketLines ?? []),
     verbose("Clients", () => fitRows(clientRows(result), columns)),
     section(slicesTitle(result), isVerbose || namesSlices(scenario) ? sliceLines(result, style) : []),

@@ -32,7 +32,7 @@ export interface InvariantEvidence {
   readonly fields: readonly string[];
   /** Those that no node ever had. */
   readonly missingFields: readonly string[];
-  /** If any are missing: the fields of the nodes' first states, which do not vary with the seed. */
+  /** If any are missing: the fields of the nodes' first states, and declared ones. They do not vary with the seed. */
   readonly stateFields?: readonly string[];
   /** They cause a warning, and leave the verdict as it is. */
   readonly doubtfulReads?: readonly DoubtfulRead[];
@@ -241,13 +241,3 @@ export class Evidence {
 /** Undefined for an invariant that reads the states without proxies, as the bundled ones do. */
 export const evidenceFor = (invariant: Invariant): Evidence | undefined =>
   readsThroughProxies(invariant) ? new Evidence(recordOf(invariant)) : undefined;
-
-/** The reasons why a pass of this invariant proves nothing, as clauses of a sentence. */
-export function invariantGaps(evidence: Omit<InvariantEvidence, "fields">): string[] {
-  const { name, evaluations, missingFields, stateFields = [] } = evidence;
-  if (evaluations === 0) return [`the invariant “${name}” was never evaluated, so it tested nothing`];
-
-  const gaps = missingFields.map((field) => `the invariant “${name}” reads \`${field}\`, which was always undefined`);
-  if (gaps.length === 0 || stateFields.length === 0) return gaps;
-  return gaps.with(-1, `${gaps.at(-1)} (the fields include ${stateFields.join(", ")})`);
-}

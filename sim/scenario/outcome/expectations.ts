@@ -10,14 +10,16 @@ import { splitSlice } from "../../metrics/slices.ts";
 import type { Violation } from "../../trace/event.ts";
 import { demandsHarm, showsProblem } from "./harm.ts";
 import type { ExpectationResult } from "./result.ts";
+import { invariantGaps, stateHint, unknownFieldMessage } from "./invariant-gaps.ts";
 import type { Expectation } from "../scenario.ts";
-import { invariantGaps, type InvariantEvidence } from "../../runtime/invariants/evidence.ts";
+import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
 
 /** What a run left, as far as expectations ask. Checkers are asked only for what is expected. */
 export interface Facts {
   /** How many invariants the protocol has. */
   readonly invariants: number;
   readonly ownInvariants?: readonly InvariantEvidence[];
+  readonly protocolName?: string;
   /** Why an architecture's `follows` was not checked. */
   readonly unsettled?: { readonly check: string; readonly reason: string } | undefined;
   readonly violations: readonly Violation[];
@@ -72,9 +74,9 @@ function judgeOne(expectation: Expectation, facts: Facts): ExpectationResult {
 /** `holds: false` says that one must break. */
 export function judgeInvariants(
   holds: boolean,
-  facts: Pick<Facts, "violations" | "invariants" | "ownInvariants" | "unsettled">,
+  facts: Pick<Facts, "violations" | "invariants" | "ownInvariants" | "unsettled" | "protocolName">,
 ): ExpectationResult {
-  const { violations, invariants, ownInvariants = [], unsettled } = facts;
+  const { violations, invariants, ownInvariants = [], unsettled, protocolName } = facts;
   const name = "invariants";
   const [first] = violations;
   if (first === undefined) {
@@ -82,13 +84,17 @@ export function judgeInvariants(
       return { name, verdict: "unknown",
         detail: `None was violated, but \`${unsettled.check}\` was skipped: ${unsettled.reason}.` };
     const gaps = holds ? ownInvariants.flatMap(invariantGaps) : [];
-    if (gaps.length > 0) return { name, verdict: "unknown", detail: `None was violated, but ${gaps.join("; ")}.` };
+    const hint = ownInvariants.some(({ missingFields }) => missingFields.length > 0) ? stateHint(protocolName) : "";
+    if (gaps.length > 0)
+      return { name, verdict: "unknown", detail: `None was violated, but ${gaps.join("; ")}.${hint}` };
     if (holds) return { name, verdict: "pass", detail: invariants > 0 ? "No invariant was violated." : "The protocol declares no invariants; no handler threw an exception." };
     return { name, verdict: "fail", detail: "A violation was expected, but every invariant held.", symptom: "absent" };
   }
   const more = violations.length === 1 ? "" : ` (the first of ${violations.length} violations)`;
   const what = `“${first.invariant}” was violated at ${formatInstant(first.time)}${more}: ${sentence(first.message)}`;
   const moment = { event: first.event, atNs: first.time };
+  const mistake = unknownFieldMessage(first, ownInvariants, protocolName);
+  if (holds && mistake !== undefined) return { name, verdict: "fail", detail: mistake, ...moment };
   return holds ? { name, verdict: "fail", detail: capital(what), ...moment } : { name, verdict: "pass", detail: `As expected, ${what}`, ...moment };
 }
 

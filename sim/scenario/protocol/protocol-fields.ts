@@ -44,6 +44,8 @@ export interface FieldRule {
   readonly check: Check;
   /** The requirement, as an error message words it. */
   readonly must: string;
+  /** What to write for a required field that the protocol has no use for. */
+  readonly ifUnneeded?: string;
 }
 
 const ofState: FieldRule = { check: isFunction, must: "a function of the state" };
@@ -64,11 +66,13 @@ export const PROTOCOL_FIELDS: { readonly [Name in keyof Required<AnyProtocol>]: 
     isRequired: true,
     check: isTable,
     must: "an object of handlers by message type: onMessage: { Ping: onPing }",
+    ifUnneeded: "If the nodes send no messages, write onMessage: {}.",
   },
   onRequest: {
     isRequired: true,
     check: isTable,
     must: "an object of handlers by operation: onRequest: { read: onRead, write: onWrite }",
+    ifUnneeded: "If the protocol has no clients, write onRequest: {}.",
   },
   onTimer: { check: isTable, must: "an object of handlers by timer name" },
   onCommand: { check: isTable, must: "an object of handlers by command" },

@@ -1,7 +1,9 @@
 /** The bundled protocol that a name stands for, or probably means. */
+import type { AnyProtocol } from "../../protocol.ts";
 import { NEAREST_PROTOCOLS } from "../presets/names.ts";
 import { closest } from "../reading/diagnostics.ts";
 import { normalized } from "./aliases.ts";
+import { protocolsResembling } from "./resembling.ts";
 
 const FAMILY = /^(crdt|gossip)-/;
 export const shortName = (name: string): string => name.replace(FAMILY, "");
@@ -26,4 +28,18 @@ export function likelyProtocol(name: string, known: readonly string[], models: r
     (short && fullProtocolName(short, known)) ??
     known.find((one) => name.toLowerCase().startsWith(`${shortName(one)}-`))
   );
+}
+
+/** For the library: the full name that a scenario would read this one as, or else its error's suggestion. */
+export function lookUpProtocol(
+  name: string,
+  protocols: { readonly [name: string]: AnyProtocol },
+): { readonly found?: string; readonly suggestion?: string } {
+  const known = Object.keys(protocols);
+  const full = fullProtocolName(name, known);
+  if (known.includes(full)) return { found: full };
+
+  const models = protocolsResembling(name, known, (candidate) => protocols[candidate]);
+  const meant = likelyProtocol(name, known, models);
+  return meant === undefined ? {} : { suggestion: `, did you mean \`${meant}\`?` };
 }

@@ -93,7 +93,7 @@ function inconsistenciesOf(protocol: AnyProtocol): PartMistake[] {
 function missingOrInvalidFields(given: Fields): PartMistake[] {
   const unknownNames = Object.keys(given).filter((name) => !Object.hasOwn(PROTOCOL_FIELDS, name));
   const mistakes: PartMistake[] = [];
-  for (const [name, { isRequired, isAdded, check, must }] of Object.entries(PROTOCOL_FIELDS)) {
+  for (const [name, { isRequired, isAdded, check, must, ifUnneeded }] of Object.entries(PROTOCOL_FIELDS)) {
     if (isAdded) continue;
     const value = given[name];
     const hint = `It must be ${must}.`;
@@ -103,7 +103,8 @@ function missingOrInvalidFields(given: Fields): PartMistake[] {
     } else if (value === undefined && isRequired) {
       const misspelling = closest(name, unknownNames);
       const instead = misspelling === undefined ? "" : `; it has \`${misspelling}\``;
-      mistakes.push({ message: `the protocol has no \`${name}\`${instead}`, hint, about: misspelling });
+      const fix = ifUnneeded === undefined || misspelling !== undefined ? hint : `${hint} ${ifUnneeded}`;
+      mistakes.push({ message: `the protocol has no \`${name}\`${instead}`, hint: fix, about: misspelling });
     }
   }
   return mistakes;

@@ -1,7 +1,7 @@
 /** The invariants that look at a run's end, all violations, and what the scenario's own invariants examined. */
 import { formatTime } from "../../../explain/index.ts";
 import { remark } from "../../../explain/remarks/remark.ts";
-import { invariantGaps } from "../../../runtime/invariants/evidence.ts";
+import { invariantGaps, unknownFields } from "../../../scenario/outcome/invariant-gaps.ts";
 import type { NotAsked, ViolationResult } from "../../../scenario/outcome/result.ts";
 import type { Violation } from "../../../trace/event.ts";
 import { lastOperationNs, notAskedAtEnd, quietTimeOf } from "../../checks/calm.ts";
@@ -48,11 +48,18 @@ export function observeInvariants(run: Run): Observer & { facts(): InvariantFact
         ...(hasOwn && { ownInvariants }),
       };
     },
-    remarks({ expectations, ownInvariants = [] }) {
+    remarks({ expectations, violations, ownInvariants = [] }) {
       const doubts = ownInvariants.flatMap(doubtRemarks);
       // An unknown verdict on the invariants already states their gaps.
-      if (expectations.find(({ name }) => name === "invariants")?.verdict === "unknown") return doubts;
-      const gaps = ownInvariants.flatMap((one) => invariantGaps(one).map((gap) => remark("invariant.gap", gap, gap)));
+      const verdict = expectations.find(({ name }) => name === "invariants")?.verdict;
+      if (verdict === "unknown") return doubts;
+
+      // So does a failure, for an invariant that reads an unknown field.
+      const failed = verdict === "fail" ? violations[0]?.invariant : undefined;
+      const unstated = ownInvariants.filter(
+        (evidence) => evidence.name !== failed || unknownFields(evidence).length === 0,
+      );
+      const gaps = unstated.flatMap(invariantGaps).map((gap) => remark("invariant.gap", gap, gap));
       return [...gaps, ...doubts];
     },
   };
