@@ -118,7 +118,9 @@ const commitsAreReplicated: Invariant<Shown, { [node: NodeId]: { [epoch: number]
     const needed = shortfall(own, copies);
     if (needed === undefined) return undefined;
     return {
-      message: `${node} committed entry ${safe} when it was on [${copies.join(", ")}], but it must be on ${needed}`,
+      message:
+        `${node} committed entry ${safe} (log[${safe - 1}]) when it was on [${copies.join(", ")}], ` +
+        `but it must be on ${needed}`,
       nodes: [node],
     };
   },
@@ -139,7 +141,9 @@ const appliedOnce: Invariant<Shown, { [node: NodeId]: Map<number, number> }> = {
       const earlier = positions.get(entry.id) ?? at;
       if (earlier < at && (log.at(earlier) as Partial<Write>).id === entry.id)
         return {
-          message: `${node} has the same write to ${entry.key} as entries ${earlier + 1} and ${at + 1}`,
+          message:
+            `${node} has the same write to ${entry.key} as entries ${earlier + 1} and ${at + 1} ` +
+            `(log[${earlier}] and log[${at}])`,
           nodes: [node],
         };
       positions.set(entry.id, at);
@@ -166,7 +170,9 @@ export const logMatching: Invariant<
       const first = known.get(place);
       if (first === undefined || (first.node === node && role === "primary")) known.set(place, own);
       else if (first.after !== own.after || !equal(first.entry, own.entry)) {
-        const message = `${node} and ${first.node} both have an entry ${at + 1} of epoch ${own.entry.epoch}, but their logs differ up to there`;
+        const message =
+          `${node} and ${first.node} both have an entry ${at + 1} of epoch ${own.entry.epoch} ` +
+          `(log[${at}]), but their logs differ up to there`;
         return { message, nodes: [first.node, node] };
       }
     }

@@ -40,7 +40,8 @@ const oneCommittedHistory: Invariant<Shown, Committed> = {
     const [first, term] = [known[own.committed - 1], termAt(own.oplog, own.committed)];
     if (first === undefined || first.term === term) return undefined;
     const other = `${first.node} committed one of term ${first.term}`;
-    const message = `${node} committed an entry ${own.committed} of term ${term}, but ${other}`;
+    const message =
+      `${node} committed an entry ${own.committed} of term ${term} ` + `(oplog[${own.committed - 1}]), but ${other}`;
     return { message, nodes: [...new Set([first.node, node])] };
   },
 };
@@ -63,7 +64,9 @@ const majorityWritesSurvive: Invariant<Shown, Committed> = {
     const at = known.findIndex(({ term, inTerm }, index) => inTerm < own.term && termAt(own.oplog, index + 1) !== term);
     const lost = known[at];
     if (lost === undefined) return undefined;
-    const message = `${node} was elected in term ${own.term} without entry ${at + 1}, which ${lost.node} committed in term ${lost.inTerm}`;
+    const message =
+      `${node} was elected in term ${own.term} without entry ${at + 1} (oplog[${at}]), ` +
+      `which ${lost.node} committed in term ${lost.inTerm}`;
     return { message, nodes: [node] };
   },
 };
@@ -77,7 +80,10 @@ const timeIncreases: Invariant<Shown, null> = {
     const { oplog } = view.shown(node) as Shown;
     for (let at = Math.max(1, changedFrom(node, view)); at < oplog.length; at += 1)
       if (oplog.at(at)!.time <= oplog.at(at - 1)!.time)
-        return { message: `on ${node}, entry ${at + 1} has no later timestamp than entry ${at}`, nodes: [node] };
+        return {
+          message: `on ${node}, entry ${at + 1} (oplog[${at}]) has no later timestamp than entry ${at}`,
+          nodes: [node],
+        };
     return undefined;
   },
 };
@@ -96,7 +102,9 @@ const appliedOnce: Invariant<Shown, Map<string, number>> = {
       const earlier = positions.get(`${node}/${write.operation}`) ?? at;
       if (earlier < at && oplog.at(earlier)?.write?.operation === write.operation)
         return {
-          message: `${node} has the same write to ${write.key} as entries ${earlier + 1} and ${at + 1}`,
+          message:
+            `${node} has the same write to ${write.key} as entries ${earlier + 1} and ${at + 1} ` +
+            `(oplog[${earlier}] and oplog[${at}])`,
           nodes: [node],
         };
       positions.set(`${node}/${write.operation}`, at);

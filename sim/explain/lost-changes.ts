@@ -1,5 +1,6 @@
 /** The durable fields that a crash lost for want of a `persist()`. */
 import { formatInstant } from "../text/times.ts";
+import type { FailureStory } from "./steps/index.ts";
 import { listOf } from "./value.ts";
 
 /** A crash that lost changes to durable fields, because no `persist()` had followed them. */
@@ -13,4 +14,10 @@ export interface LostChange {
 export function lostChangeText({ node, timeNs, fields }: LostChange): string {
   const names = listOf(fields.map((field) => `\`${field}\``));
   return `${node} crashed at ${formatInstant(timeNs)} and lost a change to ${names}, because no persist() had followed it`;
+}
+
+/** A story as it is found. Traces and results store it without `neededLosses`. */
+export interface TracedStory extends FailureStory {
+  /** The crashes whose lost fields the failure depends on, whether or not a `persist()` was missing. */
+  readonly neededLosses?: readonly LostChange[] | undefined;
 }

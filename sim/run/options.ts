@@ -1,4 +1,4 @@
-import type { FailureStory } from "../explain/steps/index.ts";
+import type { TracedStory } from "../explain/lost-changes.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { TraceSink } from "../trace/event.ts";
 import type { WorldOptions } from "../world/world.ts";
@@ -69,7 +69,7 @@ export interface RunOptions {
   /** Makes a control run under the caller's guard. Returns undefined if it did not end within `mostSteps`. */
   readonly control?: ((scenario: Scenario, mostSteps: number) => Run | undefined) | undefined;
   /** `review` calls it for the story of a protocol's failure, which the trace then stores. */
-  readonly story?: ((run: Run, result: RunResult) => FailureStory | undefined) | undefined;
+  readonly story?: ((run: Run, result: RunResult) => TracedStory | undefined) | undefined;
   /** If true, calls always follow the workload, and then the run ends. The reruns that decide `recovers` use this. */
   readonly addsCalls?: boolean | undefined;
 }

@@ -20,6 +20,7 @@ import { OBSERVERS } from "./observers/index.ts";
 import type { Observe, Observer } from "./observers/observer.ts";
 import type { RunOptions } from "./options.ts";
 import "./places.ts";
+import { withTracedLosses } from "./observers/checks/lost-changes.ts";
 import { resultOf } from "./result.ts";
 import { repeatIfDiverged } from "./snapshots.ts";
 import { StopWatch } from "./stop.ts";
@@ -267,7 +268,11 @@ export function review(run: Run): RunOutcome {
   for (const observer of observers) observer.baseline?.(rerun);
   const judgement = observers.reduce((given, observer) => observer.control?.(given) ?? given, run.judge());
   const result = observers.reduce((given, observer) => observer.explain?.(given) ?? given, resultOf(run, judgement));
-  return run.close(result, run.options.story?.(run, result));
+  const found = run.options.story?.(run, result);
+  if (found === undefined) return run.close(run.options.story ? withTracedLosses(run, result, []) : result);
+
+  const { neededLosses = [], ...story } = found;
+  return run.close(withTracedLosses(run, result, neededLosses), story);
 }
 
 /** One run from its beginning to its end, for tests and benchmarks. The product uses `drive`. */

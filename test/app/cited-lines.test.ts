@@ -66,7 +66,7 @@ test("of the fields that a check reads, only the write that decides it is a side
     ],
   });
   expect(story.sides!.map(({ text }) => text)).toEqual(["n2 fires its take timer; used: 0 → 3"]);
-  expect(inShort(story)).toContain(`n2's take timer fires: used 3 [${lineOf("take")}]`);
+  expect(inShort(story)).toContain(`n2's take timer fires: free -1 (was 2) [${lineOf("take")}]`);
 });
 
 test("a failing call that changes nothing has a row", () => {
@@ -124,7 +124,7 @@ test("a stale read has its acknowledgement, its reader's role and its miss, and 
 
 test("a write that a crash lost has that restart in short, although the value is back in its initial state", () => {
   const story = storyOf(standby, { ...writeAndRead("n1"), faults: [{ at: "300ms", for: "10ms", crash: "n1" }] });
-  expect(inShort(story)).toContain("n1 restarts: removes values[k1] (was 7) (volatile)");
+  expect(inShort(story)).toContain("n1 restarts: removes values[k1] (was 7, not durable)");
 });
 
 test("a restart cites the line of `onStart` that rebuilt a value, but not for a lost value in short", () => {

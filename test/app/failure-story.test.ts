@@ -188,7 +188,7 @@ test("calls that the failure does not depend on are counted, and a long report k
   const late = LATE.replace("90ms", "900ms");
   const { steps = [] } = storyOf(`${WRITES}${reads.join("")}\n${late}\nexpect: { invariants: true }`, mirror, "1s");
   expect(steps.map(({ skipped }) => skipped?.unneeded ?? 0)).toEqual([0, 0, 0, 0, 30, 0]);
-  expect(steps[1]!.text).toBe("primary's Copy to replica takes 900ms (pinned)");
+  expect(steps[1]!.text).toBe("primary's Copy to replica takes 900ms");
   expect(steps[4]!.causes).toEqual([0, 3]);
 
   const printed = (length: number): string[] => {

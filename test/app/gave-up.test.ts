@@ -52,7 +52,7 @@ test("the suspect can be a call that only omits a timer", () => {
 
 test("a pinned loss or stall is a fault, and an ordinary delay or an unused pin is not", () => {
   const faults = steps.flatMap((step) => (step.kind === "fault" ? step.text : []));
-  expect(faults.sort()).toEqual(["n1's Value to n2 is lost (pinned)", "n1's disk stalls for 700ms (pinned)"]);
+  expect(faults.sort()).toEqual(["n1's Value to n2 is lost", "n1's disk stalls for 700ms"]);
 });
 
 test("the pings of all nodes take one step for each handler", () => {

@@ -1,24 +1,25 @@
-/** A failure's rows show the planted bug without a fixed version, and say what they leave out. */
+/** A failure's rows show the planted bug without a fixed version, each call on one line. */
 import { expect, test } from "vitest";
 import { failureStory } from "../../sim/app/explain/failure/find.ts";
 import { loadText, registryWith } from "../../sim/app/load/loaded.ts";
+import type { RowLine, StoryRow } from "../../sim/explain/steps/index.ts";
 import { rowLines } from "../../sim/explain/steps/rows.ts";
 import { defineInvariant, ms } from "../../sim/index.ts";
-import type { AnyProtocol } from "../../sim/protocol.ts";
+import { Log, type AnyProtocol } from "../../sim/protocol.ts";
 import { run } from "../../sim/run/run.ts";
 
-/** Each row as `heading | nodes: text | …`. */
+/** Each row as `input | changes | …`. */
 function rowsOf(code: Partial<AnyProtocol>, file: object = {}): string[] {
   const own = { name: "own", model: "kv", onMessage: {}, onRequest: {}, ...code } as AnyProtocol;
   const usual = { version: 1, protocol: "own", nodes: 3, duration: "3s", network: { latency: "1ms" } };
   const text = JSON.stringify({ ...usual, workload: { clients: 0 }, ...file });
   const { story } = run(loadText({ text, file: "s.yaml", protocols: registryWith({ own }) }), { story: failureStory });
-  return story!.rows!.map((row) => [row.text, ...row.lines.map((one) => `${one.nodes}: ${one.text}`)].join(" | "));
+  return story!.rows!.map((row) => [row.text, ...row.lines.map((line) => line.text)].join(" | "));
 }
 
 const neverFalls = defineInvariant("rises", (node, { before }) => node.term >= before.term);
 
-test("a node that votes twice has both votes in the rows, and its heartbeats are only counted", () => {
+test("a node that votes twice has both votes in the rows, and no heartbeat", () => {
   const rows = rowsOf({
     boot: () => ({ isLeader: false, beats: 0 }),
     onStart(_, ctx) {
@@ -35,10 +36,11 @@ test("a node that votes twice has both votes in the rows, and its heartbeats are
     },
     invariants: [defineInvariant("one leader", (_, { all }) => all.filter((node) => node.isLeader).length < 2)],
   });
-  // The beats at 100ms, 200ms, … 900ms.
-  expect(rows).toEqual([
-    "n1's campaign timer fires | n3: gets n1's Ask; sends Vote | n1: gets n3's Vote; isLeader true",
-    "n2's campaign timer fires [after 9 omitted] | n3: gets n2's Ask; sends Vote | n2: gets n3's Vote; isLeader true",
+  expect(rows.map((row) => row.split(" | ").slice(0, 2).join(" | "))).toEqual([
+    "n3 gets n1's Ask | sends Vote",
+    "n1 gets n3's Vote | isLeader true",
+    "n3 gets n2's Ask | sends Vote",
+    "n2 gets n3's Vote | isLeader true",
   ]);
 });
 
@@ -62,8 +64,8 @@ const announcing: Partial<AnyProtocol> = {
 test("an overtaken message has its own row, which says so", () => {
   const timing = [{ at: "50ms", for: "100ms", node: "n1", message: "Term", to: "n2", takes: "150ms" }];
   const rows = rowsOf(announcing, { disk: { sync: "0s" }, timing });
-  expect(rows.at(-1)).toBe("n2 gets n1's Term {term: 1}, sent at 100ms, overtaken by a later Term | n2: term 2 → 1");
-  expect(rows.at(-2)).toContain("n2: gets n1's Term {term: 2}, which overtakes an earlier Term; term 2");
+  expect(rows.at(-1)).toBe("n2 gets n1's Term {term: 1} (sent at 100ms) | term 1 (was 2)");
+  expect(rows).toContain("n2 gets n1's Term {term: 2} out of order | term 2");
 });
 
 test.each([
@@ -73,7 +75,7 @@ test.each([
   const restarted = defineInvariant("no restart", (node, { before }) => node.term >= before.term && node.term < 2);
   const file = { nodes: 1, disk: { sync: "10ms" }, faults: [{ at, for: "10ms", crash: "n1" }] };
   const crash = rowsOf({ ...announcing, invariants: [restarted] }, file).find((row) => row.includes("crashes"))!;
-  expect(crash.endsWith("n1: the crash interrupts the sync that it began at 100ms")).toBe(isInterrupted);
+  expect(crash.endsWith("the crash interrupts the sync that it began at 100ms")).toBe(isInterrupted);
 });
 
 test("replicas that ignore each other show the last message, and the state that it met", () => {
@@ -92,20 +94,49 @@ test("replicas that ignore each other show the last message, and the state that 
     },
     { nodes: 2, expect: { converged: { within: "1s" } } },
   );
-  expect(rows[0]).toMatch(/gets n\d's Tell \{owner: n\d, version: 1\}; has version 1; no change$/);
+  expect(rows[0]).toMatch(/gets n\d's Tell \{owner: n\d, version: 1\} \| no change \| read version 1$/);
   expect(rows.at(-1)).toMatch(/^the run ends; sent after .*: Tell$/);
 });
 
-test("a source line is at the right margin, and below a text that leaves it no room", () => {
-  const lines = [
-    { nodes: ["n1", "n2"], text: "term 2", place: "a.ts:1" },
-    { nodes: ["n3"], text: "term 2, role leader, log [1, 2]", place: "a.ts:22" },
+const row = (text: string, ...lines: RowLine[]): StoryRow => ({
+  event: 0,
+  timeNs: ms(404),
+  kind: "event",
+  text,
+  lines,
+  steps: [],
+});
+
+test("arrows and source lines are aligned, and on a narrow terminal the values give way", () => {
+  const rows = [
+    row("n1, n2 get n3's Ask", { nodes: ["n1", "n2"], text: "term 2", place: "a.ts:1" }),
+    row(
+      "n3 restarts",
+      { nodes: ["n3"], text: "role leader, log [10, 20, 30]", place: "a.ts:22" },
+      { nodes: [], text: "read term 2" },
+    ),
   ];
-  expect(rowLines([{ event: 0, timeNs: ms(404), kind: "event", text: "it fires", lines, steps: [] }], 50)).toEqual([
-    "404ms  it fires",
-    "         n1, n2  term 2                     a.ts:1",
-    "         n3      term 2, role leader, log [1, 2]",
-    "                                           a.ts:22",
+  expect(rowLines(rows, 100)).toEqual([
+    "404ms  n1, n2 get n3's Ask → term 2                          a.ts:1",
+    "404ms  n3 restarts         → role leader, log [10, 20, 30]  a.ts:22",
+    "         read term 2",
+  ]);
+  expect(rowLines(rows, 50)).toEqual([
+    "404ms  n1, n2 get n3's Ask → term 2      a.ts:1",
+    "404ms  n3 restarts → role leader, log…  a.ts:22",
+    "         read term 2",
+  ]);
+});
+
+test("a row that 0.16 stored keeps its nodes and all its text", () => {
+  const stored = row("n1's ask timer fires [after 9 omitted]", {
+    nodes: ["n2"],
+    text: "gets n1's Ask; term 2, role follower, +3 more",
+  });
+  expect(rowLines([stored], 50)).toEqual([
+    "404ms  n1's ask timer fires [after 9 omitted]",
+    "         n2: gets n1's Ask; term 2, role follower,",
+    "         +3 more",
   ]);
 });
 
@@ -135,7 +166,7 @@ test("a release that arrives after its sender's next request has a row, although
     },
     { timing: [{ at: "50ms", for: "100ms", node: "n2", message: "Release", to: "n1", takes: "100ms" }] },
   );
-  expect(rows).toContain("n1 gets n2's Release, sent at 100ms, overtaken by a later Acquire | n1: owner n2 → null");
+  expect(rows).toContain("n1 gets n2's Release (sent at 100ms) | owner null (was n2)");
 });
 
 /** n1 asks n2 at 10ms, and breaks the invariant when the answer arrives. */
@@ -155,11 +186,50 @@ const asking: Partial<AnyProtocol> = {
   invariants: [defineInvariant("never done", (node) => !node.isDone)],
 };
 
-test("a message's line has only what that message changed, and a dropped message has its reason", () => {
-  expect(rowsOf(asking, { faults: [{ at: "1ms", isolate: "n3" }] }).at(-1)).toBe(
-    "n1's ask timer fires | n1: round 1 | n2: gets n1's Ask; sends Yes | n1: gets n2's Yes; isDone true" +
-      " | n3: Ask dropped (partition)",
+test("a row has only what its own call changed", () => {
+  expect(rowsOf(asking, { faults: [{ at: "1ms", isolate: "n3" }] })).toEqual([
+    "n3 is isolated from all other nodes",
+    "n1's ask timer fires | round 1",
+    "n2 gets n1's Ask | sends Yes",
+    "n1 gets n2's Yes | isDone true",
+  ]);
+});
+
+test("the deciding row has its whole message, and the state that its handler read", () => {
+  const grant = { type: "Yes", holder: "somebody-else", epoch: 41, expires: false };
+  const onMessage: AnyProtocol["onMessage"] = {
+    Ask: (_, __, from, ctx) => ctx.send(from, grant),
+    Yes: (state) => void (state.isDone = state.round > 0),
+  };
+  expect(rowsOf({ ...asking, onMessage }, { nodes: 2 }).at(-1)).toBe(
+    "n1 gets n2's Yes | isDone true | message {holder: somebody-else, epoch: 41, expires: false}; read round 1",
   );
+});
+
+test("a field has the name that an invariant reads, and a log's entries count from 0", () => {
+  const code: Partial<AnyProtocol> = {
+    ...asking,
+    boot: () => ({ round: 0, sameAsRound: 1, entries: Log.of(["a"]) }),
+    inspect: ({ round, entries }) => ({ epoch: round, journal: entries }),
+    onMessage: { ...asking.onMessage, Yes: (state) => void (state.entries = state.entries.append(`b${state.round}`)) },
+    invariants: [defineInvariant("one entry", (node) => node.journal.length < 2)],
+  };
+  const rows = rowsOf(code, { nodes: 2 });
+  expect(rows[0]).toBe("n1's ask timer fires | epoch 1");
+  expect(rows.at(-1)).toBe("n1 gets n2's Yes | journal[1] = b1 | read epoch 1, journal [a]");
+});
+
+test("a large number is printed as it is", () => {
+  const Yes = (state: object) => void Object.assign(state, { isDone: 2 ** 60 });
+  const rows = rowsOf({ ...asking, onMessage: { ...asking.onMessage, Yes } }, { nodes: 2 });
+  expect(rows.at(-1)).toBe(`n1 gets n2's Yes | isDone ${2 ** 60}`);
+});
+
+test("of more than ten faults, the last three stay and the others share a row", () => {
+  const faults = Array.from({ length: 11 }, (_, index) => ({ at: `${100 * index + 100}us`, for: "50us", pause: "n3" }));
+  const rows = rowsOf(asking, { faults });
+  expect(rows[0]).toMatch(/^other faults, until /);
+  expect(rows.filter((text) => text.includes("pause"))).toHaveLength(3);
 });
 
 test("a pinned loss has a fault's row, although its sender's row is shown", () => {
@@ -167,35 +237,16 @@ test("a pinned loss has a fault's row, although its sender's row is shown", () =
   expect(rowsOf(asking, { timing })).toContain("n1's Ask to n3 is lost");
 });
 
-test("of a large state, the changes that the check does not read are counted", () => {
+test("of a large state, the changes that the check does not read are left out", () => {
   const fields = (value: number) => Object.fromEntries([..."abcdefghi"].map((name) => [name, value]));
   const Yes = (state: object) => void Object.assign(state, fields(1), { isDone: true });
   const boot = () => ({ ...fields(0), round: 0, isDone: false });
-  const [row] = rowsOf({ ...asking, boot, onMessage: { ...asking.onMessage, Yes } }, { nodes: 2 });
-  expect(row).toMatch(/gets n2's Yes; isDone true, \+9 more$/);
+  const rows = rowsOf({ ...asking, boot, onMessage: { ...asking.onMessage, Yes } }, { nodes: 2 });
+  expect(rows.at(-1)).toBe("n1 gets n2's Yes | isDone true");
 });
 
-test("timers and calls that show no change are counted too", () => {
-  const rows = rowsOf(
-    {
-      ...asking,
-      onStart: (_, ctx) => ctx.setTimer(ctx.self === "n1" ? "ask" : "idle", ms(ctx.self === "n1" ? 10 : 5)),
-      onTimer: { ...asking.onTimer, idle() {} },
-      onMessage: {
-        ...asking.onMessage,
-        Ask: (_, __, from, ctx) => ctx.send(from, { type: "Who" }),
-        Who: (_, __, from, ctx) => ctx.send(from, { type: "Me" }),
-        Me: asking.onMessage!["Ask"]!,
-      },
-    },
-    { nodes: 2 },
-  );
-  // n2's idle timer comes first. Ask and Who lead to the two calls that have lines, Me and Yes.
-  expect(rows[0]).toMatch(/^n1's ask timer fires \(\+2 calls\) \[after 1 omitted\] /);
-});
-
-test("an answer that lowers a value on the way to the failure has its line", () => {
-  const [row] = rowsOf({
+test("an answer that lowers a value on the way to the failure has its row", () => {
+  const rows = rowsOf({
     ...asking,
     boot: () => ({ round: 0, best: 0, heard: 0, isDone: false }),
     onMessage: {
@@ -208,5 +259,5 @@ test("an answer that lowers a value on the way to the failure has its line", () 
       Yes: asking.onMessage!["Yes"]!,
     },
   });
-  expect(row).toContain("gets n3's Offer {rank: 3}; best 7 → 3");
+  expect(rows.join("\n")).toContain("n1 gets n3's Offer {rank: 3} | best 3 (was 7)");
 });

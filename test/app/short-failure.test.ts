@@ -153,7 +153,7 @@ test("a stale read after two elections fits on one screen, and every step is in 
   expect(lines.length).toBeLessThanOrEqual(24);
   const text = lines.join(" ").replace(/\s+/g, " ");
   expect(text).toMatch(
-    /n2 gets c1's write k1 = 2 .*answers ok.* n1 gets c1's read k1 n1 has role leader.*answers ok: 1/,
+    /n2 gets c1's write k1 = 2 .*answers c1 ok.* n1 gets c1's read k1 → answers 1 .*read .*role leader/,
   );
   expect(story.rows!.flatMap(({ steps }) => steps).sort((a, b) => a - b)).toEqual([...story.steps.keys()]);
 });
@@ -218,8 +218,8 @@ test("a waiting request is shown if it is answered after its entry was removed",
     invoke("delete", null),
     invoke("read", null),
   );
-  expect(removal).toBe("end 1 → 0");
-  expect(answer).toMatch(/has waiting .*c1's write k1 = 1.*answers c1's write k1 = 1 with ok/);
+  expect(removal).toBe("end 0 (was 1)");
+  expect(answer).toMatch(/answers ok\nread .*waiting .*c1's write k1 = 1/);
 });
 
 test("a list that loses its first item and gains another shows only those two", () => {
@@ -247,5 +247,5 @@ test("the last row shows the stale value that decided it, although no row change
     invoke("write", 1, "n2"),
     invoke("read", null),
   );
-  expect(briefs.at(-1)).toContain("has owners [n1];");
+  expect(briefs.at(-1)).toContain("read owners [n1],");
 });

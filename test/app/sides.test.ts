@@ -108,12 +108,17 @@ const ELECTIONS = ["n3 Ask", "n1 Vote", "n3 Ask", "n2 Vote"];
 
 test.each(Object.entries(FORMS))("%s has both elections as its steps, from every origin", (_, invariant) => {
   const own = { ...election, invariants: [invariant] };
-  for (const { story } of [runOf(own), runOf(election, [invariant]), runOf(systemOf(own))]) {
+  const origins = [
+    [runOf(own), "role"],
+    [runOf(election, [invariant]), "role"],
+    [runOf(systemOf(own)), "vote/role"],
+  ] as const;
+  for (const [{ story }, field] of origins) {
     const calls = story!.steps.slice(0, -1);
     expect(calls.map(({ node, handler }) => `${node} ${/\.(\w+)/.exec(handler!)![1]}`)).toEqual(ELECTIONS);
     expect(story!.sides).toMatchObject([
-      { step: 1, text: "n1 receives Vote from n3; role: follower → leader" },
-      { step: 3, text: "n2 receives Vote from n3; role: follower → leader" },
+      { step: 1, text: `n1 receives Vote from n3; ${field}: follower → leader` },
+      { step: 3, text: `n2 receives Vote from n3; ${field}: follower → leader` },
     ]);
   }
 });

@@ -93,7 +93,9 @@ describe("a hunt's report", () => {
 
   it("says of a failure what it is, where to run it and where to see it", () => {
     const text = formatHunt(failing, style);
-    for (const part of ["✗ election safety (seed 411)", "also violated: linearizable", "Shrunk to 1 fault and 6 operations.", rerun, "splitbrain view .splitbrain/a-seed411.failure.trace", "? run did not finish (seed 17)", "FAIL: 1 failure in 411 runs"]) expect(text).toContain(part);
+    for (const part of ["✗ election safety (seed 411)", "Shrunk to 1 fault and 6 operations.", rerun, "splitbrain view .splitbrain/a-seed411.failure.trace", "? run did not finish (seed 17)", "FAIL: 1 failure in 411 runs"]) expect(text).toContain(part);
+    expect(text).not.toContain("also violated");
+    expect(formatHunt(failing, style, true)).toContain("also violated: linearizable");
     expect(text).not.toContain("rule of three");
   });
 

@@ -76,7 +76,7 @@ describe("a scenario that tells what happens otherwise is right", () => {
     expect(violations[0]?.invariant).toBe("leaders commit in their own term");
     expect(violations[1]?.invariant).toBe("leader completeness");
     expect(violations[1]?.nodes).toEqual(["n5"]);
-    expect(violations[1]?.message).toMatch(/^n5 was elected in term 4 without entry \d+ of term 1, which had been committed in term 3$/);
+    expect(violations[1]?.message).toMatch(/^n5 was elected in term 4 without entry \d+ of term 1 \(log\[\d+\]\), which had been committed in term 3$/);
   });
 
   it.each([2, 3, 4, 5, 6])("Figure 8 happens under seed %i too", (seed) => {

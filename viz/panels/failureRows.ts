@@ -1,6 +1,7 @@
 /** A failure's rows, as a hunt prints them. A row unfolds into its handlers' steps. */
 import { formatStepTimes } from "../../sim/text/times.ts";
-import type { RowLine } from "../../sim/explain/steps/index.ts";
+import type { RowLine, StoryRow } from "../../sim/explain/steps/index.ts";
+import { lineLabel } from "../../sim/explain/steps/rows.ts";
 import { h, setAttribute } from "../dom.ts";
 import type { RunSummary } from "../model/narrative/story.ts";
 import type { View } from "../view.ts";
@@ -11,26 +12,27 @@ export interface RowList {
   select(step: number, unfolds: boolean): void;
 }
 
-const lineOf = ({ nodes, text, place }: RowLine): HTMLElement =>
+const lineOf = (row: StoryRow, line: RowLine): HTMLElement =>
   h(
     "span",
     { class: "row-line" },
-    h("strong", {}, nodes.join(", ")),
-    ` ${text}`,
-    place && h("span", { class: "step-place" }, place),
+    h("strong", {}, lineLabel(row, line)),
+    line.text,
+    line.place && h("span", { class: "step-place" }, line.place),
   );
 
 /** `items` has an element for each step. The last one states the failure, so it is never folded away. */
 export function rowList({ session }: View, { rows = [], suspect }: RunSummary, items: readonly HTMLElement[]): RowList {
   const times = formatStepTimes(rows.map(({ timeNs }) => timeNs));
-  const folds = rows.map(({ kind, event, text, lines, steps: all }, at) => {
+  const folds = rows.map((row, at) => {
+    const { kind, event, text, lines, steps: all } = row;
     const steps = all.filter((step) => step < items.length - 1);
     const tag = steps.includes(suspect?.step ?? -1) && h("strong", { class: "suspect-tag" }, "suspect");
     const click = (): void => void ((steps.length === 0 || !fold.open) && session.showEvent(event));
     const heading = h(
       "summary",
       { class: `row-heading is-${kind}${steps.length === 0 ? " is-empty" : ""}`, click },
-      h("span", { class: "row-text" }, text, tag, ...lines.map(lineOf)),
+      h("span", { class: "row-text" }, text, tag, ...lines.map((line) => lineOf(row, line))),
       h("span", { class: "step-time" }, times[at]),
     );
     const list = h("ol", { class: "steps" }, ...steps.map((step) => items[step]!));

@@ -1,6 +1,6 @@
 /** Maps the worker's stack frames to the source of bundled protocols and of users' modules. */
 import "../../sim/run/places.ts";
-import type { SourceLine } from "../../sim/explain/steps/index.ts";
+import type { SourceFrame } from "../../sim/explain/steps/index.ts";
 import { tellPlacesBy } from "../../sim/runtime/thrown.ts";
 import type { CarriedModule } from "../model/navigation/carried.ts";
 import { excerptsOf, type SourcePosition } from "../step/excerpts.ts";
@@ -83,10 +83,12 @@ export function sourceOf(stacks: readonly Error[]): Excerpt[] {
 }
 
 /** The frames of a protocol's own code, from the handler inwards. */
-export const sourceLinesOf = (error: Error): SourceLine[] =>
-  positionsOf(error, [...modules.values(), ...(bundled ??= loadBundled())])
-    .map(({ file, line }) => ({ file: file.name, line }))
+export function sourceLinesOf(error: Error): SourceFrame[] {
+  const userFiles = new Set([...modules.values()].flatMap(({ index }) => index.files));
+  return positionsOf(error, [...modules.values(), ...(bundled ??= loadBundled())])
+    .map(({ file, line }) => ({ file: file.name, line, isBundled: !userFiles.has(file) }))
     .reverse();
+}
 
 /** Such as `replicas.ts:46`. */
 export function placeInSource(error: Error): string | undefined {

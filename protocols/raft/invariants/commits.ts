@@ -41,7 +41,7 @@ export const stateMachineSafety: Invariant<Shown, Applied> = {
     // A breach ends this loop early, so entries before `from` may not have been noted yet.
     for (let position = Math.min(Math.max(from, log.base), first.length); position < lastApplied; position += 1) {
       const entry = log.at(position);
-      if (entry === undefined) return { message: `${node} applied entry ${position + 1}, which is not in its log`, nodes: [node] };
+      if (entry === undefined) return { message: `${node} applied ${nameEntry(position + 1)}, which is not in its log`, nodes: [node] };
       if (position === first.length) append(first, number);
       const other = memory.all[numberAt(first, position)!]!;
       const applied = other.log.at(position)!;

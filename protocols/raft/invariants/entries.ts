@@ -22,5 +22,8 @@ export function newLeader(node: NodeId, view: View<Shown>): Shown | undefined {
   return before?.role === "leader" && before.term === now.term ? undefined : now;
 }
 
-/** An entry in words: `entry 7 of term 2`, by its index, from 1. */
-export const nameEntry = (index: number, entry: Entry | undefined): string => (entry === undefined ? `entry ${index}` : `entry ${index} of term ${entry.term}`);
+/** An entry by its index, from 1, and by its place in the log, from 0: `entry 7 of term 2 (log[6])`. */
+export function nameEntry(index: number, entry?: Entry): string {
+  const ofTerm = entry === undefined ? "" : ` of term ${entry.term}`;
+  return `entry ${index}${ofTerm} (log[${index - 1}])`;
+}

@@ -8,7 +8,7 @@
 import type { Invariant, NodeId, View } from "../../../sim/protocol.ts";
 import { entryAt, termAt } from "../state.ts";
 import type { Shown } from "../state.ts";
-import { newLeader } from "./entries.ts";
+import { nameEntry, newLeader } from "./entries.ts";
 
 interface Configurations {
   /** Every index at which some node has had a configuration. */
@@ -37,7 +37,7 @@ export const latestConfigurationIsUsed: Invariant<Shown, Configurations> = {
       latest = Math.max(latest, index);
     }
     if (latest === configurationIndex) return undefined;
-    const name = (index: number): string => (index === 0 ? "the initial configuration" : `that of entry ${index}`);
+    const name = (index: number): string => (index === 0 ? "the initial configuration" : `that of ${nameEntry(index)}`);
     const message = `${node} uses the wrong configuration: ${name(configurationIndex)} instead of ${name(latest)}`;
     return { message, nodes: [node] };
   },
@@ -58,7 +58,9 @@ export const oneChangeAtATime: Invariant<Shown, null> = {
     // No uncommitted entry before it may be a configuration.
     for (let index = configurationIndex - 1; index > commitIndex; index -= 1) {
       if (entryAt(log, index)?.configuration === undefined) continue;
-      const message = `${node} appended a configuration as entry ${configurationIndex} before the one in entry ${index} was committed`;
+      const message =
+        `${node} appended a configuration as ${nameEntry(configurationIndex)} ` +
+        `before the one in ${nameEntry(index)} was committed`;
       return { message, nodes: [node] };
     }
     return undefined;
@@ -89,7 +91,7 @@ export const decisionsHaveAQuorum: Invariant<Shown, null> = {
       if (voters === undefined) continue;
       const hasMajority = voters.filter(agrees).length > voters.length / 2;
       if (hasMajority) continue;
-      const decision = isElection ? `was elected in term ${now.term}` : `committed entry ${now.commitIndex}`;
+      const decision = isElection ? `was elected in term ${now.term}` : `committed ${nameEntry(now.commitIndex)}`;
       return { message: `${node} ${decision} without a majority of ${voters.join(", ")}`, nodes: [node] };
     }
     return undefined;

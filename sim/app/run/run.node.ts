@@ -79,7 +79,10 @@ export async function run(loaded: LoadedScenario, settings: RunSettings, caller:
 async function runToFiles(loaded: LoadedScenario, settings: RunSettings, caller: Caller): Promise<ScenarioRun> {
   const { folder, budget, hasTrace, isReal, programs } = settings;
   const files = new RunFiles(folder, `${fileName(loaded)}${isReal ? "-real" : ""}`, hasTrace);
-  const explainFailure = hasTrace ? finderFor(loaded, { effort: "quick" }) : undefined;
+  const findStory = finderFor(loaded, { effort: "quick" });
+  // Without a trace to store it, a story is needed only to tell whether a lost change matters.
+  const explainFailure: RunOptions["story"] = (run, result) =>
+    hasTrace || result.lostChanges !== undefined ? findStory(run, result) : undefined;
 
   const inSimulator: Execute = (options) =>
     simulate(loaded, { ...options, programs, story: explainFailure, runsControls: true }, budget, caller);

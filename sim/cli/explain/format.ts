@@ -12,9 +12,9 @@ import { formatStepTimes } from "../../text/times.ts";
 import { withPolicy } from "../../../viz/policy.node.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import { overrideText } from "../output/overrides.ts";
-import { fitRows, paragraph, wrap, type Paint } from "../output/terminal.ts";
+import { fitRows, paragraph, rowColumns, wrap, type Paint } from "../output/terminal.ts";
 import type { PathStep } from "../../app/explain/path.ts";
-import { rowText } from "../../explain/steps/rows.ts";
+import { lineLabel, rowText } from "../../explain/steps/rows.ts";
 import { answerLines, answerRows, notesOf, stepRows, withoutVerdict } from "../../explain/steps/text.ts";
 import type { PostMortem } from "../../app/explain/postmortem.ts";
 import { remedyRows } from "./remedies.ts";
@@ -196,9 +196,9 @@ function answerSection(answer: Pick<PostMortem, "rows" | "sides" | "suspect" | "
   const times = formatStepTimes(rows.map(({ timeNs }) => timeNs));
   const cells = rows.flatMap((row, at) => [
     [times[at]!, rowText(row)],
-    ...row.lines.map(({ nodes, text, place }) => ["", `${nodes.join(", ")}: ${text}${place ? ` [${place}]` : ""}`]),
+    ...row.lines.map((line) => ["", `${lineLabel(row, line)}${line.text}${line.place ? ` [${line.place}]` : ""}`]),
   ]);
-  const linesIn = (columns: number): string[] => answerLines(answer, columns, "  ");
+  const linesIn = (columns: number): string[] => answerLines(answer, columns, "  ", rowColumns(columns));
   return { heading: "In short", columns: ["When", "Description"], rows: [...cells, ...answerRows(answer)], linesIn };
 }
 

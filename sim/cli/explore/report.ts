@@ -4,7 +4,7 @@ import { countOf, formatDuration, formatValue, listOf } from "../../explain/inde
 import { boundNames } from "../../explore/bounds.ts";
 import type { Counterexample, RoundSummary } from "../../explore/result.ts";
 import type { Bounds } from "../../protocol.ts";
-import { fitRows, paragraph } from "../output/terminal.ts";
+import { fitRows, rowColumns, paragraph } from "../output/terminal.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import type { ReportStyle } from "../run/report.ts";
 import { stuckScope, stuckSentence, stuckState } from "./stuck.ts";
@@ -101,7 +101,16 @@ function counterexample(
     ...rows,
     ...(story === undefined
       ? []
-      : ["", ...shortExplanationLines(story, `${program} explain ${shellQuoted(files.scenario ?? "")}`, columns)]),
+      : [
+          "",
+          ...shortExplanationLines(
+            story,
+            `${program} explain ${shellQuoted(files.scenario ?? "")}`,
+            columns,
+            "",
+            rowColumns(columns),
+          ),
+        ]),
     "",
     ...commands,
   ].join("\n");

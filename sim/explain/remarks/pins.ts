@@ -27,5 +27,5 @@ export function unusedPinText(_: string, { item, kind, node, name, to, fromNs, u
   return `pin ${item} of \`timing\` applied to no ${subject} ${when}${rest}`;
 }
 
-export const faultCountText = (listed: number, pinned = 0): string =>
-  `${countOf(listed + pinned, "fault")}${pinned === 0 ? "" : ` (${pinned} pinned under \`timing\`)`}`;
+/** To a reader, a pin that loses or delays a message is a fault like any other. */
+export const faultCountText = (listed: number, pinned = 0): string => countOf(listed + pinned, "fault");

@@ -24,6 +24,7 @@ export type {
   RowLine,
   RunFacts,
   Side,
+  SourceFrame,
   SourceLine,
   Step,
   StepChange,

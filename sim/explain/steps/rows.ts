@@ -1,46 +1,95 @@
-/** A failure's rows as text: a line for what began each, and below it a line for each group of nodes. */
-import { paragraph, wrap } from "../../text/layout.ts";
+/**
+ * A failure's rows as text. A row is one line, which is never wrapped: on a narrow terminal, its values give way.
+ *
+ *     324ms  n2 gets n5's Accept {n: 34} → na 34 (was 40)  paxos.ts:31
+ *              read np 33
+ *
+ * A row that 0.16 stored may be about several nodes, and of any length. Its lines are below it, and are wrapped.
+ */
+import { paragraph } from "../../text/layout.ts";
+import { shorten } from "../../text/shorten.ts";
 import { formatStepTimes } from "../../text/times.ts";
 import { width } from "../../text/width.ts";
 import type { RowLine, StoryRow } from "./step.ts";
 
-/** A longer list of nodes is not aligned with the others. */
-const WIDEST_NODES = 10;
-/** After a longer one, the text does not continue in its column. */
-const WIDEST_HANGING = 6;
+export const ROW_COLUMNS = 100;
+/** What those leave for a row's input, changes and source line, after the indentation, the time and the arrow. */
+export const ROW_ROOM = 84;
+
+const ARROW = " → ";
+/** The input gives way once the changes have only this much room. */
+const NARROWEST_CHANGES = 16;
 
 export const rowText = ({ kind, text }: StoryRow): string => (kind === "fault" ? `! ${text}` : text);
+
+const placeSuffix = ({ place }: RowLine): string => (place === undefined ? "" : `  ${place}`);
+
+/** The changes of a row that is one call. Any further lines are then its inputs, which name no node. */
+function changesOfCall({ kind, text, lines: [first, ...others] }: StoryRow): RowLine | undefined {
+  if (kind !== "event" || first === undefined || others.some(({ nodes }) => nodes.length > 0)) return undefined;
+
+  const isOfSameNodes = text.startsWith(first.nodes.join(", "));
+  return isOfSameNodes && (text + first.text + placeSuffix(first)).length <= ROW_ROOM ? first : undefined;
+}
+
+/** What precedes a line below its row, as in a table or the replay. */
+export function lineLabel(row: StoryRow, line: RowLine): string {
+  if (line === changesOfCall(row)) return "→ ";
+  return line.nodes.length === 0 ? "" : `${line.nodes.join(", ")}: `;
+}
 
 export function rowLines(rows: readonly StoryRow[], columns: number, indent = ""): string[] {
   const times = formatStepTimes(rows.map(({ timeNs }) => timeNs));
   const timeWidth = Math.max(0, ...times.map(width)) + 2;
-  const margin = `${indent}${" ".repeat(timeWidth)}  `;
-  return rows.flatMap((row, at) => {
-    const nodesWidth = Math.max(
-      0,
-      ...row.lines.map(({ nodes }) => width(nodes.join(", "))).filter((one) => one <= WIDEST_NODES),
-    );
-    return [
-      ...paragraph(rowText(row), columns, indent + times[at]!.padEnd(timeWidth)).split("\n"),
-      ...row.lines.flatMap((line) => withPlace(line, margin, nodesWidth, columns)),
-    ];
+  const margin = indent + " ".repeat(timeWidth + 2);
+  const room = Math.min(columns, ROW_COLUMNS) - width(indent) - timeWidth;
+  const calls = callTexts(rows, room);
+
+  return rows.flatMap((row, position) => {
+    const start = indent + times[position]!.padEnd(timeWidth);
+    const call = calls.get(row);
+    if (call !== undefined) {
+      const inputs = row.lines.slice(1).map(({ text }) => margin + shorten(text, room - 2));
+      return [start + call, ...inputs];
+    }
+
+    const heading = row.kind === "event" ? paragraph(row.text, columns, start) : start + shorten(rowText(row), room);
+    const below = row.lines.map((line) => lineLabel(row, line) + line.text + placeSuffix(line));
+    return [heading, ...below.map((text) => paragraph(text, columns, margin))].flatMap((text) => text.split("\n"));
   });
 }
 
-/** Unlike `paragraph`, it fills the further lines although they start further left than the first. */
-export function hangingLines(start: string, text: string, hanging: string, columns: number): string[] {
-  const [first = ""] = wrap(text, columns - width(start)).split("\n");
-  const rest = text.slice(first.length).trimStart();
-  return [start + first, ...(rest === "" ? [] : paragraph(rest, columns, hanging).split("\n"))];
+/** The rows that are one call each. Their arrows and source lines are aligned as far as each line allows. */
+function callTexts(rows: readonly StoryRow[], room: number): Map<StoryRow, string> {
+  const calls = rows.flatMap((row) => {
+    const line = changesOfCall(row);
+    return line === undefined ? [] : { row, ...fitted(row.text, line, room) };
+  });
+  const widths = calls.map(({ input, changes, place }) => ({
+    least: width(input),
+    most: room - width(ARROW + changes + place),
+  }));
+  // The column that suits the most rows.
+  const rowsAlignedAt = (column: number): number =>
+    widths.filter(({ least, most }) => least <= column && column <= most).length;
+  const columns = widths.map(({ least }) => least).sort((a, b) => rowsAlignedAt(b) - rowsAlignedAt(a) || a - b);
+  const arrowColumn = columns[0] ?? 0;
+
+  const aligned = calls.map(({ row, input, changes, place }) => {
+    const spare = room - width(ARROW + changes + place);
+    return { row, place, text: input.padEnd(Math.min(arrowColumn, spare)) + ARROW + changes };
+  });
+  const rightEdge = Math.max(0, ...aligned.map(({ text, place }) => (place === "" ? 0 : width(text + place))));
+  return new Map(
+    aligned.map(({ row, text, place }) => [row, (text.padEnd(rightEdge - width(place)) + place).trimEnd()]),
+  );
 }
 
-/** The source line is at the right margin, or on a separate line if the text leaves no room. */
-function withPlace({ nodes, text, place }: RowLine, margin: string, nodesWidth: number, columns: number): string[] {
-  const start = `${margin}${nodes.join(", ").padEnd(nodesWidth)}  `;
-  const hanging = margin + " ".repeat(nodesWidth > WIDEST_HANGING ? 2 : Math.max(nodesWidth, 2) + 2);
-  const lines = hangingLines(start, text, hanging, columns);
-  if (place === undefined) return lines;
-  const last = width(lines.at(-1)!) + 2 + width(place) <= columns ? lines.pop()! : hanging;
-  const gap = Math.max(2, Math.min(columns, 100) - width(last) - width(place));
-  return [...lines, last + " ".repeat(gap) + place];
+/** The changes give way first, then the source line, and then the input. */
+function fitted(input: string, line: RowLine, room: number): { input: string; changes: string; place: string } {
+  const roomForChanges = room - width(input + ARROW);
+  const least = Math.min(NARROWEST_CHANGES, width(line.text));
+  const place = roomForChanges - width(placeSuffix(line)) >= least ? placeSuffix(line) : "";
+  const changes = shorten(line.text, Math.max(least, roomForChanges - width(place)));
+  return { input: shorten(input, Math.max(1, room - width(ARROW + changes + place))), changes, place };
 }

@@ -123,7 +123,7 @@ test("a bundled architecture keeps its name in a trace and in a kept file", asyn
 
 test.each([
   ["its protocol", PROTOCOL, "own, {}", "count 1", []],
-  ["its invariants", INVARIANTS, '"raft", { invariants: own }', "currentTerm 1", ["--set", "invariants=../src/own.js"]],
+  ["its invariants", INVARIANTS, '"raft", { invariants: own }', "term 1", ["--set", "invariants=../src/own.js"]],
 ])(
   "assertProperty prints the steps, and the command line finds %s",
   async (_, code, given, change, flags) => {

@@ -59,3 +59,16 @@ it.each([
   const { stdout } = await splitbrain([command, "s.yaml", ...flags], { cwd });
   expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/n1 crashed at \S+ and lost a change to `values`/);
 });
+
+it.each([[[]], [["--no-trace"]]])(
+  "of two lost fields, only the one that the failure needs is named, with %j",
+  async (flags) => {
+    const counting = forgetful
+      .replace("{ values: {} }", "{ values: {}, writes: 0 }")
+      .replace('["values"]', '["values", "writes"]')
+      .replace("= request.value;", "= request.value; state.writes += 1;");
+    const cwd = folderWith({ "forgetful.ts": counting, "s.yaml": scenario("unpersisted") });
+    const { stdout } = await splitbrain(["run", "s.yaml", ...flags], { cwd });
+    expect(stdout.replaceAll(/\s+/g, " ")).toContain("lost a change to `values`, because");
+  },
+);

@@ -96,7 +96,7 @@ describe("leader append-only", () => {
     play.shows("n1", { role: "leader", term: 2, log });
     expect(play.shows("n1", { log: log.append(entry(2, 4)) })).toBeUndefined();
     const rewritten = log.truncate(2).append(entry(2, 9));
-    expect(play.shows("n1", { log: rewritten })).toBe("n1, leader of term 2, removed entry 3 of term 2 from its own log");
+    expect(play.shows("n1", { log: rewritten })).toBe("n1, leader of term 2, removed entry 3 of term 2 (log[2]) from its own log");
   });
 
   it("lets followers cut their logs, and leaders that have become followers", () => {
@@ -112,19 +112,19 @@ describe("log matching", () => {
     const play = stage(logMatching);
     play.shows("n1", { log: Log.of([entry(1, "a"), entry(2, "b")]) });
     const other = Log.of([entry(1, "a"), entry(2, "other")]);
-    expect(play.shows("n2", { log: other })).toBe("n2 and n1 both have entry 2 of term 2, but their logs up to that entry differ");
+    expect(play.shows("n2", { log: other })).toBe("n2 and n1 both have entry 2 of term 2 (log[1]), but their logs up to that entry differ");
   });
 
   it("is broken by equal entries behind different ones", () => {
     const play = stage(logMatching);
     play.shows("n1", { log: logOf(1, 1, 3) });
-    expect(play.shows("n2", { log: logOf(1, 2, 3) })).toBe("n2 and n1 both have entry 3 of term 3, but their logs up to that entry differ");
+    expect(play.shows("n2", { log: logOf(1, 2, 3) })).toBe("n2 and n1 both have entry 3 of term 3 (log[2]), but their logs up to that entry differ");
   });
 
   it("is broken by a node whose own log has changed, as by a disk that rots", () => {
     const play = stage(logMatching);
     play.shows("n1", { log: Log.of([entry(1, "a"), entry(2, "b")]) });
-    expect(play.shows("n1", { log: Log.of([entry(1, "a"), entry(2, "rotten")]) })).toBe("n1 has entry 2 of term 2 again, but its log up to that entry has changed");
+    expect(play.shows("n1", { log: Log.of([entry(1, "a"), entry(2, "rotten")]) })).toBe("n1 has entry 2 of term 2 (log[1]) again, but its log up to that entry has changed");
   });
 
   it("holds for copies of entries, and for logs that differ in terms only", () => {
@@ -143,7 +143,7 @@ describe("leader completeness", () => {
     play.shows("n1", { commitIndex: 2 });
     expect(play.shows("n2", { role: "leader", term: 3, log: log.append(entry(3, 3)) })).toBeUndefined();
     expect(play.shows("n3", { role: "leader", term: 4, log: logOf(1, 4) })).toBe(
-      "n3 was elected in term 4 without entry 2 of term 2, which had been committed in term 2",
+      "n3 was elected in term 4 without entry 2 of term 2 (log[1]), which had been committed in term 2",
     );
   });
 
@@ -154,7 +154,7 @@ describe("leader completeness", () => {
     expect(play.shows("n2", { role: "leader", term: 3, log: logOf(1, 3) })).toBeUndefined();
     expect(play.shows("n2", { role: "follower", term: 4 })).toBeUndefined();
     expect(play.shows("n2", { role: "leader", term: 5, log: logOf(1, 3, 5) })).toBe(
-      "n2 was elected in term 5 without entry 2 of term 2, which had been committed in term 4",
+      "n2 was elected in term 5 without entry 2 of term 2 (log[1]), which had been committed in term 4",
     );
   });
 
@@ -163,7 +163,7 @@ describe("leader completeness", () => {
     play.shows("n1", { role: "leader", term: 2, log: logOf(2, 2) });
     expect(play.shows("n2", { role: "leader", term: 3, log: logOf(2, 3) })).toBeUndefined();
     expect(play.shows("n1", { commitIndex: 1 })).toBeUndefined();
-    expect(play.shows("n1", { commitIndex: 2 })).toBe("n2 was elected in term 3 without entry 2 of term 2, which had been committed in term 2");
+    expect(play.shows("n1", { commitIndex: 2 })).toBe("n2 was elected in term 3 without entry 2 of term 2 (log[1]), which had been committed in term 2");
   });
 });
 
@@ -171,16 +171,16 @@ describe("state machine safety", () => {
   it("goes on judging the entries behind a breach", () => {
     const play = stage(stateMachineSafety);
     play.shows("n1", { log: logOf(1), lastApplied: 1 });
-    expect(play.shows("n2", { log: logOf(2, 2, 2), lastApplied: 2 })).toBe("n2 applied entry 1 of term 2, where n1 had applied an entry of term 1");
+    expect(play.shows("n2", { log: logOf(2, 2, 2), lastApplied: 2 })).toBe("n2 applied entry 1 of term 2 (log[0]), where n1 had applied an entry of term 1");
     expect(play.shows("n2", { lastApplied: 3 })).toBeUndefined();
-    expect(play.shows("n1", { log: logOf(1, 1), lastApplied: 2 })).toBe("n1 applied entry 2 of term 1, where n2 had applied an entry of term 2");
+    expect(play.shows("n1", { log: logOf(1, 1), lastApplied: 2 })).toBe("n1 applied entry 2 of term 1 (log[1]), where n2 had applied an entry of term 2");
   });
 
   it("is broken by two nodes that apply different entries at an index", () => {
     const play = stage(stateMachineSafety);
     play.shows("n1", { log: logOf(1, 2), lastApplied: 2 });
     expect(play.shows("n2", { log: logOf(1, 3), lastApplied: 1 })).toBeUndefined();
-    expect(play.shows("n2", { lastApplied: 2 })).toBe("n2 applied entry 2 of term 3, where n1 had applied an entry of term 2");
+    expect(play.shows("n2", { lastApplied: 2 })).toBe("n2 applied entry 2 of term 3 (log[1]), where n1 had applied an entry of term 2");
   });
 
   it("looks again at what a node applies after a restart", () => {
@@ -188,7 +188,7 @@ describe("state machine safety", () => {
     play.shows("n1", { log: logOf(1, 2), lastApplied: 2 });
     play.boots("n1", { log: logOf(1, 3) });
     expect(play.shows("n1", { lastApplied: 1 })).toBeUndefined();
-    expect(play.shows("n1", { lastApplied: 2 })).toBe("n1 applied entry 2 of term 3, where n1 had applied an entry of term 2");
+    expect(play.shows("n1", { lastApplied: 2 })).toBe("n1 applied entry 2 of term 3 (log[1]), where n1 had applied an entry of term 2");
   });
 });
 
@@ -249,7 +249,7 @@ describe("nothing acknowledged is lost", () => {
     expect(play.replies("n1", write, ok)).toBeUndefined();
     expect(play.shows("n2", { role: "leader", term: 2, log: log.append(entry(2, 3)) })).toBeUndefined();
     expect(play.shows("n3", { role: "leader", term: 3, log: logOf(1, 3) })).toBe(
-      "n3 was elected in term 3 without c1-2's write of x (sequence number 1), acknowledged as entry 2 of term 1",
+      "n3 was elected in term 3 without c1-2's write of x (sequence number 1), acknowledged as entry 2 of term 1 (log[1])",
     );
   });
 

@@ -6,7 +6,7 @@
  *   later fires its gossip timer, which sends that state to the others, and the merge delivers one of those messages.
  */
 import type { BareCounterexample } from "../../../../sim/protocol/search/bare-search.ts";
-import type { Settings } from "../../../../sim/protocol.ts";
+import { equal, type Settings } from "../../../../sim/protocol.ts";
 import type { Definition } from "../definition.ts";
 import { show, updateText } from "../words.ts";
 import type { Performed } from "./execution.ts";
@@ -83,16 +83,45 @@ function stepsOf(type: Definition, performed: readonly Performed[]): string[] {
   const actions = actionsOf(type, performed);
   const actionWidth = Math.max(...actions.map(({ length }) => length));
   const valueWidth = Math.max(...performed.map(({ after }) => (after === undefined ? 0 : show(after.value).length)));
+  const states = statesOf(type, performed, STEP_ROOM - actionWidth - valueWidth);
 
   return performed.map(({ move, after }, position) => {
     const number = String(position + 1).padStart(2);
     let line = `${number}  ${nodeName(move.node)} ${actions[position]!.padEnd(actionWidth)}`;
-    if (after !== undefined) {
-      line += `  → ${show(after.value).padEnd(valueWidth)}`;
-      if ("state" in after.saved) line += `  state ${show(after.saved.state)}`;
-    }
+    if (after !== undefined) line += `  → ${show(after.value).padEnd(valueWidth)}  ${states[position]}`;
     return line.trimEnd();
   });
+}
+
+/** What 100 columns leave for a step's action, value and state. */
+const STEP_ROOM = 83;
+const LEAST_STATE_ROOM = 20;
+
+/** The state after each move. If any is too long for `room`, each shows only what its move changed. */
+function statesOf(type: Definition, performed: readonly Performed[], room: number): string[] {
+  const states = performed.map(({ after }) => (after && "state" in after.saved ? after.saved.state : undefined));
+  const wholeTexts = states.map((state) => (state === undefined ? "" : `state ${show(state)}`));
+  if (wholeTexts.every(({ length }) => length <= room)) return wholeTexts;
+
+  const longest = Math.max(room, LEAST_STATE_ROOM);
+  return performed.map(({ move }, position) => {
+    if (states[position] === undefined) return "";
+
+    const previous = performed.slice(0, position).findLastIndex((earlier) => earlier.move.node === move.node);
+    const text = changedLeaf(previous < 0 ? Object(type).initial : states[previous], states[position], "state");
+    return text.length <= longest ? text : `${text.slice(0, longest - 1)}…`;
+  });
+}
+
+/** The innermost entry that has all the changes, such as `n1:1 = {"rank":7}`. */
+function changedLeaf(before: any, after: any, name: string): string {
+  if (equal(before, after)) return "";
+
+  const areRecords = [before, after].every((value) => typeof value === "object" && value !== null);
+  const keys = areRecords ? Object.keys({ ...before, ...after }) : [];
+  const [key, ...otherKeys] = keys.filter((candidate) => !equal(before[candidate], after[candidate]));
+  if (key === undefined || otherKeys.length > 0) return `${name} = ${show(after)}`;
+  return changedLeaf(before[key], after[key], Array.isArray(after) ? `${name}[${key}]` : key);
 }
 
 function actionsOf(type: Definition, performed: readonly Performed[]): string[] {

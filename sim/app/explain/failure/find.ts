@@ -1,4 +1,5 @@
 /** Finds the explanation of a failure at the end of its run. The trace stores it, and every output renders it. */
+import type { TracedStory } from "../../../explain/lost-changes.ts";
 import type { FailureStory } from "../../../explain/steps/index.ts";
 import { withoutConsole } from "../../../platform/console.ts";
 import { observeHistory } from "../../../run/observers/checks/history.ts";
@@ -36,7 +37,7 @@ const LONGEST_DEFERRED = 200_000;
 const MOST_STEPS_OF_SCRIPT = 25;
 
 /** Undefined unless a protocol's run violates an invariant, a level or a check. */
-export function failureStory(run: Run, result: RunResult, host: FindOptions = {}): FailureStory | undefined {
+export function failureStory(run: Run, result: RunResult, host: FindOptions = {}): TracedStory | undefined {
   const { scenario, options } = run;
   const { effort = "usual" } = host;
   const { subject: reported } = subjectOf(result);
@@ -49,7 +50,9 @@ export function failureStory(run: Run, result: RunResult, host: FindOptions = {}
   if (!isFailure || isGuest || !run.isOver) return undefined;
   const followed = changeSteps(result, reported);
   if (followed !== undefined) return { finder: "change", ...followed };
-  const most = MOST_EVENTS[effort === "quick" && result.events > LONGEST_DEFERRED ? "usual" : effort];
+  // Only the story can tell whether a lost change matters.
+  const isNeededNow = result.events > LONGEST_DEFERRED || result.lostChanges !== undefined;
+  const most = MOST_EVENTS[effort === "quick" && isNeededNow ? "usual" : effort];
   const position = reportedIn(result, reported);
   if (position > most) {
     const advice = effort === "patient" ? "Shrink the scenario" : "Run `splitbrain explain`";
@@ -63,7 +66,9 @@ export function failureStory(run: Run, result: RunResult, host: FindOptions = {}
       if (!recorded) return without("a rerun did not repeat the failure");
       const story = explanationOf(recorded, result, host);
       const isBuried = reported.name === "returns" && story.steps.length > MOST_STEPS_OF_SCRIPT && effort !== "patient";
-      return isBuried ? without("there are many. Run `splitbrain explain` to see them") : story;
+      return isBuried
+        ? { ...without("there are many. Run `splitbrain explain` to see them"), neededLosses: story.neededLosses }
+        : story;
     } catch {
       // A broken `inspect` or `replicated` may be the failure itself. The verdict must not be lost with the story.
       return without("a rerun that records them failed");
@@ -81,7 +86,7 @@ function explanationOf(
   failure: Failure,
   result: RunResult,
   { registry, confirmed, ...finders }: FindOptions,
-): FailureStory {
+): TracedStory {
   const { calls, events, subject, protocol, scenario } = failure;
   const counterexample = () => subject.invocations ?? [];
   const { steps } = summaryOfRun(events.trace, result, {

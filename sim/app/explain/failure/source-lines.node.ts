@@ -7,7 +7,7 @@ import { gunzipSync } from "node:zlib";
 import type { PlannedModule } from "../../../campaign/jobs/job.ts";
 import { sourceOf } from "../../../protocol/variants/function-source.ts";
 import { displayPath } from "../../load/scenario-source.node.ts";
-import type { SourceLine } from "../../../explain/steps/index.ts";
+import type { SourceFrame, SourceLine } from "../../../explain/steps/index.ts";
 
 const FRAME = /^\s+at (?:.*? \()?(.+?):(\d+):(\d+)\)?$/gm;
 const MODULE_FRAME = /^splitbrain(-module-\d+\.js|:bundle)$/;
@@ -21,7 +21,7 @@ export class SourceLines {
   }
 
   /** The frames that are in the protocol's own code, from the handler inwards. */
-  of({ stack = "" }: { readonly stack?: string | undefined }): SourceLine[] {
+  of({ stack = "" }: { readonly stack?: string | undefined }): SourceFrame[] {
     const lines = [...stack.matchAll(FRAME)]
       .flatMap(([, file = "", line, column]) => this.#resolve(file, Number(line), Number(column)) ?? [])
       .reverse();
@@ -38,7 +38,7 @@ export class SourceLines {
     return this.#resolve("splitbrain:bundle", lines.length, lines.at(-1)!.length + 1);
   }
 
-  #resolve(file: string, line: number, column: number): SourceLine | undefined {
+  #resolve(file: string, line: number, column: number): SourceFrame | undefined {
     if (this.#module !== undefined && MODULE_FRAME.test(file)) {
       const original = lookUp(this.#module.map, line, column);
       if (original === undefined || original.file.includes("node_modules/")) return undefined;
@@ -46,7 +46,7 @@ export class SourceLines {
     }
     const original = lookUp(chunkMap(file), line, column);
     const source = original && BUNDLED_SOURCE.exec(original.file)?.[1];
-    return original === undefined || source === undefined ? undefined : { ...original, file: source };
+    return original === undefined || source === undefined ? undefined : { ...original, file: source, isBundled: true };
   }
 }
 

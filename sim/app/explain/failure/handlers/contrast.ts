@@ -3,10 +3,11 @@ import { equal, Log, SortedMap } from "../../../../protocol.ts";
 import type { Repeated } from "../../../../run/handlers/repeat.ts";
 import { outputsOf, type HandlerEffect } from "./calls.ts";
 import type { Need } from "./slice.ts";
+import { briefText } from "../rows/values.ts";
 import { valueText } from "./values.ts";
 import { effectText } from "./words.ts";
 import { writesBetween } from "./writes.ts";
-import { contains, isTable, nameOf, pathOf } from "./entries.ts";
+import { contains, isTable, nameOf, pathOf, type Entry } from "./entries.ts";
 
 /** What the failing code does, and what the other version does instead. One of them may do nothing. */
 export interface Contrast {
@@ -15,7 +16,8 @@ export interface Contrast {
 }
 
 const SHORT_LIST = 24;
-const LONGEST_VALUE = 70;
+/** For a path and its value, so that a suspect's sentence fits on one line. */
+const LONGEST_ENTRY = 56;
 
 /** Descends to the first entry that differs. Returns `path = value` for each side. */
 function firstDifference(path: string, name: string, one: unknown, other: unknown): string[] {
@@ -30,7 +32,7 @@ function firstDifference(path: string, name: string, one: unknown, other: unknow
   const key = keys.find((field) => !equal(sides[0][field], sides[1][field]));
   if (key !== undefined)
     return firstDifference(path === "" ? key : `${path}.${key}`, key, sides[0][key], sides[1][key]);
-  return sides.map((value) => `${path} = ${valueText(value, name, LONGEST_VALUE)}`);
+  return sides.map((value) => `${path} = ${briefText(value, name, Math.max(SHORT_LIST, LONGEST_ENTRY - path.length))}`);
 }
 
 const isSame = (one: HandlerEffect, other: HandlerEffect): boolean =>
@@ -56,6 +58,7 @@ export function contrastOf(
   other: Repeated,
   need?: Need,
   keys: readonly string[] = [],
+  named = (entry: Entry): Entry => entry,
 ): Contrast | undefined {
   const entries = writesBetween(other.after, one.after, new Set(keys));
   const outputs = onlyIn(one, other);
@@ -68,7 +71,7 @@ export function contrastOf(
   );
   const entry = neededEntry ?? (neededOutput === undefined ? entries[0] : undefined);
   if (entry !== undefined) {
-    const [left, correct] = firstDifference(pathOf(entry), nameOf(entry), entry.after, entry.before);
+    const [left, correct] = firstDifference(pathOf(named(entry)), nameOf(entry), entry.after, entry.before);
     return { own: `leaves ${left}`, other: `leaves ${correct}` };
   }
   const output = neededOutput ?? outputs[0];

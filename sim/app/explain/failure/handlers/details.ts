@@ -15,6 +15,7 @@ import { countOf, formatCount } from "../../../../text/units.ts";
 import { codeOf, isLost, isRestart, type Call, type HandlerEffect } from "./calls.ts";
 import { tokensOf } from "./tokens.ts";
 import type { Loop } from "./loops.ts";
+import { renamed } from "./shown.ts";
 import type { Slice } from "./slice.ts";
 import { changeText, entryText, narrowed } from "./values.ts";
 import { type Write } from "./writes.ts";
@@ -45,10 +46,11 @@ function truncated(lines: readonly string[], noun: string): readonly string[] {
 }
 
 /** At most one line. It also says if the call changed nothing. */
-function readLines(call: Call, { slice, events }: Wording): string[] {
+function readLines(call: Call, { slice, events, protocol }: Wording): string[] {
   if (isRestart(call)) return [];
 
-  const values = [...new Set(entriesRead(call, slice).map((entry) => entryText(call.before, entry)))];
+  const textOf = (entry: Entry): string => entryText(call.before, entry, renamed(protocol, call, entry));
+  const values = [...new Set(entriesRead(call, slice).map(textOf))];
   const readsSkewedClock = call.readsClock && call.now !== events.at(call.event)!.time;
   if (readsSkewedClock) values.push(`its clock = ${formatInstant(call.now)}`);
 
@@ -80,7 +82,7 @@ function entriesRead(call: Call, slice: Slice): Entry[] {
 function writeLines(call: Call, wording: Wording): string[] {
   const { durable = [] } = codeOf(wording.protocol, call);
   return call.writes.map((write) => {
-    let text = changeText(write);
+    let text = changeText(renamed(wording.protocol, call, write));
     if (isLost(write, call)) text += durable.includes(write.field) ? " (lost: not on disk)" : " (lost: volatile)";
     return withPlace(text, placeUnlessOfStep(call, write, wording));
   });

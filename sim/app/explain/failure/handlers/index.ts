@@ -6,17 +6,20 @@
  *    the first call in which a version of the protocol that passes acts differently.
  * 2. `selectCalls`, in the same file, folds repeated calls and drops routine ones.
  * 3. `stepsOf` (`steps.ts`) words the rest as steps, among the run's faults and operations.
- * 4. `rowsOf` (`../rows`) groups the steps into the short form of the explanation.
+ * 4. `rowsOf` (`../rows`) chooses a few calls for the short form of the explanation.
  */
-import type { FailureStory, Side, SourceLine, Step, ViolatedState } from "../../../../explain/steps/index.ts";
+import type { LostChange, TracedStory } from "../../../../explain/lost-changes.ts";
+import type { Side, SourceLine, Step, ViolatedState } from "../../../../explain/steps/index.ts";
 import type { Alternative } from "../alternatives.ts";
 import { pinnedFaults } from "../pinned-faults.ts";
 import { rowsOf } from "../rows/index.ts";
-import type { Call } from "./calls.ts";
+import { isLost, type Call } from "./calls.ts";
 import type { Decider } from "./deciding.ts";
 import { Lines, placeOf, type FramesOf } from "./lines.ts";
 import { Messages } from "./messages.ts";
 import { repeatedEffectText } from "./repeated-effect.ts";
+import { renamed, withPart } from "./shown.ts";
+import type { Slice } from "./slice.ts";
 import type { Failure } from "./start.ts";
 import { suspectOf, type Divergence } from "./suspect.ts";
 import { changeText } from "./values.ts";
@@ -37,7 +40,7 @@ export function explainCalls(
   traceSteps: readonly Step[],
   alternatives: readonly Alternative[],
   finders: SourceFinders,
-): FailureStory {
+): TracedStory {
   const { calls, events, protocol, guard = (act) => act() } = failure;
   const sliced = sliceFailure(failure, alternatives);
   const { slice, start, deciders, lastTurns, divergence } = sliced;
@@ -59,8 +62,7 @@ export function explainCalls(
 
   const pinsWithoutLoss = pins.filter(({ isLost }) => !isLost);
   const faults = [...earlierSteps.filter(isFault), ...pinSteps(pinsWithoutLoss, failure, lastEvent)];
-  const suspectedCall = divergence && { call: divergence.call, place: suspect!.place };
-  const findings = { failure, slice, start, deciders, lastTurns, suspect: suspectedCall };
+  const findings = { failure, slice, start, deciders, lastTurns, suspect: divergence };
   return {
     finder: "handlers",
     steps,
@@ -70,7 +72,27 @@ export function explainCalls(
     sides: deciders.flatMap((decider) => sideOf(decider, wording) ?? []).sort((a, b) => a.step - b.step),
     suspect,
     repeatedEffect: repeatedEffectText(failure, slice),
+    neededLosses: neededLosses(failure, slice),
   };
+}
+
+/** For each restart that the failure needs: its crash, and the lost fields that the failure depends on. */
+function neededLosses({ calls, events }: Failure, slice: Slice): LostChange[] {
+  return calls.flatMap((call) => {
+    const need = slice.needs.get(call);
+    const lost = call.writes.filter((write) => (need?.isWhole || need?.writes.has(write)) && isLost(write, call));
+    const fields = lost.map(({ field }) => withPart(call, field));
+    return fields.length === 0 ? [] : { node: call.node, timeNs: crashTimeBefore(call, events), fields };
+  });
+}
+
+function crashTimeBefore(restart: Call, events: Failure["events"]): number {
+  const { node, time } = events.at(restart.event)!;
+  for (let id = restart.event; id >= 0; id -= 1) {
+    const event = events.at(id)!;
+    if (event.kind === "crash" && event.node === node) return event.time;
+  }
+  return time;
 }
 
 const isFault = ({ kind }: Step): boolean => kind === "fault" || kind === "recovery";
@@ -100,15 +122,18 @@ function positionsOfCalls(items: readonly (Call | Step)[]): Map<Call, number> {
 function describeSuspect(divergence: Divergence, position: number, steps: readonly Step[], finders: SourceFinders) {
   const { framesOf, lineOfRule } = finders;
   const step = steps[position]!;
-  const frame = divergence.stack ? framesOf?.(divergence.stack).at(-1) : step.stack?.[0];
-  const place = placeOf(frame, divergence.stack) ?? step.place;
+  const { call, stack, replacedHandler } = divergence;
+  const definition = replacedHandler && lineOfRule?.(call.entry || call.hook, replacedHandler);
+  const frame = stack ? framesOf?.(stack).at(-1) : step.stack?.[0];
+  const place = placeOf(definition ?? frame, stack) ?? step.place;
   return suspectOf(divergence, position, place, lineOfRule);
 }
 
 /** A side is a step that decided the failed check, such as each of two elections in one term. Undefined if it is not shown. */
 function sideOf({ call, writes, outputs }: Decider, wording: StoryWording): Side | undefined {
   const step = wording.positions.get(call);
-  const outcomes = [...outputs.map((effect) => outputText(call, effect, wording)), ...writes.map(changeText)];
+  const changes = writes.map((write) => changeText(renamed(wording.protocol, call, write)));
+  const outcomes = [...outputs.map((effect) => outputText(call, effect, wording)), ...changes];
   const place = wording.lines.of(call).placeOf(outputs[0] ?? writes[0]!);
   const text = [briefInputText(call, wording), ...outcomes].join("; ");
   return step === undefined ? undefined : { step, text, ...(place && { place }) };

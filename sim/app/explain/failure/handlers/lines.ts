@@ -3,7 +3,7 @@
  * for every recorded call. So a call that an explanation shows is repeated, and a stack is taken whenever the handler
  * changes its state or makes an output. A stack is kept as an `Error`.
  */
-import type { SourceLine } from "../../../../explain/steps/index.ts";
+import type { SourceFrame, SourceLine } from "../../../../explain/steps/index.ts";
 import { copyState, equal } from "../../../../protocol.ts";
 import { repeatCall, type Repeated } from "../../../../run/handlers/repeat.ts";
 import { stackHere } from "../../../../run/handlers/recorder.ts";
@@ -16,12 +16,14 @@ import { type Write } from "./writes.ts";
 import { entryAt } from "./entries.ts";
 
 /** The frames of the protocol's own code, from the handler inwards. */
-export type FramesOf = (error: Error) => readonly SourceLine[];
+export type FramesOf = (error: Error) => readonly SourceFrame[];
 
 interface Location {
   readonly stack: readonly SourceLine[];
   /** The innermost frame, as in `paxos.ts:71`. */
   readonly place: string | undefined;
+  /** The innermost frame in the user's own source. */
+  readonly userPlace: string | undefined;
 }
 
 /** Stacks are costly, and a handler may loop. */
@@ -64,6 +66,12 @@ class CallLines {
     return this.#locate(this.#stacks.get(made)).place;
   }
 
+  /** The user's line for the first of these that has a stack. Without any, where the call last read its state. */
+  userPlaceOf(candidates: readonly (Write | HandlerEffect)[]): string | undefined {
+    const best = candidates.find((made) => this.#stacks.has(made));
+    return this.#locate(best === undefined ? this.#lastUse : this.#stacks.get(best)).userPlace;
+  }
+
   /** Where the call made the write or the output that the failure needs. Without any, where it last read its state. */
   main(need: Need): Location {
     const call = this.#call;
@@ -77,12 +85,15 @@ class CallLines {
   }
 
   #locate(error: Error | undefined, callerFrames = this.#callerFrames): Location {
-    if (error === undefined) return { stack: [], place: undefined };
+    if (error === undefined) return { stack: [], place: undefined, userPlace: undefined };
 
     if (!this.#locations.has(error)) {
       if (callerFrames > 0) dropCallerFrames(error, callerFrames);
-      const stack = this.#framesOf?.(error) ?? [];
-      this.#locations.set(error, { stack, place: placeOf(stack.at(-1), error) });
+      const frames = this.#framesOf?.(error) ?? [];
+      const place = placeOf(frames.at(-1), error);
+      const userFrame = frames.findLast(({ isBundled }) => !isBundled);
+      const userPlace = frames.length === 0 ? place : placeOf(userFrame, undefined);
+      this.#locations.set(error, { stack: frames.map(({ file, line }) => ({ file, line })), place, userPlace });
     }
     return this.#locations.get(error)!;
   }

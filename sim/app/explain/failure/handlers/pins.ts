@@ -45,12 +45,13 @@ export function pinSteps(pins: readonly Pin[], { events }: Failure, end: number)
   return [...groups.values()].slice(0, MOST_SHOWN).map((group, at): Step => {
     const { pin, event } = group[0]!;
     const receivers = new Set(group.flatMap(({ pin: { subject } }) => ("to" in subject ? subject.to : [])));
-    const rest = omitted > 0 && at === MOST_SHOWN - 1 ? `, as are ${countOf(omitted, "later fault")}` : "";
+    const isLastShown = omitted > 0 && at === MOST_SHOWN - 1;
     return {
       event: event.id,
       timeNs: event.time,
       kind: "fault",
-      text: `${pinText(pin, [...receivers])} (pinned${rest})`,
+      text: pinText(pin, [...receivers]),
+      ...(isLastShown && { details: [`and ${countOf(omitted, "later fault")} under \`timing\``] }),
     };
   });
 }

@@ -70,7 +70,7 @@ function stepOf(call: Call, wording: StoryWording): Step {
     ...mentionedBy(call),
     node: call.node,
     handler: call.name,
-    changes: neededWritesFirst.map((write) => changeOf(write, call)),
+    changes: neededWritesFirst.map((write) => changeOf(write, call, wording.protocol)),
     causes: [...causes].flatMap((cause) => positions.get(cause) ?? []).sort((a, b) => a - b),
     place,
     ...(stack.length > 0 && { stack }),

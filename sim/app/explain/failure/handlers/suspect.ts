@@ -12,7 +12,9 @@ import type { Alternative } from "../alternatives.ts";
 import { codeOf, isLost, isRestart, record, type Call } from "./calls.ts";
 import type { Failure } from "./start.ts";
 import { contrastOf, timerContrast, type Contrast } from "./contrast.ts";
+import type { Entry } from "./entries.ts";
 import { stackOfSwitch } from "./lines.ts";
+import { renamed } from "./shown.ts";
 import type { Need } from "./slice.ts";
 import type { AnyProtocol } from "../../../../protocol.ts";
 
@@ -24,6 +26,8 @@ export interface Divergence extends Contrast {
   readonly stack?: Error | undefined;
   /** The replaced rules that make the difference. */
   readonly rules: readonly NamedRule[];
+  /** A variant's own handler, if that makes the difference. */
+  readonly replacedHandler?: object | undefined;
 }
 
 type NamedRule = readonly [name: string, rule: object];
@@ -91,8 +95,8 @@ function divergenceInDurability(call: Call, alternative: Alternative, { protocol
   const isDurableIn = (version: AnyProtocol, field: string) => codeOf(version, call).durable?.includes(field);
   const lostFields = call.writes
     .filter((write) => isLost(write, call))
-    .map(({ field }) => field)
-    .filter((field) => isDurableIn(alternative.protocol, field) && !isDurableIn(protocol, field));
+    .filter(({ field }) => isDurableIn(alternative.protocol, field) && !isDurableIn(protocol, field))
+    .map((write) => renamed(protocol, call, write).field);
   if (lostFields.length === 0) return undefined;
 
   return { call, alternative, ...inWords(`loses ${listOf([...new Set(lostFields)])}`, "restores that"), rules: [] };
@@ -108,13 +112,16 @@ function divergenceInHandler(
   const failingCode = codeOf(protocol, call);
   const otherCode = codeOf(alternative.protocol, call);
   const otherHandler = handlerFor(call, otherCode);
-  if (typeof otherHandler !== "function" && !alternative.isBase) return undefined;
+  // A variant that adds a feature differs from its base wherever that starts, so only the rules that it calls count.
+  const swapsHandler = !alternative.isBase || addsNothing(failingCode, otherCode);
+  if (swapsHandler && typeof otherHandler !== "function") return undefined;
 
   const options = { ...(call.options as State), ...(call.part === undefined && alternative.options) };
-  // A variant's own handler differs from its base wherever it adds a feature, so only the rules that it calls count.
-  const replacements = alternative.isBase
-    ? { context: { options, rules: { ...failingCode.rules, ...otherCode.rules } } }
-    : { handler: (args: readonly unknown[]) => otherHandler(...args), context: { options, rules: otherCode.rules } };
+  const otherRules = alternative.isBase ? { ...failingCode.rules, ...otherCode.rules } : otherCode.rules;
+  const replacements = {
+    context: { options, rules: otherRules },
+    ...(swapsHandler && { handler: (args: readonly unknown[]) => otherHandler(...args) }),
+  };
   const failing = repeatCall(call, call.booted);
   const other = repeatCall(call, call.booted, replacements);
   if (other.error !== undefined) return undefined;
@@ -127,9 +134,11 @@ function divergenceInHandler(
     (later) => later.owner === call.owner && later.index > call.index && isRestart(later),
   );
   const relevantPart = (repeated: Repeated): Repeated => (restartsLater ? repeated : withoutPersists(repeated));
+  const named = (entry: Entry): Entry => renamed(protocol, call, entry);
   const contrast =
     call.thrown === undefined
-      ? (contrastOf(relevantPart(failing), relevantPart(other), need, writtenKeys(call)) ?? contrastInTimers(other))
+      ? (contrastOf(relevantPart(failing), relevantPart(other), need, writtenKeys(call), named) ??
+        contrastInTimers(other))
       : inWords("throws", undefined);
   if (contrast === undefined) return undefined;
 
@@ -138,7 +147,16 @@ function divergenceInHandler(
   const stack = alternative.options
     ? stackOfSwitch(call, "options", alternative.options, differs)
     : stackOfSwitch(call, "rules", otherCode.rules ?? {}, differs);
-  return { call, alternative, ...contrast, rules, stack };
+  const isInHandler = alternative.isBase && rules.length === 0 && handlerFor(call, failingCode) !== otherHandler;
+  const replacedHandler = isInHandler ? handlerFor(call, failingCode) : undefined;
+  return { call, alternative, ...contrast, rules, stack, replacedHandler };
+}
+
+/** Whether a variant only replaces handlers of its base, and has the same state. */
+function addsNothing(variant: AnyProtocol, base: AnyProtocol): boolean {
+  const hasOnlyHandlersOfBase = (hook: "onMessage" | "onTimer" | "onRequest"): boolean =>
+    Object.keys(variant[hook] ?? {}).every((name) => name in (base[hook] ?? {}));
+  return variant.boot === base.boot && (["onMessage", "onTimer", "onRequest"] as const).every(hasOnlyHandlersOfBase);
 }
 
 // oxlint-disable-next-line id-denylist
@@ -180,15 +198,21 @@ export function suspectOf(
   lineOfRule: ((name: string, rule: object) => SourceLine | undefined) | undefined,
 ): Suspect {
   const { call, alternative } = divergence;
-  const rules = divergence.rules.map(([name, rule]) => {
-    const source = lineOfRule?.(name, rule);
+  const sources = divergence.rules.map(([name, rule]) => lineOfRule?.(name, rule));
+  const rules = divergence.rules.map(([name], position) => {
+    const source = sources[position];
     return source === undefined ? name : `${name} (${source.file}:${source.line})`;
   });
 
-  const handler = place === undefined ? call.name : `${call.name} (${place})`;
+  const cited = place === undefined ? "" : ` (${place})`;
   const through = rules.length === 0 ? "" : `, through the replaced rule ${listOf(rules)}`;
   const behaviour = divergence.own ?? "omits an effect";
-  const difference = `${handler}${through}. Here it ${behaviour}; ${alternative.what}, it ${divergence.other ?? "does not"}.`;
+  const correct = `${alternative.what}, it ${divergence.other ?? "does not"}.`;
+  const difference = `${call.name}${cited}${through}. Here it ${behaviour}; ${correct}`;
+
+  // Three lines: where, what it does, and what correct code does. A rule's own line says more than that of its caller.
+  const where = `${call.node}'s ${call.name}${through}${sources.some((source) => source !== undefined) ? "" : cited}`;
+  const brief = [where, `Here it ${behaviour}.`, correct[0]!.toUpperCase() + correct.slice(1)].join("\n");
   return {
     step,
     handler: call.name,
@@ -198,6 +222,6 @@ export function suspectOf(
     failing: { runs: 1, alike: 1 },
     strength: alternative.strength,
     text: `step ${step + 1}, ${difference} The failure does not occur ${alternative.what}, and this is the first step that differs.`,
-    brief: `${call.node}'s ${difference}`,
+    brief,
   };
 }

@@ -6,10 +6,10 @@ import { callText } from "../../../../explain/steps/calls.ts";
 import type { StepChange } from "../../../../explain/steps/index.ts";
 import { withReadableTimes } from "../../../../explain/time-fields.ts";
 import { formatValue } from "../../../../explain/value.ts";
-import { equal, Log, SortedMap, type Request } from "../../../../protocol.ts";
-import { outside } from "../../../../protocol/parts.ts";
+import { equal, Log, SortedMap, type AnyProtocol, type Request } from "../../../../protocol.ts";
 import { countOf, formatTime } from "../../../../text/units.ts";
 import type { Call } from "./calls.ts";
+import { shownName, withPart } from "./shown.ts";
 import { deltaOf, keptEntries, type Write } from "./writes.ts";
 import { entryAt, isTable, nameOf, pathOf, type Entry } from "./entries.ts";
 
@@ -42,7 +42,7 @@ function readable(value: unknown, fieldName: string): unknown {
 }
 
 function readableNumber(value: number, fieldName: string): number | string {
-  if (Math.abs(value) >= Number.MAX_SAFE_INTEGER) return value < 0 ? "-∞" : "∞";
+  if (Math.abs(value) === Infinity) return value < 0 ? "-∞" : "∞";
 
   const looksLikeTime = withReadableTimes(value, fieldName) !== value;
   // A time is not rounded, because it may be a counter.
@@ -65,15 +65,15 @@ export function operationText({ f, key = "", value = null }: { f: string; key?: 
   return `${nameAndKey} ${valueText(value)}`;
 }
 
-/** A write as the data of a step. */
-export function changeOf(write: Write, { part }: Call): StepChange {
+/** A write as the data of a step. Its path has the name that an invariant reads. */
+export function changeOf(write: Write, call: Call, protocol: AnyProtocol): StepChange {
   const format = (value: unknown): string | undefined => {
     if (value instanceof Log) return countOf(value.length, "entry");
     return value === undefined ? undefined : valueText(value, nameOf(write));
   };
 
-  const field = part === undefined ? write.field : outside(part, write.field);
-  return { field, path: pathOf(write), before: format(write.before), after: format(write.after) };
+  const path = pathOf({ ...write, field: shownName(protocol, call, write.field) ?? write.field });
+  return { field: withPart(call, write.field), path, before: format(write.before), after: format(write.after) };
 }
 
 /** A write as a line of text. Of a log or a long list, it gives the lengths and the items that differ. */
@@ -124,5 +124,6 @@ export function narrowed(state: Call["before"], entry: Entry, keys: ReadonlySet<
   return children.length === 0 ? [entry] : children;
 }
 
-export const entryText = (state: Call["before"], entry: Entry): string =>
-  `${pathOf(entry)} = ${valueText(entryAt(state, entry), nameOf(entry))}`;
+/** `named` is the entry under the name to print. */
+export const entryText = (state: Call["before"], entry: Entry, named = entry): string =>
+  `${pathOf(named)} = ${valueText(entryAt(state, entry), nameOf(entry))}`;

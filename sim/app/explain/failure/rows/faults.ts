@@ -1,16 +1,39 @@
-/** The rows that are no exchange: faults, lost messages, and the end of the run. */
+/** The rows that are no handler's call: faults, lost messages, and the end of the run. */
 import { endpointName } from "../../../../explain/names.ts";
 import type { Step, StoryRow } from "../../../../explain/steps/index.ts";
 import { listOf } from "../../../../explain/value.ts";
 import { formatInstant } from "../../../../text/times.ts";
 import type { TraceEvent } from "../../../../trace/event.ts";
+import type { Call } from "../handlers/calls.ts";
 import { addTo } from "../handlers/slice.ts";
 import type { Wording } from "../handlers/words.ts";
 
-const namesOf = (events: readonly TraceEvent[]): string => listOf([...new Set(events.map(({ name }) => name))]);
+/** A shrunk run needs each of its faults. Of a longer list, the last few stay and the others share one row. */
+const MOST_FAULTS = 10;
+const FEW_FAULTS = 3;
+
+/** `calls` are those that have rows. Diverged replicas also get a row for each update that a fault dropped. */
+export function faultRows(faults: readonly Step[], calls: readonly Call[], hasDiverged: boolean, wording: Wording) {
+  const isShownUpdate = ({ id }: TraceEvent): boolean =>
+    hasDiverged && wording.slice.callsBehind(id).some((call) => call.hook === "onRequest" && calls.includes(call));
+  // A fault's own row implies its other drops.
+  const drops = wording.messages.drops.filter(
+    (drop) => (drop.fault < 0 && drop.reason === "loss") || isShownUpdate(drop),
+  );
+
+  const rows = [...faults.map((fault) => faultRow(fault, wording)), ...lossRows(drops, wording)];
+  rows.sort((a, b) => a.event - b.event);
+  if (rows.length <= MOST_FAULTS) return rows;
+
+  const lastCall = calls.at(-1)?.event ?? Infinity;
+  const kept = rows.filter(({ event }) => event < lastCall).slice(-FEW_FAULTS);
+  const others = rows.filter((row) => !kept.includes(row));
+  const text = `other faults, until ${formatInstant(others.at(-1)!.timeNs)}; the steps of \`explain\` list them`;
+  return [{ ...others[0]!, kind: "fault" as const, text, lines: [] }, ...kept];
+}
 
 /** A correct node also loses what it persisted, if it crashes before the sync completes. */
-export function faultRow({ event, timeNs, kind, text }: Step, { events, messages }: Wording): StoryRow {
+function faultRow({ event, timeNs, kind, text }: Step, { events, messages }: Wording): StoryRow {
   const start = events.at(event)!;
   const lines = messages.interruptedSyncs
     .filter(({ crash }) => crash.id === event || (start.kind === "fault" && crash.fault === start.fault))
@@ -21,32 +44,33 @@ export function faultRow({ event, timeNs, kind, text }: Step, { events, messages
   return { event, timeNs, kind, text, lines, steps: [] };
 }
 
-/** A row for each sender and type of the messages that the network lost, unless a fault's row implies it. */
-export function lossRows({ events, messages }: Wording): StoryRow[] {
+/** A row for each sender and type of message. */
+function lossRows(drops: readonly TraceEvent[], { events }: Wording): StoryRow[] {
   const nameOf = (endpoint: number): string => endpointName(endpoint, events.trace.header);
   const groups = new Map<string, TraceEvent[]>();
-  for (const drop of messages.drops)
-    if (drop.fault < 0 && drop.reason === "loss") addTo(groups, `${drop.peer} ${drop.name}`, drop);
-  return [...groups.values()].map((drops) => {
-    const { id: event, time: timeNs, peer: sender, name } = drops[0]!;
-    const receivers = listOf([...new Set(drops.map(({ node }) => nameOf(node)))].sort());
-    const until = formatInstant(drops.at(-1)!.time);
-    const count = until === formatInstant(timeNs) ? "" : ` (${drops.length} by ${until})`;
-    const text = `${nameOf(sender)}'s ${name} to ${receivers} is lost${count}`;
+  for (const drop of drops) addTo(groups, `${drop.peer} ${drop.name}`, drop);
+
+  return [...groups.values()].map((group) => {
+    const { id: event, time: timeNs, peer: sender, name } = group[0]!;
+    const receivers = listOf([...new Set(group.map(({ node }) => nameOf(node)))].sort());
+    const last = formatInstant(group.at(-1)!.time);
+    const until = last === formatInstant(timeNs) ? "" : `, until ${last}`;
+    const text = `${nameOf(sender)}'s ${name} to ${receivers} is lost${until}`;
     return { event, timeNs, kind: "fault", text, lines: [], steps: [] };
   });
 }
 
 /** What the nodes still sent after the event `last` shows whether they were trying to recover. */
 export function endingRow(last: number, { events }: Wording): StoryRow {
-  const sends = new Map<string, TraceEvent>();
+  const sinceNs = events.at(last)!.time;
+  const types = new Set<string>();
   for (let id = last; id < events.count; id += 1) {
-    const event = events.at(id)!;
-    if (event.kind === "send") sends.set(event.name, event);
+    const { kind, name, time } = events.at(id)!;
+    if (kind === "send" && time > sinceNs) types.add(name);
   }
+
   const { id: event, time: timeNs } = events.at(events.count - 1)!;
-  const later = [...sends.values()].filter(({ time }) => time > events.at(last)!.time);
-  const since = formatInstant(events.at(last)!.time);
-  const sent = later.length === 0 ? `nothing was sent after ${since}` : `sent after ${since}: ${namesOf(later)}`;
+  const since = formatInstant(sinceNs);
+  const sent = types.size === 0 ? `nothing was sent after ${since}` : `sent after ${since}: ${listOf([...types])}`;
   return { event, timeNs, kind: "harm", text: `the run ends; ${sent}`, lines: [], steps: [] };
 }

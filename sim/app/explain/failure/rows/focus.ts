@@ -17,7 +17,7 @@ export interface Findings {
   readonly slice: Slice;
   readonly start: Start;
   readonly deciders: readonly Decider[];
-  readonly suspect: { readonly call: Call; readonly place: string | undefined } | undefined;
+  readonly suspect: { readonly call: Call } | undefined;
   /** For a check at the end of the run: the last turn of each loop that was still running. */
   readonly lastTurns: readonly Call[];
 }
@@ -27,7 +27,7 @@ export interface Focus {
   readonly central: ReadonlySet<Call>;
   /** The calls one step behind those. */
   readonly causes: ReadonlySet<Call>;
-  /** These show the fields of their message, and what they read. */
+  /** The calls whose inputs may show the bug. */
   readonly detailed: ReadonlySet<Call>;
   /** The changes without which the check would pass. */
   readonly decisive: ReadonlySet<Write>;
@@ -35,6 +35,8 @@ export interface Focus {
   readonly checked: ReadonlySet<Write>;
   /** Those, and the changes that decided the central calls. */
   readonly shown: ReadonlySet<Write>;
+  /** The changes that decided any needed call. */
+  readonly deciding: ReadonlySet<Write>;
 }
 
 /** How many messages are followed back from a central call. */
@@ -78,7 +80,8 @@ export function focusOf(findings: Findings, messages: Messages): Focus {
   const detailed = new Set([...lastHops, ...stalled, ...lowering, ...[...central, ...causes].filter(takesBack)]);
   for (const call of suspect ? [] : [...detailed].flatMap((one) => overtakenBy(one, calls, messages)))
     detailed.add(call);
-  return { central, causes, detailed, decisive, checked, shown };
+  const deciding = new Set([...slice.needs.values()].flatMap((need) => need.deciding));
+  return { central, causes, detailed, decisive, checked, shown, deciding };
 }
 
 /** The last writes of diverged replicas are usually correct, so one of them is enough, and a suspect needs none. */

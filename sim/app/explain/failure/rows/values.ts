@@ -1,148 +1,143 @@
-/** Values and net changes, as short as a row needs them. */
-import { equal, Log } from "../../../../protocol.ts";
+/** Values and changes, as short as a row needs them. What does not fit ends in `…`, and is never counted. */
+import { equal, Log, SortedMap } from "../../../../protocol.ts";
 import type { State } from "../../../../runtime/snapshot.ts";
+import { shorten } from "../../../../text/shorten.ts";
 import type { Call } from "../handlers/calls.ts";
-import { addTo } from "../handlers/slice.ts";
-import { type Written } from "../handlers/history.ts";
+import { isTable, nameOf, pathOf, type Entry } from "../handlers/entries.ts";
 import { isRequest, requestText, valueText } from "../handlers/values.ts";
-import { deltaOf, directionOf, type Write } from "../handlers/writes.ts";
-import { contains, entryAt, isTable, nameOf, pathOf } from "../handlers/entries.ts";
+import { deltaOf, keptEntries, type Write } from "../handlers/writes.ts";
 
-const LONGEST = 60;
-/** Of a longer list, a change shows only the items that it added or removed. */
-const SHORT_LIST = 44;
-/** So many values of an entry are compared, to find the fields that never differ. */
-const MOST_COMPARED = 200;
+/** In characters. Of a longer list, a change shows only the items that it added or removed. */
+export const SHORT_VALUE = 24;
+/** With less room, a nested value would be little more than its brackets. */
+const LEAST_NESTED = 12;
 /** A state with at most so many fields is shown whole, because a missing update leaves no dependence to follow. */
 const FEW_FIELDS = 8;
 
 export const hasLargeState = ({ after }: Call): boolean => Object.keys(after).length > FEW_FIELDS;
 
-/** A request, or the copy of one in a log's entry. */
-const isOperation = (value: any): boolean =>
-  isTable(value) && ["client", "f", "key"].every((field) => typeof value[field] === "string");
-
-function abbreviated(value: any): unknown {
-  if (Array.isArray(value)) return value.map(abbreviated);
-  if (value instanceof Log && value.base === 0 && value.length <= 4) return abbreviated(value.slice());
-  if (isOperation(value)) return requestText(value);
-  if (!isTable(value)) return value;
-  const fields = Object.entries(value).filter(([, inner]) => inner !== undefined);
-  return Object.fromEntries(fields.map(([name, inner]) => [name, abbreviated(inner)]));
-}
-
-export const briefText = (value: unknown, name: string, longest = LONGEST): string =>
-  valueText(abbreviated(value), name, longest);
-
 /** Whether it only notes or forgets a request that waits for its reply. */
 export function onlyTracksRequest(write: Write): boolean {
   const { added, removed } = deltaOf(write);
-  const items = [added, removed].flat().filter((one) => one != null);
-  return (
-    items.length > 0 &&
-    items.every(
-      (one) => isRequest(one) || (isTable(one) && Object.keys(one).length <= 2 && Object.values(one).some(isRequest)),
-    )
-  );
+  const items = [added, removed].flat().filter((item) => item != null);
+  const wrapsRequest = (item: unknown): boolean =>
+    isTable(item) && Object.keys(item).length <= 2 && Object.values(item).some(isRequest);
+  return items.length > 0 && items.every((item) => isRequest(item) || wrapsRequest(item));
 }
 
 /** Whether it takes something back. A missing check often shows in such a change. */
 export const isSetback = ({ direction }: Write): boolean =>
   ["lowers", "truncates", "rewrites", "duplicates"].includes(direction);
 
-/** `call` made the `last` of the changes that `write` sums up. */
-interface NetChange extends Written {
-  readonly last: Write;
+/** The same, except that a node which stores a client's lower value takes nothing back. */
+export const movesBackwards = ({ hook, input }: Call, write: Write): boolean =>
+  isSetback(write) && !(hook === "onRequest" && write.after === input[0].value);
+
+/** A request, or the copy of one in a log's entry. */
+const isOperation = (value: any): boolean =>
+  isTable(value) && ["client", "f", "key"].every((field) => typeof value[field] === "string");
+
+/** Plain data, with each operation as its text, and without the fields that say nothing. */
+function abbreviated(value: any): unknown {
+  if (Array.isArray(value)) return value.map(abbreviated);
+  if (value instanceof Log) return abbreviated(value.slice(value.base));
+  if (value instanceof SortedMap) return abbreviated(value.toJSON());
+  if (isOperation(value)) return requestText(value);
+  if (!isTable(value)) return value;
+
+  const fields = Object.entries(value).filter(([, inner]) => inner !== undefined);
+  return Object.fromEntries(fields.map(([name, inner]) => [name, abbreviated(inner)]));
 }
 
-/** One change for each entry that a node's calls left different. */
-export function netChanges(all: readonly Written[]): NetChange[] {
-  const isWithin = (inner: Written, outer: Written): boolean =>
-    inner.call.owner === outer.call.owner && contains(outer.write, inner.write);
-  const outermost = all.filter(
-    (one, at) => !all.some((other, position) => isWithin(one, other) && (position < at || !isWithin(other, one))),
-  );
-  return outermost.flatMap((entry) => {
-    const history = all.filter((one) => isWithin(one, entry));
-    const { call, write: last } = history.at(-1)!;
-    const before = entryAt(history[0]!.call.before, entry.write);
-    const after = entryAt(call.after, entry.write);
-    const write = { ...entry.write, before, after, direction: directionOf(before, after) };
-    return equal(before, after) ? [] : [{ call, write, last }];
-  });
+/** The whole value, or its first items and `…`. `name` is the field that holds it. */
+export function briefText(value: unknown, name: string, room: number): string {
+  const plain = abbreviated(value);
+  const whole = valueText(plain, name, Infinity);
+  if (whole.length <= room) return whole;
+  return Array.isArray(plain) || isTable(plain) ? firstItems(plain, name, room) : shorten(whole, Math.max(1, room));
 }
 
-const isList = (value: unknown): value is unknown[] | Log<unknown> => Array.isArray(value) || value instanceof Log;
-const isPlainRecord = (value: unknown): value is State => isTable(value) && !isOperation(value);
+function firstItems(collection: State | unknown[], name: string, room: number): string {
+  const isList = Array.isArray(collection);
+  const entries = Object.entries(collection);
+  // A record loses its last fields, and an empty one says least.
+  if (!isList) entries.sort(([, a], [, b]) => Number(a === null) - Number(b === null));
+  const enclosed = (texts: readonly string[]): string => {
+    const items = (texts.length < entries.length ? [...texts, "…"] : texts).join(", ");
+    return isList ? `[${items}]` : `{${items}}`;
+  };
 
-/** Words changes. A record loses the fields that are the same wherever the story has such a record. */
-export class ChangeWords {
-  /** By path, without its keys. */
-  readonly #records = new Map<string, State[]>();
+  const texts: string[] = [];
+  for (const [key, inner] of entries) {
+    const label = isList ? "" : `${key}: `;
+    const roomLeft = room - enclosed([...texts, label]).length;
+    const mayShorten = typeof inner === "object" && roomLeft >= LEAST_NESTED;
+    const text = briefText(inner, isList ? name : key, mayShorten ? roomLeft : Infinity);
+    if (text.length > roomLeft) break;
+    texts.push(label + text);
+  }
+  return enclosed(texts);
+}
 
-  constructor(shown: Iterable<Write>) {
-    for (const write of shown) {
-      const path = pathOf(write, "");
-      if ((this.#records.get(path)?.length ?? 0) >= MOST_COMPARED) continue;
-      const { added, removed } = deltaOf(write);
-      for (const record of [added, removed].flat().filter(isPlainRecord)) addTo(this.#records, path, record);
-    }
+/** `role leader` for a field, and `accepted[k1].ballot = 4` for an entry inside one. */
+export function assignmentText(entry: Entry, value: unknown, room: number): string {
+  const start = `${pathOf(entry)}${entry.segments.length > 0 ? " =" : ""} `;
+  return start + briefText(value, nameOf(entry), room - start.length);
+}
+
+/** `role leader`, `ballot 4 (was 5)` or `queue loses [7]`. `loss` says why a restart lost the old value. */
+export function changeText(write: Write, room: number, loss?: string): string {
+  const { before, after, direction } = write;
+  const notes = loss === undefined ? [] : [loss];
+  const noted = (textIn: (roomLeft: number) => string): string => {
+    const suffix = notes.length === 0 ? "" : ` (${notes.join(", ")})`;
+    return textIn(room - suffix.length) + suffix;
+  };
+
+  if (before instanceof Log && after instanceof Log) return noted((left) => logText(write, before, after, left));
+  if (showsItems(write)) return noted((left) => itemsText(write, left));
+
+  const isBackwards = loss !== undefined || isSetback(write) || direction === "shortens" || direction === "clears";
+  if (isBackwards && before !== undefined) notes.unshift(`was ${briefText(before, nameOf(write), SHORT_VALUE)}`);
+  return noted((left) => (after === undefined ? `removes ${pathOf(write)}` : assignmentText(write, after, left)));
+}
+
+/** Whether the items that a list gained or lost say more than its new value. */
+function showsItems(write: Write): boolean {
+  const { before, after, direction } = write;
+  if (!Array.isArray(before) || !Array.isArray(after)) return false;
+
+  const { added, removed } = deltaOf(write);
+  const isLong = briefText(after, "", Infinity).length > SHORT_VALUE;
+  return !equal(added, removed) && (isLong || direction === "shortens");
+}
+
+/** `queue loses [7] and gains [9]` */
+function itemsText(write: Write, room: number): string {
+  const { added, removed } = deltaOf(write);
+  const clauses = Object.entries({ loses: removed, gains: added }).filter(([, items]) => !equal(items, []));
+  const textOf = (roomOfEach: number): string =>
+    clauses.map(([verb, items]) => `${verb} ${briefText(items, nameOf(write), roomOfEach)}`).join(" and ");
+
+  const start = `${pathOf(write)} `;
+  const spare = room - start.length - textOf(0).length;
+  return start + textOf("[…]".length + Math.floor(spare / clauses.length));
+}
+
+/** `log[2] = {term: 3}` or `loses log[1..2]`. Indexes start at 0, as in an invariant. */
+function logText(write: Write, before: Log<unknown>, after: Log<unknown>, room: number): string {
+  const range = (from: number, end: number): string =>
+    `${pathOf(write)}[${from}${end > from + 1 ? `..${end - 1}` : ""}]`;
+  const kept = keptEntries(before, after);
+  const firstNew = Math.max(kept, after.base);
+
+  if (firstNew >= after.length) {
+    if (after.length < before.length) return `loses ${range(after.length, before.length)}`;
+    if (after.base < before.base) return `restores ${range(after.base, before.base)}`;
+    return `compacts ${range(before.base, after.base)}`;
   }
 
-  /** `role leader`, `ballot 5 → 4`, `log [term 1, 2]` or `queue gains [7]`. `hasOld` asks for the old value too. */
-  text(write: Write, hasOld: boolean): string {
-    const { before, after, direction, segments } = write;
-    const path = pathOf(write);
-    const was = this.#valueText(before, write);
-    const is = this.#valueText(after, write);
-    if (after === undefined) return `removes ${path}${was.length <= SHORT_LIST / 2 ? ` (was ${was})` : ""}`;
-    const isCompacted = [before, after].some((one) => one instanceof Log && one.base > 0);
-    const isLong = (value: unknown): boolean => this.#valueText(value, write, 4 * LONGEST).length > SHORT_LIST;
-    if (isList(before) && isList(after) && (isCompacted || [before, after].some(isLong)))
-      return `${path} ${this.#deltaText(write) || is}`;
-    const isLoss = hasOld || isSetback(write) || direction === "shortens" || direction === "clears";
-    if (isLoss && before !== undefined && was !== is) return `${path} ${was} → ${is}`;
-    return `${path}${segments.length > 0 ? " =" : ""} ${is}`;
-  }
-
-  #deltaText(write: Write): string {
-    const { before, after } = write;
-    const { added, removed } = deltaOf(write);
-    const items = added as unknown[];
-    if (after instanceof Log && write.direction === "extends" && items.length === 1)
-      return `#${after.length} = ${this.#valueText(items[0], write)}`;
-    const isCompaction = before instanceof Log && after instanceof Log && before.base !== after.base;
-    return (
-      [
-        ...(equal(removed, []) ? [] : [`loses ${this.#valueText(removed, write)}`]),
-        ...(equal(added, []) ? [] : [`gains ${this.#valueText(added, write)}`]),
-        ...(isCompaction ? [`is compacted up to entry ${after.base}`] : []),
-      ].join(" and ") + (after instanceof Log && after.length > 1 ? ` (now ${after.length} entries)` : "")
-    );
-  }
-
-  #valueText(value: unknown, write: Write, longest = LONGEST): string {
-    const name = nameOf(write);
-    const peers = this.#records.get(pathOf(write, "")) ?? [];
-    const items = isList(value) ? value.slice(value instanceof Log ? value.base : 0) : [value];
-    const whole = briefText(isList(value) ? items : value, name, longest);
-    if (items.length === 0 || !items.every(isPlainRecord)) return whole;
-    const fields = [...new Set(items.flatMap(Object.keys))];
-    const varying = fields.filter((field) => [...peers, ...items].some((one) => !equal(one[field], items[0]![field])));
-    const [only] = varying;
-    if (isList(value) && varying.length === 1 && fields.length > 1)
-      return `[${only} ${briefText(
-        items.map((item) => item[only!]),
-        only!,
-        longest,
-      ).slice(1)}`;
-    if (whole.length <= SHORT_LIST) return whole;
-    const told = varying.length === 0 ? fields : varying;
-    // A record that does not fit loses its last fields, so the longest come last.
-    if (briefText(items[0], name, 4 * longest).length > longest)
-      told.sort((a, b) => briefText(items[0]![a], a).length - briefText(items[0]![b], b).length);
-    const shorter = items.map((item) => Object.fromEntries(told.map((field) => [field, item[field]])));
-    const text = briefText(isList(value) ? shorter : shorter[0], name, longest);
-    return told.length === fields.length ? text : text.replace(/(?:, and \d+ more)?}(]?)$/, ", …}$1");
-  }
+  const start = `${firstNew < before.length ? "overwrites " : ""}${range(firstNew, after.length)} = `;
+  const added = after.slice(firstNew);
+  return start + briefText(added.length === 1 ? added[0] : added, nameOf(write), room - start.length);
 }
