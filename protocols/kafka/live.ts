@@ -103,12 +103,16 @@ export const live: Live<State, Options> = {
     return partitions.map(([name, info]) => whyLeaderless(name, info!, cluster)).find(Boolean);
   },
   obstacle,
-  sb_inSync: (cluster) =>
-    Object.entries(newestImage(cluster)?.partitions ?? {})
-      .filter(([partition]) => !isInternal(partition))
+  sb_inSync(cluster) {
+    // A group cannot rebalance or commit while the offsets topic has too few in-sync replicas.
+    // Every replica of that topic has the group's records, also while its coordinator is down.
+    const hasGroup = cluster.nodes.some((node) => (cluster.state(node)?.logs?.[OFFSETS]?.length ?? 0) > 0);
+    return Object.entries(newestImage(cluster)?.partitions ?? {})
+      .filter(([partition]) => !isInternal(partition) || (partition === OFFSETS && hasGroup))
       .map(([partition, info]) => ({
         partition,
         inSync: info!.isr.length,
         needed: minIsr(partition, cluster.options),
-      })),
+      }));
+  },
 };

@@ -15,6 +15,7 @@ import { floorsFor, lengthOf } from "../metrics/outages/outage.ts";
 import { formatInstant } from "../text/times.ts";
 import { byCount, countOf, formatCount, formatDuration, formatRatio } from "../text/units.ts";
 import { causeText } from "./causes/words.ts";
+import type { Fact } from "./facts/kinds.ts";
 import { gapReason } from "./leader-gaps.ts";
 import { faultNoun } from "./links.ts";
 import type { Moment } from "./list/moment.ts";
@@ -38,13 +39,17 @@ export interface DisruptionFacts {
   /** The error of all refusals in the run, if they have only one. */
   readonly refusalErrors?: readonly string[];
   readonly leaderGaps?: readonly LeaderGap[] | undefined;
+  readonly facts?: readonly Fact[] | undefined;
+  readonly work?: readonly unknown[] | undefined;
   /** Set for `--verbose` and the replay. */
   readonly hasDetails?: boolean;
 }
 
 type DisruptionOf<Type extends Disruption["type"]> = Extract<Disruption, { type: Type }>;
 
-const MAX_REASONS = 2;
+/** A busy consumer declines to dequeue. The balance of its work shows whether that is harm. */
+export const isBusyConsumer = (operation: string, { work = [] }: Pick<DisruptionFacts, "work">): boolean =>
+  operation === "dequeue" && work.length > 0;
 
 /** The worst first. Undefined for a run of services, and for a trace of 0.13 or earlier. */
 export function disruptionMoments(facts: DisruptionFacts, isScript = false): Moment[] | undefined {
@@ -61,7 +66,7 @@ function deservesLine(disruption: Disruption, facts: DisruptionFacts, isScript: 
   if (!isScript) return true;
 
   // A script shows each operation's result, so a line must add something to that.
-  if (disruption.type === "unserved") return reasonTexts(disruption, facts).length > 0;
+  if (disruption.type === "unserved") return reasonOf(disruption, facts) !== undefined;
   return disruption.type === "lost" || disruption.type === "stale";
 }
 
@@ -73,7 +78,7 @@ function timelineItemOf(disruption: Disruption, facts: DisruptionFacts, isScript
     event: disruption.event,
     kind: "outage",
     isAtTime: true,
-    isDetail: isDetail(disruption),
+    isDetail: isDetail(disruption, facts),
     severity: severityOf(disruption),
     clause: clauseOf(disruption, facts),
     text: disruptionText(described, facts),
@@ -82,10 +87,11 @@ function timelineItemOf(disruption: Disruption, facts: DisruptionFacts, isScript
 }
 
 /** Whether the default report leaves it out, because its summary says as much. */
-function isDetail(disruption: Disruption): boolean {
+function isDetail(disruption: Disruption, facts: DisruptionFacts): boolean {
   if (disruption.type === "stale") return disruption.isUsual === true;
   if (disruption.type === "served") return !disruption.dropsNothing;
-  return disruption.type === "refused" || disruption.type === "work";
+  if (disruption.type !== "refused") return disruption.type === "work";
+  return disruption.refusals?.every(({ operation }) => isBusyConsumer(operation, facts)) ?? false;
 }
 
 /** Lost writes come first, then outages by their length, then other unserved operations by their number. */
@@ -113,18 +119,27 @@ function clauseOf(disruption: Disruption, facts: DisruptionFacts): string | unde
 
 /** The whole line. Like every line of the timeline, it lacks the last full stop. */
 export function disruptionText(disruption: Disruption, facts: DisruptionFacts): string {
-  const sentences = [`${symptomText(disruption, facts)}.`];
-  if (disruption.type === "unserved") sentences.push(...reasonTexts(disruption, facts));
-  if (showsControlRuns(disruption, facts)) sentences.push(controlRunsText(disruption.needs!, facts));
-  return sentences.join(" ").replace(/\.$/, "");
+  let text = symptomText(disruption, facts);
+
+  // It follows as a clause, because it is a state of the cluster and need not hold for every operation.
+  const reason = disruption.type === "unserved" ? reasonOf(disruption, facts) : undefined;
+  if (reason !== undefined) text += `; ${asClause(reason)}`;
+
+  return showsControlRuns(disruption, facts) ? `${text}. ${controlRunsText(disruption.needs!, facts)}` : text;
 }
+
+/** Without its last full stop. Its first word may be a name, which keeps its capital. */
+const asClause = (sentences: string): string =>
+  sentences
+    .replace(/^(A|An|The|No|Too|Only|Its|All|Each|Every|There)(?= )/, (word) => word.toLowerCase())
+    .replace(/\.$/, "");
 
 // Part 1: the symptom.
 
 function symptomText(disruption: Disruption, facts: DisruptionFacts): string {
   switch (disruption.type) {
     case "unserved":
-      return unservedText(disruption, floorsFor(facts.fates?.rules.timeoutNs), facts.hasDetails);
+      return unservedText(disruption, floorsFor(facts.fates?.rules.timeoutNs), facts.hasDetails, facts.facts);
     case "slower":
       return slowerText(disruption);
     case "stale":
@@ -163,16 +178,18 @@ function staleText(disruption: DisruptionOf<"stale">, facts: DisruptionFacts): s
   const atLeast = isCountLowerBound ? "at least " : "";
   const share = `${formatCount(stale)} of ${countOf(reads, "read")} ${byCount(stale, "is", "are")} stale`;
   const age = facts.hasDetails ? `, ${staleAgeText(ageNs, isAgeLowerBound)}` : "";
-  return `${untilText(disruption)}, ${atLeast}${share}${age}${baseline}`;
+  return `${untilText(disruption)}, ${atLeast}${share}${baseline}${age}`;
 }
 
 /** How stale the reads are without faults, in parentheses. It can be empty. */
 function staleBaselineText(disruption: DisruptionOf<"stale">, { hasDetails }: DisruptionFacts): string {
-  const { isUsual, shareBefore, readsBefore } = disruption;
-  if (isUsual) return " (about the same without faults)";
-  if (!hasDetails) return "";
-  if (shareBefore) return ` (before any fault: ${formatRatio(shareBefore)})`;
-  return readsBefore ? ` (before any fault: 0 of ${formatCount(readsBefore)})` : "";
+  const { withoutFaults, isUsual, shareBefore, readsBefore } = disruption;
+  if (withoutFaults) return ` (without faults: ${formatCount(withoutFaults)})`;
+
+  // The library makes no rerun, and traces of 0.16 and earlier do not have its count.
+  if (withoutFaults === undefined && isUsual) return " (about the same without faults)";
+  if (withoutFaults === undefined && shareBefore) return ` (before any fault: ${formatRatio(shareBefore)})`;
+  return hasDetails && readsBefore ? ` (before any fault: 0 of ${formatCount(readsBefore)})` : "";
 }
 
 export const staleAgeText = (ageNs: number, isBound: boolean): string =>
@@ -185,7 +202,8 @@ function refusedText(disruption: DisruptionOf<"refused">, { refusalErrors = [] }
     ({ operation, refused, sent }) => `${formatCount(refused)} of ${operations(sent, operation)}`,
   );
   const verb = byCount(disruption.refused, "is", "are");
-  return `${untilText(disruption)}, ${listOf(shares)} ${verb} refused${errorsText(refusalErrors)}`;
+  const text = `${listOf(shares)} ${verb} refused${errorsText(refusalErrors)}`;
+  return disruption.untilNs > disruption.fromNs ? `${untilText(disruption)}, ${text}` : text;
 }
 
 function lostText(disruption: DisruptionOf<"lost">): string {
@@ -214,27 +232,19 @@ function servedText({ dropsNothing, fromNs, sent, slowestNs }: DisruptionOf<"ser
 // Part 2: the reason.
 
 /** Full sentences: what the nodes' state showed while the operations waited. The protocol's own reasons come first. */
-function reasonTexts(disruption: Unserved, { leaderGaps = [], fates, hasDetails = false }: DisruptionFacts): string[] {
+function reasonOf(
+  disruption: Unserved,
+  { leaderGaps = [], fates, hasDetails = false }: DisruptionFacts,
+): string | undefined {
   const { declared, reason, cause, fromNs, untilNs, slowestNs } = disruption;
-  if (declared === undefined) return reason?.type === "declared" && !reason.isExample ? [reason.text] : [];
-  if (declared.length > 0) return declaredReasonTexts(declared, harmedIn(disruption));
+  if (declared === undefined) return reason?.type === "declared" && !reason.isExample ? reason.text : undefined;
+  if (declared.length > 0) return declared[0]!.text;
 
   const waiting = { fromNs, untilNs: Math.max(untilNs, fromNs + slowestNs) };
   const leaderGap = gapReason(leaderGaps, waiting, floorsFor(fates?.rules.timeoutNs).partialNs, hasDetails);
-  if (leaderGap !== undefined) return [leaderGap];
+  if (leaderGap !== undefined) return leaderGap;
 
-  return hasDetails && cause?.type === "slow" ? [causeText(cause, true)] : [];
-}
-
-function declaredReasonTexts(declared: NonNullable<Unserved["declared"]>, harmed: number): string[] {
-  const texts: string[] = [];
-  for (const [position, { text, count }] of declared.slice(0, MAX_REASONS).entries()) {
-    // An operation may have met both reasons in turn, and the counts would then seem not to add up.
-    const overlapsFirst = position > 0 && count + declared[0]!.count > harmed;
-    if (overlapsFirst) continue;
-    texts.push(count < harmed ? `For ${formatCount(count)} of them: ${text}` : text);
-  }
-  return texts;
+  return hasDetails && cause?.type === "slow" ? causeText(cause, true) : undefined;
 }
 
 // Part 3: the control runs.
@@ -256,8 +266,8 @@ function showsControlRuns(
 
 /** `needs` has positions in `faults`. */
 function controlRunsText(needs: readonly number[], { faults }: DisruptionFacts): string {
-  if (needs.length === 0) return "Removing any one fault does not prevent this.";
-  return `Reruns show that this needs ${listOf(needs.map((position) => faultText(position, faults)))}.`;
+  if (needs.length === 0) return "Removing any one fault does not prevent this";
+  return `Reruns show that this needs ${listOf(needs.map((position) => faultText(position, faults)))}`;
 }
 
 /** Such as "the crash", and its time. Its nodes are added if another fault has the same name and time. */

@@ -9,7 +9,8 @@ import { isReplica, type Conditions } from "../record/conditions.ts";
 import type { CopyNotes } from "../record/copies/notes.ts";
 import { formatInstant } from "../text/times.ts";
 import { byCount, countOf, formatCount, formatDuration, formatRatio, NOTHING } from "../text/units.ts";
-import { outageText } from "./outages.ts";
+import type { Fact } from "./facts/kinds.ts";
+import { outageText, withStatedLength } from "./outages.ts";
 import { divergedText } from "./copies.ts";
 import { overloadText } from "./overload.ts";
 import { listOf } from "./value.ts";
@@ -28,6 +29,7 @@ interface Fault {
 
 /** The fields of a run's result that the wording needs. */
 export interface ImpactFacts {
+  readonly facts?: readonly Fact[] | undefined;
   /** Set for a run of services, whose catch-up is never measured. */
   readonly services?: unknown;
   readonly impact?: Impact | undefined;
@@ -199,11 +201,11 @@ function onsetText(atNs: number, { fromNs, untilNs, outages }: FaultImpact): str
 }
 
 /** An outage's figures cover all of it, so they do not describe this fault if a later one began during the outage. */
-function longestText(outage: Outage, group: FaultImpact, { impact }: ImpactFacts): string {
+function longestText(outage: Outage, group: FaultImpact, { impact, facts }: ImpactFacts): string {
   const onset = onsetText(outage.fromNs, group);
   const next = impact?.groups.find(({ fromNs }) => fromNs > group.fromNs && fromNs < outage.untilNs);
   const isShared = next?.outages.some(({ fromNs }) => fromNs === outage.fromNs);
-  if (next === undefined || !isShared) return `${onset}, ${outageText(outage, "past")}`;
+  if (next === undefined || !isShared) return `${onset}, ${outageText(withStatedLength(outage, facts), "past")}`;
   return `${onset}, an outage that continued under the next fault, at ${formatInstant(next.fromNs)}`;
 }
 

@@ -1,10 +1,39 @@
 /** Wording for outages, shared by the report, the post-mortem and the replay. */
-import { lengthOf, type Outage } from "../metrics/outages/outage.ts";
+import { lengthOf, overlapOf, type Outage } from "../metrics/outages/outage.ts";
 import { formatInstant } from "../text/times.ts";
 import { byCount, countOf, formatCount, formatDuration } from "../text/units.ts";
+import type { Fact } from "./facts/kinds.ts";
 import { listOf } from "./value.ts";
 
 type Tense = "present" | "past";
+
+/** The fact that states the time without a success of this scope in a period, if that time is the run's longest. */
+export function outageFactIn(
+  period: Pick<Outage, "fromNs" | "untilNs">,
+  scope: Outage["scope"],
+  facts: readonly Fact[] = [],
+) {
+  for (const fact of facts) {
+    if (fact.kind !== "outage" || fact.scope !== scope || fact.fromNs === undefined) continue;
+    const span = { fromNs: fact.fromNs, untilNs: fact.fromNs + fact.lengthNs };
+    if (overlapOf(span, period) > 0) return { ...fact, ...span };
+  }
+  return undefined;
+}
+
+/**
+ * A listed outage starts with the first operation that was not served, and `unavailable.longest` with the last success
+ * before that. Whatever shows an outage beside the headline gives it the headline's length, which is the metric's.
+ */
+export function withStatedLength(outage: Outage, facts: readonly Fact[] | undefined): Outage {
+  const silence = outage.silenceNs === undefined ? undefined : outageFactIn(outage, "all", facts);
+  const stated = { ...outage, ...(silence && { silenceNs: silence.lengthNs }) };
+
+  const fact = outageFactIn(outage, outage.scope, facts);
+  if (fact === undefined) return stated;
+  const period = isUniform(outage) && { fromNs: fact.fromNs, untilNs: fact.untilNs };
+  return { ...stated, ...period, longestNs: fact.lengthNs };
+}
 
 /** `no write succeeds`, `2 clients complete no operation` */
 export function outageSymptom(

@@ -9,7 +9,8 @@ import { HARMS, type Disruption, type Harm } from "../metrics/disruptions/disrup
 import { lengthOf, type OutageFloors } from "../metrics/outages/outage.ts";
 import { formatInstant } from "../text/times.ts";
 import { byCount, countOf, formatCount, formatDuration } from "../text/units.ts";
-import { silenceText } from "./outages.ts";
+import type { Fact } from "./facts/kinds.ts";
+import { outageFactIn, silenceText, withStatedLength } from "./outages.ts";
 import { listOf } from "./value.ts";
 
 export type Unserved = Extract<Disruption, { type: "unserved" }>;
@@ -18,18 +19,25 @@ const MAX_LISTED_ERRORS = 2;
 /** The names of operations that are English nouns. */
 const NOUN = /^(read|write|send|add|remove|increment|decrement|append|delete|poll|transfer|operation)$/;
 
-export function unservedText(disruption: Unserved, floors: OutageFloors, hasDetails = false): string {
+export function unservedText(
+  disruption: Unserved,
+  floors: OutageFloors,
+  hasDetails = false,
+  facts: readonly Fact[] = [],
+): string {
   const { fromNs, untilNs, outages } = disruption;
   const isLong = untilNs - fromNs >= floors.partialNs;
   const harms = harmsText(disruption, false);
   const counts = isLong ? `until ${formatInstant(untilNs)}, ${harmsText(disruption, true)}` : harms;
 
   // The counts already describe a partial outage. One client's outage is a detail.
-  const outage = outages.find(({ scope }) => scope !== "some" && (hasDetails || scope !== "client"));
-  if (outage === undefined) {
-    const silenceNs = silenceNsOf(disruption);
+  const listed = outages.find(({ scope }) => scope !== "some" && (hasDetails || scope !== "client"));
+  if (listed === undefined) {
+    const isStated = disruption.silence && outageFactIn(disruption.silence, "all", facts)?.count === 1;
+    const silenceNs = isStated && !hasDetails ? undefined : silenceNsOf(disruption, facts);
     return silenceNs ? `${counts}; no operation succeeds for ${formatDuration(silenceNs)}` : counts;
   }
+  const outage = withStatedLength(listed, facts);
   const outageText = silenceText(outage);
   const datedOutageText = `from ${formatInstant(outage.fromNs)}, ${outageText}`;
   const startDelayNs = outage.fromNs - fromNs;
@@ -41,6 +49,10 @@ export function unservedText(disruption: Unserved, floors: OutageFloors, hasDeta
 
   const startsTogether = startDelayNs < Math.min(floors.partialNs, lengthOf(outage));
   const endsTogether = untilNs - outage.untilNs < floors.partialNs;
+
+  // The headline has stated the run's only outage, and the line's time is its start.
+  const isOnlyOutage = outageFactIn(outage, outage.scope, facts)?.count === 1 && outage.silenceNs === undefined;
+  if (isOnlyOutage && startsTogether && !hasDetails) return endsTogether ? harmsText(disruption, false, true) : counts;
   if (!startsTogether || !endsTogether) return `${counts}; ${datedOutageText}`;
 
   // The line bears the time of the first harmed operation, and others may have succeeded after that.
@@ -49,19 +61,20 @@ export function unservedText(disruption: Unserved, floors: OutageFloors, hasDeta
 }
 
 /** The longest time without any success within a partial outage, if there was one. */
-function silenceNsOf({ silence, outages }: Unserved): number | undefined {
-  if (silence) return lengthOf(silence);
-  return outages.find(({ scope }) => scope === "client")?.silenceNs;
+function silenceNsOf({ silence, outages }: Unserved, facts: readonly Fact[]): number | undefined {
+  if (silence) return lengthOf(outageFactIn(silence, "all", facts) ?? silence);
+  const ofClients = outages.find(({ scope }) => scope === "client");
+  return ofClients && withStatedLength(ofClients, facts).silenceNs;
 }
 
-/** The counts. Each operation is counted once. `showsTotal` adds the "of 80". */
-function harmsText(disruption: Unserved, showsTotal: boolean): string {
+/** The counts. Each operation is counted once. `showsTotal` adds the "of 80". In an outage, the slow ones "wait". */
+function harmsText(disruption: Unserved, showsTotal: boolean, isInOutage = false): string {
   // If only one kind of operation was harmed, the sentence names it.
   const harmedKinds = disruption.counts.filter((counts) => HARMS.some((harm) => counts[harm] > 0));
   const allKinds = { operation: "operation", sent: totalOf(disruption, "sent") };
   const { operation, sent } = harmedKinds.length === 1 ? harmedKinds[0]! : allKinds;
 
-  const phrases = predicatesOf(disruption).map(({ count, predicate }, position) => {
+  const phrases = predicatesOf(disruption, isInOutage).map(({ count, predicate }, position) => {
     if (position > 0) return `${formatCount(count)} ${predicate}`;
     if (showsTotal && count < sent) return `${formatCount(count)} of ${operations(sent, operation)} ${predicate}`;
     return `${operations(count, operation)} ${predicate}`;
@@ -70,8 +83,9 @@ function harmsText(disruption: Unserved, showsTotal: boolean): string {
 }
 
 /** What happened to how many operations, for each outcome that occurred. */
-function predicatesOf(disruption: Unserved): { count: number; predicate: string }[] {
-  const { failed, timedOut, unknown, pending, slow, refused } = countOutcomes(disruption);
+function predicatesOf(disruption: Unserved, isInOutage: boolean): { count: number; predicate: string }[] {
+  const { failed, timedOut, unknown, pending, slow } = countOutcomes(disruption);
+  const worst = formatDuration(disruption.slowestNs);
   // The errors are listed once: with the failures, or else with the unknown outcomes.
   const errors = errorsText(disruption.errors);
   const errorsOfUnknown = failed > 0 ? "" : errors;
@@ -81,17 +95,19 @@ function predicatesOf(disruption: Unserved): { count: number; predicate: string 
     { count: timedOut, predicate: byCount(timedOut, "times out", "time out") },
     { count: unknown, predicate: `${byCount(unknown, "has", "have")} an unknown outcome${errorsOfUnknown}` },
     { count: pending, predicate: `${byCount(pending, "is", "are")} pending at the end` },
-    { count: slow, predicate: slowPredicate(slow, refused, disruption.slowestNs) },
+    {
+      count: slow,
+      predicate: byCount(slow, `takes ${worst}`, isInOutage ? `wait, up to ${worst}` : `are slow (worst ${worst})`),
+    },
   ];
   return predicates.filter(({ count }) => count > 0);
 }
 
-/** `refused` is a part of `slow`. */
 function countOutcomes(disruption: Unserved) {
   const { outcomes, errors } = disruption;
   if (outcomes) {
     const { failed, timedOut, unknown, pending, ok, mismatch, refused } = outcomes;
-    return { failed, timedOut, unknown, pending, slow: ok + mismatch + refused, refused };
+    return { failed, timedOut, unknown, pending, slow: ok + mismatch + refused };
   }
 
   // Traces of 0.15 have no `outcomes`. There an unknown outcome without an error counts as a timeout.
@@ -103,18 +119,7 @@ function countOutcomes(disruption: Unserved) {
     unknown: unknownOrTimedOut - timedOut,
     pending: totalOf(disruption, "pending"),
     slow: totalOf(disruption, "slow"),
-    refused: 0,
   };
-}
-
-function slowPredicate(slow: number, refused: number, slowestNs: number): string {
-  const worst = formatDuration(slowestNs);
-  const singular = `takes ${worst}`;
-  const plural = `are slow (worst ${worst})`;
-  if (refused === 0) return byCount(slow, singular, plural);
-
-  const refusals = refused === slow ? " and refused" : `, ${formatCount(refused)} of them refused`;
-  return byCount(slow, `${singular} to be refused`, plural + refusals);
 }
 
 const totalOf = ({ counts }: Unserved, column: Harm | "sent"): number => sum(counts.map((row) => row[column]));

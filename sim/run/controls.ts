@@ -27,35 +27,52 @@ const MORE_STALE = 3;
 const UNCHECKED = { expect: [], promised: [], sometimes: undefined, monitoring: undefined, invariants: "off" } as const;
 
 /** Runs the scenario without these faults. Undefined if that run does not finish. */
-type Control = (spans: readonly FaultSpan[]) => Run | undefined;
+type Control = (spans: readonly FaultSpan[], measure?: readonly string[]) => Run | undefined;
 
 const logOf = (run: Run): FateLog => run.observer(observeMetrics).fold.clients.log;
 
-export function withControls(run: Run, found: readonly Disrupted[]): Disruption[] {
+/** `healthy` is the rerun without any fault. It is made only if some harm may be usual. */
+export function withControls(
+  run: Run,
+  found: readonly Disrupted[],
+): { disruptions: Disruption[]; healthy?: Run | undefined } {
   const { scenario, options, world } = run;
   const plain = found.map(({ disruption }) => disruption);
-  if (options.control === undefined || (scenario.random ?? scenario.world.schedule) || !run.isOver) return plain;
+  if (options.control === undefined || (scenario.random ?? scenario.world.schedule) || !run.isOver) {
+    return { disruptions: plain };
+  }
   // The other faults keep their nodes.
   const pinned = run.listedFaults.map((fault) => {
     const targets = fault.spans.map(({ id }) => world.schedules.chosen[id]!);
     return { ...fault, config: { ...fault.config, targets } };
   });
-  const without: Control = (spans) => {
+  const without: Control = (spans, measure) => {
     const faults = withoutFaults(pinned, spans);
     const changed = { ...scenario, ...UNCHECKED, world: { ...scenario.world, faults } };
-    return options.control!(changed, Math.max(LEAST_STEPS, LONGER * world.steps()));
+    return options.control!(changed, Math.max(LEAST_STEPS, LONGER * world.steps()), measure);
   };
   const written = pinned.map(({ spans }) => spans).filter((spans) => spans.some(isEffective));
   written.sort((a, b) => a[0]!.index - b[0]!.index);
   const comparesReads = written.length > 0 && scenario.world.workload.script === undefined;
-  const mayBeUsual = plain.some(({ type }) => type === "work" || (type === "stale" && comparesReads));
-  const healthy = mayBeUsual && run.events <= MOST_EVENTS ? without(run.faults.all) : undefined;
+  const mayBeUsual = plain.some(({ type }) => type === "work") || (comparesReads && logOf(run).lags.size > 0);
+  // Measuring conflicts makes it follow the copies of writes, as the run itself did.
+  const healthy = mayBeUsual && run.events <= MOST_EVENTS ? without(run.faults.all, ["writes.discarded"]) : undefined;
   // The library makes no control runs. So they add facts to a line, and never add or remove one.
-  return (withBlame(run, found, written, without) ?? plain).map((one, at) => {
-    if (healthy && one.type === "work") return withUsualLateness(one, run, healthy);
-    const isUsual = healthy && one.type === "stale" && !isStalerThan(logOf(healthy), logOf(run), found[at]!, run);
-    return isUsual ? { ...one, isUsual, needs: [] } : one;
+  const disruptions = (withBlame(run, found, written, without) ?? plain).map((disruption, at) => {
+    if (healthy && disruption.type === "work") return withUsualLateness(disruption, run, healthy);
+    if (!healthy || disruption.type !== "stale") return disruption;
+
+    const usualCount = staleAmongTwins(logOf(healthy), logOf(run), found[at]!.rows);
+    const isUsual = !isStalerThan(logOf(healthy), logOf(run), found[at]!, run);
+    return { ...disruption, withoutFaults: usualCount, ...(isUsual && { isUsual, needs: [] }) };
   });
+  return { disruptions, healthy };
+}
+
+/** How many reads are stale without faults, of those that were sent from the first of these rows to the last. */
+function staleAmongTwins(healthy: FateLog, log: FateLog, rows: readonly number[]): number {
+  const twins = healthy.rowsBetween(log.startsNs[rows[0]!]!, log.startsNs[rows.at(-1)!]! + 1);
+  return twins.filter((row) => healthy.lags.has(row)).length;
 }
 
 /** Whether the ages add up to clearly more than without faults, and the reads are more or older than by chance. */

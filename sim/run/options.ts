@@ -67,7 +67,9 @@ export interface RunOptions {
   /** True: if several faults may have done some harm, control runs decide which did. */
   readonly runsControls?: boolean | undefined;
   /** Makes a control run under the caller's guard. Returns undefined if it did not end within `mostSteps`. */
-  readonly control?: ((scenario: Scenario, mostSteps: number) => Run | undefined) | undefined;
+  readonly control?:
+    | ((scenario: Scenario, mostSteps: number, measure?: readonly string[]) => Run | undefined)
+    | undefined;
   /** `review` calls it for the story of a protocol's failure, which the trace then stores. */
   readonly story?: ((run: Run, result: RunResult) => TracedStory | undefined) | undefined;
   /** If true, calls always follow the workload, and then the run ends. The reruns that decide `recovers` use this. */

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { besidesFacts, inWordsOfFacts } from "../../sim/explain/facts/headline.ts";
+import { summaryOfFacts } from "../../sim/explain/facts/summary.ts";
 import { protocols } from "../../protocols/index.ts";
 import type { SweepJson } from "../../sim/campaign/sweep/json.ts";
 import type { PostMortem } from "../../sim/app/explain/postmortem.ts";
@@ -53,12 +53,13 @@ async function compareHunt(run: RunResult, cwd: string): Promise<void> {
   for (const { text } of remarks) expect(junit).toContain(escapeHtml(text, /[&<>]/g));
 }
 
-function compareReplay({ verdict, remarks = [], facts, files }: RunResult, cwd: string): void {
+function compareReplay(result: RunResult, cwd: string): void {
+  const { verdict, files } = result;
   const trace = readTrace(readFileSync(join(cwd, files.trace!)));
   const summary = runSummary(trace, trace.footer.result as RunResult, true);
   expect(summary.verdict === "harm" ? "pass" : summary.verdict).toBe(verdict);
   const shown = [summary.headline, ...summary.remarks.map(({ text }) => text)].join("\n");
-  for (const { text } of inWordsOfFacts(besidesFacts(remarks, facts), facts)) expect(shown).toContain(text);
+  for (const { text } of summaryOfFacts(result).remarks) expect(shown).toContain(text);
 }
 
 test("run, a sweep of one seed, explain, the replay, a hunt and JUnit agree", { timeout: 1_800_000 }, async () => {

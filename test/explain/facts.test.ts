@@ -1,7 +1,7 @@
 /** The headline of runs whose main fact follows from their construction. */
 import { expect, test } from "vitest";
-import { headlineOfFacts, inOrderOfImportance, inWordsOfFacts } from "../../sim/explain/facts/headline.ts";
-import type { Fact } from "../../sim/explain/facts/kinds.ts";
+import { inOrderOfImportance, type Fact } from "../../sim/explain/facts/kinds.ts";
+import { summaryOfFacts } from "../../sim/explain/facts/summary.ts";
 import { stateText } from "../../sim/explain/facts/state.ts";
 import { leaderSteps } from "../../sim/explain/list/folds.ts";
 import { inOrder, type Moment } from "../../sim/explain/list/moment.ts";
@@ -9,7 +9,7 @@ import { harmRemark } from "../../sim/explain/remarks/remark.ts";
 import { printed, resultOf } from "../record/reports.ts";
 
 const base = { seed: 7, duration: "6s", workload: { rate: "20/s" } };
-const headlineOf = (fields: object): string => headlineOfFacts(resultOf({ ...base, ...fields }).facts!).text;
+const headlineOf = (fields: object): string => summaryOfFacts(resultOf({ ...base, ...fields })).headline.join(". ");
 const kindsOf = (...facts: Fact[]): string[] => inOrderOfImportance(facts).map(({ kind }) => kind);
 
 test("failures and stale reads rank by their number, and outages by their length", () => {
@@ -21,8 +21,8 @@ test("failures and stale reads rank by their number, and outages by their length
     { kind: "outage", count: 3, scope: "all", lengthNs: 2e8 },
     { kind: "outage", count: 1, scope: "writes", lengthNs: 21e9 },
   ]);
-  expect(headlineOfFacts(outages)).toEqual({
-    text: "No write succeeded for 21s. No operation succeeded for 200ms (the longest of 3 outages)",
+  expect(summaryOfFacts({ facts: outages })).toMatchObject({
+    headline: ["No write succeeded for 21s", "No operation succeeded for 200ms (the longest of 3 outages)"],
     rest: ["17 of 100 reads were stale, by up to 1ms"],
   });
 });
@@ -32,7 +32,7 @@ test("a failed check leaves room for one fact, which is not the one that it stat
     { kind: "lost", count: 2 },
     { kind: "failed", count: 1, of: 9, outcome: "timedOut" },
   ];
-  const headline = (name: string) => headlineOfFacts(facts, { name, sentence: "It fails" }).text;
+  const headline = (name: string) => summaryOfFacts({ facts }, { name, sentence: "It fails" }).headline.join(". ");
   expect(headline("linearizable")).toBe("It fails. 2 acknowledged writes were lost");
   expect(headline("writes.lost")).toBe("It fails. 1 of 9 operations timed out");
 });
@@ -82,7 +82,7 @@ test("a write that was undone and stayed lost is one harm", async () => {
 
 test("a verdict names a false death once, and not the metrics that count it", () => {
   const remarks = ["suspicion", "detection"].map((name) => harmRemark({ name: `${name}.falseAlarms`, text: name }));
-  const worded = inWordsOfFacts(remarks, [{ kind: "declaredDead", count: 2 }]);
+  const worded = summaryOfFacts({ remarks, facts: [{ kind: "declaredDead", count: 2 }] }).remarks;
   expect(worded.map(({ text }) => text)).toEqual(["2 running nodes were declared dead"]);
 });
 
@@ -90,7 +90,7 @@ test("slow operations that were refused do not pass for successes", async () => 
   // The round trip to n3 exceeds the 200ms that a vote may take.
   const faults = [{ at: "2s", for: "2s", slow: { nodes: "n3", by: "150ms" } }];
   const { text } = await printed({ ...base, protocol: "two-phase-commit", nodes: 3, faults });
-  expect(text).toMatch(/are slow \(worst \S+\)(, \d+ of them| and) refused/);
+  expect(text).toMatch(/(\d+) of \1 writes are refused \(aborted\)/);
 });
 
 test("the smaller side of a partition is the one with fewer nodes, however many clients it has", () => {
@@ -139,7 +139,7 @@ test("a node that crashed after its reply does not acknowledge anything", async 
   const workload = { script: [{ at: "1s", client: "c1", to: "leader", write: "x", value: 1 }] };
   const faults = [{ when: "entry.committed", nth: 2, crash: "leader" }];
   const { text } = await printed({ protocol: "raft", nodes: 3, duration: "3s", workload, faults }, "run", "--no-trace");
-  expect(text).toMatch(/(n\d) crashes.* c1's write x = 1 succeeds \(\1 replied before it crashed\)/);
+  expect(text).toMatch(/(n\d) \(leader\) crashes.* c1's write x = 1 succeeds \(\1 replied before it crashed\)/);
 });
 
 test("each change of leader before a violation has a step, and the violation follows the last", () => {
@@ -179,12 +179,12 @@ test("a one-way block is not called a partitioned network", () => {
 
 test("the size of a majority does not pass for the number of running nodes", async () => {
   const { text } = await printed({ ...light, protocol: "raft", faults: [during({ crash: "majority" })] });
-  expect(text).toContain("Too few nodes are running: a majority (2 of 3 nodes) is needed");
+  expect(text).toContain("; too few nodes are running: a majority (2 of 3 nodes) is needed");
 });
 
 test("an outage that begins after its line's time has its own", async () => {
   const fields = { ...light, protocol: "primary-backup", seed: 199, faults: [during({ isolate: "leader" })] };
-  const { text } = await printed(fields);
+  const { text } = await printed(fields, "run", "--verbose");
   const [, from, length] = /from (\S+)s, no operation succeeds for (\d+)ms:/.exec(text)!;
   const [, promotion] = /(\S+)s database-\d is promoted/.exec(text)!;
   expect(Number(from) + Number(length) / 1000).toBeGreaterThan(Number(promotion));
@@ -210,7 +210,7 @@ test("of two successive leaders that are down together, only the later has the t
   const result = resultOf({ ...base, protocol: "raft", nodes: 3, faults });
   const [first, second] = result.faults.map(({ nodes }) => nodes[0]!);
   const names = [first, `${second} (leader)`].sort().join(" and ");
-  expect(headlineOfFacts(result.facts!).text).toContain(`while ${names} were down`);
+  expect(summaryOfFacts(result).headline[0]).toContain(`while ${names} were down`);
 });
 
 test("two nodes that both led when their condition began have no title", () => {

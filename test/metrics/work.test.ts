@@ -137,13 +137,13 @@ describe("the verdict line", () => {
     );
 
   test("names failed work and harmful events, but not tolerated ones", () => {
-    expect(sentence({})).toBe("PASS, but 1 of 10 jobs was dropped and the protocol counted 2 `doubles` (duplicates)");
+    expect(sentence({})).toBe("PASS, but 1 of 10 jobs was dropped and `doubles.count` was 2");
   });
 
   test("leaves out what expectations cover, which a single label does not", () => {
     const failures = { "work.jobs.failed": "<= 1" };
     expect(sentence({ ...failures, "doubles.count": "< 5" })).toBe("PASS: all 3 expectations held");
-    expect(sentence({ ...failures, "doubles(1).count": "< 5" })).toContain("but the protocol counted 2 `doubles`");
+    expect(sentence({ ...failures, "doubles(1).count": "< 5" })).toContain("but `doubles.count` was 2");
   });
 
   test("warns that a gauge's count is its number of samples", () => {

@@ -75,7 +75,12 @@ test("one broker of three is too few in sync from its peers' fencing until their
     faults: [{ at: "10s", for: "20s", crash: ["broker-1", "broker-2"] }],
   });
   const shortfalls = result.conditions!.syncShortfalls!;
-  expect(shortfalls.map(({ partition }) => partition).sort()).toEqual(["orders-0", "orders-1", "orders-2"]);
+  expect(shortfalls.map(({ partition }) => partition).sort()).toEqual([
+    "__consumer_offsets-0",
+    "orders-0",
+    "orders-1",
+    "orders-2",
+  ]);
   for (const { inSync, needed, fromNs, untilNs } of shortfalls) {
     expect([inSync, needed, Math.floor(untilNs / S)]).toEqual([1, 2, 30]);
     // A session lasts 9 s from the last heartbeat, and those are 2 s apart.

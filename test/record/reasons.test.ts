@@ -106,7 +106,7 @@ test("a short outage at the end does not hide a longer one before it", async () 
     { at: "10s", crash: ["n1", "n2"] },
   ];
   expect(await reportOf({ protocol: "raft", nodes: 3, duration: "12s", faults })).toMatch(
-    /PASS, but no operation succeeded after 10\S+ and operations failed or were delayed for /,
+    /PASS, but no operation succeeded after 10\S+ and no operation succeeded for 4\S+ \(service was degraded for 6/,
   );
 });
 
@@ -125,7 +125,7 @@ test("a fault that only moved the leader is not blamed for that leader's crash",
       { at: "5s", for: "2s", crash: "leader" },
     ],
   });
-  expect(text).toMatch(/steps down.*crashes \(leader: /);
+  expect(text).toMatch(/steps down.*\(leader\) crashes/);
   expect(text).not.toContain("needs the isolation");
 });
 

@@ -1,6 +1,6 @@
 /** A fault or a step hits the node that its author meant, or the report says that it did not. */
 import { expect, test } from "vitest";
-import { headlineOfFacts } from "../../sim/explain/facts/headline.ts";
+import { summaryOfFacts } from "../../sim/explain/facts/summary.ts";
 import { describeFault, describeFaultEnd } from "../../sim/explain/fault.ts";
 import { faultLook } from "../../sim/explain/figure/fault-look.ts";
 import { faultNoun } from "../../sim/explain/links.ts";
@@ -55,9 +55,7 @@ test("a result and its headline call a cut link so", () => {
       - { every: 2s, for: 1s, flaky: { link: [n1, n2], loss: ${loss} } }`);
   const result = cut("100%");
   expect(result.faults[0]).toMatchObject({ fault: "flaky", isCutLink: true });
-  expect(JSON.stringify(headlineOfFacts(result.facts!))).toMatch(
-    /while the link between n1( .leader.)? and n2 was cut/,
-  );
+  expect(JSON.stringify(summaryOfFacts(result))).toMatch(/while the link between n1( .leader.)? and n2 was cut/);
   expect(faultNoun("flaky", result.faults[0]!.isCutLink)).toBe("cut link");
   expect(cut("99%").faults[0]).not.toHaveProperty("isCutLink");
 });

@@ -1,5 +1,5 @@
 /** The steps that `explain` prints, with what the scenario says about itself. Only the worker imports this. */
-import { besidesFacts, inWordsOfFacts } from "../../sim/explain/facts/headline.ts";
+import { summaryOfFacts } from "../../sim/explain/facts/summary.ts";
 import { isGeneratedDescription } from "../../sim/explain/free-text.ts";
 import { lostChangeText } from "../../sim/explain/lost-changes.ts";
 import { remarksOf } from "../../sim/explain/remarks/fields.ts";
@@ -42,11 +42,7 @@ export function runSummary(trace: Trace, result: RunResult, isAtHand: boolean, e
     return {
       ...summary,
       ...(absentBug && { absentBug, headline: headlineWithout(absentBug.name, summary.headline) }),
-      remarks: linesBesides(
-        inWordsOfFacts(besidesFacts(remarksOf(result), result.facts), result.facts),
-        [summary.headline, ...lost],
-        false,
-      ),
+      remarks: linesBesides(summaryOfFacts(result).remarks, [summary.headline, ...lost], false),
       notes: [
         ...lost.map((text) => ({ term: "Not persisted", text: `${text}.` })),
         ...scenarioNotes(trace.header.source, summary.kind),

@@ -12,6 +12,8 @@ import { CUT_LINK } from "../../explain/links.ts";
 import { turnsBefore } from "../../explain/reading.ts";
 import type { FailureStory, Step, Summary } from "../../explain/steps/index.ts";
 import type { Told } from "../../explain/way.ts";
+import { reportSummary } from "./failure/run-summary.ts";
+import { downtimeText } from "../../explain/facts/summary.ts";
 import { subjectOf } from "./failure/run-subject.ts";
 import { summaryOf } from "./failure/summary.ts";
 import type { FaultResult, RunResult } from "../../scenario/outcome/result.ts";
@@ -43,7 +45,7 @@ export interface PostMortem {
   readonly trouble: Trouble | null;
   /** The report's headline. Absent for services, and for traces of 0.15 and earlier. */
   readonly headline?: string | undefined;
-  /** Three sentences. */
+  /** Three parts: what happened, including the headline's facts; how it came about; and what helps. */
   readonly summary: readonly string[];
   /** The crashes that lost changes which were not persisted. */
   readonly lostChanges?: RunResult["lostChanges"];
@@ -106,7 +108,7 @@ export async function postMortemOf(
     trouble: trouble ?? null,
     headline: shown.facts?.text || undefined,
     summary: [
-      whatHappened(trouble, result),
+      openingOf(trouble, evidence),
       scheduleSentence(evidence) ?? pinSentence(evidence, target) ?? howItCame(trouble, target, blame, result),
       whatHelps(
         trouble,
@@ -207,6 +209,25 @@ function faultAt(atNs: number | undefined, { result, faults }: Evidence): FaultR
     ({ did, fromNs }, at) => did && !faults[at]?.isRepair && fromNs <= (atNs ?? Infinity),
   );
   return earlier.findLast(({ untilNs }) => untilNs !== null && untilNs >= (atNs ?? Infinity)) ?? earlier[0];
+}
+
+/** The headline and the problem to explain, without saying anything twice. */
+function openingOf(trouble: Trouble | undefined, { result, scenario }: Evidence): string {
+  const summary = reportSummary(result, typeof scenario === "string" ? undefined : scenario.scenario.protocol);
+  const headline = (summary?.headline ?? []).map((sentence) => `${sentence}.`);
+  const problem = whatHappened(trouble, result);
+  if (trouble === undefined) return [...headline, problem].join(" ");
+
+  // The headline starts with the failed check, of which the problem says more.
+  if (trouble.kind !== "loss" && trouble.kind !== "wait") return [problem, ...headline.slice(1)].join(" ");
+
+  const fact = result.facts?.find(({ kind }) => kind === (trouble.kind === "loss" ? "lost" : "outage"));
+  if (fact === undefined) return [...headline, problem].join(" ");
+
+  // That fact may be among the rest. Remedies are compared by the length of all outages.
+  const downtime = fact.kind === "outage" ? downtimeText(result, fact) : undefined;
+  const others = [...summary!.rest, ...(downtime === undefined ? [] : [`The ${downtime}`])];
+  return [...headline, ...others.map((sentence) => `${sentence}.`)].join(" ");
 }
 
 function whatHappened(trouble: Trouble | undefined, result: RunResult): string {

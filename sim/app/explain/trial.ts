@@ -1,4 +1,6 @@
 /** One more run, to see whether it has the same trouble. */
+import { metricValue } from "../../metrics/result-key.ts";
+import { formatCount } from "../../text/units.ts";
 import type { RunOutcome } from "../../run/run.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -43,8 +45,27 @@ export async function tryRemedy(scenario: Scenario, trials: Trials): Promise<Eff
     const outageRatio = outageNs(outcome.result) / outageNs(before);
     return { ...remains, outageRatio, ...(outcome.result.outages?.length === 0 && { detail: "no outage" }) };
   }
+  if (remains.outcome === "remains") return reductionIn(outcome.result, trials, remains.detail) ?? remains;
   const shift = remains.outcome === "gone" && shiftOf(trouble.name, scenario.protocol, before, outcome.result);
   return shift ? { outcome: "shifted", detail: shiftText(shift) } : remains;
+}
+
+/** A change that leaves the check failing still helps, if it at least halves the failed metric or the lost writes. */
+function reductionIn(after: RunResult, { trouble, before }: Trials, detail: string): Remains | undefined {
+  const limit = before.expectations.find(({ name }) => name === trouble.name)?.limit;
+  const was = metricValue(before.metrics, trouble.name) ?? 0;
+  const now = metricValue(after.metrics, trouble.name) ?? Infinity;
+  const isTooHigh = limit !== undefined && was > limit.value && now >= limit.value;
+  const isExact = after.lowerBounds?.[trouble.name] === undefined;
+  if (isTooHigh && isExact && 2 * now <= was) return { outcome: "less", detail };
+
+  const lostBefore = before.metrics["writes.lost"] ?? 0;
+  const lost = after.metrics["writes.lost"] ?? Infinity;
+  // Any change shifts a run's timing, so one loss in place of three shows nothing.
+  const isClear = lostBefore - lost > 2 * Math.sqrt(lostBefore + lost);
+  if (!isClear || 2 * lost > lostBefore) return undefined;
+  const losses = `the lost writes fall from ${formatCount(lostBefore)} to ${formatCount(lost)}`;
+  return { outcome: "less", detail: `${detail.replace(/\.$/, "")}, but ${losses}` };
 }
 
 const outageNs = ({ metrics }: RunResult): number =>

@@ -1,6 +1,6 @@
 /** The parts of a run's report about figures: of the clients, and of the cluster. A metric that stayed at zero is left out unless it is expected. */
 import { countOf, formatCount, formatDuration } from "../../explain/index.ts";
-import { outageSymptom } from "../../explain/outages.ts";
+import { outageSymptom, withStatedLength } from "../../explain/outages.ts";
 import { bottleneckText, isBusy } from "../../explain/utilization.ts";
 import { formatMeasured, metricInfo } from "../../metrics/index.ts";
 import { isReadOnly } from "../../metrics/operations.ts";
@@ -132,7 +132,8 @@ export function outageScope(outage: Outage): string {
 }
 
 /** `1, lasting 2m (no write succeeded)`. The timeline has the details. */
-function outageParts({ outages = [], metrics }: Figures): string[] {
+function outageParts({ outages: listed = [], metrics, facts }: Figures): string[] {
+  const outages = listed.map((outage) => withStatedLength(outage, facts));
   const waitedNs = metrics["unavailable.totalNs"];
   if (outages.length === 0)
     return when(Boolean(waitedNs), `none listed, but waits for a failover took ${formatDuration(waitedNs ?? 0)} in total`);

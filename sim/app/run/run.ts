@@ -75,10 +75,12 @@ export function* runOnce(
  * function returns undefined if the control run does not finish.
  */
 function controlRunner({ guard }: Driving): RunOptions["control"] {
-  return (scenario, mostSteps) => {
+  return (scenario, mostSteps, measure) => {
     try {
-      const { run } = driveNow(scenario, { history: false }, { guard, mostSteps });
+      const { run } = driveNow(scenario, { history: false, ...(measure && { measure }) }, { guard, mostSteps });
       run.end();
+      // Some metrics are derived only when a run is judged.
+      if (run.isOver && measure !== undefined) run.judge();
       return run.isOver ? run : undefined;
     } catch {
       // A handler may hang or make a forbidden call only without a fault. That must not change this run's verdict.

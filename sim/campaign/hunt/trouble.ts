@@ -1,6 +1,6 @@
 /** Picks the problem of a run to explain: the first violation, or else the clients' longest outage. */
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
-import { outageText } from "../../explain/outages.ts";
+import { outageText, withStatedLength } from "../../explain/outages.ts";
 import type { Waits } from "../../explain/wait.ts";
 import { lengthOf, MIN_OUTAGE_NS } from "../../metrics/outages/outage.ts";
 import { isLevel } from "../../scenario/format/index.ts";
@@ -61,7 +61,8 @@ export function troubleOf(result: RunResult, { first: wait, outages }: Waits): T
       isExpected: false,
     };
   if (wait === undefined) return undefined;
-  const longest = outages.reduce((most, outage) => (lengthOf(outage) > lengthOf(most) ? outage : most));
+  const listed = outages.reduce((most, outage) => (lengthOf(outage) > lengthOf(most) ? outage : most));
+  const longest = withStatedLength(listed, result.facts);
   const totalNs = outages.reduce((sum, outage) => sum + lengthOf(outage), 0);
   const message =
     outages.length === 1

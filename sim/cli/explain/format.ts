@@ -57,7 +57,7 @@ export function formatPostMortem(
   ].filter(({ lines }) => lines.length > 0);
   const facts = set.length === 0 ? factsOf(told) : `${factsOf(told)} · ${overrideText(set)}`;
   return { text: asText, markdown: asMarkdown, html: asPage }[format](
-    { title: `Post-mortem: ${told.scenario}`, facts, summary: openingOf(told) + summaryOf(told), sections, commands },
+    { title: `Post-mortem: ${told.scenario}`, facts, summary: summaryOf(told), sections, commands },
     style,
   );
 }
@@ -71,8 +71,6 @@ function timed<Item>(
   const times = formatTimeColumn(items.map(timeOf));
   return items.map((item, index) => [times[index] as string, ...cells(item)]);
 }
-
-const openingOf = ({ headline }: PostMortem): string => (headline === undefined ? "" : `${headline}. `);
 
 /** A lost change follows the failure that it may have caused. */
 const summaryOf = ({ summary, lostChanges = [], story, longerRun }: PostMortem): string =>
@@ -101,10 +99,7 @@ function withSourceColumn({ sources = [], ...section }: Section): Section {
 }
 
 function remarkSection(told: PostMortem): Section {
-  const rows = shortened(linesBesides(told.remarks, [openingOf(told), summaryOf(told)])).map(({ label, text }) => [
-    label,
-    text,
-  ]);
+  const rows = shortened(linesBesides(told.remarks, [summaryOf(told)])).map(({ label, text }) => [label, text]);
   return { heading: "Remarks", columns: ["Severity", "Description"], rows };
 }
 

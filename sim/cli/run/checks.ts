@@ -1,19 +1,22 @@
 /**
- * The part of a run's report about the checks that held or were skipped, and about stale reads that the settings allow.
- * A check whose name says enough gets only a mark, and those share a line:
+ * The part of a run's report about the checks that held or were skipped. A check whose name says enough gets only a
+ * mark, and so does a limit on a metric. Those share a line:
  *
- *     ✓ invariants  ✓ linearizable  – progress (skipped: this scenario cannot test it)
+ *     ✓ invariants  ✓ availability 100% (>= 99%)  – progress (skipped)
  *
  * Any other check gets a line with its detail.
  */
 import { isStalenessUnknown } from "../../app/run/figures.ts";
-import { staleReadsText } from "../../explain/facts/headline.ts";
+import { staleReadsText } from "../../explain/facts/data.ts";
 import { namesText } from "../../explain/impact.ts";
+import { metricValue } from "../../metrics/result-key.ts";
+import { withBounds } from "../../metrics/bounds.ts";
+import { formatCompared } from "../../scenario/outcome/expectations.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import { lastOperationNs } from "../../run/checks/calm.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import type { ExpectationResult, NotAsked, RunResult } from "../../scenario/outcome/result.ts";
-import { paragraph, width } from "../output/terminal.ts";
+import { width } from "../output/terminal.ts";
 import type { ReportInput, ReportStyle } from "./report.ts";
 import { expectationLines, marksOf } from "./verdict.ts";
 
@@ -36,29 +39,42 @@ export function checkLines(input: ReportInput, style: ReportStyle): string[] {
   // A skipped check may be why the verdict is unknown, so its reason is then printed.
   const isBrief = !isVerbose && result.facts !== undefined && result.verdict !== "unknown";
   if (isBrief) {
-    for (const { name } of skipped) marks.push(paint.dim(`  – ${name} (skipped: this scenario cannot test it)`));
+    for (const { name } of skipped) marks.push(paint.dim(`  – ${name} (skipped)`));
     if (isStalenessUnknown(result)) marks.push(paint.dim("  – stale reads (not measured)"));
   }
 
   return [
-    ...staleReadLines(input, style),
     ...packIntoLines(marks, columns),
     ...expectationLines({ notAsked: isBrief ? [] : skipped, expectations: detailed }, style),
   ];
 }
 
-function needsOnlyMark({ name, warning }: ExpectationResult, { scenario, result, isVerbose }: ReportInput): boolean {
+function needsOnlyMark(
+  { name, warning, limit, detail }: ExpectationResult,
+  { scenario, result, isVerbose }: ReportInput,
+): boolean {
   if (isVerbose || warning !== undefined) return false;
   if (name === "invariants") return Boolean(scenario.protocol.invariants?.length);
   if (name === "progress") return !scenario.expect.some(({ type }) => type === name);
 
   // A result of services has no facts. Its report has more sentences, because its checks are the user's own.
   if (result.facts === undefined) return false;
+  // After its limit, a metric's detail may have a note on the evidence.
+  if (limit !== undefined) return detail.endsWith(`${limit.text}).`);
   return name === "converged" || isLevel(name);
 }
 
-/** The check's name. `converged` adds the former replicas that it did not compare, except those that left the cluster. */
-function labelOf({ name }: ExpectationResult, { conditions }: RunResult): string {
+/**
+ * The check's name, with a metric's value and limit. `converged` adds the former replicas that it did not compare, except
+ * those that left the cluster.
+ */
+function labelOf({ name, limit }: ExpectationResult, result: RunResult): string {
+  const { conditions, lowerBounds = {} } = result;
+  const value = limit && metricValue(withBounds(result), name);
+  if (limit !== undefined && typeof value === "number") {
+    const atLeast = Object.hasOwn(lowerBounds, name) ? "≥" : "";
+    return `${name} ${atLeast}${formatCompared(name, value, limit.value)} (${limit.text})`;
+  }
   if (name !== "converged") return name;
 
   const leftOut = (conditions?.formerReplicas ?? []).filter(({ why }) => why !== "left").map(({ node }) => node);
@@ -89,17 +105,13 @@ function packIntoLines(marks: readonly string[], columns: number): string[] {
   return lines;
 }
 
-/** Says that the settings allow stale reads. If none occurred, `--verbose` adds the command that looks for one. */
-function staleReadLines({ result, rerunWords, isVerbose }: ReportInput, { program, columns }: ReportStyle): string[] {
-  const text = staleReadsText(result);
-  if (text === undefined) return [];
-  const line = paragraph(text, columns, "  ");
-
-  const suggestsHunt = isVerbose && result.metrics["staleness.share"] === 0 && result.verdict !== "fail";
+/** For `--verbose`: if the settings allow stale reads and none occurred, the command that looks for one. */
+export function huntLines({ result, rerunWords }: ReportInput, { program }: ReportStyle): string[] {
+  const hasNone = staleReadsText(result) !== undefined && result.metrics["staleness.share"] === 0;
   const hasScenarioArguments = rerunWords !== undefined && rerunWords[0] !== result.files.trace;
-  if (!suggestsHunt || !hasScenarioArguments) return [line];
+  if (!hasNone || result.verdict === "fail" || !hasScenarioArguments) return [];
 
   // The command is never wrapped.
   const huntArguments = [...rerunWords, "--set", "expect.linearizable=true"].map(shellQuoted).join(" ");
-  return [line, `  to look for one: ${program} hunt ${huntArguments}`];
+  return [`  to look for one: ${program} hunt ${huntArguments}`];
 }

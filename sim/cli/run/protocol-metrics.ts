@@ -10,6 +10,7 @@
 import { countOf, formatInstant } from "../../explain/index.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 import { alignRows, paragraph, width, type Paint } from "../output/terminal.ts";
 import { figuresOf, type Figures } from "../../app/run/figures.ts";
 
@@ -36,6 +37,26 @@ export function protocolMetricLines(result: MetricResults, style: Style, figures
   const hidden = notable.length - names.length;
   if (hidden > 0) lines.push(style.paint.dim(`  --verbose shows ${countOf(hidden, "more metric")}.`));
   return lines;
+}
+
+/**
+ * The figures for the default report's table: harm that no sentence states. That is a harmful metric which the scenario
+ * names, and the time to detect a failure if nothing else happened.
+ */
+export function unstatedHarms({ protocol, namedMetrics = [], experiment }: Scenario, result: RunResult): string[] {
+  const stated = [
+    ...result.expectations.map(({ name }) => name),
+    ...(result.remarks ?? []).map(({ subject }) => subject),
+    ...(experiment?.measure ?? []),
+  ];
+
+  const figures: string[] = [];
+  for (const [name, { harm, detects }] of Object.entries(protocol.metrics ?? {})) {
+    if (detects && result.facts?.length === 0) figures.push(`${name}.max`);
+    // A fact states the count of harmful events.
+    if (harm === "values") figures.push(...namedMetrics.filter((figure) => isFigureOf(figure, name)));
+  }
+  return figures.filter((figure) => !stated.includes(figure));
 }
 
 /** The metrics that did not stay at zero, or that an expectation names. */

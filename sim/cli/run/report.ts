@@ -1,11 +1,10 @@
 /** A run's report for the terminal: what was run, a headline, the timeline, the totals, and last the verdict. */
 import { byCount, countOf, formatCount, formatDuration, formatInstant, listOf } from "../../explain/index.ts";
 import { changeStoryTitle } from "../../explain/changes.ts";
-import { besidesFacts } from "../../explain/facts/headline.ts";
+import { summaryOfFacts } from "../../explain/facts/summary.ts";
 import { remarksOf } from "../../explain/remarks/fields.ts";
 import { rowOf } from "../../explain/remarks/remark.ts";
 import { linesBelowVerdict, reservationOf, shortened } from "../../explain/remarks/words.ts";
-import { balanceText } from "../../explain/work.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Experiment, RandomSchedule, Scenario } from "../../scenario/scenario.ts";
 import { servicesSections } from "../../scenario/services/describe.ts";
@@ -16,12 +15,12 @@ import { impactLines } from "./impact.ts";
 import { IMPACT_LEGEND } from "../../explain/impact.ts";
 import { incidentLines } from "./incident.ts";
 import { clientRows, clusterRows } from "../../app/run/figures.ts";
-import { reportHeadline } from "../../app/explain/failure/run-summary.ts";
-import { checkLines, isNotable } from "./checks.ts";
-import { protocolMetricLines } from "./protocol-metrics.ts";
+import { reportSummary } from "../../app/explain/failure/run-summary.ts";
+import { isNotable } from "./checks.ts";
+import { protocolMetricLines, unstatedHarms } from "./protocol-metrics.ts";
 import { settingsFacts, settingsLines } from "./settings.ts";
 import { sliceLines, slicesTitle } from "./slices.ts";
-import { expectationLines, keysLines, marksOf, paintVerdict, verdictSentence, withOvercounts } from "./verdict.ts";
+import { expectationLines, keysLines, marksOf, paintVerdict, verdictSentence } from "./verdict.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import { alignRows, fitRows, paragraph, type Paint } from "../output/terminal.ts";
 import { overrideLines } from "../output/overrides.ts";
@@ -32,6 +31,7 @@ import { abortedText } from "../../app/run/aborted.ts";
 import { debugOfferOf } from "../../services/debug/offer.ts";
 import { failsOnlyOnUnknownField } from "../../scenario/outcome/invariant-gaps.ts";
 import { summaryLines } from "./summary.ts";
+import { keepingFigures } from "./wrapping.ts";
 import { timelineLines } from "./timeline.ts";
 import { splitSlice } from "../../metrics/slices.ts";
 
@@ -70,12 +70,12 @@ export function formatReport(input: ReportInput, style: ReportStyle): string {
     plain("Scenario", scenarioLines(input, style)),
     verbose("Settings", () => settingsLines(result.configuration, style)),
   ];
-  const { text: headline = "", rest = [] } = reportHeadline(result, scenario.protocol) ?? {};
+  const { headline = [], rest = [] } = reportSummary(result, scenario.protocol) ?? {};
   // Both the headline and the timeline would call it a violation.
   const hasInputError = failsOnlyOnUnknownField(result);
   const sections = [
     opening.filter((text) => text !== "").join(isVerbose ? "\n\n" : "\n"),
-    hasInputError ? "" : headline && painted(`${headline}.`, columns, style.paint.bold),
+    hasInputError ? "" : headline.map((fact) => paintedFigures(`${fact}.`, columns, style.paint.bold)).join("\n"),
     hasInputError && !isVerbose ? "" : plain("Timeline", timelineLines(input, style, isVerbose)),
     section("WebSocket messages", input.webSocketLines ?? []),
     verbose("Clients", () => fitRows(clientRows(result), columns)),
@@ -86,7 +86,7 @@ export function formatReport(input: ReportInput, style: ReportStyle): string {
     ...(input.sections ?? []).map(([title, lines]) => section(title, lines)),
     section("End to end", endToEndLines(result, scenario.protocol, columns)),
     verbose("Files", () => fileLines(result)),
-    plain("Checks", [...summaryLines(input, rest, columns), ...workLines(result, style), ...checkLines(input, style)]),
+    plain("Checks", summaryLines(input, rest, style)),
     section("Alerts", alertLines(result, style)),
     section("Error budget", sloLines(result, style)),
     section("Compared with the real outage", incidentLines(result, scenario.incident, style)),
@@ -111,15 +111,14 @@ const namesSlices = ({ slices = [], namedMetrics = [], quoted = [] }: Scenario):
 const isFirstStated = ({ expectations, violations: [first] }: RunResult): boolean =>
   expectations.some(({ name, event }) => name === "invariants" && event === first?.event);
 
-/** Those that the scenario names or checks, and detections if nothing else happened. Services add their remarks'. */
-const askedMetrics = ({ scenario, result }: ReportInput): string[] => [
-  ...(scenario.namedMetrics ?? []),
-  ...Object.entries(scenario.protocol.metrics ?? {}).flatMap(([name, { detects }]) =>
-    detects && result.facts?.length === 0 ? `${name}.max` : []),
-  ...(scenario.experiment?.measure ?? []),
-  ...result.expectations.filter(isNotable).map(({ name }) => name),
-  ...(result.facts === undefined ? remarksOf(result).map(({ subject }) => subject) : []),
-];
+/** Services have no facts, so their report shows every metric that the scenario or a remark names. */
+const askedMetrics = ({ scenario, result }: ReportInput): string[] =>
+  result.facts !== undefined ? unstatedHarms(scenario, result) : [
+    ...(scenario.namedMetrics ?? []),
+    ...(scenario.experiment?.measure ?? []),
+    ...result.expectations.filter(isNotable).map(({ name }) => name),
+    ...remarksOf(result).map(({ subject }) => subject),
+  ];
 
 /** The verdict with what failed, and the next commands. Those are never wrapped: they are there to be copied. */
 function endingLines(input: ReportInput, style: ReportStyle): string[] {
@@ -138,7 +137,7 @@ function endingLines(input: ReportInput, style: ReportStyle): string[] {
 /** One line, for `--quiet` and for scripts that read along; below it, one unwrapped line for each thing that is not good news. */
 export function formatVerdictLine({ result, changed }: Pick<ReportInput, "result" | "changed">, paint: Paint): string {
   const mutant = result.mutant === undefined ? "" : ` (${result.mutant})`;
-  const reservation = reservationOf(remarksOf(result));
+  const reservation = reservationOf(summaryOfFacts(result).remarks);
   const details = (run: RunResult, prefix: string, withHarm: boolean): string[] => {
     if (run.givenUp !== undefined) return [`  ${prefix}${abortedText(run)}`];
     const notable = run.expectations.filter(({ verdict, harm }) => verdict !== "pass" || (withHarm && harm === true));
@@ -161,6 +160,9 @@ export function formatVerdictLine({ result, changed }: Pick<ReportInput, "result
 function painted(text: string, columns: number, colour: (line: string) => string, indent = ""): string {
   return paragraph(text, columns, indent).split("\n").map(colour).join("\n");
 }
+
+const paintedFigures = (text: string, columns: number, colour: (line: string) => string): string =>
+  keepingFigures(columns, (keep) => [painted(keep(text), columns, colour)])[0]!;
 
 function heading(text: string, { paint, columns }: ReportStyle): string {
   return painted(text, columns, (line) => paint.bold(paint.cyan(line)));
@@ -192,13 +194,9 @@ function answerLines({ question }: RunResult, { paint, columns }: ReportStyle): 
   return [painted(answer, columns, paint.bold, "  "), ...(changed === undefined ? [] : [paragraph(`With ${settings}: ${changed}`, columns, "  ")])];
 }
 
-function verdictLine({ result: given, changed }: ReportInput, { paint, columns }: ReportStyle): string {
-  const result = withOvercounts(given);
-  return painted(verdictSentence(result, changed), columns, (line) => paint.bold(paintVerdict(result, paint, line)));
-}
-
-function workLines({ work = [] }: RunResult, { columns }: ReportStyle): string[] {
-  return work.map((balance) => paragraph(balanceText(balance), columns, "  "));
+function verdictLine({ result, changed }: ReportInput, { paint, columns }: ReportStyle): string {
+  const paintLines = result.facts === undefined ? painted : paintedFigures;
+  return paintLines(verdictSentence(result, changed), columns, (line) => paint.bold(paintVerdict(result, paint, line)));
 }
 
 function shownRemarks(result: RunResult, isVerbose = false) {
@@ -207,7 +205,7 @@ function shownRemarks(result: RunResult, isVerbose = false) {
 }
 
 function warningLines({ result, isVerbose }: ReportInput, { paint, columns }: ReportStyle): string[] {
-  return shownRemarks({ ...result, remarks: besidesFacts(remarksOf(result), result.facts) }, isVerbose).map(({ label, text }) => paragraph(text, columns, `  ${paint.yellow(`${label}:`)} `));
+  return shownRemarks({ ...result, remarks: summaryOfFacts(result).remarks }, isVerbose).map(({ label, text }) => paragraph(text, columns, `  ${paint.yellow(`${label}:`)} `));
 }
 
 const MOST_VIOLATIONS = 8;

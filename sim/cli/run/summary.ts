@@ -1,40 +1,85 @@
 /**
- * The totals in a run's default report: the whole workload in one sentence, and then rows for availability, limits that
- * were reached, and metrics that the scenario measures.
+ * The lower half of a run's default report, with a label on each row:
  *
- *     174 operations, 2 failed; p50 4.45ms, p99 244ms
- *     availability  98.9% of all operations completed; longest outage 310ms
+ *     operations  174, of which 2 failed
+ *     latency     p50 4.45ms, p99 244ms
+ *     also        3 of 80 reads were stale, by up to 12ms
+ *     checks      ✓ invariants  ✓ linearizable
  */
 import { clusterRows, figuresOf, outageScope } from "../../app/run/figures.ts";
 import { formatDuration, formatInstant, countOf, formatCount } from "../../explain/index.ts";
+import { staleReadsText } from "../../explain/facts/data.ts";
+import { balanceText } from "../../explain/work.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
-import { fitRows, paragraph } from "../output/terminal.ts";
+import { fitRows, paragraph, width } from "../output/terminal.ts";
 import { floorsFor, lengthOf, totalOf, type Outage } from "../../metrics/outages/outage.ts";
-import type { ReportInput } from "./report.ts";
+import { checkLines, huntLines } from "./checks.ts";
+import type { ReportInput, ReportStyle } from "./report.ts";
+import { keepingFigures } from "./wrapping.ts";
 
-/** `facts` are the sentences that the headline had no room for. A verbose report has only those. */
-export function summaryLines(input: ReportInput, facts: readonly string[], columns: number): string[] {
-  const sentences = input.isVerbose ? facts : [...workloadSentences(input.result), ...facts];
-  const rows = input.isVerbose ? [] : summaryRows(input);
-  return [...sentences.map((text) => paragraph(text, columns, "  ")), ...fitRows(rows, columns)];
+const CHECKS = "  checks";
+const LEAST_FOR_CHECKS = 48;
+
+/** `facts` are the sentences that the headline had no room for. A verbose report has its totals elsewhere. */
+export function summaryLines(input: ReportInput, facts: readonly string[], style: ReportStyle): string[] {
+  const { result, isVerbose } = input;
+  const { columns } = style;
+  const work = (result.work ?? []).map(balanceText);
+  const staleReads = staleReadsText(result);
+  const settings = staleReads === undefined ? [] : [staleReads];
+  if (isVerbose) {
+    const sentences = [...facts, ...work, ...settings].map((text) => paragraph(text, columns, "  "));
+    return [...sentences, ...huntLines(input, style), ...checkLines(input, style)];
+  }
+
+  const rows = [
+    ...workloadRows(result),
+    ...labelled("work", work),
+    ...summaryRows(input),
+    ...labelled("also", facts),
+    ...labelled("settings", settings),
+  ];
+  // The checks of services are sentences of any length, which need the whole width.
+  if (result.facts === undefined) return [...fitRows(rows, columns), ...checkLines(input, style)];
+
+  // The empty row makes room for the label of the checks.
+  const lines = keepingFigures(columns, (keep) =>
+    fitRows([...rows.map(([label, text]) => [label!, keep(text!)]), [CHECKS, ""]], columns),
+  );
+  const labelWidth = Math.max(CHECKS.length, ...rows.map(([label]) => width(label!)));
+  return [...lines.slice(0, -1), ...labelledChecks(input, style, labelWidth)];
 }
 
-function workloadSentences(result: RunResult): string[] {
+/** Only the first row has the label. */
+const labelled = (label: string, texts: readonly string[]): string[][] =>
+  texts.map((text, position) => [position === 0 ? `  ${label}` : "", text]);
+
+/** Each line of the checks has its own gap. In a narrow terminal, they have no room for a label. */
+function labelledChecks(input: ReportInput, style: ReportStyle, labelWidth: number): string[] {
+  const columns = style.columns - labelWidth;
+  if (columns < LEAST_FOR_CHECKS) return checkLines(input, style);
+
+  const lines = checkLines(input, { ...style, columns }).flatMap((text) => text.split("\n"));
+  return lines.map((line, position) => (position === 0 ? CHECKS : "").padEnd(labelWidth) + line);
+}
+
+function workloadRows(result: RunResult): string[][] {
   const { number, text, isShown } = figuresOf(result);
   const invoked = number("operations.invoked");
   if (invoked === 0) return [];
 
-  let sentence = `${countOf(invoked, "operation")}, ${outcomesText(result)}`;
-  if (isShown("latency.p50")) sentence += `; p50 ${text("latency.p50")}, p99 ${text("latency.p99")}`;
+  const totals = [`${formatCount(invoked)}, ${outcomesText(result)}`];
   const late = lateSuccesses(result);
   if (late > 0) {
-    sentence += `. Availability and latency include ${formatCount(late)} that would succeed if the run went on`;
+    totals.push(`availability and latency include ${formatCount(late)} that would succeed if the run went on`);
   }
-  return [sentence, ...blockedOperationsNote(result)];
+
+  const latency = isShown("latency.p50") ? [`p50 ${text("latency.p50")}, p99 ${text("latency.p99")}`] : [];
+  return [...labelled("operations", [...totals, ...blockedOperationsNote(result)]), ...labelled("latency", latency)];
 }
 
-/** Such as `3 refused, 2 timed out`, or `all ok`. Operations that were merely in flight at the end get no mention. */
+/** Such as `of which 3 refused, 2 timed out`, or `all answered`. A failed comparison is an answer like any other. */
 function outcomesText(result: RunResult): string {
   const { number, part } = figuresOf(result);
   const unfinished = Object.values(result.pending ?? {}).reduce((sum, count) => sum + count, 0);
@@ -46,17 +91,13 @@ function outcomesText(result: RunResult): string {
   const timedOut = Math.min(result.fates?.outcomes?.timedOut ?? 0, finishedAsUnknown);
   const otherUnknown = finishedAsUnknown - timedOut;
 
-  const parts = [
-    ...mismatchPart(result),
-    ...part("operations.refused", "refused"),
-    ...part("operations.fail", "failed"),
-  ];
+  const parts = [...part("operations.refused", "refused"), ...part("operations.fail", "failed")];
   if (timedOut > 0) parts.push(`${formatCount(timedOut)} timed out`);
   if (otherUnknown > 0) parts.push(`${formatCount(otherUnknown)} with unknown outcome`);
   if (pending > 0) parts.push(`${formatCount(pending)} pending at the end`);
 
-  if (parts.length > 0) return parts.join(", ");
-  return unfinished > pending ? "none failed" : "all ok";
+  if (parts.length > 0) return `of which ${parts.join(", ")}`;
+  return unfinished > 0 ? `all answered but ${formatCount(unfinished)} in flight` : "all answered";
 }
 
 /** How many of the unfinished operations were waiting at the end, and not merely in flight. */
@@ -72,15 +113,6 @@ function lateSuccesses({ disruptions = [], pending }: RunResult): number {
     (disruption) => disruption.type === "unserved" && disruption.counts.some((counts) => counts.pending > 0),
   );
   return haveWaited ? (pending?.completed ?? 0) : 0;
-}
-
-function mismatchPart(result: RunResult): string[] {
-  const { number, part } = figuresOf(result);
-  const mismatches = number("operations.mismatch");
-  const hasCompareAndSet = result.metrics["latency.cas.p50Ns"] != null;
-
-  if (hasCompareAndSet && mismatches > 0) return [`${countOf(mismatches, "compare-and-set")} found another value`];
-  return part("operations.mismatch", "with a failed comparison");
 }
 
 /** `availability@during` counts an operation as failed if a fault blocked it for long. This says how many it did. */

@@ -3,12 +3,13 @@ import type { ScenarioRun } from "../../app/run/run.node.ts";
 import { countOf, formatTimeColumn } from "../../explain/index.ts";
 import { describeLeftOut, MOST_MOMENTS, withinLimit } from "../../explain/list/moment.ts";
 import { fitRows, type Paint } from "../output/terminal.ts";
+import { keepingFigures } from "./wrapping.ts";
 
 /** A longer script shows the rest only with --verbose. */
 const MOST_OPERATIONS = 30;
 
 export function timelineLines(
-  { moments: all, leftOut: uncollected }: ScenarioRun,
+  { moments: all, leftOut: uncollected, result }: ScenarioRun,
   { paint, columns }: { readonly paint: Paint; readonly columns: number },
   isVerbose: boolean,
 ): string[] {
@@ -25,5 +26,14 @@ export function timelineLines(
     describeLeftOut(leftOut),
     more > 0 ? `--verbose shows ${countOf(more, "more step")} of the script` : "",
   ];
-  return fitRows([...rows, ...rest.filter((text) => text !== "").map((text) => ["", paint.dim(text)])], columns);
+  rows.push(...rest.filter((text) => text !== "").map((text) => ["", paint.dim(text)]));
+
+  // The lines of services quote their own output.
+  if (result.facts === undefined) return fitRows(rows, columns);
+  return keepingFigures(columns, (keep) =>
+    fitRows(
+      rows.map(([time, text]) => [time!, keep(text!)]),
+      columns,
+    ),
+  );
 }

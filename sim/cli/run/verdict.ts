@@ -9,10 +9,8 @@
  */
 import type { VerdictKind } from "../../check/verdict.ts";
 import { byCount, countOf, formatInstant, listOf } from "../../explain/index.ts";
-import { appliedTwiceText } from "../../explain/facts/data.ts";
-import { inWordsOfFacts } from "../../explain/facts/headline.ts";
-import { remarksOf, withRemarks } from "../../explain/remarks/fields.ts";
-import { harmRemark } from "../../explain/remarks/remark.ts";
+import { summaryOfFacts } from "../../explain/facts/summary.ts";
+import { remarksOf } from "../../explain/remarks/fields.ts";
 import { keysText } from "../../explain/unchecked.ts";
 import { possibleCauses, reservationOf } from "../../explain/remarks/words.ts";
 import { metricInfo } from "../../metrics/index.ts";
@@ -49,8 +47,7 @@ function interruptedSentence(result: RunResult, secondRun: RunResult | undefined
 function passSentence(result: RunResult): string {
   const warned = namesWithWarning(result);
   const warning = warned.length === 0 ? "" : `, with a warning about ${listOf(warned)}`;
-  const remarks = inWordsOfFacts(remarksOf(result), result.facts);
-  const reservation = reservationOf(remarks, result.facts === undefined);
+  const reservation = reservationOf(summaryOfFacts(result).remarks, result.facts === undefined);
   if (reservation === undefined) return `${passSummary(result)}${warning}`;
 
   const reproducesProblem = expectedProblems(result).length > 0 || result.incident !== undefined;
@@ -127,7 +124,7 @@ function hasCaveat(result: RunResult): boolean {
     expectedProblems(result).length > 0 ||
     result.incident !== undefined ||
     result.interrupted === true ||
-    reservationOf(remarksOf(result)) !== undefined ||
+    reservationOf(summaryOfFacts(result).remarks) !== undefined ||
     namesWithWarning(result).length > 0
   );
 }
@@ -149,13 +146,6 @@ export function expectationLines(
 export function marksOf({ verdict, harm }: ExpectationResult, paint: Paint, label = ""): string {
   if (harm === true) return paint.yellow(`! ${label}${MARKS[verdict]}`);
   return `  ${label}${paint[COLOURS[verdict]](MARKS[verdict])}`;
-}
-
-/** Adds a remark about updates that were applied twice. That qualifies a pass, although no expectation can cover it. */
-export function withOvercounts(result: RunResult): RunResult {
-  const appliedTwice = result.facts?.find((fact) => fact.kind === "appliedTwice");
-  if (appliedTwice === undefined || expectedProblems(result).length > 0) return result;
-  return withRemarks(result, [harmRemark({ name: "overcounts", text: appliedTwiceText(appliedTwice) })]);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The facts about harm to data: their figures and their wording. */
-import { countOf, formatCount } from "../../text/units.ts";
-import { mainLossText, type LossFigures } from "../copies.ts";
+import { byCount, countOf, formatCount } from "../../text/units.ts";
+import { lossClause, type LossFigures } from "../copies.ts";
 import { staleAgeText } from "../disruptions.ts";
 import { countedIn } from "../free-text.ts";
 import { namesOf, qualifierText, stateText, were, type ClusterState, type Qualifier } from "./state.ts";
@@ -21,7 +21,10 @@ export const lostClause = ({ count, isLowerBound }: LostWrites): string =>
 export function lostText(fact: LostWrites): string {
   const { count, loss, state, isLowerBound } = fact;
   const lost = lostClause(fact) + (isLowerBound ? " (only each key's last write is checked)" : "");
-  if (loss !== undefined) return `${lost}: ${mainLossText("", loss)}`;
+  if (loss !== undefined) {
+    const writes = loss.count < count ? `${formatCount(loss.count)} of them` : byCount(count, "it", "them");
+    return `${lost}: ${lossClause(loss, writes)}`;
+  }
   if (state === undefined || state.count !== undefined) return lost;
   return `${lost}. ${count === 1 ? "It was" : "They were"} acknowledged${stateText(state).slice(1)}`;
 }
@@ -48,16 +51,40 @@ export interface StaleReads extends Share {
   readonly isLowerBound?: true;
   /** A rerun without faults is about as stale. */
   readonly isUsual?: true;
+  /** The figures of that rerun, if it had stale reads. Traces of 0.16 lack them. */
+  readonly withoutFaults?: { readonly count: number; readonly ageNs: number };
   readonly state?: ClusterState;
   readonly qualifier?: Qualifier;
 }
 
-export const staleClause = ({ count }: StaleReads): string => `${countOf(count, "read")} ${were(count)} stale`;
+const ageText = ({ ageNs, isLowerBound }: StaleReads): string => staleAgeText(ageNs, isLowerBound === true);
 
-export function staleText({ count, of, ageNs, isLowerBound, isUsual, state, qualifier }: StaleReads): string {
+/** Their age decides whether they qualify a pass, so the verdict has it too. */
+export const staleClause = (fact: StaleReads): string =>
+  `${countOf(fact.count, "read")} ${were(fact.count)} stale, ${ageText(fact)}`;
+
+export function staleText(fact: StaleReads): string {
+  const { count, of, isUsual, withoutFaults, state, qualifier } = fact;
   const reads = `${formatCount(count)} of ${countOf(of, "read")} ${were(count)} stale`;
-  const context = isUsual ? " (about the same in a rerun without faults)" : stateText(state);
-  return `${reads}, ${staleAgeText(ageNs, isLowerBound === true)}${context}${qualifierText(qualifier)}`;
+  const context = stateText(state) + qualifierText(qualifier);
+  if (withoutFaults === undefined) {
+    return `${reads}${isUsual ? " (about the same without faults)" : ""}, ${ageText(fact)}${context}`;
+  }
+
+  const usual = `${formatCount(withoutFaults.count)}, ${ageText({ ...fact, ...withoutFaults })}`;
+  return `${reads}, ${ageText(fact)}${context}. Without faults: ${usual}`;
+}
+
+interface Staleness {
+  readonly staleReadsRule?: string;
+  readonly staleReadsAllowed?: string;
+  readonly metrics: { readonly [name: string]: number | null };
+}
+
+/** What the settings do not guarantee. Undefined if the run had stale reads, which say more. */
+export function staleReadsText({ staleReadsRule, staleReadsAllowed, metrics }: Staleness): string | undefined {
+  const clause = staleReadsRule ?? staleReadsAllowed;
+  return clause && !metrics["staleness.share"] ? `stale reads are possible (${clause})` : undefined;
 }
 
 /** Events that the protocol declares to be harm. */
@@ -68,14 +95,32 @@ export interface DeclaredHarm {
   readonly summary?: string | undefined;
 }
 
-export function declaredText({ count, metric, summary = "" }: DeclaredHarm): string {
+export function declaredClause({ count, metric, summary = "" }: DeclaredHarm): string {
   const { things, that } = countedIn(summary) ?? {};
   if (that !== undefined && count > 1) return `${formatCount(count)} ${things} ${that}`;
-  return `the protocol counted ${formatCount(count)} \`${metric}\`${things ? ` (${[things, that ?? []].flat().join(" that ")})` : ""}`;
+  return `\`${metric}.count\` was ${formatCount(count)}`;
 }
 
-export const overwrittenText = ({ count }: { readonly count: number }): string =>
-  `${countOf(count, "write")} ${were(count)} replaced by later writes that had not seen ${count === 1 ? "it" : "them"}`;
+/** If the clause has only the metric's name, this adds what the metric counts. */
+export function declaredText(fact: DeclaredHarm): string {
+  const { things, that } = countedIn(fact.summary ?? "") ?? {};
+  const clause = declaredClause(fact);
+  if (things === undefined) return clause;
+  if (that === undefined) return `${clause} (${things})`;
+  return fact.count > 1 ? clause : `${clause} (${things} that ${that})`;
+}
+
+export interface OverwrittenWrites {
+  readonly count: number;
+  /** The count in a rerun without faults, unless that is 0. */
+  readonly withoutFaults?: number;
+}
+
+export function overwrittenText({ count, withoutFaults }: OverwrittenWrites): string {
+  const replaced = `${countOf(count, "write")} ${were(count)} replaced by later writes`;
+  const usual = withoutFaults === undefined ? "" : `. Without faults: ${formatCount(withoutFaults)}`;
+  return `${replaced} that had not seen ${byCount(count, "it", "them")}${usual}`;
+}
 
 export const siblingsText = ({ count }: { readonly count: number }): string =>
   `a read returned up to ${formatCount(count)} concurrent values`;

@@ -2,6 +2,7 @@
  * Every kind of fact that a report can state, in the order in which they take its headline. `sim/run/facts` finds them.
  * A failed check, or an expected violation, precedes them all.
  */
+import { MIN_PARTIAL_NS } from "../../metrics/outages/outage.ts";
 import { countOf } from "../../text/units.ts";
 import { undoneText, type UndoFigures } from "../copies.ts";
 import * as cluster from "./cluster.ts";
@@ -19,8 +20,8 @@ export interface FactRow<Figures> {
   /** The metrics whose harm it states. */
   readonly metrics?: readonly string[];
   /** Its harm in a few words, for a verdict that names one of those metrics. */
-  brief?(figures: Figures): string | undefined;
-  /** Whether `brief` also stands for this metric, which a protocol declares. */
+  brief?(figures: Figures): string;
+  /** Whether it also stands for the harm that this metric or check would show. */
   covers?(figures: Figures, metric: string): boolean;
   /** It ranks with the row above it, and the larger of the two comes first. */
   readonly isTied?: true;
@@ -37,6 +38,9 @@ const row = <Figures extends Counted>(
   traits: Omit<FactRow<Figures>, "wording"> = {},
 ): FactRow<Figures> => ({ wording, ...traits });
 
+const showsDowntime = (_: unknown, metric: string): boolean => metric === "unavailable.total";
+const showsFailures = (_: unknown, metric: string): boolean => showsDowntime(_, metric) || metric === "availability";
+
 const deadClause = ({ count }: Counted): string => `${countOf(count, "running node")} ${were(count)} declared dead`;
 
 export const factKinds = {
@@ -51,12 +55,21 @@ export const factKinds = {
     (fact: Counted & { readonly state?: ClusterState }) => deadClause(fact) + stateText(fact.state, "mostly"),
     { brief: deadClause, covers: (_, metric) => metric.endsWith(".falseAlarms") },
   ),
-  outage: row(service.outagesText, { size: ({ lengthNs }) => lengthNs }),
+  outage: row(service.outagesText, {
+    size: ({ lengthNs }) => lengthNs,
+    brief: service.outageClause,
+    covers: ({ isOpen, lengthNs }, name) =>
+      name === "progress" ? isOpen === true && lengthNs >= MIN_PARTIAL_NS : name === "unavailable.total",
+  }),
   tooFewInSync: row(cluster.tooFewInSyncText),
-  unfinished: row(service.unfinishedText, { isOnlyInHeadline: true }),
+  unfinished: row(service.unfinishedText, {
+    isOnlyInHeadline: true,
+    brief: service.unfinishedClause,
+    covers: showsFailures,
+  }),
   unfinishedChange: row(cluster.unfinishedChangeText),
   differing: row(data.differingText),
-  failed: row(service.failedText, { isOnlyInHeadline: true }),
+  failed: row(service.failedText, { isOnlyInHeadline: true, brief: service.failedClause, covers: showsFailures }),
   stale: row(data.staleText, {
     isTied: true,
     metrics: ["staleness.share", "staleness.time.max"],
@@ -64,11 +77,11 @@ export const factKinds = {
   }),
   refused: row(service.refusedText),
   declared: row(data.declaredText, {
-    brief: (fact) => (fact.summary === undefined ? undefined : data.declaredText(fact)),
+    brief: data.declaredClause,
     covers: ({ metric }, name) => name === `${metric}.count`,
   }),
   overwritten: row(data.overwrittenText),
-  slow: row(service.slowText, { isOnlyInHeadline: true }),
+  slow: row(service.slowText, { isOnlyInHeadline: true, brief: service.slowClause, covers: showsDowntime }),
   slower: row(service.slowerText, { isOnlyInHeadline: true }),
   late: row(service.lateText),
   saturated: row(service.saturatedText),
@@ -84,3 +97,19 @@ export const factKinds = {
 export type FactKind = keyof typeof factKinds;
 export type FiguresOf<Kind extends FactKind> = Parameters<(typeof factKinds)[Kind]["wording"]>[0];
 export type Fact = { [Kind in FactKind]: { readonly kind: Kind } & FiguresOf<Kind> }[FactKind];
+
+export const rowOf = ({ kind }: Fact) => factKinds[kind] as FactRow<Fact>;
+
+const KINDS = Object.keys(factKinds) as FactKind[];
+
+/** The position of its kind, or of the kind above with which that is tied. */
+const rankOf = ({ kind }: Fact): number =>
+  KINDS.findLastIndex((other, position) => position <= KINDS.indexOf(kind) && !factKinds[other].isTied);
+
+const sizeOf = (fact: Fact): number => rowOf(fact).size?.(fact) ?? fact.count;
+
+export function inOrderOfImportance(facts: readonly Fact[]): Fact[] {
+  const sorted = facts.toSorted((a, b) => rankOf(a) - rankOf(b) || sizeOf(b) - sizeOf(a));
+  const others = sorted.filter((fact) => !rowOf(fact).isSecond);
+  return others.toSpliced(1, 0, ...sorted.filter((fact) => rowOf(fact).isSecond));
+}

@@ -11,6 +11,8 @@ import { qualifierText, stateText, were, type ClusterState, type Qualifier } fro
 export interface Outages {
   readonly count: number;
   readonly scope: "all" | "writes" | "reads";
+  /** Traces of 0.16 lack it. */
+  readonly fromNs?: number;
   readonly lengthNs: number;
   /** None succeeded after it. */
   readonly isOpen?: true;
@@ -38,18 +40,22 @@ const shareText = ({ count, of, operation = "operation" }: Operations): string =
 
 const contextText = ({ state, qualifier }: Operations): string => stateText(state) + qualifierText(qualifier);
 
-export const unfinishedText = (fact: Operations): string =>
-  `${shareText(fact)} ${were(fact.count)} still waiting at the end${contextText(fact)}`;
+export const unfinishedClause = (fact: Operations): string =>
+  `${shareText(fact)} ${were(fact.count)} still waiting at the end`;
+
+export const unfinishedText = (fact: Operations): string => unfinishedClause(fact) + contextText(fact);
 
 export interface Failures extends Operations {
   /** Set if all had this outcome. */
   readonly outcome?: "failed" | "timedOut";
 }
 
-export function failedText(fact: Failures): string {
+export function failedClause(fact: Failures): string {
   const verb = { failed: "failed", timedOut: "timed out", mixed: "did not succeed" }[fact.outcome ?? "mixed"];
-  return `${shareText(fact)} ${verb}${contextText(fact)}`;
+  return `${shareText(fact)} ${verb}`;
 }
+
+export const failedText = (fact: Failures): string => failedClause(fact) + contextText(fact);
 
 export interface Refusals extends Operations {
   readonly error: string;
@@ -60,8 +66,14 @@ export interface Refusals extends Operations {
 export const refusedText = (fact: Refusals): string =>
   `${shareText(fact)} ${were(fact.count)} refused (${fact.error})${fact.meaning ? `. ${fact.meaning.replace(/\.$/, "")}` : ""}`;
 
-export const slowText = (fact: Operations & { readonly slowestNs: number }): string =>
-  `${shareText(fact)} ${were(fact.count)} slow (up to ${formatDuration(fact.slowestNs)})${contextText(fact)}`;
+export interface SlowOperations extends Operations {
+  readonly slowestNs: number;
+}
+
+export const slowClause = (fact: SlowOperations): string => `${shareText(fact)} ${were(fact.count)} slow`;
+
+export const slowText = (fact: SlowOperations): string =>
+  `${slowClause(fact)} (up to ${formatDuration(fact.slowestNs)})${contextText(fact)}`;
 
 export interface Slowdown {
   /** The operations of this name in that period. */

@@ -2,6 +2,7 @@
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import type { TraceHeader } from "../../trace/event.ts";
 import { caughtUpNs } from "../impact.ts";
+import { withStatedLength } from "../outages.ts";
 import type { Summary } from "../steps/index.ts";
 import { markOf, marks, plottedLatency, type DescribedOperation, type FigureFacts } from "./model.ts";
 import type { FigureOperation, FigureResult, Mark, MarkCounts, Period, RunFigure } from "./model.ts";
@@ -19,7 +20,7 @@ export function buildFigure(
   { scenario, protocol, seed, nodes, roles }: TraceHeader,
   facts: FigureFacts,
   result: FigureResult = {},
-  summary?: Pick<Summary, "headline" | "kind" | "verdict"> & Partial<Pick<Summary, "focus">>,
+  summary?: Pick<Summary, "headline" | "kind" | "verdict"> & Partial<Pick<Summary, "focus" | "facts">>,
 ): RunFigure {
   const byName = groupsBy(facts.operations, ({ name }) => name).sort((a, b) => b[1].length - a[1].length);
   const { labels, rowOf } = rowsBySide(facts) ?? rowsByName(byName.map(([name]) => name));
@@ -38,6 +39,7 @@ export function buildFigure(
     headline: summary?.headline ?? "The run has no verdict",
     hasFinding:
       summary !== undefined && summary.kind !== "none" && (summary.kind !== "metric" || summary.verdict === "fail"),
+    stated: summary?.facts?.text ? { ...summary.facts, facts: result.facts ?? [] } : undefined,
     violation: violationOf(facts, summary),
     leaderGaps: result.leaderGaps ?? [],
     rows: labels.map((label, row) => ({ label, counts: countsOf(operations.filter((one) => one.row === row)) })),
@@ -47,7 +49,9 @@ export function buildFigure(
     lostWrites,
     caughtUpNs: caughtUpAt(result, facts, lostWrites),
     medians: byName.slice(0, MOST_ROWS).flatMap(([name, alike]) => medianOf(name, alike)),
-    outages: (result.outages ?? []).toSorted((a, b) => lengthOf(b) - lengthOf(a)),
+    outages: (result.outages ?? [])
+      .map((outage) => withStatedLength(outage, result.facts))
+      .toSorted((a, b) => lengthOf(b) - lengthOf(a)),
     impact: result.impact,
     unsampled: facts.isOutline ? [] : operations,
     decades: [low, Math.ceil(powers.reduce((a, b) => Math.max(a, b), low + 1))],
@@ -65,7 +69,7 @@ export function excerptOf(figure: RunFigure, range: Period): RunFigure | undefin
   const counts = countsOf(operations);
   return {
     ...figure,
-    ...{ operations, counts, lostWrites: counts.lost, medians: [] },
+    ...{ operations, counts, lostWrites: counts.lost, medians: [], stated: undefined },
     outages: outages.filter(({ fromNs, untilNs }) => overlaps(fromNs, untilNs)),
     work: work && { ...work, items: within(work.items) },
     values: values && { ...values, sides: values.sides.map((side) => ({ ...side, reads: within(side.reads) })) },

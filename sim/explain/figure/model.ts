@@ -1,4 +1,6 @@
 /** What the figure of a run shows, as plain data. Times are nanoseconds. */
+import type { Fact } from "../facts/kinds.ts";
+import type { Headline } from "../facts/summary.ts";
 import type { OperationFate } from "../../metrics/fates/record.ts";
 import type { Impact } from "../../metrics/impact/record.ts";
 import type { LeaderGap } from "../../metrics/leader-gap.ts";
@@ -162,6 +164,7 @@ export interface FigureStep extends Pick<Step, "event" | "timeNs" | "kind" | "te
 
 /** The parts of a run's result that the figure needs. */
 export interface FigureResult {
+  readonly facts?: readonly Fact[] | undefined;
   readonly impact?: Impact | undefined;
   readonly outages?: readonly Outage[] | undefined;
   readonly leaderGaps?: readonly LeaderGap[] | undefined;
@@ -196,6 +199,8 @@ export interface RunFigure extends FigureFacts {
   /** The verdict in a sentence, and whether it is a failure or a violation. */
   readonly headline: string;
   readonly hasFinding: boolean;
+  /** The report's summary, and its facts. Undefined for a part of a run, for services, and for traces before 0.16. */
+  readonly stated?: (Headline & { readonly facts: readonly Fact[] }) | undefined;
   /** If an invariant, a level or a check is violated: how, in full sentences. */
   readonly violation: string | undefined;
   readonly rows: readonly { readonly label: string; readonly counts: MarkCounts }[];

@@ -15,7 +15,10 @@ const unservedIn = ({ counts }: Totals): number =>
   counts.failed + counts.timedOut + counts.unknown + counts.waiting + counts.delayed;
 const totalIn = ({ counts }: RunFigure): number => Object.values(counts).reduce((sum, count) => sum + count);
 
-/** What the clients saw. Empty for a run without operations, or with only a violation. */
+/**
+ * What the clients saw, counted from the figure's marks. It is only for a figure without facts (`RunFigure.stated`).
+ * Empty for a run without operations, or with only a violation.
+ */
 export function harmSentence(figure: RunFigure): string {
   const { counts, lostWrites, outages } = figure;
   const [longest] = outages;
@@ -36,15 +39,19 @@ export function harmSentence(figure: RunFigure): string {
   return `${formatCount(counts.served)} of ${were(totalIn(figure), "operation")} served.`;
 }
 
-function workHarms({ work, faults }: RunFigure): (string | false)[] {
+/** No fact counts duplicated or failed work. The fact `late` replaces the count of delays. */
+function workHarms({ work, faults, stated }: RunFigure): (string | false)[] {
   const { noun = "", items = [] } = work ?? {};
   const count = (mark: Mark): number => items.filter((one) => one.mark === mark).length;
   const longest = (mark: Mark): number =>
     items.reduce((most, one) => Math.max(most, one.mark === mark ? one.endNs - one.sentNs : 0), 0);
   const early = items.filter(({ mark, endNs }) => mark === "delayed" && endNs < (faults[0]?.fromNs ?? 0)).length;
   const waited = (mark: Mark): string => `${countOf(count(mark), noun)} waited up to ${formatDuration(longest(mark))}`;
+  const isLatenessStated = stated?.facts.some(({ kind }) => kind === "late");
   return [
-    count("delayed") > 0 && waited("delayed") + (early > 0 ? ` (${formatCount(early)} before any fault)` : ""),
+    count("delayed") > 0 &&
+      !isLatenessStated &&
+      waited("delayed") + (early > 0 ? ` (${formatCount(early)} before any fault)` : ""),
     longest("pending") > MIN_OPEN_NS && `${waited("pending")} without completing`,
     count("duplicated") > 0 && `${were(count("duplicated"), noun)} duplicated`,
     count("failed") > 0 && `${countOf(count("failed"), noun)} failed`,
@@ -74,11 +81,31 @@ function divergenceText({ values, model }: RunFigure): string {
 /** The finding: a failure first, then what the clients saw, and when the replicas caught up. */
 export function leadSentence(figure: RunFigure): string {
   const atNs = figure.violation === undefined ? figure.caughtUpNs : undefined;
-  const harm = harmSentence(figure);
-  const verdict = figure.hasFinding || harm === "" ? `${figure.headline}.` : "";
-  return [verdict, harm, divergenceText(figure), atNs && `The replicas caught up at ${formatInstant(atNs)}.`]
-    .filter(Boolean)
-    .join(" ");
+  const caughtUp = atNs && `The replicas caught up at ${formatInstant(atNs)}.`;
+  return [...findingsOf(figure), divergenceText(figure), caughtUp].filter(Boolean).join(" ");
+}
+
+function findingsOf(figure: RunFigure): string[] {
+  const { stated, hasFinding, headline } = figure;
+  if (stated === undefined) {
+    const harm = harmSentence(figure);
+    return [hasFinding || harm === "" ? `${headline}.` : "", harm];
+  }
+
+  const sentences = [stated.text, ...workHarms(figure), discardedText(figure), ...stated.rest];
+  return sentences.filter((text) => typeof text === "string").map((text) => `${text}.`);
+}
+
+/** The plot marks every write that lost a conflict, and a fact counts only some of them. */
+function discardedText({ counts, stated, lostWrites }: RunFigure): string | undefined {
+  const part = stated?.facts.find((fact) =>
+    fact.kind === "undone" ? fact.causes.every(({ by }) => by !== "retry") : fact.kind === "overwritten",
+  );
+  // A write that is also lost has the mark of a loss.
+  if (part === undefined || lostWrites > 0 || counts.discarded <= part.count) return undefined;
+
+  const harm = part.kind === "undone" ? "undone" : "replaced";
+  return `The ${countOf(part.count, `${harm} write`)} ${byCount(part.count, "is", "are")} among ${formatCount(counts.discarded)} that lost a conflict`;
 }
 
 export interface Difference {

@@ -6,7 +6,7 @@ import { formatInstant } from "../../text/times.ts";
 import { byCount, countOf, formatDuration } from "../../text/units.ts";
 import { disruptionText, staleAgeText, type DisruptionFacts } from "../disruptions.ts";
 import { faultNoun } from "../links.ts";
-import { silenceText } from "../outages.ts";
+import { silenceText, withStatedLength } from "../outages.ts";
 import type { Moment } from "./moment.ts";
 import { listOf } from "../value.ts";
 
@@ -127,7 +127,7 @@ function unservedTexts(all: readonly Disruption[], facts: SeriesFacts): string[]
   const [longest] = unserved
     .flatMap(({ outages }) => outages.filter(({ scope }) => scope !== "some" && scope !== "client"))
     .sort((a, b) => b.longestNs - a.longestNs);
-  const worst = longest === undefined ? [] : [`at worst, ${silenceText(longest)}`];
+  const worst = longest === undefined ? [] : [`at worst, ${silenceText(withStatedLength(longest, facts.facts))}`];
   return [disruptionText({ type: "unserved", ...total }, facts), ...worst];
 }
 

@@ -22,6 +22,7 @@ import { lengthOf, type Outage } from "../../metrics/outages/outage.ts";
 import type { Annotation, TraceEvent, TraceSink } from "../../trace/event.ts";
 import { SERVICES } from "../../trace/service-names.ts";
 import { alertMoments } from "../alerts.ts";
+import type { Conditions } from "../../record/conditions.ts";
 import { disruptionMoments } from "../disruptions.ts";
 import type { FaultData } from "../fault.ts";
 import { RoleRecorder } from "../figure/roles.ts";
@@ -57,11 +58,13 @@ export interface ListOptions {
 }
 
 /** The fields of a run's result that the list needs. */
+type NodeTitle = readonly [node: string, title: string];
+
 export interface ListedResult extends SeriesFacts {
   readonly outages?: readonly Outage[] | undefined;
   readonly alerts?: AlertGrades | undefined;
   readonly impact?: Impact | undefined;
-  readonly conditions?: { readonly splitVotes?: readonly number[] } | undefined;
+  readonly conditions?: Pick<Conditions, "splitVotes" | "syncShortfalls"> | undefined;
   readonly violations?: readonly { readonly atNs: number }[];
   readonly expectations?: readonly { readonly atNs?: number | undefined }[];
   readonly leaderGaps?: readonly LeaderGap[] | undefined;
@@ -88,7 +91,7 @@ export class RunSteps implements TraceSink {
   readonly #repairs: LogRepairs | undefined;
 
   /** By the event that began a fault: the note on the leaders that it hit. */
-  readonly #leaderNotes = new Map<number, string>();
+  readonly #leadersByFault = new Map<number, readonly NodeTitle[]>();
   /** When each period but the first began. */
   readonly #faultStartsNs: number[] = [];
   #nowNs = 0;
@@ -188,7 +191,7 @@ export class RunSteps implements TraceSink {
     const data: FaultData = Object(event.data);
     if (event.name === "heal" || data.did === false) return;
 
-    if (this.#leaderNotes.size < COLLECTED_MOMENTS) this.#leaderNotes.set(event.id, this.#leaderNoteFor(data));
+    if (this.#leadersByFault.size < COLLECTED_MOMENTS) this.#leadersByFault.set(event.id, this.#leadersIn(data));
 
     // Faults that begin at the same instant share a period.
     const startsPeriod = event.time !== this.#faultStartsNs.at(-1);
@@ -198,17 +201,15 @@ export class RunSteps implements TraceSink {
     }
   }
 
-  /** ` (leader: n3)`, if the fault names a node that leads now. The leaders of parts are only a fallback. */
-  #leaderNoteFor({ nodes = [], groups = [] }: FaultData): string {
+  /** The nodes that a fault names, and that lead now. The leaders of parts are only a fallback. */
+  #leadersIn({ nodes = [], groups = [] }: FaultData): NodeTitle[] {
     const named = new Set([nodes, groups].flat(2));
     let leaders = this.#roles.leaders.filter(([node]) => named.has(node));
     if (leaders.length === 0) {
       leaders = partTitles(this.#leaders.ofParts).filter(([node]) => named.has(node) && !this.#isDown(node));
     }
 
-    if (leaders.length === 0 || leaders.length > MAX_NAMED_LEADERS) return "";
-    const titles = leaders.map(([node, title]) => `${title}: ${node}`);
-    return ` (${titles.join(", ")})`;
+    return leaders.length > MAX_NAMED_LEADERS ? [] : leaders;
   }
 
   #isDown(node: string): boolean {
@@ -256,7 +257,9 @@ export class RunSteps implements TraceSink {
     const violationNs = result.violations?.[0]?.atNs ?? result.expectations?.find(({ atNs }) => atNs)?.atNs;
     const fromEvents = this.soFar(harms, keptAllWrites(result), violationNs);
     const catchUps = this.#hasFewOperations ? catchUpSteps(result) : [];
-    let items: readonly Moment[] = [...fromEvents, ...alertSteps(result), ...catchUps].sort(inOrder);
+    let items: readonly Moment[] = [...fromEvents, ...alertSteps(result), ...shortfallSteps(result), ...catchUps].sort(
+      inOrder,
+    );
 
     // If the operations are listed, they need every fault between them.
     const listsOperations = this.#operations.listed.size > 0 && this.#names.protocol !== SERVICES;
@@ -264,13 +267,24 @@ export class RunSteps implements TraceSink {
     if (!hasDetails) items = items.filter(({ isDetail }) => !isDetail);
 
     // The notes come after folding, for which a fault is the same whichever node leads.
-    return { moments: items.map((item) => this.#withLeaderNote(item)), leftOut: this.#nodes.leftOut };
+    const isBrief = !hasDetails && result.facts !== undefined;
+    return { moments: items.map((item) => this.#withLeaderNote(item, isBrief)), leftOut: this.#nodes.leftOut };
   }
 
-  #withLeaderNote(item: Moment): Moment {
+  /** `n3 crashes (leader: n3)`, or in a protocol's default report `n3 (leader) crashes`. */
+  #withLeaderNote(item: Moment, isBrief: boolean): Moment {
     const isSingleFault = item.kind === "fault" && item.count === undefined;
-    const note = isSingleFault ? this.#leaderNotes.get(item.event) : undefined;
-    return note ? { ...item, text: item.text + note } : item;
+    const leaders = isSingleFault ? this.#leadersByFault.get(item.event) : undefined;
+    if (leaders === undefined) return item;
+
+    const words = item.text.split(/([ ,:]+)/);
+    const notes: string[] = [];
+    for (const [node, title] of leaders) {
+      const position = isBrief ? words.indexOf(node) : -1;
+      if (position >= 0) words[position] = `${node} (${title})`;
+      else notes.push(`${title}: ${node}`);
+    }
+    return { ...item, text: words.join("") + (notes.length > 0 ? ` (${notes.join(", ")})` : "") };
   }
 
   /** The items of the events so far, and `harms`. The three parameters come from the run's result, if there is one. */
@@ -388,4 +402,16 @@ function catchUpSteps({ impact }: ListedResult): Moment[] {
     items.push({ timeNs, event: 0, kind: "node", effect: "end", text, isAtTime: true, isDetail: true });
   }
   return items;
+}
+
+/** The start of the first lack of in-sync replicas, unless the line of some operations gives it as their reason. */
+function shortfallSteps({ conditions, disruptions = [] }: ListedResult): Moment[] {
+  const [first] = conditions?.syncShortfalls ?? [];
+  const isReason = disruptions.some(
+    (disruption) => disruption.type === "unserved" && disruption.declared?.[0]?.type === "tooFewReplicas",
+  );
+  if (first === undefined || isReason) return [];
+
+  const text = `${first.partition} has too few in-sync replicas (the minimum is ${first.needed})`;
+  return [{ timeNs: first.fromNs, event: 0, kind: "node", isAtTime: true, text }];
 }

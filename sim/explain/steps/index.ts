@@ -4,7 +4,7 @@ import { EventLookup, type Searchable } from "../../trace/lookup.ts";
 import type { ChangeStory } from "../changes.ts";
 import type { ClusterAccount } from "../cluster/account.ts";
 import type { DataStory } from "../data/story.ts";
-import type { Headline } from "../facts/headline.ts";
+import type { Headline } from "../facts/summary.ts";
 import type { Moment } from "../list/moment.ts";
 import { RunSteps } from "../list/run-steps.ts";
 import { CourseRecorder, type MetricCourse } from "./course.ts";

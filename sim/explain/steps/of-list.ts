@@ -75,7 +75,12 @@ export function conflictSteps({ facts: { result }, survey, events }: Sources): S
   const endOf = (id: number): number => survey.completions.get(events.at(id)!.operation) ?? id;
   const first = discarded.find(({ id, winner = Infinity }) => isSplit || overwritten === 0 || winner < endOf(id));
   const count = discarded.length - (isSplit ? 0 : overwritten);
-  const rest = count > 1 && !result.fates?.discardedRanges ? ` (the first of ${formatCount(count)})` : "";
+  // Across a partition, a fact counts the overwritten ones among them.
+  const hasPart = isSplit && overwritten > 0 && overwritten < count;
+  const howMany = hasPart
+    ? `${formatCount(count)} do, including the ${formatCount(overwritten)} that later writes replaced`
+    : `the first of ${formatCount(count)}`;
+  const rest = count > 1 && !result.fates?.discardedRanges ? ` (${howMany})` : "";
   return operationSteps(first ? [first.id] : [], survey, events).map((step) => ({
     ...step,
     text: `${step.text}, which loses a conflict${rest}`,

@@ -49,7 +49,9 @@ function findHarms(
 
   const slowFloorNs = (row: number): number => {
     if (inOutage.has(row)) return floors.totalNs;
-    if (beforeFaults.has(row)) return Infinity;
+    // A long poll waits on purpose, as does a dequeue for its next item. Only the deadline shows that they are slow.
+    const isLongPoll = log.duesNs.has(row) || log.names[row] === "dequeue";
+    if (beforeFaults.has(row) || isLongPoll) return Infinity;
     return Math.max(floors.totalNs, 2 * (baselineP90sNs.get(log.names[row]!) ?? 0));
   };
 

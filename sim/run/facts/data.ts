@@ -5,6 +5,9 @@ import { hasEffect } from "../../faults/kinds.ts";
 import { kindOf } from "../../metrics/kinds/kind.ts";
 import { MIN_PARTIAL_NS } from "../../metrics/outages/outage.ts";
 import { isReplica } from "../../record/conditions.ts";
+import { overwrittenIn } from "../observers/clients/fates.ts";
+import { observeMetrics } from "../observers/metrics.ts";
+import type { FateLog } from "../../record/operations.ts";
 import { observeHistory } from "../observers/checks/history.ts";
 import { stateOfRows, type FactSources, type Finder } from "./sources.ts";
 
@@ -74,12 +77,24 @@ function staleQualifier(
   return isNews ? { type: "servedBy", names: [run.world.nameOf(server)] } : undefined;
 }
 
+const oldestOf = ({ lags }: FateLog): number => [...lags.values()].reduce((most, { ns }) => Math.max(most, ns), 0);
+
+/** "While n1 was down" is no state for reads that n1 served: they only waited for its restart. */
+function stateOfStaleReads(sources: FactSources, rows: readonly number[]) {
+  const { log, run } = sources;
+  const found = stateOfRows(sources, rows);
+  const down = (found.state?.conditions ?? []).flatMap(({ type, nodes }) => (type === "down" ? nodes : []));
+  const isServedByThem = (row: number): boolean =>
+    down.some((node) => run.world.endpoint(node) === log.responders[row]);
+  return rows.every(isServedByThem) ? {} : found;
+}
+
 export const stale: Finder<"stale"> = (sources) => {
-  const { result, log, disrupted } = sources;
+  const { result, log, disrupted, healthy } = sources;
   if (!result.metrics["staleness.share"] || log.lags.size === 0) return [];
   const reads = log.rowsBetween(0).filter((row) => log.lags.has(row) || log.isFresh(row));
   const rows = reads.filter((row) => log.lags.has(row));
-  const ageNs = rows.reduce((most, row) => Math.max(most, log.lags.get(row)!.ns), 0);
+  const usualLog = healthy?.observer(observeMetrics).fold.clients.log;
   const isBound = result.understatesStaleness || result.lowerBounds?.["staleness.share"] !== undefined;
   const rises = disrupted.flatMap(({ disruption }) => (disruption.type === "stale" ? disruption : []));
   const isUsual = rises.length > 0 && rises.every((one) => one.isUsual);
@@ -90,10 +105,11 @@ export const stale: Finder<"stale"> = (sources) => {
     {
       count: rows.length,
       of: reads.length,
-      ageNs,
+      ageNs: oldestOf(log),
       ...(isBound && { isLowerBound: true }),
       ...(isUsual && { isUsual }),
-      ...(hasState && stateOfRows(sources, rows)),
+      ...(usualLog?.lags.size && { withoutFaults: { count: usualLog.lags.size, ageNs: oldestOf(usualLog) } }),
+      ...(hasState && stateOfStaleReads(sources, rows)),
       ...(qualifier && { qualifier }),
     },
   ];
@@ -107,9 +123,12 @@ export const declared: Finder<"declared"> = ({ run, result }) =>
   });
 
 /** Across a partition, that is how last write wins loses an update. Otherwise it is an ordinary overwrite. */
-export const overwritten: Finder<"overwritten"> = ({ result: { fates, metrics, faults } }) => {
+export const overwritten: Finder<"overwritten"> = ({ result: { fates, metrics, faults }, healthy }) => {
   const isSplit = Boolean(metrics["staleness.share"]) && faults.some(({ fault }) => hasEffect(fault, "partition"));
-  return isSplit && fates?.overwritten ? [{ count: fates.overwritten }] : [];
+  if (!isSplit || !fates?.overwritten) return [];
+
+  const withoutFaults = healthy === undefined ? 0 : overwrittenIn(healthy);
+  return [{ count: fates.overwritten, ...(withoutFaults > 0 && { withoutFaults }) }];
 };
 
 export const siblings: Finder<"siblings"> = ({ run, watch: { longestRead: count } }) =>

@@ -1,6 +1,5 @@
 /** The finder of each kind of fact in `explain/facts/kinds.ts`. */
-import { inOrderOfImportance } from "../../explain/facts/headline.ts";
-import type { Fact, FactKind } from "../../explain/facts/kinds.ts";
+import { inOrderOfImportance, type Fact, type FactKind } from "../../explain/facts/kinds.ts";
 import * as cluster from "./cluster.ts";
 import * as data from "./data.ts";
 import * as service from "./service.ts";

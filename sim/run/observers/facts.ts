@@ -20,9 +20,9 @@ export function observeFacts(run: Run): Observer | undefined {
     sinks: [conditions, watch],
     explain(result) {
       const { log } = run.observer(observeMetrics).fold.clients;
-      const found = run.observer(observeDisruptions)!.found();
+      const { found, healthy } = run.observer(observeDisruptions)!.findings();
       const disrupted = found.map(({ rows }, at) => ({ rows, disruption: result.disruptions![at]! }));
-      return { ...result, facts: findFacts({ run, result, log, disrupted, conditions, watch }) };
+      return { ...result, facts: findFacts({ run, result, log, disrupted, healthy, conditions, watch }) };
     },
   };
 }

@@ -142,7 +142,10 @@ describe("splitbrain explain", () => {
     const calm = await splitbrain(["explain", "stale.yaml", "--set", "faults=[]", "--set", "options={}", "--quiet"], {
       cwd,
     });
-    expect(calm).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Nothing failed: /) as string });
+    expect(calm).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^\d+ operations completed, each within \S+ Nothing failed: /) as string,
+    });
     const missing = await splitbrain(["explain", "nothing.trace"], { cwd });
     expect(missing).toMatchObject({
       code: 2,

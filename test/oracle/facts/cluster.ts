@@ -49,10 +49,11 @@ export const replaced: Recount<"replaced"> = (run) => {
   return counted(by.length, { by, nodes: by.map((node) => replace[node]) });
 };
 
+/** Every generated Kafka scenario has a consumer group, so the offsets topic counts. */
 export const tooFewInSync: Recount<"tooFewInSync"> = ({ given, events, endNs }) => {
   const { minInsyncReplicas: needed = 1 } = Object(given["options"]);
   const changes = ofKind(events, "emit").filter(
-    ({ name, data }) => name.startsWith("isr.") && !data.partition.startsWith("__"),
+    ({ name, data }) => name.startsWith("isr.") && !data.partition.startsWith("__transaction"),
   );
   const periods = changes.flatMap(({ data: { partition, isr }, time, id }) => {
     const next = changes.find(

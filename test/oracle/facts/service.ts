@@ -85,8 +85,9 @@ export const unfinished: Recount<"unfinished"> = (run, stated) => {
   return counted(pending.length, { of: sentAs(run, stated[0]?.operation), ...contextOf(run, pending, stated[0]) });
 };
 
+/** A consumer that declines to dequeue is only busy. */
 export const refused: Recount<"refused"> = (run, [stated]) => {
-  const all = run.operations.filter(({ outcome }) => outcome === "refused");
+  const all = run.operations.filter(({ outcome, f }) => outcome === "refused" && f !== "dequeue");
   const countOf = (f?: string, error?: string): number =>
     all.filter((one) => one.f === f && one.end.reason === error).length;
   const most = Math.max(0, ...all.map(({ f, end }) => countOf(f, end.reason)));
@@ -107,7 +108,7 @@ function silencesOf(run: Recorded, scope: string): { lengthNs: number; sent: num
   });
 }
 
-/** It starts with the first operation that was sent in it and not served, so it may be shorter than the silence. */
+/** The metric leaves out a warm-up and the wait of a long poll, so it may be shorter than the silence. */
 export const outage: Recount<"outage"> = (run, stated) => {
   const isClear = ({ lengthNs, sent }: { lengthNs: number; sent: number }): boolean =>
     lengthNs > 2 * SECOND && sent >= 15;
@@ -216,6 +217,12 @@ export const idleFault: Recount<"idleFault"> = ({ events, faults, names }, state
 export const completed: Recount<"completed"> = (run, stated) => {
   const all = completedIn(run);
   if (stated.length === 0) return [];
-  if (run.operations.some(({ outcome }) => !["ok", "mismatch", "pending"].includes(outcome))) return [];
+  if (
+    run.operations.some(
+      ({ outcome, f }) =>
+        !["ok", "mismatch", "pending"].includes(outcome) && !(f === "dequeue" && outcome === "refused"),
+    )
+  )
+    return [];
   return counted(all.length, { slowestNs: hasLongPolls(run) ? between(0, longestOf(all)) : longestOf(all) });
 };

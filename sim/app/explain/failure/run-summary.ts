@@ -9,7 +9,7 @@
  * 3. the analysis of an architecture's change, or of services;
  * 4. the trace's events.
  */
-import { headlineOfFacts, type Headline } from "../../../explain/facts/headline.ts";
+import { summaryOfFacts, type FactSummary, type Headline } from "../../../explain/facts/summary.ts";
 import { stepsOfChange } from "../../../explain/changes.ts";
 import {
   stepsOf,
@@ -79,14 +79,16 @@ export function summaryOfRun(
 }
 
 /** What the report, the replay and `explain` open with. Undefined for a result without facts. */
-export function reportHeadline(result: RunResult, protocol: AnyProtocol | undefined): Headline | undefined {
+export function reportSummary(result: RunResult, protocol: AnyProtocol | undefined): FactSummary | undefined {
   if (result.facts === undefined) return undefined;
   const { subject, expectation } = subjectOf(result);
-  if (subject.kind === "none") return headlineOfFacts(result.facts);
+  if (subject.kind === "none") return summaryOfFacts(result);
 
   const metric = expectation && metricFor(expectation, result, protocol);
-  return headlineOfFacts(result.facts, { name: subject.name, sentence: headlineOf(subject, metric, result) });
+  return summaryOfFacts(result, { name: subject.name, sentence: headlineOf(subject, metric, result) });
 }
+
+const asParagraph = ({ headline, rest }: FactSummary): Headline => ({ text: headline.join(". "), rest });
 
 /** The subject's metric. A run without a subject shows the first metric that it has an expectation on. */
 function metricToShow({ subject, expectation }: RunSubject, result: RunResult, protocol: AnyProtocol | undefined) {
@@ -105,9 +107,10 @@ function headingOf(
   const definitions = definitionsOf(subject, result, protocol);
   if (omitted !== undefined) definitions.push({ term: "Steps", text: omitted });
 
+  const summary = reportSummary(result, protocol);
   return {
     headline: headlineOf(subject, metric, result),
-    facts: reportHeadline(result, protocol),
+    facts: summary && asParagraph(summary),
     ...(subject.kind === "metric" && metric !== undefined && { measured: measuredText(metric) }),
     verdict: shownVerdict(subject, result),
     kind: subject.kind,

@@ -1,6 +1,6 @@
 /** The sentences of a run's summary: its headline, the definitions under it, and the text of its last step. */
-import { remarksOf } from "../../../explain/remarks/fields.ts";
-import { inWordsOfFacts, staleReadsText } from "../../../explain/facts/headline.ts";
+import { staleReadsText } from "../../../explain/facts/data.ts";
+import { summaryOfFacts } from "../../../explain/facts/summary.ts";
 import { reservationOf } from "../../../explain/remarks/words.ts";
 import { firstSentence } from "../../../explain/free-text.ts";
 import { countOf, formatDuration, formatRatio, listOf } from "../../../explain/index.ts";
@@ -59,7 +59,7 @@ function headlineWithoutFailure(metric: MetricSubject | undefined, result: RunRe
   if (undecided.length > 0) return `Nothing failed, but ${listOf(undecided)} could not be decided`;
   if (result.verdict !== "pass") return "No expectation failed in this run";
 
-  const reservation = reservationOf(inWordsOfFacts(remarksOf(result), result.facts), false);
+  const reservation = reservationOf(summaryOfFacts(result).remarks, false);
   if (reservation !== undefined) return `Every expectation holds, but ${reservation}`;
 
   const hadFaultsWithoutEffect = result.faults.length > 0 && !result.faults.some(({ did }) => did);

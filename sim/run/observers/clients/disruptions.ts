@@ -28,16 +28,22 @@ import { observeHistory } from "../checks/history.ts";
 import { observeMetrics } from "../metrics.ts";
 import type { Observer } from "../observer.ts";
 
-export function observeDisruptions(run: Run): (Observer & { found(): readonly Disrupted[] }) | undefined {
+/** What the facts need besides the result: each disruption's operations, and the rerun without faults, if one was made. */
+interface DisruptionObserver extends Observer {
+  findings(): { readonly found: readonly Disrupted[]; readonly healthy: Run | undefined };
+}
+
+export function observeDisruptions(run: Run): DisruptionObserver | undefined {
   if (!hasReport(run.options)) return undefined;
   const testsProtocol = runningOf(run.scenario.protocol) === protocolRunning;
   if (!testsProtocol) return undefined;
 
   const trace = new CausalTrace(headerOf(run.scenario));
   let found: Disrupted[] = [];
+  let healthy: Run | undefined;
   return {
     sinks: [trace],
-    found: () => found,
+    findings: () => ({ found, healthy }),
     report() {
       found = collectDisruptions(run, trace);
       const { understatesStaleness } = run.observer(observeMetrics).fold.clients;
@@ -46,7 +52,11 @@ export function observeDisruptions(run: Run): (Observer & { found(): readonly Di
     },
     remarks: (result) => uncheckedDelayRemarks(result, run),
     // Control runs leave out faults, to find those that each disruption needs.
-    explain: (result) => ({ ...result, disruptions: withControls(run, found) }),
+    explain(result) {
+      const controlled = withControls(run, found);
+      healthy = controlled.healthy;
+      return { ...result, disruptions: controlled.disruptions };
+    },
   };
 }
 

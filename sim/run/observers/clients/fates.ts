@@ -108,7 +108,7 @@ function fateNotes(run: Run, reasons: Reasons): FateNotes {
   const isTruncated = [explained, lost, discarded, late].some(({ length }) => length > MOST_NOTES);
 
   const copies = notesOnCopies(run, log);
-  const overwritten = countOverwritten(discarded, log, copies !== undefined);
+  const overwritten = overwrittenIn(run);
   const asRanges = (ids: readonly number[]) => rangesOf(ids, (id) => log.rowOf(id));
 
   return {
@@ -167,9 +167,12 @@ function notesOnCopies(run: Run, log: FateLog): CopyNotes | undefined {
 }
 
 /** How many of the discarded writes lost to a write that began after their acknowledgement. */
-function countOverwritten(discarded: FateNotes["discarded"], log: FateLog, hasCopies: boolean): number {
+export function overwrittenIn(run: Run): number {
+  const discarded = run.observer(observeConflicts)?.discarded?.() ?? [];
   if (discarded.length === 0) return 0;
 
+  const { log } = run.observer(observeMetrics).fold.clients;
+  const hasCopies = run.observer(observeCopies)?.findings !== undefined;
   const writeRows = log.rowsBetween(0).filter((row) => kindOf(log.names[row]!) === "writes");
   const lastWriteByKey = new Map(writeRows.map((row) => [log.keys[row], log.ids[row]!]));
 
