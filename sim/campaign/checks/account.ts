@@ -1,7 +1,8 @@
 /**
  * Accounts for every guarantee and invariant that a protocol declares: either a run evaluated it in full, or the run
  * has a gap. A gap is the check's name with a reason, such as `{ name: "linearizable", reason: "options" }` if the
- * protocol does not guarantee it with the run's options.
+ * protocol does not guarantee it with the run's options. If only a part of the check is missing, the gap's `hook` names
+ * that part: an invariant's hook, or in words the data that was not compared.
  *
  * `explain/remarks/checks.ts` lists the reasons. Each has an effect: the check was "dropped", its deadline was
  * "extended", or the gap is only a "note".
@@ -41,24 +42,33 @@ import { skipReason } from "./written.ts";
 export function gapsOfRun(run: Run, outcome: RunOutcome, dropped: readonly CheckGap[] = []): CheckGap[] {
   const scenario: PlannedScenario = run.scenario;
   const { protocol, generated } = scenario;
-  if (!huntingOf(protocol).isAccounted) return [];
+  const declaresOwnChecks = huntingOf(protocol).isAccounted; // False for services.
+  if (!declaresOwnChecks) return [];
 
   const { result } = outcome;
   const isEvaluated = evaluatedIn(outcome);
   const swarm = swarmGuarantees(scenario);
   const options = optionsOf(scenario);
   const promised = { ...swarm.expect, ...promisesUnder(protocol, options) };
+  // `promisesWith` may withdraw one of the plain `promises` even under the default options.
   const promisedByDefault = [...promisedNames(protocol, {}), ...namesIn(protocol.promises ?? {})];
   const plannedGaps = [...(generated?.gaps ?? []), ...dropped];
 
-  // Every reason why a check could be missing. The first for each check counts.
+  // Every reason why a check could be missing, from the most specific. The first for each check counts.
   const candidates = [
+    // The search left it out.
     ...plannedGaps.filter(isDropped),
+    // The scenario cannot test it.
     ...skippedGaps(run, result).filter(({ name }) => name in promised),
+    // It is guaranteed, and the scenario's `expect` does not list it.
     ...namesIn(promised).map((name): CheckGap => ({ name, reason: "expect" })),
+    // The module's `swarm.guarantees` dropped it.
     ...swarm.gaps.filter(isDropped),
+    // It is guaranteed with the default options, and not with these.
     ...promisedByDefault.map((name): CheckGap => ({ name, reason: "options" })),
+    // The module declares it under a wrong name, such as `guarantees` for `promises`.
     ...misplacedGaps(protocol),
+    // It is guaranteed only with another value of an option.
     ...otherOptionGaps(protocol, options),
   ];
   const missing = firstForEachCheck(candidates).filter(({ name }) => !isEvaluated(name));
@@ -66,7 +76,7 @@ export function gapsOfRun(run: Run, outcome: RunOutcome, dropped: readonly Check
   const gaps = [
     ...missing,
     ...extendedDeadlines(scenario, promised),
-    ...partGaps(protocol, options, isEvaluated),
+    ...partGaps(protocol, options, isEvaluated), // A system does not inherit the guarantees of its parts.
     ...uncomparedGaps(run, result),
     ...undecidedGaps(scenario, result),
   ];
@@ -131,12 +141,13 @@ function evaluatedIn({ result, levels }: RunOutcome): IsEvaluated {
     .map(([name, verdict]) => ({ name, verdict }))
     .filter(({ verdict }) => verdict !== "unknown");
   const checks = [...expectations, ...measuredLevels];
-  // A level covers the weaker ones, unless it was violated.
+  // A level covers the weaker ones, unless it was violated. With `harm`, it passed because its violation was expected.
   const heldLevels = checks.filter((check) => isLevel(check.name) && check.verdict !== "fail" && !("harm" in check));
 
   return (name) => {
     if (checks.some((check) => check.name === name)) return true;
     if (isLevel(name) && heldLevels.some((level) => implies(level.name, name))) return true;
+    // This remark says that the check was evaluated and violated, but was not allowed to fail the run.
     return remarks.some(({ kind, subject }) => kind === "checks.unenforced" && subject === name);
   };
 }

@@ -8,6 +8,9 @@
  * A node "covers" a write if it holds that write, or a version that replaces it. The stores keep only each node's
  * current state and a count of holders for each version. So memory grows with the writes and the backlog, and not with
  * writes times nodes.
+ *
+ * An acknowledged write is "gone" if no replica covers it at the end. It is "lost" if a client could also notice that.
+ * In a register it is "undone" if it lost to a write that was acknowledged before it began.
  */
 import type { Copies } from "../../protocol/observation/copies.ts";
 import { VERSION, type Annotation, type TraceEvent, type TraceSink } from "../../trace/event.ts";
@@ -56,14 +59,18 @@ interface PendingRead {
 export class CopyRecord implements TraceSink, StoreContext {
   readonly takesAnnotations = "lines";
 
-  // These fields are the stores' context. `StoreContext` describes them.
+  // These fields are the stores' context.
   readonly writes = new Writes();
+  /** By node: the periods in which it was down. */
   readonly downtimes: { readonly fromNs: number; untilNs: number }[][];
   readonly nameOf: StoreContext["nameOf"];
   readonly skewOf: StoreContext["skewOf"];
   readonly onFrontier: StoreContext["onFrontier"];
+  /** The event of the latest crash, or -1. */
   lastCrash = -1;
+  /** How many nodes have crashed, and not yet shown what they kept. */
   unreadNodes = 0;
+  /** If lag is measured: how far the replicas are behind in storing writes, and in letting reads see them. */
   stored: Backlog | undefined;
   visible: Backlog | undefined;
 
@@ -222,11 +229,19 @@ export class CopyRecord implements TraceSink, StoreContext {
     const at = this.#unreadCrashes[node] ?? { node, event, timeNs: this.#nowNs, crash: undefined, cause };
     this.#unreadCrashes[node] = undefined;
 
-    if (cause?.client === sender) this.#registers?.request(cause, node);
+    // A register store is told which node got a write's request before it sees that node's change, and which nodes have
+    // handled the write after it. A restarted node counts as unread until its change has been recorded.
+    const isRequestFromClient = cause?.client === sender;
+    if (isRequestFromClient) this.#registers?.request(cause, node);
     this.#readPlaces(copies, at);
     if (at.crash !== undefined) this.unreadNodes -= 1;
     if (cause !== undefined) this.#registers?.visit(cause, node);
 
+    this.#noteMissedUpdate(operation, sender, node);
+  }
+
+  /** If a node has just handled a client's read, notes the oldest update that its version vector lacks. */
+  #noteMissedUpdate(operation: number, sender: number, node: number): void {
     if (this.#vectors === undefined) return;
     const read = this.#pendingReads.get(operation);
     if (read?.client !== sender) return;
@@ -331,7 +346,7 @@ export class CopyRecord implements TraceSink, StoreContext {
     };
   }
 
-  /** The gone writes that a client could miss. A key without one still loses its last write if that was undone. */
+  /** The gone writes that a client could miss. If a key has none, but ends with an older value, its last write is lost. */
   #lostWrites(gone: ReadonlyMap<Write, GoneWrite>): Map<Write, WriteLoss> {
     const lost = new Map<Write, WriteLoss>();
     const keysWithLoss = new Set<string>();

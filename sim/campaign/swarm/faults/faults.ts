@@ -45,10 +45,11 @@ const EARLY_SHARE = 0.6;
 /** The probability that a run uses an action that the user named. */
 const NAMED_ACTION_SHARE = 0.8;
 
-/** The settings of the faults that the design spreads over the seeds. */
+/** The settings that vary from seed to seed (`design.ts`). A "churn" run has many membership changes. */
 export function faultFactors(protocol: AnyProtocol, kind: RunKind): Factor[] {
   const mainFactors = kind === "churn" ? churnFactors : patternFactors(protocol, kind);
   const actions = actionFactors(protocol, kind);
+  // All actions share one gate: a factor that says whether the run has any.
   const gateOfActions = actions[0] ? [actions[0].gate!.factor] : [];
   return [...mainFactors, FINAL_POWER_LOSS, ...gateOfActions, ...actions];
 }
@@ -60,8 +61,11 @@ export function faultFactors(protocol: AnyProtocol, kind: RunKind): Factor[] {
 export function generateFaults(context: RunContext, data: SwarmData, window: FaultWindow, dice: Dice): Fields[] {
   const { maxFaults = Infinity, faultLengthMs } = context;
   const scale = scaleOf(context);
+  // A focused run (`focused.ts`) sends many of the protocol's commands.
   const commands = context.additional === "focused" ? focusedCommands(context, dice) : [];
   const actions = chooseActions(context, dice);
+
+  // From here on, times are the stage's, and `window` keeps the real ones.
   const span = { from: Math.ceil(window.fromMs / scale), until: Math.floor(window.untilMs / scale) - 1, dice };
   const stage = stageOf(context, data, span, [...actions, ...commands]);
   if (stage.until - stage.from < SHORTEST_WINDOW) return [];
@@ -71,6 +75,7 @@ export function generateFaults(context: RunContext, data: SwarmData, window: Fau
 
   const actionSteps =
     commands.length > 0 ? frequentCommands(context, stage, commands) : scheduleActions(context, stage, actions, window);
+  // Even if they are replaced below, the main faults take their samples from `dice` here.
   const main = mainFaults(context, stage, window, actionSteps);
 
   // An action may be harmless only as a whole, so it is never truncated.
@@ -89,6 +94,7 @@ const scaleOf = ({ timescaleMs }: RunContext): number => timescaleMs / DEFAULT_T
 /** The names of the actions that this run uses. */
 function chooseActions({ protocol, kind, kinds, allows, choose }: RunContext, dice: Dice): string[] {
   if (kinds !== undefined) {
+    // The user has named kinds of fault. Those that are not built in are actions.
     const namedActions = kinds.filter((name) => !(name in drawable));
     return namedActions.filter(() => dice.chance(NAMED_ACTION_SHARE));
   }

@@ -1,6 +1,8 @@
 /**
- * Sets two metrics of protocols that resolve conflicts by timestamp: `writes.discarded`, the acknowledged writes that
- * lost a conflict, and `writes.undone`.
+ * Sets two metrics of protocols that resolve conflicts by timestamp (last write wins):
+ *
+ * - `writes.discarded`: the acknowledged writes that lost to a later timestamp, and that no later write had seen;
+ * - `writes.undone`: those that lost to a write which was acknowledged before they began, as under clock skew.
  *
  * Both come from the record of copies (see copies.ts), if the protocol has a usable `sb_copies`. Otherwise
  * `writes.discarded` is estimated from its hook `timestampOf`, and `writes.undone` is unknown.
@@ -24,13 +26,15 @@ const UNDONE = "writes.undone";
 type DiscardedWrites = FateNotes["discarded"];
 
 export function observeConflicts(run: Run): (Observer & { discarded?(): DiscardedWrites }) | undefined {
-  if (run.skipsRoutine) return undefined;
+  const onlyNeedsVerdict = run.skipsRoutine; // As in a hunt, unless an expectation reads a metric.
+  if (onlyNeedsVerdict) return undefined;
   if (run.scenario.model === "mv-register") return observeSiblings(run);
 
   const { protocol } = run.scenario;
   const hasTimestamps = typeof protocol.timestampOf === "function";
   const hasHook = hasTimestamps || protocol.sb_copies !== undefined;
-  if (!hasHook || run.options.host) return undefined;
+  const isSimulated = !run.options.host; // The hooks cannot read the state of a real process.
+  if (!hasHook || !isSimulated) return undefined;
 
   let hasHookThrown = false;
   function timestampAt(node: number, key: string): number | undefined {
@@ -73,7 +77,8 @@ function discardedWrites(
   const recorded = Array.from(winnerByLoser, ([{ id }, winner]) => ({ id, ...(winner && { winner: winner.id }) }));
   if (!copies!.isInherited) return recorded;
 
-  // An inherited hook can shorten the estimated list, but never adds to it.
+  // A variant that inherits `sb_copies` may keep data where that hook does not look. So a write counts only if the
+  // estimate has it too.
   if (estimated === undefined) return undefined;
   const estimatedIds = new Set(estimated);
   return recorded.filter(({ id }) => estimatedIds.has(id));
@@ -87,11 +92,13 @@ function undoneRemarks({ verdict, expectations }: RunResult, run: Run): Remark[]
   if (groups.length === 0) return [];
 
   const causes = groups.map(({ ids: _, ...cause }) => cause);
+  // `harm` marks an expectation that demands something bad, such as `linearizable: false`.
   const isExpected = expectations.some(({ name, harm }) => name === UNDONE || harm === true);
   const isUnchecked = verdict === "pass" && !isExpected;
-  return [
-    remark(isUnchecked ? "harm.undone" : "writes.undone", UNDONE, { total: findings.conflicts!.undone.size, causes }),
-  ];
+
+  // The first kind of remark appears in the verdict line, and the second only describes the writes.
+  const kind = isUnchecked ? "harm.undone" : "writes.undone";
+  return [remark(kind, UNDONE, { total: findings.conflicts!.undone.size, causes })];
 }
 
 /**

@@ -3,7 +3,8 @@
  * protocol's optional hook `sb_copies` lists what one node stores, and this observer calls it after each handler.
  * Other observers use the record's findings for lost, discarded and undone writes, and for catch-up times.
  *
- * A hook that throws is not called again. The run then has no findings.
+ * A hook that throws is not called again. The run then has no findings. Like any code of a protocol, it runs under
+ * `withoutMachine`, which hides the real clock and `Math.random`.
  */
 import { remark, type Remark } from "../../../explain/remarks/remark.ts";
 import { isReadOnly } from "../../../metrics/operations.ts";
@@ -24,6 +25,9 @@ import { observeMetrics } from "../metrics.ts";
 /** The metrics that always use the record. */
 const METRICS = ["writes.lost", "writes.discarded", "writes.undone", "catchUp.time"];
 
+const NO_CAUSE = -1;
+const NO_FAULT = -1;
+
 export function observeCopies(run: Run): CopyObserver | undefined {
   const { scenario, options } = run;
   if (typeof scenario.protocol.sb_copies !== "function" || options.host !== undefined) return undefined;
@@ -31,8 +35,12 @@ export function observeCopies(run: Run): CopyObserver | undefined {
 
   // A lean run, as in a hunt, records nothing unless it checks one of the metrics.
   if (run.skipsRoutine) return undefined;
-  const isShown = hasReport(options) || options.history !== false || options.findsHarm || scenario.protocol.timestampOf;
-  return isShown ? new CopyObserver(run) : undefined;
+
+  // Any other run records if something will look at lost or discarded writes.
+  const returnsHistory = options.history !== false;
+  const countsDiscardedWrites = Boolean(scenario.protocol.timestampOf);
+  const usesFindings = hasReport(options) || returnsHistory || options.findsHarm || countsDiscardedWrites;
+  return usesFindings ? new CopyObserver(run) : undefined;
 }
 
 /** Whether the run checks or measures a metric that depends on the record. */
@@ -97,7 +105,7 @@ export class CopyObserver implements Observer {
 
   /**
    * Whether the protocol is a variant that uses its base's hook. It may keep its data where that hook does not look, so
-   * such a hook never raises a count above what the metric's other source gives.
+   * such a hook never raises a count above the estimate that the metric would have without it.
    */
   get isInherited(): boolean {
     return inheritsCopies(this.#run.scenario.protocol);
@@ -137,12 +145,14 @@ export class CopyObserver implements Observer {
 
   #publish(findings: CopyFindings): void {
     if (this.isInherited) {
+      // The variant has replaced a version that the hook ranks higher, so the hook does not describe its conflicts.
       if (!findings.hasOtherOrder) this.findings = findings;
       return;
     }
 
     this.findings = findings;
     if (this.#run.scenario.model === "counter" && findings.missed !== undefined) {
+      // A counter's value does not show which update a stale read missed, and so how stale it was. The copies do.
       this.#run.observer(observeMetrics).fold.clients.dateStaleReads(findings.missed);
     }
   }
@@ -153,6 +163,7 @@ export class CopyObserver implements Observer {
    */
   #readDownNodes(): void {
     const { world } = this.#run;
+    // `isThere` leaves out the nodes that have not joined, or have left.
     const down = world.nodes.filter(({ index, isUp, isThere }) => !isUp && isThere && this.record.isReplica(index));
     if (down.length === 0) return;
 
@@ -160,7 +171,7 @@ export class CopyObserver implements Observer {
       withoutMachine(() => {
         const copy = world.copy({ watches: false, strict: world.isStrict });
         for (const { index } of down) {
-          copy.node(index).boot(-1, -1);
+          copy.node(index).boot(NO_CAUSE, NO_FAULT);
           this.#read(copy.simulated(index), world.events);
         }
       });
