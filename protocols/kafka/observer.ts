@@ -1,5 +1,6 @@
 /** Figures that need a view of several nodes or clients at once. */
 import { seconds, type Observation, type Observer } from "../../sim/protocol.ts";
+import * as transactions from "./tentative-work.ts";
 
 interface Processed {
   readonly group: string;
@@ -30,8 +31,7 @@ interface Memory {
   /** By incarnation: a broker's process, and when it crashed. It may have restarted by the time that it is fenced. */
   readonly brokers: Map<number, { readonly source: number; crashedAt: number | null }>;
   readonly progress: Map<string, Progress>;
-  /** By consumer: work that counts only if its transaction commits. */
-  readonly tentative: Map<number, Processed[]>;
+  readonly tentative: transactions.TentativeWork<Processed>;
   readonly windowed: { seen: number; late: number; behind: number };
   readonly replayed: Set<number>;
   /** By producer and partition: the latest send that the final reader has seen. */
@@ -63,13 +63,17 @@ function count(memory: Memory, { group, partition, offsets, ids = offsets }: Pro
   }
 }
 
+function countEach(memory: Memory, committed: readonly Processed[], at: Observation): void {
+  for (const work of committed) count(memory, work, at);
+}
+
 function onProcessed(memory: Memory, work: Processed, at: Observation): void {
   const progress = progressOf(memory, work.group, work.partition);
   progress.frontier = Math.max(progress.frontier, work.next);
   if (work.offsets.length > 0)
     at.emit((work.age ?? 0) >= seconds(1) ? "backlog.formed" : "backlog.gone", { group: work.group });
   if (work.tentative !== true) count(memory, work, at);
-  else memory.tentative.set(at.source, [...(memory.tentative.get(at.source) ?? []), work]);
+  else countEach(memory, transactions.onProcessedTentatively(memory.tentative, at.sourceName!, work), at);
   if (work.late === undefined || work.offsets.length === 0) return;
   const { windowed } = memory;
   windowed.seen += work.offsets.length;
@@ -108,12 +112,14 @@ export const observer: Observer<Memory> = {
       if (crashedAt !== null) at.emit("crash.detected", { time: at.timeNs - crashedAt });
     },
     "records.processed": onProcessed,
-    "transaction.ended"(memory, { outcome }, at) {
-      if (outcome === "commit") for (const work of memory.tentative.get(at.source) ?? []) count(memory, work, at);
-      memory.tentative.delete(at.source);
+    "transaction.committed": ({ tentative }, { id }) => transactions.onCommitDecided(tentative, id),
+    "transaction.aborted": ({ tentative }, { id }) => transactions.onAbortDecided(tentative, id),
+    "transaction.ended": (memory, { outcome }, at) =>
+      countEach(memory, transactions.onOutcomeHeard(memory.tentative, at.sourceName!, outcome), at),
+    "partition.resumed"(memory, resumed, at) {
+      countEach(memory, transactions.onResumed(memory.tentative, resumed), at);
+      skip(progressOf(memory, resumed.group, resumed.partition), resumed.offset, at);
     },
-    "partition.resumed": (memory, { group, partition, offset }, at) =>
-      skip(progressOf(memory, group, partition), offset, at),
     "offset.reset"(memory, { group, partition, from, to }, at) {
       const progress = progressOf(memory, group, partition);
       // The log has lost its end, so the offsets after `to` will hold new records.
@@ -156,7 +162,8 @@ export const observer: Observer<Memory> = {
   },
   onCrash(memory, at) {
     for (const broker of memory.brokers.values()) if (broker.source === at.source) broker.crashedAt ??= at.timeNs;
-    memory.tentative.delete(at.source);
+    transactions.onConsumerCrash(memory.tentative, at.sourceName!);
     for (const progress of memory.progress.values()) release(progress, at);
   },
+  onEnd: (memory, at) => countEach(memory, transactions.onRunEnd(memory.tentative), at),
 };

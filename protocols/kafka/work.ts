@@ -2,6 +2,7 @@
 import type { SucceededOperation, Work, WorkObservation, WorkObserver } from "../../sim/protocol.ts";
 import { placeInLog } from "./batch.ts";
 import type { Options } from "./options.ts";
+import * as transactions from "./tentative-work.ts";
 import { groupOf, partitionOf, type Table } from "./topics.ts";
 
 interface Processed {
@@ -13,6 +14,9 @@ interface Processed {
   readonly next: number;
   readonly tentative?: true;
 }
+
+/** `consumer` is the `source` of its event. */
+type ConsumersWork = Processed & { readonly consumer: number };
 
 interface Place {
   readonly partition: string;
@@ -44,8 +48,7 @@ interface Memory {
   readonly epochs: Map<string, number>;
   /** By consumer, partition and offset: the records that it has polled and not yet processed. */
   readonly polled: Map<string, string>;
-  /** By consumer: work that counts only if its transaction commits. */
-  readonly tentative: Map<number, Processed[]>;
+  readonly tentative: transactions.TentativeWork<ConsumersWork>;
 }
 
 const recordOf = (key: string, value: unknown): string => `${key} ${JSON.stringify(value)}`;
@@ -86,13 +89,17 @@ function advance({ groups }: Memory, group: string, partition: string, offset: n
   frontier?.set(partition, Math.max(offset, frontier.get(partition) ?? 0));
 }
 
-function complete(memory: Memory, work: Processed, at: WorkObservation): void {
-  const { group: name, partition, offsets, skipped = [], next } = work;
+function completeEach(memory: Memory, committed: readonly ConsumersWork[], at: WorkObservation): void {
+  for (const work of committed) complete(memory, work, at);
+}
+
+function complete(memory: Memory, work: ConsumersWork, at: WorkObservation): void {
+  const { consumer, group: name, partition, offsets, skipped = [], next } = work;
   advance(memory, name, partition, next);
   const group = memory.groups.get(name);
   for (const offset of [...offsets, ...skipped]) {
-    const record = memory.polled.get(`${at.source} ${partition} ${offset}`);
-    memory.polled.delete(`${at.source} ${partition} ${offset}`);
+    const record = memory.polled.get(`${consumer} ${partition} ${offset}`);
+    memory.polled.delete(`${consumer} ${partition} ${offset}`);
     if (record === undefined || group === undefined) continue;
     const isSkipped = skipped.includes(offset);
     if (group.processed.has(record) && !isSkipped) at.duplicate?.(`${name} ${record}`);
@@ -153,17 +160,21 @@ const observer: WorkObserver<Memory, Options> = {
     };
   },
   onEvent: {
-    "records.processed"(memory, work: Processed, at) {
-      if (work.tentative !== true) complete(memory, work, at);
-      else memory.tentative.set(at.source, [...(memory.tentative.get(at.source) ?? []), work]);
+    "records.processed"(memory, processed: Processed, at) {
+      const work = { ...processed, consumer: at.source };
+      if (work.tentative !== true) return complete(memory, work, at);
+      completeEach(memory, transactions.onProcessedTentatively(memory.tentative, at.sourceName!, work), at);
     },
-    "transaction.ended"(memory, { outcome }, at) {
-      if (outcome === "commit") for (const work of memory.tentative.get(at.source) ?? []) complete(memory, work, at);
-      memory.tentative.delete(at.source);
-    },
+    "transaction.committed": ({ tentative }, { id }) => transactions.onCommitDecided(tentative, id),
+    "transaction.aborted": ({ tentative }, { id }) => transactions.onAbortDecided(tentative, id),
+    "transaction.ended": (memory, { outcome }, at) =>
+      completeEach(memory, transactions.onOutcomeHeard(memory.tentative, at.sourceName!, outcome), at),
     "leader.elected": ({ epochs }, { partition, leaderEpoch }) => void epochs.set(partition, leaderEpoch),
     "log.truncated": dropTruncated,
-    "partition.resumed": (memory, { group, partition, offset }) => advance(memory, group, partition, offset),
+    "partition.resumed"(memory, resumed, at) {
+      completeEach(memory, transactions.onResumed(memory.tentative, resumed), at);
+      advance(memory, resumed.group, resumed.partition, resumed.offset);
+    },
     "offset.reset"(memory, { group, partition, from, to }, at) {
       advance(memory, group, partition, to);
       if (to >= from) return;
@@ -177,8 +188,9 @@ const observer: WorkObserver<Memory, Options> = {
     else if (operation.f === "poll" && memory.groups.has(operation.key)) onPolled(memory, operation, at);
   },
   lostWrite: { rolledBack: "log.truncated", erased: "record.erased" },
-  onCrash: ({ tentative }, { source }) => void tentative.delete(source),
+  onCrash: ({ tentative }, { sourceName }) => transactions.onConsumerCrash(tentative, sourceName!),
   onEnd(memory, at) {
+    completeEach(memory, transactions.onRunEnd(memory.tentative), at);
     dropPassed(memory, at);
     dropOvertaken(memory, at);
   },

@@ -64,6 +64,7 @@ export class Declared {
   readonly #metrics: DeclaredMetrics;
   readonly #bucketNs: number;
   readonly #nodes: readonly string[];
+  #endpointNames: readonly string[];
   #absences: Absences;
 
   /** By the name of an event: the names of the metrics that use it. */
@@ -89,6 +90,7 @@ export class Declared {
     this.presence = new Presence(nodes, founders);
     this.#metrics = metrics;
     this.#nodes = nodes;
+    this.#endpointNames = [...nodes, ...(clients ?? [])];
     this.unsynced = new UnsyncedEvents(Object.values(metrics));
     this.#absences = new Absences(nodes, clients);
     this.#bucketNs = Math.max(1, Math.ceil(durationNs / BUCKETS));
@@ -163,7 +165,7 @@ export class Declared {
     };
 
     try {
-      callback({ timeNs: time, source: node, emit });
+      callback({ timeNs: time, source: node, sourceName: this.#endpointNames[node], emit });
     } catch (error) {
       const text = `derived metrics are incomplete because their observer threw on ${name}: ${String(error)}`;
       this.#observerErrors.set(text, name);
@@ -433,6 +435,7 @@ export class Declared {
 
   copy(): Declared {
     const copy = new Declared(this.#metrics, this.#bucketNs * BUCKETS, this.#nodes);
+    copy.#endpointNames = this.#endpointNames;
     copy.presence = this.presence.copy();
     this.unsynced.copyTo(copy.unsynced);
     copy.#absences = this.#absences.copy();

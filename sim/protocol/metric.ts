@@ -86,6 +86,8 @@ export interface Observation {
   readonly timeNs: number;
   /** Identifies the node or client. */
   readonly source: number;
+  /** Its name, such as `c1`. */
+  readonly sourceName?: string | undefined;
   /** Derives an event. Only metrics see it: it is not in the trace or the digest. */
   emit(event: string, fields?: { readonly [field: string]: unknown }): void;
 }

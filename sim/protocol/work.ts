@@ -41,6 +41,8 @@ export interface WorkObservation {
   readonly timeNs: number;
   /** Identifies the node or client. */
   readonly source: number;
+  /** Its name, such as `c1`. */
+  readonly sourceName?: string | undefined;
   /** Derives an event of the work. An accepted one may stand for `count` items, which have waited since `sinceNs`. */
   emit(event: string, key: string | number, batch?: { readonly count?: number; readonly sinceNs?: number }): void;
   /** Derives the event `duplicated`. It does nothing for a variant that reuses the observer without declaring one. */

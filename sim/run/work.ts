@@ -29,6 +29,7 @@ export class RunWork {
     this.sinks = Object.entries(protocol.work ?? {}).map(
       ([name, work]) => new WorkWatch(name, work, world.options, clients, floorsFor(world.workload.timeout).partialNs),
     );
+    for (const watch of this.sinks) watch.endpointNames = [...world.nodes, ...clients];
   }
 
   finish({ endNs, isFaultActive }: RunEnd, measured: MetricValues): WorkDone {

@@ -26,6 +26,7 @@ export function figureOf(
   const declared = Object.entries((result?.work && protocol?.work) ?? {});
   const lateNs = floorsFor(result?.fates?.rules?.timeoutNs).partialNs;
   const work = declared.map(([name, one]) => new WorkItems(name, one, options, clients, lateNs));
+  for (const { watch } of work) watch.endpointNames = [...trace.header.nodes, ...trace.header.clients];
   const facts = readFacts(trace, { steps: summary?.steps ?? [], timeline: protocol?.timeline, model, work });
   return buildFigure(trace.header, { ...facts, refusals: protocol?.refusals }, result, summary);
 }

@@ -22,6 +22,8 @@ export class WorkWatch implements TraceSink {
   readonly #name: string;
   readonly #work: Work;
   readonly #options: unknown;
+  /** The nodes and then the clients, for the observer's `sourceName`. */
+  endpointNames: readonly string[] = [];
   readonly #ledger: Ledger;
   #memory: unknown;
   /** By operation: its `invoke` event and its argument. */
@@ -160,7 +162,8 @@ export class WorkWatch implements TraceSink {
     const duplicate = (key: string | number): void => {
       if (this.#work.duplicated !== undefined) emit(this.#work.duplicated, key);
     };
-    this.#guard(() => handle({ timeNs: event.time, source: event.node, emit, duplicate }));
+    const sourceName = this.endpointNames[event.node];
+    this.#guard(() => handle({ timeNs: event.time, source: event.node, sourceName, emit, duplicate }));
   }
 
   #guard(call: () => unknown): void {
