@@ -19,6 +19,9 @@ const rules = [
   { alert: "Restarted", expr: "resets(messages_sent_total[10s]) > 0 unless on (node) up == 0" },
   { alert: "Quiet", expr: "increase(messages_received_total[3s]) < 60 and avg_over_time(commit_index[5s]) > 0" },
   { alert: "Several", expr: 'count(ALERTS{alertname="Down",alertstate="firing"}) > 1' },
+  // The value is steady only at times, and each change starts `for` again.
+  { alert: "Stuck", expr: "max(commit_index)", for: "1s", labels: { index: "{{ $value }}" } },
+  { alert: "Sent", expr: "sum(messages_sent_total) * 10", labels: { sent: "{{ $value | humanize }}" } },
 ];
 const ruleFile = { groups: [{ name: "all", rules }] };
 
@@ -56,6 +59,15 @@ describe("grading", () => {
     const plain = graded("");
     expect(graded("alerts: { name: Down, expr: up == 0 }").digest).toBe(plain.digest);
     expect([plain.alerts, plain.metrics["alerts.missed"]]).toEqual([undefined, null]);
+  });
+
+  test("an alert whose label may change in an unsupported way is not graded", () => {
+    const rule = { alert: "Down", expr: "up == 0", for: "1s", labels: { at: '{{ printf "%.1f" $value }}' } };
+    const files = { "rules.yml": stringify({ groups: [{ name: "all", rules: [rule] }] }) };
+    const { result } = run(scenarioOf(`${RAFT_OUTAGE}alerts: rules.yml\nexpect: { alerts.missed: "== 0" }`, files));
+
+    expect(result.verdict).toBe("unknown");
+    expect(JSON.stringify(result)).toContain("its label `at` has the unsupported template");
   });
 
   test("each fault is detected at the first scrape after it, plus `for`", () => {

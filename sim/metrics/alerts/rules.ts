@@ -4,6 +4,7 @@ import type { Sample, SeriesStore } from "../series/store.ts";
 import { EvaluationError, selectorsIn, type Expr } from "./promql/ast.ts";
 import { query, requireDistinct } from "./promql/evaluate.ts";
 import { derivePast } from "./promql/samples.ts";
+import { expandLabel, expandSummary } from "./templates.ts";
 
 export interface Rule {
   readonly type: "alert" | "record";
@@ -22,7 +23,7 @@ export interface Rule {
   readonly summary?: string | undefined;
 }
 
-/** A rule of a rule file that uses PromQL which we do not support. */
+/** A rule of a rule file that uses PromQL or a template which we do not support. */
 export interface SkippedRule extends Omit<Rule, "expr"> {
   readonly reason: string;
 }
@@ -110,15 +111,6 @@ function recorded({ name, labels: extra }: Rule, result: readonly Sample[]): rea
   );
 }
 
-/** Fills in `{{ $labels.NAME }}` and `{{ $value }}`. Other templates stay as they are written. */
-function expand(template: string, { labels, value }: Sample): string {
-  const rounded = Number(value.toPrecision(4));
-  return template
-    .replace(/\{\{\s*\$value\s*\|\s*humanizePercentage\s*\}\}/g, `${Number((value * 100).toPrecision(4))}%`)
-    .replace(/\{\{\s*\$value\s*\}\}/g, String(rounded))
-    .replace(/\{\{\s*(?:\$labels|\.Labels)\.(\w+)\s*\}\}/g, (_, name: string) => labels.get(name) ?? "");
-}
-
 /** The pending and firing alerts of one rule. */
 class AlertState {
   readonly #rule: Rule;
@@ -146,7 +138,7 @@ class AlertState {
       this.#missingSinceMs.delete(key);
       if (episode.firedMs !== null || timeMs - episode.pendingMs < rule.forMs) continue;
       episode.firedMs = timeMs;
-      episode.summary = rule.summary && expand(rule.summary, sample);
+      episode.summary = rule.summary && expandSummary(rule.summary, sample);
     }
     return [...this.#active.values()].map(({ labels, firedMs }) => ({
       labels: withLabels(labels, {
@@ -165,7 +157,7 @@ class AlertState {
   }
 
   #labelsOf(sample: Sample): Labels {
-    const extra = Object.entries(this.#rule.labels).map(([name, value]) => [name, expand(value, sample)] as const);
+    const extra = Object.entries(this.#rule.labels).map(([name, value]) => [name, expandLabel(value, sample)] as const);
     return labelsOf([...withoutName(sample.labels), ...extra, ["alertname", ""]]);
   }
 

@@ -4,6 +4,7 @@ import { PromQLError, UnsupportedError, type Expr } from "../../metrics/alerts/p
 import { durationMs } from "../../metrics/alerts/promql/literals.ts";
 import { parsePromQL } from "../../metrics/alerts/promql/parse.ts";
 import type { Rule, SkippedRule } from "../../metrics/alerts/rules.ts";
+import { unsupportedChangingAction } from "../../metrics/alerts/templates.ts";
 import type { Reader } from "../reading/reader.ts";
 import { found, textOf, type Spot } from "../reading/spot.ts";
 import { parseDuration, QuantityError, quote } from "../values/quantities.ts";
@@ -63,9 +64,22 @@ function readRule(reader: Reader, path: string, { labels, ...inherited }: Inheri
     summary: readTexts(reader, `${path}.annotations`)["summary"],
   };
   if (name === undefined || expr === undefined) return [];
-  return [
-    { type: record ? "record" : "alert", name, ...(typeof expr === "string" ? { reason: expr } : { expr }), ...rest },
-  ];
+
+  const rule = { type: record ? "record" : "alert", name, ...rest } as const;
+  if (typeof expr === "string") return [{ ...rule, reason: expr }];
+  const reason = unknownLabelReason(rule);
+  return [reason === undefined ? { ...rule, expr } : { ...rule, reason }];
+}
+
+/** Each change of a label starts `for` again. Without `for`, the alert fires whatever its labels are. */
+function unknownLabelReason({ type, labels, forMs }: Omit<Rule, "expr">): string | undefined {
+  if (type !== "alert" || forMs === 0) return undefined;
+  for (const [label, template] of Object.entries(labels)) {
+    const action = unsupportedChangingAction(template);
+    if (action !== undefined)
+      return `its label \`${label}\` has the unsupported template \`${action}\`, and may change`;
+  }
+  return undefined;
 }
 
 /** Milliseconds, from a Prometheus duration such as `1h30m` or a scenario's such as `1.5s`. */
