@@ -65,7 +65,7 @@ export interface Difference {
 }
 
 const SEARCHED_EVENTS = 16_384;
-const nothing: SideOfDifference = { here: null, text: null, context: [], causes: [], isCut: false, counterpart: null };
+export const nothing: SideOfDifference = { here: null, text: null, context: [], causes: [], isCut: false, counterpart: null };
 
 /** Explains a comparison of these two runs; undefined where they are equal. */
 export function explainDifference(found: Comparison, a: ComparedRun, b: ComparedRun, { causes = 6, context = 3 }: DifferenceOptions = {}): Difference | undefined {

@@ -2,7 +2,7 @@
 import type { TraceEvent } from "../trace/event.ts";
 
 /** `chance`: what is drawn from the seed. `effects`: what a handler or a client did. `fault`: a fault and what it does to nodes. */
-export type DifferenceKind = "chance" | "effects" | "fault" | "end" | "encoding";
+export type DifferenceKind = "chance" | "effects" | "fault" | "end" | "encoding" | "state" | "verdict";
 
 export interface Matter {
   readonly kind: DifferenceKind;

@@ -4,6 +4,7 @@ import {
   countOf, differencesGiven, differingSettings, endpointName, explainDifference, formatInstant, formatTime, formatTimeColumn, formatValue, mutantOf,
   type ComparedRun, type Difference, type DifferenceOptions, type GivenDifference, type SideOfDifference, type ToldEvent,
 } from "../../explain/index.ts";
+import { compareBeyondEvents } from "../../explain/state-difference.ts";
 import { compareRuns, type FieldDifference } from "../../trace/compare.ts";
 import { EventLookup } from "../../trace/lookup.ts";
 import type { OpenSide } from "./runs.ts";
@@ -20,6 +21,8 @@ export interface Compared {
   readonly difference: Difference | undefined;
   /** The side that is over at the difference because its trace was cut short: what would come then, nobody knows. */
   readonly cutSide: "a" | "b" | undefined;
+  /** The events are equal, and a trace has no states to compare. */
+  readonly lacksStates?: boolean | undefined;
 }
 
 export interface DiffStyle {
@@ -33,10 +36,12 @@ export interface DiffStyle {
 /** Compares two runs. Throws a TraceError where what must be read of them is damaged. */
 export function compare(a: OpenSide, b: OpenSide, limits: DifferenceOptions): Compared {
   const [ofA, ofB] = [comparedRun(a), comparedRun(b)];
-  const difference = explainDifference(compareRuns(ofA.events, ofB.events), ofA, ofB, limits);
+  const ofEvents = explainDifference(compareRuns(ofA.events, ofB.events), ofA, ofB, limits);
+  const { difference, lacksStates } = ofEvents ? { difference: ofEvents } : compareBeyondEvents(ofA, ofB, limits);
   const isOverAtCut = (side: "a" | "b"): boolean => difference?.kind === "end" && difference[side].here === null && { a, b }[side].trace.cutShort !== undefined;
   const cutSide = (["a", "b"] as const).find(isOverAtCut);
-  return { a, b, given: differencesGiven(a.trace, b.trace), settings: differingSettings(fileOf(a), fileOf(b)), difference, cutSide };
+  return { a, b, given: differencesGiven(a.trace, b.trace), settings: differingSettings(fileOf(a), fileOf(b)), difference, cutSide,
+    lacksStates };
 }
 
 /** The scenario's file as plain data; nothing where it is none that can be read. */
@@ -48,8 +53,8 @@ function fileOf({ trace: { header } }: OpenSide): unknown {
   }
 }
 
-function comparedRun({ trace, words }: OpenSide): ComparedRun {
-  return { events: new EventLookup(trace), names: trace.header, words };
+function comparedRun({ trace, words }: OpenSide): ComparedRun & Pick<OpenSide, "trace"> {
+  return { trace, events: new EventLookup(trace), names: trace.header, words };
 }
 
 // JSON
@@ -92,7 +97,8 @@ function viewCommand(path: string, event: number, events: number, { program }: D
 
 export function formatComparison(compared: Compared, style: DiffStyle): string {
   const { a, b, difference } = compared;
-  if (difference === undefined) return style.isQuiet ? equalInOneLine(a) : sections(equalInOneLine(a), sides(a, b, style), givenSection(compared, style));
+  if (difference === undefined) return style.isQuiet ? equalInOneLine(compared)
+    : sections(equalInOneLine(compared), sides(a, b, style), givenSection(compared, style));
   const text = compared.cutSide === undefined ? style.paint.red(headline(difference)) : `The runs are identical until trace ${compared.cutSide} is truncated, after ${countOf(difference.event ?? 0, "event")}`;
   const heading = style.paint.bold(style.isQuiet ? text : wrap(text, style.columns));
   if (style.isQuiet) return heading;
@@ -102,11 +108,17 @@ export function formatComparison(compared: Compared, style: DiffStyle): string {
 
 const sections = (...parts: readonly string[]): string => parts.filter((part) => part !== "").join("\n\n");
 
-function equalInOneLine({ trace: { footer } }: OpenSide): string {
-  return `The runs are identical: ${countOf(footer.events, "event")}, digest ${footer.digest}`;
+function equalInOneLine({ a, lacksStates }: Compared): string {
+  const { events, digest } = a.trace.footer;
+  const scope = lacksStates ? " in their events and verdicts (a trace has no states)" : "";
+  return `The runs are identical${scope}: ${countOf(events, "event")}, digest ${digest}`;
 }
 
-function headline({ event, timeNs }: Difference): string {
+function headline({ event, timeNs, kind }: Difference): string {
+  if (kind === "verdict") return "The runs have the same events but different verdicts";
+  if (kind === "state") {
+    return `The runs have the same events, but a state differs after event ${event} (${formatInstant(timeNs ?? 0)})`;
+  }
   if (event === null) return "The runs have the same events but different digests";
   const before = event === 0 ? "with no event in common" : `after ${countOf(event, "identical event")}`;
   return `The runs diverge at event ${event} (${formatInstant(timeNs ?? 0)}), ${before}`;
@@ -165,11 +177,15 @@ function timesIn(events: readonly ToldEvent[]): (timeNs: number) => string {
 
 const MOST_FIELDS = 12;
 
-function fieldsSection({ a, b }: Compared, { event, fields }: Difference, { paint, columns }: DiffStyle): string {
+function fieldsSection({ a, b }: Compared, { event, fields, kind }: Difference, { paint, columns }: DiffStyle): string {
   if (fields.length === 0) return "";
-  const rows = fields.slice(0, MOST_FIELDS).map((one) => [`  ${one.field}`, fieldInWords(one.field, one.a, one.b, a), "|", fieldInWords(one.field, one.b, one.a, b)]);
+  const inWords = (field: string, value: unknown, other: unknown, side: OpenSide): string =>
+    kind === "state" ? settingInWords(value) : fieldInWords(field, value, other, side);
+  const rows = fields.slice(0, MOST_FIELDS)
+    .map((one) => [`  ${one.field}`, inWords(one.field, one.a, one.b, a), "|", inWords(one.field, one.b, one.a, b)]);
+  const title = kind === "state" ? "Fields of the state that differ" : `Fields of event ${event} that differ`;
   const more = fields.length > MOST_FIELDS ? [paint.dim(`  … and ${fields.length - MOST_FIELDS} more (see --json)`)] : [];
-  return [paint.bold(`Fields of event ${event} that differ`), ...fitRows([["", "a", "", "b"], ...rows], columns), ...more].join("\n");
+  return [paint.bold(title), ...fitRows([["", "a", "", "b"], ...rows], columns), ...more].join("\n");
 }
 
 /** A field as the rest of the report says it: moments with their unit, endpoints by name. */
