@@ -5,6 +5,7 @@ import { costs } from "./cluster/layout.ts";
 import type { Message } from "./cluster/messages.ts";
 import type { Move } from "./cluster/space.ts";
 import type { Setup } from "./setup.ts";
+import { keptTransport } from "./tcp.ts";
 
 /** Enough for an election and a retry at every node of a small cluster, should the protocol be fixed. */
 const FINISH_STEPS = 200;
@@ -60,6 +61,7 @@ export function counterexampleText({ scenario, workload, levels, stuck }: Setup,
     clients: workload.members === undefined ? workload.clients : stated["clients"],
     operations: scripted === undefined ? stated["operations"] : Object.fromEntries(scripted),
     txn: stated["txn"],
+    network: keptTransport(scenario.protocol, workload.network, scenario.world.network),
   };
   const declared = scenario.protocol.explore?.options;
   return writeData({
@@ -71,6 +73,7 @@ export function counterexampleText({ scenario, workload, levels, stuck }: Setup,
     options: declared === undefined ? options : { ...(options as Fields), ...declared },
     nodes,
     roles,
+    network: keptTransport(scenario.protocol, scenario.world.network),
     duration: timeText((schedule.length + Number(schedule.at(-1)?.["finish"] ?? 0) + 1) * STEP_NS),
     workload: Object.fromEntries(Object.entries(clients).filter(([, value]) => value !== undefined)),
     schedule,

@@ -8,6 +8,7 @@ import type { Scenario } from "../scenario/scenario.ts";
 import { needsTime } from "../walk/setup.ts";
 import type { WorkloadConfig, WorldConfig } from "../world/config.ts";
 import { outsiders } from "../world/endpoints.ts";
+import { isOrderedTcp } from "./tcp.ts";
 import { withDeclaredOptions } from "./declared-options.ts";
 import { ExploreError } from "./refusal.ts";
 import { SuspectRules } from "../run/warnings/suspect-rules.ts";
@@ -67,7 +68,10 @@ export function setupOf(given: Scenario, findsStuck = false): Setup {
     suspectRules,
     ...(findsStuck ? { levels: [], unchecked: [] } : propertiesOf(scenario, invariants)),
     stuck: findsStuck ? stuckOf(scenario, topology) : undefined,
-    isOrdered: { nodes: isFifo(world), clients: workload.network.fifo },
+    isOrdered: {
+      nodes: isFifo(world) || isOrderedTcp(protocol, world.network),
+      clients: workload.network.fifo || isOrderedTcp(protocol, workload.network),
+    },
     allowsClocks: explore.clocks === "stopped",
     timesReplies: invariants.some(({ onReply }) => onReply !== undefined) && protocol.explore?.earlyReplies !== true,
   };

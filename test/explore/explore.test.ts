@@ -68,6 +68,20 @@ describe("what is searched", () => {
   const secondFirst = listener((got) => got[0] === 2);
   const fifo = { network: { fifo: true } };
 
+  test("TCP delivers in order, unless the protocol has its own connections", () => {
+    const tcp = { network: { transport: "tcp" } };
+    expect(stepsOf(secondFirst, {}, tcp)).toBe("pass");
+    expect(stepsOf({ ...secondFirst, onDisconnect() {} }, {}, tcp)).toEqual([{ deliver: "Number", ...link, nth: 2 }]);
+  });
+
+  test("a counterexample keeps its TCP, and replays", () => {
+    const protocol = listener((got) => got.length === 2);
+    const { counterexample } = explore({ protocol, nodes: 2, network: { transport: "tcp" }, explore: { crashes: 0 } });
+
+    expect(counterexample!.scenario).toContain("transport: tcp");
+    expect(run(counterexample!.scenario, { protocols: { listener: protocol } }).verdict).toBe("fail");
+  });
+
   test("messages overtake each other, unless the network is FIFO and loses nothing", () => {
     expect(stepsOf(secondFirst, {})).toEqual([{ deliver: "Number", ...link, nth: 2 }]);
     expect(stepsOf(secondFirst, {}, fifo)).toBe("pass");

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { asOverrides } from "../../campaign/audit/audit.ts";
 import { Exploration, type ExploreSettings } from "../../explore/exploration.ts";
 import { ExploreError } from "../../explore/refusal.ts";
+import { tcpCaveats } from "../../explore/tcp.ts";
 import { confirmed, type ExploreResult } from "../../explore/result.ts";
 import type { Mutant } from "../../protocol.ts";
 import { loadWithEnoughNodes, namesProtocol, protocolSource } from "../hunt/swarm.node.ts";
@@ -39,7 +40,8 @@ export async function explore(
     const exploration = new Exploration(loaded.scenario, settings, loaded.renew);
     const ended = await searchWithin(exploration, settings, caller);
     const result = await withFiles(exploration.result(), loaded, settings.folder);
-    const warnings = [...(result.warnings ?? []), ...(loaded.scenario.warnings ?? [])];
+    const ofTcp = tcpCaveats(loaded.scenario, result.counterexample !== undefined);
+    const warnings = [...(result.warnings ?? []), ...ofTcp, ...(loaded.scenario.warnings ?? [])];
     return { ...result, ...ended, ...(warnings.length > 0 && { warnings }) };
   } catch (error) {
     if (error instanceof ExploreError) throw new UsageError(error.message, error.hint);
