@@ -94,11 +94,16 @@ export async function assess(subject: AssessSubject, options: AssessOptions = {}
   const own = Object.fromEntries(Object.entries<AnyProtocol>(named).map(([name, one]) => [name, prepared(one)]));
   const registry = registryWith(own, model, (given as Partial<ScenarioObject>).invariants);
   const source = { text, file: "scenario", protocols: registry, files: (name: string) => texts[name] };
-  const planned = planFor(loadText(source, { overrides, seed }), registry, {
-    file: "scenario",
-    runs,
-    mostEvents: MOST_EVENTS,
-  });
+  const planned = planFor(
+    loadText(source, { overrides, seed }),
+    registry,
+    {
+      file: "scenario",
+      runs,
+      mostEvents: MOST_EVENTS,
+    },
+    derivation?.layout,
+  );
   const sweep: Assessor["sweep"] = async (plan) => {
     const outcomes = new Map<number, Outcome>();
     const onOutcome = (outcome: Outcome): void => void outcomes.set(outcome.index, outcome);

@@ -67,7 +67,11 @@ function ofPools(pools: readonly Pool[]): ClusterLayout {
 }
 
 const ZOOKEEPER = "ZooKeeper is simulated as KRaft controllers";
-const withZooKeeper = (controllers: number | undefined): ClusterLayout => ({ controllers, approximation: ZOOKEEPER });
+const withZooKeeper = (controllers: number | undefined): ClusterLayout => ({
+  controllers,
+  approximation: ZOOKEEPER,
+  startsOnEmptyDisk: true,
+});
 
 /** Node pools override the `replicas` of their cluster. */
 function ofStrimzi(entries: readonly FileEntry[]): ClusterLayout | undefined {

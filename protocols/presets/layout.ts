@@ -105,3 +105,10 @@ export const firstSave: Shape = {
   weakens: true,
   summary: "When a new server first saves its data, as an older one would have done. 0 means at the usual time.",
 };
+
+/** A clause, if the files state several names for their cluster. A name with a variable in it is not known. */
+export function severalClusters(noun: string, names: readonly string[]): string | false {
+  const stated = [...new Set(names)].filter((name) => name !== "" && !/[${]/.test(name));
+  if (stated.length < 2) return false;
+  return `the files have several ${noun} (${stated.join(", ")}), so they describe several clusters, and all servers are counted as one`;
+}

@@ -166,3 +166,29 @@ test("a paused Patroni cannot fail over, and one with an asynchronous standby ca
   expect(obstacleWith("pause: true")!.reason).toContain("patronictl resume");
   expect(obstacleWith(`pause: false, ${others("nosync: true")}`)).toBeUndefined();
 });
+
+test.each([
+  ["patroni", "image: patroni, environment: [PATRONI_SCOPE=%]", "scopes"],
+  ["redis-sentinel", "image: bitnami/redis-sentinel, environment: [REDIS_MASTER_SET=%]", "master names"],
+])("%s names the clusters of a file that has several", (system, service, noun) => {
+  const layoutWith = (...names: string[]) => {
+    const services = names.map((name, index) => `s${index}: { ${service.replace("%", name)} }`);
+    const compose = `services: { ${services.join(", ")}, r1: { image: redis }, r2: { image: redis } }`;
+    return generatedScenario(system, { texts: { "compose.yaml": compose } }, []).derivation.layout;
+  };
+
+  expect(layoutWith("eu", "eu", "us").unsupported).toContain(`several ${noun} (eu, us)`);
+  expect(layoutWith("eu", "eu", "eu").unsupported).toBeFalsy();
+  expect(layoutWith("eu", "eu", "$NAME").unsupported).toBeFalsy();
+});
+
+test("a Compose file without services has no settings", () => {
+  const files = {
+    "shared.yaml": "version: '3'\nvolumes:\n  data: {}\n",
+    "compose.yaml": "services:\n  a: { image: apache/kafka }\n",
+  };
+  const folder = folderWith(files);
+  const texts = Object.fromEntries(Object.entries(files).map(([name, text]) => [join(folder, name), text]));
+
+  expect(Object.keys(withCompose(texts).texts)).toEqual([join(folder, "compose.yaml")]);
+});

@@ -1,6 +1,6 @@
 /** What `assess` knows of real Patroni. */
 import type { ClusterLayout, DeployedFiles, RealSystem } from "../../../sim/protocol.ts";
-import { entryNamed, etcdMembersIn, serversBy } from "../../presets/index.ts";
+import { entryNamed, etcdMembersIn, serversBy, severalClusters } from "../../presets/index.ts";
 import { noFailover } from "./remedies.ts";
 import type { Settings } from "./settings.ts";
 
@@ -24,6 +24,9 @@ const voters: typeof etcdMembers = (containers) => {
   return etcdMembers(containers).filter((one) => !databases.includes(one));
 };
 
+/** Patroni's name for a cluster. Spilo calls it `SCOPE`. */
+const SCOPE = /^(scope|(PATRONI_)?SCOPE)$/;
+
 const OTHER_DCS = /^(PATRONI_)?(consul|zookeeper|kubernetes|raft)[._]|^spec\.(numberOfInstances|instances\.)/i;
 
 /** Zalando's image, which its operator runs too, sets these itself. */
@@ -45,7 +48,9 @@ function layout({ containers, entries }: DeployedFiles): ClusterLayout {
       "your DCS is simulated as etcd",
     hasOwnBase && "the file that custom_conf names was not read",
   ];
+  const scopes = entries.filter(({ name }) => SCOPE.test(name)).map(({ text }) => text);
   return {
+    unsupported: severalClusters("scopes", scopes),
     source: databases[0] ?? (listed > 0 && containers.length === 0 ? lists[0] : undefined),
     nodes: databases.length,
     controllers: members,

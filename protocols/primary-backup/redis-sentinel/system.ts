@@ -1,6 +1,6 @@
 /** What `assess` knows of real Redis and Sentinel. */
 import { seconds, type ClusterLayout, type DeployedFiles, type RealSystem } from "../../../sim/protocol.ts";
-import { countIn, entryNamed, isBefore, serversBy, versionOf } from "../../presets/index.ts";
+import { countIn, entryNamed, isBefore, serversBy, severalClusters, versionOf } from "../../presets/index.ts";
 import { WRITEBACK } from "./redis.ts";
 import { noFailover } from "./remedies.ts";
 import { savePointsOf, type Settings } from "./settings.ts";
@@ -80,6 +80,15 @@ function layout(files: DeployedFiles): ClusterLayout {
   };
 }
 
+/** From `sentinel monitor NAME …`, and from the variable of Bitnami's image. */
+function masterNames({ entries }: DeployedFiles): string[] {
+  return entries.flatMap(({ name, text }) => {
+    const [directive, master = ""] = text.split(" ");
+    if (name === "sentinel" && directive === "monitor") return [master];
+    return name === "REDIS_MASTER_SET" ? [text] : [];
+  });
+}
+
 export const system: RealSystem<Settings> = {
   version: "Redis 7.0",
   facts: (given) => ({
@@ -95,7 +104,11 @@ export const system: RealSystem<Settings> = {
   servers,
   voters,
   noFailover,
-  layout: (files) => ({ ...layout(files), approximation: unevenSetting(files) }),
+  layout(files) {
+    const found = layout(files);
+    const unsupported = found.unsupported || severalClusters("master names", masterNames(files));
+    return { ...found, unsupported, approximation: unevenSetting(files) };
+  },
   weakening: ["no-appendfsync-on-rewrite"],
   clientTimeout: (given) => given["min-replicas-to-write"] && seconds(given["min-replicas-max-lag"] + 1),
   saveInterval(given) {

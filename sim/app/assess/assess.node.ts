@@ -78,7 +78,7 @@ export async function assess(target: AssessTarget, settings: CampaignSettings, c
   const common = { file: source.file, runs: target.runs ?? USUAL_SEEDS, budget, mostEvents, ...plannedModules(loaded) };
   const removeFolder = prepareFolder(folder);
   try {
-    const planned = planFor(scenario, registry, common);
+    const planned = planFor(scenario, registry, common, source.derivation?.layout);
     const sweep: Assessor["sweep"] = async (matrix, stage) => {
       const outcomes = new Map<number, Outcome>();
       const named = withResumedSlug({ plan: planned.plan, sweep: matrix, slug: `${slug}-${stage}` }, settings);

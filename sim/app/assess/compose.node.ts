@@ -155,10 +155,22 @@ function filesIn(folder: string): string[] {
   }
 }
 
+const COMPOSE_SECTION = /^(networks|volumes|secrets|configs|include)$/;
+const COMPOSE_HEADER = /^(version|name|x-.*)$/;
+
+/** A shared file may only declare networks or volumes, and its keys are no server's settings. */
+function isComposeWithoutServices(text: string): boolean {
+  const topLevelKeys = text.match(/^[^\s#:=-][^\s:=]*(?= *:)/gm) ?? [];
+  const isComposeKey = (key: string): boolean => COMPOSE_SECTION.test(key) || COMPOSE_HEADER.test(key);
+  return topLevelKeys.some((key) => COMPOSE_SECTION.test(key)) && topLevelKeys.every(isComposeKey);
+}
+
 /** If Compose would refuse the files, their settings are still read, and no service is counted. */
-export function withCompose(given: Texts): GivenFiles {
-  const names = Object.keys(given).filter((name) => /^services *:/m.test(given[name]!));
-  if (!names.some((name) => serviceIn(readableEntries(given[name]!)))) return { texts: given };
+export function withCompose(texts: Texts): GivenFiles {
+  const names = Object.keys(texts).filter((name) => /^services *:/m.test(texts[name]!));
+  if (!names.some((name) => serviceIn(readableEntries(texts[name]!)))) return { texts };
+
+  const given = Object.fromEntries(Object.entries(texts).filter(([, text]) => !isComposeWithoutServices(text)));
   const project = unlessRefused(() => readProject({ paths: names.map((name) => resolve(name)) }));
   if (project === undefined) return { texts: given, containers: [] };
   const services = [...project.services.values()];

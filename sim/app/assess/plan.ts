@@ -1,4 +1,5 @@
 /** Plans an assessment, after one short run that shows whether the cluster has a leader. */
+import type { ClusterLayout } from "../../protocol.ts";
 import {
   planAssessment,
   type AssessSettings,
@@ -55,7 +56,12 @@ function refuseUnsuited({ deployment, file, protocolName, world }: Scenario): vo
 }
 
 /** Throws an InputError if the scenario cannot be assessed. */
-export function planFor(scenario: Scenario, protocols: Registry, settings: AssessSettings): PlannedAssessment {
+export function planFor(
+  scenario: Scenario,
+  protocols: Registry,
+  settings: AssessSettings,
+  layout?: ClusterLayout,
+): PlannedAssessment {
   refuseUnsuited(scenario);
-  return planAssessment(scenario, protocols, settings, (data, healthy) => surveyOf(data, healthy, protocols));
+  return planAssessment(scenario, protocols, settings, (data, healthy) => surveyOf(data, healthy, protocols), layout);
 }

@@ -109,17 +109,24 @@ class Sample {
     return this.#rows.some((row) => log.isCompleted(row) && isIn(window, log.endsNs[row]!));
   }
 
-  /** The longest time from sending an operation until any of them succeeded. */
+  /**
+   * The longest time without a success. If an operation was unserved, that counts from the last success before it.
+   * Otherwise it counts from the operation's start, because at a low rate most of the gap is idle time.
+   */
   longestStop(fromNs: number): number {
     const { log } = this.#fates;
     const successes = this.#rows.flatMap((row) => (log.isCompleted(row) ? log.endsNs[row]! : [])).sort((a, b) => a - b);
     const lastNs = log.endsNs[this.#rows.at(-1)!]!;
-    return this.sentIn({ fromNs, untilNs: Infinity }).reduce((most, row) => {
+
+    let longestNs = 0;
+    for (const row of this.sentIn({ fromNs, untilNs: Infinity })) {
       const sentNs = log.waitsFromNs(row);
       // In a closed loop, an operation is sent at the instant of the previous success.
-      const nextNs = successes[countBelow(successes, Math.min(sentNs + 1, log.endsNs[row]!))];
-      return Math.max(most, (nextNs ?? lastNs) - sentNs);
-    }, 0);
+      const next = countBelow(successes, Math.min(sentNs + 1, log.endsNs[row]!));
+      const startNs = isUnserved(this.#fates.of(row)) ? (successes[next - 1] ?? sentNs) : sentNs;
+      longestNs = Math.max(longestNs, (successes[next] ?? lastNs) - startNs);
+    }
+    return longestNs;
   }
 
   /** The parts of the outages in which these operations were unserved. */

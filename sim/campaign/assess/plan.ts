@@ -1,4 +1,5 @@
 /** From a scenario to the sweeps of its assessment: one cell for each fault and seed, and again for each remedy. */
+import type { ClusterLayout } from "../../protocol.ts";
 import { linksOf } from "../../scenario/cluster/transport.ts";
 import { seconds } from "../../kernel/time.ts";
 import { load, type Registry } from "../../scenario/load.ts";
@@ -148,12 +149,16 @@ function withHarmlessOptions(scenario: Scenario): Scenario {
   return { ...scenario, protocol: { ...scenario.protocol, options: omit(options, system?.harmless ?? []) as never } };
 }
 
-function remarksOn({ kind, isReplaced }: Mode, { protocol, world }: Scenario): PlannedRow["remarks"] {
+function remarksOn(
+  { kind, isReplaced }: Mode,
+  { protocol, world }: Scenario,
+  layout: ClusterLayout,
+): PlannedRow["remarks"] {
   const { sb_system: system } = protocol;
   const lacking = system?.notModelled?.(world.options) ?? {};
   const notModelled = lacking[kind] || (isReplaced && lacking["lost-disk"]);
   const isStuck = kind === "lost-disk" || (isReplaced && (system?.lostDisk?.staysDown || lacking["lost-disk"]));
-  const needsOperator = isStuck && world.nodes.length > 1 && system?.lostDisk?.procedure;
+  const needsOperator = isStuck && !layout.startsOnEmptyDisk && world.nodes.length > 1 && system?.lostDisk?.procedure;
   return { ...(notModelled && { notModelled }), ...(needsOperator && { needsOperator }) };
 }
 
@@ -163,6 +168,7 @@ export function planAssessment(
   protocols: Registry,
   { runs, ...common }: AssessSettings,
   surveyOf: (data: ScenarioData, healthy: Scenario) => Survey,
+  layout: ClusterLayout = {},
 ): PlannedAssessment {
   const read = (text: string, overrides: readonly Override[] = []): Scenario =>
     load({ text, file: common.file, protocols }, { overrides, mutant: scenario.mutant });
@@ -189,7 +195,7 @@ export function planAssessment(
       const first = withHarmlessOptions(read(text, cells[0]!.overrides));
       const holds = (metric: string): boolean => mode.kind !== "lost-disk" && guaranteesZero(first, metric);
       const guarantees = { noLoss: holds("writes.lost"), noStaleReads: holds("staleness.share") };
-      return { mode, cells, guarantees, saveIntervalNs, consumerTimeoutNs, remarks: remarksOn(mode, base) };
+      return { mode, cells, guarantees, saveIntervalNs, consumerTimeoutNs, remarks: remarksOn(mode, base, layout) };
     });
   };
   const rows = rowsWith([]);

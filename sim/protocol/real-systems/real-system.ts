@@ -49,6 +49,8 @@ export interface ClusterLayout {
   /** Clauses. `unsupported`: the model cannot be this cluster. `approximation`: it is a similar one. */
   readonly unsupported?: string | false | undefined;
   readonly approximation?: string | false | undefined;
+  /** In this deployment, a server starts on an empty disk without the procedure of `lostDisk`. */
+  readonly startsOnEmptyDisk?: boolean | undefined;
 }
 
 export interface FailoverCluster {
