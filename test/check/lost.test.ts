@@ -84,3 +84,15 @@ test("a counter lacks what its sum falls short by, and one that also shrinks nee
   const lost = (...sums: number[]) => writesLost(bothWays, "counter", held(...sums.map((n) => ({ n }))));
   expect([lost(1), lost(2, 3), lost(5), lost(1, 2)]).toEqual([1, 0, 2, null]);
 });
+
+test("each addition of an equal element needs its own copy, except in a set", () => {
+  expect(writesLost(historyOf("c1 enqueue k 7", "c1 enqueue k 7"), "queue", held({ k: [] }))).toBe(2);
+  expect(writesLost(historyOf("c1 append k 7", "c1 append k 7"), "log", held({ k: [7] }))).toBe(1);
+  expect(writesLost(historyOf("c1 append k 7", "c1 append k 7"), "log", held({ k: [7] }, { k: [7, 7] }))).toBe(0);
+  expect(writesLost(historyOf("c1 add k 7", "c1 add k 7"), "set", held({ k: [7] }))).toBe(0);
+});
+
+test("a counter that every replica has lost counts, even if another key lags", () => {
+  const ending = { ...held({ k: 0, other: 1 }, { k: 0, other: 2 }), merges: true };
+  expect(writesLost(historyOf("c1 increment k 1", "c1 increment other 1"), "counter", ending)).toBe(1);
+});
