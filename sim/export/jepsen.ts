@@ -94,7 +94,15 @@ class History {
 
 function step(value: unknown): string {
   if (!Array.isArray(value) || typeof value[0] !== "string") return edn(value);
-  return `[${[keyword(value[0]), ...value.slice(1).map(edn)].join(" ")}]`;
+  const operands = value.slice(1).map(value[0] === "poll" ? byKey : edn);
+  return `[${[keyword(value[0]), ...operands].join(" ")}]`;
+}
+
+/** A poll's records by key. A send names its key as a string, and in EDN a keyword would be another key. */
+function byKey(records: unknown): string {
+  if (typeof records !== "object" || records === null || Array.isArray(records)) return edn(records);
+  const entries = Object.entries(records).map(([key, ofKey]) => `${edn(key)} ${edn(ofKey)}`);
+  return `{${entries.join(", ")}}`;
 }
 
 const keyword = (name: string): string => (/^[a-z][\w.?-]*$/i.test(name) ? `:${name}` : edn(name));

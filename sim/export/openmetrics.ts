@@ -170,10 +170,12 @@ function headerOf({ name, type, help }: Family): string {
 /** Returns the number of samples. */
 function* linesOf({ instrument, rows }: Track, startMs: number): Generator<string, number> {
   const keys = instrument.series.map(seriesKey);
+  // A start time is virtual, and the samples are dated from `startMs`.
+  const offset = instrument.family.isInstant ? startMs / 1000 : 0;
   let chunk = "";
   for (let row = 0; row < rows.length; row += keys.length + 1) {
     const timestamp = timestampOf(startMs + rows[row]!);
-    for (const [at, key] of keys.entries()) chunk += `${key} ${rows[row + 1 + at]} ${timestamp}\n`;
+    for (const [at, key] of keys.entries()) chunk += `${key} ${rows[row + 1 + at]! + offset} ${timestamp}\n`;
     if (chunk.length < CHUNK_CHARACTERS) continue;
     yield chunk;
     chunk = "";

@@ -92,3 +92,8 @@ programTest(
     }
   },
 );
+
+test("a start time is on the samples' clock", () => {
+  const startTimes = exported().text.matchAll(/^process_start_time_seconds\{.*node="n1".*\} (\S+) /gm);
+  expect(new Set([...startTimes].map(([, value]) => Number(value)))).toEqual(new Set([START_S, START_S + 9.5]));
+});

@@ -123,3 +123,12 @@ test("a bounded map evicts its oldest entries, each once", () => {
   recent.clear();
   expect(evicted.length === 160_000 && evicted.every((value, index) => value === index)).toBe(true);
 });
+
+test("Jepsen's sends and polls name a key alike", () => {
+  const text = textOf(jepsen(record(KAFKA).trace));
+  const sent = new Set([...text.matchAll(/\[:send (\S+) /g)].map(([, key]) => key));
+  const polled = [...text.matchAll(/\[:poll \{([^\s}]+) /g)].map(([, key]) => key);
+
+  expect(polled.length).toBeGreaterThan(0);
+  expect(polled.filter((key) => !sent.has(key))).toEqual([]);
+});

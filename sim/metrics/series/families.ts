@@ -3,6 +3,8 @@ import type { EventMetric } from "../../protocol/metric.ts";
 import type { DeclaredMetrics } from "../declared.ts";
 
 export interface Family {
+  /** Its value is a virtual time in seconds. */
+  readonly isInstant?: boolean;
   /** Without the suffixes `_total`, `_bucket`, `_count` and `_sum`. */
   readonly name: string;
   readonly type: "counter" | "gauge" | "histogram";
@@ -41,7 +43,7 @@ export const builtIn = {
   timeouts: family("request_timeouts", "counter", "Client operations that timed out."),
   duration: family("request_duration_seconds", "histogram", "The latency of operations that did not fail or time out."),
   inFlight: family("requests_in_flight", "gauge", "Client operations in progress."),
-  started: family("process_start_time_seconds", "gauge", "The virtual time of the last boot."),
+  started: { ...family("process_start_time_seconds", "gauge", "The virtual time of the last boot."), isInstant: true },
   served: family("node_requests", "counter", "Messages from clients that the node handled."),
   sent: family("messages_sent", "counter", "Messages sent."),
   received: family("messages_received", "counter", "Messages handled."),

@@ -22,9 +22,11 @@ export class ProtocolSeries {
   readonly #memories = new Map<Observer, unknown>();
   /** No process knows a derived metric, so the simulator itself exposes it. */
   readonly #simulator: Target;
+  readonly #endpointNames: readonly string[];
 
-  constructor(declared: DeclaredMetrics | undefined, simulator: Target) {
+  constructor(declared: DeclaredMetrics | undefined, simulator: Target, endpointNames: readonly string[]) {
     this.#simulator = simulator;
+    this.#endpointNames = endpointNames;
     for (const [metric, family] of declaredFamilies(declared)) {
       const { event, derivedBy } = metric;
       this.#byEvent.set(event, [...(this.#byEvent.get(event) ?? []), { metric, family, reporters: new Map() }]);
@@ -54,7 +56,8 @@ export class ProtocolSeries {
 
   #derive({ node, time }: TraceEvent, handle: (at: Observation) => void): void {
     try {
-      handle({ timeNs: time, source: node, emit: (name, fields) => this.#record(name, fields, this.#simulator) });
+      const emit: Observation["emit"] = (name, fields) => this.#record(name, fields, this.#simulator);
+      handle({ timeNs: time, source: node, sourceName: this.#endpointNames[node], emit });
     } catch {
       // The run's own metrics use the same observer, and warn that it threw.
     }

@@ -8,7 +8,7 @@ const LAG = "On a replica, the age of the last transaction that it replayed.";
 const families = {
   up: gauge("pg_up", "1 if the exporter reached the database."),
   error: gauge("pg_exporter_last_scrape_error", "1 if the exporter's last queries failed."),
-  started: gauge("pg_postmaster_start_time_seconds", "The time of the last start."),
+  started: { ...gauge("pg_postmaster_start_time_seconds", "The time of the last start."), isInstant: true },
   isReplica: gauge("pg_replication_is_replica", "1 if the database is a replica."),
   lag: gauge("pg_replication_lag_seconds", LAG),
   olderLag: gauge("pg_replication_lag", LAG),

@@ -6,7 +6,7 @@ import { isPrimary, Links, type Database } from "./links.ts";
 const families = {
   up: gauge("redis_up", "1 if the exporter reached the server."),
   info: gauge("redis_instance_info", "Always 1. The label `role` is master or slave."),
-  started: gauge("redis_start_time_seconds", "The time of the last start."),
+  started: { ...gauge("redis_start_time_seconds", "The time of the last start."), isInstant: true },
   uptime: gauge("redis_uptime_in_seconds", "Whole seconds since the last start."),
   commands: counter("redis_commands_processed", "Commands from clients that the server responded to."),
   replicas: gauge("redis_connected_slaves", "Connected replicas."),
