@@ -182,7 +182,7 @@ function parserFor(scenario: string | ScenarioObject, options: RunOptions): (oth
   const marked = Object.fromEntries(given.map(([name, one]) => [name, one && prepared(one)]));
   const files = (name: string) => options.files?.[name];
   const source = { text, file: "scenario", protocols: registryWith(marked, own, invariants), files };
-  const changes = { overrides, seed: options.seed, mutant: options.mutant };
+  const changes = { overrides, seed: options.seed, mutant: options.mutant, isOneRun: true };
   return (other) => (other === undefined ? loadText(source, changes) : loadText({ ...source, text: other }));
 }
 

@@ -118,6 +118,12 @@ experiment:
     expect(cellsOf(experiment?.axes ?? []).map(({ settings }) => Object.values(settings))).toEqual([["quick", "0%"], ["quick", "2%"], ["careful", "0%"], ["careful", "2%"]]);
   });
 
+  it("need not all have an option that is set for one run", () => {
+    const overrides = [{ path: "options.checkQuorum", value: "true" }];
+    expect(cellsIn(listed, { overrides, isOneRun: true }).world.options["checkQuorum"]).toBe(true);
+    expect(() => cellsIn(listed, { overrides })).toThrow(/checkQuorum/);
+  });
+
   it("make way for what the command line sets", () => {
     const { world, experiment } = cellsIn(listed, { overrides: [{ path: "nodes", value: "7" }] });
     expect(world.nodes.length).toBe(7);

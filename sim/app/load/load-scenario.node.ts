@@ -32,6 +32,8 @@ export interface LoadOptions extends Limit {
   readonly seed: number | undefined;
   readonly mutant: string | undefined;
   readonly overrides: readonly Override[];
+  /** As in `ParseContext`. */
+  readonly isOneRun?: boolean | undefined;
   /** Receives progress notes while a protocol module is checked. */
   readonly say?: ((text: string) => void) | undefined;
   /** Without it, an image is looked for only when it first boots, so a stored scenario loads without its images. */
@@ -56,11 +58,12 @@ export async function loadSource(source: ScenarioSource, options: LoadOptions): 
   }
 }
 
-async function load(source: ScenarioSource, { seed, mutant, overrides, say, images, cpuLimitMs }: LoadOptions): Promise<LoadedScenario> {
+async function load(source: ScenarioSource,
+  { seed, mutant, overrides, isOneRun, say, images, cpuLimitMs }: LoadOptions): Promise<LoadedScenario> {
   const files = (name: string) => readBeside(source, name);
   const parse = (known: Registry, changes?: Changes): Scenario =>
     loadText({ text: source.text, file: source.file, protocols: known, files, writtenBy: source.writtenBy },
-      { overrides, seed, mutant, ...changes });
+      { overrides, seed, mutant, isOneRun, ...changes });
   const named = protocolsOf(source.text, overrides);
   const [protocolName, modelName] = [named.find(isModuleName), moduleIn("model", source, overrides)];
   const ofProtocol = protocolName === undefined ? undefined : referenceTo(protocolName, source, overrides);
