@@ -71,15 +71,24 @@ export function pendingFor(
   return pending?.attempt === to.attempt && ctx.isOpen(pending.operation) ? pending : undefined;
 }
 
-/** After an error, a write's outcome is unknown: the network may deliver another copy of its request. */
-export function finish(caller: Caller, { operation, attempt }: Pending, reply: Reply, ctx: Context): void {
+/**
+ * After an error, a write's outcome is unknown. If a server refused its only request, that is so only because the network
+ * may deliver another copy. `isRefusal` says that the error is such a server's, and not a timeout or a lost connection.
+ */
+export function finish(
+  caller: Caller,
+  { operation, attempt }: Pending,
+  reply: Reply,
+  ctx: Context,
+  isRefusal = false,
+): void {
   caller.pending = caller.pending.delete(operation.operation);
   if (reply.type === "ok") return ctx.complete(operation, reply);
+
+  const error = reply.type === "fail" ? reply.error : "disconnected";
   const isCertain = operation.f === "read" || attempt === 0 || (reply.type === "fail" && !reply.attemptOnly);
-  ctx.complete(operation, {
-    type: isCertain ? "fail" : "info",
-    error: reply.type === "fail" ? reply.error : "disconnected",
-  });
+  if (isCertain) return ctx.complete(operation, { type: "fail", error });
+  ctx.complete(operation, { type: "info", error, ...(isRefusal && attempt === 1 && { sb_wasRefused: true }) });
 }
 
 export const failure = (error: string): Reply => ({ type: "fail", error, attemptOnly: true });

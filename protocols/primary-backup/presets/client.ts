@@ -120,7 +120,8 @@ function begin(client: Client, operation: Operation, ctx: Context): void {
 function onReturn(client: Client, response: Omit<Return, "type">, node: NodeId, ctx: Context): void {
   const pending = pendingFor(client, response, ctx);
   if (pending === undefined) return;
-  if (response.reply.type !== "redirect" || usesReplica(pending, ctx)) finish(client, pending, response.reply, ctx);
+  if (response.reply.type !== "redirect" || usesReplica(pending, ctx))
+    finish(client, pending, response.reply, ctx, response.reply.type === "fail");
   if (response.reply.type !== "redirect") return;
   if (node === client.reader) changeReader(client, ctx);
   if (node === client.primary) disconnect(client, ctx);

@@ -14,7 +14,7 @@
  *
  * `cause` is always the id of a trace event, and `fault` the index of a fault, or -1 for none.
  */
-import type { DiskError } from "../../protocol.ts";
+import type { Completion, DiskError } from "../../protocol.ts";
 import type { Asked, Origin } from "../../runtime/context.ts";
 import { originAt, type Choices, type Host, type HostEffect, type Input, type Marker } from "../../runtime/host.ts";
 import { SIGTERM, socketsOf, type Orchestrator, type Packet } from "../../runtime/process.ts";
@@ -526,11 +526,17 @@ export class SimulatedNode extends Node implements Host {
         this.#world.clientAt(this.index).onInvocation(effect.operation, origin.event);
         break;
       case "complete":
-        this.#world.clientAt(this.index).onCompletion(effect.operation, effect.completion, origin.event);
+        this.#world.clientAt(this.index).onCompletion(effect.operation, this.#decided(effect.completion), origin.event);
         break;
       default:
         this.report(effect, origin);
     }
+  }
+
+  /** A refused request has certainly failed, unless a copy of it may still run. */
+  #decided(completion: Completion): Completion {
+    const hasFailed = completion.type === "info" && completion.sb_wasRefused && !this.#world.post.hasDuplicated;
+    return hasFailed ? { type: "fail", error: completion.error } : completion;
   }
 
   onMarker(marker: Marker, origin: Origin): void {
