@@ -14,7 +14,6 @@ import {
   type Value,
 } from "../../sim/protocol.ts";
 import { addedName, withAddedHandlers } from "../../sim/protocol/variants/added-handlers.ts";
-import { noteOnOptions } from "../presets/index.ts";
 import { atomicity } from "./invariants.ts";
 import { live } from "./live.ts";
 import { mutants } from "./mutants.ts";
@@ -146,12 +145,6 @@ const timeoutsWithoutFaults: ModelLimit<CommitOptions> = Object.assign(
   { isUnlisted: true },
 );
 
-const abortsAreNoOutage = noteOnOptions<CommitOptions>(
-  (_, { metrics }) =>
-    Boolean(metrics["sb_voteTimeouts.count"]) && metrics["unavailable.writesNs"]! > metrics["outages.longestNs"]!,
-  "an abort after a vote's timeout counts in `unavailable.writes`, but it is a response, so `availability`, `outages` and `unavailable.total` leave it out",
-);
-
 const isInDoubt = (state: State | undefined): boolean => Object.values(state?.transactions ?? {}).includes("prepared");
 
 const protocol = defineProtocol<State, Message, Timer, CommitOptions, typeof rules>({
@@ -166,7 +159,7 @@ const protocol = defineProtocol<State, Message, Timer, CommitOptions, typeof rul
         "How long the coordinator waits for the votes before it aborts. It must cover a round trip and two syncs.",
     },
   },
-  limits: [timeoutsWithoutFaults, abortsAreNoOutage],
+  limits: [timeoutsWithoutFaults],
   rules,
   boot: () => ({ transactions: {}, locks: {}, voting: {}, values: {} }),
   onStart,

@@ -51,6 +51,8 @@ export interface Recovery {
 interface ProgressOptions {
   readonly ownOperations?: readonly string[] | undefined;
   readonly refusals?: { readonly [reason: string]: unknown } | undefined;
+  /** Whether a timeout caused this refusal, so that it is no answer. */
+  readonly isTimedOutRefusal?: (end: TraceEvent) => boolean;
   readonly outside?: number;
   readonly isScripted?: boolean;
   /** Whether the protocol guarantees every key under this run's faults. If not, a blocked key is only a warning. */
@@ -85,6 +87,7 @@ export class Progress implements TraceSink {
   /** Faults that found nobody, or lie in wait: nobody has anything to recover from. */
   readonly #idle = new Set<number>();
   readonly #refusals: { readonly [reason: string]: unknown };
+  readonly #isTimedOutRefusal: ProgressOptions["isTimedOutRefusal"];
 
   /** Endpoints from here on are no clients of the workload. */
   readonly #outside: number;
@@ -99,6 +102,7 @@ export class Progress implements TraceSink {
     this.#servesEveryKey = options.servesEveryKey ?? (() => false);
     this.#isScripted = isScripted;
     this.#refusals = refusals;
+    this.#isTimedOutRefusal = options.isTimedOutRefusal;
     this.#outside = outside;
     this.#ownOperations = ownOperations;
   }
@@ -122,6 +126,7 @@ export class Progress implements TraceSink {
       case "ok":
         return this.#end(event, true);
       case "fail":
+        if (this.#isTimedOutRefusal?.(event)) return this.#end(event, false);
         return this.#end(event, event.reason === "mismatch" || Object.hasOwn(this.#refusals, event.reason));
       case "info":
         // What is pending at the end of the run has not been given up.

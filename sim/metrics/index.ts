@@ -5,6 +5,7 @@ import { FaultSpans } from "../record/faults.ts";
 import { RunRecord } from "../record/record.ts";
 import { LEAVES, type TraceEvent, type TraceSink } from "../trace/event.ts";
 import { BY_CRASH } from "../trace/lost-files.ts";
+import { Answers } from "./answers.ts";
 import { longPollOf } from "../trace/outage.ts";
 import type { LowerBounds, Sample } from "./bounds.ts";
 import { metricInfo, metrics } from "./catalogue.ts";
@@ -21,7 +22,7 @@ import { Leaderships, type PartNodes } from "./leaderships.ts";
 import { LinkQueues } from "./link.ts";
 import { Messages } from "./messages.ts";
 import { type Invocation, type MetricMoment, type MetricValues } from "./metric.ts";
-import { isAnswer, Operations, type Tally } from "./operations.ts";
+import { Operations, type Tally } from "./operations.ts";
 import { valueWithWarmup, availabilityValues, openWait, outageMoment } from "./outages/metrics.ts";
 import { Downtime } from "./outages/downtime.ts";
 import { LongestWaits } from "./outages/waits.ts";
@@ -91,6 +92,7 @@ export class Metrics implements TraceSink {
   #events = 0;
   #lastOperationNs = 0;
   #operations = new Operations();
+  answers: Answers;
   /** By the operation's number. */
   #pending = new PassingMap<Invocation>();
   #clients: ClientMetrics;
@@ -123,6 +125,7 @@ export class Metrics implements TraceSink {
     this.#elections = new Leaderships(config.nodes, config.partNodes, config.founders);
     const { partNodes = {} } = config;
     if (Object.keys(partNodes).length > 0) this.#parts = new PartMetrics(config.nodes, partNodes);
+    this.answers = new Answers(config.refusals);
     this.#declared = new Declared(config.declared, config.durationNs ?? config.untilNs, names, config.clientNames, config.founders);
     this.#declared.faults = this.#clients.record.faults;
     this.#faults = new FaultCosts([...names, ...(config.clientNames ?? [])]);
@@ -344,6 +347,7 @@ export class Metrics implements TraceSink {
     copy.#events = this.#events;
     copy.#lastLook = this.#lastLook;
     copy.#operations = this.#operations.copy();
+    copy.answers = new Answers(this.#config.refusals, this.answers);
     copy.#pending = new PassingMap(this.#pending);
     copy.#clients = this.#clients.copy();
     copy.#meter = this.#meter.copy();
@@ -401,8 +405,9 @@ export class Metrics implements TraceSink {
     // A trace that is read from its middle may lack the invocation.
     const invocation = this.#pending.get(event.operation);
     this.#pending.delete(event.operation);
-    if (!isAnswer(event, this.#config.refusals)) {
-      this.#operations.refuse(event);
+    if (!this.answers.has(event)) {
+      if (this.answers.isTimedOutRefusal(event)) this.#operations.refuseAfterTimeout(event);
+      else this.#operations.refuse(event);
       if (invocation !== undefined) this.#clients.fail(event, invocation, this.lateEndings.get(event.operation));
       return this.#outages.end(event, false);
     }
@@ -447,6 +452,7 @@ export class Metrics implements TraceSink {
     switch (event.kind) {
       case "emit":
         this.#startPoll(event);
+        this.answers.note(event);
         this.#outages.emit(event);
         this.#cluster.emit(event);
         this.#elections.emit(event);

@@ -16,7 +16,7 @@ export const operationMetrics = {
     counted: { things: "operations", that: "failed with an error and had no effect" },
     summary: "Operations that failed with an error and had no effect. Excludes operations.mismatch and operations.refused.",
   },
-  "operations.refused": { unit: "count", summary: "Operations rejected with a business error that the protocol declares, such as payment-refused. They count as completed." },
+  "operations.refused": { unit: "count", summary: "Operations rejected with a business error that the protocol declares, such as payment-refused. They count as completed, unless a timeout caused them." },
   "operations.info": {
     unit: "count", isHarmful: true,
     counted: { things: "operations with an unknown outcome" },
@@ -82,6 +82,7 @@ export class Operations {
   mismatch = 0;
   fail = 0;
   refused = 0;
+  refusedAfterTimeout = 0;
   info = 0;
   requests = 0;
   retries = 0;
@@ -92,7 +93,7 @@ export class Operations {
 
   /** Answered: ok, a comparison that was false, or a refusal that the protocol declares. */
   get answered(): number {
-    return this.ok + this.mismatch + this.refused;
+    return this.ok + this.mismatch + this.refused - this.refusedAfterTimeout;
   }
 
   /**
@@ -120,6 +121,12 @@ export class Operations {
     tally.completed += 1;
     if (outcome === "refused") tally.refused += 1;
     tally.lastRefusals = outcome === "refused" ? { count: count + 1, fromNs, untilNs: time } : undefined;
+  }
+
+  /** It is counted as a refusal, and counts against availability. */
+  refuseAfterTimeout(event: TraceEvent): void {
+    this.answer(event);
+    this.refusedAfterTimeout += 1;
   }
 
   refuse(event: TraceEvent): void {

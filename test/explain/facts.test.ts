@@ -86,11 +86,11 @@ test("a verdict names a false death once, and not the metrics that count it", ()
   expect(worded.map(({ text }) => text)).toEqual(["2 running nodes were declared dead"]);
 });
 
-test("slow operations that were refused do not pass for successes", async () => {
+test("writes that abort after a timeout are told as failures", async () => {
   // The round trip to n3 exceeds the 200ms that a vote may take.
   const faults = [{ at: "2s", for: "2s", slow: { nodes: "n3", by: "150ms" } }];
   const { text } = await printed({ ...base, protocol: "two-phase-commit", nodes: 3, faults });
-  expect(text).toMatch(/(\d+) of \1 writes are refused \(aborted\)/);
+  expect(text).toMatch(/writes fail \(aborted\)/);
 });
 
 test("the smaller side of a partition is the one with fewer nodes, however many clients it has", () => {

@@ -221,15 +221,15 @@ test("a broker's bar names its partitions, or counts them if they are many", () 
   expect(labelsWith(12)).toEqual(Array(3).fill("leader, 4 partitions"));
 });
 
-test("an aborted transaction is drawn as refused, with the protocol's reason", () => {
+test("a transaction that aborts for a conflict is drawn as refused, with the protocol's reason", () => {
   const figure = figureFrom(`protocol: two-phase-commit
 nodes: 3
 duration: 4s
-faults: [{ at: 1s, crash: n3 }]
+network: { latency: 5ms }
 workload:
   script:
-    - { at: 500ms, client: c1, write: k, value: 1, to: n1 }
-    - { at: 2s, client: c1, write: k, value: 2, to: n1 }
+    - { at: 500ms, client: c2, write: k, value: 1, to: n1 }
+    - { at: 502ms, client: c1, write: k, value: 2, to: n1 }
 expect: { invariants: true }`);
   expect(harmSentence(figure)).toContain("1 of 2 operations were refused.");
   expect(whyOf(figure, "refused").Why).toContain(protocols["two-phase-commit"]!.refusals!["aborted"]);

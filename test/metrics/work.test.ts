@@ -185,7 +185,7 @@ describe("the verdict line", () => {
     ],
     ["protocol: dns-plans, faults: [{ at: 1s, crash: [n2, n3] }], expect: {}", "record.lag.last"],
     ["protocol: workflow, options: { workflowId: key, idReusePolicy: reject-duplicate }", "operations.refused"],
-    ["protocol: two-phase-commit, faults: [{ at: 5s, diskStall: n2 }], expect: {}", "operations.refused"],
+    ["protocol: two-phase-commit, faults: [{ at: 5s, diskStall: n2 }], expect: {}", "progress"],
   ])("qualifies a pass of %s", (keys, name) => {
     const { unchecked } = bundled(`duration: 8s, workload: { rate: 20/s }, ${keys}`);
     expect(unchecked?.[0]?.name).toBe(name);

@@ -65,6 +65,7 @@ export class Impact implements TraceSink {
   }
 
   #emit(event: TraceEvent): void {
+    this.#workload.emit(event);
     const poll = longPollOf(event);
     if (poll !== undefined && this.#allowedNs.has(poll.operation))
       this.#allowedNs.set(poll.operation, poll.dueNs - event.time);

@@ -11,6 +11,8 @@ export type Harm = (typeof HARMS)[number];
 /** How many operations of one name were sent, and how many suffered each kind of harm. */
 export type HarmCounts = { readonly operation: string; readonly sent: number } & Readonly<Record<Harm, number>>;
 
+type RefusalCounts = { readonly operation: string; readonly refused: number; readonly sent: number };
+
 export type Symptom =
   | {
       readonly type: "unserved";
@@ -25,6 +27,8 @@ export type Symptom =
       readonly silence?: { readonly fromNs: number; readonly untilNs: number };
       /** The errors that nodes or client programs returned. */
       readonly errors: readonly string[];
+      /** Set if some of the failures were declared refusals that a timeout caused. */
+      readonly refusals?: readonly RefusalCounts[];
       readonly reason?: Reason | undefined;
       readonly declared?: readonly DeclaredReason[];
       /** What one of its operations or failed elections was waiting for. */
@@ -49,7 +53,7 @@ export type Symptom =
       readonly refused: number;
       readonly sent: number;
       /** By operation. Traces of 0.14 lack it. */
-      readonly refusals?: readonly { readonly operation: string; readonly refused: number; readonly sent: number }[];
+      readonly refusals?: readonly RefusalCounts[];
     }
   /** Writes that `nodes` acknowledged. Its times are those of the acknowledgements. */
   | { readonly type: "lost"; readonly count: number; readonly nodes: readonly string[] }

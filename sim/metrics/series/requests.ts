@@ -1,6 +1,6 @@
 /** The workload's operations as series, counted for all clients together, as a load balancer would. */
 import type { TraceEvent } from "../../trace/event.ts";
-import { isAnswer } from "../operations.ts";
+import { Answers } from "../answers.ts";
 import { builtIn } from "./families.ts";
 import type { SeriesSource } from "./scraper.ts";
 import type { Target } from "./target.ts";
@@ -17,9 +17,15 @@ export interface Completion {
 export class Workload {
   readonly #source: SeriesSource;
   readonly #pending = new Map<number, number>();
+  readonly #answers: Answers;
 
   constructor(source: SeriesSource) {
     this.#source = source;
+    this.#answers = new Answers(source.refusals);
+  }
+
+  emit(event: TraceEvent): void {
+    this.#answers.note(event);
   }
 
   /** False if the operation is not one of the workload. */
@@ -35,7 +41,7 @@ export class Workload {
     this.#pending.delete(event.operation);
     if (invokedNs === undefined) return undefined;
     const isInterrupted = event.reason === "end of run";
-    const isError = !isInterrupted && !isAnswer(event, this.#source.refusals);
+    const isError = !isInterrupted && !this.#answers.has(event);
     return { tookNs: event.time - invokedNs, isError, isInterrupted };
   }
 }
@@ -60,6 +66,10 @@ export class RequestSeries {
       this.#operations.add(event.name);
     }
     this.#target.of(builtIn.inFlight, labels).add(1);
+  }
+
+  emit(event: TraceEvent): void {
+    this.#workload.emit(event);
   }
 
   complete(event: TraceEvent): void {

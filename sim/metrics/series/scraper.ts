@@ -69,7 +69,7 @@ export class Scraper implements TraceSink {
     ];
     this.#requests = new RequestSeries(source, this.#clients);
     this.#consensus = new ConsensusSeries(this.#targets);
-    this.#protocol = new ProtocolSeries(source.declared, this.#simulator);
+    this.#protocol = new ProtocolSeries(source.declared, this.#simulator, [...source.nodes, ...source.clients]);
     this.#exported = exporter && new ExportedSeries(exporter, source, this.#targets);
   }
 
@@ -80,6 +80,7 @@ export class Scraper implements TraceSink {
     if (kind === "invoke") return this.#requests.invoke(event);
     if (kind === "ok" || kind === "fail" || kind === "info") return this.#requests.complete(event);
     if (kind === "end") return this.#nextNs === event.time ? this.#scrape() : undefined;
+    if (kind === "emit") this.#requests.emit(event);
     const target = this.#targets[event.node];
     if (kind === "emit")
       this.#protocol.emit(event, target === undefined || target.status === "absent" ? this.#clients : target);

@@ -52,10 +52,12 @@ export function explainDisruption({ disruption, rows }: Disrupted, run: Run, tra
   const isSymptom = found?.type === "redirected" && hasLeaderChanged(disruption.fromNs, lastEndNs, run);
   const reason = isSymptom ? undefined : found;
   const cause = findCause(unserved, run, trace);
+  const refusals = refusalsAmongFailures(unserved, run);
 
   const explained = {
     ...disruption,
     ...countOutcomes(unserved, run),
+    ...(refusals.length > 0 && { refusals }),
     ...(reason && { reason }),
     ...(cause && { cause }),
   };
@@ -156,6 +158,18 @@ function countOutcomes({ rows, failedRows }: UnservedOperations, run: Run) {
     outcomes: log.outcomesOf(affected.length > 0 ? affected : rows),
     declared: reasons.declared(rows),
   };
+}
+
+/** A refusal that a timeout caused is recorded as a failure, such as two-phase commit's abort without a vote. */
+function refusalsAmongFailures({ disruption, failedRows }: UnservedOperations, run: Run) {
+  const { log, errors } = reasonsOf(run);
+  const { refusals = {} } = run.scenario.protocol;
+  const refusedRows = failedRows.filter((row) => Object.hasOwn(refusals, errors.get(row) ?? ""));
+
+  return disruption.counts.flatMap(({ operation, sent }) => {
+    const refused = refusedRows.filter((row) => log.names[row] === operation).length;
+    return refused > 0 ? [{ operation, refused, sent }] : [];
+  });
 }
 
 const reasonsOf = (run: Run): Reasons => run.observer(observeFates)!.reasons;

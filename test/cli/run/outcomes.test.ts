@@ -85,13 +85,14 @@ test("a paused member that is declared dead is a live member, and a crashed one 
 });
 
 test("refusals are counted by operation and error", async () => {
-  const script = [step(1, { write: "a" }), step(1.5, { write: "b" }), step(2, { read: "a" })];
+  // The first write still holds its lock when the others arrive.
+  const writes = [1, 1.002, 1.004].map((at, index) => step(at, { write: "a", client: `c${index + 1}` }));
   const text = await report({
     protocol: "two-phase-commit",
-    workload: { script },
-    faults: [{ at: "0.5s", crash: "n3" }],
+    network: { latency: "5ms" },
+    workload: { script: [...writes, step(2, { read: "a" })] },
   });
-  expect(text).toContain("2 of 2 writes were refused (aborted). A participant voted no");
+  expect(text).toContain("2 of 3 writes were refused (aborted). A participant voted no");
 });
 
 test("a replica that misses the hint window gets no hint, stays behind, and discards nothing", async () => {

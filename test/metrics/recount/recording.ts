@@ -128,12 +128,16 @@ export async function record(given: Case): Promise<{ readonly recording: Recordi
 
 function inLongerRun(scenario: Scenario, names: string[], count: number): Operation[] {
   const events: Event[] = [];
-  const event = (one: TraceEvent): void => void events.push(...ofKind([{ ...one }], "invoke", "ok", "fail", "info"));
+  const emits: Event[] = [];
+  const event = (traced: TraceEvent): void => {
+    events.push(...ofKind([{ ...traced }], "invoke", "ok", "fail", "info"));
+    emits.push(...ofKind([{ ...traced }], "emit"));
+  };
   const duration = scenario.world.duration + scenario.world.workload.timeout;
   new World({ ...scenario.world, duration }, scenario.protocol, { sinks: [{ event }] }).runWhile(
     () => events.length < 2 * count,
   );
-  return operationsIn(events, names, Object.keys(scenario.protocol.refusals ?? {}), Infinity);
+  return operationsIn([...events, ...emits], names, Object.keys(scenario.protocol.refusals ?? {}), Infinity);
 }
 
 function operationsIn(events: Event[], names: string[], refusals: string[], endNs: number): Operation[] {
@@ -143,10 +147,12 @@ function operationsIn(events: Event[], names: string[], refusals: string[], endN
     return reason === "mismatch" ? "mismatch" : refusals.includes(reason) ? "refused" : "fail";
   };
   const ends = ofKind(events, "ok", "fail", "info");
+  const timeouts = emitted(events, "sb_refusal.timeout");
   return ofKind(events, "invoke").map((start) => {
     const end = ends.find(({ operation }) => operation === start.operation)!;
     const outcome = outcomeOf(end);
-    const isCompleted = ["ok", "mismatch", "refused"].includes(outcome);
+    const hasTimedOut = timeouts.some(({ id, data }) => Object(data).operation === start.operation && id < end.id);
+    const isCompleted = outcome === "ok" || (["mismatch", "refused"].includes(outcome) && !hasTimedOut);
     return { client: names[start.node]!, f: start.name, start, end, outcome, isCompleted, took: end.time - start.time };
   });
 }

@@ -21,6 +21,7 @@ export function observeProgress(run: Run): ProgressObserver {
   const { protocol, world: config } = run.scenario;
   const progress = new Progress({
     refusals: protocol.refusals,
+    isTimedOutRefusal: (end) => run.observer(observeMetrics).fold.answers.isTimedOutRefusal(end),
     ownOperations: ownOperationsOf(protocol),
     outside: config.nodes.length + config.workload.clients,
     servesEveryKey: () => hadToleratedFaults(run),

@@ -2,7 +2,7 @@
  * Finds out how the operations end that are pending when the run is over. A copy of the world goes on, so the trace,
  * the history and every check of state still end at `duration`.
  */
-import { isAnswer } from "../../../metrics/operations.ts";
+import { Answers } from "../../../metrics/answers.ts";
 import type { LateEnding, LateEndings } from "../../../metrics/pending.ts";
 import { isAsyncNode } from "../../../runtime/async-node.ts";
 import { isForbidden } from "../../../runtime/forbidden.ts";
@@ -29,6 +29,7 @@ class Continuation implements TraceSink {
   readonly #endings = new Map<number, LateEnding>();
   readonly #world: World;
   readonly #pending: Set<number>;
+  readonly #answers: Answers;
   #stepsLeft: number;
   /** Async nodes cannot be copied, so their world starts again and catches up. */
   #isCatchingUp: boolean;
@@ -38,6 +39,7 @@ class Continuation implements TraceSink {
     this.#pending = new Set(operations);
     this.#stepsLeft = Math.max(LEAST_STEPS, original.events);
     this.#original = original;
+    this.#answers = new Answers(original.protocol.refusals);
     this.#isCatchingUp = isAsyncNode(original.protocol);
     const options = { sinks: [this], watches: false, strict: original.isStrict };
     this.#world = this.#isCatchingUp ? new World(original.config, original.protocol, options) : original.copy(options);
@@ -45,9 +47,10 @@ class Continuation implements TraceSink {
 
   event(event: TraceEvent): void {
     const { kind, operation, time } = event;
+    this.#answers.note(event);
     if ((kind !== "ok" && kind !== "fail" && kind !== "info") || !this.#pending.delete(operation)) return;
     const failure = kind === "info" ? "unanswered" : "failed";
-    const outcome = isAnswer(event, this.#world.protocol.refusals) ? "completed" : failure;
+    const outcome = this.#answers.has(event) ? "completed" : failure;
     this.#endings.set(operation, { outcome, timeNs: time });
   }
 
