@@ -81,7 +81,7 @@ function workloadRows(result: RunResult): string[][] {
 
 /** Such as `of which 3 refused, 2 timed out`, or `all answered`. A failed comparison is an answer like any other. */
 function outcomesText(result: RunResult): string {
-  const { number, part } = figuresOf(result);
+  const { number } = figuresOf(result);
   const unfinished = Object.values(result.pending ?? {}).reduce((sum, count) => sum + count, 0);
   const hasNoneFinished = unfinished === number("operations.invoked");
   const pending = hasNoneFinished ? unfinished : stillWaiting(result, unfinished);
@@ -91,7 +91,13 @@ function outcomesText(result: RunResult): string {
   const timedOut = Math.min(result.fates?.outcomes?.timedOut ?? 0, finishedAsUnknown);
   const otherUnknown = finishedAsUnknown - timedOut;
 
-  const parts = [...part("operations.refused", "refused"), ...part("operations.fail", "failed")];
+  // `operations.refused` includes the refusals that a timeout caused, which a report tells as failures.
+  const refused = Math.min(number("operations.refused"), result.fates?.outcomes?.refused ?? Infinity);
+  const failed = number("operations.fail") + number("operations.refused") - refused;
+
+  const parts: string[] = [];
+  if (refused > 0) parts.push(`${formatCount(refused)} refused`);
+  if (failed > 0) parts.push(`${formatCount(failed)} failed`);
   if (timedOut > 0) parts.push(`${formatCount(timedOut)} timed out`);
   if (otherUnknown > 0) parts.push(`${formatCount(otherUnknown)} with unknown outcome`);
   if (pending > 0) parts.push(`${formatCount(pending)} pending at the end`);
