@@ -14,7 +14,6 @@ const records = {
     onRealHost: true,
     inMaelstrom: true,
     isPairwise: true,
-    shrinkRank: 4,
   },
   isolate: {
     noun: "isolation",
@@ -36,7 +35,6 @@ const records = {
     onRealHost: true,
     inMaelstrom: true,
     burstRank: 5,
-    shrinkRank: 6,
   },
   bridge: {
     noun: "bridge partition",
@@ -47,7 +45,6 @@ const records = {
     onRealHost: true,
     inMaelstrom: true,
     isPairwise: true,
-    shrinkRank: 9,
   },
   ring: {
     noun: "ring partition",
@@ -58,7 +55,6 @@ const records = {
     onRealHost: true,
     inMaelstrom: true,
     isPairwise: true,
-    shrinkRank: 10,
   },
   slow: {
     noun: "added latency",
@@ -69,7 +65,6 @@ const records = {
     onRealHost: true,
     inMaelstrom: true,
     samplesMessages: true,
-    shrinkRank: 8,
   },
   flaky: {
     noun: "packet loss",
@@ -80,7 +75,6 @@ const records = {
     onRealHost: true,
     inMaelstrom: true,
     samplesMessages: true,
-    shrinkRank: 7,
   },
   duplicate: {
     noun: "message duplication",
@@ -150,7 +144,6 @@ const records = {
     onRealHost: true,
     inMaelstrom: false,
     burstRank: 2,
-    shrinkRank: 5,
   },
   pause: {
     noun: "pause",

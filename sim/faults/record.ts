@@ -52,6 +52,6 @@ export interface FaultRecord {
   readonly isPairwise?: true;
   /** Its position among the kinds that fault patterns repeat in short bursts. Digests depend on the order. */
   readonly burstRank?: number;
-  /** Its position among the kinds that the shrinker substitutes for one another, simplest first. */
+  /** Its position among the kinds that the shrinker tries in place of a generated fault, simplest first. */
   readonly shrinkRank?: number;
 }

@@ -3,7 +3,7 @@ import { readData, type Fields } from "../../sim/campaign/shrink/data.ts";
 import { smallerSizes, withinDeclaration } from "../../sim/campaign/shrink/declared.ts";
 import { attempter, shrink } from "../../sim/campaign/shrink/shrink.ts";
 import { defineProtocol, ms } from "../../sim/protocol.ts";
-import { planOf } from "./shrink-support.ts";
+import { GENERATED, planOf } from "./shrink-support.ts";
 
 /** n2 must receive rising numbers. That holds on ordered links, until n1 restarts and counts from 1 again. */
 const counting = defineProtocol<{ count: number }, { type: "Count"; count: number }, "tick">({
@@ -37,7 +37,8 @@ function shrunk(stopsWhenSmall: boolean) {
     network: { fifo: true, latency: 1ms..9ms }
     workload: { clients: 0 }
     faults: [{ at: 120ms, for: 50ms, pause: n3 }, { at: 450ms, restart: n1 }]`;
-  return shrink(text, { attempt, protocols, target: attempt(text).failures[0]!, mostAttempts: 500, stopsWhenSmall });
+  const target = attempt(text).failures[0]!;
+  return shrink(text, { attempt, protocols, target, mostAttempts: 500, stopsWhenSmall, stated: GENERATED });
 }
 
 test("a shrunk scenario keeps its ordered links and a declared size, and a hunt gets there sooner", async () => {

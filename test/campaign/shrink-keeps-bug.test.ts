@@ -6,7 +6,7 @@ import { attempter, shrink } from "../../sim/campaign/shrink/shrink.ts";
 import { swarmPlan } from "../../sim/campaign/swarm/plan.ts";
 import { ownMutants } from "../../sim/protocol/parts.ts";
 import { isNightly } from "../cases.ts";
-import { attempt, registry } from "./shrink-support.ts";
+import { attempt, GENERATED, registry } from "./shrink-support.ts";
 
 const MAX_RUNS = 150;
 /** A longer run would use up the budget before the last passes. */
@@ -35,7 +35,7 @@ test.each(names)("the correct %s does not fail a mutant's shrunk scenario", asyn
   const source = writeData({ ...data, options: without(data["options"] as Fields, "mutant") });
   const protocols = { [name]: found.protocol };
   const options = { mostAttempts: 150, mostEvents: 60_000, protocols, target, attempt: attempter(plan, { protocols }) };
-  const { text, outcome } = await shrink(source, options);
+  const { text, outcome } = await shrink(source, { ...options, stated: GENERATED });
   expect(outcome.kind).toBe("fail");
   expect(attempt(text).kind, `${plan.mutant}:\n${text}`).toMatch(/pass|unknown/);
 });

@@ -7,7 +7,7 @@ import { assertProperty, ms } from "../../sim/index.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
 import { cases } from "../cases.ts";
 import { emptyFolder } from "../cli/cli.ts";
-import { planOf } from "./shrink-support.ts";
+import { GENERATED, planOf } from "./shrink-support.ts";
 
 /** It fails at its third request in any world, so every pass that removes a setting would succeed. */
 const doomed: AnyProtocol = {
@@ -53,64 +53,65 @@ const HARMFUL: Setting[] = [
   ["cpu", "perMessage", "1ms"],
 ];
 
-async function shrunk(settings: readonly Setting[], isFixed: boolean): Promise<any> {
+type Origin = "written" | "fixed" | "generated";
+
+async function shrunk(settings: readonly Setting[], origin: Origin): Promise<any> {
   const data: any = { version: 1, protocol: "doomed", nodes: 2, duration: "2s", workload: { operations: { cas: 1 } } };
   for (const [section, key, value] of settings) data[section] = { ...data[section], [key]: value };
   const protocols = { doomed };
   const attempt = attempter(planOf(""), { protocols });
   const text = JSON.stringify(data);
-  const stated = { data: data as ScenarioData, isFixed };
+  const stated = origin === "generated" ? GENERATED : { data: data as ScenarioData, isFixed: origin === "fixed" };
   const target = attempt(text).failures[0]!;
   return readData((await shrink(text, { attempt, protocols, target, stated, mostAttempts: 300 })).text);
 }
 
-test("a harmful setting goes unless it is fixed, and a protective one stays", async () => {
-  const law = fc.asyncProperty(
-    fc.subarray(PROTECTIVE),
-    fc.subarray(HARMFUL),
-    fc.boolean(),
-    async (kept, harms, isFixed) => {
-      const small = await shrunk([...kept, ...harms], isFixed);
-      for (const [section, key, value] of [...kept, ...(isFixed ? harms : [])]) {
-        // Once every link is ordered, the overrides that say the same are redundant.
-        const isRedundant = !isFixed && small.network?.fifo === true && ["links", "network"].includes(key);
-        if (!isRedundant) expect(small[section]?.[key], `${section}.${key}`).toEqual(value);
-      }
-      for (const [section, key] of isFixed ? [] : harms) expect(small[section]?.[key], key).toBeUndefined();
-      expect(small.workload.script.map((step: object) => "cas" in step)).toEqual([true, true, true]);
-    },
-  );
-  await fc.assert(law, { numRuns: cases(6), examples: [[PROTECTIVE, HARMFUL, false]] });
+test("a harmful setting goes only if it was generated, and a protective one stays", async () => {
+  const origins = fc.constantFrom<Origin>("written", "fixed", "generated");
+  const law = fc.asyncProperty(fc.subarray(PROTECTIVE), fc.subarray(HARMFUL), origins, async (kept, harms, origin) => {
+    const small = await shrunk([...kept, ...harms], origin);
+    const isGenerated = origin === "generated";
+    for (const [section, key, value] of [...kept, ...(isGenerated ? [] : harms)]) {
+      // Once every link is ordered, the overrides that say the same are redundant.
+      const isRedundant = small.network?.fifo === true && ["links", "network"].includes(key);
+      const mayGo = isGenerated && (isRedundant || section === "options");
+      if (!mayGo) expect(small[section]?.[key], `${section}.${key}`).toEqual(value);
+    }
+    for (const [section, key] of isGenerated ? harms : []) expect(small[section]?.[key], key).toBeUndefined();
+    if (!isGenerated) expect(small.workload.script.map((step: object) => "cas" in step)).toEqual([true, true, true]);
+  });
+  const examples = (["written", "generated"] as const).map((origin) => [PROTECTIVE, HARMFUL, origin]);
+  await fc.assert(law, { numRuns: cases(6), examples: examples as [Setting[], Setting[], Origin][] });
 });
 
 test("a constant latency stays constant, because the default one reorders messages", async () => {
-  expect((await shrunk([["network", "latency", "7ms"]], false)).network).toEqual({ latency: "7ms" });
+  expect((await shrunk([["network", "latency", "7ms"]], "generated")).network).toEqual({ latency: "7ms" });
 });
 
 test("a link stays faster than the default, or constant", async () => {
   const latencyAfter = async (latency: string): Promise<string> => {
-    const { network } = await shrunk([["network", "links", [{ from: "n1", to: "n2", latency }]]], false);
+    const { network } = await shrunk([["network", "links", [{ from: "n1", to: "n2", latency }]]], "written");
     return network?.links?.[0].latency ?? network?.latency;
   };
   expect(await latencyAfter("100us..200us")).toBe("100us..200us");
   expect(await latencyAfter("3ms")).toBe("3ms");
 });
 
-test.each([false, true])("a script keeps its `to` (fixed: %s)", async (isFixed) => {
+test.each<Origin>(["written", "fixed"])("a %s script keeps its `to` and its keys", async (origin) => {
   const script = [1, 2, 3, 4].map((value) => ({ at: `${value}00ms`, client: "c1", to: "n2", write: "x", value }));
   const { workload } = await shrunk(
     [
       ["workload", "script", script],
       ["workload", "operations", undefined],
     ],
-    isFixed,
+    origin,
   );
   expect(workload.script.map(({ to }: any) => to)).toEqual(["n2", "n2", "n2"]);
-  if (isFixed) expect(workload.script.map(({ write }: any) => write)).toEqual(["x", "x", "x"]);
+  expect(workload.script.map(({ write }: any) => write)).toEqual(["x", "x", "x"]);
 });
 
 test("a fixed cluster keeps its size, and no operation moves before a fixed `from`", async () => {
-  const { nodes, workload } = await shrunk([["workload", "from", "400ms"]], true);
+  const { nodes, workload } = await shrunk([["workload", "from", "400ms"]], "fixed");
   expect(nodes).toBe(2);
   expect(workload.script.map(({ at }: any) => timeOf(at)! >= ms(400))).toEqual([true, true, true]);
 });

@@ -34,8 +34,11 @@ function firstFailure(text: string, firstSeed: number): Found {
 
 export const attempt = attempter(planOf(""), means);
 
+/** Says that a hunt generated all of a scenario, so that shrinking may also replace its parts. */
+export const GENERATED = { data: {}, isFixed: true };
+
 export function shrunk(source: string, target: Failure, mostAttempts = 400): Promise<Shrunk> {
-  return shrink(source, { attempt, protocols: registry, target, mostAttempts });
+  return shrink(source, { attempt, protocols: registry, target, mostAttempts, stated: GENERATED });
 }
 
 /** A storm over a cluster with a mistake. */

@@ -4,7 +4,7 @@ import { faultsOf, readData, type ScenarioData, withFaults, writeData } from "..
 import { fewest } from "../../sim/campaign/shrink/fewest.ts";
 import { isSameFailure, shrink } from "../../sim/campaign/shrink/shrink.ts";
 import { cases, isNightly, slow } from "../cases.ts";
-import { attempt, failing, registry, shrunk, storm } from "./shrink-support.ts";
+import { attempt, failing, GENERATED, registry, shrunk, storm } from "./shrink-support.ts";
 
 describe("taking items out", () => {
   const items = Array.from({ length: 40 }, (_, index) => index);
@@ -118,7 +118,7 @@ describe("shrinking", () => {
   it("comes to the same twice, however long an attempt takes to come back", async () => {
     const found = failing(storm("double-vote"), 3);
     const once = await shrunk(found.source, found.target, 60);
-    const later = await shrink(found.source, { attempt: (text) => Promise.resolve().then(() => attempt(text)), protocols: registry, target: found.target, mostAttempts: 60 });
+    const later = await shrink(found.source, { attempt: (text) => Promise.resolve().then(() => attempt(text)), protocols: registry, target: found.target, mostAttempts: 60, stated: GENERATED });
     expect(later).toEqual(once);
   });
 

@@ -103,7 +103,7 @@ interface WrittenFailures {
 
 /** `*.failure.yaml` does not match it, because the hunt passed. */
 const advisoryFile = ({ slug }: PlannedHunt, { job: { seed } }: FoundFailure): GivenFile =>
-  ({ name: `${slug}-seed${seed}.warning`, origin: `Found by \`splitbrain hunt\` with seed ${seed}` });
+  ({ name: `${slug}-seed${seed}.warning`, origin: `Found by \`splitbrain hunt\` (hunt seed ${seed})` });
 
 /** Shrinking one failure of services can use up the time, so each of several is first explained as it was found. */
 async function explainEach(failures: readonly FoundFailure[], planned: PlannedHunt, settings: FailureSettings,

@@ -10,7 +10,7 @@ import type { Executor } from "../../campaign/jobs/executor.ts";
 import { withoutResult, type Guard } from "../../campaign/jobs/run-job.ts";
 import { attempter, isSameFailure, NotReproducedError, shrink, type Attempt, type ShrinkOptions, type ShrinkProgress } from "../../campaign/shrink/shrink.ts";
 import { faultsOf, readData, type ScenarioData } from "../../campaign/shrink/data.ts";
-import type { Stated } from "../../campaign/shrink/stated.ts";
+import type { Stated } from "../../campaign/shrink/gate/generated.ts";
 import { statedIn } from "../../campaign/swarm/plan.ts";
 import { localTrials, type Trials } from "../../campaign/shrink/trial.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
@@ -37,13 +37,14 @@ export type ShrinkStop = "time" | "budget" | "interrupted";
 /** With this `stop`, shrinking never waits for the event loop, which a test's fake timers may have stopped. */
 export const neverStop = (): undefined => undefined;
 
-/** `fixed` and `sizes`: what a property holds fixed, which its plan does not have. */
-type Planned = Pick<PlannedHunt, "plan" | "registry"> & Pick<Stated, "sizes"> & { readonly fixed?: ScenarioData };
+/** `fixed`, `sizes` and `kinds`: what a property holds fixed, which its plan does not have. */
+type Planned = Pick<PlannedHunt, "plan" | "registry"> & Pick<Stated, "sizes" | "kinds"> &
+  { readonly fixed?: ScenarioData };
 
 /** Runs in this thread, or for services in `workers`. Once `stop` gives a reason, what it has is the result. Without a budget, nothing else ends it early. */
-export function shrinker({ plan, registry, fixed, sizes }: Planned, caller: Pick<Caller, "progress">,
+export function shrinker({ plan, registry, fixed, sizes, kinds }: Planned, caller: Pick<Caller, "progress">,
   stop: () => ShrinkStop | undefined, hasBudget = true, workers?: () => Executor): Shrink {
-  const stated = { data: fixed ?? statedIn(plan), isFixed: (fixed ?? plan.swarm) !== undefined, sizes };
+  const stated = { data: fixed ?? statedIn(plan), isFixed: (fixed ?? plan.swarm) !== undefined, sizes, kinds };
   const giveWay = stop === neverStop ? async () => {} : nextTurn;
   const attemptsUnder = (guard?: Guard): Attempt => {
     const run = attempter(plan, { protocols: registry, guard });

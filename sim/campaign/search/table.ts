@@ -10,6 +10,7 @@
  * | `own` | all | the seed's own scenario, which is the same in every hunt |
  * | `brokenLinks` | 2, 5, 8, … | links that stay broken, if the protocol tolerates them |
  * | `sustainedLoad` | 12, 32, … | about 500 operations with nodes down |
+ * | `denseLoad` | 25, 75, … | 1,000 operations on 1,000 keys, if the protocol is the user's own |
  * | `focused` | 2, 4, 6, …; every eighth if only options differ | many commands, and the smallest options |
  * | `slowStart` | all | the seed again, on the timescale at which a slow protocol serves |
  * | `failover` | 1 to 3 | an outage of a preset's primary |
@@ -35,6 +36,7 @@ import type { HuntReport } from "../hunt/tally.ts";
 import { huntingOf } from "../subject.ts";
 import { bareSequences } from "./bare.ts";
 import { basicFaults, FIRST_RUNS } from "./basic-faults.ts";
+import { denseLoad } from "./dense-load.ts";
 import { NOTHING } from "./fold.ts";
 import { brokenLinks, brokenLinksTurn, focused, sustainedLoad } from "./generated.ts";
 import { failover, longFaults, ownScale, slowStart } from "./long-faults.ts";
@@ -56,6 +58,7 @@ export const SEARCHES: readonly SearchRow[] = [
   OWN,
   { name: "brokenLinks", search: brokenLinks, at: brokenLinksTurn, after: PASS },
   { name: "sustainedLoad", search: sustainedLoad, at: every(20, 12), after: PASS },
+  { name: "denseLoad", search: denseLoad, at: every(50, 25), after: PASS },
   { name: "focused", search: focused, at: focusTurn, after: PASS },
   { name: "slowStart", search: slowStart, after: FINISHED, setsDigest: true },
   { name: "failover", search: failover, at: (position, job) => job.isAlone ?? opening(3)(position), after: FINISHED },

@@ -9,34 +9,35 @@ import type { Failure } from "../jobs/job.ts";
 import { readOptions } from "../swarm/written-options.ts";
 import { durationsOf } from "../swarm/timescale.ts";
 import { withinMs } from "../swarm/timeline.ts";
-import { timeOf, type Fields, type ScenarioData } from "./data.ts";
+import { sectionOf, timeOf, type Fields, type ScenarioData } from "./data.ts";
+import { NEEDS_RECOVERY } from "./fair.ts";
+import type { FoundRun } from "./gate/gate.ts";
 import type { Observation, ObservedOperation } from "./observe.ts";
 
 type Check = (candidate: ScenarioData) => boolean;
 
 const optionsOf = (protocol: AnyProtocol, data: ScenarioData): Fields =>
-  readOptions(protocol, (data["options"] ?? {}) as Fields);
+  readOptions(protocol, sectionOf(data, "options"));
+
+/** Whether the check fails only after a period without operations and faults. */
+export function isJudgedAtEnd({ name }: Failure, { protocol, world }: Scenario, { failedNs }: Observation): boolean {
+  const hasOnEnd = protocol.invariants?.some((invariant) => invariant.name === name && invariant.onEnd !== undefined);
+  return (hasOnEnd === true && failedNs >= world.duration) || name.endsWith(".last") || NEEDS_RECOVERY.includes(name);
+}
 
 /**
- * Only the original's quiet time is known to be long enough for a check at the end, and only for durations up to the
- * original's. An architecture's run needs no such rule, because it skips the check without its settling time.
+ * The original's quiet time is known to be enough only for options with durations up to the original's. An architecture
+ * needs no such rule, because its run skips the check without its settling time. `fair.ts` covers the guarantees.
  */
-export function keepsQuietTime(
-  { name }: Failure,
-  original: ScenarioData,
-  { protocol, world }: Scenario,
-  look: (data: ScenarioData) => Observation | undefined,
-): Check {
-  const found = look(original)!;
-  const hasOnEnd = protocol.invariants?.some((one) => one.name === name && one.onEnd !== undefined) === true;
-  const isAtEnd = (hasOnEnd && found.failedNs >= world.duration) || name.endsWith(".last");
+export function keepsShortDelays({ original, scenario, target, observation }: FoundRun): Check {
+  const { protocol, world } = scenario;
+  const isAtEnd = isJudgedAtEnd(target, scenario, observation) && !NEEDS_RECOVERY.includes(target.name);
   if (!isAtEnd || settlingTimeOf(protocol, world.options) > 0) return () => true;
+
   const delaysOf = (data: ScenarioData): number[] =>
     durationsOf(protocol, optionsOf(protocol, data)).map(({ delayNs }) => delayNs);
   const longest = delaysOf(original);
-  return (candidate) =>
-    delaysOf(candidate).every((delayNs, at) => delayNs <= longest[at]!) &&
-    (look(candidate)?.quietNs ?? -Infinity) >= (found.quietNs ?? 0);
+  return (candidate) => delaysOf(candidate).every((delayNs, position) => delayNs <= longest[position]!);
 }
 
 /**
@@ -59,7 +60,8 @@ export function keepsClientsTrying(
     const isLateTry = ({ atNs }: ObservedOperation): boolean =>
       atNs + timeout >= deadlineNs - Math.min(timeout, withinNs / 4) &&
       atNs <= deadlineNs - Math.min(timeout, withinNs) / 2;
-    const countOf = (some: readonly ObservedOperation[]): number => new Set(some.map(({ client }) => client)).size;
+    const countOf = (invoked: readonly ObservedOperation[]): number =>
+      new Set(invoked.map(({ client }) => client)).size;
     const trying = countOf(operations.filter(isLateTry));
     return { isAnyTrying: trying > 0, quitting: countOf(operations) - trying };
   };

@@ -1,77 +1,88 @@
 /**
- * On the schedule itself: fewer messages that are lost or late. How many there are says how much of a cut it takes, which
- * direction of it, and how long, where the kinds of faults alone would say that two nodes were apart.
+ * Makes each fault lose or delay fewer messages. What remains shows which direction of which link the failure needs, and
+ * for how long, where a `partition` says only that two nodes were apart.
  */
-import { faultsOf, timeOf, timeText, withFaults, type Fields, type ScenarioData } from "./data.ts";
+import { ms } from "../../kernel/time.ts";
+import { faultsOf, numberedNames, oneOrList, timeOf, timeText, withFaultAt, type Fields } from "./data.ts";
 import { kindOf } from "./kinds.ts";
-import type { Pass } from "./pass.ts";
+import type { Bench, Pass } from "./pass.ts";
 
-const MS = 1_000_000;
-
-/** Every fault in turn, in every way in which it may disturb less, until none of them helps any more. */
-export const fewerDisturbed: Pass = async ({ search, observe }) => {
-  let disturbed = observe(search.data)?.disturbed ?? 0;
-  for (let position = 0; position < faultsOf(search.data).length && !search.isOver; position += 1) {
-    for (let isLess = disturbed > 0; isLess && !search.isOver; ) {
-      isLess = false;
-      for (const milder of milderOf(faultsOf(search.data)[position] as Fields, namesOf(search.data))) {
-        const candidate = withFaults(search.data, faultsOf(search.data).map((fault, at) => (at === position ? milder : fault)));
-        let left = Infinity;
-        const isMilder = (): boolean => (left = observe(candidate)?.disturbed ?? Infinity) < disturbed;
-        if (!(await search.acceptsWanted(candidate, isMilder))) continue;
-        [disturbed, isLess] = [left, true];
-        break;
-      }
-    }
+export const fewerDisturbed: Pass = async (bench) => {
+  const { search } = bench;
+  for (let position = 0; position < faultsOf(search.data).length; position += 1) {
+    let isMilder = true;
+    while (isMilder && !search.isOver) isMilder = await acceptsMilder(bench, position);
   }
 };
 
-function namesOf({ nodes }: ScenarioData): readonly string[] {
-  return typeof nodes === "number" ? Array.from({ length: nodes }, (_, index) => `n${index + 1}`) : [];
-}
+/** Whether some milder form of this fault still fails, and disturbs fewer messages. */
+async function acceptsMilder({ search, observe }: Bench, position: number): Promise<boolean> {
+  const { data } = search;
+  const disturbed = observe(data)?.disturbed ?? 0;
+  if (disturbed === 0) return false;
 
-/** The same fault with less to it: one direction, fewer links, a later beginning, an earlier end. */
-function milderOf(fault: Fields, nodes: readonly string[]): Fields[] {
-  return [...oneWay(fault, nodes), ...shorter(fault)];
-}
-
-const isList = (value: unknown): value is readonly string[] => Array.isArray(value) && value.every((item) => typeof item === "string");
-
-/** `n1`, `[n1, n2]` or `rest` as names; undefined of anything else. */
-function membersOf(value: unknown, nodes: readonly string[], others: unknown): readonly string[] | undefined {
-  if (value === "rest") {
-    const besides = membersOf(others, nodes, undefined);
-    return besides && nodes.filter((name) => !besides.includes(name));
+  const fault = faultsOf(data)[position] as Fields;
+  const nodes = typeof data["nodes"] === "number" ? numberedNames("n", data["nodes"]) : [];
+  for (const milder of [...onFewerLinks(fault, nodes), ...shortened(fault)]) {
+    const candidate = withFaultAt(data, position, milder);
+    const disturbsLess = (): boolean => (observe(candidate)?.disturbed ?? Infinity) < disturbed;
+    if (await search.acceptsWanted(candidate, disturbsLess)) return true;
   }
-  if (isList(value)) return value;
-  return typeof value === "string" && nodes.includes(value) ? [value] : undefined;
+  return false;
 }
 
-function oneWay(fault: Fields, nodes: readonly string[]): Fields[] {
+/** Each direction of a partition, or a `block` without one of its nodes. */
+function onFewerLinks(fault: Fields, nodes: readonly string[]): Fields[] {
   const kind = kindOf(fault);
-  const blocked = (from: unknown, to: unknown): Fields => Object.fromEntries(Object.entries(fault).map(([key, value]) => (key === kind ? ["block", { from: single(from), to: single(to) }] : [key, value])));
-  if (kind === "isolate") return [blocked(fault[kind], "rest"), blocked("rest", fault[kind])];
-  if (kind === "partition" && Array.isArray(fault[kind]) && fault[kind].length === 2) {
-    const [a, b] = fault[kind] as unknown[];
-    return [blocked(a, b), blocked(b, a)];
+  const target = fault[kind];
+  const blocking = (from: unknown, to: unknown): Fields => {
+    const block = { from: plainSide(from), to: plainSide(to) };
+    return Object.fromEntries(Object.entries(fault).map((entry) => (entry[0] === kind ? ["block", block] : entry)));
+  };
+
+  if (kind === "isolate") return [blocking(target, "rest"), blocking("rest", target)];
+  if (kind === "partition" && Array.isArray(target) && target.length === 2) {
+    return [blocking(target[0], target[1]), blocking(target[1], target[0])];
   }
   if (kind !== "block") return [];
-  const { from, to } = fault[kind] as Fields;
-  const [senders, receivers] = [membersOf(from, nodes, to), membersOf(to, nodes, from)];
-  const fewer = (names: readonly string[]): unknown[] => (names.length < 2 ? [] : names.map((name) => oneOrAll(names.filter((other) => other !== name))));
-  return [...fewer(senders ?? []).map((some) => blocked(some, to === "rest" ? oneOrAll(receivers ?? []) : to)), ...fewer(receivers ?? []).map((some) => blocked(from === "rest" ? oneOrAll(senders ?? []) : from, some))];
+
+  // `rest` would grow as the other side shrinks, so its nodes are named.
+  const { from, to } = target as Fields;
+  const senders = membersOf(from, to, nodes);
+  const receivers = membersOf(to, from, nodes);
+  return [
+    ...withoutEach(senders).map((fewer) => blocking(fewer, to === "rest" ? receivers : to)),
+    ...withoutEach(receivers).map((fewer) => blocking(from === "rest" ? senders : from, fewer)),
+  ];
 }
 
-const single = (value: unknown): unknown => (isList(value) ? oneOrAll(value) : value);
-const oneOrAll = (names: readonly string[]): unknown => (names.length === 1 ? names[0] : names);
+const isNameList = (side: unknown): side is readonly string[] =>
+  Array.isArray(side) && side.every((name) => typeof name === "string");
 
-/** Halves and quarters of the time, off its beginning and off its end. */
-function shorter(fault: Fields): Fields[] {
-  const [at, lasts] = [timeOf(fault["at"]), timeOf(fault["for"])];
-  if (at === undefined || lasts === undefined) return [];
-  const steps = [2, 4].map((parts) => Math.floor(lasts / parts / MS) * MS).filter((step) => step >= 10 * MS);
-  return steps.flatMap((step) => [
-    { ...fault, for: timeText(lasts - step) },
-    { ...fault, at: timeText(at + step), for: timeText(lasts - step) },
+const plainSide = (side: unknown): unknown => (isNameList(side) ? oneOrList(side) : side);
+
+const withoutEach = (names: readonly string[]): string[][] =>
+  names.length < 2 ? [] : names.map((name) => names.filter((other) => other !== name));
+
+/** The names on a side such as `n1`, `[n1, n2]` or `rest`. None for a selector. */
+function membersOf(side: unknown, otherSide: unknown, nodes: readonly string[]): readonly string[] {
+  if (side === "rest") {
+    const others = membersOf(otherSide, undefined, nodes);
+    return others.length === 0 ? [] : nodes.filter((name) => !others.includes(name));
+  }
+  if (isNameList(side)) return side;
+  return typeof side === "string" && nodes.includes(side) ? [side] : [];
+}
+
+/** The fault without a half or a quarter of its time, at its end or at its start. */
+function shortened(fault: Fields): Fields[] {
+  const startNs = timeOf(fault["at"]);
+  const lengthNs = timeOf(fault["for"]);
+  if (startNs === undefined || lengthNs === undefined) return [];
+
+  const cutsNs = [2, 4].map((parts) => ms(Math.floor(lengthNs / ms(parts)))).filter((cutNs) => cutNs >= ms(10));
+  return cutsNs.flatMap((cutNs) => [
+    { ...fault, for: timeText(lengthNs - cutNs) },
+    { ...fault, at: timeText(startNs + cutNs), for: timeText(lengthNs - cutNs) },
   ]);
 }

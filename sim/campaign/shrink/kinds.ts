@@ -1,173 +1,225 @@
-/** Faults that say plainly whom they strike, when, and how. */
-import { acceptsAnyMessage } from "../../runtime/any-message.ts";
+/** The passes that make each fault plainer: one time in place of a series, named nodes, and a simpler kind. */
 import { kindsRankedBy } from "../../faults/kinds.ts";
+import { acceptsAnyMessage } from "../../runtime/any-message.ts";
 import { faults as definitions } from "../../world/faults/index.ts";
-import { faultsOf, timeOf, timeText, without, withFaults, type Fields, type ScenarioData } from "./data.ts";
+import { isFields } from "../swarm/data.ts";
+import { faultsOf, numberedNames, oneOrList, pick, timeOf, timeText, without } from "./data.ts";
+import { withFaultAt, withFaults, type Fields } from "./data.ts";
 import type { ObservedFault } from "./observe.ts";
 import type { Pass } from "./pass.ts";
 
-const times = ["at", "every", "between", "when", "nth", "after", "for", "name"];
+/** The keys that decide when a fault starts. */
+const TRIGGER_KEYS = ["at", "every", "between", "when", "nth", "after"];
 
-/** The key that says what it is: a kind, or a command, which stands beside times and perhaps whom it is asked of. */
-export const kindOf = (fault: Fields): string => {
+/** With its length, and the name by which a `heal` ends it. */
+export const TIMING_KEYS = [...TRIGGER_KEYS, "for", "name"];
+
+/** A fault's kind, or else the name of its command, which is the only key besides its timing and its `to`. */
+export function kindOf(fault: Fields): string {
   const keys = Object.keys(fault);
-  return keys.find((key) => Object.hasOwn(definitions, key)) ?? keys.find((key) => !times.includes(key) && key !== "to") ?? "";
-};
-
-function replaced(data: ScenarioData, position: number, ...faults: readonly Fields[]): ScenarioData {
-  return withFaults(data, faultsOf(data).flatMap((fault, at) => (at === position ? faults : [fault])));
+  const kind = keys.find((key) => Object.hasOwn(definitions, key));
+  return kind ?? keys.find((key) => !TIMING_KEYS.includes(key) && key !== "to") ?? "";
 }
 
-/** Of a series the one time that matters, if it is one; of what waits for an event, the time at which it struck. */
+/** Of a series, only so many occurrences are tried. The last ones most often matter. */
+const MAX_OCCURRENCES = 8;
+
+const isRepeated = ({ every, when }: Fields): boolean => every !== undefined || when !== undefined;
+
+/** Replaces a series, or a fault that waits for an event, with one of its occurrences. */
 export const singleStrikes: Pass = async ({ search, observe }) => {
-  if (!faultsOf(search.data).some(hasManyTimes)) return;
-  const seen = observe(search.data);
+  const seen = faultsOf(search.data).some(isRepeated) ? observe(search.data) : undefined;
   if (seen === undefined) return;
+
   for (let position = faultsOf(search.data).length - 1; position >= 0; position -= 1) {
     const fault = faultsOf(search.data)[position] as Fields;
-    const strikes = !hasManyTimes(fault) ? [] : (seen.faults[position] ?? []).slice(-MOST_STRIKES).reverse();
-    await search.acceptsOne(strikes.map((one) => replaced(search.data, position, asItStruck(fault, one, seen.nodes))));
+    if (!isRepeated(fault)) continue;
+
+    const occurrences = (seen.faults[position] ?? []).slice(-MAX_OCCURRENCES).reverse();
+    const candidates = occurrences.map((occurrence) => {
+      const forms = [asItStruck(fault, occurrence, seen.nodes), atItsTime(fault, occurrence)];
+      return search.firstAllowed(forms.map((form) => withFaultAt(search.data, position, form)));
+    });
+    await search.acceptsOne(candidates);
   }
 };
 
-const hasManyTimes = ({ every, when }: Fields): boolean => every !== undefined || when !== undefined;
-
-/** The last of a series, which most often are those that matter. */
-const MOST_STRIKES = 8;
-
-/** Times and nodes as the run drew and found them, in the place of ranges, series, moments and selectors. */
+/** Replaces ranges, series and selectors with the times and nodes of the run. A written selector must stay. */
 export const explicitFaults: Pass = async ({ search, observe }) => {
   const seen = observe(search.data);
   if (seen === undefined) return;
-  const struck = (position: number): readonly ObservedFault[] => seen.faults[position] ?? [];
-  const explicit = faultsOf(search.data).map((fault, position) => struck(position).map((one) => asItStruck(fault, one, seen.nodes)));
-  if (await search.accepts(withFaults(search.data, explicit.flat()))) return;
-  for (let position = explicit.length - 1; position >= 0; position -= 1) await search.accepts(replaced(search.data, position, ...(explicit[position] as Fields[])));
+
+  const occurrencesOf = (position: number): readonly ObservedFault[] => seen.faults[position] ?? [];
+  const faults = faultsOf(search.data);
+  const named = faults.map((fault, at) => occurrencesOf(at).map((struck) => asItStruck(fault, struck, seen.nodes)));
+  const timed = faults.map((fault, at) => occurrencesOf(at).map((struck) => atItsTime(fault, struck)));
+  if (await search.accepts(withFaults(search.data, named.flat()))) return;
+
+  for (let position = faults.length - 1; position >= 0; position -= 1) {
+    const candidates = [named, timed].map((forms) => withFaultAt(search.data, position, ...(forms[position] ?? [])));
+    await search.accepts(search.firstAllowed(candidates));
+  }
 };
 
-export function asItStruck(fault: Fields, { fromNs, untilNs, nodes, groups, command }: ObservedFault, all: readonly string[]): Fields {
+/** One occurrence of a fault, with its start and its length as they were in the run. */
+function atItsTime(fault: Fields, { fromNs, untilNs }: ObservedFault): Fields {
+  const hasRandomLength = fault["for"] !== undefined && timeOf(fault["for"]) === undefined;
+  const length = hasRandomLength && untilNs !== undefined ? { for: timeText(untilNs - fromNs) } : {};
+  if (timeOf(fault["at"]) !== undefined) return { ...fault, ...length };
+
+  // A fault with a time precedes all other events of that time, and this one must follow the event that it waited for.
+  const startNs = fault["when"] === undefined ? fromNs : fromNs + 1;
+  return { at: timeText(startNs), ...without(fault, ...TRIGGER_KEYS), ...length };
+}
+
+/** The same, with the names of its nodes in place of selectors. */
+export function asItStruck(fault: Fields, occurrence: ObservedFault, cluster: readonly string[]): Fields {
   const kind = kindOf(fault);
-  const isTimed = timeOf(fault["at"]) !== undefined;
-  const lasts = fault["for"] === undefined || timeOf(fault["for"]) !== undefined || untilNs === undefined ? {} : { for: timeText(untilNs - fromNs) };
-  const whom = { [kind]: command === undefined ? explicitly(fault[kind], nodes, groups, all) : withNames(fault[kind], command, all) };
-  if (isTimed) return { ...fault, ...lasts, ...whom };
-  // What waited for an event struck after it, and what has a time comes before everything else of that time.
-  return { at: timeText(fault["when"] === undefined ? fromNs : fromNs + 1), ...without(fault, "at", "every", "between", "when", "nth", "after"), ...lasts, ...whom };
+  const target =
+    occurrence.command === undefined
+      ? namedTarget(fault[kind], occurrence, cluster)
+      : namedArguments(fault[kind], occurrence.command, cluster);
+  return { ...atItsTime(fault, occurrence), [kind]: target };
 }
 
-/** What a command was given, where that says by name whom a selector found. */
-function withNames(value: unknown, given: unknown, all: readonly string[]): unknown {
-  const isNamed = [given].flat().every((name) => all.includes(name as string));
-  if (isNamed || typeof value !== "object" || value === null || Array.isArray(value)) return isNamed ? given : value;
-  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, withNames(part, (given as Fields | null)?.[name], all)]));
+/** A command's arguments, with each selector replaced by the nodes that the command was given. */
+function namedArguments(written: unknown, given: unknown, cluster: readonly string[]): unknown {
+  const areNodes = [given].flat().every((name) => cluster.includes(name as string));
+  if (areNodes) return given;
+  if (!isFields(written)) return written;
+
+  const entries = Object.entries(written).map(([name, argument]) => [
+    name,
+    namedArguments(argument, (given as Fields | null)?.[name], cluster),
+  ]);
+  return Object.fromEntries(entries);
 }
 
-/** The selectors of a value as names. What selects by names alone stays as it is. */
-function explicitly(value: unknown, nodes: readonly string[], groups: ObservedFault["groups"], all: readonly string[]): unknown {
-  if (!selects(value, all) || nodes.length === 0) return value;
-  const names = (of: readonly string[] | undefined): unknown => (of === undefined ? undefined : of.length === 1 ? of[0] : of);
-  if (typeof value === "string") return names(nodes);
-  if (Array.isArray(value)) {
-    const isOfNodes = groups === undefined;
-    return isOfNodes ? names(nodes) : value.map((group, at) => (group === "rest" ? "rest" : Array.isArray(group) ? groups[at] : names(groups[at])));
+function namedTarget(target: unknown, { nodes, groups }: ObservedFault, cluster: readonly string[]): unknown {
+  if (!hasSelector(target, cluster) || nodes.length === 0) return target;
+
+  const sideAt = (index: number): unknown => groups?.[index] && oneOrList(groups[index]);
+  if (Array.isArray(target) && groups !== undefined) {
+    return target.map((side, index) => {
+      if (side === "rest") return side;
+      return Array.isArray(side) ? groups[index] : sideAt(index);
+    });
   }
-  const fields = value as Fields;
-  if (Array.isArray(fields["link"])) return { ...fields, link: [names(groups?.[0]), names(groups?.[1])] };
-  if (fields["from"] !== undefined) return { ...fields, from: names(groups?.[0]), to: fields["to"] === "rest" ? "rest" : names(groups?.[1]) };
-  return fields["nodes"] === undefined ? value : { ...fields, nodes: names(nodes) };
+  if (!isFields(target)) return oneOrList(nodes);
+
+  if (Array.isArray(target["link"])) return { ...target, link: [sideAt(0), sideAt(1)] };
+  if (target["from"] !== undefined) {
+    return { ...target, from: sideAt(0), to: target["to"] === "rest" ? "rest" : sideAt(1) };
+  }
+  return target["nodes"] === undefined ? target : { ...target, nodes: oneOrList(nodes) };
 }
 
-/** Whether somebody in it is not named. `all` and `rest` say plainly who they are. */
-function selects(value: unknown, all: readonly string[]): boolean {
-  if (typeof value === "string") return value !== "all" && value !== "rest" && !all.includes(value) && !/^c\d+$/.test(value);
-  if (Array.isArray(value)) return value.some((item) => selects(item, all));
-  if (typeof value !== "object" || value === null) return false;
-  return ["nodes", "link", "from", "to"].some((key) => key in value && selects((value as Fields)[key], all));
+/** Whether only the run can tell which nodes these are. `all` and `rest` are as plain as names. */
+function hasSelector(target: unknown, cluster: readonly string[]): boolean {
+  if (typeof target === "string") return !["all", "rest", ...cluster].includes(target) && !/^c\d+$/.test(target);
+  if (Array.isArray(target)) return target.some((item) => hasSelector(item, cluster));
+  return isFields(target) && ["nodes", "link", "from", "to"].some((key) => hasSelector(target[key], cluster));
 }
 
-/** What still waits for an event waits for its first occurrence, at any time, and strikes at once. */
+/** Makes a fault that still waits for an event start at the first such event, without a delay. */
 export const plainerWaits: Pass = async ({ search }) => {
   for (let position = 0; position < faultsOf(search.data).length; position += 1) {
     for (const key of ["between", "nth", "after"]) {
       const fault = faultsOf(search.data)[position] as Fields;
-      if (fault["when"] !== undefined && fault[key] !== undefined) await search.accepts(replaced(search.data, position, without(fault, key)));
+      if (fault["when"] === undefined || fault[key] === undefined) continue;
+      await search.accepts(withFaultAt(search.data, position, without(fault, key)));
     }
   }
 };
 
-/** From the plainest on: a fault is not replaced by one that stands after it. */
-const plainness = kindsRankedBy("shrinkRank");
+/** The simplest first. A fault is replaced only by one of these that is simpler. */
+const PLAIN_KINDS = kindsRankedBy("shrinkRank");
 
-/** Another kind that says less, with what stood beside it left out. */
+/** Removes a generated fault's settings, or gives it a simpler kind. */
 export const plainerKinds: Pass = async ({ search, seeds, protocol }) => {
   // A guest may keep nothing on disk, as most Maelstrom nodes do. A crash then fails it for another reason.
   const mayCrash = protocol === undefined || !acceptsAnyMessage(protocol);
+
   for (let position = 0; position < faultsOf(search.data).length; position += 1) {
-    for (const candidate of plainer(faultsOf(search.data)[position] as Fields)) {
-      if (!mayCrash && "crash" in candidate && !("crash" in (faultsOf(search.data)[position] as Fields))) continue;
-      if (await search.accepts(replaced(search.data, position, candidate), Math.min(seeds, 1))) break;
-    }
+    const fault = faultsOf(search.data)[position] as Fields;
+    const forms = plainerForms(fault).filter((form) => mayCrash || "crash" in fault || !("crash" in form));
+    const candidates = forms.map((form) => withFaultAt(search.data, position, form));
+    await search.acceptsOne(candidates, Math.min(seeds, 1));
   }
 };
 
-/** Nobody is struck without need. */
+function plainerForms(fault: Fields): Fields[] {
+  const kind = kindOf(fault);
+  const timing = pick(fault, ...TRIGGER_KEYS, "for");
+  const settings = Object.keys(without(fault, kind, ...TIMING_KEYS));
+  const bare = settings.length > 0 || fault["name"] !== undefined ? [{ ...timing, [kind]: fault[kind] }] : [];
+
+  const victims = victimsOf(fault[kind]);
+  const plainerKindCount = PLAIN_KINDS.includes(kind) ? PLAIN_KINDS.indexOf(kind) : PLAIN_KINDS.length;
+  const kinds = victims === undefined ? [] : PLAIN_KINDS.slice(0, plainerKindCount);
+
+  return [
+    ...bare,
+    ...kinds.map((plainerKind) => ({ ...timing, [plainerKind]: victims })),
+    ...settings.map((key) => without(fault, key)),
+  ];
+}
+
+const isNameList = (value: unknown): value is readonly string[] =>
+  Array.isArray(value) && value.every((name) => typeof name === "string" && name !== "rest");
+
+/** The nodes that a simpler kind would target in its place. */
+function victimsOf(target: unknown): unknown {
+  if (typeof target === "string" || isNameList(target)) return target;
+  if (Array.isArray(target)) return firstNamedSide(target);
+
+  const { nodes, link, from, to } = (target ?? {}) as Fields;
+  return nodes ?? firstNamedSide(Array.isArray(link) ? link : [from, to]);
+}
+
+/** By itself, `rest` would be every node. */
+function firstNamedSide(sides: readonly unknown[]): unknown {
+  const side = sides.find((candidate) => candidate !== "rest");
+  return Array.isArray(side) ? oneOrList(side) : side;
+}
+
+/** Takes the nodes that the failure does not need out of each fault's target. */
 export const fewerVictims: Pass = async ({ search }) => {
   for (let position = 0; position < faultsOf(search.data).length; position += 1) {
-    for (let isLess = true; isLess; ) {
+    let isSmaller = true;
+    while (isSmaller) {
       const fault = faultsOf(search.data)[position] as Fields;
       const kind = kindOf(fault);
-      const fewer = lists(fault[kind], search.data["nodes"]).map((value) => replaced(search.data, position, { ...fault, [kind]: value }));
-      isLess = await search.acceptsOne(fewer);
+      const targets = smallerTargets(fault[kind], search.data["nodes"]);
+      const candidates = targets.map((target) => withFaultAt(search.data, position, { ...fault, [kind]: target }));
+      isSmaller = await search.acceptsOne(candidates);
     }
   }
 };
 
-/** The value with each of its names left out, where it is a list of them, or `all`. */
-function lists(value: unknown, nodes: unknown): unknown[] {
-  const names = value === "all" && typeof nodes === "number" ? Array.from({ length: nodes }, (_, index) => `n${index + 1}`) : value;
-  if (Array.isArray(names)) {
-    if (names.length < 2 || names.some((name) => typeof name !== "string" || name === "rest")) return [];
-    return names.map((name) => oneOrList(names.filter((other) => other !== name)));
-  }
-  const of = (value as Fields | null)?.["nodes"];
-  return of === undefined ? [] : lists(of, nodes).map((fewer) => ({ ...(value as Fields), nodes: fewer }));
+/** The target without each of its nodes in turn, if it is a list of names or `all`. */
+function smallerTargets(target: unknown, clusterSize: unknown): unknown[] {
+  if (isFields(target)) return smallerTargets(target["nodes"], clusterSize).map((nodes) => ({ ...target, nodes }));
+
+  const names = target === "all" && typeof clusterSize === "number" ? numberedNames("n", clusterSize) : target;
+  if (!isNameList(names) || names.length < 2) return [];
+  return names.map((name) => oneOrList(names.filter((other) => other !== name)));
 }
 
-/** One name is no list. */
+/** Writes `n1` for `[n1]`. */
 export const plainerLists: Pass = async ({ search }) => {
-  const single = (value: unknown): unknown => {
-    if (Array.isArray(value)) return oneOrList(value.map(single));
-    const isSides = typeof value === "object" && value !== null;
-    return isSides ? Object.fromEntries(Object.entries(value).map(([key, side]) => [key, key === "link" ? side : single(side)])) : value;
-  };
-  const plain = faultsOf(search.data).map((fault) => Object.fromEntries(Object.entries(fault).map(([key, value]) => [key, key === kindOf(fault) ? single(value) : value])));
-  await search.accepts(withFaults(search.data, plain));
+  const faults = faultsOf(search.data).map((fault) => {
+    const kind = kindOf(fault);
+    return { ...fault, [kind]: withoutSingletons(fault[kind]) };
+  });
+  await search.accepts(withFaults(search.data, faults));
 };
 
-function plainer(fault: Fields): Fields[] {
-  const kind = kindOf(fault);
-  const rank = plainness.indexOf(kind);
-  const common = Object.fromEntries(Object.entries(fault).filter(([key]) => times.includes(key) && key !== "name"));
-  const victims = victimsOf(fault[kind]);
-  const others = victims === undefined ? [] : plainness.slice(0, rank < 0 ? 3 : Math.min(rank, 3)).map((other) => ({ ...common, [other]: victims }));
-  const bare = { ...common, [kind]: fault[kind] };
-  const beside = Object.keys(fault).filter((key) => key !== kind && !times.includes(key));
-  const isNamed = fault["name"] !== undefined;
-  return [...(beside.length > 0 || isNamed ? [bare] : []), ...others, ...beside.map((key) => without(fault, key))];
-}
+/** A `link` stays a pair of sides. */
+export function withoutSingletons(target: unknown): unknown {
+  if (Array.isArray(target)) return oneOrList(target.map(withoutSingletons));
+  if (!isFields(target)) return target;
 
-/** Whom a plainer kind would strike in its place. */
-function victimsOf(value: unknown): unknown {
-  if (typeof value === "string") return value;
-  if (Array.isArray(value)) return value.every((item) => typeof item === "string" && item !== "rest") ? value : firstNamed(value);
-  const { nodes, link, from, to } = (value ?? {}) as Fields;
-  return nodes ?? firstNamed(Array.isArray(link) ? link : [from, to]);
+  const entries = Object.entries(target).map(([key, side]) => [key, key === "link" ? side : withoutSingletons(side)]);
+  return Object.fromEntries(entries);
 }
-
-/** The first group that says who it is: by itself, `rest` would be everybody. */
-function firstNamed(groups: readonly unknown[]): unknown {
-  const group = groups.find((one) => one !== "rest");
-  return Array.isArray(group) ? oneOrList(group) : group;
-}
-
-const oneOrList = (list: readonly unknown[]): unknown => (list.length === 1 ? list[0] : list);

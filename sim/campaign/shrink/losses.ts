@@ -88,7 +88,7 @@ function narrowed(pin: Fields, losses: readonly Loss[]): Span {
 
 function withFaultFor(data: ScenarioData, pins: readonly Fields[], fault: Fields): ScenarioData {
   const faults = faultsOf(data);
-  const position = faults.findLastIndex((one) => startOf(one) <= startOf(fault)) + 1;
+  const position = faults.findLastIndex((earlier) => startOf(earlier) <= startOf(fault)) + 1;
   const rest = pinsOf(data).filter((pin) => !pins.includes(pin));
   return withPins(withFaults(data, faults.toSpliced(position, 0, fault)), rest);
 }
@@ -112,7 +112,7 @@ async function mergeNeighbours(
     const items = listOf(search.data);
     const item = items[at]!;
     const next = items.slice(at + 1).find((other) => subjectOf(other) === subjectOf(item));
-    if (next === undefined || ![item, next].every((one) => mayMerge(one) && "for" in one)) continue;
+    if (next === undefined || ![item, next].every((neighbour) => mayMerge(neighbour) && "for" in neighbour)) continue;
     const merged = items.with(at, { ...item, ...windowAround([item, next].map(spanOf)) });
     await search.accepts(withList(search.data, merged.toSpliced(items.indexOf(next, at + 1), 1)));
   }

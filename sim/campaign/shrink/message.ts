@@ -11,8 +11,8 @@ const READABLE_SIZE = 12;
 const MAX_REFUSALS = 4;
 
 /** False unless both are exceptions, or failures of a test of services. */
-export const hasOtherMessage = (one: Failure, other: Failure): boolean =>
-  one.words !== undefined && other.words !== undefined && isOtherWording(one.words, other.words);
+export const hasOtherMessage = (a: Failure, b: Failure): boolean =>
+  a.words !== undefined && b.words !== undefined && isOtherWording(a.words, b.words);
 
 export class MessageGuard {
   readonly #target: Failure;

@@ -8,6 +8,7 @@ import type { Registry } from "../jobs/run-job.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { fewerFaults } from "./cut.ts";
 import { faultsOf, timeOf, timeText, withFaults, without, type Fields, type ScenarioData } from "./data.ts";
+import { joined } from "./gate/faults.ts";
 import { explicitFaults, fewerVictims, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
 import type { Observation } from "./observe.ts";
 import type { Bench } from "./pass.ts";
@@ -74,9 +75,8 @@ async function aroundOutage(bench: Bench, focused: ScenarioData, protocols: Regi
   const timed = faultsOf(search.data).filter((fault) => fault["at"] !== undefined && fault["for"] !== undefined);
   // Several faults that take turns on different nodes can act like one on all of them.
   const singles = [...timed, { isolate: "all" }, { crash: "all" }];
-  await search.acceptsOne(
-    singles.map((fault) => withFaults(search.data, [{ ...span, ...without(fault, "at", "for") }])),
-  );
+  const spanning = singles.map((fault) => ({ ...span, ...without(fault, "at", "for") }));
+  await search.acceptsOne([...spanning, ...joined(timed)].map((fault) => withFaults(search.data, [fault])));
 }
 
 function endingAt(data: ScenarioData, endNs: number): ScenarioData {

@@ -1,9 +1,9 @@
-/** Looks closely at one run: when it failed, what its clients asked, and whom its faults struck. */
+/** Observes one run for the passes: when it failed, which operations it had, and which nodes its faults targeted. */
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 import type { Run, RunOptions } from "../../run/run.ts";
-import { lastOperationNs } from "../../run/checks/calm.ts";
 import { advanceToEnd } from "../../run/rerun.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { ELECTED } from "../../trace/service-names.ts";
@@ -24,22 +24,22 @@ import { driveNow, type Driving } from "../../run/drive.ts";
 import { probe } from "../../run/probe.ts";
 
 export interface Observation {
-  /** When the failure showed; the run's end where it has no moment of its own. Virtual nanoseconds. */
+  /** When the run failed, or its end if the failure has no time of its own. */
   readonly failedNs: number;
   readonly message: string;
   readonly nodes: readonly string[];
   readonly operations: readonly ObservedOperation[];
-  /** By the fault's place in the scenario: each time that it struck. */
+  /** The occurrences of each fault, in the scenario's order. */
   readonly faults: readonly (readonly ObservedFault[])[];
   /** Messages that were lost, and those that took far longer than most. */
   readonly disturbed: number;
   /** Faults that were not over when the run was, and nodes that left. */
   readonly forGood: readonly { readonly fault: string; readonly nodes: readonly string[] }[];
-  /** Whether the protocol promises under these options what has failed, or an option of that name gives it. */
+  /** Whether the protocol guarantees the failed check with these options, or an option of that name turns it on. */
   readonly isPromised: boolean;
   readonly events?: number;
-  /** From the last operation or fault to the end of the run. */
-  readonly quietNs?: number;
+  /** When the first operation that succeeded was invoked. */
+  readonly firstServedNs?: number | undefined;
   readonly elections?: readonly { readonly atNs: number; readonly node: string }[];
   readonly alerts?: AlertGrades | undefined;
   /** So many of the last operations only waited for a recovery. */
@@ -59,7 +59,7 @@ export interface ObservedOperation {
   readonly level?: string | undefined;
   /** Of a transaction: what each step did, and to which key, as a script says it. */
   readonly steps: readonly string[] | undefined;
-  /** The node that was asked first. */
+  /** The node that got the first request. */
   readonly to: string;
 }
 
@@ -67,7 +67,7 @@ export interface ObservedFault {
   /** The `fault` of its events. */
   readonly id: number;
   readonly fromNs: number;
-  /** Undefined where it lasted to the end. */
+  /** Undefined if it lasted to the end. */
   untilNs: number | undefined;
   readonly nodes: readonly string[];
   readonly groups: readonly (readonly string[])[] | undefined;
@@ -82,6 +82,17 @@ function levelIn(data: unknown): string | undefined {
   return typeof found === "string" ? found : undefined;
 }
 
+/** A message is late if it takes so many times as long as the median. */
+const LATE = 4;
+
+/** The `data` of a `fault` event. `observedRun` names each fault by its position. */
+interface FaultData {
+  readonly name: string;
+  readonly nodes: string[];
+  readonly groups?: string[][];
+  readonly command?: unknown;
+}
+
 class Observer implements TraceSink {
   readonly takesAnnotations = false;
   readonly operations = new Map<number, ObservedOperation>();
@@ -89,55 +100,78 @@ class Observer implements TraceSink {
   readonly elections: { atNs: number; node: string }[] = [];
   readonly succeeded = new Set<number>();
   readonly #names: readonly string[];
-  readonly #underway = new Map<number, ObservedFault>();
-  /** When each message that is under way was sent. */
-  readonly #sent = new Map<number, number>();
-  readonly #took: number[] = [];
+  /** The endpoints from this index on are not clients of the workload. */
+  readonly #clientsEnd: number;
+  readonly #faultsById = new Map<number, ObservedFault>();
+  readonly #sentNs = new Map<number, number>();
+  readonly #latenciesNs: number[] = [];
   #lost = 0;
 
-  /** Endpoints from here on are no clients of the workload. */
-  readonly #outside: number;
-
-  /** `names`: of the nodes and then the clients. */
-  constructor(names: readonly string[], outside: number, faults: number) {
+  /** `names` has the nodes, and then the clients. */
+  constructor(names: readonly string[], clientsEnd: number, faultCount: number) {
     this.#names = names;
-    this.#outside = outside;
-    this.faults = Array.from({ length: faults }, () => []);
+    this.#clientsEnd = clientsEnd;
+    this.faults = Array.from({ length: faultCount }, () => []);
   }
 
   get disturbed(): number {
-    const usual = this.#took.slice().sort((a, b) => a - b)[this.#took.length >> 1] ?? 0;
-    return this.#lost + this.#took.filter((time) => time > LATE * usual).length;
+    const medianNs = this.#latenciesNs.toSorted((a, b) => a - b)[this.#latenciesNs.length >> 1] ?? 0;
+    return this.#lost + this.#latenciesNs.filter((latencyNs) => latencyNs > LATE * medianNs).length;
   }
 
   event(event: TraceEvent): void {
-    this.#follow(event);
-    const name = (endpoint: number): string => this.#names[endpoint] as string;
-    if (event.kind === "invoke" && event.node < this.#outside) {
-      this.operations.set(event.operation, { atNs: event.time, client: name(event.node), f: event.name, key: event.key, steps: stepsIn(event), to: "" });
-    } else if (event.kind === "send" && event.attempt === 1 && event.operation >= 0) {
-      const operation = this.operations.get(event.operation);
-      if (operation?.to === "" && operation.client === name(event.node))
-        this.operations.set(event.operation, { ...operation, to: name(event.peer), level: levelIn(event.data) });
-    } else if (event.kind === "ok") {
-      this.succeeded.add(event.operation);
-    } else if (event.kind === "emit" && event.name === ELECTED) {
-      this.elections.push({ atNs: event.time, node: name(event.node) });
-    } else if (event.kind === "fault") {
-      const { name: position, nodes, groups, command } = event.data as { name: string; nodes: string[]; groups?: string[][]; command?: unknown };
-      const fault: ObservedFault = { id: event.fault, fromNs: event.time, untilNs: undefined, nodes, groups, command };
-      this.faults[Number(position)]?.push(fault);
-      this.#underway.set(event.fault, fault);
-    } else if (event.kind === "faultEnd") {
-      const fault = this.#underway.get(event.fault);
-      if (fault !== undefined) fault.untilNs = event.time;
-    }
+    const { kind, time } = event;
+    if (kind === "send") this.#onSend(event);
+    else if (kind === "deliver") this.#latenciesNs.push(time - (this.#sentNs.get(event.message) ?? time));
+    else if (kind === "drop") this.#lost += 1;
+    else if (kind === "invoke") this.#onInvoke(event);
+    else if (kind === "ok") this.succeeded.add(event.operation);
+    else if (kind === "fault") this.#onFault(event);
+    else if (kind === "faultEnd") this.#onFaultEnd(event);
+    else if (kind === "emit") this.#onEmit(event);
   }
 
-  #follow({ kind, message, time }: TraceEvent): void {
-    if (kind === "send") this.#sent.set(message, time);
-    else if (kind === "drop") this.#lost += 1;
-    else if (kind === "deliver") this.#took.push(time - (this.#sent.get(message) ?? time));
+  #onEmit({ name, time, node }: TraceEvent): void {
+    if (name === ELECTED) this.elections.push({ atNs: time, node: this.#nameOf(node) });
+  }
+
+  #nameOf(endpoint: number): string {
+    return this.#names[endpoint] as string;
+  }
+
+  #onInvoke(event: TraceEvent): void {
+    const { time, node, operation, name, key } = event;
+    if (node >= this.#clientsEnd) return;
+    this.operations.set(operation, {
+      atNs: time,
+      client: this.#nameOf(node),
+      f: name,
+      key,
+      steps: stepsIn(event),
+      to: "",
+    });
+  }
+
+  #onSend(event: TraceEvent): void {
+    this.#sentNs.set(event.message, event.time);
+    if (event.attempt !== 1 || event.operation < 0) return;
+
+    const operation = this.operations.get(event.operation);
+    const isFirstRequest = operation?.to === "" && operation.client === this.#nameOf(event.node);
+    if (!isFirstRequest) return;
+    this.operations.set(event.operation, { ...operation, to: this.#nameOf(event.peer), level: levelIn(event.data) });
+  }
+
+  #onFault({ fault: id, time, data }: TraceEvent): void {
+    const { name: position, nodes, groups, command } = data as FaultData;
+    const fault: ObservedFault = { id, fromNs: time, untilNs: undefined, nodes, groups, command };
+    this.faults[Number(position)]?.push(fault);
+    this.#faultsById.set(id, fault);
+  }
+
+  #onFaultEnd({ fault: id, time }: TraceEvent): void {
+    const fault = this.#faultsById.get(id);
+    if (fault !== undefined) fault.untilNs = time;
   }
 }
 
@@ -146,61 +180,101 @@ function stepsIn({ name, data }: TraceEvent): readonly string[] | undefined {
   return (data as readonly (readonly [f: string, key: string, value: unknown])[]).map(([f, key]) => `${f} ${key}`);
 }
 
-/** So many times as long as most. */
-const LATE = 4;
-
-/** A run that has not ended by then is recorded as far as it is. */
-const MOST_STEPS = 5_000_000;
+/** Adds a subject's own fields to an observation. */
+interface SubjectObserver {
+  readonly sinks: readonly TraceSink[];
+  finish(run: Run, result: RunResult, failed: string): object;
+}
 
 export interface ObservedRun {
   readonly run: Run;
   readonly observer: Observer;
-  /** Adds the subject's own fields. */
-  readonly own: { sinks: readonly TraceSink[]; finish(run: Run, result: RunResult, failed: string): object } | undefined;
+  readonly subject: SubjectObserver | undefined;
 }
 
-export function observedRun(data: ScenarioData, protocols: Registry, options: RunOptions,
-  driving: Driving): ObservedRun {
-  // Names change nothing of what happens, and tell whose each fault of the trace is.
-  const read = scenarioFrom(data, protocols);
-  const isNamedByHeal = ({ name }: { readonly name?: string | undefined }): boolean => name !== undefined && read.world.faults.some(({ kind, text }) => kind === "heal" && text.includes(JSON.stringify(name)));
-  const scenario = { ...read, world: { ...read.world, faults: read.world.faults.map((fault, position) => (isNamedByHeal(fault) ? fault : { ...fault, name: String(position) })) } };
+export function observedRun(
+  data: ScenarioData,
+  protocols: Registry,
+  options: RunOptions,
+  driving: Driving,
+): ObservedRun {
+  const scenario = withNumberedFaults(scenarioFrom(data, protocols));
   const { nodes, workload } = scenario.world;
-  const observer = new Observer([...nodes, ...outsiders(scenario.world)], nodes.length + workload.clients, faultsOf(data).length);
-  const own = subjectOf(scenario.protocol)?.shrinking.observer?.(scenario);
-  const sinks = [observer, ...(own?.sinks ?? [])];
+  const names = [...nodes, ...outsiders(scenario.world)];
+  const observer = new Observer(names, nodes.length + workload.clients, faultsOf(data).length);
+  const subject = subjectOf(scenario.protocol)?.shrinking.observer?.(scenario);
+
+  const sinks = [observer, ...(subject?.sinks ?? [])];
   const { run } = driveNow(scenario, { ...options, sinks, history: false, lean: true, keepsAccount: true }, driving);
-  return { run, observer, own };
+  return { run, observer, subject };
 }
 
-export function observationOf({ run, observer, own }: ObservedRun, result: RunResult, target: Failure): Observation | undefined {
-  const { scenario } = run;
-  const { nodes, options } = scenario.world;
-  const failure = judgeRun(result, scenario.protocol).failures.find((one) => isSameFailure(one, target));
+/** Names each fault by its position, so that its events can be traced back to it. That does not change the run. */
+function withNumberedFaults(scenario: Scenario): Scenario {
+  const { world } = scenario;
+  const isHealedByName = (name: string | undefined): boolean =>
+    name !== undefined && world.faults.some(({ kind, text }) => kind === "heal" && text.includes(JSON.stringify(name)));
+
+  const faults = world.faults.map((fault, position) =>
+    isHealedByName(fault.name) ? fault : { ...fault, name: String(position) },
+  );
+  return { ...scenario, world: { ...world, faults } };
+}
+
+/** Undefined if the run did not fail as `target` did. */
+export function observationOf(observed: ObservedRun, result: RunResult, target: Failure): Observation | undefined {
+  const { run, observer, subject } = observed;
+  const { protocol, world } = run.scenario;
+  const failure = judgeRun(result, protocol).failures.find((found) => isSameFailure(found, target));
   if (failure === undefined) return undefined;
+
   const violation = result.violations.find(({ invariant }) => invariant === failure.name);
   const expectation = result.expectations.find(({ name }) => name === failure.name);
-  const failedNs = violation?.atNs ?? expectation?.atNs ?? result.virtualTimeNs;
-  const targets = new Map(run.world.supervisor.notes.flatMap((one) => (one.type === "call" ? [[one.operation, one.target]] : [])));
-  const invoked = [...observer.operations].filter(([, { f }]) => !ownOperationsOf(scenario.protocol)?.includes(f));
+
+  const invoked = [...observer.operations].filter(([, { f }]) => !ownOperationsOf(protocol)?.includes(f));
+  const ids = invoked.map(([id]) => id);
   const { changeStory } = result;
-  const story = changeStory?.check === failure.name ? outlineOf(changeStory, invoked.map(([id]) => id)) : undefined;
-  const operations = invoked.map(([id, operation]) =>
-    // A program decides whom it asks.
-    isProgram(scenario.protocol.client) ? { ...operation, id, isOk: observer.succeeded.has(id), to: targets.get(id) ?? "" } : operation,
-  );
-  const forGood = result.faults.filter(({ did, fault, nodes, untilNs }) => (did || nodes.length > 0) && (fault === "leave" || (untilNs === null && stays(fault))));
-  const isPromised = options[target.name] === true || Object.hasOwn(promisesUnder(scenario.protocol, options), target.name);
-  const quietNs = result.virtualTimeNs - Math.max(lastOperationNs(scenario.world.workload), run.faults.lastEndNs);
-  return { failedNs, message: failure.message, nodes, operations, faults: observer.faults, disturbed: observer.disturbed, forGood, isPromised, events: result.events,
-    quietNs, ...(story && { story }),
-    elections: observer.elections, alerts: result.alerts, recoveryCalls: result.recoveryCalls, ...own?.finish(run, result, failure.name) };
+
+  return {
+    failedNs: violation?.atNs ?? expectation?.atNs ?? result.virtualTimeNs,
+    message: failure.message,
+    nodes: world.nodes,
+    operations: isProgram(protocol.client) ? callsOf(invoked, observed) : invoked.map(([, operation]) => operation),
+    firstServedNs: invoked.find(([id]) => observer.succeeded.has(id))?.[1].atNs,
+    faults: observer.faults,
+    disturbed: observer.disturbed,
+    forGood: result.faults.filter(isPermanent),
+    isPromised:
+      world.options[target.name] === true || Object.hasOwn(promisesUnder(protocol, world.options), target.name),
+    events: result.events,
+    elections: observer.elections,
+    alerts: result.alerts,
+    recoveryCalls: result.recoveryCalls,
+    ...(changeStory?.check === failure.name && { story: outlineOf(changeStory, ids) }),
+    ...subject?.finish(run, result, failure.name),
+  };
 }
+
+function isPermanent({ did, fault, nodes, untilNs }: RunResult["faults"][number]): boolean {
+  const hadEffect = did || nodes.length > 0;
+  return hadEffect && (fault === "leave" || (untilNs === null && stays(fault)));
+}
+
+/** A program decides by itself where its messages go, so its call's target stands for the node. */
+function callsOf(invoked: readonly [number, ObservedOperation][], { run, observer }: ObservedRun): ObservedOperation[] {
+  const { notes } = run.world.supervisor;
+  const targets = new Map(notes.flatMap((note) => (note.type === "call" ? [[note.operation, note.target]] : [])));
+  return invoked.map(([id, call]) => ({ ...call, id, isOk: observer.succeeded.has(id), to: targets.get(id) ?? "" }));
+}
+
+/** A run that has not ended by then is recorded only so far. */
+const MAX_RECORDED_STEPS = 5_000_000;
 
 /** Runs a candidate to record its samples, and checks nothing. */
 export function record(data: ScenarioData, protocols: Registry): Recording {
   const recording = new Recording();
   const scenario = { ...scenarioFrom(data, protocols), expect: [], promised: undefined, invariants: "off" } as const;
-  probe(scenario, { history: false, lean: true, onSample: recording.listener }, (run) => advanceToEnd(run, MOST_STEPS));
+  const options = { history: false, lean: true, onSample: recording.listener };
+  probe(scenario, options, (run) => advanceToEnd(run, MAX_RECORDED_STEPS));
   return recording;
 }

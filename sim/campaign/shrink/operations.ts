@@ -1,6 +1,5 @@
-/** Removes operations from a script. A long script that resists needs a lower limit, or has a threshold in the code. */
+/** Removes operations from a script. A long script that resists usually reaches a threshold in the protocol. */
 import { faultsOf, scriptOf, without, withScript, type Fields, type ScenarioData } from "./data.ts";
-import { lowerLimit } from "./limits.ts";
 import type { Bench, Pass } from "./pass.ts";
 import type { Search } from "./search.ts";
 
@@ -10,8 +9,6 @@ const FEW = 8;
 const COARSE_PARTS = 12;
 /** Where a script has many parts, this many are tried before all of them are. */
 const PROBES = 12;
-/** No limit is lowered to get below this number of operations. */
-const ENOUGH = 4;
 
 const operationsOf = (data: ScenarioData): readonly Fields[] => scriptOf(data) ?? [];
 
@@ -27,10 +24,8 @@ export const fewerOperations: Pass = async (bench) => {
   const isSettled = last?.stamp === stampOf(search.data);
   if (count() === 0 || (isSettled && count() > 2 * COARSE_PARTS)) return;
   const seedsForFew = isSettled && last.seeds > 0 ? seeds : 8 * seeds;
-  do {
-    await search.reduce(operationsOf, withScript, count() <= FEW ? seedsForFew : seeds, { parts: COARSE_PARTS });
-    if (count() > COARSE_PARTS) await fewerKinds(bench);
-  } while (count() > ENOUGH && !search.isOver && (await lowerLimit(bench)));
+  await search.reduce(operationsOf, withScript, count() <= FEW ? seedsForFew : seeds, { parts: COARSE_PARTS });
+  if (count() > COARSE_PARTS) await fewerKinds(bench);
   if (count() > COARSE_PARTS) await search.reduce(operationsOf, withScript, 0, { probes: PROBES });
   if (!search.isOver) settled.set(search, { stamp: stampOf(search.data), seeds });
 };
@@ -40,10 +35,10 @@ const nameOf = (operation: Fields): string => Object.keys(without(operation, "at
 /** Removes all but the last few operations of one name, such as the reads between the writes that fill a log. */
 async function fewerKinds({ search }: Bench): Promise<void> {
   for (const name of new Set(operationsOf(search.data).map(nameOf))) {
-    const all = operationsOf(search.data);
-    const named = all.filter((operation) => nameOf(operation) === name);
+    const script = operationsOf(search.data);
+    const named = script.filter((operation) => nameOf(operation) === name);
     const removals = [0, 1, 4, 16].map((kept) => new Set(named.slice(0, Math.max(0, named.length - kept))));
-    const scripts = removals.map((removed) => all.filter((operation) => !removed.has(operation)));
-    await search.acceptsOne(scripts.map((script) => withScript(search.data, script)));
+    const scripts = removals.map((removed) => script.filter((operation) => !removed.has(operation)));
+    await search.acceptsOne(scripts.map((rest) => withScript(search.data, rest)));
   }
 }

@@ -52,8 +52,8 @@ export class Recording {
 
   /** In order of time. Without `mergesResets` they reproduce the run exactly. */
   pins(mergesResets: boolean): Fields[] {
-    const timed = [...this.#tracks.values()].flatMap(({ subject, instants: all }) => {
-      const instants = mergesResets && subject.kind === "timer" ? withResetsMerged(all) : all;
+    const timed = [...this.#tracks.values()].flatMap(({ subject, instants: recorded }) => {
+      const instants = mergesResets && subject.kind === "timer" ? withResetsMerged(recorded) : recorded;
       return instants.flatMap(({ timeNs, fromNs, samples }, at) => {
         const [previousNs = -Infinity, nextNs = Infinity] = [instants[at - 1]?.timeNs, instants[at + 1]?.fromNs];
         const startNs = Math.max(0, fromNs - REACH_NS, Math.floor((previousNs + fromNs) / 2) + 1);

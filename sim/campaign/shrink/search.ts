@@ -1,3 +1,9 @@
+/**
+ * The state of shrinking: the smallest scenario so far, the candidates that have been refuted, and the budget.
+ *
+ * A candidate is confined by the gate, run unless it was before, and kept if it fails in the same way and is fair. With
+ * several workers, likely candidates start early. That never changes the result, because outcomes are used in order.
+ */
 import { MOST_VALUES } from "../../scenario/reading/document.ts";
 import type { Failure, Outcome } from "../jobs/job.ts";
 import { hash32 } from "../journal/hash.ts";
@@ -24,9 +30,11 @@ const MOST_PARTS = 24;
 const SLOW = { probes: 4, mostRejections: 28 };
 
 /** The same invariant or expectation with the same symptom: replicas that differ are not a cluster that is down. */
-export function isSameFailure(one: Failure, other: Failure): boolean {
-  if (one.place !== undefined && other.place !== undefined && one.place !== other.place) return false;
-  return one.name === other.name && (one.symptom ?? other.symptom) === (other.symptom ?? one.symptom);
+export function isSameFailure(a: Failure, b: Failure): boolean {
+  // A failure of an earlier release may lack these fields.
+  const agreeIn = (field: "place" | "symptom"): boolean =>
+    a[field] === undefined || b[field] === undefined || a[field] === b[field];
+  return a.name === b.name && agreeIn("place") && agreeIn("symptom");
 }
 
 export interface SearchOptions {
@@ -43,9 +51,9 @@ export interface SearchOptions {
   readonly mostEvents: number;
   /** What to run in place of a candidate. Undefined rejects it without a run. */
   readonly confine?: ((candidate: ScenarioData) => ScenarioData | undefined) | undefined;
-  /** Asked of what fails the same way: false where that is no wonder, and says nothing of the mistake. */
+  /** Called for a candidate that fails the same way. False if a correct protocol could fail it too. */
   readonly isFair?: ((candidate: ScenarioData) => boolean) | undefined;
-  /** Asked last, of a failure that is the same and fair. */
+  /** Called last, for a failure that is the same and fair. */
   readonly allows?: ((failure: Failure) => boolean) | undefined;
   /** The events of runs that were not attempts. They count against `mostEvents` too. */
   readonly otherEvents?: (() => number) | undefined;
@@ -62,7 +70,7 @@ export type Limit = "stopped" | "attempts" | "events";
 const LATER = { factor: 1.25, plusNs: 200_000_000 };
 
 /** How a candidate ended: by the same failure, otherwise, or it could not be run. */
-type Trial = "same" | "otherwise" | "no run";
+type Attempted = "same" | "otherwise" | "no run";
 
 /** For everything but the pins and the script. */
 const OTHER_VALUES = 3_000;
@@ -75,12 +83,20 @@ export function fitsInFile(data: ScenarioData): boolean {
 const pinNumbers = new WeakMap<Fields, number>();
 let nextPinNumber = 0;
 
-/** Equal for equal candidates. Thousands of pins are told apart by identity, which is much faster than by content. */
+function numberOf(pin: Fields): number {
+  if (!pinNumbers.has(pin)) pinNumbers.set(pin, nextPinNumber++);
+  return pinNumbers.get(pin) as number;
+}
+
+/** A longer key is hashed. */
+const MAX_KEY_LENGTH = 2_000;
+
+/** Equal for equal candidates. Thousands of pins are compared by identity, which is much faster than by content. */
 function keyOf(data: ScenarioData): string {
   const pins = pinsOf(data);
-  const numberOf = (pin: Fields): number => pinNumbers.get(pin) ?? (pinNumbers.set(pin, nextPinNumber), nextPinNumber++);
   const text = JSON.stringify(pins.length <= MOST_SINGLE ? data : [without(data, "timing"), pins.map(numberOf)]);
-  return text.length < 2_000 ? text : `${text.length} ${hash32(text)} ${hash32(text.slice(text.length >> 1))}`;
+  if (text.length < MAX_KEY_LENGTH) return text;
+  return `${text.length} ${hash32(text)} ${hash32(text.slice(text.length >> 1))}`;
 }
 
 /** The smallest scenario so far that fails the same way, and what has been tried. */
@@ -123,41 +139,59 @@ export class Search {
 
   /** What keeps it from making another attempt. */
   get limit(): Limit | undefined {
-    if (this.#options.isStopped?.() === true) return "stopped";
-    if (this.attempts >= this.#options.mostAttempts) return "attempts";
-    return this.#events + (this.#options.otherEvents?.() ?? 0) >= this.#options.mostEvents * this.share ? "events" : undefined;
+    const { isStopped, mostAttempts, mostEvents, otherEvents } = this.#options;
+    if (isStopped?.() === true) return "stopped";
+    if (this.attempts >= mostAttempts) return "attempts";
+
+    const events = this.#events + (otherEvents?.() ?? 0);
+    return events >= mostEvents * this.share ? "events" : undefined;
   }
 
   /**
-   * Whether this fails the same way: then it is the smallest so far. `seeds`: so many others are tried too, for what is left
-   * out changes what the rest draws, and the failure may only have moved.
+   * Keeps the candidate if it fails in the same way. So many other `seeds` are tried too, because removing something
+   * shifts the random samples of the rest, and the failure may only have moved.
    */
   async accepts(candidate: ScenarioData, seeds = 0, untilNs?: number): Promise<boolean> {
-    let trial = await this.#tries(candidate, undefined, untilNs);
+    let verdict = await this.#tries(candidate, undefined, untilNs);
+
     // Other seeds run without the pins, and a failure that needs pins is too rare for many to be worth their cost.
-    if (pinsOf(candidate).length > 0) seeds = Math.min(seeds, 1);
-    // What cannot be run at all, because it is no scenario or its protocol does not come back, is no better under another seed.
-    for (let seed = 1; seed <= seeds && trial === "otherwise"; seed += 1) trial = await this.#tries({ ...without(candidate, "timing"), seed });
-    return trial === "same";
+    const lastSeed = pinsOf(candidate).length > 0 ? Math.min(seeds, 1) : seeds;
+    // Another seed does not help a candidate that is invalid, or in which a handler hangs.
+    for (let seed = 1; seed <= lastSeed && verdict === "otherwise"; seed += 1) {
+      verdict = await this.#tries({ ...without(candidate, "timing"), seed });
+    }
+    return verdict === "same";
   }
 
-  /** The same for what must also be wanted, which is asked only of a run that has come to its end. */
+  /** Keeps the candidate only if it also `isWanted`, which is called once it has failed in the same way. */
   async acceptsWanted(candidate: ScenarioData, isWanted: () => boolean | Promise<boolean>): Promise<boolean> {
     return (await this.#tries(candidate, isWanted)) === "same";
   }
 
-  /** Whether this fails the same way, without keeping it. */
+  /** Whether the candidate fails in the same way. It is not kept. */
   async wouldAccept(candidate: ScenarioData): Promise<boolean> {
     let isSame = false;
-    await this.#tries(candidate, () => !(isSame = true));
+    await this.#tries(candidate, () => {
+      isSame = true;
+      return false;
+    });
     return isSame;
   }
 
-  /** The first of them that fails the same way. */
+  /** Of several forms of one change, the first that the gate lets through, or else the last. */
+  firstAllowed(forms: readonly ScenarioData[]): ScenarioData {
+    return forms.find((form) => this.#confined(form) !== undefined) ?? (forms.at(-1) as ScenarioData);
+  }
+
+  #confined(given: ScenarioData): ScenarioData | undefined {
+    return this.#options.confine === undefined ? given : this.#options.confine(given);
+  }
+
+  /** Keeps the first of them that fails the same way. */
   async acceptsOne(candidates: Iterable<ScenarioData>, seeds = 0): Promise<boolean> {
-    const all = [...candidates];
-    for (const [at, candidate] of all.entries()) {
-      this.prefetch(() => all.slice(at));
+    const listed = [...candidates];
+    for (const [position, candidate] of listed.entries()) {
+      this.prefetch(() => listed.slice(position));
       if (await this.accepts(candidate, seeds)) return true;
     }
     return false;
@@ -166,7 +200,7 @@ export class Search {
   /** Starts the attempts that probably come next, as far as there are cores. One that is never needed does not count. */
   prefetch(candidates: () => readonly ScenarioData[]): void {
     if ((this.#options.width ?? 1) === 1 || this.isOver) return;
-    this.#ahead = candidates().map((one) => [keyOf(one), one]);
+    this.#ahead = candidates().map((candidate) => [keyOf(candidate), candidate]);
     this.#startAhead();
   }
 
@@ -189,60 +223,91 @@ export class Search {
   }
 
   #start(key: string, candidate: ScenarioData, untilNs?: number): Promise<Outcome> {
-    const outcome = Promise.resolve(this.#options.attempt(candidate, { invariant: this.#options.target.name, untilNs }));
+    const { attempt, target } = this.#options;
+    const outcome = Promise.resolve(attempt(candidate, { invariant: target.name, untilNs }));
     this.#started.set(key, outcome);
     this.#running += 1;
+
     const onEnd = (hasFailed: boolean): void => {
       this.#running -= 1;
       // What comes after a candidate that fails is tried only if that one is rejected after all.
       if (!hasFailed) this.#startAhead();
     };
-    outcome.then(({ kind }) => onEnd(kind === "fail"), () => onEnd(true));
+    outcome.then(
+      ({ kind }) => onEnd(kind === "fail"),
+      () => onEnd(true),
+    );
     return outcome;
   }
 
-  /** Takes items out of a list in the data, as many as possible. `seeds`: other seeds that are tried where a large part is taken out. */
-  async reduce<Item>(listOf: (data: ScenarioData) => readonly Item[], withList: (data: ScenarioData, rest: readonly Item[]) => ScenarioData, seeds = 0, { parts, probes = this.isSlow ? SLOW.probes : undefined }: { readonly parts?: number; readonly probes?: number } = {}): Promise<void> {
+  /** Removes as many items of a list as possible. Other `seeds` are tried only where a large part is removed. */
+  async reduce<Item>(
+    listOf: (data: ScenarioData) => readonly Item[],
+    withList: (data: ScenarioData, rest: readonly Item[]) => ScenarioData,
+    seeds = 0,
+    limits: { readonly parts?: number; readonly probes?: number } = {},
+  ): Promise<void> {
     const { length } = listOf(this.data);
+    const probes = limits.probes ?? (this.isSlow ? SLOW.probes : undefined);
+    const parts = limits.parts ?? (length > MOST_SINGLE && probes === undefined ? MOST_PARTS : Infinity);
+
     let acceptedAt = this.attempts;
-    const passes = async (rest: readonly Item[], next?: () => (readonly Item[])[]): Promise<boolean> => {
+    const passes = async (rest: readonly Item[], later?: () => (readonly Item[])[]): Promise<boolean> => {
       if (this.isSlow && this.attempts - acceptedAt >= SLOW.mostRejections) return false;
-      this.prefetch(() => [rest, ...(next?.() ?? [])].map((one) => withList(this.data, one)));
+      this.prefetch(() => [rest, ...(later?.() ?? [])].map((items) => withList(this.data, items)));
+
       const isLarge = listOf(this.data).length - rest.length > length / 6;
-      const isAccepted = await this.accepts(withList(this.data, rest), isLarge ? seeds : 0, Math.ceil(this.#failedNs * LATER.factor + LATER.plusNs));
+      const untilNs = Math.ceil(this.#failedNs * LATER.factor + LATER.plusNs);
+      const isAccepted = await this.accepts(withList(this.data, rest), isLarge ? seeds : 0, untilNs);
       if (isAccepted) acceptedAt = this.attempts;
       return isAccepted;
     };
-    await fewest(listOf(this.data), passes, parts ?? (length > MOST_SINGLE && probes === undefined ? MOST_PARTS : Infinity), probes);
+    await fewest(listOf(this.data), passes, parts, probes);
   }
 
-  async #tries(given: ScenarioData, isWanted?: () => boolean | Promise<boolean>, untilNs?: number): Promise<Trial> {
-    const candidate = this.#options.confine === undefined ? given : this.#options.confine(given);
+  async #tries(given: ScenarioData, isWanted?: () => boolean | Promise<boolean>, untilNs?: number): Promise<Attempted> {
+    const candidate = this.#confined(given);
     if (this.isOver || candidate === undefined) return "no run";
+
     const key = keyOf(candidate);
-    if (key === this.#key) return "no run"; // Nothing changed.
+    const isUnchanged = key === this.#key;
+    if (isUnchanged) return "no run";
     if (this.#refuted.has(key)) return "otherwise";
+
     this.attempts += 1;
     const outcome = await (this.#started.get(key) ?? this.#start(key, candidate, untilNs));
     this.#started.delete(key);
     this.#options.onOutcome?.(candidate, outcome);
     this.#events += outcome.events;
-    const failure = outcome.kind === "fail" ? outcome.failures.find((one) => isSameFailure(one, this.#options.target)) : undefined;
-    const isFair = failure !== undefined && this.#options.isFair?.(candidate) !== false;
-    const isSame = isFair && this.#options.allows?.(failure) !== false;
-    if (isFair && !isSame) this.#refused.push(key);
+
+    const isSame = this.#failsAlike(key, candidate, outcome);
     this.#options.onAttempt?.(this.attempts, isSame);
     if (!isSame) {
       this.#refuted.add(key);
       return outcome.kind === "error" ? "no run" : "otherwise";
     }
     if ((await isWanted?.()) === false) return "otherwise";
+
+    this.#keep(key, candidate, outcome);
+    return "same";
+  }
+
+  #failsAlike(key: string, candidate: ScenarioData, { kind, failures }: Outcome): boolean {
+    const { target, isFair, allows } = this.#options;
+    const failure = kind === "fail" ? failures.find((found) => isSameFailure(found, target)) : undefined;
+    if (failure === undefined || isFair?.(candidate) === false) return false;
+
+    const isAllowed = allows?.(failure) !== false;
+    if (!isAllowed) this.#refused.push(key);
+    return isAllowed;
+  }
+
+  #keep(key: string, candidate: ScenarioData, outcome: Outcome): void {
     this.data = candidate;
     this.#key = key;
     this.#failedNs = outcome.virtualNs;
     this.dropAhead();
     if (fitsInFile(candidate)) this.writable = candidate;
     this.#options.onSmaller?.();
-    return "same";
   }
 }

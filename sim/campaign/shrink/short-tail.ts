@@ -35,7 +35,8 @@ export async function withShortTailFirst(
   const fullNs = target.name === "converged" ? deadlineOf(best) : 0;
   const isMostlyTail = 2 * fullNs > (timeOf(best["duration"]) ?? Infinity);
   if (!isMostlyTail || (await attempt(text)).events < MANY_EVENTS) return shrink(text, options);
-  const fails = async (data: ScenarioData) => (await attempt(data)).failures.some((one) => isSameFailure(one, target));
+  const fails = async (data: ScenarioData) =>
+    (await attempt(data)).failures.some((found) => isSameFailure(found, target));
   for (const share of SHARES) {
     const short = withDeadline(best, ms(Math.ceil((share * fullNs) / ms(1))));
     if (!(await fails(short))) break;

@@ -1,9 +1,9 @@
 /** The first candidate for an architecture: only the operations of the failure's story, and the faults that met them. */
 import type { ChangeStory } from "../../explain/changes.ts";
-import { scripted } from "./cut.ts";
 import { faultsOf, scriptOf, timeOf, withFaults, withScript, type Fields, type ScenarioData } from "./data.ts";
 import type { Observation } from "./observe.ts";
 import type { Pass } from "./pass.ts";
+import { scripted } from "./script.ts";
 
 export interface StoryOutline {
   /** Positions among the observation's `operations`. */
@@ -14,10 +14,10 @@ export interface StoryOutline {
 
 /** `invoked` has the `operation` of each observed operation's events. */
 export function outlineOf({ steps, operations = [] }: ChangeStory, invoked: readonly number[]): StoryOutline {
-  const own = steps.filter(({ type }) => type !== "fault");
+  const requestSteps = steps.filter(({ type }) => type !== "fault");
   return {
     operations: [...invoked.keys()].filter((at) => operations.includes(invoked[at]!)),
-    spanNs: [own[0]?.atNs ?? 0, own.at(-1)?.atNs ?? 0],
+    spanNs: [requestSteps[0]?.atNs ?? 0, requestSteps.at(-1)?.atNs ?? 0],
   };
 }
 
@@ -26,10 +26,10 @@ function storyScript(script: readonly Fields[], { operations }: Observation, sto
   const inOrder = script.toSorted((a, b) => (timeOf(a["at"]) ?? 0) - (timeOf(b["at"]) ?? 0));
   const kept = story.operations.map((at) => {
     const { client } = operations[at]!;
-    const nth = operations.slice(0, at).filter((one) => one.client === client).length;
-    return inOrder.filter((one) => (one["client"] ?? "c1") === client)[nth];
+    const nth = operations.slice(0, at).filter((earlier) => earlier.client === client).length;
+    return inOrder.filter((step) => (step["client"] ?? "c1") === client)[nth];
   });
-  return script.filter((one) => kept.includes(one));
+  return script.filter((step) => kept.includes(step));
 }
 
 function candidatesOf(data: ScenarioData, seen: Observation, story: StoryOutline): ScenarioData[] {

@@ -68,7 +68,8 @@ function concludingAt({ target, isSearching }: Trial): Driving["cutoff"] {
 function stopAt({ invariant, untilNs = Infinity }: Cutoff): Driving["cutoff"] {
   return {
     everySteps: STRIDE,
-    isReached: ({ world }) => world.watch.violations.some((one) => one.invariant === invariant) || world.now > untilNs,
+    isReached: ({ world }) =>
+      world.watch.violations.some((violation) => violation.invariant === invariant) || world.now > untilNs,
   };
 }
 

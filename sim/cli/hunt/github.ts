@@ -1,4 +1,5 @@
 /** A hunt's result as workflow commands, which GitHub shows as annotations, and as Markdown for the page of a run. */
+import { seedOf } from "../../app/hunt/file-seed.ts";
 import { countOf, formatCount, formatDuration, formatRatio } from "../../explain/index.ts";
 import { remarkLines } from "../../explain/remarks/words.ts";
 import { codeCell, command, tableCell } from "../output/github.ts";
@@ -12,7 +13,8 @@ import { repeatCommands } from "../../app/hunt/undecided.ts";
 
 /** A line a failure, and one of what it all comes to. */
 export function formatGithub(result: HuntResult): string {
-  const errors = result.failures.map(({ name, seed, message, scenario, shrinkingStopped }) => command("error", scenario || undefined, `${name} (seed ${seed})`, scenario === "" ? message : `${message}\nsplitbrain run ${shellQuoted(scenario)}${continuation(scenario, shrinkingStopped)}`));
+  const errors = result.failures.map(({ name, message, scenario, shrinkingStopped, ...seeds }) =>
+    command("error", scenario || undefined, `${name} (seed ${seedOf(seeds)})`, scenario === "" ? message : `${message}\nsplitbrain run ${shellQuoted(scenario)}${continuation(scenario, shrinkingStopped)}`));
   const warnings = result.withoutVerdict.map(({ kind, seed, runs, message }, at) => command("warning", undefined, `${kind} (seed ${seed}, ${countOf(runs, "run")})`,
     [message || kind, ...repeatCommands(result.withoutVerdict[at]!)].join("\n")));
   const missing = (result.missing ?? []).map((part) => command("warning", undefined, `shard ${part.shard} is missing`, `${missingSentence(part)}\n${part.command}`));
@@ -34,13 +36,13 @@ export function githubSummary(result: HuntResult): string {
   // Mutants are gone through where the campaign itself did not fail.
   if (result.failures.length === 0) return result.audit === undefined ? head : `${head}\n\n${markdownTable(result.audit)}`;
   const rows = result.failures.map(({ name, seed, message, scenario, runs }) => `| ${tableCell(name)} | ${seed} | ${runs} | ${tableCell(message)} | ${codeCell(scenario)} |`);
-  return [head, "", "| failure | first seed | runs | message | scenario |", "| --- | --- | --- | --- | --- |", ...rows,
+  return [head, "", "| failure | first hunt seed | runs | message | scenario |", "| --- | --- | --- | --- | --- |", ...rows,
     ...result.failures.flatMap(causeLines)].join("\n");
 }
 
 /** Indented, so that Markdown takes all of it as code, whatever it contains. */
 function causeLines(failure: HuntFailure): string[] {
-  const { name, seed, details = [] } = failure;
-  const lines = [`${name} (seed ${seed})`, ...otherMessages(failure), ...details].join("\n").split(/\r\n?|\n/);
+  const { name, details = [] } = failure;
+  const lines = [`${name} (seed ${seedOf(failure)})`, ...otherMessages(failure), ...details].join("\n").split(/\r\n?|\n/);
   return details.length === 0 ? [] : ["", "The cause:", "", ...lines.map((line) => `    ${line}`)];
 }

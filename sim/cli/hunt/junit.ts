@@ -1,4 +1,5 @@
 /** A hunt's result as JUnit's XML, which most services that run tests read: a case a distinct failure, and one for all the rest. */
+import { seedOf } from "../../app/hunt/file-seed.ts";
 import { countOf } from "../../explain/index.ts";
 import { remarkLines } from "../../explain/remarks/words.ts";
 import { missingSentence } from "../../app/merge/missing.node.ts";
@@ -19,7 +20,8 @@ export function formatJunit(result: HuntResult): string {
   const remarks = remarkLines(result.remarks).map(({ label, text }) => `${label}: ${text}`);
   const output = [...remarks, ...untestedLines(result)].join("\n");
   const cases = [
-    ...failures.map(({ name, seed, message, scenario: file, trace, hasModules, shrinkingStopped }, at): TestCase => ({ className, name: `${name} (seed ${seed})`, failure: { type: name, message, text: file === "" ? message : `${message}\nsplitbrain run ${shellQuoted(file)}${trace === "" ? "" : `\nsplitbrain view ${shellQuoted(hasModules ? file : trace)}`}${continuation(file, shrinkingStopped)}${others[at]}` } })),
+    ...failures.map(({ name, message, scenario: file, trace, hasModules, shrinkingStopped, ...seeds }, at): TestCase =>
+      ({ className, name: `${name} (seed ${seedOf(seeds)})`, failure: { type: name, message, text: file === "" ? message : `${message}\nsplitbrain run ${shellQuoted(file)}${trace === "" ? "" : `\nsplitbrain view ${shellQuoted(hasModules ? file : trace)}`}${continuation(file, shrinkingStopped)}${others[at]}` } })),
     ...withoutVerdict.map((one) => undecidedCase(className, one, result.verdict === "pass")),
     ...missing.map((part): TestCase => ({ className, name: `shard ${part.shard}`, error: { type: "missing", message: missingSentence(part), text: part.command } })),
     ...(failures.length > 0 ? [] : whyUntested(result)).map((message): TestCase => ({ className, name: "nothing was tested", error: { type: "unknown", message } })),

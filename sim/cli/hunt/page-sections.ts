@@ -46,7 +46,7 @@ function failureOf(failure: HuntFailure, replay: string | undefined): Content {
     ...(shrinkingStopped === undefined ? [] : [`shrink ${file}`]),
     `keep ${file}`,
   ];
-  return markup`<article><h3>${name} <span class="dim">in ${countOf(runs, "run")}, first with seed ${seed}</span></h3>
+  return markup`<article><h3>${name} <span class="dim">in ${countOf(runs, "run")}, first with hunt seed ${seed}</span></h3>
 ${failureNotes(failure).map((note) => markup`<p>${note}</p>`)}
 ${listing(details)}
 ${replay !== undefined && markup`<p><a href="./${encodeURIComponent(replay)}">Open the replay</a></p>`}

@@ -3,7 +3,7 @@
  * reorders the servers' threads from there on. So it guesses the result, and repeats a guess that may only have been unlucky.
  */
 import { hasEffect } from "../../faults/kinds.ts";
-import { scripted } from "../../campaign/shrink/cut.ts";
+import { scripted } from "../../campaign/shrink/script.ts";
 import { faultsOf, renamed, timeOf, timeText, withFaults, withScript } from "../../campaign/shrink/data.ts";
 import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
 import type { Focus } from "./focus.ts";

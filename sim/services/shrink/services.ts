@@ -11,7 +11,7 @@ import { commandsOf } from "../../scenario/services/test-commands.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import { scenarioFrom } from "../../campaign/shrink/candidate.ts";
 import { shrinkCluster } from "./cluster.ts";
-import { fewerClients, scripted } from "../../campaign/shrink/cut.ts";
+import { fewerClients, scripted } from "../../campaign/shrink/script.ts";
 import { faultsOf, scriptOf, timeOf, timeText, without, withFaults, withScript } from "../../campaign/shrink/data.ts";
 import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
 import type { Registry } from "../../campaign/jobs/run-job.ts";
@@ -25,6 +25,8 @@ import {
   plainerWaits,
   singleStrikes,
 } from "../../campaign/shrink/kinds.ts";
+import { withinDeclaration, withTransport } from "../../campaign/shrink/declared.ts";
+import { withSettingsKept } from "../../campaign/shrink/gate/settings.ts";
 import type { Observation } from "../../campaign/shrink/observe.ts";
 import type { Bench, Pass } from "../../campaign/shrink/pass.ts";
 import { asKill, polish } from "./polish.ts";
@@ -390,6 +392,11 @@ export const servicesShrinking: Shrinking = {
     const isChanged = first.outcome.failures.some((one) => isSameFailure(one, target) && hasOtherMessage(one, target));
     const isWhole = JSON.stringify(first.original) === JSON.stringify(whole);
     return (first.found !== undefined && !isChanged) || isWhole ? first : lookAt(whole);
+  },
+  gate({ original, scenario }, { stated }) {
+    const withGentlerSettings = withSettingsKept(original, scenario, stated?.data);
+    const ifDeclared = withinDeclaration(original, scenario.protocol);
+    return (candidate) => ifDeclared(withGentlerSettings(withTransport(candidate, scenario)));
   },
   keepsEnd: (original, { target }) =>
     ["check", "converged", "writes.lost"].includes(target.name) ? [leavesTimeForCheck(original)] : [],

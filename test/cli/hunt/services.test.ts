@@ -85,7 +85,9 @@ programTest("a failure is written before it is shrunk, and Ctrl-C leaves a file 
   const cwd = scenarioIn("sleep 99", "false");
   const hunt = start(["hunt", "s.yaml", "--workers", "1", "--json"], { cwd });
   const ended = outcomeOf(hunt);
-  const [, path = ""] = /wrote (\S+);/.exec(await printed(hunt, "stderr", /^found: check \(seed 1\).*\nwrote .*\n/m))!;
+  const [, path = ""] = /wrote (\S+);/.exec(
+    await printed(hunt, "stderr", /^found: check \(hunt seed 1\).*\nwrote .*\n/m),
+  )!;
   hunt.kill("SIGINT");
   expect(readFileSync(join(cwd, path), "utf8")).toContain("sleep 99");
   const { code, stdout } = await ended;

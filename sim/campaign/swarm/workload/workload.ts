@@ -21,7 +21,7 @@ import type { RunKind } from "../run-kinds.ts";
 import { generateRequestSettings, requestFactors } from "./requests.ts";
 
 /** Operations that create the data that the others act on. Every mix has the first that the protocol serves. */
-const PRODUCERS = [
+export const PRODUCERS = [
   "write",
   "put",
   "add",
