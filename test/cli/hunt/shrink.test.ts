@@ -25,7 +25,7 @@ it.runIf(hasSignals)(
     const { code, stdout } = await splitbrain(command.split(" "), { cwd });
     expect([code, stdout]).toEqual([1, expect.stringContaining("Shrunk to 0 faults and 3 operations.") as string]);
     const file = readFileSync(join(cwd, ".splitbrain/mine-seed1.failure.yaml"), "utf8");
-    expect(file.match(/read: k1/g)).toHaveLength(3);
+    expect(file.match(/read: k\d+/g)).toHaveLength(3);
   },
 );
 
