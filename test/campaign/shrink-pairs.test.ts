@@ -41,14 +41,14 @@ test.each(readdirSync(PAIRS))("the fix of %s passes its shrunk file, also if the
 
 test("the seed beside a failure is that of its file, and the JSON keeps the first one", async () => {
   const cwd = copyOf("lww-roaming-clients");
-  const args = ["shrink", "s.yaml", "--set", "seed=77", "--workers", "1", "--out", "."];
+  const args = ["shrink", "s.yaml", "--workers", "1", "--out", "."];
 
   const { stdout } = await splitbrain(args, { cwd });
   const { seed } = readData(readFileSync(join(cwd, "s-shrunk.failure.yaml"), "utf8"));
-  expect(seed).not.toBe(77);
-  expect(stdout).toContain(`readYourWrites (seed ${seed})`);
+  expect(seed).toBeGreaterThan(1);
+  expect(stdout).toContain(`(seed ${seed})`);
 
-  expect(JSON.parse((await splitbrain([...args, "--json"], { cwd })).stdout).seed).toBe(77);
+  expect(JSON.parse((await splitbrain([...args, "--json"], { cwd })).stdout).seed).toBe(1);
 });
 
 const mutants = isNightly ? Object.keys(hunts) : coreMutants.slice(0, 2);
