@@ -52,10 +52,12 @@ function lossRows(drops: readonly TraceEvent[], { events }: Wording): StoryRow[]
 
   return [...groups.values()].map((group) => {
     const { id: event, time: timeNs, peer: sender, name } = group[0]!;
-    const receivers = listOf([...new Set(group.map(({ node }) => nameOf(node)))].sort());
+    const receivers = [...new Set(group.map(({ node }) => nameOf(node)))].sort();
     const last = formatInstant(group.at(-1)!.time);
-    const until = last === formatInstant(timeNs) ? "" : `, until ${last}`;
-    const text = `${nameOf(sender)}'s ${name} to ${receivers} is lost${until}`;
+    // Losses at one instant would otherwise read as a single one.
+    const repeats = group.length > receivers.length ? ` ${group.length} times` : "";
+    const extent = last === formatInstant(timeNs) ? repeats : `, until ${last}`;
+    const text = `${nameOf(sender)}'s ${name} to ${listOf(receivers)} is lost${extent}`;
     return { event, timeNs, kind: "fault", text, lines: [], steps: [] };
   });
 }
