@@ -236,3 +236,21 @@ test("a write whose concurrent rival it never met was not replaced by a later wr
   const { fates } = resultOf({ ...file, workload: { script } });
   expect([fates!.discarded.length, fates!.overwritten]).toEqual([1, undefined]);
 });
+
+test("a lower bound on stale reads is not told as their number", () => {
+  const faults = [{ at: "1s", for: "2s", isolate: "n1" }];
+  expect(headlineOf({ protocol: "crdt-pn-counter", faults })).toMatch(/^At least \d+ of \d+ reads were stale/);
+});
+
+test("a latency beyond the run's length says where it comes from", async () => {
+  const faults = [{ at: "1s", crash: "majority" }];
+  const { text } = await printed({ ...base, protocol: "etcd", duration: "2s", faults });
+  expect(text).toMatch(/p99 ≥\S+ pending operations count with their wait after the end/);
+});
+
+test("replicas that lag at the end have converged only after it", async () => {
+  const options = { "down-after-milliseconds": 1000 };
+  const faults = [{ at: "2s", for: "6s", isolate: "leader" }];
+  const { text } = await printed({ ...base, protocol: "redis-sentinel", duration: "12s", options, faults });
+  expect(text).toContain("✓ converged after the end");
+});

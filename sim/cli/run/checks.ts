@@ -11,6 +11,7 @@ import { staleReadsText } from "../../explain/facts/data.ts";
 import { namesText } from "../../explain/impact.ts";
 import { metricValue } from "../../metrics/result-key.ts";
 import { withBounds } from "../../metrics/bounds.ts";
+import { floorsFor } from "../../metrics/outages/outage.ts";
 import { formatCompared } from "../../scenario/outcome/expectations.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import { lastOperationNs } from "../../run/checks/calm.ts";
@@ -77,8 +78,13 @@ function labelOf({ name, limit }: ExpectationResult, result: RunResult): string 
   }
   if (name !== "converged") return name;
 
+  // A workload that lasts to the end always leaves some lag. Beside a long one, a bare mark reads as a contradiction.
+  const lagNs = result.metrics["replication.lag.lastNs"] ?? 0;
+  const lagsAtEnd = lagNs > floorsFor(result.fates?.rules.timeoutNs).partialNs;
+  const label = lagsAtEnd && result.metrics["convergence.timeNs"] === null ? `${name} after the end` : name;
+
   const leftOut = (conditions?.formerReplicas ?? []).filter(({ why }) => why !== "left").map(({ node }) => node);
-  return leftOut.length === 0 ? name : `${name} (left out: ${namesText(leftOut)})`;
+  return leftOut.length === 0 ? label : `${label} (left out: ${namesText(leftOut)})`;
 }
 
 /**

@@ -76,6 +76,9 @@ function workloadRows(result: RunResult): string[][] {
   }
 
   const latency = isShown("latency.p50") ? [`p50 ${text("latency.p50")}, p99 ${text("latency.p99")}`] : [];
+  const isBound = latency.length > 0 && result.lowerBounds?.["latency.p99"] !== undefined;
+  if (isBound && result.pending?.unanswered) latency.push("pending operations count with their wait after the end");
+
   return [...labelled("operations", [...totals, ...blockedOperationsNote(result)]), ...labelled("latency", latency)];
 }
 

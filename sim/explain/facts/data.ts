@@ -59,13 +59,15 @@ export interface StaleReads extends Share {
 
 const ageText = ({ ageNs, isLowerBound }: StaleReads): string => staleAgeText(ageNs, isLowerBound === true);
 
+const atLeast = ({ isLowerBound }: StaleReads): string => (isLowerBound ? "at least " : "");
+
 /** Their age decides whether they qualify a pass, so the verdict has it too. */
 export const staleClause = (fact: StaleReads): string =>
-  `${countOf(fact.count, "read")} ${were(fact.count)} stale, ${ageText(fact)}`;
+  `${atLeast(fact)}${countOf(fact.count, "read")} ${were(fact.count)} stale, ${ageText(fact)}`;
 
 export function staleText(fact: StaleReads): string {
   const { count, of, isUsual, withoutFaults, state, qualifier } = fact;
-  const reads = `${formatCount(count)} of ${countOf(of, "read")} ${were(count)} stale`;
+  const reads = `${atLeast(fact)}${formatCount(count)} of ${countOf(of, "read")} ${were(count)} stale`;
   const context = stateText(state) + qualifierText(qualifier);
   if (withoutFaults === undefined) {
     return `${reads}${isUsual ? " (about the same without faults)" : ""}, ${ageText(fact)}${context}`;
