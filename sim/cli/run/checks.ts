@@ -78,13 +78,19 @@ function labelOf({ name, limit }: ExpectationResult, result: RunResult): string 
   }
   if (name !== "converged") return name;
 
-  // A workload that lasts to the end always leaves some lag. Beside a long one, a bare mark reads as a contradiction.
-  const lagNs = result.metrics["replication.lag.lastNs"] ?? 0;
-  const lagsAtEnd = lagNs > floorsFor(result.fates?.rules.timeoutNs).partialNs;
-  const label = lagsAtEnd && result.metrics["convergence.timeNs"] === null ? `${name} after the end` : name;
-
+  const label = differedNotablyAtEnd(result) ? `${name} after the end` : name;
   const leftOut = (conditions?.formerReplicas ?? []).filter(({ why }) => why !== "left").map(({ node }) => node);
   return leftOut.length === 0 ? label : `${label} (left out: ${namesText(leftOut)})`;
+}
+
+/**
+ * Replicas always differ a little at the end of a workload that lasts until then. Beside a long lag, or lost writes that
+ * a replica still has, a bare `converged` would read as a contradiction.
+ */
+function differedNotablyAtEnd({ metrics, fates }: RunResult): boolean {
+  if (metrics["convergence.timeNs"] !== null) return false;
+  const lagNs = metrics["replication.lag.lastNs"] ?? 0;
+  return lagNs > floorsFor(fates?.rules.timeoutNs).partialNs || Boolean(metrics["writes.lost"]);
 }
 
 /**
