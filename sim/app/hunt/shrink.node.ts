@@ -36,6 +36,7 @@ export async function shrink(
   settings: CampaignSettings & { readonly out: string | undefined },
   caller: Caller,
 ): Promise<Shrunk> {
+  expectShortRuns();
   const { startMs = performance.now() } = settings;
   const deadlineMs = settings.isTimeGiven === true ? startMs + settings.timeMs : Infinity;
   if (loaded.scenario.world.schedule !== undefined)
@@ -55,7 +56,6 @@ export async function shrink(
     isInterrupted ? "interrupted" : performance.now() >= deadlineMs ? "time" : undefined;
   const workers = new ShrinkWorkers({ ...plan, ...plannedModules(loaded) }, settings);
   try {
-    expectShortRuns();
     const planned = { plan, registry: loaded.registry, loaded, slug };
     const smaller = shrinker(planned, caller, stop, false, workers.get);
     const file = { name, origin: "Written by `splitbrain shrink`", isContinued: isFailureFile };

@@ -2,7 +2,10 @@
 import { setFlagsFromString } from "node:v8";
 import { COMPILER_FLAGS } from "../../campaign/workers/engine.ts";
 
-/** Most runs last a second or two, of which the compiler takes half. So a command compiles as its workers do. */
+/**
+ * Most runs last a second or two, of which the compiler takes half. So a command compiles as its workers do.
+ * Call it before the first run: V8 aborts if the limit on inlining falls while its background compiler is inlining.
+ */
 export function expectShortRuns(): void {
   for (const flag of COMPILER_FLAGS) setFlagsFromString(flag);
 }
