@@ -161,7 +161,7 @@ self.onmessage = ({ data: ask }: MessageEvent<Ask | TaskAsk | BringAsk | LiveAsk
 
 function mechanismIn({ desk, steps, trace, modules }: Opened, query: MechanismQuery): Mechanism | undefined {
   const spread = query.follows && steps.spread(query.follows, trace.footer.events, modules);
-  if (spread !== undefined) return spreadMechanism(query, spread, desk.eventAt(query.event).time);
+  if (spread !== undefined) return spreadMechanism(query, spread, desk.eventAt(query.example ?? query.event).time);
   return query.isOnlySpread ? undefined : desk.mechanism(query, (id) => steps.grantAt(id));
 }
 

@@ -104,15 +104,26 @@ function whyNoOverlap(R: string, W: string, options: Options): [text: string, ge
 const strongest = (requirements: readonly Requirement[], N: Options["N"]): Requirement =>
   requirements.reduce((best, next) => (replicasFor(next.level, N) > replicasFor(best.level, N) ? next : best));
 
+/** With `handoff: 0s` a node still keeps the copies, which a sloppy quorum reads, but never delivers them as hints. */
+const ifHandedOff = ({ options }: Parameters<TimelineEntry["text"]>[1], sentence: string): string | undefined =>
+  options?.handoff === 0 ? undefined : sentence;
+
 export const timeline: { readonly [event: string]: TimelineEntry } = {
   // Hints name their replica and not their key, so that those for one replica fold into one step.
-  "hint.kept": { routine: true, text: ({ node }, { source }) => `${source} stores a hint for ${node}` },
+  "hint.kept": {
+    routine: true,
+    text: ({ node }, wording) => ifHandedOff(wording, `${wording.source} stores a hint for ${node}`),
+  },
   "hint.delivered": { routine: true, text: ({ node }, { source }) => `${source} delivers a hint to ${node}` },
-  "hint.expired": { text: ({ node }, { source }) => `${source} drops an expired hint for ${node}` },
+  "hint.expired": {
+    text: ({ node }, wording) => ifHandedOff(wording, `${wording.source} drops an expired hint for ${node}`),
+  },
   "hint.skipped": {
-    text({ node, reason }, { source }) {
+    text({ node, reason }, wording) {
+      const { source } = wording;
       if (reason === "disabled") return `${source} stores no hint for ${node}, because hints are disabled`;
-      return `${source} stores no hint for ${node}, which has been unresponsive for longer than the hint window`;
+      const why = "which has been unresponsive for longer than the hint window";
+      return ifHandedOff(wording, `${source} stores no hint for ${node}, ${why}`);
     },
   },
   "member.joined": { text: ({ node }) => `${node} has joined the ring` },

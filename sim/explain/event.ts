@@ -126,6 +126,10 @@ export function describeCall(f: string, key: string, value: unknown, isDone = fa
   if (f === "txn" && key === "" && Array.isArray(value)) return `txn: ${stepsText(value, isDone)}`;
   const target = key === "" ? f : `${f} ${key}`;
   if (f === "cas" && Array.isArray(value) && value.length === 2) return `${target} ${formatValue(value[0])} → ${formatValue(value[1])}`;
+  // The first of the pair is what the client had read. As a list, the two would look like siblings.
+  const isReplace = f === "replace" && Array.isArray(value) && value.length === 2;
+  if (isReplace && value[0] === null) return `${target} = ${formatValue(value[1])}`;
+  if (isReplace && Array.isArray(value[0])) return `${target} ${formatValue(value[0])} → ${formatValue(value[1])}`;
   return value === null || value === undefined ? target : `${target} = ${formatValue(value)}`;
 }
 

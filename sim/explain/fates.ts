@@ -65,14 +65,14 @@ export function fatesOf(trace: Source, model = trace.header.model): OperationFat
   const writeNotes = writeNotesOf(notes);
   const lacked = new Map(notes?.copies?.missed);
   if (model === "counter" && !Object(trace.footer.result).understatesStaleness) log.dateStaleReads(lacked);
-  // A register's value identifies the writes that its read missed. A counter's sum does not.
-  const namesByValue = notes?.copies !== undefined && model !== "counter";
   const declared = notes?.reasons.filter(({ isOfAttempts }) => !isOfAttempts);
   const reasons = new Map(declared?.flatMap(({ text, ids }) => ids.map((id) => [id, text] as const)));
   const byAck = new Map(log.lags.size === 0 ? [] : log.endEvents.map((event, row) => [event, log.ids[row]!]));
   return log.ids.map((id, row) => {
     const lag = log.lags.get(row);
-    const missed = lacked.get(id) ?? (namesByValue ? byAck.get(lag?.missedAck ?? NaN) : undefined);
+    // A read's result shows which update would have changed it, unless it is a sum. The oldest update that its replica
+    // lacked may change nothing, such as a second removal of one element.
+    const missed = model === "counter" ? lacked.get(id) : byAck.get(lag?.missedAck ?? NaN);
     return {
       id,
       endEvent: log.endEvents[row]!,

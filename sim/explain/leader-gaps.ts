@@ -105,7 +105,7 @@ function electionsText(cause: Extract<GapPhase["cause"], { readonly type: "elect
     nodes.length > MOST_CANDIDATES ? countOf(nodes.length, "node") : listOf(nodes);
   const stale = staleCandidates.length === 0 ? "a candidate" : named(staleCandidates);
   const were = (count: number, noun: string): string => `${countOf(count, noun)} ${byCount(count, "was", "were")}`;
-  const attempts = started > 0 ? `called ${countOf(started, "election")}` : "requested votes";
+  const attempts = started > 0 ? `started ${countOf(started, "candidacy", "candidacies")}` : "requested votes";
   return [
     candidates.length === 0
       ? deniedPreVotes > 0 && "No node got past the pre-vote."

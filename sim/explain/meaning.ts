@@ -15,7 +15,7 @@ export interface Timeline {
   readonly [event: string]: {
     text(
       fields: any,
-      wording: { source: string; count: typeof countOf; duration: typeof formatDuration },
+      wording: { source: string; count: typeof countOf; duration: typeof formatDuration; options?: any },
     ): string | undefined;
     readonly kind?: "election" | "decision" | "loss";
     readonly groupBy?: string;

@@ -21,4 +21,6 @@ export interface TimelineWording {
   /** `count(2, "write")` is `2 writes`. */
   count(count: number, noun: string): string;
   duration(ns: number): string;
+  /** The run's options. A step has them, unless the scenario of its trace cannot be loaded. */
+  readonly options?: any;
 }

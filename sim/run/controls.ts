@@ -82,8 +82,10 @@ function isStalerThan(healthy: FateLog, log: FateLog, { disruption, rows }: Disr
   const twins = healthy.rowsBetween(changesNs.length === 0 ? sentNs : Math.max(...changesNs), disruption.untilNs);
   const ages = rows.map((row) => log.lags.get(row)!.ns);
   const usual = twins.flatMap((row) => healthy.lags.get(row)?.ns ?? []);
-  if (sum(ages) <= STALER * sum(usual)) return false;
   const oldestNs = [...healthy.lags.values()].reduce((most, { ns }) => Math.max(most, ns), 0);
+  // The line quotes the greatest age, so that must be about the same too.
+  if (usual.length > 0 && ages.some((ns) => ns > STALER * oldestNs)) return true;
+  if (sum(ages) <= STALER * sum(usual)) return false;
   return ages.length >= usual.length + MORE_STALE || ages.some((ns) => ns > oldestNs);
 }
 

@@ -54,7 +54,7 @@ test("a candidate that missed the writes is denied for its stale log", () => {
   - { at: 3s, crash: n1 }
   - { at: 3s, skew: { nodes: n2, stopped: true } }`;
   const gap = gapsOf("raft", `nodes: 3\nduration: 4s\n${faults}`).at(-1)!;
-  expect(gapText(gap)).toMatch(/n3 called \d+ elections\. \d+ votes were denied to n3, whose log was stale/);
+  expect(gapText(gap)).toMatch(/n3 started \d+ candidacies\. \d+ votes were denied to n3, whose log was stale/);
 });
 
 test.each([

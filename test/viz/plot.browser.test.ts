@@ -35,7 +35,7 @@ browserTest(
       await page.goto(server.url);
       await replayDrawn(page);
       const picture = page.locator(".overview-strip");
-      expect(await page.textContent(".timeline .fates")).toContain("1 stale");
+      expect(await page.textContent(".timeline .fates")).toMatch(/^stale/);
       expect(await page.textContent(".impact")).toMatch(/caught up/);
       const box = (await picture.boundingBox())!;
       await page.mouse.move(box.x + 100, box.y + 3);

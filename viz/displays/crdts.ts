@@ -38,6 +38,7 @@ function tablesOf(columns: Columns, snapshot: Snapshot): Table[] {
   const keys = keysOf(Object.assign({}, ...nodes.map(({ state }) => state["values"])));
   const chosen = keys.toSorted((a, b) => Number(b === selected) - Number(a === selected)).slice(0, MOST_KEYS);
   if (chosen.length === 0) return [{ title: "Replicas", columns: [], rows: [], empty: "No updates yet." }];
+  const recorded = nodes.some(({ state }) => state["objects"]) ? columns : {};
   const tables = chosen.map((key) => {
     const rows = nodes.map((node) => {
       const { values, objects } = node.state;
@@ -46,10 +47,10 @@ function tablesOf(columns: Columns, snapshot: Snapshot): Table[] {
         return (objects?.[key] && listText(column(objects[key], tag), "\n", MOST_LINES)) || "–";
       };
       const value = values?.[key] === undefined ? "no update yet" : plainText(values[key]);
-      return [nameOf(node), value, ...Object.values(columns).map(cell)];
+      return [nameOf(node), value, ...Object.values(recorded).map(cell)];
     });
     const title = keys.length > MOST_KEYS ? `${key} (one of ${keys.length} keys)` : key;
-    return { title, columns: ["replica", "value", ...Object.keys(columns)], rows };
+    return { title, columns: ["replica", "value", ...Object.keys(recorded)], rows };
   });
   const differences = setDifferences(
     nodes.map(({ state }) => state["values"]?.[chosen[0]!]),

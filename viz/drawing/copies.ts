@@ -11,6 +11,7 @@ const KEYS_LISTED = 200;
 const LOOKS = 100_000;
 const VALUE_LETTERS = 14;
 const ELEMENTS_NAMED = 10;
+const LONGEST_DIFFERENCE = 20;
 
 export interface Copies {
   readonly key: string | undefined;
@@ -67,7 +68,9 @@ export function copiesFor(
   const held = nodes.map((fields) => entryOf(drawn, fields, key));
   const sets = drawn.siblings || drawn.version !== undefined ? [] : held.map((entry) => inner(entry, drawn.value));
   const differences = setDifferences(sets, ELEMENTS_NAMED);
-  const brief = differences.some(Boolean) ? setDifferences(sets, 1) : [];
+  const counts = differences.some(Boolean) ? setDifferences(sets, 0) : [];
+  // A long label would turn the ring of nodes into a column.
+  const brief = differences.map((text = "", node) => (text.length > LONGEST_DIFFERENCE ? counts[node] : text));
   return statesOf(drawn, held, isReplica).map((state, node) => ({
     ...(differences[node] !== undefined && { difference: differences[node], briefDifference: brief[node]! }),
     values: held[node] === undefined ? [] : textsOf(inner(held[node], drawn.value), drawn.siblings === true),

@@ -4,7 +4,7 @@
 export interface Copy {
   /** The status, such as `suspect`, if the value is an opinion about a node. */
   readonly liveness?: string;
-  /** For a set, the elements that this copy lacks or has in addition. `briefDifference` lists fewer. */
+  /** For a set, the elements that this copy lacks or has in addition. `briefDifference` may only count them. */
   readonly difference?: string;
   readonly briefDifference?: string;
   /** The replicas for which this node keeps `values` as a hint, if it is not a replica itself. */

@@ -3,7 +3,8 @@ import { plainText } from "../model/layout/plainText.ts";
 
 /**
  * By replica, such as `lacks 3, 5; also has 9`. A replica lacks an element that at least half of them have, and has any
- * other in addition. Undefined where there is no difference, or no set. Each list names `most` elements.
+ * other in addition. Undefined where there is no difference, or no set. Each list names `most` elements, or with 0 is
+ * only counted: `2 missing; 1 extra`.
  */
 export function setDifferences(values: readonly unknown[], most: number): (string | undefined)[] {
   const sets = values.map((value) => (Array.isArray(value) ? new Set(value.map((one) => plainText(one))) : undefined));
@@ -20,6 +21,13 @@ export function setDifferences(values: readonly unknown[], most: number): (strin
     if (set === undefined) return undefined;
     const lacking = [...common].filter((one) => !set.has(one));
     const additional = [...set].filter((one) => !common.has(one));
+    if (most === 0) {
+      const counts = [
+        lacking.length > 0 && `${lacking.length} missing`,
+        additional.length > 0 && `${additional.length} extra`,
+      ];
+      return counts.filter(Boolean).join("; ") || undefined;
+    }
     return [...listed("lacks", lacking), ...listed("also has", additional)].join("; ") || undefined;
   });
 }

@@ -43,7 +43,7 @@ export function statePanel(view: View): Panel {
     [ANOMALY_TAB, () => new AnomalyTable(view, view.run.overviews.anomaly!)],
     [REQUESTS_TAB, () => new ListTable(view, "Requests", view.run.overviews.requests!)],
     [TRANSACTIONS_TAB, () => new ListTable(view, "Transactions", view.run.overviews.transactions!)],
-  ]);
+  ], false);
 }
 
 export class StatePanel implements Panel {
@@ -56,7 +56,8 @@ export class StatePanel implements Panel {
   readonly #note = h("p", { class: "state-note" });
   readonly #overviews: Overviews;
 
-  constructor(view: StateView, more: Overviews = []) {
+  /** Without `showsNote`, the note about a table is the tooltip of its selector. */
+  constructor(view: StateView, more: Overviews = [], showsNote = true) {
     this.#overviews = [...OVERVIEWS, ...more];
     this.#view = view;
     const fields = view.run.story.fields.filter((field) => field.shape !== "scalar");
@@ -70,7 +71,7 @@ export class StatePanel implements Panel {
     this.element = h("section", { class: "panel state", "aria-label": "Node state" },
       h("div", { class: "panel-head" }, h("h2", {}, "State"), this.#choice),
       this.#body,
-      this.#note,
+      showsNote && this.#note,
     );
   }
 
@@ -91,6 +92,7 @@ export class StatePanel implements Panel {
     const note = this.#view.shown?.note ?? "";
     if (note !== this.#note.textContent) {
       setText(this.#note, note);
+      this.#choice.title = note;
       table.resize();
     }
     table.update();

@@ -101,7 +101,7 @@ function headlineOf(view: View, summary: RunSummary): HTMLElement {
   return h("p", { class: `summary-headline is-${toneOf(view, summary)}` }, ...headlineContents(summary));
 }
 
-function headlineContents({ facts, headline, kind, absentBug }: RunSummary): ReturnType<typeof withCode> {
+function headlineContents({ facts, headline, kind, verdict, absentBug }: RunSummary): ReturnType<typeof withCode> {
   // The scenario is meant to catch a bug, which this run does not have.
   if (absentBug) {
     const bug = h("small", {}, h("strong", {}, "The bug: "), ...withCode(absentBug.summary));
@@ -109,9 +109,9 @@ function headlineContents({ facts, headline, kind, absentBug }: RunSummary): Ret
   }
   if (!facts?.text) return withCode(headline);
 
-  // The report's headline, `facts.text`, starts with a failure. Any other verdict follows it.
-  const verdict = kind === "none" && h("small", {}, ...withCode(headline));
-  return [...withCode(facts.text), verdict];
+  // The report's headline, `facts.text`, starts with a failure. The header already shows a pass.
+  const isUndecided = kind === "none" && verdict === "unknown";
+  return [...withCode(facts.text), isUndecided && h("small", {}, ...withCode(headline))];
 }
 
 /** A pass is green only if nothing bad happened on the way. */

@@ -5,6 +5,7 @@ import { measurementOf, metricText } from "../model/narrative/outcome.ts";
 import type { RunSummary } from "../model/narrative/story.ts";
 import { openStepButton } from "../step/replay.ts";
 import type { View } from "../view.ts";
+import { figureIn } from "./plot/outline.ts";
 
 /** The notes between the headline and the steps. */
 export function openingNotes(view: View, summary: RunSummary): (HTMLElement | undefined)[] {
@@ -67,7 +68,10 @@ export function staleReadsNote({ run, session }: View): HTMLElement | undefined 
   if (isAboutConsistency || !hasStaleReads) return undefined;
 
   const events = [...staleReads];
-  const goToNext = (): void => session.showEvent(events.find((event) => event > session.event) ?? events[0]!);
+  const goToNext = (): void => {
+    const next = events.find((event) => event > session.event) ?? events[0]!;
+    session.showOperation(figureIn(run).unsampled.find(({ endEvent }) => endEvent === next));
+  };
   const shareText = `${metricText(run.outcome, "staleness.share")} of the reads were stale. `;
   return h(
     "p",

@@ -1,8 +1,8 @@
 /** The selection's heading: the step, operation or event, and what led to it. */
 import type { Mechanism } from "../../sim/explain/figure/mechanism/model.ts";
 import { mechanismText, operationText } from "../../sim/explain/figure/mechanism/words.ts";
-import type { Spread } from "../../sim/explain/spread/model.ts";
-import { hasOwnTitle, spreadDetail, spreadTitle } from "../../sim/explain/spread/words.ts";
+import { hasOwnTitle, missText, spreadDetail, spreadTitle } from "../../sim/explain/spread/words.ts";
+import { formatInstant } from "../../sim/text/times.ts";
 import { h, setText } from "../dom.ts";
 import { askStep } from "../step/replay.ts";
 import type { Panel, View } from "../view.ts";
@@ -54,11 +54,20 @@ function handlerSentences(view: View): HandlerSentence {
   };
 }
 
-/** `words` is the step's own text. */
-function spreadHeading(spread: Spread, words: string, nodes: readonly string[]): Heading {
-  const own = capital(spreadTitle(spread), [...nodes, spread.write.key]);
-  if (hasOwnTitle(spread)) return [own, spreadDetail(spread)];
-  return [capital(sentencesOf(words)[0]!.replace(/\.$/, ""), nodes), `${own}. ${spreadDetail(spread)}`];
+/** `words` is the step's own text. It is undefined for an operation that was selected by itself. */
+function spreadHeading(mechanism: Mechanism, words: string | undefined, nodes: readonly string[]): Heading {
+  const spread = mechanism.spread!;
+  const title = capital(spreadTitle(spread), [...nodes, spread.write.key]);
+  if (hasOwnTitle(spread)) return [title, spreadDetail(spread)];
+
+  const detail = `${title}. ${spreadDetail(spread)}`.trim();
+  const read = missText(spread, mechanism.operations);
+  if (words === undefined && read !== undefined) return [read, detail];
+
+  const stepTitle = capital((words ?? "").split(/\.(?: |$)/)[0]!, nodes);
+  if (spread.query.type === "catchUp") return [`${stepTitle} at ${formatInstant(spread.query.untilNs)}`, detail];
+  if (mechanism.example === undefined || read === undefined) return [stepTitle, detail];
+  return [stepTitle, `The stalest: ${read}. ${detail}`];
 }
 
 /** `hasOutcome`: it begins with how the operation ended. */
@@ -73,11 +82,15 @@ function causesText(mechanism: Mechanism, hasOutcome: boolean, handlerSentence: 
 /** `words` is the text of the step, or else of the event. */
 function headingOf({ session, run: { nodes } }: View, words: string, handlerSentence: HandlerSentence): Heading {
   const { mechanism, playing, event, caption } = session;
-  if (mechanism?.spread && (playing || mechanism.event === event)) return spreadHeading(mechanism.spread, words, nodes);
+  const isCurrent = mechanism !== undefined && (playing || mechanism.event === event || mechanism.example === event);
+  if (isCurrent && mechanism.spread) {
+    const isOperation = caption === undefined || session.operation !== undefined;
+    return spreadHeading(mechanism, isOperation && mechanism.spread.query.type === "read" ? undefined : words, nodes);
+  }
   const [clause, rest] = caption === undefined ? [words, ""] : firstClause(words);
   const title = capital(clause, nodes);
   const own = rest && `${capital(rest.slice(2), nodes)}.`;
-  if (!mechanism || !(playing || mechanism.event === event || mechanism.example === event)) return [title, own];
+  if (!isCurrent) return [title, own];
   // An operation's outcome says more than its last event.
   const outcome = caption === undefined ? operationText(mechanism) : undefined;
   const causes = causesText(mechanism, outcome === undefined && !isOutcomeInStep(mechanism), handlerSentence);

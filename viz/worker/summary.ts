@@ -14,7 +14,7 @@ import type { RunSummary } from "../model/narrative/story.ts";
 import { caughtBy, headlineWithout } from "./bug.ts";
 import { counterexampleIn } from "../workerHistory.ts";
 import { mappingOf, plainData } from "./outcome.ts";
-import { protocolOf } from "../workerRun.ts";
+import { optionsIn, protocolOf } from "../workerRun.ts";
 import type { FailureStory } from "../../sim/explain/steps/index.ts";
 
 /** The page waits for the steps, and they take a pass over all events. */
@@ -33,16 +33,20 @@ export function runSummary(trace: Trace, result: RunResult, isAtHand: boolean, e
     const protocol = protocolOf(trace.header.protocol);
     const summary = summaryOf(trace, result, {
       protocol,
+      protocolOptions: protocol?.timeline && optionsIn(trace.header),
       explanation,
       counterexample: (level) => counterexampleIn(trace, level),
       mostEvents: isAtHand ? MOST_EVENTS : 0,
     });
     const lost = (result.lostChanges ?? []).map(lostChangeText);
     const absentBug = result.mutant === undefined ? caughtBy(trace.header.source, protocol) : undefined;
+    // A pass has only its facts as a headline.
+    const isPass = summary.kind === "none" && summary.verdict !== "unknown";
+    const shownHeadline = (isPass && summary.facts?.text) || summary.headline;
     return {
       ...summary,
       ...(absentBug && { absentBug, headline: headlineWithout(absentBug.name, summary.headline) }),
-      remarks: linesBesides(summaryOfFacts(result).remarks, [summary.headline, ...lost], false),
+      remarks: linesBesides(summaryOfFacts(result).remarks, [shownHeadline, ...lost], false),
       notes: [
         ...lost.map((text) => ({ term: "Not persisted", text: `${text}.` })),
         ...scenarioNotes(trace.header.source, summary.kind),

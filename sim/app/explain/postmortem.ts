@@ -170,6 +170,7 @@ async function summaryFor(evidence: Evidence, tried: readonly Remedy[], rerun: R
   return summaryOf(events.trace, result, {
     explanation: isPartial && hasCalls ? await rerun.explained(confirmed) : undefined,
     protocol: typeof scenario === "string" ? undefined : scenario.scenario.protocol,
+    protocolOptions: typeof scenario === "string" ? undefined : scenario.scenario.world.options,
     counterexample: (name) => counterexampleOf({ kind: "level", name }, evidence).map(({ id }) => id),
   });
 }

@@ -123,7 +123,7 @@ export async function runWith(
   const header = headerOf(scenario);
   const isScript = scenario.world.workload.script !== undefined;
   const listOptions = { isScript, hasDetails: isVerbose, keepsRepeats: isVerbose };
-  const stepList = new RunSteps(header, declarationsOf(scenario.protocol), listOptions);
+  const stepList = new RunSteps(header, declarationsOf(scenario.protocol, scenario.world.options), listOptions);
   const webSocketLogs = [];
   if (hasGuests(scenario)) {
     const { WebSocketLog } = await import("../../explain/services/websockets.ts");

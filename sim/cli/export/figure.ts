@@ -38,6 +38,7 @@ function mainSpread(trace: Trace, scenario: Scenario, result: RunResult, figure:
 
 export function* figureChunks(trace: Trace, scenario: Scenario | undefined, options: FigureOptions): Chunks {
   const protocol = scenario?.protocol;
+  const protocolOptions = scenario?.world.options;
   const result = (upgradedResult(trace.footer.result) ?? undefined) as RunResult | undefined;
   const counterexample = (level: string): number[] => counterexampleIn(trace, level);
   const stored = trace.footer.story as FailureStory | undefined;
@@ -46,8 +47,10 @@ export function* figureChunks(trace: Trace, scenario: Scenario | undefined, opti
   const explanation =
     needsRerun && scenario && result && !isAsyncNode(scenario.protocol) ? deferredStory(scenario, result) : undefined;
   const summary =
-    result && trace.footer.complete ? summaryOf(trace, result, { protocol, counterexample, explanation }) : undefined;
-  const figure = figureOf(trace, result, summary, protocol, scenario?.world.options);
+    result && trace.footer.complete
+      ? summaryOf(trace, result, { protocol, protocolOptions, counterexample, explanation })
+      : undefined;
+  const figure = figureOf(trace, result, summary, protocol, protocolOptions);
   if (options.isSequence) {
     const diagram = summary && diagramOf(trace, summary, protocol?.words ?? {});
     if (diagram === undefined)

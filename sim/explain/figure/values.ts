@@ -2,11 +2,15 @@
 import { groupsBy, sideLabel, sidesIn } from "./groups.ts";
 import type { FigureFacts, FigureOperation, KeyValues } from "./model.ts";
 
-/** For the key with the most stale reads and conflicts. Undefined if lost writes outnumber those. */
-export function valuesOf(facts: FigureFacts, operations: readonly FigureOperation[]): KeyValues | undefined {
+/** By default for the key with the most stale reads and conflicts. Undefined if lost writes outnumber those. */
+export function valuesOf(
+  facts: FigureFacts,
+  operations: readonly FigureOperation[],
+  chosenKey?: string,
+): KeyValues | undefined {
   const harmed = operations.filter(({ stale, discarded }) => stale ?? discarded);
   if (operations.filter(({ isLost }) => isLost).length > harmed.length) return undefined;
-  const key = groupsBy(harmed, (one) => one.key).sort((a, b) => b[1].length - a[1].length)[0]?.[0];
+  const key = chosenKey ?? groupsBy(harmed, (one) => one.key).sort((a, b) => b[1].length - a[1].length)[0]?.[0];
   const known = operations.filter((one) => one.key === key && one.value !== undefined);
   const reads = known.filter(({ name }) => name === "read");
   if (key === undefined || reads.length < 2) return undefined;

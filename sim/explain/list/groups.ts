@@ -4,7 +4,7 @@ import { countOf } from "../../text/units.ts";
 import type { Names } from "../names.ts";
 import { listOf } from "../value.ts";
 
-export type Cluster = Names & Pick<TraceHeader, "zones" | "roles">;
+export type Cluster = Names & Pick<TraceHeader, "zones" | "roles" | "drawn">;
 
 const MOST_LISTED = 3;
 

@@ -38,6 +38,7 @@ import { COLLECTED_MOMENTS, inOrder, type LeftOut, type Moment } from "./moment.
 import { NodeSteps } from "./nodes.ts";
 import { OperationSteps } from "./operations.ts";
 import { Overcounts } from "./overcounts.ts";
+import { ReadRepairs } from "./read-repairs.ts";
 import { LogRepairs } from "./repairs.ts";
 import { withoutRepeats, type SeriesFacts } from "./repeated-faults.ts";
 
@@ -89,6 +90,7 @@ export class RunSteps implements TraceSink {
   readonly #roles: RoleRecorder;
   /** Set if the list has details. */
   readonly #repairs: LogRepairs | undefined;
+  readonly #readRepairs: ReadRepairs | undefined;
 
   /** By the event that began a fault: the note on the leaders that it hit. */
   readonly #leadersByFault = new Map<number, readonly NodeTitle[]>();
@@ -113,6 +115,7 @@ export class RunSteps implements TraceSink {
     this.#overcounts = declarations.mayOvercount ? new Overcounts(names) : undefined;
     this.#roles = new RoleRecorder(names);
     this.#repairs = hasDetails ? new LogRepairs(names) : undefined;
+    this.#readRepairs = hasDetails ? new ReadRepairs(names) : undefined;
   }
 
   // Collecting.
@@ -121,6 +124,7 @@ export class RunSteps implements TraceSink {
     this.#nowNs = event.time;
     this.#overcounts?.event(event);
     this.#roles.event(event);
+    this.#readRepairs?.event(event);
 
     switch (event.kind) {
       case "send":
@@ -227,6 +231,7 @@ export class RunSteps implements TraceSink {
     this.#leaders.change(annotation, this.#nowNs, this.#declared.period);
     this.#roles.annotation(annotation);
     this.#repairs?.annotation(annotation);
+    this.#readRepairs?.annotation(annotation);
 
     const overcountText = this.#overcounts?.change(annotation.event, annotation.node);
     if (!overcountText) return;
@@ -256,7 +261,9 @@ export class RunSteps implements TraceSink {
     this.#leaders.splitVotes = new Set(result.conditions?.splitVotes);
     const violationNs = result.violations?.[0]?.atNs ?? result.expectations?.find(({ atNs }) => atNs)?.atNs;
     const fromEvents = this.soFar(harms, keptAllWrites(result), violationNs);
-    const catchUps = this.#hasFewOperations ? catchUpSteps(result) : [];
+    // A small run has the protocol's own details, which include each repair.
+    const readRepairs = this.#hasFewOperations ? [] : (this.#readRepairs?.steps(result.impact) ?? []);
+    const catchUps = [...readRepairs, ...catchUpSteps(result)];
     let items: readonly Moment[] = [...fromEvents, ...alertSteps(result), ...shortfallSteps(result), ...catchUps].sort(
       inOrder,
     );
@@ -391,14 +398,15 @@ function gradePrefix(grade: string): string {
 /** For each group of faults: when the last replica that was behind had caught up, if all of them did. */
 function catchUpSteps({ impact }: ListedResult): Moment[] {
   const items: Moment[] = [];
-  for (const { catchUp = [], untilNs } of impact?.groups ?? []) {
+  for (const { catchUp = [], untilNs, lostWrites } of impact?.groups ?? []) {
     const lagging = catchUp.filter(({ behind }) => behind > 0);
     const haveCaughtUp = lagging.every(({ afterNs }) => afterNs !== null);
     if (lagging.length === 0 || !haveCaughtUp) continue;
 
     const timeNs = untilNs! + Math.max(...lagging.map(({ afterNs }) => afterNs!));
     const replicas = listOf(lagging.map(({ replica }) => replica));
-    const text = `${replicas} ${lagging.length === 1 ? "has" : "have"} caught up`;
+    const exception = lostWrites ? " (except for lost writes)" : "";
+    const text = `${replicas} ${lagging.length === 1 ? "has" : "have"} caught up${exception}`;
     items.push({ timeNs, event: 0, kind: "node", effect: "end", text, isAtTime: true, isDetail: true });
   }
   return items;

@@ -1,7 +1,7 @@
 /** A spread's time axis. It is linear, unless a few waits would leave no room for the messages between them. */
 import { sum } from "../../data/sum.ts";
 import type { AxisSegment } from "../figure/mechanism/folds.ts";
-import type { Spread } from "./model.ts";
+import { defeatMessages, type Spread } from "./model.ts";
 import { mainLost } from "./words.ts";
 
 /** A wait is folded if it is this many times as long as all shorter ones together. */
@@ -10,15 +10,16 @@ const LONG_WAIT = 4;
 const LEAD = 0.12;
 const TAIL = 0.17;
 
-function instantsOf({ lanes, defeat, fromNs, untilNs }: Spread): number[] {
+function instantsOf({ query, lanes, defeat, fromNs, untilNs }: Spread): number[] {
   const changes = lanes.flatMap((lane) => lane.changes.slice(1));
   const messages = [
     ...changes.map(({ message }) => message),
     ...lanes.flatMap((lane) => [mainLost(lane)[0], lane.unapplied]),
-    defeat?.message,
+    ...(defeat ? defeatMessages(defeat) : []),
   ];
   const ends = messages.flatMap((one) => (one ? [one.fromNs, one.untilNs] : []));
   const all = new Set([fromNs, untilNs, ...changes.map(({ timeNs }) => timeNs), ...ends]);
+  if (query.type === "read") all.add(query.atNs);
   return [...all].filter((ns) => fromNs <= ns && ns <= untilNs).sort((a, b) => a - b);
 }
 

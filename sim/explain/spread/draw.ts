@@ -1,7 +1,7 @@
 /** A write's spread: a lane for each replica in order of arrival, and the message that brought it or was lost. */
 import { groupBy } from "../../data/group-by.ts";
 import { formatInstant } from "../../text/times.ts";
-import { countOf, formatCount } from "../../text/units.ts";
+import { formatCount } from "../../text/units.ts";
 import { box, Canvas, fitted, type Colour, type PathStyle } from "../figure/canvas.ts";
 import { Frame, MARGIN } from "../figure/frame.ts";
 import { writeBetween, type EventLine, type LaneSheet } from "../figure/mechanism/arrows.ts";
@@ -12,13 +12,14 @@ import type { RunFigure } from "../figure/model.ts";
 import { arrowhead, circle, cross, LabelSpace, pill, polyline, rectangleAt } from "../figure/shapes.ts";
 import { brief, documentOf, WIDTH, type SvgOptions } from "../figure/svg.ts";
 import { arrivalOf, endsWithout, erasureOf, type Spread, type SpreadLane, type SpreadMessage } from "./model.ts";
-import { fateText, lossOf, mainLost, spreadDetail, spreadTitle, subjectLane } from "./words.ts";
+import { fateText, lossOf, mainLost, spreadDetail, spreadTitle, subjectLane, writeText } from "./words.ts";
 
 const AXIS_HEIGHT = 26;
 const FOOT_HEIGHT = 22;
 const LANE = { least: 13, most: 72 };
 /** Of more messages alike, evenly spaced ones are drawn. */
 const MOST_ALIKE = 8;
+const MOST_WITH_VALUES = 8;
 const DASHES = [undefined, [4, 3], [1, 3]];
 const FAULT_TEXT = { colour: "fault", isBold: true } as const;
 const HINT_TEXT = { colour: "term-4", isBold: true } as const;
@@ -71,7 +72,9 @@ function drawTimes(sheet: Sheet, { segments, range }: FoldedAxis, top: number, b
   const { canvas, frame, space } = sheet;
   const folds = segments.filter(({ kind }) => kind === "fold");
   canvas.y = top + 6;
-  if (folds.length === 0) return new Frame([MARGIN, frame.left, frame.right], range).drawAxis(canvas);
+  // The margin of an early write lies before the start of the run, where round ticks would be negative.
+  if (folds.length === 0 && range.fromNs >= 0)
+    return new Frame([MARGIN, frame.left, frame.right], range).drawAxis(canvas);
   for (const fold of folds) {
     const [left, right] = frame.extent(fold);
     canvas.path(box(left, top + 20, right, bottom - top - 20), { fill: "ink", opacity: 0.03 });
@@ -101,18 +104,23 @@ function drawBars(sheet: Sheet, figure: RunFigure, own: SpreadLane): void {
     canvas.path(pill(left, right, y, bar), { fill: colour, opacity });
   };
   canvas.path(`M${frame.left} ${y}H${frame.right}`, { stroke: "line-2" });
+  if (own.values.length > 0) fill(own.values[0]!.timeNs, Infinity, "ink", 0.07);
   const isStale = own.isReplica && (endsWithout(own) || own.lost.length > 0 || erasureOf(own) !== undefined);
-  for (const [at, { timeNs, holding, value }] of own.changes.entries()) {
-    const fromNs = at === 0 ? -Infinity : timeNs;
+  for (const [at, { timeNs, holding }] of own.changes.entries()) {
+    const fromNs = at === 0 && holding === "none" ? -Infinity : timeNs;
     const untilNs = own.changes[at + 1]?.timeNs ?? Infinity;
     if (holding !== "none") fill(fromNs, untilNs, holding === "newer" && spread.defeat ? "warn" : "accent", 0.2);
-    else if (value !== undefined) fill(fromNs, untilNs, "ink", 0.07);
     const isMissed = holding === "none" && (isStale || (own.node === spread.subject && spread.query.type !== "write"));
     if (isMissed) fill(Math.max(fromNs, spread.fromNs), untilNs, "stale", 0.18);
   }
   const undoing = spread.defeat?.message;
   if (undoing?.to === own.node) fill(undoing.untilNs, Infinity, "warn", 0.2);
   if (!own.isReplica) for (const { fromNs, untilNs } of own.hints) fill(fromNs, untilNs, "term-4", 0.25);
+  // A notch marks each change of the value.
+  const notches = new Set(
+    own.values.filter(({ timeNs }) => frame.shows(timeNs)).map(({ timeNs }) => Math.round(frame.x(timeNs))),
+  );
+  canvas.path([...notches].map((x) => `M${x} ${y - bar / 2}v${bar}`).join(""), { stroke: "panel", width: 1.5 });
   for (const period of faultsOn(sheet, figure, own))
     canvas.path(pill(...frame.extent(period), y, Math.min(lane - 1, bar + 8), 6), { stroke: "fault", dash: [3, 4] });
 }
@@ -138,14 +146,19 @@ const thinned = (all: readonly SpreadMessage[]): SpreadMessage[] =>
 
 /** The foot names the subject's lost messages, and then each type of line. */
 function drawArrows(sheet: Sheet, lanes: readonly SpreadLane[], footY: number): EventLine[] {
-  const { canvas, frame, space, spread } = sheet;
+  const { spread } = sheet;
   const subject = subjectLane(spread);
+  const hasLane = (name: string): boolean => lanes.some(({ node }) => node === name);
   const draw = (messages: readonly SpreadMessage[], styleOf: (one: SpreadMessage) => PathStyle): EventLine[] =>
     messages
-      .filter(({ from, to }) => from !== to && lanes.some(({ node }) => node === from))
+      .filter(({ from, to }) => from !== to && hasLane(from) && hasLane(to))
       .map((one) => drawArrow(sheet, one, styleOf(one)));
   const bringing = lanes.flatMap(({ changes, unapplied }) => [unapplied, ...changes.map(({ message }) => message)]);
-  const delivered = [...bringing, spread.defeat?.message].filter((one) => one !== undefined);
+  const { defeat } = spread;
+  const ofWinner = defeat ? [defeat.message ?? [], defeat.bringing].flat() : [];
+  const candidates = [...bringing, ...(defeat?.ignored ?? []), ...ofWinner].filter((one) => one !== undefined);
+  // A message of both writes is drawn once, as the winner's.
+  const delivered = [...new Map(candidates.map((message) => [message.events[0], message])).values()];
   const names = [...new Set(delivered.map(({ name }) => name))];
   const dashOf = (name: string) => DASHES[Math.min(names.indexOf(name), DASHES.length - 1)];
   const isMain = (one: SpreadMessage): boolean => one.to === subject.node || lanes.length <= 3;
@@ -154,26 +167,31 @@ function drawArrows(sheet: Sheet, lanes: readonly SpreadLane[], footY: number): 
     ...draw(thinned(spread.overtaking), ({ name }) => ({ stroke: "ink-3", opacity: 0.6, dash: dashOf(name) })),
     ...draw(lost, () => ({ stroke: "fault", width: lost.length > 3 ? 1 : 1.8 })),
     ...draw(delivered, (one) => ({
-      stroke: one === spread.defeat?.message ? "warn" : isMain(one) ? "ink" : "ink-3",
-      width: isMain(one) ? 1.8 : 1,
+      stroke: ofWinner.includes(one) ? "warn" : isMain(one) || defeat ? "ink" : "ink-3",
+      width: isMain(one) || defeat ? 1.8 : 1,
       dash: dashOf(one.name),
     })),
   ];
   const losses = [...groupBy(subject.lost, lossOf).values()].sort((a, b) => b.length - a.length);
   for (const alike of losses) writeLost(sheet, alike, footY);
-  for (const name of names) {
-    const width = canvas.widthOf(name) + 44;
-    const xs = Array.from({ length: (frame.right - MARGIN) / 8 }, (_, at) => ({ x: frame.left + 8 * at, y: footY }));
-    const at = space.take(
-      xs.filter(({ x }) => x - width / 2 >= frame.left - 8),
-      width,
-      12,
-    );
-    if (at === undefined) continue;
-    canvas.path(`M${Math.round(at.x - width / 2 + 8)} ${footY}h22`, { stroke: "ink-2", dash: dashOf(name) });
-    canvas.text(name, at.x - width / 2 + 35, footY, { colour: "ink-2" });
+  if (defeat !== undefined) {
+    writeKey(sheet, `${writeText(defeat.winner)} (wins)`, { stroke: "warn", width: 1.8 }, footY);
+    writeKey(sheet, `${writeText(spread.write)} (loses)`, { stroke: "ink", width: 1.8 }, footY);
   }
+  for (const name of names) writeKey(sheet, name, { stroke: "ink-2", dash: dashOf(name) }, footY);
   return lines;
+}
+
+/** A sample of a line with its meaning, at the first free place of the foot. */
+function writeKey({ canvas, frame, space }: Sheet, text: string, style: PathStyle, y: number): void {
+  const width = canvas.widthOf(text) + 44;
+  const places = Array.from({ length: (frame.right - MARGIN) / 8 }, (_, at) => ({ x: frame.left + 8 * at, y }));
+  const withinFrame = places.filter(({ x }) => x - width / 2 >= frame.left - 8);
+  const at = space.take(withinFrame, width, 12);
+  if (at === undefined) return;
+
+  canvas.path(`M${Math.round(at.x - width / 2 + 8)} ${y}h22`, style);
+  canvas.text(text, at.x - width / 2 + 35, y, { colour: "ink-2" });
 }
 
 function writeLost(sheet: Sheet, alike: readonly SpreadMessage[], y: number): void {
@@ -187,9 +205,6 @@ function writeLost(sheet: Sheet, alike: readonly SpreadMessage[], y: number): vo
   }
 }
 
-const valueText = ({ write }: Spread, value: string | undefined): string =>
-  value === undefined ? "" : `${write.key} = ${value}`;
-
 /** Above or below a bar, if its lane has room. */
 const besideBar = ({ lane, bar }: Sheet, y: number): number[] =>
   lane >= 2 * bar + 8 ? [y - bar - 3, y + bar + 3] : [y];
@@ -197,7 +212,7 @@ const besideBar = ({ lane, bar }: Sheet, y: number): number[] =>
 /** How it ended for a replica. This comes first, because a label that finds no room is left out. */
 function writeOutcome(sheet: Sheet, own: SpreadLane): void {
   const { canvas, frame, spread, space } = sheet;
-  const { later, query } = spread;
+  const { query } = spread;
   const y = sheet.yOf(own.node);
   const beside = besideBar(sheet, y);
   const isSubject = own.node === spread.subject;
@@ -206,17 +221,15 @@ function writeOutcome(sheet: Sheet, own: SpreadLane): void {
     const at = { x: frame.x(query.atNs), y };
     canvas.path(circle(at, 4), { fill: "stale" });
     space.taken.push(rectangleAt(at, 9));
-    writeBetween(sheet, "stale read", [at.x - 6, frame.left], [y], STALE_TEXT);
+    writeBetween(sheet, "stale read", [at.x - 4, frame.left], beside, STALE_TEXT);
   }
   if (own.isReplica && endsWithout(own)) {
-    const behind = isSubject && later ? `${countOf(later.count + 1, "write")} behind` : "lacks it";
-    const texts = [[valueText(spread, own.lastValue), behind].filter(Boolean).join(", "), behind];
-    texts.some((text) => writeBetween(sheet, text, [frame.right - 3, frame.left], [y], STALE_TEXT));
+    writeBetween(sheet, "ends without it", [frame.right - 3, frame.left], beside, STALE_TEXT);
   } else if (isSubject && arrival?.message !== undefined && spread.defeat === undefined) {
     const text = `${query.type === "write" && arrival.holding === "own" ? "last, " : ""}from ${arrival.message.from}`;
     const x = frame.x(arrival.timeNs);
-    if (!writeBetween(sheet, text, [x + 4, frame.right], [y], { isBold: true }))
-      writeBetween(sheet, text, [x - 4, frame.left], [y], { isBold: true });
+    if (!writeBetween(sheet, text, [x + 4, frame.right], beside, { isBold: true }))
+      writeBetween(sheet, text, [x - 4, frame.left], beside, { isBold: true });
   }
   const undoing = spread.defeat?.message;
   if (undoing?.to === own.node)
@@ -226,19 +239,36 @@ function writeOutcome(sheet: Sheet, own: SpreadLane): void {
     });
 }
 
+/** Each value stands within the time in which the replica has it, or is left out. */
+function writeValues(sheet: Sheet, { node, values, changes }: SpreadLane): void {
+  const { frame, spread } = sheet;
+  const y = sheet.yOf(node);
+  let hasKey = false;
+
+  for (const [at, { timeNs, text }] of values.entries()) {
+    const untilNs = values[at + 1]?.timeNs ?? Infinity;
+    if (!frame.shows(timeNs, untilNs)) continue;
+    const [left, right] = frame.extent({ fromNs: timeNs, untilNs });
+    if (text === undefined) continue;
+
+    const isWrite = changes.some((change) => change.timeNs === timeNs && change.holding === "own");
+    const style = { isBold: isWrite, colour: isWrite ? "ink" : "ink-2" } as const;
+    const write = (label: string): boolean => writeBetween(sheet, label, [left + 1, right], [y], style);
+    // The key is named once in each lane, and again at the write itself.
+    const isNamed: boolean = (!hasKey || isWrite) && write(`${spread.write.key} = ${text}`);
+    if (isNamed) hasKey = true;
+    else write(text);
+  }
+}
+
 function writeLabels(sheet: Sheet, figure: RunFigure, own: SpreadLane): void {
   const { frame, spread } = sheet;
   const y = sheet.yOf(own.node);
   const beside = besideBar(sheet, y);
   writeOutcome(sheet, own);
-  // In a large cluster, the first lane's values stand for all.
-  const shown = spread.lanes.length <= 5 || own === spread.lanes[0] ? own.changes : [];
-  if (shown.length > 0 && own.lastValue !== shown.at(-1)!.value && !endsWithout(own))
-    writeBetween(sheet, valueText(spread, own.lastValue), [frame.right - 3, frame.x(shown.at(-1)!.timeNs)], [y]);
-  for (const [at, { timeNs, holding, value }] of shown.entries()) {
-    const edges = [at === 0 ? frame.left : frame.x(timeNs), frame.x(own.changes[at + 1]?.timeNs ?? Infinity)] as const;
-    const style = { isBold: holding === "own", colour: holding === "none" ? "ink-2" : "ink" } as const;
-    if (value !== undefined) writeBetween(sheet, valueText(spread, value), [edges[0] + 3, edges[1]], [y], style);
+  // In a large cluster, only the first lane and the subject have values.
+  if (spread.lanes.length <= MOST_WITH_VALUES || own === spread.lanes[0] || own.node === spread.subject) {
+    writeValues(sheet, own);
   }
   for (const hint of own.hints)
     writeBetween(sheet, "hint", [frame.x(hint.fromNs) + 3, frame.x(hint.untilNs)], [y, ...beside], HINT_TEXT);

@@ -1,6 +1,6 @@
 /** A spread as the mechanism of a step, so that the replay's playhead, cluster and play follow its messages. */
 import type { CausalMessage, Mechanism, MechanismQuery } from "../figure/mechanism/model.ts";
-import type { Spread, SpreadMessage } from "./model.ts";
+import { defeatMessages, type Spread, type SpreadMessage } from "./model.ts";
 
 /** In a large cluster, only the subject's message is on the path, which has arrows. */
 function causalMessage(message: SpreadMessage, { subject }: Spread): CausalMessage {
@@ -20,12 +20,15 @@ function causalMessage(message: SpreadMessage, { subject }: Spread): CausalMessa
 export function spreadMechanism(query: MechanismQuery, spread: Spread, timeNs: number): Mechanism {
   const messages = spread.lanes
     .flatMap(({ changes, lost, unapplied }) => [...changes.map(({ message }) => message), unapplied, ...lost])
+    .concat(spread.defeat ? defeatMessages(spread.defeat) : [])
     .filter((one) => one !== undefined)
     .sort((a, b) => a.events[0] - b.events[0]);
+  // One message can bring the winner, and so replace the loser.
+  const bySend = new Map(messages.map((message) => [message.events[0], message]));
   return {
     ...query,
     timeNs,
-    messages: messages.map((one) => causalMessage(one, spread)),
+    messages: [...bySend.values()].map((one) => causalMessage(one, spread)),
     syncs: [],
     timers: [],
     cause: undefined,

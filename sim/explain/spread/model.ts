@@ -47,10 +47,17 @@ export interface SpreadChange {
   readonly event: number;
   readonly timeNs: number;
   readonly holding: Holding;
-  /** The key's value after it, if the protocol's `replicated` has one. */
-  readonly value: string | undefined;
   /** The peer's message whose handler made the change. */
   readonly message?: SpreadMessage | undefined;
+  /** A client's request did. */
+  readonly isByClient?: boolean;
+}
+
+/** A key's value on one node, from this time until the next one's. */
+export interface LaneValue {
+  readonly timeNs: number;
+  /** Undefined while the node lacks the key. */
+  readonly text: string | undefined;
 }
 
 export interface SpreadLane {
@@ -59,8 +66,8 @@ export interface SpreadLane {
   readonly isReplica: boolean;
   /** The first is what it had when the write began. */
   readonly changes: readonly SpreadChange[];
-  /** The key's value at the end of the spread. */
-  readonly lastValue: string | undefined;
+  /** During the whole run. Empty unless the protocol's `replicated` has the key. */
+  readonly values: readonly LaneValue[];
   readonly hints: readonly Period[];
   readonly downtimes: readonly Period[];
   /** What was sent to it in vain before it last got the write. */
@@ -82,7 +89,14 @@ export interface Defeat {
   readonly cause: UndoCause | undefined;
   /** For a set: the message with which the winner undid the write on its first node. */
   readonly message: SpreadMessage | undefined;
+  /** The messages on which the other nodes stored the winner. */
+  readonly bringing: readonly SpreadMessage[];
+  /** For each replica that never stored the loser: the first message with it that arrived. */
+  readonly ignored: readonly SpreadMessage[];
 }
+
+export const defeatMessages = ({ message, bringing, ignored }: Defeat): SpreadMessage[] =>
+  [message ?? [], bringing, ignored].flat();
 
 export interface Spread extends Period {
   readonly query: SpreadQuery;
@@ -103,6 +117,10 @@ export const arrivalOf = ({ changes }: Pick<SpreadLane, "changes">): SpreadChang
   changes.findLast(({ holding }, at) => holding !== "none" && changes[at - 1]?.holding === "none");
 
 export const endsWithout = ({ changes }: Pick<SpreadLane, "changes">): boolean => changes.at(-1)!.holding === "none";
+
+/** Whether the node then has the write, or a newer version. */
+export const coversAt = ({ changes }: SpreadLane, atNs: number): boolean =>
+  (changes.findLast(({ timeNs }) => timeNs <= atNs)?.holding ?? "none") !== "none";
 
 export const firstCopyOf = ({ changes }: Pick<SpreadLane, "changes">): SpreadChange | undefined =>
   changes.find(({ holding }) => holding === "own");

@@ -7,6 +7,7 @@ import { FATE_WORDS } from "../causes/words.ts";
 import { undoClause } from "../copies.ts";
 import { dropReason, lossText } from "../event.ts";
 import { groupsBy } from "../figure/groups.ts";
+import type { CausalOperation } from "../figure/mechanism/model.ts";
 import { callText } from "../steps/calls.ts";
 import { formatValue, listOf } from "../value.ts";
 import { arrivalOf, endsWithout, erasureOf, firstCopyOf } from "./model.ts";
@@ -37,15 +38,23 @@ export function spreadTitle(spread: Spread): string {
   const { lanes, defeat, query } = spread;
   const write = writeText(spread.write);
   const subject = subjectLane(spread);
-  if (defeat !== undefined && query.type === "write") return `${write} loses to ${writeText(defeat.winner)}`;
+  if (defeat !== undefined) return `${write} loses to ${writeText(defeat.winner)}`;
   if (endsWithout(subject)) return lackText(spread, subject);
-  if (query.type !== "write") return `${subject.node} ${arrivalText(subject, write)}`;
+  // The report's time of a catch-up may come from samples, and then differs slightly from that of the arrival.
+  if (query.type !== "write") return `${subject.node} ${arrivalText(subject, write, query.type !== "catchUp")}`;
   const replicas = lanes.filter(({ isReplica }) => isReplica);
   const timesNs = replicas.flatMap((lane) => firstCopyOf(lane)?.timeNs ?? []);
   if (timesNs.length < replicas.length)
     return `${write} reaches ${formatCount(timesNs.length)} of ${countOf(replicas.length, "replica")}`;
   const all = replicas.length === 2 ? "both" : `all ${formatCount(replicas.length)}`;
   return `${write} reaches ${all} replicas in ${formatDuration(Math.max(...timesNs) - Math.min(...timesNs))}`;
+}
+
+/** `c1's read k1 = 3 at n2 misses k1 = 4, which was acknowledged at 2s`. `operations`: the read, and that write. */
+export function missText(spread: Spread, [read, write]: readonly CausalOperation[]): string | undefined {
+  if (spread.query.type !== "read" || read === undefined || write === undefined) return undefined;
+  const answer = `${read.client}'s ${read.text}, from ${spread.subject} at ${formatInstant(read.endNs)}`;
+  return `${answer}, misses ${writeText(spread.write)}, which was acknowledged at ${formatInstant(write.endNs)}`;
 }
 
 function lackText({ write, later, query, lanes }: Spread, lane: SpreadLane): string {
@@ -64,14 +73,17 @@ const byText = (message: SpreadMessage | undefined): string =>
   message === undefined ? "" : `, by ${message.name} from ${message.from}`;
 
 /** `gets k1 = 1 at 2s, by Put from n1` */
-function arrivalText(lane: SpreadLane, write: string): string {
+function arrivalText(lane: SpreadLane, write: string, hasTime = true): string {
   const arrival = arrivalOf(lane);
   if (arrival === undefined) return `keeps a version that replaces ${write}`;
   const what = arrival.holding === "own" ? write : `a version that replaces ${write}`;
-  const when = formatInstant(arrival.timeNs);
-  if (lane.unapplied === undefined) return `gets ${what} at ${when}${byText(arrival.message)}`;
+  const when = hasTime ? ` at ${formatInstant(arrival.timeNs)}` : "";
+  if (arrival.holding === "newer" && arrival.isByClient) {
+    return `gets ${what}${when}, from a client`;
+  }
+  if (lane.unapplied === undefined) return `gets ${what}${when}${byText(arrival.message)}`;
   const { message } = arrival;
-  return `applies ${what} at ${when}${message ? `, on ${message.name} from ${message.from}` : ""}`;
+  return `applies ${what}${when}${message ? `, on ${message.name} from ${message.from}` : ""}`;
 }
 
 /** The sentences below the title. */
@@ -79,7 +91,7 @@ export function spreadDetail(spread: Spread): string {
   const { defeat, query } = spread;
   const lane = subjectLane(spread);
   const sentences =
-    defeat !== undefined && query.type === "write"
+    defeat !== undefined
       ? defeatTexts(defeat)
       : [
           query.type === "write" && lastText(lane),

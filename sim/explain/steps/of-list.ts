@@ -2,7 +2,6 @@
 import { hasEffect } from "../../faults/kinds.ts";
 import type { LeaderGap } from "../../metrics/leader-gap.ts";
 import { withinPart } from "../../record/leaders.ts";
-import { formatCount } from "../../text/units.ts";
 import { gapObstacles, mainGaps } from "../leader-gaps.ts";
 import { describeLeftOut, MOST_MOMENTS, withinLimit, type Moment } from "../list/moment.ts";
 import { keptAllWrites, type StepList } from "../list/run-steps.ts";
@@ -68,23 +67,21 @@ function stepOf(moment: Moment, { survey, events, facts }: Sources): Step {
   };
 }
 
-/** The first write that lost to a concurrent one, or across a partition. Only the trace has its operation. */
+/**
+ * The first write that lost to a concurrent one, or across a partition. Only the trace has its operation. It has no
+ * count, because the report divides these writes into several kinds.
+ */
 export function conflictSteps({ facts: { result }, survey, events }: Sources): Step[] {
   const isSplit = result.faults.some(({ fault }) => hasEffect(fault, "partition"));
   const { discarded = [], overwritten = 0 } = result.fates ?? {};
   const endOf = (id: number): number => survey.completions.get(events.at(id)!.operation) ?? id;
-  const first = discarded.find(({ id, winner = Infinity }) => isSplit || overwritten === 0 || winner < endOf(id));
-  const count = discarded.length - (isSplit ? 0 : overwritten);
-  // Across a partition, a fact counts the overwritten ones among them.
-  const hasPart = isSplit && overwritten > 0 && overwritten < count;
-  const howMany = hasPart
-    ? `${formatCount(count)} do, including the ${formatCount(overwritten)} that later writes replaced`
-    : `the first of ${formatCount(count)}`;
-  const rest = count > 1 && !result.fates?.discardedRanges ? ` (${howMany})` : "";
-  return operationSteps(first ? [first.id] : [], survey, events).map((step) => ({
-    ...step,
-    text: `${step.text}, which loses a conflict${rest}`,
-  }));
+  const conflicts = discarded.filter(({ id, winner = Infinity }) => isSplit || overwritten === 0 || winner < endOf(id));
+
+  // A conflict before the first fault says nothing about it.
+  const faultNs = result.faults[0]?.fromNs ?? 0;
+  const shown = conflicts.find(({ id }) => survey.times[id]! >= faultNs) ?? conflicts[0];
+  const steps = operationSteps(shown ? [shown.id] : [], survey, events);
+  return steps.map((step) => ({ ...step, text: `${step.text}, which loses a conflict` }));
 }
 
 /** A rollback of writes that were never acknowledged is no harm. */

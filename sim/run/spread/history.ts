@@ -1,4 +1,9 @@
-/** Repeats a run, and keeps what each replica held of every write. A trace has less, because hooks need the state. */
+/**
+ * Repeats a run, and keeps what each replica held of every write. A trace has less, because hooks need the state.
+ *
+ * After each handler it reads the node twice. Its copies go to a `CopyRecord`, as in the run itself, which reports
+ * `frontiers`. The changed keys of its `replicated` become `states`, which have the values.
+ */
 import { SortedMap } from "../../data/sorted-map.ts";
 import { CausalTrace } from "../../explain/causes/trace.ts";
 import { withoutConsole } from "../../platform/console.ts";
@@ -105,12 +110,14 @@ export class WriteHistory implements TraceSink {
       invariants: false,
       onHandler: (node, event, hasEffectsLeft) => hasEffectsLeft && this.#read(node as SimulatedNode, event),
     }));
+
     const reseeds = [...luck];
     // The last event of a run is its end, which no step makes.
     while (world.events < events - 1 && world.nextEventAt <= world.endNs) {
       while (reseeds.length > 0 && reseeds[0]!.fromNs < world.nextEventAt) world.streams.renew(reseeds.shift()!.seed);
       world.step();
     }
+
     const findings = this.#hasCopies ? this.#endRecord() : undefined;
     this.findings = findings?.hasOtherOrder ? undefined : findings;
     if (!this.#hasKeys) this.states.clear();
@@ -132,8 +139,10 @@ export class WriteHistory implements TraceSink {
   event(event: TraceEvent): void {
     const { id, kind, node, peer } = event;
     if (kind === "invoke") this.invocations.set(id, { ...event });
-    else if (kind === "send" && !this.trace.isClient(node) && !this.trace.isClient(peer))
-      this.sends.set(id, { ...event });
+    if (kind !== "send") return;
+
+    const isBetweenNodes = !this.trace.isClient(node) && !this.trace.isClient(peer);
+    if (isBetweenNodes) this.sends.set(id, { ...event });
   }
 
   /** At the end of the run, or when the node last ran. */
@@ -153,6 +162,7 @@ export class WriteHistory implements TraceSink {
     const input = this.trace.at(event);
     if (acting === undefined || input === undefined || this.trace.isClient(index)) return;
     this.#keepers[index] = acting;
+
     const cause = input.kind === "deliver" ? this.record.writes.all.get(input.operation) : undefined;
     const isRequest = cause?.client === input.peer;
     if (cause !== undefined && isRequest) this.skews.set(cause, this.#skewOf(index));
@@ -174,6 +184,8 @@ export class WriteHistory implements TraceSink {
     if (protocol.sb_copies !== undefined) return protocol.sb_copies(state, node.storage.buffer.files);
     const field = protocol.drawn?.replicas?.seen;
     if (field === undefined) return {};
+
+    // If a request raises exactly one count, that is the dot of its update.
     const seen = plain(node.show()?.[field] ?? {}) as VersionVector;
     const before = this.#vectors[node.index] ?? {};
     const [grown, other] = Object.entries(seen).filter(([replica, nth]) => nth > (before[replica] ?? 0));
@@ -189,10 +201,13 @@ export class WriteHistory implements TraceSink {
       const entry: unknown = held instanceof SortedMap ? held.get(key) : Object(held)[key];
       append(this.states, key, { ...at, digest, entry: plain(entry) });
     }
+
     const field = acting.protocol.drawn?.replicas?.hints;
     const hints = field === undefined ? undefined : node.show()?.[field];
-    const own = this.hints[at.node]!;
+    const hintStates = this.hints[at.node]!;
     // Only an immutable map can be kept without a copy.
-    if (hints instanceof SortedMap && hints !== own.at(-1)?.hints) own.push({ timeNs: at.timeNs, hints });
+    if (hints instanceof SortedMap && hints !== hintStates.at(-1)?.hints) {
+      hintStates.push({ timeNs: at.timeNs, hints });
+    }
   }
 }

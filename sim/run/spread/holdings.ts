@@ -1,4 +1,10 @@
-/** When each node had a write: from the record of copies, or else from the changes of its `replicated` state. */
+/**
+ * Finds when each node had a write. The record of copies knows, if the protocol has `sb_copies` or a version vector.
+ * Otherwise the write is followed by its value, through the changes of `replicated`:
+ *
+ *     n1  x=1 ── x=2 ── x=3      for the write of 2: none, own, newer
+ *     n2  x=1 ───────── x=3      none, newer, because n1 went from 2 to 3
+ */
 import type { Holding } from "../../record/copies/store.ts";
 import { scopeOf } from "../../record/copies/vectors.ts";
 import { identityOf, type Write } from "../../record/copies/writes.ts";
@@ -13,29 +19,45 @@ export interface HoldingChange {
   readonly by: Write | undefined;
 }
 
+/** The change with which the first node stored the write. */
+export const originOf = (changes: readonly HoldingChange[] | undefined): HoldingChange | undefined =>
+  changes?.find(({ holding }) => holding === "own");
+
 /** Each node's changes are in order. Undefined if the history does not show where the write was. */
 export function holdingsOf(history: WriteHistory, write: Write): HoldingChange[] | undefined {
-  const frontiers = history.findings && write.versions.length > 0 && history.frontiers.get(scopeOf(write));
-  if (!frontiers) return holdingsByValue(history, write);
+  const isRecorded = history.findings !== undefined && write.versions.length > 0;
+  const frontiers = isRecorded ? history.frontiers.get(scopeOf(write)) : undefined;
+  if (frontiers === undefined) return holdingsByValue(history, write);
+
   return changesIn(
-    frontiers,
-    (one) => one.holdingOf(write),
-    (one) => one.writes[0],
+    sinceInvocation(frontiers, write),
+    (frontier) => frontier.holdingOf(write),
+    (frontier) => frontier.writes[0],
   );
 }
 
-function changesIn<State extends Pick<HoldingChange, "node" | "event" | "timeNs">>(
+type NodeState = Pick<HoldingChange, "node" | "event" | "timeNs">;
+
+/** Keeps of a node's earlier states only the last. A version that was gone before the write began did not beat it. */
+function sinceInvocation<State extends NodeState>(states: readonly State[], write: Write): State[] {
+  const earlier = states.filter(({ event }) => event < write.id);
+  const lastByNode = new Map(earlier.map((state) => [state.node, state]));
+  return states.filter((state) => state.event >= write.id || lastByNode.get(state.node) === state);
+}
+
+function changesIn<State extends NodeState>(
   states: readonly State[],
   holdingIn: (state: State) => Holding,
   writeIn: (state: State) => Write | undefined,
 ): HoldingChange[] {
-  const last: Holding[] = [];
+  const lastHoldings: Holding[] = [];
   const changes: HoldingChange[] = [];
   for (const state of states) {
     const { node, event, timeNs } = state;
     const holding = holdingIn(state);
-    if (holding === (last[node] ?? "none")) continue;
-    last[node] = holding;
+    if (holding === (lastHoldings[node] ?? "none")) continue;
+
+    lastHoldings[node] = holding;
     changes.push({ node, event, timeNs, holding, by: holding === "newer" ? writeIn(state) : undefined });
   }
   return changes;
@@ -75,31 +97,45 @@ function holdingsByValue(history: WriteHistory, write: Write): HoldingChange[] |
   const states = history.states.get(write.key) ?? [];
   const writes = [...history.record.writes.all.values()].filter(({ key }) => key === write.key);
   if (!isIdentifiable(write, writes, history)) return undefined;
+
+  // Inside an entry, an equal value may be another field, unless the write's own handler put it there.
   const pathsIn = ({ entry }: KeyState, { value }: Write): string[] => pathsTo(value, valueIn(entry, history));
   const first = states.find(
     (state) => state.event > write.id && pathsIn(state, write).some((path) => path === "" || state.cause === write),
   );
   if (first === undefined) return undefined;
+
   const paths = pathsIn(first, write);
-  const shows = (state: KeyState, one: Write): boolean => {
-    const own = pathsIn(state, one);
-    return paths.every((path) => own.includes(path));
+  const shows = (state: KeyState, candidate: Write): boolean => {
+    const found = pathsIn(state, candidate);
+    return paths.every((path) => found.includes(path));
   };
-  const own = new Set(states.filter((state) => shows(state, write)));
-  if (own.values().next().value !== first || (write.f === "add" && paths.includes(""))) return undefined;
-  const mayBeRemoved = writes.some((one) => one.ack > write.id && !isIdentifiable(one, [write], history));
-  const newer = successorsOf(own, states, history, mayBeRemoved);
+  const showing = new Set(states.filter((state) => shows(state, write)));
+  const wasShownEarlier = showing.values().next().value !== first;
+  const mayBeSum = write.f === "add" && paths.includes("");
+  if (wasShownEarlier || mayBeSum) return undefined;
+
+  const mayBeRemoved = writes.some((other) => other.ack > write.id && !isIdentifiable(other, [write], history));
+  const successors = successorsOf(showing, states, history, mayBeRemoved);
   const holdingIn = (state: KeyState): Holding => {
+    if (showing.has(state)) return "own";
     // Without declared versions, and for equal ones, only the replicas' changes show the order.
     const lead = versionIn(state, history) - versionIn(first, history);
-    return own.has(state) ? "own" : (lead ? lead > 0 : newer.has(state)) ? "newer" : "none";
+    const isNewer = lead ? lead > 0 : successors.has(state);
+    return isNewer ? "newer" : "none";
   };
-  // Replicas that end alike have the same writes. If we see a difference, an update has left no trace in the values.
-  const ends = [...new Map(states.map((state) => [state.node, state])).values()];
-  const covering = ends.filter((state) => holdingIn(state) !== "none").map(({ digest }) => digest);
-  if (covering.includes(undefined) || ends.some((one) => holdingIn(one) === "none" && covering.includes(one.digest)))
-    return undefined;
-  return changesIn(states, holdingIn, (state) => writes.findLast((one) => shows(state, one)));
+  if (!fitsFinalStates(states, holdingIn)) return undefined;
+
+  const writeIn = (state: KeyState): Write | undefined => writes.findLast((other) => shows(state, other));
+  return changesIn(sinceInvocation(states, write), holdingIn, writeIn);
+}
+
+/** Replicas that end alike have the same writes. If we see a difference, an update has left no trace in the values. */
+function fitsFinalStates(states: readonly KeyState[], holdingIn: (state: KeyState) => Holding): boolean {
+  const finalStates = [...new Map(states.map((state) => [state.node, state])).values()];
+  const coveringDigests = finalStates.filter((state) => holdingIn(state) !== "none").map(({ digest }) => digest);
+  if (coveringDigests.includes(undefined)) return false;
+  return !finalStates.some((state) => holdingIn(state) === "none" && coveringDigests.includes(state.digest));
 }
 
 /**
@@ -107,26 +143,31 @@ function holdingsByValue(history: WriteHistory, write: Write): HoldingChange[] |
  * went to the write is older, unless the write may have been removed again.
  */
 function successorsOf(
-  own: ReadonlySet<KeyState>,
+  showing: ReadonlySet<KeyState>,
   states: readonly KeyState[],
   { trace }: WriteHistory,
   mayBeRemoved: boolean,
 ): Set<KeyState> {
-  const last: KeyState[] = [];
-  const steps: [from: KeyState | undefined, to: KeyState][] = [];
+  const lastStates: KeyState[] = [];
+  const transitions: { from: KeyState | undefined; to: KeyState }[] = [];
   for (const state of states) {
-    if (trace.at(state.event)!.kind !== "boot") steps.push([last[state.node], state]);
-    last[state.node] = state;
+    if (trace.at(state.event)!.kind !== "boot") transitions.push({ from: lastStates[state.node], to: state });
+    lastStates[state.node] = state;
   }
-  const older = new Set(steps.filter(([from, to]) => own.has(to) && !own.has(from!)).map(([from]) => from?.digest));
-  const digests = new Set<string | undefined>();
+  const arrivals = transitions.filter(({ from, to }) => showing.has(to) && !showing.has(from!));
+  const olderDigests = new Set(arrivals.map(({ from }) => from?.digest));
+
+  // A state that follows a successor is one too, so repeat until no more are found.
+  const newerDigests = new Set<string | undefined>();
   const removals = new Set<KeyState>();
-  const isNewer = (state: KeyState): boolean => digests.has(state.digest) || removals.has(state);
-  for (let size = -1; size < digests.size + removals.size;) {
-    size = digests.size + removals.size;
-    for (const [from, to] of steps) {
-      if (from === undefined || own.has(to) || !(own.has(from) || isNewer(from))) continue;
-      if (!older.has(to.digest)) digests.add(to.digest);
+  const isNewer = (state: KeyState): boolean => newerDigests.has(state.digest) || removals.has(state);
+  let found = -1;
+  while (found < newerDigests.size + removals.size) {
+    found = newerDigests.size + removals.size;
+    for (const { from, to } of transitions) {
+      const coveredWrite = from !== undefined && (showing.has(from) || isNewer(from));
+      if (!coveredWrite || showing.has(to)) continue;
+      if (!olderDigests.has(to.digest)) newerDigests.add(to.digest);
       else if (mayBeRemoved) removals.add(to);
     }
   }

@@ -57,7 +57,7 @@ test.each<[string, (state: any) => any]>([
   expect([ran.verdict, ran.lost, ran.metrics["writes.discarded"]]).toEqual(["pass", 0, 0]);
 });
 
-test("without the hook no winner or missed write is named, and an older trace's winner is an estimate", () => {
+test("without the hook a missed write is named but no winner, and an older trace's winner is an estimate", () => {
   const { sb_copies: _, ...plain } = lww;
   const ran = scripted(
     plain,
@@ -65,7 +65,7 @@ test("without the hook no winner or missed write is named, and an older trace's 
     [apart(1, 5, "n1")],
   );
   const [first, read] = ran.operations();
-  expect([first!.discarded, read!.stale!.missed, ran.metrics["writes.undone"]]).toEqual([{}, undefined, null]);
+  expect([first!.discarded, read!.stale!.missed, ran.metrics["writes.undone"]]).toEqual([{}, first!.id, null]);
   expect(writeNotesOf({ ...ran.fates!, discarded: [{ id: 1, winner: 2 }] })(1)).toEqual({
     discarded: { winner: 2, isEstimate: true },
   });

@@ -114,9 +114,10 @@ browserTest(
     await open(page, "stale");
     await page.keyboard.press("0");
     await page.click(".timeline .fate >> text=stale");
+    await expect.poll(() => textsOf(page, ".folded text")).toContain("stale read");
     const texts = await textsOf(page, ".folded text");
-    expect(texts).toEqual(expect.arrayContaining(["x = new", "partitioned", expect.stringMatching(/Gossip dropped$/)]));
-    expect(texts.filter((text) => text === "x = old, stale")).toHaveLength(2);
+    expect(texts).toEqual(expect.arrayContaining(["x = new", "partitioned", expect.stringMatching(/Gossip dropped/)]));
+    expect(texts.filter((text) => text === "x = old")).toHaveLength(3);
 
     await page.$eval(
       ".now h2",
@@ -197,6 +198,28 @@ expect: { converged: { within: 2s } }`;
     expect(await textsOf(page, ".now h2")).toEqual(["n3 never applies address = Lima"]);
     expect(await textsOf(page, ".folded text")).toContain("Put address dropped: partition");
     expect(await barriersOn(page)).toEqual([]);
+  },
+  LAPTOP,
+);
+
+browserTest(
+  "an ordinary run opens on its stalest read, and follows its catch-up and the next stale read",
+  async (page) => {
+    const source = `version: 2
+protocol: crdt-or-set
+duration: 6s
+faults: [{ at: 2s, for: 2s, partition: [[n1], rest] }]`;
+    await page.goto(`${await serveViewer({ run: journeyTrace("ordinary", source) })}run/`);
+    await replayDrawn(page);
+    await settled(page);
+    expect(await page.textContent(".now p")).toMatch(/^The stalest: c\d's read .* misses the (add|remove) of /);
+    expect(await textsOf(page, ".folded text")).toContain("stale read");
+
+    await page.locator(".step", { hasText: "caught up" }).click();
+    await expect.poll(() => page.textContent(".now p")).toMatch(/^n\d gets the (add|remove) of .*, by \w+ from n\d/);
+
+    await page.getByText("Go to the next stale read").click();
+    await expect.poll(() => page.textContent(".now h2")).toMatch(/^c\d's read .* misses the (add|remove) of /);
   },
   LAPTOP,
 );

@@ -4,7 +4,7 @@ import type { Mechanism, MechanismQuery } from "../../../sim/explain/figure/mech
 import type { FigureOperation, Period } from "../../../sim/explain/figure/model.ts";
 import { figureIn, operationsBetween } from "../../panels/plot/outline.ts";
 import type { Run } from "../run.ts";
-import { withSpread } from "./spreads.ts";
+import { ofStaleRead, withSpread } from "./spreads.ts";
 
 const FEW_OPERATIONS = 12;
 
@@ -19,7 +19,16 @@ const withMissed = (one: FigureOperation): MechanismQuery["operations"] =>
 
 export function queryOfOperation(run: Run, id: number): MechanismQuery | undefined {
   const operation = id < run.count ? operationsBetween(run, id, id).find((one) => one.id === id) : undefined;
-  return operation && { event: Math.max(id, operation.endEvent), operations: withMissed(operation) };
+  if (operation === undefined) return undefined;
+  const event = Math.max(id, operation.endEvent);
+  return { event, operations: withMissed(operation), follows: ofStaleRead(operation) };
+}
+
+/** The first stale read of a period may be as stale without the fault. */
+function stalestIn(run: Run, { fromNs, untilNs, ageNs }: Period & { ageNs: number }): FigureOperation | undefined {
+  return figureIn(run).unsampled.find(
+    ({ stale, endNs }) => stale?.ageNs === ageNs && fromNs <= endNs && endNs <= untilNs,
+  );
 }
 
 function slowestIn(run: Run, { fromNs, untilNs }: Period): number | undefined {
@@ -47,6 +56,9 @@ function causesOfStep(run: Run, at: number): MechanismQuery | undefined {
   );
   if (kind === "harm" && example !== undefined)
     return { event, example, operations: queryOfOperation(run, example)?.operations ?? [] };
+  const staleness = periods.find((period) => period.type === "stale");
+  const stalest = kind === "harm" && staleness && staleness.stale > 1 ? stalestIn(run, staleness) : undefined;
+  if (stalest !== undefined) return { ...queryOfOperation(run, stalest.id)!, event, example: stalest.endEvent };
   // Its event is only the last one of that instant.
   if (kind !== "harm" && periods.some(({ type }) => type === "served") && run.kindOf(event) !== "emit")
     return undefined;
@@ -62,12 +74,16 @@ function causesOfStep(run: Run, at: number): MechanismQuery | undefined {
   return own.length === 0 && run.kindOf(event) === "emit" ? { event, operations: [] } : undefined;
 }
 
-/** A script's few operations make a poor plot, so its replay opens on the messages of its main step. */
-export const opensOnMechanism = ({ story: { figure, result } }: Run): boolean =>
-  figure !== undefined &&
-  figure.unsampled.length > 0 &&
-  figure.unsampled.length <= FEW_OPERATIONS &&
-  result?.alerts === undefined;
+/**
+ * Whether a replay opens on its step's drawing. Alerts and a metric are about the whole run, and so is the path to a
+ * violation, unless a script has too few operations for a plot.
+ */
+export function opensOnMechanism({ story }: Run, opening: MechanismQuery | undefined): boolean {
+  const { figure, result, summary } = story;
+  if (opening?.follows?.type === "divergence") return true;
+  if (figure === undefined || figure.unsampled.length === 0 || result?.alerts !== undefined) return false;
+  return figure.unsampled.length <= FEW_OPERATIONS || summary?.kind === "none" || opening?.follows?.type === "read";
+}
 
 export class Mechanisms {
   /** How many the worker has yet to find, or to word. */

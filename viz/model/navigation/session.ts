@@ -77,7 +77,10 @@ export class Session {
     this.tab = firstTab(run);
     this.showOpening();
     const opening = queryOfStep(run, this.currentStep);
-    if (opensOnMechanism(run) || opening?.follows?.type === "divergence") this.#explain(opening);
+    if (opensOnMechanism(run, opening)) {
+      this.goTo(opening?.example ?? this.event);
+      this.#explain(opening);
+    }
     clock.join(this, (timeNs) => this.#goAlong(timeNs));
   }
 

@@ -1,5 +1,5 @@
 /** Explains the selected operation or item of work, and lists the others with the same fate. */
-import { fateLabel, type FigureOperation } from "../../../sim/explain/figure/model.ts";
+import { fateLabel, markLabels, type FigureOperation } from "../../../sim/explain/figure/model.ts";
 import { categoriesOf, LOOKS, type Category } from "../../../sim/explain/figure/rows.ts";
 import { explainOperation, mayBeStaler, operationTitle } from "../../../sim/explain/figure/why.ts";
 import { formatDuration } from "../../../sim/text/units.ts";
@@ -8,6 +8,8 @@ import type { Session } from "../../model/navigation/session.ts";
 import { figureIn, operationsBetween } from "./outline.ts";
 
 const PAGE = 100;
+/** The headline counts these, by its own definitions. */
+const UNCOUNTED: readonly Category["mark"][] = ["served", "stale", "discarded"];
 
 /** A stale read is of interest for its staleness, and any other operation for its latency. */
 const amountOf = ({ sentNs, endNs, stale }: FigureOperation): number => stale?.ageNs ?? endNs - sentNs;
@@ -48,7 +50,7 @@ export class OperationCard {
         "button",
         { type: "button", class: "link fate", title: "List them", click: () => this.#list(at) },
         icon,
-        label,
+        UNCOUNTED.includes(mark) && !figureIn(this.#session.run).work ? markLabels[mark] : label,
       );
     });
     return h("div", { class: "fates" }, ...buttons);

@@ -33,6 +33,7 @@ import { frameOf, Ruler } from "./ruler.ts";
 import { mechanismSvg } from "../../../sim/explain/figure/mechanism/draw.ts";
 import type { Mechanism } from "../../../sim/explain/figure/mechanism/model.ts";
 import type { RunFigure } from "../../../sim/explain/figure/model.ts";
+import { valuesOf } from "../../../sim/explain/figure/values.ts";
 import type { ValueSpan } from "../../drawing/laneValues.ts";
 import { Latest } from "../../model/latest.ts";
 import { FoldedTimeline } from "./folded.ts";
@@ -234,7 +235,9 @@ export class TimelinePanel implements Panel {
   }
 
   #showLaneValues(values: readonly ValueSpan[]): void {
-    this.#figure = withAllLanes(this.#view.run, values);
+    const figure = withAllLanes(this.#view.run, values);
+    // The plot of values shows the same key as the lanes.
+    this.#figure = { ...figure, values: figure.values && valuesOf(figure, figure.unsampled, this.#dataKey) };
     this.resize();
     this.#view.session.onChange();
   }

@@ -33,6 +33,7 @@ import { definitionsOf, endingOf, headlineOf, phraseOf } from "./summary-words.t
 export interface SummaryOptions {
   /** Undefined if it cannot be loaded. Its events then appear by their names. */
   readonly protocol: AnyProtocol | undefined;
+  readonly protocolOptions?: unknown;
   /** The events that invoked the operations of a violated level's counterexample. */
   counterexample(level: string): readonly number[];
   /** A longer run is not read, and its only step is its failure. */
@@ -70,7 +71,7 @@ export function summaryOfRun(
     ending: subject.kind === "metric" && metric !== undefined ? metric.sentence : endingOf(subject, result),
     result: { ...result, outages: outagesOf(trace) },
     declarations: protocol
-      ? declarationsOf(protocol)
+      ? declarationsOf(protocol, options.protocolOptions)
       : { showsNewEvents: !result.services && !trace.header.architecture },
     words: protocol?.words ?? {},
     metrics: protocol === undefined ? {} : metricsConfigOf(protocol),

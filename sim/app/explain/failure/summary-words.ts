@@ -117,7 +117,10 @@ export function endingOf({ kind, message }: Subject, result: RunResult): string 
   const phrases: string[] = [];
   const completed = result.facts === undefined ? completedText(result) : undefined;
   if (completed !== undefined) phrases.push(completed);
-  if (finalCheck !== undefined) {
+  // Replicas that agree only after the end of the run have no step in it.
+  const agreesLate =
+    finalCheck?.name === "converged" && finalCheck.verdict === "pass" && result.metrics["convergence.timeNs"] === null;
+  if (finalCheck !== undefined && !agreesLate) {
     const measured = metricOf(finalCheck.name, result);
     phrases.push(measured ? valueText(measured, finalCheck) : phraseOf(finalCheck.detail));
   }
