@@ -25,7 +25,7 @@ import type { Observe } from "../../sim/run/observers/observer.ts";
 import { run } from "../../sim/run/run.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { passed } from "../../sim/verify.ts";
-import { runSummary } from "../../viz/worker/summary.ts";
+import { runSummary, shownHeadline } from "../../viz/worker/summary.ts";
 
 const text = `version: 1
 protocol: lww-register
@@ -50,7 +50,7 @@ function outputsOfRun(): Record<string, string> {
   const chunks: Uint8Array[] = [];
   const { result } = run(scenarioOf(plan, job, protocols), { write: (bytes) => void chunks.push(bytes) });
   const { remarks = [], verdict } = result;
-  const { headline, remarks: lines } = runSummary(readTrace(Buffer.concat(chunks)), result, true);
+  const summary = runSummary(readTrace(Buffer.concat(chunks)), result, true);
   const empty = { summary: [], steps: [], impact: [], timeline: [], path: [], remedies: [], chances: [] };
   const postMortem: PostMortem = {
     ...result,
@@ -68,7 +68,7 @@ function outputsOfRun(): Record<string, string> {
   passed(1, remarks);
   return {
     run: formatVerdictLine({ result }, paint),
-    replay: JSON.stringify([headline, lines]),
+    replay: JSON.stringify([shownHeadline(summary), summary.remarks]),
     verify: warn.mock.calls.join(),
     regressions: keptLines({ file: "", rerun: "", verdict, attempts }, style as typeof style & Terminal).join(),
     ...Object.fromEntries(formats.map((format) => [format, formatPostMortem(postMortem, format, style)])),

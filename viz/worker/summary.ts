@@ -40,13 +40,10 @@ export function runSummary(trace: Trace, result: RunResult, isAtHand: boolean, e
     });
     const lost = (result.lostChanges ?? []).map(lostChangeText);
     const absentBug = result.mutant === undefined ? caughtBy(trace.header.source, protocol) : undefined;
-    // A pass has only its facts as a headline.
-    const isPass = summary.kind === "none" && summary.verdict !== "unknown";
-    const shownHeadline = (isPass && summary.facts?.text) || summary.headline;
     return {
       ...summary,
       ...(absentBug && { absentBug, headline: headlineWithout(absentBug.name, summary.headline) }),
-      remarks: linesBesides(summaryOfFacts(result).remarks, [shownHeadline, ...lost], false),
+      remarks: linesBesides(summaryOfFacts(result).remarks, [shownHeadline(summary), ...lost], false),
       notes: [
         ...lost.map((text) => ({ term: "Not persisted", text: `${text}.` })),
         ...scenarioNotes(trace.header.source, summary.kind),
@@ -72,6 +69,12 @@ export function runSummary(trace: Trace, result: RunResult, isAtHand: boolean, e
       units: {},
     };
   }
+}
+
+/** The page shows only the facts of a pass, if it has any. */
+export function shownHeadline({ kind, verdict, facts, headline }: Omit<RunSummary, "remarks" | "notes" | "units">) {
+  const isPass = kind === "none" && verdict !== "unknown";
+  return (isPass && facts?.text) || headline;
 }
 
 /** A metric that measures an event's field with a plural name, such as `records`, counts those. */
