@@ -57,7 +57,7 @@ function agreement({ result, figure, report, calls }: Observed): string[] {
   const printed = (pattern: RegExp): number => Number(pattern.exec(report)?.[1]!.replaceAll(",", "") ?? 0);
   const counts = disruptions.flatMap((one) => (one.type === "unserved" ? one.counts : []));
   const facts = {
-    operations: [calls.length, sum(Object.values(figure.counts)), printed(/([\d,]+) operations, /)],
+    operations: [calls.length, sum(Object.values(figure.counts)), printed(/\boperations +([\d,]+), /)],
     "lost writes": [
       metrics["writes.lost"] ?? 0,
       figure.lostWrites,
