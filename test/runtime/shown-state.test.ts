@@ -1,8 +1,10 @@
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterEach, beforeEach, expect, expectTypeOf, test, vi } from "vitest";
 import { defineInvariant, explore, protocols, run } from "../../sim/index.ts";
 import type { AbdShown, CrdtShown, Invariant, KafkaShown, RaftShown, Readable } from "../../sim/index.ts";
-import { read } from "../house/source.ts";
+import { read, ROOT } from "../house/source.ts";
 import { testedProtocols } from "../registry.ts";
 
 beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => undefined));
@@ -50,21 +52,18 @@ test.each(testedProtocols)("every shown field of %s reads as its JSON suggests",
   }
 });
 
-test("every protocol has its types, and the guide lists them", () => {
+test("every protocol has its types, and the manual names them", () => {
   const families = Object.keys(protocols).map((name) => name.replace(/(?<=^crdt)-.*|-kv$|-/g, ""));
-  for (const [file, suffix] of [
-    ["protocols/types.ts", "shown"],
-    ["protocols/types.ts", "rules"],
-    ["scenarios/manual/protocols/invariants.md", "shown"],
-  ] as const)
-    expect(
-      families.filter(
-        (name) =>
-          !read(file)
-            .toLowerCase()
-            .includes(name + suffix),
-      ),
-    ).toEqual([]);
+  const pages = readdirSync(join(ROOT, "protocols"), { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".md"))
+    .map((file) => `protocols/${file}`);
+  const manual = ["scenarios/manual/protocols/invariants.md", ...pages].map(read).join();
+  const missingIn = (text: string, suffix: string) =>
+    families.filter((name) => !text.toLowerCase().includes(name + suffix));
+
+  expect(missingIn(read("protocols/types.ts"), "shown")).toEqual([]);
+  expect(missingIn(read("protocols/types.ts"), "rules")).toEqual([]);
+  expect(missingIn(manual, "shown")).toEqual([]);
   expectTypeOf<Readable<RaftShown>["log"][0]["term"]>().toEqualTypeOf<number>();
   expectTypeOf<Readable<CrdtShown>["values"]["size"]>().toEqualTypeOf<number>();
   expectTypeOf<KafkaShown["metadata/term"]>().toEqualTypeOf<number | undefined>();
