@@ -6,7 +6,7 @@ import type { RunResult } from "../../../sim/scenario/outcome/result.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { applyChange } from "../../../sim/trace/change.ts";
 import { readTrace } from "../../../sim/trace/decode.ts";
-import { ofKind, type Event, type Operation } from "../../metrics/recount/recording.ts";
+import { emitted, ofKind, type Event, type Operation } from "../../metrics/recount/recording.ts";
 import type { Generated } from "./scenarios.ts";
 
 export interface Recorded {
@@ -36,9 +36,12 @@ function operationsIn(
   own: readonly string[],
 ) {
   const ends = new Map(ofKind(events, "ok", "fail", "info").map((end) => [end.operation, end]));
-  const outcomeOf = ({ kind, reason }: Event): Operation["outcome"] => {
+  const timeouts = emitted(events, "sb_refusal.timeout");
+  const outcomeOf = ({ id, kind, reason, operation }: Event): Operation["outcome"] => {
     if (kind === "ok") return "ok";
     if (kind === "info") return reason === "end of run" ? "pending" : "timeout";
+    // A report tells a refusal after a timeout as a failure.
+    if (timeouts.some((timeout) => timeout.id < id && Object(timeout.data).operation === operation)) return "fail";
     return reason === "mismatch" ? "mismatch" : Object.hasOwn(protocol.refusals ?? {}, reason) ? "refused" : "fail";
   };
   return ofKind(events, "invoke")
