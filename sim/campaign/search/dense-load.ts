@@ -34,7 +34,7 @@ const WRITE_WEIGHT = 19;
 /** A protocol with a leader gets so many timescales to elect one. */
 const WARM_UP = 3;
 
-/** Whoever sets one of these keys of the workload has chosen the load. */
+/** A workload that sets one of these keys has a stated load. */
 const LOAD_KEYS = ["rate", "think", "bursts", "keys", "script", "from", "until"];
 
 /** A fault-free run with the real ratios of the protocol's durations. */

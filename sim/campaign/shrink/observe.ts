@@ -24,7 +24,7 @@ import { driveNow, type Driving } from "../../run/drive.ts";
 import { probe } from "../../run/probe.ts";
 
 export interface Observation {
-  /** When the run failed, or its end if the failure has no time of its own. */
+  /** When the run failed, or its end if the failure has no time. */
   readonly failedNs: number;
   readonly message: string;
   readonly nodes: readonly string[];

@@ -244,7 +244,7 @@ export class DeclaredSteps {
     const derived = { id: origin.id, time: origin.time, node: origin.node, name, data };
     if (Object.hasOwn(this.#timeline, name)) return this.#addFromTimeline(derived);
 
-    // Without a meaning of its own, it is worded as a consequence of the emitted event.
+    // Without a declared meaning, it is worded as a consequence of the emitted event.
     const standsAlone = origin.kind !== "emit" || Object.hasOwn(this.#declarations.meanings ?? {}, name);
     const describe = (): string =>
       standsAlone ? this.#describe(derived) : withConsequence(this.#describe(origin), name);

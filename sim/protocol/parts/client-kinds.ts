@@ -1,5 +1,5 @@
 /**
- * Clients of several kinds, such as producers and consumers, each kind with a program of its own. A protocol has only
+ * Clients of several kinds, such as producers and consumers, each kind with a separate program. A protocol has only
  * one client program, so this file builds one whose handlers look at `ctx.kind` and call that kind's handler.
  */
 import type { ClientKind, ClientProgram } from "../client.ts";

@@ -54,7 +54,7 @@ export class Evidence {
   /** The user added it to a protocol, as opposed to declaring it in their own protocol. */
   readonly #isAdded: boolean;
   readonly #isAddedToBundled: boolean;
-  /** It is a function of one state, which has no memory of its own. */
+  /** It is a function of one state, and keeps no memory. */
   readonly #isPredicate: boolean;
   /** For a predicate on a part of a system: selects that part's fields. */
   readonly #partOf: ((fields: any) => object | undefined) | undefined;

@@ -50,7 +50,7 @@ export function firstTab({ story, overviewTabs }: Pick<StateRun, "story" | "over
   return overview ?? tabOf(lastChangedField(story));
 }
 
-/** A scalar has no tab of its own. */
+/** A scalar gets no tab. */
 function tabOf(field: Field | undefined): string | undefined {
   return field?.shape === "scalar" ? undefined : field?.name;
 }

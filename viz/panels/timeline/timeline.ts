@@ -73,7 +73,7 @@ export class TimelinePanel implements Panel {
   #paintedKey = "";
   /** The last paint lacked events that had not arrived from the worker. */
   #isMissingEvents = false;
-  /** The node that was selected at the last layout. It has a lane of its own. */
+  /** The node that was selected at the last layout. It gets a separate lane. */
   #selectedNode: number | undefined;
 
   /** `clientRows`: the rows into which the operations expand. */
