@@ -2,6 +2,7 @@
 import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
+import { Ajv } from "ajv";
 import { expect, test } from "vitest";
 import { readJournal } from "../../sim/campaign/journal/journal.ts";
 import { buildFigure } from "../../sim/explain/figure/build.ts";
@@ -137,6 +138,39 @@ test("a hunt's warning of 0.15 still has the instance that cannot start again", 
   expect(JSON.parse(stdout).expectations, stderr).toContainEqual(
     expect.objectContaining({ name: "recovers", verdict: "fail", detail: expect.stringContaining("kv-2") }),
   );
+});
+
+test.each(["0.16-echo-seed1.failure.yaml", "0.16-ordered-shrunk.failure.yaml"])(
+  "%s still fails `converged`, and names the write that a replica missed",
+  async (name) => {
+    const { stdout, stderr } = await open("run", name, "--no-trace", "--json");
+    expect(JSON.parse(stdout).expectations, stderr).toContainEqual(
+      expect.objectContaining({ name: "converged", verdict: "fail", missedWrite: expect.stringContaining("quince") }),
+    );
+  },
+);
+
+test("a failure's trace of 0.16 is told in rows, with the write that n2 missed", async () => {
+  const { stdout, stderr } = await open("explain", "0.16-echo-seed1.failure.trace", "--runs", "1", "--json");
+  const { runVerdict, rows } = JSON.parse(stdout);
+  expect(runVerdict, stderr).toBe("fail");
+  expect(rows).toContainEqual(expect.objectContaining({ text: expect.stringContaining("quince") }));
+});
+
+test("an assessment's scenario of 0.16 keeps its volume in memory, so a power cut loses writes", async () => {
+  const { stdout, stderr } = await open("run", "0.16-power-cut.assess.yaml", "--no-trace", "--json");
+  const { verdict, metrics } = JSON.parse(stdout);
+  expect(verdict, stderr).toBe("fail");
+  expect(metrics["writes.lost"]).toBeGreaterThan(0);
+});
+
+test("a result of 0.16, with its facts, fits today's schema", () => {
+  const readJson = (path: string) => JSON.parse(readFileSync(path, "utf8"));
+  const schema = readJson(join(ROOT, ".dist/schema/result.json"));
+  const fitsSchema = new Ajv({ strict: false, validateFormats: false }).compile(schema);
+  const result = readJson(join(STORED, "0.16-club.result.json"));
+  expect(result.facts).not.toEqual([]);
+  expect(fitsSchema(result), JSON.stringify(fitsSchema.errors)).toBe(true);
 });
 
 test("a history of 0.15 keeps its delete, which explains the later read of no siblings", async () => {
