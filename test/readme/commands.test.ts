@@ -6,7 +6,7 @@ import { wordsOf as shellWords } from "../../sim/services/compose/values.ts";
 import { isNightly } from "../cases.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 import { read, ROOT } from "../house/source.ts";
-import { blocksOf, misquoted, textsOf, userPages } from "./pages.ts";
+import { blocksOf, codeInTablesOf, misquoted, textsOf, userPages } from "./pages.ts";
 
 const linesOf = (block: string): string[] => block.split("\n").filter((line) => line.trim() !== "");
 const commandsOf = (page: string): string[] => textsOf(page, "sh").flatMap(linesOf);
@@ -105,3 +105,29 @@ test.each(userPages.filter((page) => (isNightly || IN_CI.test(page)) && commands
     }
   },
 );
+
+/**
+ * The commands in a page's tables. A cell has either a whole command, or a `--set` that changes the page's first `run`.
+ * A command without an argument, such as `splitbrain explore`, only names that command.
+ */
+function commandsInTablesOf(page: string): string[] {
+  const spans = codeInTablesOf(page);
+  const commands = spans.filter((code) => /^splitbrain \w+ /.test(code));
+
+  const firstRun = commandsOf(page).find((line) => line.startsWith("splitbrain run "));
+  const settings = spans.filter((code) => /^--set \S+=/.test(code));
+  const changedRuns = settings.map((setting) => `${firstRun} ${setting}`);
+
+  return [...commands, ...changedRuns].filter(isRunnable);
+}
+
+const commandsInTables = userPages.flatMap((page) => commandsInTablesOf(page).map((line) => [line, page] as const));
+
+test("the lesson's exercise is among the commands in tables", () => {
+  expect(commandsInTables.filter(([, page]) => page.endsWith("/lesson.md"))).toHaveLength(4);
+});
+
+test.each(commandsInTables)("`%s`, from a table in %s, exits with 0", { timeout: 120_000 }, async (line) => {
+  const { code, stdout, stderr } = await splitbrain(wordsOf(line).slice(1), { cwd: emptyFolder() });
+  expect(code, stdout + stderr).toBe(0);
+});

@@ -41,6 +41,13 @@ export function textsOf(page: string, language: string): string[] {
   return blocksOf(page).flatMap((block) => (block.language === language ? [block.text] : []));
 }
 
+/** The code spans in the rows of a page's tables, except generated ones. */
+export function codeInTablesOf(page: string): string[] {
+  const rows = read(page).replace(GENERATED, "").replace(FENCED, "").match(/^\|.*/gm) ?? [];
+  const spans = rows.flatMap((row) => [...row.matchAll(/`([^`]+)`/g)]);
+  return spans.map(([, code = ""]) => code);
+}
+
 /** Links and pictures that point into the repository. */
 export function linksOf(page: string): Link[] {
   const prose = read(page)
