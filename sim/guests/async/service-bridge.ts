@@ -27,7 +27,10 @@ export type TestFunction = TestStage | "operation" | "request" | "leader" | "act
 export interface StoreReply {
   /** An HTTP status or an exit code. A line over TCP has none. */
   readonly status?: number;
+  /** For a command, both its standard output and its standard error. */
   readonly text: string;
+  /** Set for a command. */
+  readonly stdout?: string;
   readonly location?: string | undefined;
 }
 

@@ -42,6 +42,8 @@ export interface TestCall {
   /** It replaces the service's. */
   readonly command: Command;
   readonly env: { readonly [name: string]: string };
+  /** If set, it gets the command's standard output without its standard error. */
+  readonly copyStdout?: ((text: string) => void) | undefined;
   /** Returns why the record is wrong, if it is. */
   onOperation(record: OperationRecord): string | undefined;
   /** The command has opened the file at this real path for writing. */

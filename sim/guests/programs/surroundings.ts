@@ -42,6 +42,8 @@ export interface Surroundings extends ProgramSettings {
   readonly onStalled?: ((thread: number, call: string) => void) | undefined;
   /** Set if the program gets a pipe as its input. Its standard output then comes here, and `print` gets only stderr. */
   readonly onStdout?: ((text: string) => void) | undefined;
+  /** Gets the standard output without stderr. `print` still gets both, and the program's input stays empty. */
+  readonly copyStdout?: ((text: string) => void) | undefined;
   /** Gets what the program writes to the channel for assertions. */
   readonly onChannel?: ((report: Report) => void) | undefined;
   /** Set if the run records marks. */

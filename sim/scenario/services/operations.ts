@@ -20,7 +20,7 @@ import { instancesOf, meantBy, requirePorts, withPeers } from "./members.ts";
 import { withRecoveryLimit } from "./recovers.ts";
 import { hasPrimary } from "./replication.ts";
 import { placeholdersIn } from "./request-template.ts";
-import { LEADER } from "./requests.ts";
+import { LEADER, NOTHING_TO_COMPARE } from "./requests.ts";
 import { checksRaft, RAFT, readsRole } from "./state.ts";
 
 /** Each run of a hunt is parsed, so the adapted protocols are shared. */
@@ -58,10 +58,16 @@ export function withTestInterface(given: AnyProtocol, document: ScenarioDocument
   if (found === undefined) return protocol;
   const known = adapted.get(protocol) ?? new Map<TestInterface, AnyProtocol>();
   adapted.set(protocol, known);
-  if (!known.has(found))
-    known.set(found, { ...protocol, ...operationParts(protocol, found), [TEST_INTERFACE]: found } as AnyProtocol);
+  if (!known.has(found)) {
+    const hasCasTemplate = isMap(fields) && found.operations?.includes("cas") === true;
+    const parts = { ...operationParts(protocol, found), ...(hasCasTemplate && { refusals: CAS_REFUSALS }) };
+    known.set(found, { ...protocol, ...parts, [TEST_INTERFACE]: found } as AnyProtocol);
+  }
   return known.get(found) as AnyProtocol;
 }
+
+/** The store has responded to such a `cas`, so it is no outage. */
+const CAS_REFUSALS = { [NOTHING_TO_COMPARE]: "A request template cannot compare a key with no value." };
 
 const templateInterfaces = new Map<string, TestInterface>();
 

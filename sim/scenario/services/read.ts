@@ -340,6 +340,7 @@ export function withDeployment(world: WorldConfig, deployment: Deployment, reade
       services,
       servers,
       ...(deployment.cluster?.client && { valueOffset: VALUE_OFFSET }),
+      ...(deployment.requests && { casNeedsValue: true }),
     },
   };
 }

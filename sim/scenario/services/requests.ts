@@ -38,6 +38,8 @@ export interface RequestTemplates {
 /** The name of the empty module that stands for a test of templates. */
 export const REQUESTS_MODULE = "(requests)";
 export const LEADER = "leader";
+/** No store knows that the text `null` stands for a missing key, so a `cas` that fails to match it shows nothing. */
+export const NOTHING_TO_COMPARE = "it expected no value";
 
 const NEEDED: { readonly [f: string]: readonly Placeholder[] } = {
   read: ["key"],

@@ -44,6 +44,8 @@ export class LeaderWatch {
   onResult(leader: string | undefined, askedNs: number): void {
     const { orchestrator, members } = this.#run;
     if (askedNs < this.#askedNs) return;
+    // The answer may be about the process before a restart.
+    if (leader !== undefined && askedNs < (members.get(leader) as Member).bootedNs) return;
     // A paused leader cannot answer. It has not stepped down, and its return is no election.
     if (leader === undefined && this.#leader !== undefined && orchestrator.isPaused(this.#leader)) return;
     if (leader !== this.#leader) this.#unsettledNs = orchestrator.now;

@@ -114,7 +114,7 @@ export class TestDriver {
 
   onTimer(ctx: ClientCtx, name: string, key: string): void {
     if (name === ACTION) return this.#enter(ctx, () => this.#act(this.#orchestrator.actionOf(key) as TestAction));
-    if (name === CONCLUDE) return this.#schedule.conclude();
+    if (name === CONCLUDE) return this.#concludeUnlessReading();
     if (name === READY) return this.#onReady(ctx);
     if (name === LEADER_TIMER) return this.#enter(ctx, () => this.#askLeader());
     this.#enter(ctx, (process) => {
@@ -354,6 +354,11 @@ export class TestDriver {
     if (this.#orchestrator.hasFinalReads === undefined || "check" in (this.#exports as Exports)) return;
     if (this.#pending("client").length === 0 && (!this.#run.callsAlways || this.#run.endsAtRest))
       this.#orchestrator.setTimer(TEST_MACHINE, CONCLUDE, POLL_NS);
+  }
+
+  /** A final read may have been retried since the timer was set. Its end sets the timer again. */
+  #concludeUnlessReading(): void {
+    if (this.#pending("client").length === 0) this.#schedule.conclude();
   }
 
   /** A dequeue that timed out or threw may have removed a message, unless it returned after all, or sent nothing. */

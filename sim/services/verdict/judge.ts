@@ -186,7 +186,7 @@ export class ServicesJudge implements Judge, TraceSink {
       ...warningsOf(this.facts),
       ...busyLoopRemarks(this.facts),
       ...(delayNs > 0 ? [remark("services.note", "startup", `${what}, to wait for startup and ${cause}`)] : []),
-      ...unknownLeader(this.facts).map((text) => remark("services.note", "no leader", text)),
+      ...unknownLeader(this.facts).map((text) => remark("services.warning", "no leader", text)),
       ...polledLeader(this.facts).map((text) => remark("services.note", "leader", text)),
       ...untestedRestarts(this.facts).map((text) => remark("services.note", "restarts", text)),
     ];

@@ -56,6 +56,6 @@ export function unknownLeader({ scenario: { deployment, world }, faults, notes }
   const remedy =
     deployment?.requests === undefined
       ? "export `leader` from the test"
-      : 'add a request under `test`, such as `leader: { request: "GET http://{node}:8080/status", ok: Leader }`';
+      : 'set `test.leader`, such as `{ request: "GET http://{node}:8080/status", ok: Leader }`';
   return [`${start} ${reason}. Name an instance, or ${remedy}`];
 }

@@ -390,6 +390,10 @@ export class Client {
 
   /** What there is to ask: who has seen nothing that an operation could speak of asks for that instead. */
   #asked(f: string, key: string): readonly [f: string, value: Value] {
+    const isGeneratedCas = f === "cas" && this.#script === undefined;
+    const lacksExpectedValue = isGeneratedCas && this.#workload.casNeedsValue === true && this.lastSeen(key) === null;
+    if (lacksExpectedValue) return ["write", this.#argument("write", key)];
+
     const shownBy = this.#workload.takes?.[f];
     if (shownBy === undefined && this.#isBank && (f === "transfer" || f === "init")) return this.#bankOperation(f);
     if (shownBy === undefined) return [f, this.#argument(f, key)];
@@ -446,12 +450,19 @@ export class Client {
     // After an info the process is never used again: its operation may still take effect.
     if (kind !== "info") this.#idle.push(pending.process);
     const completed = this.#record(kind, cause, { operation: pending.operation, process: pending.process, f: pending.f, key: pending.key, value, reason });
-    if (this.#look !== undefined) this.#lookOn(this.#look, pending, kind, value);
+    if (this.#look !== undefined) this.#lookOn(this.#look, pending, kind, value, reason);
     else if (this.#think !== undefined && pending.timeout !== 0) this.#scheduleNext(this.#world.postponement.now);
     return completed;
   }
 
-  #lookOn(look: LastLook, pending: PendingOperation, kind: "ok" | "fail" | "info", value: Value): void {
+  #lookOn(
+    look: LastLook, pending: PendingOperation, kind: "ok" | "fail" | "info", value: Value, reason: string,
+  ): void {
+    // A model's final reader resends its requests by itself. A real server may have dropped the connection attempt.
+    const hasServerTimedOut = kind === "info" && reason === "timeout" && this.#workload.servers !== undefined;
+    const delayNs = hasServerTimedOut ? look.retry(pending, this.#world.now) : undefined;
+    if (delayNs !== undefined) return void this.#world.schedule(delayNs, { type: "arrival", client: this.index });
+
     const isRetry = kind === "info" && this.#workload.servers !== undefined && this.#workload.final?.drains === true;
     if (look.goOn(pending, kind, value)) this.#world.schedule(isRetry ? DRAIN_RETRY_NS : LEAST_PAUSE, { type: "arrival", client: this.index });
   }

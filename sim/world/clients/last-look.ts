@@ -1,10 +1,15 @@
 /** Chooses the operations of a final reader: it reads each key once, and drains each queue. */
+import { ms } from "../../kernel/time.ts";
 import type { FinalConfig, ScriptedOperation } from "../config.ts";
 import type { PendingOperation } from "../../runtime/requests/pending.ts";
 import type { Value } from "../../protocol.ts";
 
 /** The number of concurrent operations. One at a time would be slow, and all at once would flood the node. */
 const AT_A_TIME = 20;
+
+/** Reads that overflow a listen queue time out together, so their retries are spaced out. */
+const RETRY_GAP_NS = ms(5);
+const MAX_RETRIES_PER_KEY = 2;
 
 export type Look = Pick<ScriptedOperation, "f" | "key" | "steps">;
 
@@ -20,6 +25,8 @@ export class LastLook {
   #offsets = new Map<string, number>();
   /** The keys in reading order. Each worker starts with a different one. */
   readonly #keys: readonly string[];
+  #retriesByKey = new Map<string, number>();
+  #lastRetryNs = 0;
 
   /** A worker (`isWorker`) processes the jobs that it dequeues, one at a time. */
   constructor(config: FinalConfig, node: number, isWorker: boolean) {
@@ -58,6 +65,19 @@ export class LastLook {
     return this.#addNext();
   }
 
+  /** Queues a read again, and returns the time until it is due. Undefined if it is not retried. */
+  retry({ f, key: operationKey, value }: PendingOperation, nowNs: number): number | undefined {
+    // A final transaction has one step, which names the key.
+    const key = f === "txn" ? String((value as readonly (readonly Value[])[])[0]?.[1]) : operationKey;
+    const retries = this.#retriesByKey.get(key) ?? 0;
+    if (this.#config.drains || retries >= MAX_RETRIES_PER_KEY) return undefined;
+
+    this.#retriesByKey.set(key, retries + 1);
+    this.#addRead(key);
+    this.#lastRetryNs = Math.max(nowNs, this.#lastRetryNs) + RETRY_GAP_NS;
+    return this.#lastRetryNs - nowNs;
+  }
+
   /** Whether a poll got further than the previous one. It may return a limited batch, so there may be more. */
   #advance(key: string, batch: Value): boolean {
     const last: unknown = Array.isArray(batch) ? batch.at(-1) : undefined;
@@ -69,7 +89,10 @@ export class LastLook {
 
   #addNext(): boolean {
     const key = this.#keys[this.#next++];
-    if (key === undefined) return false;
+    return key !== undefined && this.#addRead(key);
+  }
+
+  #addRead(key: string): true {
     return this.#add(
       this.#config.f === "txn" ? { f: "txn", key: "", steps: [["r", key]] } : { f: this.#config.f, key },
     );
@@ -85,6 +108,8 @@ export class LastLook {
     copy.#next = this.#next;
     copy.#due = this.#due;
     copy.#offsets = new Map(this.#offsets);
+    copy.#retriesByKey = new Map(this.#retriesByKey);
+    copy.#lastRetryNs = this.#lastRetryNs;
     return copy;
   }
 }

@@ -52,6 +52,28 @@ programTest(
 );
 
 programTest(
+  "a warning on standard error does not hide a lost write, and a command's input is empty",
+  () => {
+    const send = (line: string): string =>
+      `bash -c 'cat; exec 3<>/dev/tcp/{node}/7000; echo ${line} >&3; head -1 <&3; echo no TLS >&2'`;
+    const script = [
+      { at: "100ms", client: "c1", write: "x", value: 1 },
+      { at: "1500ms", client: "c1", read: "x" },
+    ];
+    const { verdict, metrics } = simulator(project({ "store.py": STORE }))({
+      services: { kv },
+      test: { operations: { write: send("{key} {value}"), read: send("{key}") } },
+      duration: "3s",
+      workload: { script },
+      faults: [{ at: "500ms", for: "100ms", crash: "kv", lose: "unsynced" }],
+      expect: { linearizable: true },
+    });
+    expect([verdict, metrics["operations.info"]]).toEqual(["fail", 0]);
+  },
+  ["python3", "bash"],
+);
+
+programTest(
   "the report of a stuck cluster shows the line at which its threads wait",
   async () => {
     const scenario = {

@@ -73,7 +73,6 @@ const store = (MODE: string, more: object = {}, test: object = {}) => ({
 });
 const isolation = { faults: [{ at: "500ms", for: "1s", isolate: "leader" }] };
 type Result = ReturnType<typeof simulate>;
-const notesOf = ({ remarks = [] }: Result): string => remarks.map(({ text }) => text).join("\n");
 const detailOf = ({ expectations }: Result, name: string) => expectations.find((one) => one.name === name)?.detail;
 
 test.each(["refuse", "redirect"])(
@@ -135,7 +134,8 @@ test("a backup's stale read fails, and the story has the copies in the order of 
 });
 
 test("where backups forward writes, a fault on `leader` says what to add, and that works", () => {
-  expect(notesOf(simulate(store("forward", isolation)))).toContain("add a request under `test`, such as `leader:");
+  const warning = { severity: "warning", text: expect.stringContaining("set `test.leader`") };
+  expect(simulate(store("forward", isolation)).remarks).toContainEqual(expect.objectContaining(warning));
   const leader = { request: "GET http://{node}/role", ok: "primary" };
   expect(simulate(store("forward", isolation, { leader })).faults[0]?.nodes).toEqual(["kv-1"]);
   const hasLeader = (mode: string) => withObservedLeader(parse(store(mode))).deployment?.cluster?.hasLeader;

@@ -3,7 +3,8 @@
  * so no write is ever applied twice through the client's doing.
  */
 import type { Refusal } from "../../../runtime/process.ts";
-import { MISMATCH, NOTHING_TO_COMPARE } from "./replies.ts";
+import { NOTHING_TO_COMPARE } from "../../../scenario/services/requests.ts";
+import { MISMATCH } from "./replies.ts";
 import type { NodeOutcome, NodeRequest } from "./sender.ts";
 
 /** Redirects are limited, because two instances that each take the other for the leader would redirect for ever. */

@@ -12,11 +12,12 @@ import type { LeaderWatch } from "../leader.ts";
 import type { RunningServices } from "../run.ts";
 import type { ClientCtx } from "../test-process.ts";
 import { attemptInTurn, type Served } from "./attempts.ts";
+import { PROBE_VALUE } from "./replies.ts";
 import { Sender, type NodeOutcome, type NodeRequest, type OnOutcome } from "./sender.ts";
 import { isAccepted, Writers } from "./writers.ts";
 
 const PROBE_TIMER = "probe";
-const PROBE = { key: "probe", value: 999_999, pauseNs: ms(200) };
+const PROBE = { key: "probe", value: PROBE_VALUE, pauseNs: ms(200) };
 /** How long it tries to get a first write accepted, and then to read it. */
 const PATIENCE_NS = { write: seconds(30), read: seconds(5) };
 
@@ -33,7 +34,7 @@ export class ClusterClient {
   readonly #instances: readonly string[];
   readonly #sender: Sender;
   readonly #leadership: LeaderWatch | undefined;
-  readonly #writers = new Writers();
+  readonly #writers = new Writers((node) => this.#bootedNsOf(node));
   /** The instances whose probe is in flight. */
   readonly #probed = new Set<string>();
   /** The operation whose outcomes show the leader. Undefined if none does. */
@@ -78,11 +79,18 @@ export class ClusterClient {
   }
 
   #send(request: NodeRequest, onEnd: OnOutcome): void {
+    const bootedNs = this.#bootedNsOf(request.node);
     this.#sender.send(request, (outcome) => {
       const isOwnRedirect = outcome.redirect?.node === request.node;
-      if (request.f === this.#leaderSign && !isOwnRedirect) this.#onLeaderSign(request.node, outcome);
+      // A delayed reply may come from the process before a restart.
+      const isSameBoot = bootedNs === this.#bootedNsOf(request.node);
+      if (request.f === this.#leaderSign && !isOwnRedirect && isSameBoot) this.#onLeaderSign(request.node, outcome);
       onEnd(outcome);
     });
+  }
+
+  #bootedNsOf(node: string): number | undefined {
+    return this.#run.members.get(node)?.bootedNs;
   }
 
   #probe(f: string, node: string, onEnd: OnOutcome): void {
@@ -142,6 +150,7 @@ export class ClusterClient {
 
   #onLeaderSign(node: string, outcome: NodeOutcome): void {
     const { orchestrator } = this.#run;
+    this.#writers.forgetRestarted();
     const isSecondWriter = isAccepted(outcome) && this.#writers.has(node) && node !== this.#writers.leader;
     if (isSecondWriter && this.#leaderSign !== LEADER && !orchestrator.hasHadFault) this.#leaderSign = undefined;
     this.#writers.onOutcome(node, outcome);
@@ -153,6 +162,7 @@ export class ClusterClient {
     const { orchestrator } = this.#run;
     const [f, leadership] = [this.#leaderSign, this.#leadership];
     if (f === undefined || leadership === undefined) return;
+    this.#writers.forgetRestarted();
     for (const node of this.#instances) {
       if (!orchestrator.isUp(node)) this.#writers.forget(node);
       const isKnown = f !== LEADER && this.#writers.has(node);

@@ -13,11 +13,13 @@ import { unknownOutcome } from "./replies.ts";
 
 /** The key of this timer is the command's number. */
 const DEADLINE = "deadline";
+/** A reply's value comes last, so only the end of a longer output is kept. */
+const MAX_STDOUT_LENGTH = 1_000_000;
 
-function outcomeOf({ exit, output }: Ending): TestOutcome {
+function outcomeOf({ exit, output }: Ending, stdout: string): TestOutcome {
   if (exit === undefined) return unknownOutcome("no reply in time");
   if (exit.ending.type !== "exit") return unknownOutcome(`the command ${exit.message}`);
-  return { reply: { status: exit.ending.code, text: output.join("\n") } };
+  return { reply: { status: exit.ending.code, text: output.join("\n"), stdout } };
 }
 
 export class RequestCommands {
@@ -46,11 +48,17 @@ export class RequestCommands {
   start(ctx: ClientCtx, command: string, timeoutNs: number, onEnd: (outcome: TestOutcome) => void): void {
     const number = String((this.#count += 1));
     const { operation } = this.#site.run.orchestrator.serving;
+
+    let stdout = "";
+    const copyStdout = (text: string): void => {
+      stdout = (stdout + text).slice(-MAX_STDOUT_LENGTH);
+    };
     const finish = (ending: Ending): void => {
       this.#running.delete(number);
-      onEnd(outcomeOf(ending));
+      onEnd(outcomeOf(ending, stdout));
     };
-    const request = { command, env: {}, operation: operation < 0 ? undefined : operation, onEnd: finish };
+
+    const request = { command, env: {}, operation: operation < 0 ? undefined : operation, copyStdout, onEnd: finish };
     this.#running.set(number, request);
     ctx.setTimer(DEADLINE, timeoutNs, number);
     this.#machines.get(ctx.self)?.start(request);

@@ -8,8 +8,8 @@ import { LEADER, type RequestTemplate } from "../../../scenario/services/request
 import { shorten } from "../../../text/shorten.ts";
 
 export const MISMATCH = "mismatch";
-/** No store knows that the text `null` stands for a missing key, so such a comparison shows nothing. */
-export const NOTHING_TO_COMPARE = "it expected no value";
+/** What the client writes and reads before the workload, to see whether the cluster serves. */
+export const PROBE_VALUE = 999_999;
 const MAX_QUOTED = 160;
 const MAX_DEPTH = 4;
 const NUMBER = /^-?\d+(\.\d+)?$/;
@@ -84,13 +84,34 @@ function adviceOn(text: string, written: ReadonlyMap<string, Value>): string {
   return `give \`read\` the key \`value: ${JSON.stringify(`${before}{value}${after}`)}\``;
 }
 
+/** The text of the value in some output: empty if it has none, and `?` if it is no plain value. */
+function valueText(output: string, template: RequestTemplate): string {
+  const part = output.trim() === "" ? null : selected(output, template);
+  if (part === null) return "";
+  return typeof part === "string" || typeof part === "number" ? String(part).trim() : "?";
+}
+
+/** Some clients log their result. Anything else on standard error is a diagnostic, and leaves the reply empty. */
+function valueTextInStderr(stderr: string, template: RequestTemplate, written: ReadonlyMap<string, Value>): string {
+  const candidates = [stderr, ...stderr.split("\n").reverse()].map((output) => valueText(output, template));
+  const value = candidates.find((text) => written.has(text));
+  if (value !== undefined) return value;
+
+  // The probe shows that this client logs its result, and that `value` does not select it.
+  const mentionsProbe = new RegExp(`(?<![\\d.])${PROBE_VALUE}(?!\\d)`).test(stderr);
+  return mentionsProbe ? "?" : "";
+}
+
 function outcomeOfRead(reply: StoreReply, template: RequestTemplate, written: ReadonlyMap<string, Value>): TestOutcome {
-  const part = reply.text.trim() === "" ? null : selected(reply.text, template);
-  const text = part === null ? "" : typeof part === "string" || typeof part === "number" ? String(part).trim() : "?";
+  const hasOnlyStderr = reply.stdout?.trim() === "";
+  const output = hasOnlyStderr ? reply.text : (reply.stdout ?? reply.text);
+  const text = hasOnlyStderr ? valueTextInStderr(output, template, written) : valueText(output, template);
+
   if (written.has(text)) return { result: written.get(text) as Value };
   if (NUMBER.test(text)) return { result: Number(text) };
   if ((text === "" || text === "null") && !FAILURE.test(compact(reply.text))) return { result: null };
-  const message = `the reply to a read cannot be read: ${quoted(reply, template)}; ${adviceOn(reply.text, written)}`;
+
+  const message = `the reply to a read cannot be read: ${quoted(reply, template)}; ${adviceOn(output, written)}`;
   return { ...unknownOutcome(message), isUnreadable: true };
 }
 

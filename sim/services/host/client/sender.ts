@@ -5,11 +5,11 @@ import { NS_PER_MS } from "../../../kernel/time.ts";
 import type { Operation, Value } from "../../../protocol.ts";
 import { placeholdersOf } from "../../../scenario/services/members.ts";
 import { filledRequest, type StoreRequest } from "../../../scenario/services/request-template.ts";
-import type { RequestTemplate } from "../../../scenario/services/requests.ts";
+import { NOTHING_TO_COMPARE, type RequestTemplate } from "../../../scenario/services/requests.ts";
 import type { RunningServices } from "../run.ts";
 import type { ClientCtx } from "../test-process.ts";
 import type { RequestCommands } from "./commands.ts";
-import { MISMATCH, NOTHING_TO_COMPARE, outcomeOfReply, quoted, unknownOutcome } from "./replies.ts";
+import { MISMATCH, outcomeOfReply, quoted, unknownOutcome } from "./replies.ts";
 
 export interface NodeRequest extends Pick<Operation, "f" | "key" | "value"> {
   /** The client's machine. */

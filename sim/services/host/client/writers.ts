@@ -10,6 +10,13 @@ export class Writers {
    * accepting while it is partitioned, so the last of them leads.
    */
   #accepting: string[] = [];
+  /** By instance: the start of the boot in which it began to accept. */
+  readonly #acceptingBootNs = new Map<string, number | undefined>();
+  readonly #bootedNsOf: (node: string) => number | undefined;
+
+  constructor(bootedNsOf: (node: string) => number | undefined) {
+    this.#bootedNsOf = bootedNsOf;
+  }
 
   get leader(): string | undefined {
     return this.#accepting.at(-1);
@@ -20,9 +27,20 @@ export class Writers {
   }
 
   onOutcome(node: string, outcome: NodeOutcome): void {
-    if (isAccepted(outcome) && !this.has(node)) this.#accepting.push(node);
+    if (isAccepted(outcome) && !this.has(node)) this.#add(node);
     // A leader without a quorum times out, and is still the leader until another is known.
     else if (isRefused(outcome) || (outcome.error !== undefined && node !== this.leader)) this.forget(node);
+  }
+
+  #add(node: string): void {
+    this.#accepting.push(node);
+    this.#acceptingBootNs.set(node, this.#bootedNsOf(node));
+  }
+
+  /** A restarted instance does not lead until it accepts a request again, however short its downtime was. */
+  forgetRestarted(): void {
+    const restarted = this.#accepting.filter((node) => this.#acceptingBootNs.get(node) !== this.#bootedNsOf(node));
+    for (const node of restarted) this.forget(node);
   }
 
   /** Without the leader, what is known of earlier ones is too old. */

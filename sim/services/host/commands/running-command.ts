@@ -30,6 +30,7 @@ export interface CommandRequest {
   readonly env: { readonly [name: string]: string };
   /** The workload's operation that its messages belong to. */
   readonly operation?: number | undefined;
+  readonly copyStdout?: TestCall["copyStdout"];
   onEnd(ending: Ending): void;
 }
 
@@ -78,6 +79,7 @@ export class RunningCommand {
       slot: `${ctx.self} ${slot}`,
       command: request.command,
       env: request.env,
+      copyStdout: request.copyStdout,
       onOperation: (record) => this.#operations.add(record),
       onXmlFile: (path) => void this.#xmlFiles.add(path),
     };

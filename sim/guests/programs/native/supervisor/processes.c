@@ -173,7 +173,7 @@ void start_program(const struct message *operation, char *texts) {
     shared->last_id = FIRST_PROCESS_ID;
     return;
   }
-  open_streams(operation->values[3], streams);
+  open_streams((enum streams)operation->values[3], streams);
   start_process(texts + strlen(texts) + 1, texts + operation->length, operation->values[0], streams);
 }
 

@@ -23,10 +23,11 @@ static int open_pipe(int stream) {
   return pair[1 - ours];
 }
 
-void open_streams(bool are_separate, int theirs[3]) {
+void open_streams(enum streams streams, int theirs[3]) {
+  bool are_separate = streams != SHARED_OUTPUT;
   theirs[2] = open_pipe(STDERR_FILENO);
   theirs[1] = are_separate ? open_pipe(STDOUT_FILENO) : (int)check(fcntl(theirs[2], F_DUPFD_CLOEXEC, 3), "fcntl");
-  bool has_input = are_separate || shared->settings.is_stdin_open;
+  bool has_input = streams == INPUT_AND_OUTPUTS || shared->settings.is_stdin_open;
   theirs[0] = has_input ? open_pipe(STDIN_FILENO) : (int)check(open("/dev/null", O_RDONLY | O_CLOEXEC), "open");
 }
 
