@@ -98,6 +98,28 @@ test("replicas that ignore each other show the last message, and the state that 
   expect(rows.at(-1)).toMatch(/^the run ends; sent after .*: Tell$/);
 });
 
+test("a gossip timer of diverged replicas shows its dropped message, and not its count of rounds", () => {
+  const writes = ["7.62s", "8.23s"].map((at) => ({ at, client: "c3", write: "k1" }));
+  const rows = rowsOf(
+    {},
+    {
+      version: 2,
+      protocol: "lww-register",
+      options: { mutant: "sent-is-known" },
+      seed: 29,
+      duration: "13s",
+      network: {},
+      workload: { script: writes, until: "8.3s" },
+      faults: [{ at: "8.3s", for: "1s", crash: "n1" }],
+      expect: { converged: { within: "3s" } },
+    },
+  );
+
+  const outcomes = rows.filter((row) => row.includes("gossip timer")).map((row) => row.split(" | ")[1]);
+  expect(outcomes).toContainEqual(expect.stringMatching(/^sends Gossip to .*n1 \(dropped\)/));
+  expect(outcomes).not.toContainEqual(expect.stringContaining("round"));
+});
+
 const row = (text: string, ...lines: RowLine[]): StoryRow => ({
   event: 0,
   timeNs: ms(404),

@@ -6,7 +6,9 @@
  * The first change and the responses get their room before the message's fields do. What does not fit is left to the
  * steps of `explain`.
  */
+import { groupBy } from "../../../../data/group-by.ts";
 import { ROW_ROOM } from "../../../../explain/steps/rows.ts";
+import { listOf } from "../../../../explain/value.ts";
 import { shorten } from "../../../../text/shorten.ts";
 import { formatInstant } from "../../../../text/times.ts";
 import { isLost, outputsOf, type Call, type HandlerEffect } from "../handlers/calls.ts";
@@ -41,8 +43,9 @@ export interface CallLine {
 }
 
 export function lineOf(call: Call, findings: Findings, focus: Focus, wording: StoryWording): CallLine {
-  const changes = changesOf(call, findings, focus);
-  const responses = responsesOf(call, findings, focus, wording);
+  const timerMessages = timerMessagesOf(call, findings, focus, wording);
+  const changes = timerMessages.length > 0 ? [] : changesOf(call, findings, focus);
+  const responses = [...timerMessages, ...responsesOf(call, findings, focus, wording)];
   const isIdle = changes.length + responses.length === 0;
   const outputs = isIdle ? [idleText(call, wording)] : responses;
   const place = placeOf(call, changes, findings, wording);
@@ -117,6 +120,23 @@ function responsesOf(call: Call, { deciders, failure }: Findings, focus: Focus, 
   }
   if (call.thrown !== undefined) texts.add(`throws ${call.thrown}`);
   return [...texts];
+}
+
+/**
+ * Replicas diverge because of what was sent, or did not arrive. So a timer that changed none of their data shows its
+ * messages, which say more than its bookkeeping does, such as the number of a gossip round.
+ */
+function timerMessagesOf(call: Call, { failure }: Findings, { checked }: Focus, { messages }: StoryWording): string[] {
+  const changesData = call.writes.some((write) => checked.has(write));
+  if (!isDivergence(failure) || call.hook !== "onTimer" || changesData) return [];
+
+  const sends = outputsOf(call).filter(({ method }) => method === "send");
+  const receiverText = (send: HandlerEffect): string => {
+    const [receiver] = send.args;
+    return messages.fateOf(call, send).end?.kind === "drop" ? `${receiver} (dropped)` : receiver;
+  };
+  const sendsByType = groupBy(sends, ({ args: [, message] }) => message.type);
+  return [...sendsByType].map(([type, ofType]) => `sends ${type} to ${listOf(ofType.map(receiverText))}`);
 }
 
 function resultText({ type, value, error, to }: { readonly [field: string]: unknown }): string {
