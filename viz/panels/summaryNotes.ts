@@ -33,12 +33,14 @@ function sideNotes({ session }: View, { rows, sides = [], steps }: RunSummary): 
 }
 
 /** The suspect is the step that probably has the bug. */
-function suspectNote(view: View, { suspect, steps }: RunSummary): HTMLElement | undefined {
+function suspectNote(view: View, { suspect, steps, rows = [] }: RunSummary): HTMLElement | undefined {
   if (suspect === undefined) return undefined;
   const step = steps[suspect.step];
   if (step === undefined) return undefined;
 
-  const contents = [h("strong", {}, "Suspect: "), ...withCode(suspect.text), " ", openStepButton(view, step.event)];
+  // The full text cites the step's number, which a folded row hides.
+  const text = rows.length > 0 ? (suspect.brief?.replace("\n", ". ") ?? suspect.text) : suspect.text;
+  const contents = [h("strong", {}, "Suspect: "), ...withCode(text), " ", openStepButton(view, step.event)];
   return h("p", { class: "summary-note is-suspect" }, ...contents);
 }
 

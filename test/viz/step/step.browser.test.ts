@@ -108,6 +108,8 @@ browserTest(
       await page.goto(url);
       await replayDrawn(page);
       expect(await page.locator(".row-heading .suspect-tag").count()).toBe(1);
+      // The steps' numbers are hidden, so the note names the node and its handler.
+      expect(await page.locator(".summary-note.is-suspect").textContent()).toMatch(/^Suspect: n\d's /);
       expect(await page.locator(".summary-body").evaluate((element) => element.scrollTop)).toBe(0);
       // Only the last step, which states the violation.
       expect(await page.locator(".step:visible").count()).toBe(1);
