@@ -33,6 +33,7 @@ export interface ImpactFacts {
   /** Set for a run of services, whose catch-up is never measured. */
   readonly services?: unknown;
   readonly impact?: Impact | undefined;
+  readonly disruptions?: readonly { readonly type: string; readonly fromNs: number }[] | undefined;
   readonly conditions?: Conditions | undefined;
   readonly fates?: { readonly copies?: CopyNotes; readonly rules?: FateRules } | undefined;
   readonly faults: readonly Fault[];
@@ -144,7 +145,7 @@ const hasWrites = ({ operations }: FaultImpact): boolean => operations.some(({ o
 const longestOf = ({ outages }: FaultImpact) => outages.toSorted((a, b) => lengthOf(b) - lengthOf(a))[0];
 
 /** The figures without a conclusion: without a control run, chance may explain a difference, or hide one. */
-function figuresText({ operations }: FaultImpact): string {
+function figuresText({ operations }: FaultImpact, hasStaleStep: boolean): string {
   const phase = operations.some(({ during }) => during.operations > 0) ? "during" : "after";
   const sum = (count: (one: PhaseFigures) => number): number => operations.reduce((n, one) => n + count(one[phase]), 0);
   const [all, succeeded, refused] = [
@@ -162,7 +163,10 @@ function figuresText({ operations }: FaultImpact): string {
     refused > 0 && ` (${formatCount(refused)} with a refusal)`,
     succeeded > 0 &&
       `, the slowest in ${formatDuration(slowestNs(phase))}${before(formatDuration(slowestNs("before")))}`,
+    // The timeline counts them until the last stale read, so a count until the fault's end would differ from it.
+    read && hasStaleStep && "; its stale reads are counted above",
     read &&
+      !hasStaleStep &&
       `; ${staleText(read[phase], byCount(read[phase].stale!, " was stale", " were stale"))}${before(staleText(read.before))}`,
   ]
     .filter(Boolean)
@@ -170,7 +174,7 @@ function figuresText({ operations }: FaultImpact): string {
 }
 
 /** Alone, "no outage" would read as "no effect". */
-function noOutageText(group: FaultImpact): string {
+function noOutageText(group: FaultImpact, hasStaleStep: boolean): string {
   const { operations, staleClients = [], failoverWaitNs } = group;
   if (failoverWaitNs !== undefined) return `a request waited ${formatDuration(failoverWaitNs)} for a failover`;
   const readers = staleClients.length > 5 ? countOf(staleClients.length, "client") : staleClients.join(", ");
@@ -188,7 +192,7 @@ function noOutageText(group: FaultImpact): string {
     slowest && `${slowest.operation} latency of up to ${tailOf(slowest, "during")}`,
     !slowest && slower.length > 0 && `a higher ${listOf(slower)} latency`,
   ].flatMap((harm) => harm || []);
-  return harms.length === 0 ? `no outage; ${figuresText(group)}` : `no outage, but ${listOf(harms)}`;
+  return harms.length === 0 ? `no outage; ${figuresText(group, hasStaleStep)}` : `no outage, but ${listOf(harms)}`;
 }
 
 /** When an outage began. Outside the fault, it may have another cause. */
@@ -210,7 +214,7 @@ function longestText(outage: Outage, group: FaultImpact, { impact, facts }: Impa
 }
 
 function clientsText(group: FaultImpact, faults: readonly Fault[], facts: ImpactFacts): string {
-  const { utilization = [], metrics } = facts;
+  const { utilization = [], disruptions = [], metrics } = facts;
   const lost = metrics["writes.lost"];
   const { effect, operations, outages } = group;
   const total = (count: (one: OperationImpact) => number): number => operations.reduce((n, one) => n + count(one), 0);
@@ -220,10 +224,13 @@ function clientsText(group: FaultImpact, faults: readonly Fault[], facts: Impact
   const longest = longestOf(group);
   const overload = faults.length === 1 ? overloadText(faults[0]!, outages, utilization) : undefined;
   const among = outages.length > 1 ? ` (the longest of ${outages.length} outages)` : "";
+  const hasStaleStep = disruptions.some(
+    ({ type, fromNs }) => type === "stale" && fromNs >= group.fromNs && fromNs <= (group.untilNs ?? Infinity),
+  );
   if (effect === "untested") return "no operation ran during the fault";
   return [
-    effect === "none" && figuresText(group),
-    effect === "some" && longest === undefined && noOutageText(group),
+    effect === "none" && figuresText(group, hasStaleStep),
+    effect === "some" && longest === undefined && noOutageText(group, hasStaleStep),
     longest && `${longestText(longest, group, facts)}${among}`,
     overload,
     blocked > 0 &&

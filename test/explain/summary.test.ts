@@ -145,7 +145,18 @@ test.each(["lww-register", "crdt-lww-cart"])("%s has the figures of a run withou
   const { count, ageNs } = factOf(healthy, "stale")!;
   expect(factOf(split, "stale")!.withoutFaults).toEqual({ count, ageNs });
   expect(healthy.fates!.overwritten).toBeGreaterThan(0);
-  expect(factOf(split, "overwritten")!.withoutFaults).toBe(healthy.fates!.overwritten);
+
+  const isAboveUsual = split.fates!.overwritten! > healthy.fates!.overwritten!;
+  expect(factOf(split, "overwritten")?.withoutFaults).toBe(isAboveUsual ? healthy.fates!.overwritten : undefined);
+});
+
+test("replaced writes are no fact if as many are replaced without the partition", () => {
+  const fields = { version: 2, protocol: "lww-register", nodes: 5 };
+  const healthy = resultOf({ ...fields, duration: "18s" });
+  const split = resultOf({ ...fields, faults: [{ at: "2s", for: "3s", partition: [["n1", "n2"], "rest"] }] });
+  expect(split.fates!.overwritten).toBeGreaterThan(0);
+  expect(split.fates!.overwritten).toBeLessThanOrEqual(healthy.fates!.overwritten!);
+  expect(factOf(split, "overwritten")).toBeUndefined();
 });
 
 test("a pause that harms no job makes no dequeue slow or refused", async () => {
@@ -206,4 +217,13 @@ test("the offsets topic can have too few in-sync replicas only in a run with a c
   };
   expect(shortPartitions({ producer: 1, consumer: 0 })).toEqual(["orders-0"]);
   expect(shortPartitions({ producer: 1, consumer: 1 })).toEqual(["__consumer_offsets-0", "orders-0"]);
+});
+
+test("a fault's stale reads are counted on the timeline, and not again for another window", async () => {
+  const blocked = [{ at: "2s", for: "2s", block: { from: "n1", to: "n3" } }];
+  const { text } = await printed({ protocol: "causal-store", nodes: 3, faults: blocked }, "run", "--verbose");
+  const [timeline, impact] = text.split("Fault impact");
+  expect(timeline).toMatch(/\d+ of \d+ reads are stale/);
+  expect(impact).toContain("its stale reads are counted above");
+  expect(impact).not.toMatch(/\d+ of \d+ reads/);
 });

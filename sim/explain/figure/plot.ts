@@ -1,5 +1,5 @@
 /** One run on a time axis: faults, the run's subject, operations, outages and lanes. Pages and files all draw this. */
-import { lengthOf } from "../../metrics/outages/outage.ts";
+import { lengthOf, type Outage } from "../../metrics/outages/outage.ts";
 import { formatDuration } from "../../text/units.ts";
 import { gapLabel } from "../leader-gaps.ts";
 import { outageText } from "../outages.ts";
@@ -32,6 +32,11 @@ export interface PlotLayout {
   readonly height: number;
 }
 
+/** The line's name and the headline already say what a total outage is. A partial one says who was not served. */
+function outageLabel(outage: Outage): string {
+  return outage.scope === "all" ? formatDuration(lengthOf(outage)) : outageText(outage);
+}
+
 /** Fills `height`, and takes more if the rows need it. */
 export function layoutOf(frame: Frame, figure: RunFigure, lanes: readonly Lane[], height: number): PlotLayout {
   const { faults, outages, leaderGaps, work, values, rows } = figure;
@@ -49,7 +54,7 @@ export function layoutOf(frame: Frame, figure: RunFigure, lanes: readonly Lane[]
     [
       outages.every(({ scope }) => scope === "all") ? "outages" : "disrupted",
       "bad",
-      outages.map((outage) => labelled(outage, outageText(outage))),
+      outages.map((outage) => labelled(outage, outageLabel(outage))),
     ],
   ];
   const lines = all.filter(([, , periods]) => frame.within(periods).length > 0);

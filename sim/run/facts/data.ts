@@ -122,12 +122,17 @@ export const declared: Finder<"declared"> = ({ run, result }) =>
     return isHarm && count > 0 ? { count, metric, ...(declaration.summary && { summary: declaration.summary }) } : [];
   });
 
-/** Across a partition, that is how last write wins loses an update. Otherwise it is an ordinary overwrite. */
+/**
+ * Across a partition, that is how last write wins loses an update. Otherwise it is an ordinary overwrite, and so it is
+ * if the run without faults has as many.
+ */
 export const overwritten: Finder<"overwritten"> = ({ result: { fates, metrics, faults }, healthy }) => {
   const isSplit = Boolean(metrics["staleness.share"]) && faults.some(({ fault }) => hasEffect(fault, "partition"));
   if (!isSplit || !fates?.overwritten) return [];
 
   const withoutFaults = healthy === undefined ? 0 : overwrittenIn(healthy);
+  if (withoutFaults >= fates.overwritten) return [];
+
   return [{ count: fates.overwritten, ...(withoutFaults > 0 && { withoutFaults }) }];
 };
 
