@@ -51,7 +51,7 @@ type DisruptionOf<Type extends Disruption["type"]> = Extract<Disruption, { type:
 export const isBusyConsumer = (operation: string, { work = [] }: Pick<DisruptionFacts, "work">): boolean =>
   operation === "dequeue" && work.length > 0;
 
-/** The worst first. Undefined for a run of services, and for a trace of 0.13 or earlier. */
+/** The worst first. Undefined for services other than a store, and for a trace of 0.13 or earlier. */
 export function disruptionMoments(facts: DisruptionFacts, isScript = false): Moment[] | undefined {
   if (facts.disruptions === undefined) return undefined;
 

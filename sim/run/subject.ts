@@ -59,6 +59,9 @@ export interface Judge {
   explain?(result: RunResult): RunResult;
 }
 
+/** What a report's facts can rest on: the replicas' states and the clients' history, only the history, or neither. */
+export type FactBasis = "states" | "history" | "none";
+
 export interface Running {
   /** A run without `workload.final` is repeated with final reads, to check `eventual`. */
   readonly addsFinalReads?: boolean;
@@ -66,6 +69,7 @@ export interface Running {
   readonly keepsDigest?: boolean;
   /** Whether its nodes are processes of this machine. */
   isNative(scenario: Scenario): boolean;
+  factBasis(scenario: Scenario): FactBasis;
   /** `run` has no world yet. */
   judge(run: Run, options: RunOptions, faults: FaultLog): Judge;
 }

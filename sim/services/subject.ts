@@ -65,7 +65,12 @@ function outcomeOf(result: RunResult, scenario: Scenario): Partial<Outcome> {
 }
 
 export const servicesSubject: Subject = {
-  running: { keepsDigest: true, isNative: hasRealPrograms, judge: (...given) => new ServicesJudge(...given) },
+  running: {
+    keepsDigest: true,
+    isNative: hasRealPrograms,
+    factBasis: ({ deployment }) => (deployment?.cluster?.hasOperations === true ? "history" : "none"),
+    judge: (...given) => new ServicesJudge(...given),
+  },
   hunting: {
     // Real programs take far longer for each event.
     faultFreeSeeds: 3,

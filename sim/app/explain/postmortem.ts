@@ -43,7 +43,7 @@ export interface PostMortem {
   readonly remarks: readonly Remark[];
   /** Null: nothing went wrong. */
   readonly trouble: Trouble | null;
-  /** The report's headline. Absent for services, and for traces of 0.15 and earlier. */
+  /** The report's headline. Absent for services other than a store, and for traces of 0.15 and earlier. */
   readonly headline?: string | undefined;
   /** Three parts: what happened, including the headline's facts; how it came about; and what helps. */
   readonly summary: readonly string[];
@@ -153,11 +153,19 @@ const pathIn = (shown: Summary, traced: readonly PathStep[], evidence: Evidence)
 
 /** An architecture's story already is its causal path, without the models' own messages. */
 const isOnPath = (event: number, { account }: Summary, { result, events }: Evidence): boolean =>
-  result.changeStory === undefined && (account === undefined || isExplained(events.at(event)));
+  result.changeStory === undefined && (account === undefined || addsToAccount(events.at(event), result));
 
-/** A segment in an unknown protocol, or of a handshake, says nothing about a cluster's failure. */
-const isExplained = (event: TraceEvent | undefined): boolean =>
-  event === undefined || !["send", "deliver", "drop", "timer"].includes(event.kind) || event.name.startsWith("HTTP");
+function addsToAccount(event: TraceEvent | undefined, { facts }: RunResult): boolean {
+  if (event === undefined) return true;
+
+  // A store's account has one line for each operation that matters, which stands for its request and its reply.
+  const isStore = facts !== undefined;
+  if (["invoke", "ok", "fail", "info"].includes(event.kind)) return !isStore;
+  if (!["send", "deliver", "drop", "timer"].includes(event.kind)) return true;
+
+  // A segment in an unknown protocol, or of a handshake, says nothing about a cluster's failure.
+  return !isStore && event.name.startsWith("HTTP");
+}
 
 /** A rerun replaces a stored explanation that lacks the calls, or that a confirmed option may give a suspect. */
 async function summaryFor(evidence: Evidence, tried: readonly Remedy[], rerun: Rerun | undefined): Promise<Summary> {

@@ -160,7 +160,7 @@ export function clusterRows(result: Figures, onlyHarm = false): string[][] {
   const queued = (name: string): string[] => when(isShown(`${name}.max`), `length p99 ${text(`${name}.p99`)}, max ${text(`${name}.max`)}`);
   const busy = (result.utilization ?? []).filter(isBusy);
   const detail: typeof row = (label, parts) => (onlyHarm ? [] : row(label, parts));
-  // A report of services has no facts that would say this.
+  // A test of services has no facts that would say this.
   const ofServices = result.facts === undefined ? row : detail;
   const corruption = when(isShown("disk.found"), `corruption detected at ${countOf(number("disk.found"), "boot")}`);
   return [

@@ -58,7 +58,7 @@ function needsOnlyMark(
   if (name === "invariants") return Boolean(scenario.protocol.invariants?.length);
   if (name === "progress") return !scenario.expect.some(({ type }) => type === name);
 
-  // A result of services has no facts. Its report has more sentences, because its checks are the user's own.
+  // A test of services has no facts. Its report has more sentences, because its checks are the user's own.
   if (result.facts === undefined) return false;
   // After its limit, a metric's detail may have a note on the evidence.
   if (limit !== undefined) return detail.endsWith(`${limit.text}).`);
@@ -87,7 +87,9 @@ function labelOf({ name, limit }: ExpectationResult, result: RunResult): string 
  * Replicas always differ a little at the end of a workload that lasts until then. Beside a long lag, or lost writes that
  * a replica still has, a bare `converged` would read as a contradiction.
  */
-function differedNotablyAtEnd({ metrics, fates }: RunResult): boolean {
+function differedNotablyAtEnd({ metrics, fates, services }: RunResult): boolean {
+  // A store's replicas are compared by its final reads, within the run.
+  if (services !== undefined) return false;
   if (metrics["convergence.timeNs"] !== null) return false;
   const lagNs = metrics["replication.lag.lastNs"] ?? 0;
   return lagNs > floorsFor(fates?.rules.timeoutNs).partialNs || Boolean(metrics["writes.lost"]);

@@ -7,7 +7,7 @@ import { rowOf } from "../../explain/remarks/remark.ts";
 import { linesBelowVerdict, reservationOf, shortened } from "../../explain/remarks/words.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Experiment, RandomSchedule, Scenario } from "../../scenario/scenario.ts";
-import { servicesSections } from "../../scenario/services/describe.ts";
+import { failedCallLines, servicesSections } from "../../scenario/services/describe.ts";
 import { alertLines, sloLines } from "./alerts.ts";
 import { changeStoryLines, endToEndLines } from "./architecture.ts";
 import { billLines } from "./costs.ts";
@@ -93,6 +93,7 @@ export function formatReport(input: ReportInput, style: ReportStyle): string {
     section(isFirstStated(result) ? "Other violations" : "Violated invariants", violationLines(input, style)),
     changeStory === undefined ? "" : section(changeStoryTitle(changeStory), changeStoryLines(changeStory, style.columns)),
     ...servicesSections(result.services).map(([title, lines]) => section(title, lines)),
+    section(...errorSection(input)),
     section(scenario.experiment?.design?.asks ?? "Choosing a design", scenario.experiment?.design === undefined ? [] :
       ["  This is one run of one design. For the answer, use `sweep` instead of `run`."]),
     verbose(hasTable ? `Fault impact (${IMPACT_LEGEND})` : "Fault impact", () => impactLines(result, style)),
@@ -100,6 +101,17 @@ export function formatReport(input: ReportInput, style: ReportStyle): string {
     ending,
   ];
   return sections.filter((text) => text !== "").join("\n\n");
+}
+
+/**
+ * A store's timeline and totals count its failed operations. The full errors, which include those of its final reads,
+ * are needed only if they may be why the verdict is unknown.
+ */
+function errorSection({ result, isVerbose }: ReportInput): [title: string, lines: string[]] {
+  const { services, facts, verdict } = result;
+  const lines = services === undefined ? [] : failedCallLines(services);
+  if (facts === undefined) return ["Failed calls", lines];
+  return ["Errors of operations and final reads", isVerbose || verdict === "unknown" ? lines : []];
 }
 
 /** A period that only `measure` names has its figures in the summary. */
@@ -111,7 +123,7 @@ const namesSlices = ({ slices = [], namedMetrics = [], quoted = [] }: Scenario):
 const isFirstStated = ({ expectations, violations: [first] }: RunResult): boolean =>
   expectations.some(({ name, event }) => name === "invariants" && event === first?.event);
 
-/** Services have no facts, so their report shows every metric that the scenario or a remark names. */
+/** Without facts, as for a test of services, the report shows every metric that the scenario or a remark names. */
 const askedMetrics = ({ scenario, result }: ReportInput): string[] =>
   result.facts !== undefined ? unstatedHarms(scenario, result) : [
     ...(scenario.namedMetrics ?? []),

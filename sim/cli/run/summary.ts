@@ -151,7 +151,7 @@ function summaryRows({ result, scenario }: ReportInput): string[][] {
   return rows;
 }
 
-/** Only for services, whose results have no facts. Undefined if every operation was served. */
+/** Only for a test of services, whose result has no facts. Undefined if every operation was served. */
 function availabilityText(result: RunResult): string | undefined {
   const { outages = [], metrics, fates } = result;
   const share = metrics["availability"] ?? undefined;
@@ -160,14 +160,8 @@ function availabilityText(result: RunResult): string | undefined {
   if (fates?.rules.isScript) return undefined;
   if (outages.length === 0 && share === 1) return undefined;
 
-  const hasLateSuccesses = lateSuccesses(result) > 0;
-  if (share === 1 && !hasLateSuccesses) {
-    const hasRejections = metrics["operations.refused"] || metrics["operations.mismatch"];
-    return `all ${hasRejections ? "completed" : "succeeded"}; ${outagesText(outages, "stall")}`;
-  }
-
-  const verb = hasLateSuccesses ? "would complete in the end" : "completed";
-  return `${figuresOf(result).text("availability")} of all operations ${verb}; ${outagesText(outages, "outage")}`;
+  if (share === 1) return `all succeeded; ${outagesText(outages, "stall")}`;
+  return `${figuresOf(result).text("availability")} of all operations completed; ${outagesText(outages, "outage")}`;
 }
 
 /** Such as `longest outage 2s, from 3s; 2 outages took 2.5s in all`. */

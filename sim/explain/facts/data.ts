@@ -53,6 +53,8 @@ export interface StaleReads extends Share {
   readonly isUsual?: true;
   /** The figures of that rerun, if it had stale reads. Traces of 0.16 lack them. */
   readonly withoutFaults?: { readonly count: number; readonly ageNs: number };
+  /** For a store, which gets no rerun: the same figures for the reads that were sent before the first fault. */
+  readonly beforeFaults?: Share;
   readonly state?: ClusterState;
   readonly qualifier?: Qualifier;
 }
@@ -66,9 +68,13 @@ export const staleClause = (fact: StaleReads): string =>
   `${atLeast(fact)}${countOf(fact.count, "read")} ${were(fact.count)} stale, ${ageText(fact)}`;
 
 export function staleText(fact: StaleReads): string {
-  const { count, of, isUsual, withoutFaults, state, qualifier } = fact;
+  const { count, of, isUsual, withoutFaults, beforeFaults, state, qualifier } = fact;
   const reads = `${atLeast(fact)}${formatCount(count)} of ${countOf(of, "read")} ${were(count)} stale`;
   const context = stateText(state) + qualifierText(qualifier);
+  if (beforeFaults !== undefined) {
+    const earlier = `${formatCount(beforeFaults.count)} of ${formatCount(beforeFaults.of)}`;
+    return `${reads}, ${ageText(fact)}${context}. Before any fault: ${earlier}`;
+  }
   if (withoutFaults === undefined) {
     return `${reads}${isUsual ? " (about the same without faults)" : ""}, ${ageText(fact)}${context}`;
   }

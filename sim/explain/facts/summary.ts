@@ -27,7 +27,7 @@ const NOTES_STATED_BY = new Map<string, FactKind>([
 
 /** The fields of a run's result that its summary needs. */
 export interface Summarized extends RemarkFields {
-  /** The most important first. Absent for services, and for traces of 0.15 and earlier. */
+  /** The most important first. Absent for services other than a store, and for traces of 0.15 and earlier. */
   readonly facts?: readonly Fact[] | undefined;
   readonly metrics?: { readonly [name: string]: number | null };
   readonly expectations?: readonly { readonly harm?: boolean | undefined }[];

@@ -9,7 +9,6 @@ import { formatInstant } from "../../text/times.ts";
 import { countOf } from "../../text/units.ts";
 import { LEAVES, type TraceEvent } from "../../trace/event.ts";
 import { lostFileOf, type LostFile } from "../../trace/lost-files.ts";
-import { SERVICES } from "../../trace/service-names.ts";
 import { describeDisk, describeLostFiles, describeRecovery } from "../disks.ts";
 import { crashPhrase, describeFault, describeFaultEnd, plainFaultText, type FaultData } from "../fault.ts";
 import { crashReasonOf, withoutLogStamps } from "../free-text.ts";
@@ -134,7 +133,7 @@ export class NodeSteps {
     }
 
     const last = this.#lastRestart;
-    const joinsLastRestart = last?.item.timeNs === event.time && this.#names.protocol !== SERVICES;
+    const joinsLastRestart = last?.item.timeNs === event.time;
     if (!joinsLastRestart) {
       this.#lastRestart = { item: this.add(event, "node", `${name} is back up`, "restart"), nodes: [name] };
       return;

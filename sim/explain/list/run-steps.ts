@@ -260,7 +260,9 @@ export class RunSteps implements TraceSink {
 
     this.#leaders.splitVotes = new Set(result.conditions?.splitVotes);
     const violationNs = result.violations?.[0]?.atNs ?? result.expectations?.find(({ atNs }) => atNs)?.atNs;
-    const fromEvents = this.soFar(harms, keptAllWrites(result), violationNs);
+    // The calls of a test of services are no operations. Those of a store are, and its result has facts.
+    const hasOperations = this.#names.protocol !== SERVICES || result.facts !== undefined;
+    const fromEvents = this.soFar(harms, keptAllWrites(result), violationNs, hasOperations);
     // A small run has the protocol's own details, which include each repair.
     const readRepairs = this.#hasFewOperations ? [] : (this.#readRepairs?.steps(result.impact) ?? []);
     const catchUps = [...readRepairs, ...catchUpSteps(result)];
@@ -269,7 +271,7 @@ export class RunSteps implements TraceSink {
     );
 
     // If the operations are listed, they need every fault between them.
-    const listsOperations = this.#operations.listed.size > 0 && this.#names.protocol !== SERVICES;
+    const listsOperations = this.#operations.listed.size > 0 && hasOperations;
     if (!keepsRepeats && !listsOperations) items = withoutRepeats(items, result);
     if (!hasDetails) items = items.filter(({ isDetail }) => !isDetail);
 
@@ -278,7 +280,7 @@ export class RunSteps implements TraceSink {
     return { moments: items.map((item) => this.#withLeaderNote(item, isBrief)), leftOut: this.#nodes.leftOut };
   }
 
-  /** `n3 crashes (leader: n3)`, or in a protocol's default report `n3 (leader) crashes`. */
+  /** `n3 crashes (leader: n3)`, or in a default report with facts `n3 (leader) crashes`. */
   #withLeaderNote(item: Moment, isBrief: boolean): Moment {
     const isSingleFault = item.kind === "fault" && item.count === undefined;
     const leaders = isSingleFault ? this.#leadersByFault.get(item.event) : undefined;
@@ -294,11 +296,16 @@ export class RunSteps implements TraceSink {
     return { ...item, text: words.join("") + (notes.length > 0 ? ` (${notes.join(", ")})` : "") };
   }
 
-  /** The items of the events so far, and `harms`. The three parameters come from the run's result, if there is one. */
-  soFar(harms: readonly Moment[] = [], hasKeptAllWrites = false, violationNs?: number): Moment[] {
+  /** The items of the events so far, and `harms`. The parameters come from the run's result, if there is one. */
+  soFar(
+    harms: readonly Moment[] = [],
+    hasKeptAllWrites = false,
+    violationNs?: number,
+    hasOperations = this.#names.protocol !== SERVICES,
+  ): Moment[] {
     const { isLive = false } = this.#options;
     const isSmall = isLive || this.#hasFewOperations;
-    const operations = isLive || this.#names.protocol === SERVICES ? [] : this.#operations.steps();
+    const operations = isLive || !hasOperations ? [] : this.#operations.steps();
 
     // In a large run the start-up is a detail, unless it kept clients waiting.
     const isRoutine = ({ timeNs }: Moment): boolean =>
@@ -369,7 +376,7 @@ function withHarms(operations: readonly Moment[], harms: readonly Moment[]): Mom
   return [...items, ...separateHarms];
 }
 
-/** For services, and for traces of 0.13 and earlier, which have no disruptions. */
+/** For services other than a store, and for traces of 0.13 and earlier, which have no disruptions. */
 export const outageMoments = (outages: readonly Outage[]): Moment[] =>
   outages.map((outage) => ({
     timeNs: outage.fromNs,

@@ -56,6 +56,7 @@ function judgeProtocol(
 export const protocolRunning: Running = {
   addsFinalReads: true,
   isNative: ({ protocol }) => commandOf(protocol) !== undefined,
+  factBasis: () => "states",
   judge(run, { lean, isGenerated }) {
     const retries = lean || isGenerated ? undefined : watchRetries(run.scenario);
     let violated: Remark[] = [];

@@ -43,7 +43,7 @@ export function explainDisruption({ disruption, rows }: Disrupted, run: Run, tra
   if (disruption.type !== "unserved") return { disruption, rows };
 
   const { log } = reasonsOf(run);
-  const failedRows = rows.filter((row) => log.endings[row] === "failed");
+  const failedRows = failedAmong(rows, run);
   const lastEndNs = rows.reduce((latestNs, row) => Math.max(latestNs, log.endsNs[row]!), disruption.untilNs);
   const unserved = { disruption, rows, failedRows, lastEndNs };
 
@@ -56,13 +56,23 @@ export function explainDisruption({ disruption, rows }: Disrupted, run: Run, tra
 
   const explained = {
     ...disruption,
-    ...countOutcomes(unserved, run),
+    ...countOutcomes(rows, run),
+    declared: reasonsOf(run).declared(rows),
     ...(refusals.length > 0 && { refusals }),
     ...(reason && { reason }),
     ...(cause && { cause }),
   };
   return { disruption: explained, rows };
 }
+
+/** Adds only what the history shows: how the unserved operations ended, and with which errors. */
+export function withOutcomes({ disruption, rows }: Disrupted, run: Run): Disrupted {
+  if (disruption.type !== "unserved") return { disruption, rows };
+  return { disruption: { ...disruption, ...countOutcomes(rows, run) }, rows };
+}
+
+const failedAmong = (rows: readonly number[], run: Run): number[] =>
+  rows.filter((row) => reasonsOf(run).log.endings[row] === "failed");
 
 /** Tries the most informative kinds of reason first. */
 function findReason({ disruption, rows, failedRows, lastEndNs }: UnservedOperations, run: Run): Reason | undefined {
@@ -142,22 +152,19 @@ function electionsIn(period: Period, gaps: readonly LeaderGap[]): Period | undef
   return elections.find((phase) => overlapOf(phase, period) > NOTABLE_SHARE * lengthOf(period));
 }
 
-function countOutcomes({ rows, failedRows }: UnservedOperations, run: Run) {
+function countOutcomes(rows: readonly number[], run: Run) {
   const reasons = reasonsOf(run);
   const { log } = reasons;
   const { fates } = run.observer(observeMetrics).fold.downtime;
 
+  const failedRows = failedAmong(rows, run);
   const rowsWithErrors = failedRows.length > 0 ? failedRows : rows;
   const errors = new Set(rowsWithErrors.flatMap((row) => reasons.errors.get(row) || []));
 
   // One that was merely in flight at the end has no line in the totals either.
   const isMerelyInFlight = (row: number): boolean => log.outcomeOf(row) === "pending" && fates.of(row) === "served";
   const affected = rows.filter((row) => !isMerelyInFlight(row));
-  return {
-    errors: [...errors],
-    outcomes: log.outcomesOf(affected.length > 0 ? affected : rows),
-    declared: reasons.declared(rows),
-  };
+  return { errors: [...errors], outcomes: log.outcomesOf(affected.length > 0 ? affected : rows) };
 }
 
 /** A refusal that a timeout caused is recorded as a failure, such as two-phase commit's abort without a vote. */

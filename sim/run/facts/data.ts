@@ -1,5 +1,6 @@
 /** Finds the facts about harm to data, and those that a protocol declares. */
 import type { UndoFigures } from "../../explain/copies.ts";
+import type { Share } from "../../explain/facts/data.ts";
 import type { Qualifier } from "../../explain/facts/state.ts";
 import { hasEffect } from "../../faults/kinds.ts";
 import { kindOf } from "../../metrics/kinds/kind.ts";
@@ -9,6 +10,7 @@ import { overwrittenIn } from "../observers/clients/fates.ts";
 import { observeMetrics } from "../observers/metrics.ts";
 import type { FateLog } from "../../record/operations.ts";
 import { observeHistory } from "../observers/checks/history.ts";
+import { hasOnlyHistory } from "./basis.ts";
 import { stateOfRows, type FactSources, type Finder } from "./sources.ts";
 
 const lostRows = ({ run, log }: FactSources): number[] =>
@@ -89,8 +91,18 @@ function stateOfStaleReads(sources: FactSources, rows: readonly number[]) {
   return rows.every(isServedByThem) ? {} : found;
 }
 
+/** Undefined if no fault took effect, or none of these reads was sent before the first. */
+function staleBeforeFaults({ log, run }: FactSources, reads: readonly number[]): Share | undefined {
+  const [firstFault] = run.faults.effective;
+  if (firstFault === undefined) return undefined;
+
+  const earlier = reads.filter((row) => log.startsNs[row]! < firstFault.fromNs);
+  if (earlier.length === 0) return undefined;
+  return { count: earlier.filter((row) => log.lags.has(row)).length, of: earlier.length };
+}
+
 export const stale: Finder<"stale"> = (sources) => {
-  const { result, log, disrupted, healthy } = sources;
+  const { run, result, log, disrupted, healthy } = sources;
   if (!result.metrics["staleness.share"] || log.lags.size === 0) return [];
   const reads = log.rowsBetween(0).filter((row) => log.lags.has(row) || log.isFresh(row));
   const rows = reads.filter((row) => log.lags.has(row));
@@ -99,8 +111,10 @@ export const stale: Finder<"stale"> = (sources) => {
   const rises = disrupted.flatMap(({ disruption }) => (disruption.type === "stale" ? disruption : []));
   const isUsual = rises.length > 0 && rises.every((one) => one.isUsual);
   const qualifier = staleQualifier(sources, rows, reads);
+  const beforeFaults = hasOnlyHistory(run.scenario) ? staleBeforeFaults(sources, reads) : undefined;
+  const lacksBaseline = hasOnlyHistory(run.scenario) && beforeFaults === undefined;
   // Next to a fault that did not make reads staler, "while" would be read as "because".
-  const hasState = rises.length > 0 && !isUsual && qualifier?.type !== "missedLostWrite";
+  const hasState = rises.length > 0 && !isUsual && !lacksBaseline && qualifier?.type !== "missedLostWrite";
   return [
     {
       count: rows.length,
@@ -109,6 +123,7 @@ export const stale: Finder<"stale"> = (sources) => {
       ...(isBound && { isLowerBound: true }),
       ...(isUsual && { isUsual }),
       ...(usualLog?.lags.size && { withoutFaults: { count: usualLog.lags.size, ageNs: oldestOf(usualLog) } }),
+      ...(beforeFaults && { beforeFaults }),
       ...(hasState && stateOfStaleReads(sources, rows)),
       ...(qualifier && { qualifier }),
     },

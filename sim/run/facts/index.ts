@@ -1,5 +1,6 @@
 /** The finder of each kind of fact in `explain/facts/kinds.ts`. */
 import { inOrderOfImportance, type Fact, type FactKind } from "../../explain/facts/kinds.ts";
+import { hasOnlyHistory } from "./basis.ts";
 import * as cluster from "./cluster.ts";
 import * as data from "./data.ts";
 import * as service from "./service.ts";
@@ -7,10 +8,25 @@ import type { FactSources, Finder } from "./sources.ts";
 
 const FINDERS: { readonly [Kind in FactKind]: Finder<Kind> } = { ...cluster, ...data, ...service };
 
+/** The kinds that need no replica's state, no protocol's declaration and no rerun. */
+const KINDS_OF_HISTORY: readonly FactKind[] = [
+  "lost",
+  "stale",
+  "outage",
+  "unfinished",
+  "failed",
+  "refused",
+  "slow",
+  "slower",
+  "saturated",
+  "completed",
+];
+
 /** The most important first. */
 export function findFacts(sources: FactSources): Fact[] {
   const { verdict, remarks = [] } = sources.result;
-  const all = Object.entries(FINDERS).flatMap(([kind, find]) => find(sources).map((one) => ({ kind, ...one }) as Fact));
+  const kinds = hasOnlyHistory(sources.run.scenario) ? KINDS_OF_HISTORY : (Object.keys(FINDERS) as FactKind[]);
+  const all = kinds.flatMap((kind) => FINDERS[kind](sources).map((figures) => ({ kind, ...figures }) as Fact));
   const others = all.filter(({ kind }) => kind !== "completed");
   const isCalm = others.length === 0 && verdict === "pass" && !remarks.some(({ severity }) => severity === "harm");
   return isCalm ? all : inOrderOfImportance(others);

@@ -1,19 +1,18 @@
-/** The facts that a protocol's report opens with. They come last, because they use the remarks and the control runs. */
-import { protocolRunning } from "../checks/protocol-judge.ts";
+/** The facts that a report opens with. They come last, because they use the remarks and the control runs. */
+import { hasFacts } from "../facts/basis.ts";
 import { Conditions } from "../facts/conditions.ts";
 import { findFacts } from "../facts/index.ts";
 import { FactWatch } from "../facts/watch.ts";
 import { headerOf } from "../header.ts";
-import { hasReport } from "../options.ts";
 import type { Run } from "../run.ts";
-import { runningOf } from "../subject.ts";
 import { observeDisruptions } from "./clients/disruptions.ts";
 import { observeMetrics } from "./metrics.ts";
 import type { Observer } from "./observer.ts";
 
 export function observeFacts(run: Run): Observer | undefined {
-  const { scenario, options } = run;
-  if (!hasReport(options) || runningOf(scenario.protocol) !== protocolRunning) return undefined;
+  if (!hasFacts(run)) return undefined;
+
+  const { scenario } = run;
   const conditions = new Conditions(run);
   const watch = new FactWatch(headerOf(scenario), scenario.protocol);
   return {

@@ -101,9 +101,9 @@ export interface RunResult {
   readonly outages?: readonly Outage[] | undefined;
   /** Facts about single operations. The runs of hunts and sweeps lack them. */
   readonly fates?: FateNotes | undefined;
-  /** What clients and consumers saw, in order of time. The runs of services, hunts and sweeps lack them. */
+  /** What clients and consumers saw, in order of time. A result has them if it has `facts`. */
   readonly disruptions?: readonly Disruption[] | undefined;
-  /** What a report states, the most important first. The runs of services, hunts and sweeps lack them. */
+  /** What a report states, the most important first. Hunts, sweeps and services other than a store lack them. */
   readonly facts?: readonly Fact[] | undefined;
   /** Why no leader was elected. The runs of hunts and sweeps lack them. */
   readonly leaderGaps?: readonly LeaderGap[] | undefined;

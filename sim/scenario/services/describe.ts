@@ -126,9 +126,12 @@ export function storyFor({ failures, stall }: ServicesResult, name: string): Dat
   return (own ?? (name === RECOVERS ? failures[0] : undefined))?.story;
 }
 
+export const failedCallLines = ({ errors }: ServicesResult): string[] =>
+  errors.slice(0, MAX_ERRORS).map(({ message, count }) => `  ${formatCount(count)} × ${message}`);
+
 export function servicesSections(result: ServicesResult | undefined): [title: string, lines: string[]][] {
   if (result === undefined) return [];
-  const { failures, errors, account } = result;
+  const { failures, account } = result;
   const story = (result.stall ?? failures[0])?.story;
   return [
     ...failures.map((failure): [string, string[]] => [`Failure in ${failure.name}`, errorLines(failure)]),
@@ -145,6 +148,5 @@ export function servicesSections(result: ServicesResult | undefined): [title: st
     ["Last log lines", failures.slice(0, 1).flatMap(lastLines)],
     [PRINTED, printedLines(result)],
     ["Process exits", exitLines(result)],
-    ["Failed calls", errors.slice(0, MAX_ERRORS).map(({ message, count }) => `  ${formatCount(count)} × ${message}`)],
   ];
 }

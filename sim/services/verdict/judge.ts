@@ -152,7 +152,7 @@ export class ServicesJudge implements Judge, TraceSink {
     } = given;
     this.#judged = given;
     const { model, expect } = this.#run.scenario;
-    const data = { model, operations, writesLost: metrics["writes.lost"], settledNs: this.#faults.lastEndNs };
+    const data = { model, operations, settledNs: this.#faults.lastEndNs };
     const all = judgeServices(this.facts, withLossCount(own, data), metrics);
     const judged = expect.map((one, index) => [one, own[index] as ExpectationResult] as const);
     const unanswered = this.#finalReads && verdictOf(all) === "pass" && judgeAnswers(metrics, tallies, judged, true);

@@ -1,16 +1,16 @@
-/** A failure of services in which acknowledged data was lost starts with how much. A counterexample shows only one item. */
+/**
+ * A failure in which acknowledged messages or commits were lost starts with how many, because a counterexample shows
+ * only one. The lost writes of other stores are a fact of the headline.
+ */
 import type { Operation } from "../../check/history.ts";
 import { lostFromBag } from "../../check/messages/bag.ts";
 import { byCount, countOf, formatCount } from "../../explain/index.ts";
-import { isReadOnly } from "../../metrics/operations.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import type { ExpectationResult } from "../../scenario/outcome/result.ts";
 
 export interface DataAtEnd {
   readonly model: unknown;
   operations(): readonly Operation[];
-  /** The metric `writes.lost`. */
-  readonly writesLost: number | null | undefined;
   /** When the last fault ended. */
   readonly settledNs: number;
 }
@@ -33,14 +33,17 @@ function lostCommits(commits: readonly Operation[], all: readonly Operation[], s
 
 type Loss = [lost: number, of: number, noun: string, isLowerBound?: boolean];
 
-function lossOf({ model, operations, writesLost, settledNs }: DataAtEnd): Loss {
+const NO_LOSS: Loss = [0, 0, ""];
+
+function lossOf({ model, operations, settledNs }: DataAtEnd): Loss {
+  if (model !== "bag" && model !== "list-append") return NO_LOSS;
+
   const all = operations();
   const acknowledged = all.filter(({ outcome }) => outcome === "ok");
   if (model === "bag") {
     const { lost, uncertain } = lostFromBag(all);
     return [lost, acknowledged.filter(({ f }) => f === "enqueue").length, "message", uncertain > 0];
   }
-  if (model !== "list-append") return [writesLost ?? 0, acknowledged.filter(({ f }) => !isReadOnly(f)).length, "write"];
   const commits = acknowledged.filter(({ input }) => stepsOf(input, "append").length > 0);
   return [lostCommits(commits, all, settledNs), commits.length, "commit"];
 }
@@ -50,10 +53,9 @@ export function withLossCount(results: readonly ExpectationResult[], data: DataA
     ({ name, verdict, symptom }) =>
       verdict === "fail" && symptom !== "absent" && (isLevel(name) || name === "writes.lost"),
   );
-  const [lost, of, noun, isLowerBound = false]: Loss = failed === undefined ? [0, 0, ""] : lossOf(data);
+  const [lost, of, noun, isLowerBound = false] = failed === undefined ? NO_LOSS : lossOf(data);
   if (lost === 0) return results;
-  // A register shows only the loss of its last write, so the count is a lower bound.
-  const bound = isLowerBound || data.model === "kv" || data.model === "register" ? "At least " : "";
+  const bound = isLowerBound ? "At least " : "";
   const count = `${bound}${formatCount(lost)} of ${countOf(of, `acknowledged ${noun}`)} ${byCount(lost, "was", "were")} lost.`;
   return results.map((one) => (one === failed ? { ...one, detail: `${count} ${one.detail}` } : one));
 }

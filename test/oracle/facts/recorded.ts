@@ -62,10 +62,14 @@ function operationsIn(
     });
 }
 
-export function record(given: Generated): { readonly recorded: Recorded; readonly result: RunResult } {
+/** `services` is the protocol of a scenario that has services. */
+export function record(
+  given: Generated,
+  services?: AnyProtocol,
+): { readonly recorded: Recorded; readonly result: RunResult } {
   const scenario = parseScenario(JSON.stringify(given), {
     file: "-",
-    protocols: (name) => protocols[name],
+    protocols: (name) => services ?? protocols[name],
     protocolNames: [],
   });
   const chunks: Uint8Array[] = [];

@@ -6,6 +6,8 @@
  *     operations     metrics/disruptions/find.ts finds them, and run/disruptions/explain.ts adds the reasons
  *     lost writes    `lostWriteDisruptions`, below
  *     late work      run/disruptions/late-work.ts
+ *
+ * A store has only the first two, without reasons and control runs (see run/facts/basis.ts).
  */
 import { countBelow } from "../../../data/count-below.ts";
 import { groupBy } from "../../../data/group-by.ts";
@@ -15,14 +17,12 @@ import type { Disrupted } from "../../../metrics/disruptions/disruption.ts";
 import { findDisruptions, repliesOf } from "../../../metrics/disruptions/find.ts";
 import { floorsFor, totalOf } from "../../../metrics/outages/outage.ts";
 import type { RunResult } from "../../../scenario/outcome/result.ts";
-import { protocolRunning } from "../../checks/protocol-judge.ts";
 import { withControls } from "../../controls.ts";
-import { explainDisruption } from "../../disruptions/explain.ts";
+import { explainDisruption, withOutcomes } from "../../disruptions/explain.ts";
 import { lateWorkDisruptions } from "../../disruptions/late-work.ts";
+import { hasFacts, hasOnlyHistory } from "../../facts/basis.ts";
 import { headerOf } from "../../header.ts";
-import { hasReport } from "../../options.ts";
 import type { Run } from "../../run.ts";
-import { runningOf } from "../../subject.ts";
 import { TOLERATED_SHARE } from "../../warnings/harm/clients.ts";
 import { observeHistory } from "../checks/history.ts";
 import { observeMetrics } from "../metrics.ts";
@@ -34,15 +34,13 @@ interface DisruptionObserver extends Observer {
 }
 
 export function observeDisruptions(run: Run): DisruptionObserver | undefined {
-  if (!hasReport(run.options)) return undefined;
-  const testsProtocol = runningOf(run.scenario.protocol) === protocolRunning;
-  if (!testsProtocol) return undefined;
+  if (!hasFacts(run)) return undefined;
 
-  const trace = new CausalTrace(headerOf(run.scenario));
+  const trace = hasOnlyHistory(run.scenario) ? undefined : new CausalTrace(headerOf(run.scenario));
   let found: Disrupted[] = [];
   let healthy: Run | undefined;
   return {
-    sinks: [trace],
+    sinks: trace === undefined ? [] : [trace],
     findings: () => ({ found, healthy }),
     report() {
       found = collectDisruptions(run, trace);
@@ -50,9 +48,12 @@ export function observeDisruptions(run: Run): DisruptionObserver | undefined {
       const disruptions = found.map(({ disruption }) => disruption);
       return { disruptions, ...(understatesStaleness && { understatesStaleness }) };
     },
-    remarks: (result) => uncheckedDelayRemarks(result, run),
+    // `services/verdict` decides which harm qualifies a store's pass.
+    remarks: (result) => (hasOnlyHistory(run.scenario) ? [] : uncheckedDelayRemarks(result, run)),
     // Control runs leave out faults, to find those that each disruption needs.
     explain(result) {
+      if (hasOnlyHistory(run.scenario)) return result;
+
       const controlled = withControls(run, found);
       healthy = controlled.healthy;
       return { ...result, disruptions: controlled.disruptions };
@@ -60,14 +61,17 @@ export function observeDisruptions(run: Run): DisruptionObserver | undefined {
   };
 }
 
-/** In order of time. It leaves out those that ended during the warm-up, before any fault. */
-function collectDisruptions(run: Run, trace: CausalTrace): Disrupted[] {
+/** In order of time. It leaves out those that ended during the warm-up, before any fault. A store has no `trace`. */
+function collectDisruptions(run: Run, trace: CausalTrace | undefined): Disrupted[] {
   const { downtime, clients, warmupEndNs } = run.observer(observeMetrics).fold;
   const ofOperations = findDisruptions(downtime.fates, downtime.allOutages, clients.measuresStaleness);
-  const explained = ofOperations.map((disrupted) => explainDisruption(disrupted, run, trace));
+  const explained = ofOperations.map((disrupted) =>
+    trace === undefined ? withOutcomes(disrupted, run) : explainDisruption(disrupted, run, trace),
+  );
+  const lateWork = trace === undefined ? [] : lateWorkDisruptions(run);
 
   const reportedFromNs = Math.min(warmupEndNs, run.faults.firstNs);
-  return [...explained, ...lostWriteDisruptions(run), ...lateWorkDisruptions(run)]
+  return [...explained, ...lostWriteDisruptions(run), ...lateWork]
     .filter(({ disruption }) => disruption.untilNs >= reportedFromNs)
     .sort((a, b) => a.disruption.fromNs - b.disruption.fromNs);
 }

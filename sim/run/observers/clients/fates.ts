@@ -17,6 +17,7 @@ import { withoutMachine } from "../../../platform/guard.ts";
 import { rangesOf, type CopyNotes } from "../../../record/copies/notes.ts";
 import { ownOperationsOf } from "../../../runtime/program.ts";
 import type { RunResult } from "../../../scenario/outcome/result.ts";
+import { hasOnlyHistory } from "../../facts/basis.ts";
 import { copyNotesOf } from "../../lost-writes/lost-writes.ts";
 import { partitionOf } from "../../obstacles.ts";
 import { hasReport } from "../../options.ts";
@@ -48,6 +49,9 @@ export function observeFates(run: Run): (Observer & { readonly reasons: Reasons 
 function canFindReasons({ scenario, options }: Run): boolean {
   // Real processes do not show their state.
   if (options.host !== undefined) return false;
+
+  // A store's report quotes the errors of its operations, which may fail without any fault.
+  if (hasOnlyHistory(scenario)) return true;
 
   const { faults, network, workload } = scenario.world;
   const retransmits = [network, workload.network].some(
