@@ -1,5 +1,6 @@
 /** Structural equality of plain data. */
 import { Immutable } from "./immutable.ts";
+import { type Listing, listingOf } from "./listing.ts";
 import { Log } from "./log.ts";
 import { SortedMap } from "./sorted-map.ts";
 
@@ -22,8 +23,21 @@ function equalArrays(a: readonly unknown[], b: readonly unknown[]): boolean {
 }
 
 function equalRecords(a: Record<string, unknown>, b: Record<string, unknown>): boolean {
+  const listingOfA = listingOf(a);
+  const listingOfB = listingOfA && listingOf(b);
+  if (listingOfA !== undefined && listingOfB !== undefined) return equalListed(listingOfA, listingOfB, b);
+
   const keys = Object.keys(a);
   return keys.length === Object.keys(b).length && keys.every((key) => Object.hasOwn(b, key) && equal(a[key], b[key]));
+}
+
+/** Versions of a record have most entries at the same position, which saves looking them up. */
+function equalListed({ keys, values }: Listing, other: Listing, otherRecord: Record<string, unknown>): boolean {
+  if (keys.length !== other.keys.length) return false;
+  return keys.every((key, at) => {
+    if (key === other.keys[at]) return equal(values[at], other.values[at]);
+    return Object.hasOwn(otherRecord, key) && equal(values[at], otherRecord[key]);
+  });
 }
 
 /** Logs and maps of one run share most of their entries, so only the parts that differ by identity are compared. */

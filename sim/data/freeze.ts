@@ -1,4 +1,5 @@
 import { Immutable } from "./immutable.ts";
+import { listingOf } from "./listing.ts";
 import { originalOf } from "./readable/original.ts";
 
 /** A value is frozen after its contents, so a cycle shows as endless nesting. */
@@ -19,6 +20,7 @@ export function freeze<T>(value: T, path: string | number = "it", depth = 0): T 
     throw notPlain(path, `a ${(prototype as { constructor?: { name?: string } }).constructor?.name ?? "class instance"}`);
   }
   if (prototype !== Object.prototype && originalOf(value) !== value) return value;
+  if (listingOf(value) !== undefined) return value;
   // To ask whether something is frozen costs as much as to freeze it, and most messages hold nothing but scalars.
   for (const key in value) if (isWorthALook(value[key])) return freezeNested(value, path, depth);
   return Object.freeze(value);

@@ -4,6 +4,7 @@
  * what was shown before is kept as a snapshot, one level deep; a snapshot is never changed.
  */
 import { copyOfRecord } from "../data/copy.ts";
+import { listingOf } from "../data/listing.ts";
 import { Log } from "../data/log.ts";
 import { RecordVersion, versionOf, walked } from "../data/noted-record.ts";
 import { type MapChange, SortedMap } from "../data/sorted-map.ts";
@@ -180,6 +181,10 @@ export function sameArray(before: readonly unknown[], after: readonly unknown[])
 }
 
 function sameRecord(before: PlainRecord, after: PlainRecord): boolean {
+  const sizeBefore = listingOf(before)?.keys.length;
+  const sizeAfter = listingOf(after)?.keys.length;
+  if (sizeBefore !== undefined && sizeAfter !== undefined && sizeBefore !== sizeAfter) return false;
+
   let common = 0;
   for (const key in after) {
     const value = after[key];

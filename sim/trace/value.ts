@@ -15,6 +15,7 @@
 import { setField } from "../data/copy.ts";
 import { Immutable } from "../data/immutable.ts";
 import { interned } from "../data/interned.ts";
+import { type Listing, listingOf } from "../data/listing.ts";
 import { type ByteReader, type ByteWriter, MalformedError, utf8Length } from "../data/bytes.ts";
 
 export { setField } from "../data/copy.ts";
@@ -46,6 +47,8 @@ export class Names {
   #texts: string[] = [];
   /** By a text's number and the length of the next, which one that was last time: records of one kind have the same names in turn. */
   #guesses = new Uint8Array(GUESSES);
+  /** By a text's number, the number that followed it in the last listed record. */
+  #successors: number[] = [];
   #last = 0;
   /** How many bytes more than one each the texts have taken that were written so far. */
   surplus = 0;
@@ -55,6 +58,17 @@ export class Names {
     const id = this.guess(text);
     if (id < 0) return this.#lookUp(text, out);
     out.byte(id);
+  }
+
+  /** Like {@link write}, for the keys of a large record. They are too many to guess, but come in the same order. */
+  writeNextKey(text: string, out: ByteWriter): void {
+    const previous = this.#last;
+    const id = this.#successors[previous];
+    if (id !== undefined && this.#texts[id] === text) return this.#writeId(id, out);
+
+    this.#lookUp(text, out);
+    while (this.#successors.length < previous) this.#successors.push(0);
+    this.#successors[previous] = this.#last;
   }
 
   /** A text's number, for the caller to write as one byte; -1 where it takes {@link write} to find it. */
@@ -72,6 +86,10 @@ export class Names {
     const id = this.#ids.get(text);
     if (id === undefined) return this.#introduce(text, out);
     if (id < 128) this.#guesses[this.#slotOf(text)] = id;
+    this.#writeId(id, out);
+  }
+
+  #writeId(id: number, out: ByteWriter): void {
     this.#last = id;
     this.surplus += varintSize(id) - 1;
     out.varint(id);
@@ -209,6 +227,9 @@ function writeArray(list: readonly unknown[], out: ByteWriter, names: Names, dep
 }
 
 function writeRecord(record: { readonly [key: string]: unknown }, out: ByteWriter, names: Names, depth: number): boolean {
+  const listing = listingOf(record);
+  if (listing !== undefined) return writeListed(listing, out, names, depth);
+
   // How many fields are defined is known only at the end, so the first byte is filled in then.
   const first = out.length;
   out.byte(RECORD);
@@ -232,6 +253,15 @@ function writeRecord(record: { readonly [key: string]: unknown }, out: ByteWrite
   }
   if (count < SHORT_LIST) out.bytes[first] = RECORD + count;
   else insertLength(count, first, out);
+  return true;
+}
+
+function writeListed({ keys, values }: Listing, out: ByteWriter, names: Names, depth: number): boolean {
+  writeLength(keys.length, SHORT_LIST, RECORD, LONG_RECORD, out);
+  for (let at = 0; at < keys.length; at += 1) {
+    names.writeNextKey(keys[at] as string, out);
+    if (!write(values[at], out, names, depth + 1)) return false;
+  }
   return true;
 }
 
@@ -339,6 +369,8 @@ function measure(value: unknown, depth: number): number {
   if (typeof value !== "object") return typeof value === "boolean" || value === undefined ? 1 : NaN;
   if (value === null) return 1;
   if (depth === DEEPEST) return NaN;
+  const listing = listingOf(value);
+  if (listing !== undefined) return listedSize(listing, depth);
   if (Array.isArray(value)) return arraySize(value, depth);
   if (isRecord(value)) return recordSize(value, depth);
   const plain = asPlain(value);
@@ -373,6 +405,19 @@ function arraySize(list: readonly unknown[], depth: number): number {
   // Stops at the first NaN: a circle with two ways round would otherwise be walked in all its combinations.
   for (let index = 0; index < list.length && size === size; index += 1) size += measure(list[index], depth + 1);
   return size;
+}
+
+/** Measures only the values that have changed since an earlier version was measured. */
+function listedSize(listing: Listing, depth: number): number {
+  const { keys, values, size } = listing;
+  const { bytes: earlier, added, dropped } = size ?? { bytes: 0, added: values, dropped: [] };
+  let bytes = earlier;
+  for (const value of added) bytes += measure(value, depth + 1);
+  for (const value of dropped) bytes -= measure(value, depth + 1);
+
+  listing.size = { bytes, added: [], dropped: [] };
+  // Each name counts one byte.
+  return lengthSize(values.length) + keys.length + bytes;
 }
 
 function recordSize(record: { readonly [key: string]: unknown }, depth: number): number {
