@@ -31,7 +31,10 @@ function recordOwnUpdate(updates: Updates, node: NodeId, view: View<Shown>): See
   const { latest } = view.shown(node)!;
   const before = view.before(node);
   if (latest === null || latest === before?.latest) return undefined;
-  const made = { ...latest, saw: before?.seen ?? {} };
+
+  // A spread with an added field would give each update its own hidden class in V8, which slows every specification.
+  const { f, key, value, client, dot, replica, nth, time } = latest;
+  const made = { f, key, value, client, dot, replica, nth, time, saw: before?.seen ?? {} };
   updates.set(made.dot, made);
   return made;
 }
@@ -101,8 +104,24 @@ export const effectsComeLater: Invariant<Shown, Updates> = {
 
 interface UpdatesByKey {
   readonly updates: Updates;
-  /** The dots of each key's updates. */
-  readonly keys: Map<string, Set<Dot>>;
+  readonly keys: Map<string, Updates>;
+}
+
+/** Like `recordOwnUpdate`, and also files the update under its key. */
+function recordByKey({ updates, keys }: UpdatesByKey, node: NodeId, view: View<Shown>): Seen | undefined {
+  const countBefore = updates.size;
+  const made = recordOwnUpdate(updates, node, view);
+  if (made === undefined) return undefined;
+
+  // A dot that is reused after a crash replaces the lost update, which may have had another key.
+  const isReused = updates.size === countBefore;
+  if (isReused) {
+    for (const ofKey of keys.values()) if (ofKey.has(made.dot)) ofKey.set(made.dot, made);
+  }
+
+  const ofKey = keys.get(made.key) ?? new Map();
+  keys.set(made.key, ofKey.set(made.dot, made));
+  return made;
 }
 
 /** A key with more updates than this is only sampled, which is enough because a wrong value stays wrong. */
@@ -119,11 +138,7 @@ export function valuesFollow(type: DataType): Invariant<Shown, UpdatesByKey> {
     begin: () => ({ updates: new Map(), keys: new Map() }),
     onChange(memory, node, view) {
       const { updates, keys } = memory;
-      const made = recordOwnUpdate(updates, node, view);
-      if (made !== undefined) {
-        const dots = keys.get(made.key) ?? new Set();
-        keys.set(made.key, dots.add(made.dot));
-      }
+      const made = recordByKey(memory, node, view);
 
       const shown = view.shown(node)!;
       for (const key of touchedKeys(updates, node, view)) {
@@ -152,12 +167,12 @@ function touchedKeys(updates: Updates, node: NodeId, view: View<Shown>): Set<str
 
 function wrongValue(
   { specify }: DataType,
-  { updates, keys }: UpdatesByKey,
+  { keys }: UpdatesByKey,
   node: NodeId,
   key: string,
   { seen, values }: Shown,
 ): Breach | undefined {
-  const recorded = [...(keys.get(key) ?? [])].map((dot) => updates.get(dot)!);
+  const recorded = [...(keys.get(key)?.values() ?? [])];
   // A dot that was reused after a crash may now belong to another key.
   const visible = recorded.filter((update) => update.key === key && hasSeen({ saw: seen }, update));
   const expected = JSON.stringify(specify(visible));

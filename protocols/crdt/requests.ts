@@ -48,10 +48,11 @@ export function onWanted(state: State, { key, replica }: Wanted, _: NodeId, ctx:
 
 const payloadOf = ({ objects }: State, key: string, ctx: CrdtCtx): unknown => objects.get(key) ?? ctx.rules.initial;
 
-function newUpdate(state: State, request: Asked, ctx: CrdtCtx): Update {
+function newUpdate(state: State, { f, key, value, client }: Asked, ctx: CrdtCtx): Update {
   const { replica, context } = state;
   const nth = (context.upTo[replica] ?? 0) + 1;
-  return Object.freeze({ ...request, dot: dotOf(replica, nth), replica, nth, time: ctx.rules.nextTime(state, ctx) });
+  const time = ctx.rules.nextTime(state, ctx);
+  return Object.freeze({ f, key, value, client, dot: dotOf(replica, nth), replica, nth, time });
 }
 
 export const save = (ctx: CrdtCtx): void => ctx.persist();

@@ -6,8 +6,11 @@
  * the dot (unique ID) of the element to remove. `prepare` makes the operation, and every replica applies its `effect`.
  */
 import { equal, type Value } from "../../sim/protocol.ts";
+import { valuesOf } from "../../sim/protocol/growing.ts";
 import { TEXT_ARGUMENTS } from "./arguments.ts";
 import type { Dot } from "./context.ts";
+import { editing, type Editor } from "./editor.ts";
+import { countVisibleBefore, type Layout, Layouts } from "./text-layout.ts";
 import { hasSeen, isLater } from "./type.ts";
 import type { Asked, DataType, Seen, Update } from "./type.ts";
 
@@ -22,19 +25,21 @@ export interface Text<Place> {
   readonly removed: { readonly [dot: Dot]: true };
 }
 
-type Elements<Place> = readonly Written<Place>[];
+export type Elements<Place> = readonly Written<Place>[];
 
 export interface Order<Place> {
   readonly name: string;
   readonly summary: string;
   arrange(elements: Elements<Place>): Elements<Place>;
-  /** The same order as `arrange`, computed slowly from its definition. The specification uses it. */
+  /** The same order as `arrange`, computed separately from its definition. The specification uses it. */
   define(elements: Elements<Place>): Elements<Place>;
+  /** Where `arrange` would put one more element, or undefined if that is not easy to tell. */
+  indexFor(element: Written<Place>, arranged: Elements<Place>): number | undefined;
   /** A new place between two neighbours. A neighbour is undefined at the start or the end of the text. */
   between(left: Written<Place> | undefined, right: Written<Place> | undefined, elements: Elements<Place>): Place;
 }
 
-type TextOperation<Place> = { readonly insert: Written<Place> } | { readonly remove: readonly Dot[] };
+export type TextOperation<Place> = { readonly insert: Written<Place> } | { readonly remove: readonly Dot[] };
 
 /** The argument of an insert: the element, the place that the type chose, and the requested index. */
 type Insertion<Place> = readonly [value: Value, place: Place, index: number];
@@ -67,31 +72,29 @@ function cursorOf<Place>(elements: Elements<Place>, { f, client }: Asked): numbe
 
 /** Rewrites a request's argument so that it means the same on every replica. */
 function resolvePosition<Place>(
-  { written, removed }: Text<Place>,
+  { elements, visible }: Layout<Place>,
   request: Asked,
-  { arrange, between }: Order<Place>,
+  { between }: Order<Place>,
 ): Value {
   const { f, value } = request;
   // Places are chosen among all elements, including tombstones, but a client's index counts only the visible ones.
-  const elements = arrange(Object.values(written));
-  const visibleIn = (range: Elements<Place>): Elements<Place> => range.filter(({ dot }) => !removed[dot]);
   const placeAt = (position: number): Place => between(elements[position - 1], elements[position], elements);
 
   if (f === "remove") {
     if (!isPositioned(value)) return value;
-    const target = visibleIn(elements)[value.index];
+    const target = visible[value.index];
     return { ...value, dot: target?.dot ?? "" };
   }
 
   // Both remaining cases return an `Insertion`.
   if (isPositioned(value)) {
-    const leftNeighbour = visibleIn(elements).slice(0, value.index).at(-1);
+    const leftNeighbour = visible.slice(0, value.index).at(-1);
     const position = leftNeighbour === undefined ? 0 : elements.indexOf(leftNeighbour) + 1;
     return [value.value, placeAt(position), value.index] as Value;
   }
 
   const cursor = cursorOf(elements, request);
-  const visibleIndex = visibleIn(elements.slice(0, cursor)).length;
+  const visibleIndex = countVisibleBefore(cursor, { elements, visible });
   return [value, placeAt(cursor), visibleIndex] as Value;
 }
 
@@ -117,10 +120,23 @@ const writtenBy = <Place>({ dot, time, replica, client, value }: Update): Writte
   return { dot, time, replica, client, value: element, place };
 };
 
+function applyOperation<Place>(
+  editor: Editor,
+  { written, removed }: Text<Place>,
+  operation: TextOperation<Place>,
+): Text<Place> {
+  if ("insert" in operation) {
+    const { insert } = operation;
+    return { written: editor.withEntries(written, [[insert.dot, insert]]), removed };
+  }
+  const tombstones = operation.remove.map((dot) => [dot, true] as const);
+  return { written, removed: editor.withEntries(removed, tombstones) };
+}
+
 /** The text type whose elements are in this order. */
 export function textOf<Place>(order: Order<Place>): DataType<Text<Place>, TextOperation<Place>> {
-  const visibleElements = ({ written, removed }: Text<Place>): Elements<Place> =>
-    order.arrange(Object.values(written)).filter(({ dot }) => !removed[dot]);
+  const layouts = new Layouts(order);
+  const visibleElements = (text: Text<Place>): Elements<Place> => layouts.of(text).visible;
   return {
     name: order.name,
     summary: order.summary,
@@ -135,36 +151,53 @@ export function textOf<Place>(order: Order<Place>): DataType<Text<Place>, TextOp
       of: (text) => countRuns(visibleElements(text)),
     },
     value: (text) => visibleElements(text).map(({ value }) => value),
-    aim: (text, request) => resolvePosition(text, request, order),
+    aim: (text, request) => resolvePosition(layouts.of(text), request, order),
     edited,
     prepare({ written }, update) {
       if (update.f !== "remove") return { insert: writtenBy(update) };
-      const targets = Object.values(written).filter((element) => removes(update.value, element));
+      const targets = valuesOf(written).filter((element) => removes(update.value, element));
       return { remove: targets.map(({ dot }) => dot) };
     },
-    effect({ written, removed }, effect) {
-      if ("insert" in effect) return { written: { ...written, [effect.insert.dot]: effect.insert }, removed };
-      const tombstones = Object.fromEntries(effect.remove.map((dot) => [dot, true] as const));
-      return { written, removed: { ...removed, ...tombstones } };
-    },
+    effect: editing((editor, text, operation) => {
+      const next = applyOperation(editor, text, operation);
+      if (editor.isStored) layouts.carryOver(text, operation, next);
+      return next;
+    }),
     specify: (visible) => specified(visible, order),
   };
 }
 
+/** Groups removals by value. All arrays and records are in one group. */
+const groupOf = (value: Value): Value => (typeof value === "object" ? null : value);
+
+/** The removals, by the dot or the value that they name, so that an element is compared with only a few of them. */
+function indexRemovals(updates: readonly Seen[]): Map<Value | undefined, Seen[]> {
+  const removals = new Map<Value | undefined, Seen[]>();
+  for (const update of updates) {
+    if (update.f !== "remove") continue;
+    const target = isPositioned(update.value) ? update.value.dot : groupOf(update.value);
+    const group = removals.get(target);
+    if (group === undefined) removals.set(target, [update]);
+    else group.push(update);
+  }
+  return removals;
+}
+
 /** The specification: all inserted elements in their defined order, except those that a removal saw and applies to. */
 function specified<Place>(visible: readonly Seen[], { define }: Order<Place>): Value {
-  const removals = visible.filter(({ f }) => f === "remove");
+  const removals = indexRemovals(visible);
   const insertions = visible.filter(({ f }) => f !== "remove");
 
   const elements: Written<Place>[] = [];
-  const removedDots = new Set<Dot>();
+  const removed = new Set<Written<Place>>();
   for (const insertion of insertions) {
     const element = writtenBy<Place>(insertion);
     elements.push(element);
-    const isRemoved = removals.some((removal) => removes(removal.value, element) && hasSeen(removal, insertion));
-    if (isRemoved) removedDots.add(insertion.dot);
+    const applies = (removal: Seen): boolean => removes(removal.value, element) && hasSeen(removal, insertion);
+    const isRemoved = removals.get(element.dot)?.some(applies) || removals.get(groupOf(element.value))?.some(applies);
+    if (isRemoved) removed.add(element);
   }
 
-  const remaining = define(elements).filter(({ dot }) => !removedDots.has(dot));
+  const remaining = define(elements).filter((element) => !removed.has(element));
   return remaining.map(({ value }) => value);
 }

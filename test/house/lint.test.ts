@@ -46,7 +46,7 @@ test.each([
 });
 
 /** Lower it when you remove files from the list. Never raise it. */
-const MOST_EXEMPT_FILES = 2002;
+const MOST_EXEMPT_FILES = 2001;
 
 test("the list of exempt files only shrinks, and names only files that exist", () => {
   const exempt = read("test/house/exempt.txt").trimEnd().split(/\r?\n/);

@@ -2,7 +2,8 @@
  * The two-phase set, in which a removed element never returns: Shapiro et al. (2011), §3.3.2. Specification 12 is
  * state-based, and 13 is operation-based.
  */
-import { elementsOf, elementsWhere, survivors, textOf } from "../elements.ts";
+import { editing, union } from "../editor.ts";
+import { elementsIn, elementsWhere, survivors, textOf } from "../elements.ts";
 import type { DataType, Update } from "../type.ts";
 import type { Elements } from "./g-set.ts";
 
@@ -18,10 +19,10 @@ function changeOf({ added }: TwoPhases, { f, value }: Update): TwoPhases {
   return { added: {}, removed: added[element] ? { [element]: true } : {} };
 }
 
-const joined = (a: TwoPhases, b: TwoPhases): TwoPhases => ({
-  added: { ...a.added, ...b.added },
-  removed: { ...a.removed, ...b.removed },
-});
+const joined = editing((editor, a: TwoPhases, b: TwoPhases): TwoPhases => ({
+  added: union(editor, a.added, b.added),
+  removed: union(editor, a.removed, b.removed),
+}));
 
 export const twoPhaseSet: DataType<TwoPhases, TwoPhases> = {
   name: "2p-set",
@@ -30,7 +31,7 @@ export const twoPhaseSet: DataType<TwoPhases, TwoPhases> = {
   isOfElements: true,
   updates: ["add", "remove"],
   initial: { added: {}, removed: {} },
-  value: ({ added, removed }) => elementsOf(Object.keys(added).filter((element) => !removed[element])),
+  value: ({ added, removed }) => elementsIn(added, (_, element) => !removed[element]),
   mutate: (set, update) => ({ payload: changeOf(set, update) }),
   join: joined,
   prepare: changeOf,

@@ -5,6 +5,7 @@
  * in-order traversal of that tree.
  */
 import type { Dot } from "../context.ts";
+import { itemsFrom, type Link, newLink } from "../linked-list.ts";
 import { earlierFirst, textOf } from "../text.ts";
 import type { Written } from "../text.ts";
 
@@ -46,26 +47,38 @@ const unexpanded = (element: Element): { readonly element: Element; readonly isE
   isExpanded: false,
 });
 
-/**
- * Sorts the elements by their paths from the root: each comes after its left subtrees, and before its right subtrees.
- */
+/** A subtree as a piece of a list: `left`, the left subtrees, `right`, which has the element, the right subtrees, `end`. */
+type Subtree = { readonly [side in Side | "end"]: Link<Element> };
+
+function newSubtree(element?: Element): Subtree {
+  const end = newLink<Element>();
+  const right = newLink(element, end);
+  return { left: newLink(undefined, right), right, end };
+}
+
+/** The order by definition: an element comes after its left subtrees, and before its right subtrees. */
 function define(elements: readonly Element[]): Element[] {
-  const byDot = new Map(elements.map((element) => [element.dot, element]));
-  const pathTo = (element: Element): Element[] => {
-    const path: Element[] = [];
-    for (let at: Element | undefined = element; at !== undefined; at = byDot.get(at.place.parent ?? "")) path.push(at);
-    return path.reverse();
-  };
-  const rank = (step: Element | undefined): number => (step === undefined ? 0 : step.place.side === "left" ? -1 : 1);
-  const inOrder = (a: readonly Element[], b: readonly Element[]): number => {
-    const fork = a.findIndex((step, index) => step !== b[index]);
-    const [element, other] = fork < 0 ? [undefined, b[a.length]] : [a[fork], b[fork]];
-    return rank(element) - rank(other) || earlierFirst(element!, other!);
-  };
-  return elements
-    .map(pathTo)
-    .sort(inOrder)
-    .map((path) => path.at(-1)!);
+  const root = newSubtree();
+  const subtrees = new Map<Dot | null, Subtree>();
+  for (const element of elements) subtrees.set(element.dot, newSubtree(element));
+
+  // Each subtree goes in front of its siblings, so the latest is linked first.
+  for (const { dot, place } of elements.toSorted(earlierFirst).reverse()) {
+    const subtree = subtrees.get(dot)!;
+    const parent = subtrees.get(place.parent) ?? root;
+    const before = parent[place.side];
+    subtree.end.next = before.next;
+    before.next = subtree.left;
+  }
+  return itemsFrom(root.left);
+}
+
+/** A new element without siblings is next to its parent. */
+function indexFor({ place: { parent, side } }: Element, arranged: readonly Element[]): number | undefined {
+  const parentIndex = arranged.findIndex(({ dot }) => dot === parent);
+  const hasSibling = arranged.some(({ place }) => place.parent === parent && place.side === side);
+  if (parentIndex < 0 || hasSibling) return undefined;
+  return side === "left" ? parentIndex : parentIndex + 1;
 }
 
 export const fugue = textOf<Place>({
@@ -74,6 +87,7 @@ export const fugue = textOf<Place>({
     "A sequence for collaborative text editing (Fugue). Concurrent runs of text do not interleave, whether typed forwards or backwards.",
   arrange,
   define,
+  indexFor,
   between(left, right, elements) {
     const parent = left?.dot ?? null;
     const isFree =

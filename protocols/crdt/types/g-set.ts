@@ -1,5 +1,6 @@
 /** The grow-only set: Shapiro et al. (2011), specification 11. */
-import { elementsOf, elementsWhere, textOf } from "../elements.ts";
+import { editing, union } from "../editor.ts";
+import { elementsIn, elementsWhere, textOf } from "../elements.ts";
 import type { DataType } from "../type.ts";
 
 export interface Elements {
@@ -13,10 +14,10 @@ export const gSet: DataType<Elements, string> = {
   model: "set",
   updates: ["add"],
   initial: {},
-  value: (elements) => elementsOf(Object.keys(elements)),
+  value: (elements) => elementsIn(elements, () => true),
   mutate: (_, { value }) => ({ payload: { [textOf(value)]: true } }),
-  join: (a, b) => ({ ...a, ...b }),
+  join: editing((editor, a, b) => union(editor, a, b)),
   prepare: (_, { value }) => textOf(value),
-  effect: (elements, element) => ({ ...elements, [element]: true }),
+  effect: editing((editor, elements, element) => editor.withEntries(elements, [[element, true]])),
   specify: (visible) => elementsWhere(visible, () => true),
 };

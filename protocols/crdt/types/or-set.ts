@@ -3,8 +3,10 @@
  * removal deletes the tags that it has seen. The state-based form keeps removed tags forever, as tombstones. `orswot`
  * avoids them.
  */
+import { valuesOf } from "../../../sim/protocol/growing.ts";
 import type { Dot } from "../context.ts";
-import { elementsOf, elementsWhere, survivors, textOf } from "../elements.ts";
+import { editing, type Editor, union } from "../editor.ts";
+import { elementsIn, elementsWhere, survivors, textOf } from "../elements.ts";
 import type { DataType } from "../type.ts";
 
 type Tags = { readonly [tag: Dot]: true };
@@ -21,27 +23,23 @@ type Effect =
 
 const tagsOf = (tags: readonly Dot[]): Tags => Object.fromEntries(tags.map((tag) => [tag, true]));
 
-function joinTags(a: Tagged, b: Tagged): Tagged {
-  const added: Record<string, Tags> = { ...a.added };
-  for (const element in b.added) {
-    const ours = added[element];
-    const theirs = b.added[element]!;
-    // Replicas share an element's tags where they can, so that later joins and comparisons skip them.
-    if (ours !== theirs) added[element] = ours === undefined ? theirs : { ...ours, ...theirs };
-  }
-  return { added, removed: { ...a.removed, ...b.removed } };
+function joinTags(editor: Editor, a: Tagged, b: Tagged): Tagged {
+  const added = union(editor, a.added, b.added, (ours, theirs) => ({ ...ours, ...theirs }));
+  return { added, removed: union(editor, a.removed, b.removed) };
 }
 
-function applyEffect({ added, removed }: Tagged, effect: Effect): Tagged {
+function applyEffect(editor: Editor, { added, removed }: Tagged, effect: Effect): Tagged {
   const { element } = effect;
   const tags = { ...added[element] };
   if ("tag" in effect) tags[effect.tag] = true;
   else for (const tag of effect.seen) delete tags[tag];
-  return { added: { ...added, [element]: tags }, removed };
+  return { added: editor.withEntries(added, [[element, tags]]), removed };
 }
 
-const contains = ({ added, removed }: Tagged, element: string): boolean =>
-  Object.keys(added[element]!).some((tag) => !removed[tag]);
+function hasLiveTag(tags: Tags, removed: Tags): boolean {
+  for (const tag in tags) if (!removed[tag]) return true;
+  return false;
+}
 
 export const orSet: DataType<Tagged, Effect> = {
   name: "or-set",
@@ -55,19 +53,19 @@ export const orSet: DataType<Tagged, Effect> = {
     name: "set.tags",
     harm: "values",
     summary: "The number of tags stored at each read, including tombstones.",
-    of: ({ added }) => Object.values(added).reduce((sum, tags) => sum + Object.keys(tags).length, 0),
+    of: ({ added }) => valuesOf(added).reduce((sum, tags) => sum + Object.keys(tags).length, 0),
   },
-  value: (set) => elementsOf(Object.keys(set.added).filter((element) => contains(set, element))),
+  value: ({ added, removed }) => elementsIn(added, (tags) => hasLiveTag(tags, removed)),
   mutate({ added }, { f, value, dot }) {
     const element = textOf(value);
     if (f === "add") return { payload: { added: { [element]: tagsOf([dot]) }, removed: {} } };
     return { payload: { added: {}, removed: { ...added[element] } } };
   },
-  join: joinTags,
+  join: editing(joinTags),
   prepare({ added }, { f, value, dot }) {
     const element = textOf(value);
     return f === "add" ? { element, tag: dot } : { element, seen: Object.keys(added[element] ?? {}) };
   },
-  effect: applyEffect,
+  effect: editing(applyEffect),
   specify: (visible) => elementsWhere(visible, (updates) => survivors(updates, "add", "remove").length > 0),
 };

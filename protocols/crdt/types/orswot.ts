@@ -2,10 +2,13 @@
  * The observed-remove set without tombstones: Bieniusa et al., “An optimized conflict-free replicated set”, INRIA
  * RR-8083, 2012. It behaves like `or-set`, but stores nothing for a removed element.
  */
-import type { Dot } from "../context.ts";
+import { equal } from "../../../sim/protocol.ts";
+import { type Entry, keysOf, valuesOf } from "../../../sim/protocol/growing.ts";
+import { type Context, type Dot, hasDot } from "../context.ts";
 import { joinDots } from "../dots.ts";
 import type { Dots } from "../dots.ts";
-import { elementsOf, textOf } from "../elements.ts";
+import { editing, type Editor, entriesNotIn } from "../editor.ts";
+import { elementsIn, textOf } from "../elements.ts";
 import type { Contexts, DataType } from "../type.ts";
 import { orSet } from "./or-set.ts";
 
@@ -16,14 +19,41 @@ export interface Additions {
 
 const NONE: Dots<true> = {};
 
-export function joinAdditions(a: Additions, b: Additions, contexts: Contexts): Additions {
-  const joined: Record<string, Dots<true>> = {};
-  for (const element in { ...a, ...b }) {
-    const dots = joinDots(a[element] ?? NONE, b[element] ?? NONE, contexts);
-    if (Object.keys(dots).length > 0) joined[element] = dots;
+function joinElements(editor: Editor, a: Additions, b: Additions, contexts: Contexts): Additions {
+  const changed: Entry<Dots<true>>[] = [];
+  const emptied: string[] = [];
+  for (const element of editor.isStored ? affectedElements(a, b, contexts) : Object.keys({ ...a, ...b })) {
+    const ours = a[element] ?? NONE;
+    const theirs = b[element] ?? NONE;
+    const dots = joinDots(ours, theirs, contexts);
+    // Replicas share an element's dots where they can, so that later joins skip them.
+    const shared = editor.isStored ? [theirs, ours].find((side) => isInSameOrder(side, dots)) : undefined;
+
+    if (Object.keys(dots).length === 0) emptied.push(element);
+    else if (shared !== ours) changed.push([element, shared ?? dots]);
   }
-  return joined;
+  return editor.withEntries(a, changed, emptied);
 }
+
+/** The elements that a join may change: `b` has other dots for them, or has seen and removed one of `a`'s. */
+function affectedElements(a: Additions, b: Additions, contexts: Contexts): string[] {
+  const affected = entriesNotIn(a, b).map(([element]) => element);
+  const ourDots = valuesOf(a);
+  keysOf(a).forEach((element, at) => {
+    if (b[element] === undefined && hasAnyDot(contexts.b, ourDots[at]!)) affected.push(element);
+  });
+  return affected;
+}
+
+function hasAnyDot(context: Context, dots: Dots<true>): boolean {
+  for (const dot in dots) if (hasDot(context, dot)) return true;
+  return false;
+}
+
+/** The order of a record's keys is part of its encoding. */
+const isInSameOrder = (a: Dots<true>, b: Dots<true>): boolean => equal(Object.entries(a), Object.entries(b));
+
+export const joinAdditions = editing(joinElements);
 
 export const orswot: DataType<Additions> = {
   name: "orswot",
@@ -38,9 +68,9 @@ export const orswot: DataType<Additions> = {
     name: "set.tags",
     harm: "values",
     summary: "The number of tags stored at each read.",
-    of: (additions) => Object.values(additions).reduce((sum, dots) => sum + Object.keys(dots).length, 0),
+    of: (additions) => valuesOf(additions).reduce((sum, dots) => sum + Object.keys(dots).length, 0),
   },
-  value: (additions) => elementsOf(Object.keys(additions)),
+  value: (additions) => elementsIn(additions, () => true),
   mutate(additions, { f, value, dot }) {
     const element = textOf(value);
     const over: readonly Dot[] = Object.keys(additions[element] ?? NONE);

@@ -4,8 +4,10 @@
  * sibling comes first. If two clients type backwards concurrently, their texts interleave.
  */
 import type { Dot } from "../context.ts";
+import { insertAfter, itemsFrom, type Link, newLink } from "../linked-list.ts";
 import { earlierFirst, textOf } from "../text.ts";
 import type { Written } from "../text.ts";
+import { isLater } from "../type.ts";
 
 /** The element after which an element was inserted, or null at the start of the text. */
 type After = Dot | null;
@@ -24,12 +26,26 @@ function arrange(elements: readonly Element[]): Element[] {
   return arranged;
 }
 
-/** The order by definition: replay all inserts on one array, in timestamp order. */
+/** The order by definition: replay all inserts on one list, in timestamp order. */
 function define(elements: readonly Element[]): Element[] {
-  const text: Element[] = [];
-  for (const element of elements.toSorted(earlierFirst))
-    text.splice(text.findIndex(({ dot }) => dot === element.place) + 1, 0, element);
-  return text;
+  const start = newLink<Element>();
+  const links = new Map<After, Link<Element>>();
+  for (const element of elements.toSorted(earlierFirst)) {
+    const left = links.get(element.place) ?? start;
+    links.set(element.dot, insertAfter(left, element));
+  }
+  return itemsFrom(start);
+}
+
+/** A new element comes right after its parent, unless it has a later sibling. */
+function indexFor(element: Element, arranged: readonly Element[]): number | undefined {
+  const index = arranged.findIndex(({ dot }) => dot === element.place) + 1;
+  const isParentMissing = index === 0 && element.place !== null;
+  if (isParentMissing) return undefined;
+
+  const next = arranged[index];
+  const hasSibling = next !== undefined && next.place === element.place;
+  return !hasSibling || isLater(element, next) ? index : undefined;
 }
 
 export const rga = textOf<After>({
@@ -38,5 +54,6 @@ export const rga = textOf<After>({
     "A sequence for collaborative text editing (RGA). Each element is placed after the element that preceded it when it was inserted.",
   arrange,
   define,
+  indexFor,
   between: (left) => left?.dot ?? null,
 });

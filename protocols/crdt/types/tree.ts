@@ -5,6 +5,8 @@
  * cycle has no effect.
  */
 import type { Value } from "../../../sim/protocol.ts";
+import { itemsOf } from "../../../sim/protocol/growing.ts";
+import { editing, type Editor } from "../editor.ts";
 import { isLater } from "../type.ts";
 import type { Asked, DataType, Update } from "../type.ts";
 
@@ -56,13 +58,15 @@ function undo(parents: Record<string, string>, { node, from }: LoggedMove): void
   else parents[node] = from;
 }
 
-function undoDoRedo({ parents, log }: Tree, late: Move): Tree {
-  const at = log.findLastIndex((one) => isLater(late, one)) + 1;
-  const later = log.slice(at);
+function undoDoRedo(editor: Editor, { parents, log }: Tree, late: Move): Tree {
+  const moves = itemsOf(log);
+  const earlierCount = moves.findLastIndex((logged) => isLater(late, logged)) + 1;
+  const later = moves.slice(earlierCount);
+
   const changed = { ...parents };
-  for (const one of later.toReversed()) undo(changed, one);
-  const done = [late, ...later].map((one) => move(changed, one));
-  return { parents: changed, log: [...log.slice(0, at), ...done] };
+  for (const logged of later.toReversed()) undo(changed, logged);
+  const redone = [late, ...later].map((next) => move(changed, next));
+  return { parents: changed, log: editor.withTail(log, earlierCount, redone) };
 }
 
 /**
@@ -105,7 +109,7 @@ export const tree: DataType<Tree, Move> = {
   },
   aim: (payload, request) => [request.key, destination(payload, request)],
   prepare: (_, update) => moveOf(update),
-  effect: undoDoRedo,
+  effect: editing(undoDoRedo),
   specify(visible) {
     const parents: Record<string, string> = {};
     for (const { node, to } of visible.map(moveOf).sort((a, b) => (isLater(a, b) ? 1 : -1)))
