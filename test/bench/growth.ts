@@ -10,7 +10,20 @@ import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { load } from "../../sim/scenario/load.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 
-const FAMILIES = ["raft", "chain", "crdt-or-set", "lww-register", "two-phase-commit", "kafka", "work-queue"];
+const FAMILIES = ["raft", "chain", "lww-register", "two-phase-commit", "kafka", "work-queue"];
+/** The CRDTs whose state, or whose check against the specification, grows with every update. */
+const GROWING_CRDTS = [
+  "bounded-counter",
+  "g-set",
+  "2p-set",
+  "or-set",
+  "orswot",
+  "lww-element-set",
+  "rga",
+  "fugue",
+  "tree",
+];
+const EVERY_PROTOCOL = [...PRESET_MODELS.keys(), ...FAMILIES, ...GROWING_CRDTS.map((type) => `crdt-${type}`)];
 const ORDINARY = { keys: 100, nodes: 1, rate: 20, duration: 30, outage: 2 };
 const SIZES = Object.keys(ORDINARY) as (keyof typeof ORDINARY)[];
 const GOAL = 1.5;
@@ -109,7 +122,7 @@ export function printGrowthTable(program: string, chosen: readonly string[]): vo
     `CPU time per event at ten times each size, over the ordinary run's (goal: ${GOAL}), and the peak heap\n`,
   );
   console.log(`| protocol | ordinary | ${SIZES.join(" | ")} |\n${"| --- ".repeat(SIZES.length + 2)}|`);
-  for (const protocol of chosen.length > 0 ? chosen : [...PRESET_MODELS.keys(), ...FAMILIES]) {
+  for (const protocol of chosen.length > 0 ? chosen : EVERY_PROTOCOL) {
     const words = [program, "--growth-row", protocol];
     if (spawnSync(process.execPath, words, { stdio: "inherit", timeout: LIMIT_MS }).status === 0) continue;
     console.log(`| \`${protocol}\` | did not finish |`);
