@@ -6,7 +6,8 @@ import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import { clusterPlan } from "../../services/hunt/cluster.ts";
 import { putUnderRandomFaults } from "../../campaign/hunt/storm.ts";
 import { expectRecovery, assumeBootFilesSynced, savesBoots, sharesBoots } from "../../services/hunt/plan.ts";
-import { withObservedLeader } from "../../services/hunt/plan.ts";
+import { observeStartup, withObservedLeader } from "../../services/hunt/plan.ts";
+import { burstPlan, takesBursts, type WrittenLoad } from "../../services/hunt/bursts.ts";
 import { searchPlan, type SearchInput } from "../../services/hunt/search.ts";
 import { withVariations } from "../../campaign/hunt/variation.ts";
 import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
@@ -78,6 +79,7 @@ export function planScenarioHunt(
   const { scenario, registry } = loaded;
   const document = documentOf(source, loaded, target);
   const asWritten = document.text;
+  const writtenLoad = document.yaml.toJS() as WrittenLoad;
   assumeBootFilesSynced(document, scenario);
   applyOverrides(document, overridesForRounds(scenario, document.yaml.hasIn(["workload", "script"]), target.rounds));
   const input = searchInput(document, target);
@@ -105,9 +107,14 @@ export function planScenarioHunt(
   const { plan: asking, notAsked } = askingForPromises(withDropped(given, gaps), scenario, registry);
   // What the runs have in common is told of them all.
   const first = firstScenario(asking, firstSeed, registry);
-  const aimed = scenario.random === undefined ? withObservedLeader(scenario) : undefined;
+  const hasBursts = scenario.random === undefined && takesBursts(scenario, writtenLoad);
+  // The bursts' times follow from the startup, and must not depend on the hunt's first seed.
+  const calmScenario = { ...scenario, world: { ...scenario.world, seed: input.calmSeed } };
+  const startup = hasBursts ? observeStartup(calmScenario) : undefined;
+  const bursts = startup && { bursts: burstPlan(scenario, writtenLoad, startup.tookNs) };
+  const aimed = scenario.random === undefined ? withObservedLeader(scenario, startup) : undefined;
   const cluster = aimed && clusterPlan(aimed, first.world.workload);
-  const search = aimed && searchPlan(aimed, input, first.world.workload);
+  const search = aimed && searchPlan(aimed, { ...input, ...bursts }, first.world.workload);
   const searching = { ...asking, ...(search && { search }) };
   const plan = cluster === undefined ? withVariations(searching, first) : { ...searching, cluster };
   const slug = slugFor(loaded);

@@ -20,19 +20,30 @@ export function expectRecovery(document: ScenarioDocument, { deployment, world, 
   applyOverrides(document, [{ path: `expect.${RECOVERS}`, value: `{ within: ${formatDuration(RECOVERS_WITHIN)} }` }]);
 }
 
-/** Only a run shows whether a store has a leader for faults to target, so this starts one. */
-export function withObservedLeader(scenario: Scenario): Scenario {
+/** What only a run of a store shows. */
+export interface Startup {
+  /** Whether exactly one instance accepts writes, or says that it leads. */
+  readonly hasLeader: boolean;
+  /** The time until the workload could start. */
+  readonly tookNs: number;
+}
+
+/** Runs the scenario up to the start of its workload. */
+export function observeStartup(scenario: Scenario): Startup {
+  return probe(scenario, { history: false }, (run) => {
+    const { world } = run;
+    const hasNote = (wanted: string): boolean => world.supervisor.notes.some(({ type }) => type === wanted);
+    while (!world.supervisor.hasStarted && !hasNote("noFirstWrite") && run.advance(SLICE));
+    return { hasLeader: hasNote("foundLeader"), tookNs: world.postponement.delayNs };
+  });
+}
+
+/** Says whether a store has a leader for faults to target. Without `startup`, this starts a run to find out. */
+export function withObservedLeader(scenario: Scenario, startup?: Startup): Scenario {
   const { deployment } = scenario;
   if (deployment?.cluster?.client?.leaderFrom !== "write") return scenario;
-  const hasLeader = probe(scenario, { history: false }, (run) => {
-    const { supervisor } = run.world;
-    while (
-      !supervisor.hasStarted &&
-      !supervisor.notes.some(({ type }) => type === "noFirstWrite") &&
-      run.advance(SLICE)
-    );
-    return supervisor.notes.some(({ type }) => type === "foundLeader");
-  });
+
+  const { hasLeader } = startup ?? observeStartup(scenario);
   return { ...scenario, deployment: { ...deployment, cluster: { ...deployment.cluster, hasLeader } } };
 }
 

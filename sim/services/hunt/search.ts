@@ -12,6 +12,7 @@ import { isServer, realKinds } from "../../scenario/services/kinds.ts";
 import { stateEvents } from "../../scenario/services/state.ts";
 import { kindOf } from "../../campaign/shrink/kinds.ts";
 import { time, type Fields } from "../../campaign/swarm/data.ts";
+import { burstFaults, burstOverrides, type BurstPlan } from "./bursts.ts";
 import { clusterFaults, type ClusterPlan } from "./cluster.ts";
 import { mixedFaults, ordinaryFaults, ordinaryRuns, type Ordinary } from "./ordinary.ts";
 import * as patterns from "./patterns.ts";
@@ -48,6 +49,8 @@ export interface SearchInput {
   /** The seed from which the turns count. Its run has no faults if `startsCalm` is set. */
   readonly calmSeed: number;
   readonly startsCalm: boolean;
+  /** Set if some runs have dense bursts of operations. */
+  readonly bursts?: BurstPlan;
 }
 
 /** `undefined` stands for the `random` item, or in a cluster for the patterns of `hunt PROTOCOL`. */
@@ -87,6 +90,8 @@ const RESET_RUN = 9;
 const LATER_TURN = 24;
 /** One in this many of a cluster's later runs has rounds. */
 const ROUNDS_EVERY = 3;
+/** After the first runs, one in this many of a store's has bursts. */
+const BURSTS_EVERY = 4;
 
 /** Undefined unless the scenario has services. `workload` is that of the hunt's runs. */
 export function searchPlan(
@@ -221,6 +226,15 @@ function scheduleOf(plan: SearchPlan, cluster: ClusterPlan | undefined, seed: nu
   return { faults: faults.length === 0 ? [] : [...faults, ...scatteredActions(stage)] };
 }
 
+/** Runs with bursts are inserted among the others, which keep their order. Undefined for such a run. */
+function seedAmongOthers({ bursts: burstPlan, calmSeed }: SearchPlan, seed: number): number | undefined {
+  const laterRun = seed - calmSeed - FIRST_RUNS;
+  if (burstPlan === undefined || laterRun < 0) return seed;
+
+  const isBurstRun = laterRun % BURSTS_EVERY === BURSTS_EVERY - 1;
+  return isBurstRun ? undefined : seed - Math.floor(laterRun / BURSTS_EVERY);
+}
+
 /** The overrides that put a seed's faults in place of the `random` item; none if the run keeps that item. */
 export function searchFaults(plan: SearchPlan | undefined, cluster: ClusterPlan | undefined, seed: number): Override[] {
   const listed = (faults: readonly Fields[], position = 0): Override[] =>
@@ -228,9 +242,17 @@ export function searchFaults(plan: SearchPlan | undefined, cluster: ClusterPlan 
   if (plan === undefined) return listed(clusterFaults(cluster, seed), cluster?.position);
   const { untilMs, ownFaults, calmSeed, startsCalm } = plan;
   if (seed === calmSeed && startsCalm) return [{ path: "faults", value: JSON.stringify(ownFaults) }];
-  const { faults, endsEarly } = scheduleOf(plan, cluster, seed);
+
+  const otherSeed = seedAmongOthers(plan, seed);
+  if (otherSeed === undefined) {
+    const burstPlan = plan.bursts as BurstPlan;
+    const faults = burstFaults(stageOf(plan, `${seed}/campaign/bursts`), burstPlan);
+    return [...listed(faults, ownFaults.length), ...burstOverrides(burstPlan)];
+  }
+
+  const { faults, endsEarly } = scheduleOf(plan, cluster, otherSeed);
   const resets =
-    seed - calmSeed === plan.resetRun ? patterns.earlyResets(stageOf(plan, `${seed}/campaign/resets`)) : [];
+    otherSeed - calmSeed === plan.resetRun ? patterns.earlyResets(stageOf(plan, `${otherSeed}/campaign/resets`)) : [];
   const marked = [...faults, ...resets].map((one) =>
     plan.areActionsOptional && "action" in one ? { ...one, optional: true } : one,
   );

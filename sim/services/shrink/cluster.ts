@@ -6,6 +6,7 @@ import { hasEffect } from "../../faults/kinds.ts";
 import { scripted } from "../../campaign/shrink/script.ts";
 import { faultsOf, renamed, timeOf, timeText, withFaults, withScript } from "../../campaign/shrink/data.ts";
 import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
+import { lastRepeats, repeatedInBurst } from "./bursts.ts";
 import type { Focus } from "./focus.ts";
 import { asItStruck, kindOf } from "../../campaign/shrink/kinds.ts";
 import type { Observation } from "../../campaign/shrink/observe.ts";
@@ -67,17 +68,24 @@ class Guesses {
       .sort((a, b) => startOf(a) - startOf(b));
   }
 
+  /** The suspects and the faults, at their times. Undefined if the account names no few operations. */
+  inPlace(): Guess | undefined {
+    const calls = this.#calls;
+    if (calls.length === 0 || calls.length > MAX_SUSPECTS) return undefined;
+    return { calls: [...this.#before({ calls, faults: this.#faults }), ...calls], faults: this.#faults };
+  }
+
   /** The likeliest first. */
   all(): Guess[] {
     const calls = this.#calls;
-    if (calls.length === 0 || calls.length > MAX_SUSPECTS) return [];
+    const inPlace = this.inPlace();
+    if (inPlace === undefined) return [];
     const within = (afterNs: number): Fields[] =>
       this.#faults.filter(
         (fault) =>
           startOf(fault) <= startOf(calls.at(-1)!) + REACH_NS && lastsUntil(fault) + afterNs >= startOf(calls[0]!),
       );
     const [active, near] = [within(0), within(AFTERMATH_NS)];
-    const inPlace = { calls: [...this.#before({ calls, faults: this.#faults }), ...calls], faults: this.#faults };
     const excerpts = [active, near].flatMap((faults) => (faults.length === 0 ? [] : this.#early({ calls, faults })));
     // An isolation in place of a fault that loses state would show another bug.
     const mayLoseState = near.some((fault) => hasEffect(kindOf(fault), "shutdown", "diskDamage"));
@@ -180,6 +188,26 @@ const shorterFaults: Change = (data) => {
   return withFaults(data, faultsOf(data).map(shorter));
 };
 
+/** The two steps of `bursts.ts`. False if the first does not fail the same way. */
+async function shrinkBurst(bench: Bench, base: ScenarioData, suspects: Guess | undefined, fitted: Change) {
+  const { search, observe } = bench;
+  const repeated = suspects && repeatedInBurst(search.data, suspects.calls);
+  if (suspects === undefined || repeated === undefined) return false;
+
+  const guess = { ...suspects, calls: [...repeated.earlier, ...repeated.repeats] };
+  if (!(await search.acceptsOne(DELAYS_NS.map((ns) => fitted(scenarioOf(base, guess, ns)))))) return false;
+
+  const seen = observe(search.data);
+  const named = seen === undefined ? [] : suspectsIn(seen);
+  const failedIndex = seen?.operations.findLastIndex(({ id = -1 }) => named.includes(id)) ?? -1;
+  if (failedIndex < 0) return true;
+
+  const faults = faultsOf(search.data);
+  const scripts = lastRepeats(callsOf(search.data), repeated.earlier.length, failedIndex);
+  await search.acceptsOne(scripts.map((calls) => fitted(scenarioOf(base, { calls, faults }, 0))));
+  return true;
+}
+
 /** False if no guess fails the same way. `bench` observes in the scenario's times, and `fitted` sets a duration. */
 export async function shrinkCluster(bench: Bench, focus: Focus, fitted: Change): Promise<boolean> {
   const { search, observe } = bench;
@@ -188,7 +216,8 @@ export async function shrinkCluster(bench: Bench, focus: Focus, fitted: Change):
   const [guesses, base] = [new Guesses(search.data, seen, focus.pinsOf), scripted(search.data, seen)];
   const likeliest = DELAYS_NS.flatMap((ns) => guesses.all().map((guess) => scenarioOf(base, guess, ns)));
   const wider = guesses.withNeighbours().map((guess) => scenarioOf(base, guess, 0));
-  if (!(await search.acceptsOne([...likeliest.slice(0, MAX_GUESSES), ...wider].map(fitted)))) return false;
+  const isGuessed = await search.acceptsOne([...likeliest.slice(0, MAX_GUESSES), ...wider].map(fitted));
+  if (!isGuessed && !(await shrinkBurst(bench, base, guesses.inPlace(), fitted))) return false;
   if (faultsOf(search.data).length > 1) await search.reduce(faultsOf, (data, rest) => fitted(withFaults(data, rest)));
   await search.accepts(fitted(shorterFaults(search.data)));
   if (callsOf(search.data).length > 3 || faultsOf(search.data).length === 0)
