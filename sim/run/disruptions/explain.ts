@@ -16,6 +16,7 @@ import type { Disrupted, Disruption } from "../../metrics/disruptions/disruption
 import { isOnlyAbsence, type LeaderGap } from "../../metrics/leader-gap.ts";
 import { floorsFor, lengthOf, overlapOf } from "../../metrics/outages/outage.ts";
 import type { Reason } from "../../record/reasons.ts";
+import { shorten } from "../../text/shorten.ts";
 import { observeFates } from "../observers/clients/fates.ts";
 import { observeLeaderGaps } from "../observers/cluster/leader-gaps.ts";
 import { observeMetrics } from "../observers/metrics.ts";
@@ -25,6 +26,8 @@ import { isIdle } from "./idle-fault.ts";
 
 /** A share of the operations, or of their waiting, that deserves a reason although it is not most. */
 const NOTABLE_SHARE = 0.25;
+/** A program's error may quote a whole reply, and a line of the timeline has room only for its start. */
+const MAX_ERROR_LENGTH = 72;
 
 interface UnservedOperations {
   readonly disruption: Extract<Disruption, { readonly type: "unserved" }>;
@@ -68,7 +71,10 @@ export function explainDisruption({ disruption, rows }: Disrupted, run: Run, tra
 /** Adds only what the history shows: how the unserved operations ended, and with which errors. */
 export function withOutcomes({ disruption, rows }: Disrupted, run: Run): Disrupted {
   if (disruption.type !== "unserved") return { disruption, rows };
-  return { disruption: { ...disruption, ...countOutcomes(rows, run) }, rows };
+
+  const { errors, outcomes } = countOutcomes(rows, run);
+  const briefErrors = new Set(errors.map((error) => shorten(error, MAX_ERROR_LENGTH)));
+  return { disruption: { ...disruption, errors: [...briefErrors], outcomes }, rows };
 }
 
 const failedAmong = (rows: readonly number[], run: Run): number[] =>

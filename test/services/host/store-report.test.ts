@@ -21,6 +21,7 @@ const folder = folders()({
     async function serve([, kind, key], body) {
       if (!body) return existsSync(key) ? [200, readFileSync(key, "utf8")] : [404, ""];
       if (MODE === "full" && key === "k1") return [507, "out of space"];
+      if (MODE === "wordy" && key === "k1") return [500, "the disk reported a problem ".repeat(4) + body];
       writeFileSync(key, body);
       if (MODE !== "unsynced") for (const path of [key, "."]) fsyncSync(openSync(path, "r"));
       const peers = kind === "copy" ? [] : SPLITBRAIN_OTHERS.split(",").filter(Boolean);
@@ -147,6 +148,11 @@ test("operations that fail without a fault have their error in the timeline, and
   expect(report).toContain("fail (HTTP 507 “out of space”)");
   expect(report).not.toContain(" × ");
   expect(await printed(scenario, "run", "--verbose")).toContain(`final reads ${toFullKey} × a refusal: HTTP 507`);
+});
+
+test("the timeline quotes only the start of long errors, and once if they start alike", async () => {
+  const report = await printed(store(1, { workload: { rate: "40/s", keys: 8 } }, "wordy"));
+  expect(report).toMatch(/writes have an unknown outcome \(the reply to a write was HTTP 500 “the disk [a-z ]+…\)/);
 });
 
 test("a test of services that is no store keeps its own account", async () => {
