@@ -75,12 +75,14 @@ function metricsOf(figure: Figure<unknown>): NonNullable<AnyProtocol["metrics"]>
 /** The types that are checked for erased updates. In other types, a later update can make up for an erased one. */
 const CHECKED_FOR_ERASURE = ["g-counter", "pn-counter", "or-set"];
 
-/** How these types resolve a concurrent add and remove. */
+/** How these types resolve a concurrent add and remove, or enable and disable. */
 const CONFLICTS: { readonly [name: string]: AnyProtocol["sb_conflicts"] } = {
   "lww-element-set": "timestamp",
   "or-set": "addWins",
   orswot: "addWins",
   "2p-set": "removeWins",
+  "ew-flag": "addWins",
+  "dw-flag": "removeWins",
 };
 
 /**

@@ -169,7 +169,7 @@ function staleText(disruption: DisruptionOf<"stale">, facts: DisruptionFacts): s
   const { stale, reads, ageNs } = disruption;
   const isCountLowerBound = facts.lowerBounds?.["staleness.share"] !== undefined;
   const isAgeLowerBound = isCountLowerBound || facts.understatesStaleness === true;
-  const baseline = staleBaselineText(disruption, facts);
+  const baseline = staleBaselineText(disruption, facts, isAgeLowerBound);
 
   if (reads === 1) {
     return `a stale read, ${formatDuration(ageNs)}${isAgeLowerBound ? " or more" : ""} behind${baseline}`;
@@ -177,14 +177,22 @@ function staleText(disruption: DisruptionOf<"stale">, facts: DisruptionFacts): s
 
   const atLeast = isCountLowerBound ? "at least " : "";
   const share = `${formatCount(stale)} of ${countOf(reads, "read")} ${byCount(stale, "is", "are")} stale`;
-  const age = facts.hasDetails ? `, ${staleAgeText(ageNs, isAgeLowerBound)}` : "";
-  return `${untilText(disruption)}, ${atLeast}${share}${baseline}${age}`;
+  // If reads are stale without faults too, their number may be the same, and only their age differs.
+  const showsAge = facts.hasDetails || Boolean(disruption.withoutFaults?.count);
+  const age = showsAge ? `, ${staleAgeText(ageNs, isAgeLowerBound)}` : "";
+  return `${untilText(disruption)}, ${atLeast}${share}${age}${baseline}`;
 }
 
 /** How stale the reads are without faults, in parentheses. It can be empty. */
-function staleBaselineText(disruption: DisruptionOf<"stale">, { hasDetails }: DisruptionFacts): string {
+function staleBaselineText(
+  disruption: DisruptionOf<"stale">,
+  { hasDetails }: DisruptionFacts,
+  isBound: boolean,
+): string {
   const { withoutFaults, isUsual, shareBefore, readsBefore } = disruption;
-  if (withoutFaults) return ` (without faults: ${formatCount(withoutFaults)})`;
+  if (withoutFaults?.count) {
+    return ` (without faults: ${formatCount(withoutFaults.count)}, ${staleAgeText(withoutFaults.ageNs, isBound)})`;
+  }
 
   // The library makes no rerun, and traces of 0.16 and earlier do not have its count.
   if (withoutFaults === undefined && isUsual) return " (about the same without faults)";

@@ -6,7 +6,7 @@ import { endpointName, fieldLabel, isClient, type Names } from "./names.ts";
 import { stepsText } from "./operation.ts";
 import { withReadableTimes } from "./time-fields.ts";
 import { countOf, formatBytes, formatDuration } from "../text/units.ts";
-import { describeFields, formatValue, isSameValue } from "./value.ts";
+import { describeFields, formatValue, isFlagUpdate, isSameValue } from "./value.ts";
 import { describeServerEvent } from "./services/events.ts";
 import { describeFileChange, describeServiceTimer } from "./services/files.ts";
 import { describeSegment } from "../wire/segments.ts";
@@ -130,7 +130,8 @@ export function describeCall(f: string, key: string, value: unknown, isDone = fa
   const isReplace = f === "replace" && Array.isArray(value) && value.length === 2;
   if (isReplace && value[0] === null) return `${target} = ${formatValue(value[1])}`;
   if (isReplace && Array.isArray(value[0])) return `${target} ${formatValue(value[0])} → ${formatValue(value[1])}`;
-  return value === null || value === undefined ? target : `${target} = ${formatValue(value)}`;
+  const hasValue = value !== null && value !== undefined && !isFlagUpdate(f);
+  return hasValue ? `${target} = ${formatValue(value)}` : target;
 }
 
 /** A success with both its argument and its result: `c1 send k1 = 123 ok, at offset 122`. Undefined without an argument. */

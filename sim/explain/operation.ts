@@ -1,6 +1,6 @@
 /** A client's operation in a few words, with what came of it. */
 import type { Operation } from "../check/index.ts";
-import { formatValue } from "./value.ts";
+import { formatValue, isFlagUpdate } from "./value.ts";
 
 /** What takes nothing and says nothing. */
 const MUTE: ReadonlySet<string> = new Set(["acquire", "release", "increment", "decrement"]);
@@ -18,7 +18,7 @@ const MANY_STEPS = 6;
 export function operationText({ f, key, input, output, outcome }: Pick<Operation, "f" | "key" | "input" | "output" | "outcome">, withKey = true, mattering?: ReadonlySet<string>): string {
   if (OF_STEPS.has(f) && (f === "txn" || key === "")) return stepsText((outcome === "ok" ? output : input) ?? input, outcome === "ok", mattering);
   const given = input === null || input === undefined ? "" : ` ${formatValue(input)}`;
-  const name = `${f}${withKey && key !== "" ? ` ${key}` : ""}${given}`;
+  const name = `${f}${withKey && key !== "" ? ` ${key}` : ""}${isFlagUpdate(f) ? "" : given}`;
   // Completions of most changes repeat what was given, or say nothing; a read of something says what it found, be it nothing.
   const isTelling = outcome === "ok" && ((given === "" && !MUTE.has(f)) || f === "read" || (output !== null && output !== undefined && plain(output) !== plain(input)));
   return isTelling ? `${name} → ${formatValue(output ?? null)}` : name;

@@ -66,3 +66,6 @@ export function listOf(names: readonly string[]): string {
   if (names.length > MOST_NAMED + 1) return `${names.slice(0, MOST_NAMED).join(", ")} and ${names.length - MOST_NAMED} more`;
   return `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }
+
+/** A workload gives these a value, as it does every update, but a flag ignores it. So it is not shown. */
+export const isFlagUpdate = (name: string): boolean => name === "enable" || name === "disable";

@@ -29,7 +29,7 @@ export const disruptionsSchema = (outage: object) => ({
         ),
         slowestNs: count,
         readsBefore: count,
-        withoutFaults: count,
+        withoutFaults: record({ count, ageNs: count }),
         isUsual: { const: true },
         outages: list(outage),
         silence: record({ fromNs: count, untilNs: count }),

@@ -62,17 +62,18 @@ export function withControls(
     if (healthy && disruption.type === "work") return withUsualLateness(disruption, run, healthy);
     if (!healthy || disruption.type !== "stale") return disruption;
 
-    const usualCount = staleAmongTwins(logOf(healthy), logOf(run), found[at]!.rows);
+    const usual = staleAmongTwins(logOf(healthy), logOf(run), found[at]!.rows);
     const isUsual = !isStalerThan(logOf(healthy), logOf(run), found[at]!, run);
-    return { ...disruption, withoutFaults: usualCount, ...(isUsual && { isUsual, needs: [] }) };
+    return { ...disruption, withoutFaults: usual, ...(isUsual && { isUsual, needs: [] }) };
   });
   return { disruptions, healthy };
 }
 
-/** How many reads are stale without faults, of those that were sent from the first of these rows to the last. */
-function staleAmongTwins(healthy: FateLog, log: FateLog, rows: readonly number[]): number {
+/** The reads that are stale without faults, of those that were sent from the first of these rows to the last. */
+function staleAmongTwins(healthy: FateLog, log: FateLog, rows: readonly number[]) {
   const twins = healthy.rowsBetween(log.startsNs[rows[0]!]!, log.startsNs[rows.at(-1)!]! + 1);
-  return twins.filter((row) => healthy.lags.has(row)).length;
+  const agesNs = twins.flatMap((row) => healthy.lags.get(row)?.ns ?? []);
+  return { count: agesNs.length, ageNs: agesNs.reduce((most, ns) => Math.max(most, ns), 0) };
 }
 
 /** Whether the ages add up to clearly more than without faults, and the reads are more or older than by chance. */

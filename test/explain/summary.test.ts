@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { PostMortem } from "../../sim/app/explain/postmortem.ts";
 import { keepingFigures } from "../../sim/cli/run/wrapping.ts";
+import { disruptionText } from "../../sim/explain/disruptions.ts";
 import type { Fact } from "../../sim/explain/facts/kinds.ts";
 import { summaryOfFacts } from "../../sim/explain/facts/summary.ts";
 import { harmRemark } from "../../sim/explain/remarks/remark.ts";
@@ -136,6 +137,15 @@ test("writes that wait for a chain's repair are an outage, and operations that f
   const degraded = resultOf({ ...store, faults: [{ at: "4s", for: "5s", crash: ["n2", "n3"] }] });
   expect(factOf(degraded, "failed")).toBeDefined();
   expect(factOf(degraded, "outage")).toBeUndefined();
+});
+
+test("a period of stale reads gives their age beside that of a run without faults", () => {
+  const fields = { protocol: "crdt-or-set", nodes: 3, duration: "6s" };
+  const healthyNs = factOf(resultOf(fields), "stale")!.ageNs;
+  const split = resultOf({ ...fields, faults: [{ at: "2s", for: "2s", partition: [["n1"], "rest"] }] });
+  const period = split.disruptions!.find((disruption) => disruption.type === "stale")!;
+  expect(period.withoutFaults!.ageNs).toBeLessThanOrEqual(healthyNs);
+  expect(disruptionText(period, split)).toMatch(/are stale, .*by \d[\d.]*s.* \(without faults: \d+, .*by \d+ms/);
 });
 
 test.each(["lww-register", "crdt-lww-cart"])("%s has the figures of a run without faults", (protocol) => {

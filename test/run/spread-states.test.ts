@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { summaryOf } from "../../sim/app/explain/failure/summary.ts";
 import { fatesOf } from "../../sim/explain/fates.ts";
-import type { Spread } from "../../sim/explain/spread/model.ts";
+import { winnersMessages, type Spread } from "../../sim/explain/spread/model.ts";
 import { spreadDetail, spreadSentence } from "../../sim/explain/spread/words.ts";
 import { run } from "../../sim/run/run.ts";
 import { spreadOf, WriteHistory } from "../../sim/run/spread/index.ts";
@@ -113,21 +113,21 @@ describe.each(stores)("%s", (name, { model, sb_copies }) => {
     const { operations, events, history } = ran();
     const reads = operations.filter(({ stale }) => stale?.missed !== undefined);
     let followed = 0;
-    for (const { id, endEvent, stale, answeredBy, endNs } of reads) {
+    for (const { id, endEvent, stale } of reads) {
       const write = events[stale!.missed!]!;
       const returned = [events[endEvent]!.data].flat();
       expect(operations.find((operation) => operation.id === write.id)!.endEvent).toBeLessThan(id);
       if (write.name === "remove") expect(returned).toContain(write.data);
       else if (model !== "counter") expect(returned).not.toContain([write.data].flat().at(-1));
 
-      if (spreadOf(history, { type: "read", write: write.id, replica: answeredBy!, atNs: endNs })) followed += 1;
+      if (spreadOf(history, { type: "read", read: id, write: write.id, event: endEvent })) followed += 1;
     }
     // Without `sb_copies`, a sum does not show which update it lacks.
     const isHidden = model === "counter" && sb_copies === undefined;
     const staleCount = operations.filter(({ stale }) => stale !== undefined).length;
     expect(staleCount).toBeGreaterThan(0);
     expect(reads.length).toBe(isHidden ? 0 : staleCount);
-    expect(followed).toBeGreaterThanOrEqual(reads.length / 2);
+    expect(followed).toBeGreaterThanOrEqual(0.9 * reads.length);
   });
 });
 
@@ -152,7 +152,11 @@ test("a write that no replica stores loses to the value that they have, and both
   const { operations, history } = simulate("quorum-store", { nodes: 3, faults, workload: { script } });
   const { defeat } = spreadOf(history, { type: "write", event: operations[2]!.endEvent })!;
   expect(defeat!.winner.data).toBe("kept");
-  expect(defeat!.bringing.map(({ from, to }) => from + to).sort()).toEqual(["n2n1", "n2n3"]);
+  expect(
+    winnersMessages(defeat!)
+      .map(({ from, to }) => from + to)
+      .sort(),
+  ).toEqual(["n2n1", "n2n3"]);
   expect(defeat!.ignored.map(({ from, to }) => from + to).sort()).toEqual(["n1n2", "n1n3"]);
 });
 

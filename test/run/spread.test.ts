@@ -6,6 +6,7 @@ import { arrivalOf, endsWithout, firstCopyOf, type Spread } from "../../sim/expl
 import { spreadDetail, spreadSentence, spreadTitle } from "../../sim/explain/spread/words.ts";
 import { defineProtocol, type AnyProtocol, type Value } from "../../sim/protocol.ts";
 import { driveToEnd } from "../../sim/run/drive.ts";
+import { defeatOf } from "../../sim/run/spread/defeat.ts";
 import { followWrite } from "../../sim/run/spread/follow.ts";
 import { spreadOf, WriteHistory } from "../../sim/run/spread/index.ts";
 import { loadText } from "../../sim/app/load/loaded.ts";
@@ -33,7 +34,7 @@ function follow(fields: object, own: { [name: string]: AnyProtocol } = {}) {
   });
   const history = WriteHistory.of(scenario, result.events)!;
   const spreads = Array.from(history.record.writes.all.values(), (write) =>
-    followWrite(history, write, { type: "write", event: write.ack }),
+    followWrite(history, write, { type: "write", event: write.ack }, { defeat: defeatOf(history, write) }),
   );
   return { result, events, changes, history, spreads, nodes: scenario.world.nodes };
 }
@@ -253,12 +254,12 @@ describe("across a partition, a later update", () => {
       { write: "x", value: "b" },
     ] as const;
     const [earlier, later] = conflict(name, ...writes);
-    expect(textOf(earlier)).toMatch(/^x = a loses to x = b\..* The later timestamp wins\.$/);
+    expect(textOf(earlier)).toMatch(/^x = a loses to x = b\..* The later timestamp wins\. n1 gets the winner at 4\./);
     expect(later!.defeat).toBeUndefined();
     expect(later!.lanes.some(endsWithout)).toBe(false);
     const [winner, loser] = conflict(name, ...writes, skew);
     expect(winner!.defeat).toBeUndefined();
-    expect(textOf(loser)).toMatch(/^x = b loses to x = a\. n1 stored x = a at [\d.]+s\. .*was 2s ahead of n3's\.$/);
+    expect(textOf(loser)).toMatch(/^x = b loses to x = a\. n1 stored x = a at [\d.]+s, .*was 2s ahead of n3's\./);
     expect(textOf(loser)).toContain("n1's clock");
   });
 

@@ -1,7 +1,7 @@
 /** The selection's heading: the step, operation or event, and what led to it. */
 import type { Mechanism } from "../../sim/explain/figure/mechanism/model.ts";
 import { mechanismText, operationText } from "../../sim/explain/figure/mechanism/words.ts";
-import { hasOwnTitle, missText, spreadDetail, spreadTitle } from "../../sim/explain/spread/words.ts";
+import { followedText, hasOwnTitle, missText, spreadDetail, spreadTitle } from "../../sim/explain/spread/words.ts";
 import { formatInstant } from "../../sim/text/times.ts";
 import { h, setText } from "../dom.ts";
 import { askStep } from "../step/replay.ts";
@@ -60,14 +60,20 @@ function spreadHeading(mechanism: Mechanism, words: string | undefined, nodes: r
   const title = capital(spreadTitle(spread), [...nodes, spread.write.key]);
   if (hasOwnTitle(spread)) return [title, spreadDetail(spread)];
 
-  const detail = `${title}. ${spreadDetail(spread)}`.trim();
-  const read = missText(spread, mechanism.operations);
+  const detail = followedText(spread);
+  const [operation] = mechanism.operations;
+  const read = missText(spread, operation);
   if (words === undefined && read !== undefined) return [read, detail];
 
-  const stepTitle = capital((words ?? "").split(/\.(?: |$)/)[0]!, nodes);
-  if (spread.query.type === "catchUp") return [`${stepTitle} at ${formatInstant(spread.query.untilNs)}`, detail];
-  if (mechanism.example === undefined || read === undefined) return [stepTitle, detail];
-  return [stepTitle, `The stalest: ${read}. ${detail}`];
+  const stepText = (words ?? "").split(/\.(?: |$)/)[0]!;
+  if (spread.query.type === "catchUp") return [`At ${formatInstant(spread.query.untilNs)}, ${stepText}`, detail];
+
+  const stepTitle = capital(stepText, nodes);
+  if (read === undefined) return [stepTitle, detail];
+  if (mechanism.example === undefined) return [stepTitle, `${read}. ${detail}`];
+  // The age of a sum is only a lower bound, so another read may be staler.
+  const isStalest = operation!.stale?.missed !== undefined;
+  return [stepTitle, `${isStalest ? "The stalest" : "For example"}: ${read}. ${detail}`];
 }
 
 /** `hasOutcome`: it begins with how the operation ended. */

@@ -10,8 +10,8 @@ import { plain, stateChanges, type StateChange } from "../../sim/run/handlers/ch
 import type { HandlerCall } from "../../sim/run/handlers/recorder.ts";
 import { HandlerRerun } from "../../sim/run/handlers/rerun.ts";
 import { effectTexts, grantOf, handledOf, hasSentences, sentenceOf } from "../../sim/run/handlers/wording.ts";
-import { historyOfTrace, spreadOf, type WriteHistory } from "../../sim/run/spread/index.ts";
-import type { Spread, SpreadQuery } from "../../sim/explain/spread/model.ts";
+import { conflictIn, historyOfTrace, spreadOf, type WriteHistory } from "../../sim/run/spread/index.ts";
+import type { RunConflict, Spread, SpreadQuery } from "../../sim/explain/spread/model.ts";
 import type { TraceEvent, TraceFooter, TraceHeader } from "../../sim/trace/event.ts";
 import { plainText } from "../model/layout/plainText.ts";
 import type { CarriedModule } from "../model/navigation/carried.ts";
@@ -85,12 +85,22 @@ export class TraceSteps {
 
   /** How a write spread to the replicas. `eventCount` is that of the trace. */
   spread(query: SpreadQuery, eventCount: number, modules: readonly CarriedModule[] = []): Spread | undefined {
+    const history = this.#historyOnce(eventCount, modules);
+    return history && spreadOf(history, query);
+  }
+
+  /** The conflict that gets a step. */
+  conflict(eventCount: number, modules: readonly CarriedModule[] = []): RunConflict | undefined {
     const loaded = this.#loadOnce(modules);
+    return loaded === null ? undefined : conflictIn(loaded.scenario, () => this.#historyOnce(eventCount, modules));
+  }
+
+  #historyOnce(eventCount: number, modules: readonly CarriedModule[]): WriteHistory | undefined {
     if (this.#writes === undefined) {
-      const writes = loaded && historyOfTrace(loaded.scenario, eventCount, this.#eventAt);
-      this.#writes = writes ?? null;
+      const loaded = this.#loadOnce(modules);
+      this.#writes = (loaded && historyOfTrace(loaded.scenario, eventCount, this.#eventAt)) ?? null;
     }
-    return this.#writes === null ? undefined : spreadOf(this.#writes, query);
+    return this.#writes ?? undefined;
   }
 
   /** Whether the message of a `send` event grants a request, such as a vote. */

@@ -15,7 +15,7 @@ import { caughtBy, headlineWithout } from "./bug.ts";
 import { counterexampleIn } from "../workerHistory.ts";
 import { mappingOf, plainData } from "./outcome.ts";
 import { optionsIn, protocolOf } from "../workerRun.ts";
-import type { FailureStory } from "../../sim/explain/steps/index.ts";
+import type { FailureStory, RunFacts } from "../../sim/explain/steps/index.ts";
 
 /** The page waits for the steps, and they take a pass over all events. */
 const MOST_EVENTS = 600_000;
@@ -28,13 +28,20 @@ const WITHOUT_MODULE = {
 };
 
 /** `isAtHand`: false for a trace that stays on its server, which is not read through. */
-export function runSummary(trace: Trace, result: RunResult, isAtHand: boolean, explanation?: FailureStory): RunSummary {
+export function runSummary(
+  trace: Trace,
+  result: RunResult,
+  isAtHand: boolean,
+  explanation?: FailureStory,
+  findConflict?: RunFacts["findConflict"],
+): RunSummary {
   try {
     const protocol = protocolOf(trace.header.protocol);
     const summary = summaryOf(trace, result, {
       protocol,
       protocolOptions: protocol?.timeline && optionsIn(trace.header),
       explanation,
+      findConflict,
       counterexample: (level) => counterexampleIn(trace, level),
       mostEvents: isAtHand ? MOST_EVENTS : 0,
     });

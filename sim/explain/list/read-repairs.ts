@@ -4,9 +4,9 @@
  *
  * Reads also win races against ordinary writes. So a repair gets a step only while its replica catches up.
  */
-import type { Impact } from "../../metrics/impact/record.ts";
 import type { Annotation, TraceEvent, TraceHeader, TraceSink } from "../../trace/event.ts";
 import type { Names } from "../names.ts";
+import { catchUpsOf, type CatchUpFacts } from "./catch-ups.ts";
 import { COLLECTED_MOMENTS, type Moment } from "./moment.ts";
 
 interface ReadRepair {
@@ -56,14 +56,13 @@ export class ReadRepairs implements TraceSink {
     this.#repairs.push({ ...this.#delivery, replica: this.#nodes[node]! });
   }
 
-  /** For each group of faults: the first repair of a replica that was still behind. */
-  steps(impact: Impact | undefined): Moment[] {
+  /** For each catch-up: the first repair of a replica that was still behind. */
+  steps(facts: CatchUpFacts): Moment[] {
     const items: Moment[] = [];
-    for (const { catchUp = [], untilNs } of impact?.groups ?? []) {
+    for (const { lagging, sinceNs } of catchUpsOf(facts)) {
       const isDuringCatchUp = (repair: ReadRepair): boolean => {
-        const lag = catchUp.find(({ replica, behind }) => replica === repair.replica && behind > 0);
-        if (lag === undefined || untilNs === null) return false;
-        return untilNs < repair.timeNs && repair.timeNs <= untilNs + (lag.afterNs ?? Infinity);
+        const lag = lagging.find(({ replica }) => replica === repair.replica);
+        return lag !== undefined && sinceNs < repair.timeNs && repair.timeNs <= sinceNs + (lag.afterNs ?? Infinity);
       };
       const first = this.#repairs.find(isDuringCatchUp);
       if (first === undefined || items.some(({ event }) => event === first.event)) continue;

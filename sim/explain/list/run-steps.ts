@@ -30,6 +30,7 @@ import { endpointName, partTitles } from "../names.ts";
 import { explainedOutageText } from "../outages.ts";
 import { describeServerEvent } from "../services/events.ts";
 import { listOf } from "../value.ts";
+import { catchUpSteps } from "./catch-ups.ts";
 import { DeclaredSteps, type Declarations } from "./declared.ts";
 import { EventSeries, FEW_OPERATIONS } from "./folds.ts";
 import type { Cluster } from "./groups.ts";
@@ -264,7 +265,7 @@ export class RunSteps implements TraceSink {
     const hasOperations = this.#names.protocol !== SERVICES || result.facts !== undefined;
     const fromEvents = this.soFar(harms, keptAllWrites(result), violationNs, hasOperations);
     // A small run has the protocol's own details, which include each repair.
-    const readRepairs = this.#hasFewOperations ? [] : (this.#readRepairs?.steps(result.impact) ?? []);
+    const readRepairs = this.#hasFewOperations ? [] : (this.#readRepairs?.steps(result) ?? []);
     const catchUps = [...readRepairs, ...catchUpSteps(result)];
     let items: readonly Moment[] = [...fromEvents, ...alertSteps(result), ...shortfallSteps(result), ...catchUps].sort(
       inOrder,
@@ -400,23 +401,6 @@ function alertSteps({ alerts }: ListedResult): Moment[] {
 function gradePrefix(grade: string): string {
   if (grade === "unknown") return "ungraded";
   return grade === "false alarm" ? "false alarm:" : grade;
-}
-
-/** For each group of faults: when the last replica that was behind had caught up, if all of them did. */
-function catchUpSteps({ impact }: ListedResult): Moment[] {
-  const items: Moment[] = [];
-  for (const { catchUp = [], untilNs, lostWrites } of impact?.groups ?? []) {
-    const lagging = catchUp.filter(({ behind }) => behind > 0);
-    const haveCaughtUp = lagging.every(({ afterNs }) => afterNs !== null);
-    if (lagging.length === 0 || !haveCaughtUp) continue;
-
-    const timeNs = untilNs! + Math.max(...lagging.map(({ afterNs }) => afterNs!));
-    const replicas = listOf(lagging.map(({ replica }) => replica));
-    const exception = lostWrites ? " (except for lost writes)" : "";
-    const text = `${replicas} ${lagging.length === 1 ? "has" : "have"} caught up${exception}`;
-    items.push({ timeNs, event: 0, kind: "node", effect: "end", text, isAtTime: true, isDetail: true });
-  }
-  return items;
 }
 
 /** The start of the first lack of in-sync replicas, unless the line of some operations gives it as their reason. */

@@ -10,16 +10,17 @@ const LONG_WAIT = 4;
 const LEAD = 0.12;
 const TAIL = 0.17;
 
-function instantsOf({ query, lanes, defeat, fromNs, untilNs }: Spread): number[] {
+function instantsOf({ read, lanes, defeat, fromNs, untilNs }: Spread): number[] {
   const changes = lanes.flatMap((lane) => lane.changes.slice(1));
   const messages = [
     ...changes.map(({ message }) => message),
     ...lanes.flatMap((lane) => [mainLost(lane)[0], lane.unapplied]),
     ...(defeat ? defeatMessages(defeat) : []),
+    ...(read?.responses ?? []),
   ];
   const ends = messages.flatMap((one) => (one ? [one.fromNs, one.untilNs] : []));
   const all = new Set([fromNs, untilNs, ...changes.map(({ timeNs }) => timeNs), ...ends]);
-  if (query.type === "read") all.add(query.atNs);
+  if (read !== undefined) all.add(read.repliedNs);
   return [...all].filter((ns) => fromNs <= ns && ns <= untilNs).sort((a, b) => a - b);
 }
 

@@ -11,11 +11,14 @@ import type { Mechanism } from "../figure/mechanism/model.ts";
 import type { RunFigure } from "../figure/model.ts";
 import { arrowhead, circle, cross, LabelSpace, pill, polyline, rectangleAt } from "../figure/shapes.ts";
 import { brief, documentOf, WIDTH, type SvgOptions } from "../figure/svg.ts";
-import { arrivalOf, endsWithout, erasureOf, type Spread, type SpreadLane, type SpreadMessage } from "./model.ts";
+import { arrivalOf, endsWithout, firstCopyOf, winnersMessages } from "./model.ts";
+import type { Spread, SpreadLane, SpreadMessage } from "./model.ts";
 import { fateText, lossOf, mainLost, spreadDetail, spreadTitle, subjectLane, writeText } from "./words.ts";
 
 const AXIS_HEIGHT = 26;
-const FOOT_HEIGHT = 22;
+/** It has a row for the messages, and one for the bars. */
+const FOOT_HEIGHT = 38;
+const FOOT_ROW = 16;
 const LANE = { least: 13, most: 72 };
 /** Of more messages alike, evenly spaced ones are drawn. */
 const MOST_ALIKE = 8;
@@ -23,6 +26,7 @@ const MOST_WITH_VALUES = 8;
 const DASHES = [undefined, [4, 3], [1, 3]];
 const FAULT_TEXT = { colour: "fault", isBold: true } as const;
 const HINT_TEXT = { colour: "term-4", isBold: true } as const;
+const WINNER_TEXT = { colour: "warn", isBold: true } as const;
 const STALE_TEXT = { colour: "stale", isBold: true } as const;
 
 type Sheet = LaneSheet & { readonly spread: Spread };
@@ -31,6 +35,7 @@ type Sheet = LaneSheet & { readonly spread: Spread };
 function lanesWithin(spread: Spread, most: number): SpreadLane[] {
   const subject = subjectLane(spread);
   const main = [subject.node, arrivalOf(subject)?.message?.from, mainLost(subject)[0]?.from];
+  main.push(spread.read?.responder, spread.defeat?.node, spread.defeat?.meeting?.node);
   const isMain = ({ node }: SpreadLane): boolean => main.includes(node);
   const others = spread.lanes.filter((lane) => !isMain(lane));
   const kept = others.slice(0, Math.max(1, most - (spread.lanes.length - others.length)));
@@ -50,16 +55,18 @@ export function drawSpread(canvas: Canvas, figure: RunFigure, mechanism: Mechani
   const lane = Math.max(LANE.least, Math.min(LANE.most, Math.floor(room / lanes.length)));
   const yOf = (name: string): number =>
     Math.round(top + AXIS_HEIGHT + lane * (0.5 + lanes.findIndex(({ node }) => node === name)));
-  const footY = top + AXIS_HEIGHT + lane * lanes.length + FOOT_HEIGHT / 2;
+  const footY = top + AXIS_HEIGHT + lane * lanes.length + (FOOT_HEIGHT - FOOT_ROW) / 2;
   const space = new LabelSpace({ left: MARGIN, right: right + 4, top, bottom: footY + FOOT_HEIGHT });
   const sheet = { canvas, frame, space, yOf, lane, bar: Math.min(16, lane - 3), spread };
-  drawTimes(sheet, axis, top, footY - FOOT_HEIGHT / 2);
+  drawTimes(sheet, axis, top, footY - (FOOT_HEIGHT - FOOT_ROW) / 2);
   for (const one of lanes) {
     const style = { size: 12, isBold: one.isReplica, colour: one.isReplica ? "ink" : "ink-2" } as const;
     canvas.text(fitted(nameOf(one.node), left - MARGIN - 8, 13), MARGIN, yOf(one.node), style);
     drawBars(sheet, figure, one);
   }
   const lines = drawArrows(sheet, lanes, footY);
+  for (const [text, colour] of barKeysOf(spread))
+    writeKey(sheet, text, { stroke: colour, width: 9, opacity: 0.3 }, footY + FOOT_ROW);
   for (const one of lanes) writeLabels(sheet, figure, one);
   const hidden = spread.lanes.length - lanes.length;
   if (hidden > 0) writeBetween(sheet, `${formatCount(hidden)} more not shown`, [right, MARGIN], [footY]);
@@ -93,7 +100,38 @@ function drawTimes(sheet: Sheet, { segments, range }: FoldedAxis, top: number, b
 const faultsOn = ({ frame }: Sheet, { faults }: RunFigure, { node }: SpreadLane) =>
   frame.within(faults).filter(({ look }) => look?.at.includes(node));
 
-/** Blue with the write, amber with the one that beat it, and pink while a replica misses it. */
+/** No replica lacks a write before the first one has it. */
+function firstStoredNs({ lanes, fromNs }: Spread): number {
+  const timesNs = lanes.flatMap((lane) => firstCopyOf(lane)?.timeNs ?? []);
+  return timesNs.length === 0 ? fromNs : Math.min(...timesNs);
+}
+
+/** The colours of the bars, with their meanings. */
+function barKeysOf({ write, defeat, lanes }: Spread): [text: string, colour: Colour][] {
+  const own = writeText(write);
+  if (defeat === undefined) {
+    const mayBeNewer = write.name === "write" && lanes.some(({ values }) => values.length > 1);
+    return [
+      [`has ${own}${mayBeNewer ? " or newer" : ""}`, "accent"],
+      ["lacks it", "stale"],
+    ];
+  }
+  if (!defeat.areSiblings) {
+    return [
+      [`${own} (loses)`, "accent"],
+      [`${writeText(defeat.winner)} (wins)${write.name === "write" ? ", or another newer value" : ""}`, "warn"],
+      ["neither", "stale"],
+    ];
+  }
+  return [
+    [own, "accent"],
+    [writeText(defeat.winner), "warn"],
+    ["has seen both", "good"],
+    ["neither", "stale"],
+  ];
+}
+
+/** `barKeysOf` says what the colours mean. */
 function drawBars(sheet: Sheet, figure: RunFigure, own: SpreadLane): void {
   const { canvas, frame, bar, lane, spread } = sheet;
   const y = sheet.yOf(own.node);
@@ -105,16 +143,19 @@ function drawBars(sheet: Sheet, figure: RunFigure, own: SpreadLane): void {
   };
   canvas.path(`M${frame.left} ${y}H${frame.right}`, { stroke: "line-2" });
   if (own.values.length > 0) fill(own.values[0]!.timeNs, Infinity, "ink", 0.07);
-  const isStale = own.isReplica && (endsWithout(own) || own.lost.length > 0 || erasureOf(own) !== undefined);
   for (const [at, { timeNs, holding }] of own.changes.entries()) {
-    const fromNs = at === 0 && holding === "none" ? -Infinity : timeNs;
     const untilNs = own.changes[at + 1]?.timeNs ?? Infinity;
-    if (holding !== "none") fill(fromNs, untilNs, holding === "newer" && spread.defeat ? "warn" : "accent", 0.2);
-    const isMissed = holding === "none" && (isStale || (own.node === spread.subject && spread.query.type !== "write"));
-    if (isMissed) fill(Math.max(fromNs, spread.fromNs), untilNs, "stale", 0.18);
+    if (holding !== "none") fill(timeNs, untilNs, holding === "newer" && spread.defeat ? "warn" : "accent", 0.2);
+    else if (own.isReplica) fill(Math.max(at === 0 ? 0 : timeNs, firstStoredNs(spread)), untilNs, "stale", 0.18);
   }
-  const undoing = spread.defeat?.message;
-  if (undoing?.to === own.node) fill(undoing.untilNs, Infinity, "warn", 0.2);
+  // In a set or a flag, a replica has the winner besides the loser.
+  const won = spread.defeat?.stores.find(({ node }) => node === own.node);
+  const isOverwritten = own.changes.some(({ holding }) => holding === "newer");
+  if (won !== undefined && !isOverwritten) {
+    const untilNs = spread.defeat!.areSiblings ? (firstCopyOf(own)?.timeNs ?? Infinity) : Infinity;
+    if (won.timeNs < untilNs) fill(won.timeNs, untilNs, "warn", 0.2);
+    if (untilNs < Infinity) fill(Math.max(won.timeNs, untilNs), Infinity, "good", 0.2);
+  }
   if (!own.isReplica) for (const { fromNs, untilNs } of own.hints) fill(fromNs, untilNs, "term-4", 0.25);
   // A notch marks each change of the value.
   const notches = new Set(
@@ -155,29 +196,32 @@ function drawArrows(sheet: Sheet, lanes: readonly SpreadLane[], footY: number): 
       .map((one) => drawArrow(sheet, one, styleOf(one)));
   const bringing = lanes.flatMap(({ changes, unapplied }) => [unapplied, ...changes.map(({ message }) => message)]);
   const { defeat } = spread;
-  const ofWinner = defeat ? [defeat.message ?? [], defeat.bringing].flat() : [];
+  const ofWinner = defeat ? winnersMessages(defeat) : [];
   const candidates = [...bringing, ...(defeat?.ignored ?? []), ...ofWinner].filter((one) => one !== undefined);
   // A message of both writes is drawn once, as the winner's.
   const delivered = [...new Map(candidates.map((message) => [message.events[0], message])).values()];
   const names = [...new Set(delivered.map(({ name }) => name))];
   const dashOf = (name: string) => DASHES[Math.min(names.indexOf(name), DASHES.length - 1)];
   const isMain = (one: SpreadMessage): boolean => one.to === subject.node || lanes.length <= 3;
+  const colourOf = (one: SpreadMessage): Colour => {
+    if (defeat !== undefined) return ofWinner.includes(one) ? "warn" : "accent";
+    return isMain(one) ? "ink" : "ink-3";
+  };
   const lost = lanes.flatMap((one) => thinned(one.lost).slice(0, one === subject ? undefined : 1));
   const lines = [
     ...draw(thinned(spread.overtaking), ({ name }) => ({ stroke: "ink-3", opacity: 0.6, dash: dashOf(name) })),
     ...draw(lost, () => ({ stroke: "fault", width: lost.length > 3 ? 1 : 1.8 })),
+    ...draw(spread.read?.responses ?? [], () => ({ stroke: "stale", width: 1.4 })),
     ...draw(delivered, (one) => ({
-      stroke: ofWinner.includes(one) ? "warn" : isMain(one) || defeat ? "ink" : "ink-3",
+      stroke: colourOf(one),
       width: isMain(one) || defeat ? 1.8 : 1,
       dash: dashOf(one.name),
     })),
   ];
   const losses = [...groupBy(subject.lost, lossOf).values()].sort((a, b) => b.length - a.length);
   for (const alike of losses) writeLost(sheet, alike, footY);
-  if (defeat !== undefined) {
-    writeKey(sheet, `${writeText(defeat.winner)} (wins)`, { stroke: "warn", width: 1.8 }, footY);
-    writeKey(sheet, `${writeText(spread.write)} (loses)`, { stroke: "ink", width: 1.8 }, footY);
-  }
+  const response = spread.read?.responses[0];
+  if (response !== undefined) writeKey(sheet, `${response.name} for the read`, { stroke: "stale", width: 1.4 }, footY);
   for (const name of names) writeKey(sheet, name, { stroke: "ink-2", dash: dashOf(name) }, footY);
   return lines;
 }
@@ -190,7 +234,7 @@ function writeKey({ canvas, frame, space }: Sheet, text: string, style: PathStyl
   const at = space.take(withinFrame, width, 12);
   if (at === undefined) return;
 
-  canvas.path(`M${Math.round(at.x - width / 2 + 8)} ${y}h22`, style);
+  canvas.path(`M${Math.round(at.x - width / 2 + 8)} ${y}h${style.opacity === undefined ? 22 : 17}`, style);
   canvas.text(text, at.x - width / 2 + 35, y, { colour: "ink-2" });
 }
 
@@ -217,8 +261,8 @@ function writeOutcome(sheet: Sheet, own: SpreadLane): void {
   const beside = besideBar(sheet, y);
   const isSubject = own.node === spread.subject;
   const arrival = arrivalOf(own);
-  if (isSubject && query.type === "read") {
-    const at = { x: frame.x(query.atNs), y };
+  if (own.node === spread.read?.responder) {
+    const at = { x: frame.x(spread.read.repliedNs), y };
     canvas.path(circle(at, 4), { fill: "stale" });
     space.taken.push(rectangleAt(at, 9));
     writeBetween(sheet, "stale read", [at.x - 4, frame.left], beside, STALE_TEXT);
@@ -231,12 +275,13 @@ function writeOutcome(sheet: Sheet, own: SpreadLane): void {
     if (!writeBetween(sheet, text, [x + 4, frame.right], beside, { isBold: true }))
       writeBetween(sheet, text, [x - 4, frame.left], beside, { isBold: true });
   }
-  const undoing = spread.defeat?.message;
-  if (undoing?.to === own.node)
-    writeBetween(sheet, `the winner, from ${undoing.from}`, [frame.x(undoing.untilNs) + 4, frame.right], beside, {
-      colour: "warn",
-      isBold: true,
-    });
+  const { meeting, areSiblings } = spread.defeat ?? {};
+  if (meeting?.node !== own.node) return;
+  const what = areSiblings ? "siblings" : "the winner";
+  const text = meeting.message === undefined ? what : `${what}, from ${meeting.message.from}`;
+  const x = frame.x(meeting.timeNs);
+  if (!writeBetween(sheet, text, [x + 4, frame.right], beside, WINNER_TEXT))
+    writeBetween(sheet, text, [x - 4, frame.left], beside, WINNER_TEXT);
 }
 
 /** Each value stands within the time in which the replica has it, or is left out. */

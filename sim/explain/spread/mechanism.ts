@@ -21,6 +21,7 @@ export function spreadMechanism(query: MechanismQuery, spread: Spread, timeNs: n
   const messages = spread.lanes
     .flatMap(({ changes, lost, unapplied }) => [...changes.map(({ message }) => message), unapplied, ...lost])
     .concat(spread.defeat ? defeatMessages(spread.defeat) : [])
+    .concat(spread.read?.responses ?? [])
     .filter((one) => one !== undefined)
     .sort((a, b) => a.events[0] - b.events[0]);
   // One message can bring the winner, and so replace the loser.

@@ -6,10 +6,17 @@ import type { Period } from "../figure/model.ts";
 
 /** Which write to follow. */
 export type SpreadQuery =
-  /** The one that this event acknowledges, or that its handler stores. */
-  | { readonly type: "write"; readonly event: number }
-  /** The one that a read at `replica` missed. `write` is its invocation. */
-  | { readonly type: "read"; readonly write: number; readonly replica: string; readonly atNs: number }
+  /** The one that this event acknowledges, or that its handler stores. `isOnlyConflict`: if it has the conflict's step. */
+  | { readonly type: "write"; readonly event: number; readonly isOnlyConflict?: boolean }
+  /** The one that a read missed. A sum does not show which, so `write` may be unknown. */
+  | {
+      readonly type: "read";
+      /** The invocations. */
+      readonly read: number;
+      readonly write: number | undefined;
+      /** The read's completion. */
+      readonly event: number;
+    }
   /** The last to arrive of those that the replicas lacked when a fault ended. */
   | {
       readonly type: "catchUp";
@@ -20,12 +27,22 @@ export type SpreadQuery =
   /** The first that a replica ends without, or else the one whose arrival made the replicas agree. */
   | { readonly type: "divergence"; readonly agreedNs?: number | undefined };
 
+export type QueryOf<Type extends SpreadQuery["type"]> = Extract<SpreadQuery, { type: Type }>;
+
+/** The conflict that gets a step. `write` is the invocation of the loser, or of one sibling. */
+export interface RunConflict {
+  readonly write: number;
+  readonly areSiblings: boolean;
+}
+
 export interface SpreadWrite {
   /** The event that invoked it. */
   readonly id: number;
   readonly name: string;
   readonly key: string;
   readonly data: unknown;
+  /** Infinity if it was not acknowledged. */
+  readonly ackNs: number;
 }
 
 export interface SpreadMessage extends Period {
@@ -72,10 +89,17 @@ export interface SpreadLane {
   readonly downtimes: readonly Period[];
   /** What was sent to it in vain before it last got the write. */
   readonly lost: readonly SpreadMessage[];
-  /** False if their contents do not show the write. They come from nodes that had it, and their type spread it. */
+  /** False if their contents do not show the write. Their senders had it or a newer version, and their type spread it. */
   readonly areCarriers: boolean;
   /** A message with the write that arrived before the node applied it. */
   readonly unapplied: SpreadMessage | undefined;
+}
+
+/** A node gets a write. It has no message if a client brought it. */
+export interface NodeArrival {
+  readonly node: string;
+  readonly timeNs: number;
+  readonly message: SpreadMessage | undefined;
 }
 
 export interface Defeat {
@@ -83,20 +107,49 @@ export interface Defeat {
   /** Where and when the winner was first stored. */
   readonly node: string;
   readonly timeNs: number;
+  /** Both are kept, and `winner` is only the other write. */
+  readonly areSiblings: boolean;
   /** Undefined unless the protocol declares it. */
   readonly rule: ConflictRule | undefined;
   /** Why the earlier write won, if it did. */
   readonly cause: UndoCause | undefined;
-  /** For a set: the message with which the winner undid the write on its first node. */
-  readonly message: SpreadMessage | undefined;
-  /** The messages on which the other nodes stored the winner. */
-  readonly bringing: readonly SpreadMessage[];
+  /** Without a rule: what the replicas stored of the loser and of the winner, which may show it. */
+  readonly entries: readonly [loser: string, winner: string] | undefined;
+  /** Where the winner undid the write, or where the siblings first met. */
+  readonly meeting: NodeArrival | undefined;
+  /** Where the winner was stored, in order of time. */
+  readonly stores: readonly NodeArrival[];
   /** For each replica that never stored the loser: the first message with it that arrived. */
   readonly ignored: readonly SpreadMessage[];
 }
 
-export const defeatMessages = ({ message, bringing, ignored }: Defeat): SpreadMessage[] =>
-  [message ?? [], bringing, ignored].flat();
+/** Those on which the other nodes stored the winner. */
+export const winnersMessages = ({ stores }: Defeat): SpreadMessage[] =>
+  stores.slice(1).flatMap(({ message }) => message ?? []);
+
+export const defeatMessages = (defeat: Defeat): SpreadMessage[] => [...winnersMessages(defeat), ...defeat.ignored];
+
+/** How a stale read got its result. */
+export interface ReadCourse {
+  readonly responder: string;
+  readonly repliedNs: number;
+  /** What the responder had received from the nodes that it asked. */
+  readonly responses: readonly SpreadMessage[];
+  /** The replicas that then had the write, or a newer version. */
+  readonly holders: readonly string[];
+}
+
+/** How the writes arrived that replicas lacked when a fault ended. */
+export interface CatchUpCourse {
+  /** Whether the subject lacked no other, once it had the followed write. */
+  readonly isLast: boolean;
+  /** The messages that had brought it others before, in order of time. */
+  readonly earlier: readonly SpreadMessage[];
+  /** Otherwise its last arrival, of a write that no fault held back. */
+  readonly later: NodeArrival | undefined;
+  /** The last arrival at each other replica of the query. */
+  readonly others: readonly NodeArrival[];
+}
 
 export interface Spread extends Period {
   readonly query: SpreadQuery;
@@ -110,6 +163,8 @@ export interface Spread extends Period {
   /** In that case: the later messages of the same type that arrived before the unapplied one, or else the lost one. */
   readonly overtaking: readonly SpreadMessage[];
   readonly defeat: Defeat | undefined;
+  readonly read: ReadCourse | undefined;
+  readonly catchUp?: CatchUpCourse;
 }
 
 /** The change with which a node last went from lacking the write to having it, or a newer version. */
@@ -121,6 +176,9 @@ export const endsWithout = ({ changes }: Pick<SpreadLane, "changes">): boolean =
 /** Whether the node then has the write, or a newer version. */
 export const coversAt = ({ changes }: SpreadLane, atNs: number): boolean =>
   (changes.findLast(({ timeNs }) => timeNs <= atNs)?.holding ?? "none") !== "none";
+
+export const valueAt = ({ values }: Pick<SpreadLane, "values">, atNs: number): string | undefined =>
+  values.findLast(({ timeNs }) => timeNs <= atNs)?.text;
 
 export const firstCopyOf = ({ changes }: Pick<SpreadLane, "changes">): SpreadChange | undefined =>
   changes.find(({ holding }) => holding === "own");

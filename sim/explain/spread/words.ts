@@ -8,18 +8,40 @@ import { undoClause } from "../copies.ts";
 import { dropReason, lossText } from "../event.ts";
 import { groupsBy } from "../figure/groups.ts";
 import type { CausalOperation } from "../figure/mechanism/model.ts";
+import type { Period } from "../figure/model.ts";
 import { callText } from "../steps/calls.ts";
-import { formatValue, listOf } from "../value.ts";
-import { arrivalOf, endsWithout, erasureOf, firstCopyOf } from "./model.ts";
-import type { Defeat, Spread, SpreadLane, SpreadMessage, SpreadWrite } from "./model.ts";
+import { formatValue, isFlagUpdate, isSameValue, listOf } from "../value.ts";
+import { arrivalOf, endsWithout, erasureOf, firstCopyOf, valueAt } from "./model.ts";
+import type {
+  CatchUpCourse,
+  Defeat,
+  NodeArrival,
+  ReadCourse,
+  Spread,
+  SpreadLane,
+  SpreadMessage,
+  SpreadWrite,
+} from "./model.ts";
 
 const MOST_NAMED = 3;
+/** Of the other replicas in a catch-up. */
+const MOST_OTHERS = 4;
 
 const RULES: Readonly<Record<ConflictRule, string>> = {
   timestamp: "The later timestamp wins",
   addWins: "An add wins over a remove that has not seen it",
   removeWins: "A remove wins over any add",
 };
+
+/** A flag is a set of one element, and declares the same rules. */
+const FLAG_RULES: typeof RULES = {
+  timestamp: RULES.timestamp,
+  addWins: "An enable wins over a concurrent disable",
+  removeWins: "A disable wins over a concurrent enable",
+};
+
+/** A catch-up's time comes from samples, which are this share of its length apart, and at least a millisecond. */
+const SAMPLING = { share: 0.02, leastNs: 1_000_000 };
 
 /** `k2 = 12`, or `the remove of milk from list`. */
 export function writeText(write: SpreadWrite): string {
@@ -38,10 +60,10 @@ export function spreadTitle(spread: Spread): string {
   const { lanes, defeat, query } = spread;
   const write = writeText(spread.write);
   const subject = subjectLane(spread);
+  if (defeat?.areSiblings) return `${write} and ${writeText(defeat.winner)} become siblings`;
   if (defeat !== undefined) return `${write} loses to ${writeText(defeat.winner)}`;
   if (endsWithout(subject)) return lackText(spread, subject);
-  // The report's time of a catch-up may come from samples, and then differs slightly from that of the arrival.
-  if (query.type !== "write") return `${subject.node} ${arrivalText(subject, write, query.type !== "catchUp")}`;
+  if (query.type !== "write") return `${subject.node} ${arrivalText(spread, write, !isAtStepTime(spread))}`;
   const replicas = lanes.filter(({ isReplica }) => isReplica);
   const timesNs = replicas.flatMap((lane) => firstCopyOf(lane)?.timeNs ?? []);
   if (timesNs.length < replicas.length)
@@ -50,12 +72,85 @@ export function spreadTitle(spread: Spread): string {
   return `${write} reaches ${all} replicas in ${formatDuration(Math.max(...timesNs) - Math.min(...timesNs))}`;
 }
 
-/** `c1's read k1 = 3 at n2 misses k1 = 4, which was acknowledged at 2s`. `operations`: the read, and that write. */
-export function missText(spread: Spread, [read, write]: readonly CausalOperation[]): string | undefined {
-  if (spread.query.type !== "read" || read === undefined || write === undefined) return undefined;
-  const answer = `${read.client}'s ${read.text}, from ${spread.subject} at ${formatInstant(read.endNs)}`;
-  return `${answer}, misses ${writeText(spread.write)}, which was acknowledged at ${formatInstant(write.endNs)}`;
+/** Whether the write arrives at the time of a catch-up's step, which is then not given a second time. */
+function isAtStepTime(spread: Spread): boolean {
+  const { query } = spread;
+  if (query.type !== "catchUp") return false;
+
+  const precisionNs = Math.max(SAMPLING.leastNs, SAMPLING.share * (query.untilNs - query.sinceNs));
+  return query.untilNs - arrivalOf(subjectLane(spread))!.timeNs <= precisionNs;
 }
+
+/** `c1's read k1 → 3, from n2, misses k1 = 4, which was acknowledged at 2s, 800ms before the read began` */
+export function missText({ read: course, write }: Spread, read: CausalOperation | undefined): string | undefined {
+  if (course === undefined || read === undefined) return undefined;
+  const age = `${formatInstant(write.ackNs)}, ${formatDuration(read.sentNs - write.ackNs)} before the read began`;
+  const result = `${read.client}'s ${read.text}, from ${course.responder}`;
+  return `${result}, misses ${writeText(write)}, which was acknowledged at ${age}`;
+}
+
+const namesText = (names: readonly string[]): string =>
+  names.length > MOST_NAMED ? countOf(names.length, "node") : listOf(names.toSorted());
+
+/** Which nodes the read's result came from, and where the write was then. */
+function readTexts({ lanes, write }: Spread, { responder, repliedNs, responses, holders }: ReadCourse): string[] {
+  const sources = [...new Set(responses.map(({ from }) => from))];
+  const replicas = lanes.filter(({ isReplica }) => isReplica).map(({ node }) => node);
+  const hasReplica = [responder, ...sources].some((node) => replicas.includes(node));
+  const texts: string[] = [];
+  if (sources.length > 0) texts.push(`${responder} answered after a response from ${namesText(sources)}`);
+  if (!hasReplica) texts.push(`No replica of ${write.key} took part`);
+  if (holders.length === 0) return [...texts, "No replica had the write then"];
+
+  const holding = lanes.filter(({ node }) => holders.includes(node));
+  const isWithin = ({ fromNs, untilNs }: Period): boolean => fromNs <= repliedNs && repliedNs < untilNs;
+  const areDown = holding.every(({ downtimes }) => downtimes.some(isWithin));
+  const hasNewer = holding.some(({ changes, values }) => {
+    const shown = valueAt({ values }, repliedNs);
+    const stored = firstCopyOf({ changes });
+    return write.name === "write" && (stored === undefined || shown !== valueAt({ values }, stored.timeNs));
+  });
+  const down = areDown ? `, and ${byCount(holders.length, "was", "were")} down` : "";
+  const only = holders.length < replicas.length && holders.length <= MOST_NAMED ? "Only " : "";
+  return [...texts, `${only}${namesText(holders)} had ${hasNewer ? "it or a newer value" : "it"} then${down}`];
+}
+
+/** The sentences of a stale read or a catch-up, whose step has its own title. */
+export function followedText(spread: Spread): string {
+  const { read, catchUp, subject, defeat, lanes } = spread;
+  const title = spreadTitle(spread);
+  const sources = [read?.responder, ...(read?.responses.map(({ from }) => from) ?? [])];
+  if (read !== undefined && defeat === undefined) {
+    const before = asSentences(readTexts(spread, read));
+    const isAboutSubject = lanes.some(({ node }) => node === subject && sources.includes(node));
+    return isAboutSubject ? `${before} ${title}. ${spreadDetail(spread)}`.trim() : before;
+  }
+  if (catchUp === undefined) return `${title}. ${spreadDetail(spread)}`.trim();
+
+  const write = writeText(spread.write);
+  const lack = catchUp.isLast ? `The last write that ${subject} lacked is ${write}` : `${subject} lacked ${write}`;
+  const arrival = `It ${arrivalText(spread, "that", !isAtStepTime(spread))}`;
+  const parts = [asSentences([lack, arrival]), spreadDetail(spread), asSentences(catchUpTexts(subject, catchUp))];
+  return parts.filter(Boolean).join(" ");
+}
+
+function catchUpTexts(subject: string, { earlier, later, others }: CatchUpCourse): string[] {
+  const texts: string[] = [];
+  if (later !== undefined) texts.push(`Its catch-up ends with another write${sourceText(later.message)}`);
+  if (earlier[0] !== undefined) {
+    const senders = namesText([...new Set(earlier.map(({ from }) => from))]);
+    texts.push(`${subject} got other writes from ${senders}, the first at ${formatInstant(earlier[0].untilNs)}`);
+  }
+
+  const ends = others.map(({ node, timeNs, message }) => {
+    return `${node} at ${formatInstant(timeNs)} (from ${message?.from ?? "a client"})`;
+  });
+  if (ends.length > 0 && ends.length <= MOST_OTHERS) texts.push(`Also caught up: ${ends.join(", ")}`);
+  return texts;
+}
+
+const asSentences = (texts: readonly (string | false | undefined)[]): string =>
+  texts.flatMap((text) => (text ? `${text}.` : [])).join(" ");
 
 function lackText({ write, later, query, lanes }: Spread, lane: SpreadLane): string {
   const { length: others } = lanes.filter((one) => one !== lane && one.isReplica && endsWithout(one));
@@ -72,18 +167,23 @@ function lackText({ write, later, query, lanes }: Spread, lane: SpreadLane): str
 const byText = (message: SpreadMessage | undefined): string =>
   message === undefined ? "" : `, by ${message.name} from ${message.from}`;
 
-/** `gets k1 = 1 at 2s, by Put from n1` */
-function arrivalText(lane: SpreadLane, write: string, hasTime = true): string {
+const sourceText = (message: SpreadMessage | undefined): string => byText(message) || ", from a client";
+
+/** Of the subject: `gets k1 = 1 at 2s, by Put from n1`, or `skips k1 = 1, and gets a newer value (2) at 2s, …` */
+function arrivalText(spread: Spread, write: string, hasTime = true): string {
+  const lane = subjectLane(spread);
   const arrival = arrivalOf(lane);
-  if (arrival === undefined) return `keeps a version that replaces ${write}`;
-  const what = arrival.holding === "own" ? write : `a version that replaces ${write}`;
+  if (arrival === undefined) return `keeps a newer value than ${write}`;
+
   const when = hasTime ? ` at ${formatInstant(arrival.timeNs)}` : "";
-  if (arrival.holding === "newer" && arrival.isByClient) {
-    return `gets ${what}${when}, from a client`;
-  }
-  if (lane.unapplied === undefined) return `gets ${what}${when}${byText(arrival.message)}`;
   const { message } = arrival;
-  return `applies ${what}${when}${message ? `, on ${message.name} from ${message.from}` : ""}`;
+  if (arrival.holding === "newer") {
+    const value = valueAt(lane, arrival.timeNs);
+    const newer = value === undefined ? "a newer value" : `the newer ${spread.write.key} = ${value}`;
+    return `skips ${write}, and gets ${newer}${when}${arrival.isByClient ? sourceText(undefined) : byText(message)}`;
+  }
+  if (lane.unapplied === undefined) return `gets ${write}${when}${byText(message)}`;
+  return `applies ${write}${when}${message ? `, on ${message.name} from ${message.from}` : ""}`;
 }
 
 /** The sentences below the title. */
@@ -92,39 +192,90 @@ export function spreadDetail(spread: Spread): string {
   const lane = subjectLane(spread);
   const sentences =
     defeat !== undefined
-      ? defeatTexts(defeat)
+      ? defeatTexts(spread, defeat)
       : [
-          query.type === "write" && lastText(lane),
+          query.type === "write" && lastText(spread, lane),
           erasureText(lane),
-          lostText(lane),
+          lostText(spread, lane) ?? lostElsewhereText(spread),
           unappliedText(lane),
           ...spread.lanes.map((holder) => hintText(holder, lane)),
           query.type === "write" && meansText(spread),
           overtakingText(spread, lane),
         ];
-  return sentences.flatMap((text) => (text ? `${text}.` : [])).join(" ");
+  return asSentences(sentences);
 }
 
 /** The title and its reason, as one sentence without a full stop. */
 export function spreadSentence(spread: Spread): string {
   const lane = subjectLane(spread);
-  const reason = erasureText(lane) ?? unappliedText(lane) ?? lostText(lane);
+  const reason = erasureText(lane) ?? unappliedText(lane) ?? lostText(spread, lane);
   return reason === undefined ? spreadTitle(spread) : `${spreadTitle(spread)}: ${reason}`;
 }
 
-function defeatTexts({ winner, node, timeNs, rule, cause, message }: Defeat): (string | undefined)[] {
-  const why = cause === undefined || cause.by === "timestamp" ? "" : `, and ${undoClause(cause)}`;
+function defeatTexts(spread: Spread, defeat: Defeat): (string | undefined)[] {
+  const { winner, areSiblings, rule, entries, meeting } = defeat;
+  const stores = storesText(spread, defeat);
+  if (areSiblings) {
+    const place = `They first meet on ${meeting!.node} at ${formatInstant(meeting!.timeNs)}`;
+    const values = `${sourceText(meeting!.message)}${outcomeText(spread, meeting!)}`;
+    return [stores, "Neither write had seen the other, so both are kept", place + values];
+  }
+
+  const rules = isFlagUpdate(winner.name) ? FLAG_RULES : RULES;
+  const outcome = meeting && winnersEffectText(spread, winner, meeting);
   return [
-    `${node} stored ${writeText(winner)} at ${formatInstant(timeNs)}`,
-    rule && `${RULES[rule]}${why}`,
-    message && `${message.to} gets the winner at ${formatInstant(message.untilNs)}${byText(message)}`,
+    stores,
+    rule && `${rules[rule]}${rule === "timestamp" ? orderText(spread, defeat) : ""}`,
+    entries && `The replicas prefer the entry ${entries[1]} to ${entries[0]}`,
+    meeting?.message &&
+      `${meeting.node} gets the winner at ${formatInstant(meeting.timeNs)}${byText(meeting.message)}${outcome}`,
   ];
 }
 
-function lastText(lane: SpreadLane): string | undefined {
+/** Why the winner has the later timestamp, although it was stored first. */
+function orderText({ write, lanes }: Spread, { winner, timeNs, cause }: Defeat): string {
+  if (cause !== undefined && cause.by !== "timestamp") return `, and ${undoClause(cause)}`;
+
+  const wasStoredFirst = lanes.every((lane) => timeNs < (firstCopyOf(lane)?.timeNs ?? Infinity));
+  return wasStoredFirst && winner.id > write.id ? `, and ${writeText(winner)} began later` : "";
+}
+
+/** A register's value is the winner, so only that of a set or a flag says more. */
+function winnersEffectText(spread: Spread, { name, key, data }: SpreadWrite, meeting: NodeArrival): string {
+  if (isFlagUpdate(name)) return outcomeText(spread, meeting);
+
+  const isOfSameElement = name !== spread.write.name && isSameValue(data, spread.write.data);
+  if (!isOfSameElement || (name !== "add" && name !== "remove")) return "";
+  return `, and its ${key} then ${name === "add" ? "contains" : "lacks"} ${formatValue(data, 40)}`;
+}
+
+/** Where and when each of the two writes was first stored, the earlier one first. */
+function storesText({ write, lanes }: Spread, defeat: Defeat): string {
+  const copies = lanes.flatMap((lane) => {
+    const copy = firstCopyOf(lane);
+    return copy === undefined ? [] : { write, node: lane.node, timeNs: copy.timeNs };
+  });
+  const origin = copies.toSorted((a, b) => a.timeNs - b.timeNs).slice(0, 1);
+
+  const stores = [...origin, { ...defeat, write: defeat.winner }].sort((a, b) => a.timeNs - b.timeNs);
+  const texts = stores.map(
+    (store) => `${store.node} stored ${writeText(store.write)} at ${formatInstant(store.timeNs)}`,
+  );
+  return texts.join(", and ") + (origin.length === 0 ? `. No replica stored ${writeText(write)}` : "");
+}
+
+/** `. It then has k1 = [4, 7]` */
+function outcomeText({ write, lanes }: Spread, { node, timeNs }: NodeArrival): string {
+  const lane = lanes.find((candidate) => candidate.node === node);
+  const value = lane && valueAt(lane, timeNs);
+  return value === undefined ? "" : `. It then has ${write.key} = ${value}`;
+}
+
+function lastText(spread: Spread, lane: SpreadLane): string | undefined {
   const arrival = arrivalOf(lane);
   if (endsWithout(lane)) return undefined;
-  if (arrival?.holding !== "own" || lane.unapplied || erasureOf(lane)) return `${lane.node} ${arrivalText(lane, "it")}`;
+  if (arrival?.holding !== "own" || lane.unapplied || erasureOf(lane))
+    return `${lane.node} ${arrivalText(spread, "it")}`;
   return `${lane.node} is last, at ${formatInstant(arrival.timeNs)}${byText(arrival.message)}`;
 }
 
@@ -132,7 +283,7 @@ function erasureText(lane: SpreadLane): string | undefined {
   const erasure = erasureOf(lane);
   if (erasure === undefined) return undefined;
   const { timeNs, message } = erasure;
-  const what = lane.changes[lane.changes.indexOf(erasure) - 1]!.holding === "own" ? "it" : "a newer version";
+  const what = lane.changes[lane.changes.indexOf(erasure) - 1]!.holding === "own" ? "it" : "a newer value";
   const crash = lane.downtimes.find(({ fromNs, untilNs }) => fromNs <= timeNs && timeNs <= untilNs);
   if (crash !== undefined) return `${lane.node} had ${what} until it crashed at ${formatInstant(crash.fromNs)}`;
   return `${lane.node} had ${what} until ${message ? `${message.name} from ${message.from} arrived at ` : ""}${formatInstant(timeNs)}`;
@@ -147,21 +298,31 @@ export const lossOf = (message: SpreadMessage): string => `${message.name} ${fat
 /** The most that have one type and fate. */
 export const mainLost = ({ lost }: SpreadLane): SpreadMessage[] => commonest(lost, lossOf);
 
-function lostText(lane: SpreadLane): string | undefined {
+function lostText({ write }: Spread, lane: SpreadLane): string | undefined {
   const alike = mainLost(lane);
   const [first] = alike;
   if (first === undefined) return undefined;
-  const senders = [...new Set(alike.map(({ from }) => from))].sort();
-  const from = senders.length > MOST_NAMED ? countOf(senders.length, "node") : listOf(senders);
+  const from = namesText([...new Set(alike.map((message) => message.from))]);
   const { name, text, fate, dropped, fromNs, untilNs } = first;
   const why = dropped === undefined ? "" : ` (${dropReason(dropped)})`;
   const outcome = dropped === undefined ? FATE_WORDS[fate!] : "dropped";
   const messages = alike.length > 1 ? `${formatCount(alike.length)} ${name} messages` : `1 ${name} message`;
   const were = byCount(alike.length, "was", "were");
-  if (!lane.areCarriers) return `${messages} to ${lane.node} from ${from}, which had it, ${were} ${outcome}${why}`;
+  const held = write.name === "write" ? "it or a newer value" : "it";
+  if (!lane.areCarriers) return `${messages} to ${lane.node} from ${from}, which had ${held}, ${were} ${outcome}${why}`;
   if (alike.length > 1) return `${messages} with it from ${from} to ${lane.node} were ${outcome}${why}`;
   if (dropped === undefined) return `${from} sent it at ${formatInstant(fromNs)} in “${text}”, which was ${outcome}`;
   return `${from} sent it in “${text}”, which was dropped at ${formatInstant(untilNs)}${why}`;
+}
+
+/** A replica that lost no message may have waited for a peer that did, as in a ring. */
+function lostElsewhereText(spread: Spread): string | undefined {
+  const sender = arrivalOf(subjectLane(spread))?.message?.from;
+  const hasLostIt = ({ lost }: SpreadLane): boolean => lost.some(({ fromNs }) => fromNs < spread.read!.repliedNs);
+  if (spread.read === undefined || spread.read.holders.includes(sender ?? "")) return undefined;
+
+  const lane = spread.lanes.find(hasLostIt);
+  return lane && lostText(spread, lane);
 }
 
 const unappliedText = ({ node, unapplied }: SpreadLane): string | undefined =>

@@ -3,7 +3,7 @@ import type { TraceEvent } from "../../trace/event.ts";
 import { describeCall } from "../event.ts";
 import { tokensOf, type Mentions } from "../free-text.ts";
 import { foundText } from "../operation.ts";
-import { formatValue, listOf } from "../value.ts";
+import { formatValue, isFlagUpdate, listOf } from "../value.ts";
 
 const PREPOSITIONS = new Map([
   ["add", "to"],
@@ -18,6 +18,7 @@ export const isDelta = ({ name }: Pick<TraceEvent, "name">): boolean => name ===
 export function callText(invocation: Pick<TraceEvent, "name" | "key" | "data">): string {
   const { name, key, data } = invocation;
   const preposition = PREPOSITIONS.get(name);
+  if (isFlagUpdate(name) && key !== "") return `${name} of ${key}`;
   if (key === "" || data === null) return describeCall(name, key, data);
   if (isDelta(invocation)) return `${name} of ${key} by ${formatValue(data)}`;
   return preposition ? `${name} of ${formatValue(data)} ${preposition} ${key}` : describeCall(name, key, data);

@@ -1,10 +1,10 @@
 /** A run's list as the replay, figures and `explain` show it. */
-import { hasEffect } from "../../faults/kinds.ts";
 import type { LeaderGap } from "../../metrics/leader-gap.ts";
 import { withinPart } from "../../record/leaders.ts";
 import { gapObstacles, mainGaps } from "../leader-gaps.ts";
 import { describeLeftOut, MOST_MOMENTS, withinLimit, type Moment } from "../list/moment.ts";
-import { keptAllWrites, type StepList } from "../list/run-steps.ts";
+import { keptAllWrites, type ListedResult, type StepList } from "../list/run-steps.ts";
+import type { RunConflict } from "../spread/model.ts";
 import { listOf } from "../value.ts";
 import { mentionsOf } from "./calls.ts";
 import { phaseSteps } from "./faults.ts";
@@ -67,21 +67,23 @@ function stepOf(moment: Moment, { survey, events, facts }: Sources): Step {
   };
 }
 
-/**
- * The first write that lost to a concurrent one, or across a partition. Only the trace has its operation. It has no
- * count, because the report divides these writes into several kinds.
- */
-export function conflictSteps({ facts: { result }, survey, events }: Sources): Step[] {
-  const isSplit = result.faults.some(({ fault }) => hasEffect(fault, "partition"));
-  const { discarded = [], overwritten = 0 } = result.fates ?? {};
-  const endOf = (id: number): number => survey.completions.get(events.at(id)!.operation) ?? id;
-  const conflicts = discarded.filter(({ id, winner = Infinity }) => isSplit || overwritten === 0 || winner < endOf(id));
+/** One conflict. Its step has no count, because the report divides these writes into several kinds. */
+export function conflictSteps({ facts, survey, events }: Sources): Step[] {
+  const conflict = facts.findConflict?.() ?? firstDiscarded(facts.result, survey);
+  if (conflict === undefined) return [];
 
-  // A conflict before the first fault says nothing about it.
-  const faultNs = result.faults[0]?.fromNs ?? 0;
-  const shown = conflicts.find(({ id }) => survey.times[id]! >= faultNs) ?? conflicts[0];
-  const steps = operationSteps(shown ? [shown.id] : [], survey, events);
-  return steps.map((step) => ({ ...step, text: `${step.text}, which loses a conflict` }));
+  const outcome = conflict.areSiblings ? "which gets a sibling" : "which loses a conflict";
+  return operationSteps([conflict.write], survey, events).map((step) => ({
+    ...step,
+    text: `${step.text}, ${outcome}`,
+  }));
+}
+
+/** For a run that cannot be repeated. A conflict before the first fault says nothing about it. */
+function firstDiscarded({ fates, faults }: ListedResult, { times }: Sources["survey"]): RunConflict | undefined {
+  const faultNs = faults[0]?.fromNs ?? 0;
+  const first = fates?.discarded?.find(({ id }) => times[id]! >= faultNs) ?? fates?.discarded?.[0];
+  return first && { write: first.id, areSiblings: false };
 }
 
 /** A rollback of writes that were never acknowledged is no harm. */

@@ -43,8 +43,8 @@ export type Symptom =
       readonly shareBefore: number | null;
       /** Set if none of them was stale, and they are too few to show that this is more than chance. */
       readonly readsBefore?: number;
-      /** How many reads of the same period are stale in a control run without faults. */
-      readonly withoutFaults?: number;
+      /** How many reads of the same period are stale in a control run without faults, and their greatest age. */
+      readonly withoutFaults?: { readonly count: number; readonly ageNs: number };
       /** A control run without faults is about as stale. */
       readonly isUsual?: true;
     }

@@ -4,6 +4,7 @@
  * For a last-write-wins store with `sb_copies`, the record of copies names the winner, as it does for the report.
  * Otherwise the replicas' states do: the winner took the write's place, and its first node did not have the write.
  */
+import { isFlagUpdate } from "../../explain/value.ts";
 import { baseChecksOf } from "../../protocol/invariants/bundled.ts";
 import type { ConflictRule } from "../../protocol/observation/copies.ts";
 import { ownCode } from "../../protocol/variants/name-owners.ts";
@@ -17,80 +18,117 @@ export interface FoundDefeat {
   readonly winner: Write;
   /** Where the winner was first stored. */
   readonly origin: HoldingChange;
-  readonly rule: ConflictRule | undefined;
-  readonly cause: UndoCause | undefined;
-  /** For a set: the event in which the winner undid the write on its first node. */
-  readonly event: number | undefined;
+  /** Both are kept, and `winner` is only the other write. */
+  readonly areSiblings: boolean;
+  readonly rule?: ConflictRule | undefined;
+  readonly cause?: UndoCause | undefined;
+  /** Where the winner undid the write, or where the siblings first met. */
+  readonly meeting: Pick<HoldingChange, "node" | "event" | "timeNs"> | undefined;
 }
 
-/** `changes`: those of `write`. */
-export function defeatOf(
-  history: WriteHistory,
-  write: Write,
-  changes: readonly HoldingChange[],
-): FoundDefeat | undefined {
+/** By the name of a set's or a flag's update: whether it leaves its element present, or its flag on. */
+const LEAVES_PRESENT = new Map([
+  ["add", true],
+  ["remove", false],
+  ["enable", true],
+  ["disable", false],
+]);
+
+export function defeatOf(history: WriteHistory, write: Write): FoundDefeat | undefined {
   const conflicts = history.findings?.conflicts;
   // The record judges only acknowledged writes.
   const isRecorded = conflicts !== undefined && write.ack < Infinity;
-  return isRecorded ? recordedDefeat(history, write, conflicts) : observedDefeat(history, write, changes);
+  return isRecorded ? recordedDefeat(history, write, conflicts) : observedDefeat(history, write);
 }
 
 function recordedDefeat(history: WriteHistory, write: Write, conflicts: Conflicts): FoundDefeat | undefined {
   const winner = conflicts.discarded.get(write);
   const origin = winner && originOf(holdingsOf(history, winner));
   if (winner === undefined || origin === undefined) return undefined;
-  return { winner, origin, rule: "timestamp", cause: conflicts.undone.get(write), event: undefined };
+
+  const meeting = meetingOf(history, write, winner);
+  return { winner, origin, areSiblings: false, rule: "timestamp", cause: conflicts.undone.get(write), meeting };
 }
 
-function observedDefeat(
-  history: WriteHistory,
-  write: Write,
-  changes: readonly HoldingChange[],
-): FoundDefeat | undefined {
-  const undoing = undoingIn(history, write, originOf(changes));
-  const rivals = undoing?.rivals ?? firstReplacement(changes);
+function observedDefeat(history: WriteHistory, write: Write): FoundDefeat | undefined {
+  const rivals = undoersOf(history, write) ?? firstReplacement(holdingsOf(history, write) ?? []);
+  const areUnaware = rivals.every((rival) => hadSeen(history, rival, write) === false);
   const winner = rivals.at(-1);
-  if (winner === undefined || winner.key !== write.key) return undefined;
-
-  const wasUnaware = (rival: Write): boolean => {
-    const rivalOrigin = originOf(holdingsOf(history, rival));
-    if (rivalOrigin === undefined) return false;
-    const held = changes.findLast(({ node, event }) => node === rivalOrigin.node && event < rivalOrigin.event);
-    return held === undefined || held.holding === "none";
-  };
-  if (!rivals.every(wasUnaware)) return undefined;
+  if (winner === undefined || winner.key !== write.key || !areUnaware) return undefined;
 
   const rule = ruleOf(history);
-  const cause = rule === "timestamp" ? clockCause(history, write, winner) : undefined;
-  return { winner, origin: originOf(holdingsOf(history, winner))!, rule, cause, event: undoing?.event };
-}
-
-/** The first write that a node had in its place, unless some node keeps it to the end. */
-function firstReplacement(changes: readonly HoldingChange[]): Write[] {
-  const lastHoldings = new Map(changes.map(({ node, holding }) => [node, holding]));
-  if ([...lastHoldings.values()].includes("own")) return [];
-  return changes.flatMap(({ by }) => by ?? []).slice(0, 1);
-}
-
-/** The opposite updates of a set's element that the write's node got in the handler in which its effect vanished. */
-function undoingIn(history: WriteHistory, write: Write, origin: HoldingChange | undefined) {
-  const isSetUpdate = write.f === "add" || write.f === "remove";
-  if (origin === undefined || !isSetUpdate) return undefined;
-
-  const lacksEffect = ({ node, event, entry }: KeyState): boolean => {
-    const set = valueIn(entry, history);
-    if (node !== origin.node || event <= origin.event || !Array.isArray(set)) return false;
-    const hasElement = set.some((element) => identityOf(element) === write.value);
-    return hasElement !== (write.f === "add");
+  return {
+    winner,
+    origin: originOf(holdingsOf(history, winner))!,
+    areSiblings: false,
+    rule,
+    cause: rule === "timestamp" ? clockCause(history, write, winner) : undefined,
+    meeting: meetingOf(history, write, winner),
   };
+}
+
+/** Whether the first node of `write` had `other` when it stored it. Undefined if that node is not known. */
+function hadSeen(history: WriteHistory, write: Write, other: Write): boolean | undefined {
+  const origin = originOf(holdingsOf(history, write));
+  if (origin === undefined) return undefined;
+
+  const held = holdingsOf(history, other)?.findLast(({ node, event }) => node === origin.node && event < origin.event);
+  return held !== undefined && held.holding !== "none";
+}
+
+/** The change with which the loser's first node, or else another that had it, stored the winner after it. */
+function meetingOf(history: WriteHistory, loser: Write, winner: Write): HoldingChange | undefined {
+  const copies = holdingsOf(history, loser)?.filter(({ holding }) => holding === "own") ?? [];
+  const meetings = holdingsOf(history, winner)?.filter(
+    ({ node, event, holding }) => holding === "own" && copies.some((copy) => copy.node === node && copy.event < event),
+  );
+  return meetings?.find(({ node }) => node === copies[0]!.node) ?? meetings?.[0];
+}
+
+/** The first write that took its place on a node that had it, or else on any. None if a node keeps it to the end. */
+function firstReplacement(changes: readonly HoldingChange[]): Write[] {
+  const lastHoldings = new Map<number, HoldingChange["holding"]>();
+  const onHolders: Write[] = [];
+  for (const { node, holding, by } of changes) {
+    if (by !== undefined && lastHoldings.get(node) === "own") onHolders.push(by);
+    lastHoldings.set(node, holding);
+  }
+
+  if ([...lastHoldings.values()].includes("own")) return [];
+  return [...onHolders, ...changes.flatMap(({ by }) => by ?? [])].slice(0, 1);
+}
+
+/**
+ * For a set's element or a flag: the opposite updates that the write's node got in the handler in which the write's
+ * effect vanished. Those that a later update had reversed come first, because they did not decide.
+ */
+function undoersOf(history: WriteHistory, write: Write): Write[] | undefined {
+  const origin = originOf(holdingsOf(history, write));
+  const leavesPresent = LEAVES_PRESENT.get(write.f);
+  if (origin === undefined || leavesPresent === undefined) return undefined;
+
+  const lacksEffect = ({ node, event, entry }: KeyState): boolean =>
+    node === origin.node && event > origin.event && isPresent(write, valueIn(entry, history)) === !leavesPresent;
   const event = history.states.get(write.key)?.find(lacksEffect)?.event;
   if (event === undefined) return undefined;
 
-  const isOpposite = ({ key, value, f }: Write): boolean => key === write.key && value === write.value && f !== write.f;
-  const arrivesThen = (rival: Write): boolean | undefined =>
-    holdingsOf(history, rival)?.some((change) => change.event === event && change.holding === "own");
-  const rivals = [...history.record.writes.all.values()].filter(isOpposite).filter(arrivesThen);
-  return rivals.length > 0 ? { event, rivals } : undefined;
+  const isOfElement = ({ key, value }: Write): boolean =>
+    key === write.key && (isFlagUpdate(write.f) || value === write.value);
+  const arrivesThen = (update: Write): boolean | undefined =>
+    holdingsOf(history, update)?.some((change) => change.event === event && change.holding === "own");
+  const arrived = history.writes.filter(isOfElement).filter(arrivesThen);
+  const opposite = arrived.filter(({ f }) => f !== write.f);
+  if (opposite.length === 0) return undefined;
+
+  const isReversed = (rival: Write): boolean =>
+    arrived.some((update) => update.f === write.f && hadSeen(history, update, rival) === true);
+  return opposite.sort((a, b) => Number(isReversed(b)) - Number(isReversed(a)));
+}
+
+/** Undefined if the value is no set, or no flag. */
+function isPresent(write: Write, value: unknown): boolean | undefined {
+  if (isFlagUpdate(write.f)) return typeof value === "boolean" ? value : undefined;
+  return Array.isArray(value) ? value.some((element) => identityOf(element) === write.value) : undefined;
 }
 
 /** A mutant or a variant may merge in another way than its base declares. */

@@ -10,9 +10,11 @@
  */
 import { fateOf } from "../../explain/causes/causes.ts";
 import type { Period } from "../../explain/figure/model.ts";
-import { arrivalOf, coversAt, defeatMessages, endsWithout, firstCopyOf } from "../../explain/spread/model.ts";
+import { arrivalOf, defeatMessages, endsWithout, firstCopyOf, winnersMessages } from "../../explain/spread/model.ts";
 import type {
   Defeat,
+  NodeArrival,
+  ReadCourse,
   Spread,
   SpreadChange,
   SpreadLane,
@@ -21,19 +23,31 @@ import type {
   SpreadWrite,
 } from "../../explain/spread/model.ts";
 import type { Write } from "../../record/copies/writes.ts";
+import { formatValue } from "../../explain/value.ts";
 import { plain } from "../handlers/changes.ts";
-import { defeatOf } from "./defeat.ts";
+import type { FoundDefeat } from "./defeat.ts";
 import type { WriteHistory } from "./history.ts";
-import { holdingsOf, originOf } from "./holdings.ts";
+import { holdingsOf, originOf, type HoldingChange } from "./holdings.ts";
 import { laneOf } from "./lane.ts";
 import { describeMessage, messageBehind, trailOf, type Trail } from "./trail.ts";
 
-/** `replica`: the one to explain. Undefined if the history does not show where the write was, or it has one replica. */
+const LONGEST_ENTRY = 80;
+
+/** What a question about a write adds to its spread. */
+interface FollowOptions {
+  /** The one to explain. */
+  readonly replica?: string;
+  /** Left out for a write that a replica waited for. That is about the wait, whatever happens to the write later. */
+  readonly defeat?: FoundDefeat | undefined;
+  readonly read?: ReadCourse;
+}
+
+/** Undefined if the history does not show where the write was, or it has one replica. */
 export function followWrite(
   history: WriteHistory,
   write: Write,
   query: SpreadQuery,
-  replica?: string,
+  { replica, defeat: found, read }: FollowOptions = {},
 ): Spread | undefined {
   const changes = holdingsOf(history, write);
   if (changes === undefined || changes.length === 0) return undefined;
@@ -44,11 +58,11 @@ export function followWrite(
   const subject = replica ? replicas.find(({ node }) => node === replica) : worstOff(replicas);
   if (subject === undefined || replicas.length < 2) return undefined;
 
-  // A write that a replica had to wait for is about that wait, whatever replaces it later.
-  const isAboutWait = query.type !== "write" && !(query.type === "read" && coversAt(subject, query.atNs));
-  const defeat = isAboutWait ? undefined : describeDefeat(trail, replicas);
-  const messages = [...replicas.flatMap(mainMessagesOf), ...(defeat?.ignored ?? []), ...(defeat?.bringing ?? [])];
-  const relays = lanesByNode.filter((lane) => !lane.isReplica && messages.some(({ from }) => from === lane.node));
+  const defeat = found && describeDefeat(trail, replicas, found);
+  const messages = [...replicas.flatMap(mainMessagesOf), ...(defeat ? defeatMessages(defeat) : [])];
+  const senders = [...messages, ...(read?.responses ?? [])].map(({ from }) => from);
+  const involved = [...senders, read?.responder, defeat?.meeting?.node];
+  const relays = lanesByNode.filter((lane) => !lane.isReplica && involved.includes(lane.node));
   const period = periodOf(trail, replicas, messages, defeat);
   const lanes = [...relays, ...replicas].map((lane) => ({
     ...lane,
@@ -66,6 +80,7 @@ export function followWrite(
     later: isLeftWithout ? laterWritesLacked(trail, subjectNode) : undefined,
     overtaking: isLeftWithout ? overtakingMessages(trail, subjectNode, subject) : [],
     defeat,
+    read,
     ...period,
   };
 }
@@ -112,7 +127,7 @@ function periodOf(
 ): Period {
   const startsNs = messages.map((message) => message.fromNs);
   if (origin !== undefined) startsNs.push(origin.timeNs);
-  const winnerStartsNs = defeat?.bringing.map((message) => message.fromNs) ?? [];
+  const winnerStartsNs = defeat ? winnersMessages(defeat).map((message) => message.fromNs) : [];
   const earliestNs = Math.min(invocation.time, defeat?.timeNs ?? Infinity, ...winnerStartsNs);
   if (defeat !== undefined) startsNs.push(defeat.timeNs);
   const fromNs = startsNs.length === 0 ? invocation.time : Math.max(Math.min(...startsNs), earliestNs);
@@ -125,34 +140,47 @@ function periodOf(
     const lastShown = defeat ? lane.changes.at(-1) : arrivalOf(lane);
     if (lastShown !== undefined) endsNs.push(lastShown.timeNs);
   }
+  if (defeat?.meeting !== undefined) endsNs.push(defeat.meeting.timeNs);
   if (defeat !== undefined) endsNs.push(...defeatMessages(defeat).map((message) => message.untilNs));
   // Only the end of the run shows that a replica never got it.
   if (replicas.some(endsWithout)) endsNs.push(trace.at(trace.last)!.time);
   return { fromNs, untilNs: Math.max(...endsNs) };
 }
 
-function describeWrite(history: WriteHistory, { id }: Write): SpreadWrite {
+function describeWrite(history: WriteHistory, { id, ackNs }: Write): SpreadWrite {
   const { name, key, data } = history.invocations.get(id)!;
-  return { id, name, key, data: plain(data) };
+  return { id, name, key, data: plain(data), ackNs };
 }
 
-function describeDefeat(trail: Trail, replicas: readonly SpreadLane[]): Defeat | undefined {
-  const { history, write, changes } = trail;
-  const defeat = defeatOf(history, write, changes);
-  if (defeat === undefined) return undefined;
+function describeDefeat(trail: Trail, replicas: readonly SpreadLane[], found: FoundDefeat): Defeat {
+  const { history } = trail;
+  const { winner, origin, areSiblings, rule, cause, meeting } = found;
+  const placeOf = ({ node, event, timeNs }: NonNullable<FoundDefeat["meeting"]>): NodeArrival => {
+    return { node: history.trace.nameOf(node), timeNs, message: messageBehind(history, event) };
+  };
 
-  const { winner, origin, rule, cause, event } = defeat;
   const stores = holdingsOf(history, winner)!.filter(({ holding }) => holding === "own");
   return {
     winner: describeWrite(history, winner),
     node: history.trace.nameOf(origin.node),
     timeNs: origin.timeNs,
+    areSiblings,
     rule,
     cause,
-    message: event === undefined ? undefined : messageBehind(history, event),
-    bringing: stores.slice(1).flatMap((store) => messageBehind(history, store.event) ?? []),
+    entries: rule === undefined && !areSiblings ? entriesOf(trail, origin) : undefined,
+    meeting: meeting && placeOf(meeting),
+    stores: stores.map(placeOf),
     ignored: replicas.flatMap((lane) => ignoredMessage(trail, lane) ?? []),
   };
+}
+
+/** Undefined unless both entries have more than their values, such as a timestamp. */
+function entriesOf({ history, write, origin }: Trail, winnersOrigin: HoldingChange): Defeat["entries"] {
+  const states = history.states.get(write.key);
+  const [loser, winner] = [origin, winnersOrigin].map((change) => states?.find(({ event }) => event === change?.event));
+  const isRecord = (entry: unknown): boolean => Object(entry) === entry && !Array.isArray(entry);
+  if (!isRecord(loser?.entry) || !isRecord(winner?.entry)) return undefined;
+  return [formatValue(loser!.entry, LONGEST_ENTRY), formatValue(winner!.entry, LONGEST_ENTRY)];
 }
 
 /** The first message with the write that reached a replica which never stored it. */
@@ -175,7 +203,7 @@ function laterWritesLacked({ history, write, origin }: Trail, node: number): Spr
     return otherOrigin === undefined ? other.ack < Infinity : otherOrigin.event > firstStored;
   };
 
-  const later = [...history.record.writes.all.values()].filter(isLater);
+  const later = history.writes.filter(isLater);
   const lacked = later.filter((other) => endsLacking(history, other)?.includes(node));
   return { count: lacked.length, isAll: lacked.length === later.length };
 }

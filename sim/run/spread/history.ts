@@ -12,6 +12,7 @@ import type { Copies, VersionVector } from "../../protocol/observation/copies.ts
 import { CopyRecord, type CopyFindings } from "../../record/copies/record.ts";
 import type { Frontier } from "../../record/copies/store.ts";
 import type { Write } from "../../record/copies/writes.ts";
+import { FaultSpans } from "../../record/faults.ts";
 import { isAsyncNode } from "../../runtime/async-node.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
@@ -33,6 +34,8 @@ export interface KeyState {
   readonly timeNs: number;
   /** Plain data, or undefined if the key is gone. */
   readonly entry: unknown;
+  /** NaN unless the protocol declares a numeric version. */
+  readonly version: number;
   /** Equal for equal entries. */
   readonly digest: string | undefined;
   /** The write whose message the node was handling. */
@@ -50,11 +53,25 @@ function append<Item>(lists: Map<string, Item[]>, key: string, item: Item): void
   lists.get(key)!.push(item);
 }
 
+const itemOf = (items: unknown, key: string): unknown =>
+  items instanceof SortedMap ? items.get(key) : Object(items)[key];
+
+/** `replicated` may leave out the version that the drawn field has. */
+function versionOf(node: SimulatedNode, key: string, entry: unknown): number {
+  const { field, version: name } = node.acting!.protocol.drawn?.replicas ?? {};
+  if (typeof name !== "string") return NaN;
+
+  const drawnEntry = (): unknown => (typeof field === "string" ? itemOf(node.show()?.[field], key) : undefined);
+  const version: unknown = Object(entry)[name] ?? Object(drawnEntry())[name];
+  return typeof version === "number" ? version : NaN;
+}
+
 export class WriteHistory implements TraceSink {
   readonly takesAnnotations = false;
   readonly scenario: Scenario;
   readonly trace: CausalTrace;
   readonly record: CopyRecord;
+  readonly faults = new FaultSpans();
   /** Undefined if the protocol has no copies that can be used. */
   findings: CopyFindings | undefined;
   /** By key, or for a node's version vector by its place. */
@@ -106,7 +123,7 @@ export class WriteHistory implements TraceSink {
       onFrontier: (scope, frontier) => append(this.frontiers, scope, frontier),
     });
     const world = (this.#world = new World(config, protocol, {
-      sinks: [this.trace, this.record, this],
+      sinks: [this.trace, this.record, this.faults, this],
       invariants: false,
       onHandler: (node, event, hasEffectsLeft) => hasEffectsLeft && this.#read(node as SimulatedNode, event),
     }));
@@ -143,6 +160,11 @@ export class WriteHistory implements TraceSink {
 
     const isBetweenNodes = !this.trace.isClient(node) && !this.trace.isClient(peer);
     if (isBetweenNodes) this.sends.set(id, { ...event });
+  }
+
+  /** In order of invocation. */
+  get writes(): Write[] {
+    return [...this.record.writes.all.values()];
   }
 
   /** At the end of the run, or when the node last ran. */
@@ -193,13 +215,13 @@ export class WriteHistory implements TraceSink {
     return { updates: { seen, made: isRequest && grown && !other ? { replica: grown[0], nth: grown[1] } : null } };
   }
 
-  #readKeys(node: SimulatedNode, at: Omit<KeyState, "entry" | "digest">): void {
+  #readKeys(node: SimulatedNode, at: Omit<KeyState, "entry" | "version" | "digest">): void {
     const acting = node.acting!;
     const held = acting.replicated();
     if (held === undefined) return;
     for (const [key, digest] of this.#trackers[at.node]!.look(held).changes) {
-      const entry: unknown = held instanceof SortedMap ? held.get(key) : Object(held)[key];
-      append(this.states, key, { ...at, digest, entry: plain(entry) });
+      const entry = itemOf(held, key);
+      append(this.states, key, { ...at, digest, entry: plain(entry), version: versionOf(node, key, entry) });
     }
 
     const field = acting.protocol.drawn?.replicas?.hints;

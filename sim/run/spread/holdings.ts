@@ -23,8 +23,15 @@ export interface HoldingChange {
 export const originOf = (changes: readonly HoldingChange[] | undefined): HoldingChange | undefined =>
   changes?.find(({ holding }) => holding === "own");
 
+const known = new WeakMap<Write, readonly HoldingChange[] | undefined>();
+
 /** Each node's changes are in order. Undefined if the history does not show where the write was. */
-export function holdingsOf(history: WriteHistory, write: Write): HoldingChange[] | undefined {
+export function holdingsOf(history: WriteHistory, write: Write): readonly HoldingChange[] | undefined {
+  if (!known.has(write)) known.set(write, findHoldings(history, write));
+  return known.get(write);
+}
+
+function findHoldings(history: WriteHistory, write: Write): HoldingChange[] | undefined {
   const isRecorded = history.findings !== undefined && write.versions.length > 0;
   const frontiers = isRecorded ? history.frontiers.get(scopeOf(write)) : undefined;
   if (frontiers === undefined) return holdingsByValue(history, write);
@@ -69,13 +76,6 @@ export function valueIn(entry: unknown, { scenario }: WriteHistory): unknown {
   return field !== undefined && Object.hasOwn(Object(entry), field) ? Object(entry)[field] : entry;
 }
 
-/** NaN unless the protocol declares a numeric version. */
-function versionIn({ entry }: KeyState, { scenario }: WriteHistory): number {
-  const field = scenario.protocol.drawn?.replicas?.version;
-  const version: unknown = typeof field === "string" ? Object(entry)[field] : undefined;
-  return typeof version === "number" ? version : NaN;
-}
-
 /** Where plain data has a value, which is the result of `identityOf`. All positions in a list count as one. */
 export function pathsTo(value: unknown, data: unknown, path = ""): string[] {
   if (data !== undefined && identityOf(data) === value) return [path];
@@ -95,7 +95,7 @@ function isIdentifiable(write: Write, siblings: readonly Write[], { scenario }: 
 /** A node has the write while its entry has the value at the places at which the first node's had it. */
 function holdingsByValue(history: WriteHistory, write: Write): HoldingChange[] | undefined {
   const states = history.states.get(write.key) ?? [];
-  const writes = [...history.record.writes.all.values()].filter(({ key }) => key === write.key);
+  const writes = history.writes.filter(({ key }) => key === write.key);
   if (!isIdentifiable(write, writes, history)) return undefined;
 
   // Inside an entry, an equal value may be another field, unless the write's own handler put it there.
@@ -116,11 +116,15 @@ function holdingsByValue(history: WriteHistory, write: Write): HoldingChange[] |
   if (wasShownEarlier || mayBeSum) return undefined;
 
   const mayBeRemoved = writes.some((other) => other.ack > write.id && !isIdentifiable(other, [write], history));
-  const successors = successorsOf(showing, states, history, mayBeRemoved);
+  const overwriters = writes.filter(
+    (other) => isLaterWrite(other, write, history) && isIdentifiable(other, writes, history),
+  );
+  const isOverwritten = (state: KeyState): boolean => overwriters.some((other) => shows(state, other));
+  const successors = successorsOf(showing, states, history, { mayBeRemoved, isOverwritten });
   const holdingIn = (state: KeyState): Holding => {
     if (showing.has(state)) return "own";
     // Without declared versions, and for equal ones, only the replicas' changes show the order.
-    const lead = versionIn(state, history) - versionIn(first, history);
+    const lead = state.version - first.version;
     const isNewer = lead ? lead > 0 : successors.has(state);
     return isNewer ? "newer" : "none";
   };
@@ -128,6 +132,12 @@ function holdingsByValue(history: WriteHistory, write: Write): HoldingChange[] |
 
   const writeIn = (state: KeyState): Write | undefined => writes.findLast((other) => shows(state, other));
   return changesIn(sinceInvocation(states, write), holdingIn, writeIn);
+}
+
+/** Whether it began after a register's write was acknowledged, by a clock that was not behind. No read of it is stale. */
+function isLaterWrite(other: Write, write: Write, { skews }: WriteHistory): boolean {
+  const isBehind = (skews.get(other) ?? 0) < (skews.get(write) ?? 0);
+  return write.f === "write" && other.f === "write" && other.id > write.ack && !isBehind;
 }
 
 /** Replicas that end alike have the same writes. If we see a difference, an update has left no trace in the values. */
@@ -139,14 +149,14 @@ function fitsFinalStates(states: readonly KeyState[], holdingIn: (state: KeyStat
 }
 
 /**
- * The states that replace the write: those that a running node went on to, wherever they occur. One from which a node
- * went to the write is older, unless the write may have been removed again.
+ * The states that replace the write: those of later writes, and those that a running node went on to, wherever they
+ * occur. One from which a node went to the write is older, unless the write may have been removed again.
  */
 function successorsOf(
   showing: ReadonlySet<KeyState>,
   states: readonly KeyState[],
   { trace }: WriteHistory,
-  mayBeRemoved: boolean,
+  { mayBeRemoved, isOverwritten }: { mayBeRemoved: boolean; isOverwritten: (state: KeyState) => boolean },
 ): Set<KeyState> {
   const lastStates: KeyState[] = [];
   const transitions: { from: KeyState | undefined; to: KeyState }[] = [];
@@ -158,7 +168,8 @@ function successorsOf(
   const olderDigests = new Set(arrivals.map(({ from }) => from?.digest));
 
   // A state that follows a successor is one too, so repeat until no more are found.
-  const newerDigests = new Set<string | undefined>();
+  const overwritten = states.filter((state) => !showing.has(state) && isOverwritten(state));
+  const newerDigests = new Set(overwritten.map(({ digest }) => digest).filter((digest) => !olderDigests.has(digest)));
   const removals = new Set<KeyState>();
   const isNewer = (state: KeyState): boolean => newerDigests.has(state.digest) || removals.has(state);
   let found = -1;

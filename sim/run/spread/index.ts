@@ -1,15 +1,18 @@
 /** Chooses the write that answers a question, and follows it. */
-import { arrivalOf, coversAt, endsWithout, type Spread, type SpreadQuery } from "../../explain/spread/model.ts";
+import type { QueryOf, RunConflict, Spread, SpreadQuery } from "../../explain/spread/model.ts";
 import type { Write } from "../../record/copies/writes.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceEvent } from "../../trace/event.ts";
+import { EventLookup, type Searchable } from "../../trace/lookup.ts";
+import { arrivalsOf, followArrival, ofCatchUp } from "./catch-up.ts";
+import { mainConflictOf } from "./conflict.ts";
+import { defeatOf } from "./defeat.ts";
 import { endsLacking, followWrite } from "./follow.ts";
 import { WriteHistory } from "./history.ts";
 import { holdingsOf, originOf } from "./holdings.ts";
+import { ofStaleRead } from "./stale-read.ts";
 
 export { WriteHistory };
-
-type QueryOf<Type extends SpreadQuery["type"]> = Extract<SpreadQuery, { type: Type }>;
 
 const COMPARED = ["kind", "time", "cause", "node", "message"] as const;
 
@@ -20,65 +23,68 @@ export function historyOfTrace(
   eventAt: (id: number) => TraceEvent | undefined,
 ): WriteHistory | undefined {
   const history = WriteHistory.of(scenario, events);
-  const last = history?.trace.at(events - 2);
+  // The rerun lacks the events that end a run, such as those of the operations that are still in progress.
+  const last = history?.trace.at(Math.min(history.trace.last, events - 2));
   const stored = last && eventAt(last.id);
   return stored && COMPARED.every((field) => stored[field] === last[field]) ? history : undefined;
 }
 
 /** Undefined where the history does not show the answer. */
 export function spreadOf(history: WriteHistory, query: SpreadQuery): Spread | undefined {
-  const writes = [...history.record.writes.all.values()];
   switch (query.type) {
     case "write":
       return ofEvent(history, query);
     case "read":
-      return ofStaleRead(history, query, writes);
+      return ofStaleRead(history, query);
     case "catchUp":
-      return ofCatchUp(history, query, writes);
-    case "divergence":
-      if (query.agreedNs === undefined) return ofDivergence(history, query, writes);
-      return ofLastArrival(history, query, writes, (_, timeNs) => timeNs === query.agreedNs);
+      return ofCatchUp(history, query);
+    case "divergence": {
+      if (query.agreedNs === undefined) return ofDivergence(history, query);
+      const arrivals = arrivalsOf(history, history.writes).filter(({ timeNs }) => timeNs === query.agreedNs);
+      return followArrival(history, query, arrivals);
+    }
   }
 }
 
-function ofStaleRead(history: WriteHistory, query: QueryOf<"read">, writes: readonly Write[]): Spread | undefined {
-  const write = writes.find(({ id }) => id === query.write);
-  const spread = write && followWrite(history, write, query, query.replica);
-  const lane = spread?.lanes.find(({ node }) => node === query.replica);
-  if (spread === undefined || lane === undefined) return undefined;
-  if (!coversAt(lane, query.atNs)) return spread;
-
-  // A node that had the write may still return an older value, as a coordinator or from a snapshot. So only a defeat
-  // that preceded the read explains it.
-  const { defeat } = spread;
-  const hadWinner = lane.changes.findLast(({ timeNs }) => timeNs <= query.atNs)?.holding === "newer";
-  const wasUndone = (defeat?.message?.untilNs ?? Infinity) <= query.atNs;
-  return defeat !== undefined && (hadWinner || wasUndone) ? spread : undefined;
+/** The conflict that gets a step in a stored run. */
+export function conflictInTrace(scenario: Scenario, trace: Searchable): RunConflict | undefined {
+  if (trace.header.host === "real") return undefined;
+  const events = new EventLookup(trace);
+  return conflictIn(scenario, () => historyOfTrace(scenario, trace.footer.events, (id) => events.at(id)));
 }
 
-function ofCatchUp(history: WriteHistory, query: QueryOf<"catchUp">, writes: readonly Write[]): Spread | undefined {
-  const { replicas, sinceNs, untilNs } = query;
-  const owed = writes.filter(({ ackNs }) => ackNs <= sinceNs);
-  const isInCatchUp = (node: string, timeNs: number): boolean =>
-    replicas.includes(node) && sinceNs < timeNs && timeNs <= untilNs;
-  return ofLastArrival(history, query, owed, isInCatchUp);
+/** The same for a caller that keeps the history. `repeat` is called only if the protocol's writes can conflict. */
+export function conflictIn(scenario: Scenario, repeat: () => WriteHistory | undefined): RunConflict | undefined {
+  const history = mayConflict(scenario) ? repeat() : undefined;
+  const conflict = history && mainConflictOf(history);
+  return conflict && { write: conflict.write.id, areSiblings: conflict.defeat.areSiblings };
 }
+
+function isLinearizable({ protocol, world }: Scenario): boolean {
+  return { ...protocol.promises, ...protocol.promisesWith?.(world.options) }.linearizable === true;
+}
+
+/** A log orders all writes. One that its leader rolls back is lost, which has its own step. */
+const mayConflict = (scenario: Scenario): boolean =>
+  !isLinearizable(scenario) && scenario.protocol.drawn?.log === undefined && scenario.model !== "counter";
 
 /** Under consensus a write is about its quorum, which its own messages show. */
 function ofEvent(history: WriteHistory, query: QueryOf<"write">): Spread | undefined {
-  const { protocol, world } = history.scenario;
-  const { linearizable } = { ...protocol.promises, ...protocol.promisesWith?.(world.options) };
   const { kind, cause, operation = -1 } = history.trace.at(query.event) ?? {};
   const write = history.record.writes.all.get(operation);
-  if (write === undefined || linearizable === true) return undefined;
+  if (write === undefined || isLinearizable(history.scenario)) return undefined;
+
+  const conflict = mayConflict(history.scenario) ? mainConflictOf(history) : undefined;
+  if (conflict?.write.ack === query.event) return followWrite(history, write, query, { defeat: conflict.defeat });
+  if (query.isOnlyConflict) return undefined;
 
   const isOfWrite = kind === "ok" || holdingsOf(history, write)?.some(({ event }) => event === cause);
-  return isOfWrite ? followWrite(history, write, query) : undefined;
+  return isOfWrite ? followWrite(history, write, query, { defeat: defeatOf(history, write) }) : undefined;
 }
 
 /** Follows the write that was stored first, among those that a running replica ends without. */
-function ofDivergence(history: WriteHistory, query: SpreadQuery, writes: readonly Write[]): Spread | undefined {
-  const { record, trace } = history;
+function ofDivergence(history: WriteHistory, query: SpreadQuery): Spread | undefined {
+  const { record, trace, writes } = history;
   const missed = writes.flatMap((write) => {
     const lacking = endsLacking(history, write) ?? [];
     const node = lacking.find((replica) => record.isUp(replica) && differsAtEnd(history, replica, write));
@@ -87,7 +93,7 @@ function ofDivergence(history: WriteHistory, query: SpreadQuery, writes: readonl
   });
 
   const [first] = missed.sort((a, b) => a.stored - b.stored);
-  return first && followWrite(history, first.write, query, trace.nameOf(first.node));
+  return first && followWrite(history, first.write, query, { replica: trace.nameOf(first.node) });
 }
 
 /** A write that a replica lacks does not explain a divergence if their key has the same value everywhere. */
@@ -97,33 +103,4 @@ function differsAtEnd(history: WriteHistory, node: number, { key }: Write): bool
   const differs = ([other, digest]: [number, unknown]): boolean =>
     history.record.isUp(other) && history.isReplicaOf(other, key) && digest !== ends.get(node);
   return states === undefined || [...ends].some(differs);
-}
-
-/** An arrival ends a replica's lack of a write. It may bring a newer version, but the write itself is preferred. */
-function ofLastArrival(
-  history: WriteHistory,
-  query: SpreadQuery,
-  writes: readonly Write[],
-  isWanted: (node: string, timeNs: number) => boolean,
-): Spread | undefined {
-  const arrivals = [];
-  for (const write of writes) {
-    const covering = new Set<number>();
-    for (const { node, event, timeNs, holding } of holdingsOf(history, write) ?? []) {
-      const name = history.trace.nameOf(node);
-      const isArrival = holding !== "none" && !covering.has(node) && event > write.id;
-      if (isArrival && isWanted(name, timeNs)) arrivals.push({ write, name, event, isItself: holding === "own" });
-
-      if (holding === "none") covering.delete(node);
-      else covering.add(node);
-    }
-  }
-
-  const [last] = arrivals.sort((a, b) => b.event - a.event || Number(b.isItself) - Number(a.isItself));
-  if (last === undefined) return undefined;
-
-  const spread = followWrite(history, last.write, query, last.name);
-  const lane = spread?.lanes.find(({ node }) => node === last.name);
-  const isKept = lane !== undefined && !endsWithout(lane) && arrivalOf(lane)?.event === last.event;
-  return isKept ? spread : undefined;
 }

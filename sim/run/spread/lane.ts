@@ -98,13 +98,12 @@ function missesOf(trail: Trail, node: number, changes: readonly SpreadChange[]):
   };
 }
 
-/** Whether its sender had the write, and a message of its type brought the write to some node. */
-function couldHaveBrought({ bringing, changes }: Trail, { send, fate }: Attempt): boolean {
-  if (fate === "retransmitted") return false;
-  if (!bringing.some(({ name }) => name === send.name)) return false;
+/** Whether its sender had the write or a newer version, and a message of its type brought either to some node. */
+function couldHaveBrought({ spreadingTypes, changes }: Trail, { send, fate }: Attempt): boolean {
+  if (fate === "retransmitted" || !spreadingTypes.has(send.name)) return false;
 
   const sendersLastChange = changes.findLast(({ node, event }) => node === send.node && event < send.id);
-  return sendersLastChange?.holding === "own";
+  return sendersLastChange !== undefined && sendersLastChange.holding !== "none";
 }
 
 /** The first period in which the node kept the write as a hint for another. */

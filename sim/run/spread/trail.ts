@@ -29,7 +29,8 @@ export interface Trail {
   readonly origin: HoldingChange | undefined;
   /** All messages between nodes since it was invoked. */
   readonly sends: readonly TraceEvent[];
-  readonly bringing: readonly TraceEvent[];
+  /** The names of the messages that brought it, or a newer version. */
+  readonly spreadingTypes: ReadonlySet<string>;
   readonly carries: (send: TraceEvent) => boolean;
 }
 
@@ -41,6 +42,9 @@ export function trailOf(history: WriteHistory, write: Write, changes: readonly H
   const stores = changes.filter(({ holding }) => holding === "own");
   const bringing = stores.map(({ event }) => sendBehind(history, event)).filter((send) => send !== undefined);
 
+  const gains = changes.filter(({ holding, event }) => holding !== "none" && event > write.id);
+  const spreadingTypes = new Set(gains.flatMap(({ event }) => sendBehind(history, event)?.name ?? []));
+
   const { operation } = invocation;
   const released = changes.find(({ node, event }) => node === origin?.node && event > origin.event)?.event ?? Infinity;
   const isFromSource = (send: TraceEvent): boolean => {
@@ -49,7 +53,7 @@ export function trailOf(history: WriteHistory, write: Write, changes: readonly H
     return send.node === origin.node && (send.operation === operation || isWhileHeld);
   };
   const carries = carrierTest(write, { operation, bringing, fromSource: sends.filter(isFromSource) });
-  return { history, write, invocation, changes, origin, sends, bringing, carries };
+  return { history, write, invocation, changes, origin, sends, spreadingTypes, carries };
 }
 
 /** The peer's message that led to an event, at once or after a sync. */

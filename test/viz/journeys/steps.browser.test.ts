@@ -215,11 +215,39 @@ faults: [{ at: 2s, for: 2s, partition: [[n1], rest] }]`;
     expect(await page.textContent(".now p")).toMatch(/^The stalest: c\d's read .* misses the (add|remove) of /);
     expect(await textsOf(page, ".folded text")).toContain("stale read");
 
-    await page.locator(".step", { hasText: "caught up" }).click();
-    await expect.poll(() => page.textContent(".now p")).toMatch(/^n\d gets the (add|remove) of .*, by \w+ from n\d/);
+    await page.locator(".step", { hasText: "caught up" }).first().click();
+    await expect
+      .poll(() => page.textContent(".now p"))
+      .toMatch(/lacked (is )?the (add|remove) of .* It gets that.*, by \w+ from n\d/);
+
+    await page.locator(".step", { hasText: "loses a conflict" }).click();
+    await expect.poll(() => page.textContent(".now p")).toContain("An add wins over a remove that has not seen it");
 
     await page.getByText("Go to the next stale read").click();
     await expect.poll(() => page.textContent(".now h2")).toMatch(/^c\d's read .* misses the (add|remove) of /);
+  },
+  LAPTOP,
+);
+
+browserTest(
+  "the plot of values shows the key that is chosen",
+  async (page) => {
+    const source = "version: 2\nprotocol: lww-register\nduration: 4s\nworkload: { until: 3s }";
+    await page.addInitScript(recordCanvasTexts);
+    await page.goto(`${await serveViewer({ run: journeyTrace("keys", source) })}run/`);
+    await replayDrawn(page);
+    await page.keyboard.press("0");
+
+    const keysOnCanvases = async (): Promise<string[]> => {
+      const texts = await page.$$eval(".timeline canvas", (canvases) =>
+        canvases.flatMap((canvas) => (Object(canvas).texts ?? []).map(({ text }: { text: string }) => text)),
+      );
+      return texts.flatMap((text) => /^(k\d) read /.exec(text)?.[1] ?? []);
+    };
+    for (const key of ["k2", "k5"]) {
+      await page.selectOption(".key-choice", key);
+      await expect.poll(keysOnCanvases).toEqual([key]);
+    }
   },
   LAPTOP,
 );

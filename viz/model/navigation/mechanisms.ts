@@ -76,13 +76,13 @@ function causesOfStep(run: Run, at: number): MechanismQuery | undefined {
 
 /**
  * Whether a replay opens on its step's drawing. Alerts and a metric are about the whole run, and so is the path to a
- * violation, unless a script has too few operations for a plot.
+ * violation, unless the step follows a write, or a script has too few operations for a plot.
  */
 export function opensOnMechanism({ story }: Run, opening: MechanismQuery | undefined): boolean {
   const { figure, result, summary } = story;
   if (opening?.follows?.type === "divergence") return true;
   if (figure === undefined || figure.unsampled.length === 0 || result?.alerts !== undefined) return false;
-  return figure.unsampled.length <= FEW_OPERATIONS || summary?.kind === "none" || opening?.follows?.type === "read";
+  return figure.unsampled.length <= FEW_OPERATIONS || summary?.kind === "none" || opening?.follows !== undefined;
 }
 
 export class Mechanisms {

@@ -1,9 +1,8 @@
 /** Which steps follow a write to its replicas: a write, a stale read, a catch-up and a violated `converged`. */
-import type { MechanismQuery } from "../../../sim/explain/figure/mechanism/model.ts";
-import type { FigureOperation } from "../../../sim/explain/figure/model.ts";
+import type { CausalOperation, MechanismQuery } from "../../../sim/explain/figure/mechanism/model.ts";
+import { catchUpsOf } from "../../../sim/explain/list/catch-ups.ts";
 import { divergenceQuery, type SpreadQuery } from "../../../sim/explain/spread/model.ts";
 import type { Step } from "../../../sim/explain/steps/index.ts";
-import { operationsBetween } from "../../panels/plot/outline.ts";
 import type { Run } from "../run.ts";
 
 /** `causes` is what the step draws otherwise. */
@@ -21,37 +20,35 @@ function ofDivergence({ story: { result, summary } }: Run, at: number): SpreadQu
 function ofCatchUp(run: Run, { kind, timeNs, event }: Step): SpreadQuery | undefined {
   if (kind !== "recovery") return undefined;
 
-  for (const { catchUp = [], untilNs: sinceNs } of run.story.result?.impact?.groups ?? []) {
-    if (sinceNs === null || timeNs <= sinceNs) continue;
-    const lagging = catchUp.filter(({ behind, afterNs }) => behind > 0 && timeNs <= sinceNs + (afterNs ?? Infinity));
-    const last = lagging.filter(({ afterNs }) => afterNs !== null && sinceNs + afterNs === timeNs);
-    if (last.length > 0)
-      return { type: "catchUp", replicas: last.map(({ replica }) => replica), sinceNs, untilNs: timeNs };
-
-    // A step during the catch-up, such as a read repair, is about what its message brought.
-    const receiver = run.kindOf(event) === "deliver" ? run.nodes[run.nodeOf(event)] : undefined;
-    const isBehind = lagging.some(({ replica }) => replica === receiver);
-    if (isBehind) return { type: "catchUp", replicas: [receiver!], sinceNs: timeNs - 1, untilNs: timeNs };
+  const catchUps = run.story.result === undefined ? [] : catchUpsOf(run.story.result);
+  const finished = catchUps.find(({ untilNs }) => untilNs === timeNs);
+  if (finished !== undefined) {
+    const replicas = finished.lagging.map(({ replica }) => replica);
+    return { type: "catchUp", replicas, sinceNs: finished.sinceNs, untilNs: timeNs };
   }
-  return undefined;
+
+  // A step during the catch-up, such as a read repair, is about what its message brought.
+  const receiver = run.kindOf(event) === "deliver" ? run.nodes[run.nodeOf(event)] : undefined;
+  const isBehind = catchUps.some(({ lagging, sinceNs }) => {
+    const lag = lagging.find(({ replica }) => replica === receiver);
+    return lag !== undefined && sinceNs < timeNs && timeNs <= sinceNs + (lag.afterNs ?? Infinity);
+  });
+  return isBehind ? { type: "catchUp", replicas: [receiver!], sinceNs: timeNs - 1, untilNs: timeNs } : undefined;
 }
 
-/** A write that waited or failed is about its own messages, and so is the example of such a period. */
+/** The example of a period is about its own messages. So is a write that waited or failed, unless it has a conflict. */
 function ofOperation(run: Run, { kind, handler }: Step, causes: MechanismQuery | undefined): SpreadQuery | undefined {
   if (causes === undefined || causes.example !== undefined || handler !== undefined) return undefined;
   const { event, operations } = causes;
-  const [operation, missed] = operations;
+  const [operation] = operations;
 
   if (operation === undefined) return run.kindOf(event) === "emit" ? { type: "write", event } : undefined;
-  if (missed !== undefined) {
-    const read = operationsBetween(run, operation.id, operation.id).find(({ id }) => id === operation.id);
-    return read && ofStaleRead(read);
-  }
-  return kind === "event" && operation.fate === "served" ? { type: "write", event: operation.endEvent } : undefined;
+  if (operation.stale !== undefined) return ofStaleRead(operation);
+  if (kind !== "event") return undefined;
+  return { type: "write", event: operation.endEvent, isOnlyConflict: operation.fate !== "served" };
 }
 
-/** Undefined unless it is a stale read, and the write that it missed is known. */
-export function ofStaleRead({ stale, related, answeredBy, endNs }: FigureOperation): SpreadQuery | undefined {
-  if (stale === undefined || related === undefined || answeredBy === undefined) return undefined;
-  return { type: "read", write: related.id, replica: answeredBy, atNs: endNs };
+/** Undefined unless it is a stale read. */
+export function ofStaleRead({ id, endEvent, stale }: CausalOperation): SpreadQuery | undefined {
+  return stale && { type: "read", read: id, write: stale.missed, event: endEvent };
 }

@@ -39,6 +39,7 @@ export interface SummaryOptions {
   /** A longer run is not read, and its only step is its failure. */
   readonly mostEvents?: number;
   readonly lastCall?: RunFacts["lastCall"];
+  readonly findConflict?: RunFacts["findConflict"];
   /** In place of the one that the trace stores. */
   readonly explanation?: FailureStory | undefined;
 }
@@ -67,6 +68,7 @@ export function summaryOfRun(
     subject: subject.kind === "level" ? withExample(about, trace, result, options) : subject,
     lastCall,
     statements: options.statements,
+    findConflict: options.findConflict,
     metric,
     ending: subject.kind === "metric" && metric !== undefined ? metric.sentence : endingOf(subject, result),
     result: { ...result, outages: outagesOf(trace) },

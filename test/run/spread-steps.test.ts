@@ -1,0 +1,171 @@
+/** Which conflict, stale read and catch-up the steps of a default workload follow, against the run's own events. */
+import { describe, expect, test } from "vitest";
+import { summaryOf } from "../../sim/app/explain/failure/summary.ts";
+import { fatesOf } from "../../sim/explain/fates.ts";
+import { catchUpsOf } from "../../sim/explain/list/catch-ups.ts";
+import { arrivalOf, firstCopyOf, valueAt, type Spread } from "../../sim/explain/spread/model.ts";
+import { followedText, missText, spreadDetail, spreadTitle, subjectLane } from "../../sim/explain/spread/words.ts";
+import { run } from "../../sim/run/run.ts";
+import { conflictInTrace, historyOfTrace, spreadOf } from "../../sim/run/spread/index.ts";
+import { formatDuration } from "../../sim/text/units.ts";
+import { readTrace } from "../../sim/trace/decode.ts";
+import { EventLookup } from "../../sim/trace/lookup.ts";
+import { scenarioWith } from "../record/copies/scripted.ts";
+
+const MINORITY = ["n1", "n2"];
+const PARTITION = { at: "1s", for: "2s", partition: [MINORITY, "rest"] };
+const CRASH = { at: "1s", for: "2s", crash: "n3" };
+const HEAL_NS = 3e9;
+
+function simulate(name: string, fields: object) {
+  const options = name.startsWith("quorum-store") ? { R: 1, W: 1 } : {};
+  const scenario = scenarioWith(name, { nodes: 5, duration: "5s", options, faults: [PARTITION], ...fields });
+  const chunks: Uint8Array[] = [];
+  const { result } = run(scenario, { write: (chunk) => void chunks.push(chunk.slice()) });
+  const trace = readTrace(Buffer.concat(chunks));
+
+  const events = new EventLookup(trace);
+  const history = historyOfTrace(scenario, result.events, (id) => events.at(id))!;
+  const findConflict = () => conflictInTrace(scenario, trace);
+  const steps = () =>
+    summaryOf(trace, result, { protocol: scenario.protocol, counterexample: () => [], findConflict }).steps;
+  return { result, events, history, steps, operations: fatesOf(trace) };
+}
+
+/** What the conflict's step draws. */
+function conflictOf(name: string, fields: object = {}) {
+  const { steps, history } = simulate(name, fields);
+  const step = steps().find(({ text }) => /which (loses a conflict|gets a sibling)$/.test(text))!;
+  const spread = spreadOf(history, { type: "write", event: step.event, isOnlyConflict: true })!;
+  return { step, spread, text: `${spreadTitle(spread)}. ${spreadDetail(spread)}` };
+}
+
+const originIn = ({ lanes }: Spread): string => lanes.find((lane) => firstCopyOf(lane) !== undefined)!.node;
+
+describe("the conflict's step", () => {
+  test.each([
+    ["lww-register", /^k\d = \d+ loses to k\d = \d+\..* The later timestamp wins/],
+    ["quorum-store", /^k\d = \d+ loses to k\d = \d+\..* The later timestamp wins/],
+    ["gossip-rumours", /^k\d = \d+ loses to k\d = \d+\..* The later timestamp wins/],
+    ["quorum-store-siblings", /^k\d = \d+ and k\d = \d+ become siblings\..* both are kept/],
+    ["crdt-mv-register", /^k\d = \d+ and k\d = \d+ become siblings\..* both are kept/],
+    ["crdt-or-set", /^the remove of (\d+) from k\d loses to the add of \1 .* An add wins .* then contains \1\.$/],
+    ["crdt-dw-flag", /^the enable of (k\d) loses to the disable of \1\..* A disable wins .* \1 = false\.$/],
+    ["crdt-ew-flag", /^the disable of (k\d) loses to the enable of \1\..* An enable wins .* \1 = true\.$/],
+  ])("of %s has one write from each side of a partition, and its rule", (name, pattern) => {
+    const { spread, text } = conflictOf(name);
+    expect(text).toMatch(pattern);
+    expect(MINORITY.includes(originIn(spread))).not.toBe(MINORITY.includes(spread.defeat!.node));
+    expect(spread.defeat!.meeting!.timeNs).toBeGreaterThan(HEAL_NS);
+  });
+
+  const scripted = (first: object, second: object) => ({
+    workload: {
+      script: [
+        { at: "1500ms", client: "c1", to: "n1", ...first },
+        { at: "2s", client: "c2", to: "n4", ...second },
+        { at: "4s", client: "c3", to: "n5", read: "other" },
+      ],
+    },
+  });
+
+  test("names two siblings, and the first replica that has both", () => {
+    const writes = scripted({ replace: "cart", value: [[], "milk"] }, { replace: "cart", value: [[], "eggs"] });
+    const { spread } = conflictOf("crdt-mv-register", writes);
+    const { node, timeNs } = spread.defeat!.meeting!;
+    const lane = spread.lanes.find((candidate) => candidate.node === node)!;
+    expect(valueAt(lane, timeNs)).toMatch(/^\[(milk, eggs|eggs, milk)\]$/);
+    expect(spread.lanes.filter((other) => valueAt(other, timeNs - 1)?.includes(","))).toEqual([]);
+  });
+
+  test("lets an earlier disable win, and shows no value for a flag", () => {
+    const { step, text } = conflictOf("crdt-dw-flag", scripted({ disable: "beta" }, { enable: "beta" }));
+    expect(step.text).toBe("n4 acknowledges c2's enable of beta, which loses a conflict");
+    expect(text).toMatch(/^the enable of beta loses to the disable of beta\. n1 stored the disable of beta at 1\.5/);
+  });
+
+  test("is absent if each write has seen the one before", () => {
+    const writes = scripted({ write: "x", value: 1 }, { write: "x", value: 2 });
+    const { steps } = simulate("lww-register", { ...writes, faults: [] });
+    expect(steps().filter(({ text }) => text.includes("conflict"))).toEqual([]);
+  });
+});
+
+describe("a stale read", () => {
+  function followReads(name: string) {
+    const { operations, history, events } = simulate(name, {});
+    const reads = operations.filter(({ stale }) => stale !== undefined);
+    expect(reads.length).toBeGreaterThan(10);
+    return reads.map((read) => {
+      const query = { type: "read", read: read.id, write: read.stale!.missed, event: read.endEvent } as const;
+      return { read, returned: events.at(read.endEvent)!.data, spread: spreadOf(history, query)! };
+    });
+  }
+
+  test("through a coordinator is followed to the replica whose value it returned", () => {
+    const asking = followReads("quorum-store").filter(({ read, spread }) => spread.subject !== read.answeredBy);
+    const fromReplicas = asking.filter(({ spread }) => spread.read!.responses[0]!.from === spread.subject);
+    expect(fromReplicas.length).toBeGreaterThan(0);
+    for (const { spread, returned } of fromReplicas) {
+      const { fromNs } = spread.read!.responses[0]!;
+      expect(valueAt(subjectLane(spread), fromNs) ?? "null").toBe(String(returned));
+      expect(followedText(spread)).toContain(`answered after a response from ${spread.subject}`);
+    }
+  });
+
+  test("has the age that the report measures, from the read's start", () => {
+    for (const { read, spread } of followReads("lww-register")) {
+      const age = formatDuration(read.stale!.ageNs);
+      expect(missText(spread, { ...read, text: "read" })).toContain(`${age} before the read began`);
+    }
+  });
+
+  test("of a bounded counter follows an acknowledged update that its replica got only later", () => {
+    for (const { read, spread } of followReads("crdt-bounded-counter")) {
+      expect([spread.write.key, spread.subject]).toEqual([read.key, read.answeredBy]);
+      expect(spread.write.ackNs).toBeLessThan(read.sentNs);
+      expect(arrivalOf(subjectLane(spread))?.timeNs ?? Infinity).toBeGreaterThan(read.sentNs);
+    }
+  });
+
+  test("of the causal store stops lacking a write when its replica stores a later one", () => {
+    for (const { spread } of followReads("causal-store")) {
+      const lane = subjectLane(spread);
+      const untilNs = arrivalOf(lane)?.timeNs ?? Infinity;
+      // Values count up, and an operation that begins 100 ms after another has the later timestamp.
+      const held = lane.values.filter(({ timeNs }) => timeNs < untilNs).map(({ text }) => Number(text));
+      expect(Math.max(...held)).toBeLessThan(Number(spread.write.data) + 20);
+    }
+  });
+});
+
+describe.each(["quorum-store-siblings", "crdt-pn-counter", "crdt-or-set", "gossip-rumours"])("in %s", (name) => {
+  function followCatchUps(fault: object) {
+    const { result, history } = simulate(name, { faults: [fault] });
+    return catchUpsOf(result).map(({ lagging, sinceNs, untilNs }) => {
+      const replicas = lagging.map(({ replica }) => replica);
+      return { replicas, spread: spreadOf(history, { type: "catchUp", replicas, sinceNs, untilNs })! };
+    });
+  }
+
+  test("the catch-up after a crash is that of the crashed replica", () => {
+    const catchUps = followCatchUps(CRASH);
+    expect(catchUps.map(({ replicas, spread }) => [replicas, spread.subject])).toEqual([[["n3"], "n3"]]);
+    expect(arrivalOf(subjectLane(catchUps[0]!.spread))!.timeNs).toBeGreaterThan(HEAL_NS);
+  });
+
+  test("the catch-up after a partition follows a write from the other side", () => {
+    const catchUps = followCatchUps(PARTITION);
+    expect(catchUps.length).toBeGreaterThan(0);
+    for (const { spread } of catchUps) {
+      expect(MINORITY.includes(originIn(spread))).not.toBe(MINORITY.includes(spread.subject));
+    }
+  });
+});
+
+test("a run that ends with an operation in progress can be repeated", () => {
+  const faults = [{ at: "4s", crash: "all" }];
+  const { events, result, history } = simulate("quorum-store", { faults, workload: { until: "5s" } });
+  expect(events.at(result.events - 2)!.reason).toBe("end of run");
+  expect(history).toBeDefined();
+});
