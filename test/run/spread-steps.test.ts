@@ -50,8 +50,8 @@ describe("the conflict's step", () => {
     ["quorum-store-siblings", /^k\d = \d+ and k\d = \d+ become siblings\..* both are kept/],
     ["crdt-mv-register", /^k\d = \d+ and k\d = \d+ become siblings\..* both are kept/],
     ["crdt-or-set", /^the remove of (\d+) from k\d loses to the add of \1 .* An add wins .* then contains \1\.$/],
-    ["crdt-dw-flag", /^the enable of (k\d) loses to the disable of \1\..* A disable wins .* \1 = false\.$/],
-    ["crdt-ew-flag", /^the disable of (k\d) loses to the enable of \1\..* An enable wins .* \1 = true\.$/],
+    ["crdt-dw-flag", /^the enable of (k\d) loses to the disable of \1\..* A disable wins .* \1 is then false\.$/],
+    ["crdt-ew-flag", /^the disable of (k\d) loses to the enable of \1\..* An enable wins .* \1 is then true\.$/],
   ])("of %s has one write from each side of a partition, and its rule", (name, pattern) => {
     const { spread, text } = conflictOf(name);
     expect(text).toMatch(pattern);
@@ -82,6 +82,13 @@ describe("the conflict's step", () => {
     const { step, text } = conflictOf("crdt-dw-flag", scripted({ disable: "beta" }, { enable: "beta" }));
     expect(step.text).toBe("n4 acknowledges c2's enable of beta, which loses a conflict");
     expect(text).toMatch(/^the enable of beta loses to the disable of beta\. n1 stored the disable of beta at 1\.5/);
+  });
+
+  test("names no rule that contradicts the winner", () => {
+    // A two-phase set ignores the remove of an element that its node has not seen.
+    const { text } = conflictOf("crdt-2p-set", scripted({ add: "tags", value: 7 }, { remove: "tags", value: 7 }));
+    expect(text).toMatch(/^the remove of 7 from tags loses to .* Neither node had seen the other's update\./);
+    expect(text).not.toContain("wins");
   });
 
   test("is absent if each write has seen the one before", () => {

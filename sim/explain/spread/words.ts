@@ -226,6 +226,7 @@ function defeatTexts(spread: Spread, defeat: Defeat): (string | undefined)[] {
   return [
     stores,
     rule && `${rules[rule]}${rule === "timestamp" ? orderText(spread, defeat) : ""}`,
+    rule === undefined && outcome ? "Neither node had seen the other's update" : undefined,
     entries && `The replicas prefer the entry ${entries[1]} to ${entries[0]}`,
     meeting?.message &&
       `${meeting.node} gets the winner at ${formatInstant(meeting.timeNs)}${byText(meeting.message)}${outcome}`,
@@ -264,11 +265,11 @@ function storesText({ write, lanes }: Spread, defeat: Defeat): string {
   return texts.join(", and ") + (origin.length === 0 ? `. No replica stored ${writeText(write)}` : "");
 }
 
-/** `. It then has k1 = [4, 7]` */
+/** `. Its k1 is then [4, 7]` */
 function outcomeText({ write, lanes }: Spread, { node, timeNs }: NodeArrival): string {
   const lane = lanes.find((candidate) => candidate.node === node);
   const value = lane && valueAt(lane, timeNs);
-  return value === undefined ? "" : `. It then has ${write.key} = ${value}`;
+  return value === undefined ? "" : `. Its ${write.key} is then ${value}`;
 }
 
 function lastText(spread: Spread, lane: SpreadLane): string | undefined {

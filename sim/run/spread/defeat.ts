@@ -56,7 +56,8 @@ function observedDefeat(history: WriteHistory, write: Write): FoundDefeat | unde
   const winner = rivals.at(-1);
   if (winner === undefined || winner.key !== write.key || !areUnaware) return undefined;
 
-  const rule = ruleOf(history);
+  const declared = ruleOf(history);
+  const rule = explainsWinner(declared, winner) ? declared : undefined;
   return {
     winner,
     origin: originOf(holdingsOf(history, winner))!,
@@ -65,6 +66,11 @@ function observedDefeat(history: WriteHistory, write: Write): FoundDefeat | unde
     cause: rule === "timestamp" ? clockCause(history, write, winner) : undefined,
     meeting: meetingOf(history, write, winner),
   };
+}
+
+/** A set in which a remove wins may still ignore the remove of an element that its node does not have. */
+function explainsWinner(rule: ConflictRule | undefined, { f }: Write): boolean {
+  return rule === "timestamp" || LEAVES_PRESENT.get(f) === (rule === "addWins");
 }
 
 /** Whether the first node of `write` had `other` when it stored it. Undefined if that node is not known. */
@@ -117,7 +123,7 @@ function undoersOf(history: WriteHistory, write: Write): Write[] | undefined {
   const arrivesThen = (update: Write): boolean | undefined =>
     holdingsOf(history, update)?.some((change) => change.event === event && change.holding === "own");
   const arrived = history.writes.filter(isOfElement).filter(arrivesThen);
-  const opposite = arrived.filter(({ f }) => f !== write.f);
+  const opposite = arrived.filter(({ f }) => LEAVES_PRESENT.get(f) === !leavesPresent);
   if (opposite.length === 0) return undefined;
 
   const isReversed = (rival: Write): boolean =>
