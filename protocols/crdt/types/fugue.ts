@@ -47,7 +47,10 @@ const unexpanded = (element: Element): { readonly element: Element; readonly isE
   isExpanded: false,
 });
 
-/** A subtree as a piece of a list: `left`, the left subtrees, `right`, which has the element, the right subtrees, `end`. */
+/**
+ * A subtree as a piece of a linked list, in this order: the mark `left`, the left subtrees, the link `right` with the
+ * element itself, the right subtrees, and the mark `end`.
+ */
 type Subtree = { readonly [side in Side | "end"]: Link<Element> };
 
 function newSubtree(element?: Element): Subtree {
