@@ -170,6 +170,17 @@ describe.each(["quorum-store-siblings", "crdt-pn-counter", "crdt-or-set", "gossi
   });
 });
 
+test("a replica skips a sibling that was replaced before it arrived", () => {
+  const script = [
+    { at: "1500ms", client: "c1", to: "n1", replace: "cart", value: [[], "milk"] },
+    { at: "2s", client: "c1", to: "n1", replace: "cart", value: [["milk"], "eggs"] },
+  ];
+  const { history, operations } = simulate("crdt-mv-register", { workload: { script } });
+  const spread = spreadOf(history, { type: "write", event: operations[0]!.endEvent })!;
+  expect(spreadTitle(spread)).toBe("cart = milk reaches 2 of 5 replicas");
+  expect(spreadDetail(spread)).toMatch(/^n[345] skips it, and gets the newer cart = \[eggs\]/);
+});
+
 test("a run that ends with an operation in progress can be repeated", () => {
   const faults = [{ at: "4s", crash: "all" }];
   const { events, result, history } = simulate("quorum-store", { faults, workload: { until: "5s" } });

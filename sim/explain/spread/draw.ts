@@ -11,7 +11,7 @@ import type { Mechanism } from "../figure/mechanism/model.ts";
 import type { RunFigure } from "../figure/model.ts";
 import { arrowhead, circle, cross, LabelSpace, pill, polyline, rectangleAt } from "../figure/shapes.ts";
 import { brief, documentOf, WIDTH, type SvgOptions } from "../figure/svg.ts";
-import { arrivalOf, endsWithout, firstCopyOf, winnersMessages } from "./model.ts";
+import { arrivalOf, endsWithout, firstCopyOf, isOverwritable, winnersMessages } from "./model.ts";
 import type { Spread, SpreadLane, SpreadMessage } from "./model.ts";
 import { fateText, lossOf, mainLost, spreadDetail, spreadTitle, subjectLane, writeText } from "./words.ts";
 
@@ -110,7 +110,7 @@ function firstStoredNs({ lanes, fromNs }: Spread): number {
 function barKeysOf({ write, defeat, lanes }: Spread): [text: string, colour: Colour][] {
   const own = writeText(write);
   if (defeat === undefined) {
-    const mayBeNewer = write.name === "write" && lanes.some(({ values }) => values.length > 1);
+    const mayBeNewer = isOverwritable(write) && lanes.some(({ values }) => values.length > 1);
     return [
       [`has ${own}${mayBeNewer ? " or newer" : ""}`, "accent"],
       ["lacks it", "stale"],

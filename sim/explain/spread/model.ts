@@ -177,6 +177,9 @@ export const endsWithout = ({ changes }: Pick<SpreadLane, "changes">): boolean =
 export const coversAt = ({ changes }: SpreadLane, atNs: number): boolean =>
   (changes.findLast(({ timeNs }) => timeNs <= atNs)?.holding ?? "none") !== "none";
 
+/** A later write may take the place of a register's write, but not that of a set's or a counter's update. */
+export const isOverwritable = ({ name }: SpreadWrite): boolean => name === "write" || name === "replace";
+
 export const valueAt = ({ values }: Pick<SpreadLane, "values">, atNs: number): string | undefined =>
   values.findLast(({ timeNs }) => timeNs <= atNs)?.text;
 

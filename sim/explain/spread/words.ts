@@ -11,7 +11,7 @@ import type { CausalOperation } from "../figure/mechanism/model.ts";
 import type { Period } from "../figure/model.ts";
 import { callText } from "../steps/calls.ts";
 import { formatValue, isFlagUpdate, isSameValue, listOf } from "../value.ts";
-import { arrivalOf, endsWithout, erasureOf, firstCopyOf, valueAt } from "./model.ts";
+import { arrivalOf, endsWithout, erasureOf, firstCopyOf, isOverwritable, valueAt } from "./model.ts";
 import type {
   CatchUpCourse,
   Defeat,
@@ -108,7 +108,7 @@ function readTexts({ lanes, write }: Spread, { responder, repliedNs, responses, 
   const hasNewer = holding.some(({ changes, values }) => {
     const shown = valueAt({ values }, repliedNs);
     const stored = firstCopyOf({ changes });
-    return write.name === "write" && (stored === undefined || shown !== valueAt({ values }, stored.timeNs));
+    return isOverwritable(write) && (stored === undefined || shown !== valueAt({ values }, stored.timeNs));
   });
   const down = areDown ? `, and ${byCount(holders.length, "was", "were")} down` : "";
   const only = holders.length < replicas.length && holders.length <= MOST_NAMED ? "Only " : "";
@@ -299,7 +299,7 @@ export const lossOf = (message: SpreadMessage): string => `${message.name} ${fat
 /** The most that have one type and fate. */
 export const mainLost = ({ lost }: SpreadLane): SpreadMessage[] => commonest(lost, lossOf);
 
-function lostText({ write }: Spread, lane: SpreadLane): string | undefined {
+function lostText({ write, subject }: Spread, lane: SpreadLane): string | undefined {
   const alike = mainLost(lane);
   const [first] = alike;
   if (first === undefined) return undefined;
@@ -309,11 +309,13 @@ function lostText({ write }: Spread, lane: SpreadLane): string | undefined {
   const outcome = dropped === undefined ? FATE_WORDS[fate!] : "dropped";
   const messages = alike.length > 1 ? `${formatCount(alike.length)} ${name} messages` : `1 ${name} message`;
   const were = byCount(alike.length, "was", "were");
-  const held = write.name === "write" ? "it or a newer value" : "it";
+  const held = isOverwritable(write) ? "it or a newer value" : "it";
   if (!lane.areCarriers) return `${messages} to ${lane.node} from ${from}, which had ${held}, ${were} ${outcome}${why}`;
   if (alike.length > 1) return `${messages} with it from ${from} to ${lane.node} were ${outcome}${why}`;
-  if (dropped === undefined) return `${from} sent it at ${formatInstant(fromNs)} in “${text}”, which was ${outcome}`;
-  return `${from} sent it in “${text}”, which was dropped at ${formatInstant(untilNs)}${why}`;
+  const to = lane.node === subject ? "" : ` to ${lane.node}`;
+  if (dropped === undefined)
+    return `${from} sent it${to} at ${formatInstant(fromNs)} in “${text}”, which was ${outcome}`;
+  return `${from} sent it${to} in “${text}”, which was dropped at ${formatInstant(untilNs)}${why}`;
 }
 
 /** A replica that lost no message may have waited for a peer that did, as in a ring. */

@@ -22,12 +22,12 @@ import type {
   SpreadQuery,
   SpreadWrite,
 } from "../../explain/spread/model.ts";
-import type { Write } from "../../record/copies/writes.ts";
+import { identityOf, type Write } from "../../record/copies/writes.ts";
 import { formatValue } from "../../explain/value.ts";
 import { plain } from "../handlers/changes.ts";
 import type { FoundDefeat } from "./defeat.ts";
 import type { WriteHistory } from "./history.ts";
-import { holdingsOf, originOf, type HoldingChange } from "./holdings.ts";
+import { holdingsOf, originOf, valueIn, type HoldingChange } from "./holdings.ts";
 import { laneOf } from "./lane.ts";
 import { describeMessage, messageBehind, trailOf, type Trail } from "./trail.ts";
 
@@ -67,7 +67,7 @@ export function followWrite(
   const lanes = [...relays, ...replicas].map((lane) => ({
     ...lane,
     // Unless another write defeats it, being overwritten is no part of its spread.
-    changes: defeat ? lane.changes.map(withoutRivalMessage) : withoutOverwrites(lane.changes),
+    changes: defeat ? lane.changes.map(withoutRivalMessage) : withoutOverwrites(withSkippedSiblings(trail, lane)),
   }));
 
   const subjectNode = lanesByNode.indexOf(subject);
@@ -112,6 +112,18 @@ const mainMessagesOf = ({ changes, lost }: SpreadLane): SpreadMessage[] =>
 /** A message that replaces a defeated write may bring a third write. The defeat has those of the winner. */
 const withoutRivalMessage = (change: SpreadChange): SpreadChange =>
   change.holding === "newer" ? { ...change, message: undefined } : change;
+
+/** A version vector also counts a sibling that was replaced before it arrived. Its replica never had that value. */
+function withSkippedSiblings({ history, write }: Trail, { changes }: SpreadLane): readonly SpreadChange[] {
+  if (history.scenario.model !== "mv-register") return changes;
+
+  return changes.map((change) => {
+    const state = history.states.get(write.key)?.find(({ event }) => event === change.event);
+    const siblings = state && valueIn(state.entry, history);
+    const isSkipped = Array.isArray(siblings) && !siblings.map(identityOf).includes(write.value);
+    return change.holding === "own" && isSkipped && write.f !== "delete" ? { ...change, holding: "newer" } : change;
+  });
+}
 
 function withoutOverwrites(changes: readonly SpreadChange[]): SpreadChange[] {
   const isOverwrite = (at: number): boolean => changes[at]!.holding === "newer" && changes[at - 1]?.holding === "own";
