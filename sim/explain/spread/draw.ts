@@ -1,7 +1,7 @@
 /** A write's spread: a lane for each replica in order of arrival, and the message that brought it or was lost. */
 import { groupBy } from "../../data/group-by.ts";
 import { formatInstant } from "../../text/times.ts";
-import { formatCount } from "../../text/units.ts";
+import { countOf, formatCount } from "../../text/units.ts";
 import { box, Canvas, fitted, type Colour, type PathStyle } from "../figure/canvas.ts";
 import { Frame, MARGIN } from "../figure/frame.ts";
 import { writeBetween, type EventLine, type LaneSheet } from "../figure/mechanism/arrows.ts";
@@ -36,6 +36,7 @@ function lanesWithin(spread: Spread, most: number): SpreadLane[] {
   const subject = subjectLane(spread);
   const main = [subject.node, arrivalOf(subject)?.message?.from, mainLost(subject)[0]?.from];
   main.push(spread.read?.responder, spread.defeat?.node, spread.defeat?.meeting?.node);
+  main.push(...(spread.catchUp?.others.slice(0, MOST_ALIKE).map(({ node }) => node) ?? []));
   const isMain = ({ node }: SpreadLane): boolean => main.includes(node);
   const others = spread.lanes.filter((lane) => !isMain(lane));
   const kept = others.slice(0, Math.max(1, most - (spread.lanes.length - others.length)));
@@ -65,11 +66,11 @@ export function drawSpread(canvas: Canvas, figure: RunFigure, mechanism: Mechani
     drawBars(sheet, figure, one);
   }
   const lines = drawArrows(sheet, lanes, footY);
+  const hidden = spread.lanes.length - lanes.length;
+  if (hidden > 0) writeBetween(sheet, `${countOf(hidden, "other")} not shown`, [MARGIN, right], [footY + FOOT_ROW]);
   for (const [text, colour] of barKeysOf(spread))
     writeKey(sheet, text, { stroke: colour, width: 9, opacity: 0.3 }, footY + FOOT_ROW);
   for (const one of lanes) writeLabels(sheet, figure, one);
-  const hidden = spread.lanes.length - lanes.length;
-  if (hidden > 0) writeBetween(sheet, `${formatCount(hidden)} more not shown`, [right, MARGIN], [footY]);
   canvas.y = top + height;
   return { frame, steps: [], points: [], lines, lanes: lanes.map(({ node }) => ({ nodes: [node], y: yOf(node) })) };
 }
