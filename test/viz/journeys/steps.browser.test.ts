@@ -34,7 +34,7 @@ const regionsOf = (page: Page): Promise<DOMRect[]> =>
 
 /** By run and step: the role that takes no part, so that its nodes have no lanes. */
 const IDLE_ROLES: Record<string, Record<number, string>> = {
-  kafka: { 1: "controller", 2: "controller", 13: "broker", 14: "controller" },
+  kafka: { 1: "controller", 2: "controller", 14: "broker", 15: "controller" },
 };
 
 async function checkEveryStep(page: Page, name: string): Promise<void> {
