@@ -33,7 +33,8 @@ const MAX_UNLISTED = 16;
 
 const SHARING: Editor = {
   isStored: true,
-  withEntries(record = {}, entries, deleted = []) {
+  withEntries(recordIfAny, entries, deleted = []) {
+    const record = recordIfAny ?? {};
     const isUnchanged = entries.length === 0 && deleted.length === 0;
     if (isUnchanged && listingOf(record) !== undefined) return record;
     if (keysOf(record).length <= MAX_UNLISTED) return COPYING.withEntries(record, entries, deleted);
@@ -62,20 +63,24 @@ export function editing<Inputs extends unknown[], Payload>(
 export const storedForm = <AnyRule extends object>(rule: AnyRule): AnyRule =>
   (storedForms.get(rule) as AnyRule | undefined) ?? rule;
 
-/** The union of two records. `resolve` joins two values of a key that are not identical. By default, `b` wins. */
+/**
+ * The union of two records. `resolve` joins two values of a key that are not identical. By default, `b` wins. A delta
+ * leaves out the records that it does not change, and a variant's may have null for them.
+ */
 export function union<Item>(
   editor: Editor,
-  a: Entries<Item> = {},
-  b: Entries<Item> = {},
+  a: Entries<Item> | null | undefined,
+  b: Entries<Item> | null | undefined,
   resolve: (ours: Item, theirs: Item) => Item = (_, theirs) => theirs,
 ): Entries<Item> {
+  const known = a ?? {};
   const changes: Entry<Item>[] = [];
-  for (const [key, theirs] of entriesNotIn(a, b)) {
-    const ours = a[key];
+  for (const [key, theirs] of entriesNotIn(known, b ?? {})) {
+    const ours = known[key];
     const joined = ours === undefined ? theirs : resolve(ours, theirs);
     if (ours === undefined || joined !== ours) changes.push([key, joined]);
   }
-  return editor.withEntries(a, changes);
+  return editor.withEntries(known, changes);
 }
 
 /** The entries of `record` for which `known` does not have the identical value. */

@@ -40,14 +40,19 @@ function affectedElements(a: Additions, b: Additions, contexts: Contexts): strin
   const affected = entriesNotIn(a, b).map(([element]) => element);
   const ourDots = valuesOf(a);
   keysOf(a).forEach((element, at) => {
-    if (b[element] === undefined && hasAnyDot(contexts.b, ourDots[at]!)) affected.push(element);
+    if (b[element] === undefined && !keepsItsDots(ourDots[at]!, contexts.b)) affected.push(element);
   });
   return affected;
 }
 
-function hasAnyDot(context: Context, dots: Dots<true>): boolean {
-  for (const dot in dots) if (hasDot(context, dot)) return true;
-  return false;
+/** Whether an element has dots, and the other replica has seen none of them. A join drops one without dots. */
+function keepsItsDots(dots: Dots<true>, otherContext: Context): boolean {
+  let hasDots = false;
+  for (const dot in dots) {
+    if (hasDot(otherContext, dot)) return false;
+    hasDots = true;
+  }
+  return hasDots;
 }
 
 /** The order of a record's keys is part of its encoding. */
