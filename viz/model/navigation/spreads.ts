@@ -8,7 +8,11 @@ import type { Run } from "../run.ts";
 /** `causes` is what the step draws otherwise. */
 export function withSpread(run: Run, at: number, causes: MechanismQuery | undefined): MechanismQuery | undefined {
   const step = run.story.summary?.steps[at];
-  const follows = step && (ofDivergence(run, at) ?? ofCatchUp(run, step) ?? ofOperation(run, step, causes));
+  // A catch-up's event is only the last one of its instant, so that event's causes may be unrelated.
+  const catchUp = step && ofCatchUp(run, step);
+  if (catchUp !== undefined) return { event: step!.event, operations: [], isOnlySpread: true, follows: catchUp };
+
+  const follows = step && (ofDivergence(run, at) ?? ofRepair(run, step) ?? ofOperation(run, step, causes));
   if (follows === undefined) return causes;
   return { event: step!.event, operations: [], isOnlySpread: causes === undefined, ...causes, follows };
 }
@@ -17,19 +21,22 @@ function ofDivergence({ story: { result, summary } }: Run, at: number): SpreadQu
   return summary?.missedWrite !== undefined && at === summary.focus ? divergenceQuery(result!.expectations) : undefined;
 }
 
-function ofCatchUp(run: Run, { kind, timeNs, event }: Step): SpreadQuery | undefined {
+const catchUpsIn = ({ story: { result } }: Run) => (result === undefined ? [] : catchUpsOf(result));
+
+function ofCatchUp(run: Run, { kind, timeNs }: Step): SpreadQuery | undefined {
+  const finished = kind === "recovery" ? catchUpsIn(run).find(({ untilNs }) => untilNs === timeNs) : undefined;
+  if (finished === undefined || timeNs === finished.sinceNs) return undefined;
+
+  const replicas = finished.lagging.map(({ replica }) => replica);
+  return { type: "catchUp", replicas, sinceNs: finished.sinceNs, untilNs: timeNs };
+}
+
+/** A step during a catch-up, such as a read repair, is about what its message brought. */
+function ofRepair(run: Run, { kind, timeNs, event }: Step): SpreadQuery | undefined {
   if (kind !== "recovery") return undefined;
 
-  const catchUps = run.story.result === undefined ? [] : catchUpsOf(run.story.result);
-  const finished = catchUps.find(({ untilNs }) => untilNs === timeNs);
-  if (finished !== undefined) {
-    const replicas = finished.lagging.map(({ replica }) => replica);
-    return { type: "catchUp", replicas, sinceNs: finished.sinceNs, untilNs: timeNs };
-  }
-
-  // A step during the catch-up, such as a read repair, is about what its message brought.
   const receiver = run.kindOf(event) === "deliver" ? run.nodes[run.nodeOf(event)] : undefined;
-  const isBehind = catchUps.some(({ lagging, sinceNs }) => {
+  const isBehind = catchUpsIn(run).some(({ lagging, sinceNs }) => {
     const lag = lagging.find(({ replica }) => replica === receiver);
     return lag !== undefined && sinceNs < timeNs && timeNs <= sinceNs + (lag.afterNs ?? Infinity);
   });
