@@ -92,7 +92,7 @@ function findingsOf(figure: RunFigure): string[] {
     return [hasFinding || harm === "" ? `${headline}.` : "", harm];
   }
 
-  const sentences = [stated.text, ...workHarms(figure), discardedText(figure), ...stated.rest];
+  const sentences = [stated.text, ...workHarms(figure), discardedText(figure)];
   return sentences.filter((text) => typeof text === "string").map((text) => `${text}.`);
 }
 
