@@ -6,7 +6,7 @@ import { formatValue } from "../value.ts";
 import type { ClusterRecorder, Election, FileLoss, RecordedCall, RecordedFault } from "./recorder.ts";
 import { withEvidence } from "./traces-of-values.ts";
 import type { PeerMessage } from "./peer-messages.ts";
-import { landmarksOf, suspectsOf, type ClusterFailure } from "./suspects.ts";
+import { culpritOf, landmarksOf, suspectsOf, type ClusterFailure } from "./suspects.ts";
 
 export interface Refused {
   readonly node: string;
@@ -75,7 +75,7 @@ export interface ClusterAccount {
   /** The expectation that failed. */
   readonly name: string;
   readonly nodes: readonly string[];
-  /** The instance that reported a wrong state. */
+  /** The instance that reported a wrong state, or returned a wrong result. */
   readonly node?: string;
   /** In order of time. */
   readonly steps: readonly ClusterStep[];
@@ -291,10 +291,12 @@ export function accountOf(
     leaders: missing(({ type }) => type === "leader"),
     states: states.filter((step) => !steps.includes(step)).length,
   };
+  const culprit = culpritOf(all, failure);
+  const node = failure.node ?? (culprit && facts.get(culprit.operation)?.target);
   return {
     name: failure.name,
     nodes,
-    ...(failure.node && { node: failure.node }),
+    ...(node && { node }),
     steps,
     otherFaults: missing(({ type }) => type === "fault"),
     ...(reported.leaders.length > 0 && { omitted }),

@@ -1,4 +1,5 @@
 /** The few operations that a real cluster's failure is about. */
+import { groupBy } from "../../data/group-by.ts";
 import { hasEffect } from "../../faults/kinds.ts";
 import type { ClusterRecorder, RecordedCall } from "./recorder.ts";
 
@@ -57,10 +58,25 @@ function divergence(calls: readonly RecordedCall[], finalReads: readonly Recorde
   return [...writers, ...reads];
 }
 
+/** The operation with the wrong result: the one that a checker points to, or the rarest of the final reads. */
+export function culpritOf(
+  all: readonly RecordedCall[],
+  { name, event, key }: ClusterFailure,
+): RecordedCall | undefined {
+  if (event === undefined) return undefined;
+  if (name !== "converged") return all.find(({ start, end }) => start.event === event || end?.event === event);
+
+  const byResult = groupBy(finalReadsOf(all, key), ({ end }) => JSON.stringify(end?.output));
+  const [rarest] = [...byResult.values()].sort((a, b) => a.length - b.length);
+  return rarest?.at(-1);
+}
+
+const finalReadsOf = (all: readonly RecordedCall[], key: string | undefined): RecordedCall[] =>
+  all.filter((call) => call.key === key && call.isFinal && call.end?.outcome === "ok");
+
 export function suspectsOf(all: readonly RecordedCall[], failure: ClusterFailure): Suspects {
   const { name, invocations = [], event, key, message = "", operation } = failure;
   const onKey = all.filter((call) => call.key === key);
-  const finalReads = onKey.filter(({ isFinal, end }) => isFinal && end?.outcome === "ok");
   const named = all.filter(
     (call) =>
       call.operation === operation ||
@@ -71,7 +87,7 @@ export function suspectsOf(all: readonly RecordedCall[], failure: ClusterFailure
   const sources = named.flatMap(({ f, end }) =>
     f === "read" ? onKey.filter(({ input }) => input !== null && input === end?.output).slice(-1) : [],
   );
-  const others = name === "converged" ? divergence(onKey, finalReads) : sources;
+  const others = name === "converged" ? divergence(onKey, finalReadsOf(all, key)) : sources;
   return new Map([...[...named, ...others].map((call) => [call, undefined] as const), ...mentioned(all, message)]);
 }
 
