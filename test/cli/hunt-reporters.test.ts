@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Args } from "../../sim/cli/command.ts";
+import { briefReport } from "../../sim/cli/hunt/brief.ts";
 import { formatGithub, githubSummary } from "../../sim/cli/hunt/github.ts";
 import { formatJunit } from "../../sim/cli/hunt/junit.ts";
 import { huntSettings } from "../../sim/cli/hunt/options.ts";
@@ -139,6 +140,12 @@ describe("a hunt's report in a terminal", () => {
     expect(formatHunt(failing, style).split("\n\n")[1]).toBe("FAIL: 1 failure in 411 runs");
     const lines = [failing, audited].flatMap((result) => formatHunt(result, { ...style, columns: 50 }).split("\n"));
     expect(lines.filter((line) => line.length > 50 && !/splitbrain |^hunt: /.test(line))).toEqual([]);
+  });
+
+  it("says what it counts if the list of partly checked expectations is cut", () => {
+    const items = ["a", "b"].map((name) => `skipped ${name} in ${"many ".repeat(25)}runs`);
+    const result: HuntResult = { ...clean, untested: [{ dimension: "checks", items, detail: "" }] };
+    expect(briefReport(result, "", "", { ...style, columns: 80 })).toMatch(/runs;\s+1\s+more\s+limitation\./);
   });
 
   it("says when no fault affected any node", () => {

@@ -31,7 +31,10 @@ export function briefReport(result: HuntResult, conclusion: string, summary: str
 function partlyChecked({ untested = [] }: HuntResult, columns: number): string[] {
   const gaps = untested.flatMap(({ dimension, items }) => (dimension === "checks" ? items : []));
   const texts = gaps.map((_, omitted) => {
-    const shown = [...gaps.slice(0, gaps.length - omitted), ...(omitted > 0 ? [`${omitted} more`] : [])];
+    const shown = [
+      ...gaps.slice(0, gaps.length - omitted),
+      ...(omitted > 0 ? [countOf(omitted, "more limitation")] : []),
+    ];
     return paragraph(`Partly checked: ${shown.join("; ")}.`, columns, "", "  ");
   });
   const fitting = texts.find((text) => lineCount(text) <= MAX_PARTLY_LINES);
