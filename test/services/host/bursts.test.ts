@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse as parseYaml } from "yaml";
+import { journalLine } from "../../../sim/campaign/journal/journal.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folders } from "../../guests/async/support.ts";
 
@@ -45,10 +46,10 @@ const store = (env: object, more: object = {}) => ({
   ...more,
 });
 
-async function hunt(name: string, scenario: object, firstSeed: number, runs: number) {
+async function hunt(name: string, scenario: object, firstSeed: number, runs: number, ...more: string[]) {
   writeFileSync(join(folder, `${name}.yaml`), JSON.stringify(scenario));
   const flags = ["--seed", `${firstSeed}`, "--runs", `${runs}`, "--workers", "1", "--no-long-faults", "--json"];
-  const { code, stdout } = await splitbrain(["hunt", `${name}.yaml`, ...flags], { cwd: folder });
+  const { code, stdout } = await splitbrain(["hunt", `${name}.yaml`, ...flags, ...more], { cwd: folder });
   return { code, ...JSON.parse(stdout) };
 }
 
@@ -81,5 +82,19 @@ test.each([
   const { faults } = await hunt("stated", store({ SLOW: 1 }, more), BURST_SEED, 1);
 
   expect(Object.keys(faults)).not.toEqual([]);
+  expect(faults).not.toHaveProperty("load");
+});
+
+test("a hunt that began before there were bursts resumes without them", async () => {
+  await hunt("older", store({ SLOW: 1 }), BURST_SEED, 1);
+  const path = join(folder, ".splitbrain", `older-seed${BURST_SEED}.hunt.jsonl`);
+  const header = JSON.parse(readFileSync(path, "utf8").split("\n")[0]!).entry;
+  expect(header.plan.search).toHaveProperty("bursts");
+
+  delete header.plan.search.bursts;
+  writeFileSync(path, journalLine(header));
+  const { code, runs, faults } = await hunt("older", store({ SLOW: 1 }), BURST_SEED, 1, "--resume");
+
+  expect([code, runs]).toEqual([0, 1]);
   expect(faults).not.toHaveProperty("load");
 });
