@@ -6,7 +6,7 @@ import type { Measured } from "../metrics/brokered.ts";
 import type { Metrics } from "../metrics/index.ts";
 import type { RunEnd } from "../metrics/kinds/gaps.ts";
 import type { Facts } from "../scenario/outcome/expectations.ts";
-import type { ExpectationResult, NotAsked, RunResult, UncheckedHarm } from "../scenario/outcome/result.ts";
+import type { ExpectationResult, FaultResult, NotAsked, RunResult, UncheckedHarm } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { TraceSink } from "../trace/event.ts";
 import type { Ending } from "./checks/calm.ts";
@@ -70,6 +70,8 @@ export interface Running {
   /** Whether its nodes are processes of this machine. */
   isNative(scenario: Scenario): boolean;
   factBasis(scenario: Scenario): FactBasis;
+  /** Why a listed fault affected no node, if that is known. */
+  whyMissed?(fault: FaultResult, scenario: Scenario): string | undefined;
   /** `run` has no world yet. */
   judge(run: Run, options: RunOptions, faults: FaultLog): Judge;
 }

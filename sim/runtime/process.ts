@@ -213,7 +213,7 @@ export interface StepRecord {
 /** An error in the user's code. `stack` has one source-mapped frame per line. */
 export interface UserError {
   readonly message: string;
-  /** The test's own words, where `message` has ours too, such as a command's exit code. */
+  /** The test's or the store's own words, where `message` has ours too, such as a command's exit code. */
   readonly quoted?: string;
   readonly stack: string;
   /** For a cluster's client: the operation, and where its last attempt went. */
@@ -304,8 +304,9 @@ export type ProcessNote = { readonly node: string } & (
   | {
       readonly type: "call";
       readonly startedNs: number;
-      /** For a call of `operations`, its number and the instance that it went to. */
+      /** For a call of `operations`, its number, its key and the instance that it went to. */
       readonly operation?: number | undefined;
+      readonly key?: string | undefined;
       readonly target?: string | undefined;
       /** For the same calls, the kind, whether the test sent no data during it, and whether it returned undefined. */
       readonly f?: string | undefined;

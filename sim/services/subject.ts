@@ -21,6 +21,7 @@ import { targetsCovered } from "./hunt/targets.ts";
 import { servicesShrinking } from "./shrink/services.ts";
 import { findingsOf } from "./verdict/findings.ts";
 import { checksOnlyHistory, checksOnlyTest, ServicesJudge } from "./verdict/judge.ts";
+import { whyMissed } from "./verdict/store.ts";
 import { hasRealPrograms } from "../scenario/services/real-programs.ts";
 
 declare module "../campaign/jobs/job.ts" {
@@ -69,6 +70,7 @@ export const servicesSubject: Subject = {
     keepsDigest: true,
     isNative: hasRealPrograms,
     factBasis: ({ deployment }) => (deployment?.cluster?.hasOperations === true ? "history" : "none"),
+    whyMissed,
     judge: (...given) => new ServicesJudge(...given),
   },
   hunting: {

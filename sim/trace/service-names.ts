@@ -8,6 +8,9 @@ export const TEST_MACHINE = "test";
 export const LEADER_TIMER = "leader";
 /** The event of an instance that the test's `leader` has newly named. Protocols that elect a leader emit the same. */
 export const ELECTED = "election.won";
+/** The data of a change of leader that the test saw from outside. The change itself happened at some earlier time. */
+export const OBSERVED = { observed: true } as const;
+export const isObserved = (data: unknown): boolean => Object(data).observed === true;
 /** The event of a dequeue that timed out or threw, once it is known what it took: its `operation`, and `value` or null. */
 export const DEQUEUED = "test.dequeued";
 

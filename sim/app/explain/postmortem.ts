@@ -4,7 +4,6 @@ import type { Trouble } from "../../campaign/hunt/trouble.ts";
 import { decidedIn, type Chance } from "../../explain/chances.ts";
 import { remarksOf } from "../../explain/remarks/fields.ts";
 import type { Remark } from "../../explain/remarks/remark.ts";
-import type { TraceEvent } from "../../trace/event.ts";
 import type { DataStory } from "../../explain/data/story.ts";
 import type { LongerRun } from "../../explain/data/stuck.ts";
 import { countOf, formatCount, formatInstant, listOf } from "../../explain/index.ts";
@@ -153,15 +152,18 @@ const pathIn = (shown: Summary, traced: readonly PathStep[], evidence: Evidence)
     : traced.filter(({ event }) => isOnPath(event, shown, evidence));
 
 /** An architecture's story already is its causal path, without the models' own messages. */
-const isOnPath = (event: number, { account }: Summary, { result, events }: Evidence): boolean =>
-  result.changeStory === undefined && (account === undefined || addsToAccount(events.at(event), result));
+const isOnPath = (event: number, { account }: Summary, evidence: Evidence): boolean =>
+  evidence.result.changeStory === undefined && (account === undefined || addsToAccount(event, evidence));
 
-function addsToAccount(event: TraceEvent | undefined, { facts }: RunResult): boolean {
+function addsToAccount(id: number, { result, events }: Evidence): boolean {
+  const event = events.at(id);
   if (event === undefined) return true;
 
   // A store's account has one line for each operation that matters, which stands for its request and its reply.
-  const isStore = facts !== undefined;
+  const isStore = result.facts !== undefined;
   if (["invoke", "ok", "fail", "info"].includes(event.kind)) return !isStore;
+  // The step of a fault says which instances it stopped.
+  if (event.kind === "crash") return events.at(event.cause)?.kind !== "fault";
   if (!["send", "deliver", "drop", "timer"].includes(event.kind)) return true;
 
   // A segment in an unknown protocol, or of a handshake, says nothing about a cluster's failure.

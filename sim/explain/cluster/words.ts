@@ -58,6 +58,8 @@ function stateText(step: StateStep): string {
 }
 
 export function stepText(step: ClusterStep, { nodes }: ClusterAccount): string {
+  // Only an instance that reports its state has a position, and shows when it became the leader.
+  if (step.type === "leader" && step.position === undefined) return `${step.node} is seen to lead`;
   if (step.type === "leader")
     return `${step.node} ${step.isFirst ? "is" : "becomes"} the leader${positionText(step.position)}`;
   if (step.type === "resignation") return `${step.node} is no longer the leader`;

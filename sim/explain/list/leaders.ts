@@ -12,6 +12,7 @@ import { ELECTED, partOf, PROMOTED, withinPart } from "../../record/leaders.ts";
 import { formatInstant } from "../../text/times.ts";
 import { byCount, countOf } from "../../text/units.ts";
 import type { Annotation, TraceEvent } from "../../trace/event.ts";
+import { isObserved } from "../../trace/service-names.ts";
 import { timelineText, type Timeline } from "../meaning.ts";
 import { endpointName, roleName, termName, type Names } from "../names.ts";
 import { listOf } from "../value.ts";
@@ -72,7 +73,8 @@ export class LeaderSteps {
 
     const { name, data, node, id, time } = event;
     const leader = endpointName(node, this.#names);
-    const sentence = timelineText(this.#timeline, name, data, leader) ?? `${leader} steps down`;
+    const predicate = isObserved(data) ? "is no longer seen to lead" : "steps down";
+    const sentence = timelineText(this.#timeline, name, data, leader) ?? `${leader} ${predicate}`;
     this.#addItem({ timeNs: time, event: id, kind: "node", effect: "stepDown", text: sentence + causeClause }, period);
     return true;
   }
@@ -109,7 +111,7 @@ export class LeaderSteps {
     }
 
     const leader = endpointName(node, this.#names);
-    const text = this.#electionText(leader, Object(data).term, part);
+    const text = isObserved(data) ? `${leader} is seen to lead` : this.#electionText(leader, Object(data).term, part);
     this.#addElection(leader, { timeNs: time, event: id, kind: "leader", effect: "election", part, text }, period);
   }
 

@@ -28,6 +28,8 @@ export function findFacts(sources: FactSources): Fact[] {
   const kinds = hasOnlyHistory(sources.run.scenario) ? KINDS_OF_HISTORY : (Object.keys(FINDERS) as FactKind[]);
   const all = kinds.flatMap((kind) => FINDERS[kind](sources).map((figures) => ({ kind, ...figures }) as Fact));
   const others = all.filter(({ kind }) => kind !== "completed");
-  const isCalm = others.length === 0 && verdict === "pass" && !remarks.some(({ severity }) => severity === "harm");
+  // That no fault took effect qualifies a pass, but harms no operation.
+  const hasHarm = remarks.some(({ severity, subject }) => severity === "harm" && subject !== "faults");
+  const isCalm = others.length === 0 && verdict === "pass" && !hasHarm;
   return isCalm ? all : inOrderOfImportance(others);
 }

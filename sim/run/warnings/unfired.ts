@@ -31,7 +31,11 @@ export function unfiredFaults(unstarted: readonly UnstartedFault[], scenario: Sc
 }
 
 /** For faults that started and found no node to affect. */
-export function missedFaults(faults: readonly FaultResult[], { protocol, random }: Scenario): Remark[] {
+export function missedFaults(
+  faults: readonly FaultResult[],
+  { protocol, random }: Scenario,
+  whyMissed: (fault: FaultResult) => string | undefined,
+): Remark[] {
   const effective = faults.filter(({ did: hadEffect }) => hadEffect);
   if (faults.length > 0 && effective.length === 0) {
     const code = random === undefined ? "fault.allMissed" : "fault.randomMissed";
@@ -43,7 +47,12 @@ export function missedFaults(faults: readonly FaultResult[], { protocol, random 
   const effectiveNames = new Set(effective.map(({ name }) => name));
   const missed = faults.filter(({ name, fault: kind }) => !effectiveNames.has(name) && kind !== "heal");
   const missedNames = [...new Set(missed.map(({ name }) => name))];
-  return missedNames.slice(0, MAX_NAMED_FAULTS).map((name) => remark("fault.missed", name));
+  return missedNames.slice(0, MAX_NAMED_FAULTS).map((name) => {
+    const warning = remark("fault.missed", name);
+    const first = missed.find((fault) => fault.name === name)!;
+    const reason = whyMissed(first);
+    return reason === undefined ? warning : { ...warning, text: `${warning.text}, because ${reason}` };
+  });
 }
 
 /** Whether the scenario lists faults, and none took effect. One that waits for a missed `persist()` is meant not to. */

@@ -7,7 +7,7 @@ import type { Port } from "./ports.ts";
 import type { RequestTemplates } from "./requests.ts";
 import type { TestCommands } from "./test-commands.ts";
 
-export { CALL, DEQUEUED, ELECTED, LEADER_TIMER, SERVICES, TEST_MACHINE } from "../../trace/service-names.ts";
+export { CALL, DEQUEUED, ELECTED, LEADER_TIMER, OBSERVED, SERVICES, TEST_MACHINE } from "../../trace/service-names.ts";
 
 /** No service may have one of these names. */
 export const RESERVED_NAMES: readonly string[] = [TEST_MACHINE, "localhost", "operator", "emitter"];

@@ -11,7 +11,7 @@ import { forAnyMessage } from "../../runtime/any-message.ts";
 import { ACTION, SIGTERM, SOCKETS, type Orchestrator, type SocketLayer } from "../../runtime/process.ts";
 import { isSuccess } from "../../runtime/program-error.ts";
 import { ProcessExit } from "../../runtime/thrown.ts";
-import { CALL, ELECTED, LOADER, SERVICES, type DeploymentOptions } from "../../scenario/services/config.ts";
+import { CALL, ELECTED, LOADER, OBSERVED, SERVICES, type DeploymentOptions } from "../../scenario/services/config.ts";
 import { commandsOf } from "../../scenario/services/test-commands.ts";
 import { socketWords } from "../../guests/async/protocol.ts";
 import { refuseSegment } from "../../guests/common/sockets.ts";
@@ -149,8 +149,8 @@ function showRole(state: WithRole, ctx: GuestCtx): void {
   const leadership = tests.get(run)?.leadership;
   state.role = leadership?.roleOf(ctx.self);
   if (state.role === before) return;
-  if (state.role === "leader") ctx.emit(ELECTED);
-  else if (before === "leader" && leadership?.leader === undefined) ctx.emit("leader.stepped-down");
+  if (state.role === "leader") ctx.emit(ELECTED, OBSERVED);
+  else if (before === "leader" && leadership?.leader === undefined) ctx.emit("leader.stepped-down", OBSERVED);
 }
 
 function enter(state: GuestState, ctx: GuestCtx, act: (process: ServiceProcess) => void): void {

@@ -49,8 +49,9 @@ interface Call {
 function completionOf({ error, result, refusal }: TestOutcome, isOperation: boolean): Completion {
   if (refusal !== undefined) return { type: "fail", error: refusal };
   if (error === undefined) return { type: "ok", ...(result !== undefined && { value: result }) };
+  const words = error.quoted ?? error.message;
   // An engine's own errors read differently in each version of Node.js, and the reason is part of the digest.
-  const reason = error.message.replace(/^((?:Type|Range|Reference|Syntax)Error): (?!fetch failed).*/s, "$1");
+  const reason = words.replace(/^((?:Type|Range|Reference|Syntax)Error): (?!fetch failed).*/s, "$1");
   return { type: isOperation ? "info" : "fail", error: reason };
 }
 
@@ -325,6 +326,7 @@ export class TestDriver {
     const chosen = {
       operation: operation?.operation,
       target: operation?.node,
+      key: operation?.key,
       hasReturnedFalse,
       ...(refusals && { refusals, isUnreadable }),
       ...(error && lastRequest !== undefined && { error: { ...error, request: lastRequest } }),

@@ -25,6 +25,8 @@ export class ServicesFacts {
   readonly services: readonly ServiceConfig[];
   /** Whether the test exports `operations`. */
   readonly hasOperations: boolean;
+  /** What a report calls one unit of the workload. */
+  readonly callNoun: "operation" | "call";
   readonly logs: LogLines;
   readonly lifetimes: Lifetimes;
   readonly traffic: Traffic;
@@ -45,6 +47,7 @@ export class ServicesFacts {
     this.scenario = scenario;
     this.services = scenario.deployment?.services ?? [];
     this.hasOperations = scenario.world.workload.servers !== undefined;
+    this.callNoun = this.hasOperations ? "operation" : "call";
     this.logs = new LogLines(explains);
     this.traffic = new Traffic(scenario);
     this.lifetimes = new Lifetimes(scenario.world.nodes.length);
@@ -53,10 +56,16 @@ export class ServicesFacts {
   finish(faults: readonly FaultResult[], isComplete: boolean, addedFromNs = Infinity): void {
     // An operation is over at its timeout, whatever the test's code does after that.
     const timeoutNs = this.hasOperations ? this.scenario.world.workload.timeout : Infinity;
-    const calls = this.notesOf("call").map((note): Call => {
+    const notes = this.notesOf("call");
+    const served = notes.filter(({ outcome, startedNs, atNs }) => outcome === "ok" && atNs - startedNs < timeoutNs);
+    const readOf = ({ node, key }: NoteOf<"call">): string => `${node} ${key}`;
+    const servedFinalReads = new Set(served.filter(({ node }) => node.startsWith(FINAL)).map(readOf));
+
+    const calls = notes.map((note): Call => {
       const { startedNs: fromNs, atNs, node, target, outcome, error, ignoredStatus, hasReturnedFalse, doubt } = note;
       const isFinal = node.startsWith(FINAL);
-      const call = { fromNs, target, isFinal, isAdded: !isFinal && fromNs >= addedFromNs };
+      const isServedInTheEnd = servedFinalReads.has(readOf(note));
+      const call = { fromNs, target, isFinal, isServedInTheEnd, isAdded: !isFinal && fromNs >= addedFromNs };
       return atNs - fromNs >= timeoutNs
         ? { ...call, untilNs: fromNs + timeoutNs, outcome: "error", error: { message: "a timeout", stack: "" } }
         : { ...call, untilNs: atNs, outcome, error, ignoredStatus, hasReturnedFalse, doubt };

@@ -69,15 +69,15 @@ function lateWrites(run: ServicesFacts): UncheckedHarm[] {
 }
 
 const stuckText = ({ instance, count, fromNs, untilNs }: StuckInstance): string =>
-  `${instance} served none of its last ${countOf(count, "call")}, from ${formatInstant(fromNs)} to ${formatInstant(untilNs)}`;
+  `${instance} served none of its last ${countOf(count, "operation")}, from ${formatInstant(fromNs)} to ${formatInstant(untilNs)}`;
 
 /** A hunt leaves out the harm named `availability`, which is what a slow recovery from its faults can explain. */
-function failedCalls({ calls: all, failedRestarts, hasOperations }: ServicesFacts): UncheckedHarm[] {
+function failedCalls({ calls: all, failedRestarts, hasOperations, callNoun }: ServicesFacts): UncheckedHarm[] {
   const { faultFree: calls, unexplained: failures, stall } = all;
   const running = all.stuck.filter(({ instance }) => !failedRestarts.some(({ node }) => node === instance));
   if (running.length > 0) return named("progress", ...running.map(stuckText));
   if (stall !== undefined) {
-    const text = `none of the last ${countOf(stall.count, "call")} succeeded, from ${formatInstant(stall.fromNs)} on`;
+    const text = `none of the last ${countOf(stall.count, callNoun)} succeeded, from ${formatInstant(stall.fromNs)} on`;
     return named(stall.outlastsRecovery ? "progress" : "availability", text);
   }
   const text = `${formatCount(failures.count)} of ${countOf(calls.length, "call")} failed while no fault was active`;

@@ -1,6 +1,7 @@
 /** What the verdict on a replicated store says about its test: no first write, unread replies, no known leader. */
-import { countOf, formatDuration, listOf } from "../../explain/index.ts";
-import type { ExpectationResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
+import { countOf, formatDuration, formatInstant, listOf } from "../../explain/index.ts";
+import type { ExpectationResult, FaultResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
 import type { ServicesFacts } from "./facts.ts";
 
@@ -40,10 +41,21 @@ export function loneReplica({ scenario: { deployment, expect }, services }: Serv
   return [{ name: "client", text }];
 }
 
-const namesRole = (value: unknown): boolean =>
+const namesRole = (value: unknown, roles = ["leader", "follower"]): boolean =>
   typeof value === "object" &&
   value !== null &&
-  (["leader", "follower"].includes(Reflect.get(value, "type")) || Object.values(value).some(namesRole));
+  (roles.includes(Reflect.get(value, "type")) || Object.values(value).some((inner) => namesRole(inner, roles)));
+
+/** For a fault on `leader` that matched no instance. The cluster may have a leader that is not yet known. */
+export function whyMissed({ name, nodes, fromNs }: FaultResult, { deployment, world }: Scenario): string | undefined {
+  const namesakes = world.faults.filter((config) => (config.name ?? config.kind) === name);
+  const targetsLeader = namesakes.every(({ params }) => namesRole(params, ["leader"]));
+  if (deployment?.cluster === undefined || !targetsLeader || nodes.length > 0) return undefined;
+
+  const reason = `no leader was known at ${formatInstant(fromNs)}`;
+  const lacksRequest = deployment.requests !== undefined && deployment.cluster.client?.leaderFrom === "write";
+  return lacksRequest ? `${reason}. Without \`test.leader\`, only an accepted write shows the leader` : reason;
+}
 
 /** Advice for a fault that selects `leader` or `follower`, if nothing reveals which instance leads. */
 export function unknownLeader({ scenario: { deployment, world }, faults, notes }: ServicesFacts): string[] {

@@ -21,6 +21,8 @@ export interface Call extends Span {
   /** For a call of `operations`, the instance that it went to, and whether it is a final read. */
   readonly target?: string | undefined;
   readonly isFinal?: boolean | undefined;
+  /** It is an attempt of a final read that succeeded, in this attempt or a later one. */
+  readonly isServedInTheEnd?: boolean | undefined;
   /** It was made after the workload, to wait for a recovery. Unless it hangs, it is evidence only for `recovers`. */
   readonly isAdded?: boolean | undefined;
 }

@@ -28,11 +28,11 @@ function weighed(name: string, evidence: Evidence, passed: string): ExpectationR
   return { name, verdict, detail: reason ?? passed, examined: { count: evidence.count, noun: evidence.noun } };
 }
 
-export function commonestError(calls: readonly Call[]): string {
+export function commonestError(calls: readonly Call[], noun = "call"): string {
   const [error] = commonErrors(calls);
   const hung = calls.filter(({ outcome }) => outcome === "pending").length;
-  const threw = error === undefined ? "" : ` ${countOf(error.count, "call")} threw ${summaryOf(error, FULL_LENGTH)}.`;
-  return `${threw}${hung === 0 ? "" : ` ${countOf(hung, "call")} never returned.`}`;
+  const threw = error === undefined ? "" : ` ${countOf(error.count, noun)} threw ${summaryOf(error, FULL_LENGTH)}.`;
+  return `${threw}${hung === 0 ? "" : ` ${countOf(hung, noun)} never returned.`}`;
 }
 
 /** Services have no invariants, so a pass of those is left out. */
@@ -150,13 +150,14 @@ function judgeOperations(run: ServicesFacts, invoked: number, isCheckedElsewhere
 function gapInCalls(run: ServicesFacts, invoked: number, succeeded: number): string | undefined {
   const { all, faultFree, faultFreeFailures: failures, failMostlyWithoutFault } = run.calls;
   if (invoked === 0) return "It was never called.";
-  if (succeeded === 0) return `0 of ${countOf(invoked, "call")} succeeded.${commonestError(all)}`;
+  if (succeeded === 0) return `0 of ${countOf(invoked, run.callNoun)} succeeded.${commonestError(all, run.callNoun)}`;
   if (!failMostlyWithoutFault) return undefined;
   // Faults may cover all but the last few calls, which `recovers` judges. Successes during a fault are evidence too.
   const served = all.filter(({ outcome, isAdded }) => outcome === "ok" && !isAdded).length;
   if (run.waitsForRecovery && run.calls.mayRecoverSlowly && served > failures.length) return undefined;
-  const share = `${formatCount(failures.length)} of the ${countOf(faultFree.length, "call")}`;
-  return `${share} that ran while no fault was active failed.${commonestError(failures)}${run.waitsForRecovery || !run.calls.mayRecoverSlowly ? "" : SLOW_RECOVERY}`;
+  const share = `${formatCount(failures.length)} of the ${countOf(faultFree.length, run.callNoun)}`;
+  const advice = run.waitsForRecovery || !run.calls.mayRecoverSlowly ? "" : SLOW_RECOVERY;
+  return `${share} that ran while no fault was active failed.${commonestError(failures, run.callNoun)}${advice}`;
 }
 
 /** `wasUnreachable`: no call of `client` succeeded, so an ordinary error in `check` shows nothing new. */

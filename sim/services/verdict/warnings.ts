@@ -14,15 +14,19 @@ import { notesOf, serviceName, type ServicesFacts } from "./facts.ts";
 import { exitText, failedRestartText } from "./findings.ts";
 import { adviceOnPorts, defaultsThatMattered } from "./programs.ts";
 import { exitsBeforeTest } from "./quiet-exits.ts";
-import { commonErrors } from "./test-calls.ts";
+import { commonErrors, type Call, type TestCalls } from "./test-calls.ts";
 import { hasContact, isSuite, warningsOfCommands } from "./test-commands.ts";
 
 const MAX_WARNINGS = 3;
 
+/** Those that ended before any fault. Final reads are sent all at once, so a healthy store may need retries. */
+const earlyCalls = ({ all, firstFaultNs }: TestCalls): Call[] =>
+  all.filter(({ untilNs, isServedInTheEnd }) => untilNs < firstFaultNs && !isServedInTheEnd);
+
 /** Whether the test got going, and nothing failed that a slow start or a wrong port could explain. */
 function hasStartedWell({ notes, calls }: ServicesFacts): boolean {
   const passed = notesOf(notes, "passed").map(({ stage }) => stage);
-  const hasEarlyError = calls.all.some(({ outcome, untilNs }) => outcome === "error" && untilNs < calls.firstFaultNs);
+  const hasEarlyError = earlyCalls(calls).some(({ outcome }) => outcome === "error");
   const isServed = calls.all.length > 0 ? calls.all.some(({ outcome }) => outcome === "ok") : passed.includes("check");
   const hasFailed = notesOf(notes, "failed").some(({ stage, atNs }) => stage !== "check" && atNs < calls.firstFaultNs);
   const failsCheck =
@@ -104,9 +108,9 @@ const uncounted = (all: readonly Worded[]): Remark[] =>
 const counted = (all: readonly Worded[]): Remark[] =>
   all.slice(0, MAX_WARNINGS).map(({ subject, text }) => remark("services.warning", subject, text));
 
-function warningsOfTest({ notes, calls, hasOperations, caught }: ServicesFacts): Remark[] {
+function warningsOfTest({ notes, calls, hasOperations, callNoun, caught }: ServicesFacts): Remark[] {
   const uncaught = notesOf(notes, "uncaught");
-  const before = calls.failMostlyWithoutFault ? [] : calls.all.filter(({ untilNs }) => untilNs < calls.firstFaultNs);
+  const before = calls.failMostlyWithoutFault ? [] : earlyCalls(calls);
   const early = commonErrors(before);
   const earlyCount = early.reduce((sum, { count }) => sum + count, 0);
   // The history has the timeouts of `operations`.
@@ -130,7 +134,7 @@ function warningsOfTest({ notes, calls, hasOperations, caught }: ServicesFacts):
       named("caught", about(caught, `the test caught ${countOf(caught.length, "failed assertion")}; first`)),
     ),
     ...counted(
-      named("early calls", about(early, `${countOf(earlyCount, "call")} failed before any fault; most often`)),
+      named("early calls", about(early, `${countOf(earlyCount, callNoun)} failed before any fault; most often`)),
     ),
     ...counted(named("hung calls", hung === 0 ? [] : [`${countOf(hung, "call")} of \`client\` never returned`])),
   ];

@@ -1,6 +1,9 @@
 /** A correct store raises no false alarm, and a client's diagnostics hide no bug. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { outcomeOfReply } from "../../../sim/services/host/client/replies.ts";
+import { splitbrain } from "../../cli/cli.ts";
 import { folders } from "../../guests/async/support.ts";
 import { project } from "./support.ts";
 
@@ -63,6 +66,14 @@ describe("the reply of a command", () => {
     expect(read("", "error: timeout\n")).toMatchObject({ isUnreadable: true });
   });
 
+  test("is not to be listed under `missing` if it is only a diagnostic, which every read may have", () => {
+    const { message } = read("", "warning: error in a plugin\n").error!;
+
+    expect(message).toContain("`2>/dev/null`");
+    expect(message).not.toContain("`missing`");
+    expect(read("nothing\n", "").error!.message).toContain("`missing`");
+  });
+
   test("is unreadable if only the log has the probe's value, and `value` does not select it", () => {
     expect(read("", "12:00:00 got 999999\n")).toMatchObject({ isUnreadable: true });
   });
@@ -94,10 +105,11 @@ test.each([
   [9, 3, "unknown"],
 ])("if a store ignores %i reads of a key, the final read is sent %i times", (DROPS, attempts, verdict) => {
   const workload = { script: [{ at: "100ms", client: "c1", write: "x" }], until: "1s", timeout: "300ms" };
-  const { lines, verdicts } = simulate(store({ env: { DROPS } }, { workload, expect: { converged: true } }));
+  const { lines, verdicts, warnings } = simulate(store({ env: { DROPS } }, { workload, expect: { converged: true } }));
 
   expect(lines.filter((line) => line.startsWith("read x"))).toHaveLength(attempts);
   expect(verdicts["converged"]).toBe(verdict);
+  expect(warnings?.join().includes("failed before any fault") ?? false).toBe(verdict !== "pass");
 });
 
 test("SPLITBRAIN_OTHERS needs no `peers`", () => {
@@ -117,4 +129,35 @@ test.each([
   const result = simulate(store({ count: 3, env }, { duration: "7s", faults, workload: { script, retry: false } }));
 
   expect(result.faults.map(({ nodes }) => nodes)).toEqual([["kv-1"], targets]);
+});
+
+test("a fixed primary is seen to lead after its restart, and is never elected", async () => {
+  const scenario = store({ count: 3 }, { duration: "4s", faults: [{ at: "1s", for: "500ms", kill: "leader" }] });
+  writeFileSync(join(folder, "s.yaml"), JSON.stringify(scenario));
+  const { stdout } = await splitbrain(["run", "s.yaml"], { cwd: folder });
+
+  expect(stdout).toMatch(/kv-1 is back up[^]*kv-1 is seen to lead/);
+  expect(stdout).not.toContain("elected");
+});
+
+describe("a fault that misses while the leader is down", () => {
+  function warningOn(target: string, more = {}): string | undefined {
+    const faults = [
+      { at: "1s", for: "2s", kill: "leader" },
+      { at: "2s", for: "500ms", pause: target },
+    ];
+    const test = { operations, refused: [503], ...more };
+    return simulate(store({ count: 3 }, { faults, test })).remarks?.find(({ kind }) => kind === "fault.missed")?.text;
+  }
+
+  test("says that no leader was known, and names `test.leader` only if the scenario lacks it", () => {
+    const leader = { request: "GET http://{node}/probe", ok: 200 };
+
+    expect(warningOn("leader")).toMatch(/because no leader was known at 2s\. Without `test\.leader`/);
+    expect(warningOn("leader", { leader })).toMatch(/because no leader was known at 2s$/);
+  });
+
+  test("gives no such reason if it names an instance", () => {
+    expect(warningOn("kv-1")).toBe("the fault `pause` affected no node");
+  });
 });

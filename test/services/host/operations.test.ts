@@ -100,10 +100,10 @@ test("the account of a stale read has the fault, the leaders, and the instance o
     { at: "2700ms", client: "c2", read: "k1", to: "kv-1" },
   ];
   expect(linesOf(simulate({ ...base, faults: split, workload: { clients: 2, script } }))).toEqual([
-    "kv-1 is the leader",
+    "kv-1 is seen to lead",
     "c1 → kv-1 (leader): write k1 = 1 ⇒ ok",
     "kv-1 is isolated from all other nodes, for 2.9s",
-    "kv-2 becomes the leader",
+    "kv-2 is seen to lead",
     "c1 → kv-2 (leader): write k1 = 7 ⇒ ok",
     "c2 → kv-1 (former leader): read k1 ⇒ returns 1",
   ]);
@@ -142,7 +142,7 @@ test("without a leader, the report blames no earlier error, and counts the final
   const { expectations, warnings } = simulate({ ...base, test: "leaderless.mjs", duration: "6s", workload });
   expect(warnings).toContain("`leader` never returned an instance");
   // One write, and a final read on each of the three instances.
-  expect(expectations[0]?.detail).toMatch(/^0 of 4 calls succeeded\. 4 calls threw Error: no leader/);
+  expect(expectations[0]?.detail).toMatch(/^0 of 4 operations succeeded\. 4 operations threw Error: no leader/);
 });
 
 test.each([

@@ -43,7 +43,7 @@ test("it does not explain them if most instances never rejoin", () => {
 test("one instance that never rejoins qualifies the pass, and the drain retries it ten times a second", () => {
   const result = afterKilling(["mq-3"], 1e6, "30s", "6s");
   expect(result.verdicts).toEqual({ delivered: "pass", recovers: "pass" });
-  expect(stuckIn(result)).toEqual([expect.stringMatching(/^mq-3 served none of its last \d+ calls, from 2\./)]);
+  expect(stuckIn(result)).toEqual([expect.stringMatching(/^mq-3 served none of its last \d+ operations, from 2\./)]);
   // The drain has the last 12 s, and the workload made about 24 calls.
   expect(result.services?.errors[0]?.count).toBeLessThan(120 + 24);
 });

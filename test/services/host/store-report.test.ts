@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { debugOfferOf } from "../../../sim/services/debug/offer.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folders } from "../../guests/async/support.ts";
 import { stale } from "../../oracle/facts/data.ts";
@@ -18,8 +19,9 @@ const folder = folders()({
     const { MODE, SPLITBRAIN_OTHERS = "" } = process.env;
     const copyTo = (peer, key, body) =>
       fetch("http://" + peer + "/copy/" + key, { method: "PUT", body, signal: AbortSignal.timeout(50) });
+    const forgets = MODE === "forgetful" && existsSync("probe");
     async function serve([, kind, key], body) {
-      if (!body) return existsSync(key) ? [200, readFileSync(key, "utf8")] : [404, ""];
+      if (!body) return existsSync(key) && !forgets ? [200, readFileSync(key, "utf8")] : [404, ""];
       if (MODE === "full" && key === "k1") return [507, "out of space"];
       if (MODE === "wordy" && key === "k1") return [500, "the disk reported a problem ".repeat(4) + body];
       writeFileSync(key, body);
@@ -35,7 +37,7 @@ const folder = folders()({
   "calls.mjs": `import assert from "node:assert";
     export const client = async () => assert.equal((await fetch("http://db/kv/none")).status, 404);`,
 });
-const { protocol } = project(folder);
+const { protocol, simulate } = project(folder);
 
 const SECOND = 1e9;
 const operations = { write: "PUT http://{node}/kv/{key} {value}", read: "GET http://{node}/kv/{key}" };
@@ -77,6 +79,11 @@ test("a healthy store's report says only that its operations completed", async (
   expect(report).toContain(`${history.length} operations completed, each within`);
   expect(report).toContain(`operations ${history.length}, all answered latency p50`);
   expect(report).toContain("checks ✓ linearizable PASS");
+});
+
+test("a run whose fault finds no leader has the same headline, and a qualified pass", async () => {
+  const report = await printed(store(2, { faults: [{ at: "1s", restart: "leader" }], expect: { converged: true } }));
+  expect(report).toMatch(/\d+ operations completed, each within .* PASS, but no fault affected any node/);
 });
 
 test("an outage is as long as the store was down, and each failed operation is counted once", async () => {
@@ -150,9 +157,45 @@ test("operations that fail without a fault have their error in the timeline, and
   expect(await printed(scenario, "run", "--verbose")).toContain(`final reads ${toFullKey} × a refusal: HTTP 507`);
 });
 
+test("the timeline quotes a reply that is not listed, and leaves the advice to --verbose", async () => {
+  const scenario = store(1, { workload: { rate: "40/s", keys: 8 } }, "full");
+
+  expect(await printed(scenario)).toContain("writes have an unknown outcome (HTTP 507 “out of space”)");
+  expect(await printed(scenario, "run", "--verbose")).toContain("“out of space”, which is not listed under `refused`");
+});
+
+test("`explain` lists a fault that stops an instance once", async () => {
+  const script = [
+    { at: "100ms", client: "c1", write: "x" },
+    { at: "2s", client: "c1", read: "x" },
+  ];
+  const faults = [{ at: "500ms", for: "100ms", kill: "db" }];
+  const text = await printed(store(1, { workload: { script }, faults }, "forgetful"), "explain", "--runs", "0");
+
+  expect(text).toContain("db boots for the 2nd time");
+  expect(text.match(/db is killed/g)).toHaveLength(1);
+});
+
+test.each(["linearizable", "converged"])(
+  "if `%s` fails, `debug` is offered on the instance that missed a write",
+  (name) => {
+    const script = [
+      { at: "1100ms", client: "c1", write: "x", to: "db-1" },
+      { at: "4s", client: "c1", read: "x", to: "db-2" },
+    ];
+    const faults = [{ at: "1s", for: "2s", kill: "db-2" }];
+    const scenario = store(3, { workload: { script, until: "5s" }, faults, expect: { [name]: true } });
+    const result = simulate(scenario);
+
+    // `debug` is offered only for real programs.
+    const services = { ...result.services!, realInstances: ["db-1", "db-2", "db-3"] };
+    expect(debugOfferOf(undefined, { ...result, services })).toEqual({ debugOn: "db-2" });
+  },
+);
+
 test("the timeline quotes only the start of long errors, and once if they start alike", async () => {
   const report = await printed(store(1, { workload: { rate: "40/s", keys: 8 } }, "wordy"));
-  expect(report).toMatch(/writes have an unknown outcome \(the reply to a write was HTTP 500 “the disk [a-z ]+…\)/);
+  expect(report).toMatch(/writes have an unknown outcome \(HTTP 500 “the disk [a-z ]+…\)/);
 });
 
 test("a test of services that is no store keeps its own account", async () => {

@@ -130,7 +130,7 @@ test("a backup's stale read fails, and the story has the copies in the order of 
   const story = accountLines(services!.account!).join("\n");
   expect(verdicts["linearizable"]).toBe("fail");
   expect(story).toMatch(/write k = 100001 ⇒ ok at .*refusal by kv-2[^]*kv-1 → kv-3: 100001 in .* arrives at/);
-  expect(story).toMatch(/kv-2 becomes the leader[^]*kv-2 → kv-1: 100002[^]*read k ⇒ returns 100001/);
+  expect(story).toMatch(/kv-2 is seen to lead[^]*kv-2 → kv-1: 100002[^]*read k ⇒ returns 100001/);
 });
 
 test("where backups forward writes, a fault on `leader` says what to add, and that works", () => {

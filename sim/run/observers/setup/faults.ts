@@ -4,6 +4,7 @@ import type { TraceEvent } from "../../../trace/event.ts";
 import { ignoredFaults } from "../../warnings/ignored.ts";
 import { oppositeBlocks } from "../../warnings/opposite-blocks.ts";
 import type { Run } from "../../run.ts";
+import { runningOf } from "../../subject.ts";
 import { missedFaults, unfiredFaults } from "../../warnings/unfired.ts";
 import type { Observer } from "../observer.ts";
 import { TimerPhases, type TimerPhase } from "../cluster/timer-phases.ts";
@@ -60,6 +61,7 @@ export const observeFaults = (run: Run): Observer => ({
       ...missedFaults(
         faults.filter((_, at) => !run.faults.all[at]!.prolongs),
         scenario,
+        (fault) => runningOf(scenario.protocol).whyMissed?.(fault, scenario),
       ),
       ...surprises,
     ];

@@ -16,6 +16,9 @@ const NUMBER = /^-?\d+(\.\d+)?$/;
 /** Many stores report a failure with the status 200 or the exit code 0. */
 const FAILURE =
   /"(ok|success)":false|"err(or)?":(?!null|false|0\b|""|"ok")|\b(err(or)?|fail(ed|ure)?)\b(?!":)|\bnot[ _]?(the )?leader/i;
+/** A warning may come with every reply. Listed under `missing`, it would turn every read into null. */
+const ADVICE_ON_STDERR =
+  "that is standard error. If the command exits with 0 only when it succeeds, add `2>/dev/null` to it";
 
 export const unknownOutcome = (message: string): TestOutcome => ({ error: { kind: "other", message, stack: "" } });
 
@@ -24,6 +27,11 @@ export function quoted({ status, text }: StoreReply, { request }: RequestTemplat
   const start = status === undefined ? "" : `${request.type === "http" ? "HTTP" : "exit code"} ${status} `;
   return `${start}“${shorten(text.trim().replace(/[\s\p{Cc}]+/gu, " "), MAX_QUOTED)}”`;
 }
+
+/** The history and the timeline have only the quoted reply, and the list of errors has the whole message. */
+const unknownReply = (reply: string, message: string): TestOutcome => ({
+  error: { kind: "other", message, quoted: reply, stack: "" },
+});
 
 /** JSON libraries differ in the spaces around a colon. */
 const compact = (text: string): string => text.replace(/"\s*:\s*/g, '":');
@@ -111,8 +119,9 @@ function outcomeOfRead(reply: StoreReply, template: RequestTemplate, written: Re
   if (NUMBER.test(text)) return { result: Number(text) };
   if ((text === "" || text === "null") && !FAILURE.test(compact(reply.text))) return { result: null };
 
-  const message = `the reply to a read cannot be read: ${quoted(reply, template)}; ${adviceOn(output, written)}`;
-  return { ...unknownOutcome(message), isUnreadable: true };
+  const advice = hasOnlyStderr && text === "" ? ADVICE_ON_STDERR : adviceOn(output, written);
+  const quote = quoted(reply, template);
+  return { ...unknownReply(quote, `the reply to a read cannot be read: ${quote}; ${advice}`), isUnreadable: true };
 }
 
 function isAcknowledged(reply: StoreReply, { ok, request }: RequestTemplate): boolean {
@@ -137,5 +146,6 @@ export function outcomeOfReply(
   if (f === "read" && isSuccess) return outcomeOfRead(reply, template, written);
   if (f !== "read" && isSuccess && isAcknowledged(reply, template)) return {};
   const keys = f === "read" ? "`refused` or `missing`" : isSuccess ? "`refused` or `ok`" : "`refused`";
-  return unknownOutcome(`the reply to a ${f} was ${quoted(reply, template)}, which is not listed under ${keys}`);
+  const quote = quoted(reply, template);
+  return unknownReply(quote, `the reply to a ${f} was ${quote}, which is not listed under ${keys}`);
 }
