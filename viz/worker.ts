@@ -89,9 +89,12 @@ async function open(file: TraceFile, modules?: readonly CarriedModule[]): Promis
   const rows = pages > SHORT ? [] : Array.from({ length: pages }, (_, page) => desk.rows(page));
   const outcome = story.result && outcomeOfTrace(trace.header, story.result);
   const isLocal = !("url" in file);
-  const findConflict = () => steps.conflict(trace.footer.events, modules);
+  const finders = {
+    findConflict: () => steps.conflict(trace.footer.events, modules),
+    findCatchUps: () => story.result && steps.catchUps(story.result, trace.footer.events, modules),
+  };
   const summary =
-    story.result && story.complete ? runSummary(trace, story.result, isLocal, found, findConflict) : undefined;
+    story.result && story.complete ? runSummary(trace, story.result, isLocal, found, finders) : undefined;
   const diagram = summary && diagramOf(trace, summary, words);
   const isReadable = index.count <= MANY && isLocal;
   const options = isReadable && protocol?.work ? optionsIn(trace.header) : undefined;

@@ -83,7 +83,15 @@ function timelineItemOf(disruption: Disruption, facts: DisruptionFacts, isScript
     clause: clauseOf(disruption, facts),
     text: disruptionText(described, facts),
     effect: effectOf(disruption),
+    ...outageStartNote(described),
   };
+}
+
+/** A disruption begins with a change of the faults, but its outage may have begun before that change. */
+function outageStartNote(disruption: Disruption): Pick<Moment, "details"> {
+  const outage = disruption.type === "unserved" ? disruption.outages[0] : undefined;
+  if (outage === undefined || disruption.fromNs - outage.fromNs <= (outage.resolutionNs ?? 0)) return {};
+  return { details: [`The outage began earlier, at ${formatInstant(outage.fromNs, [disruption.fromNs])}.`] };
 }
 
 /** Whether the default report leaves it out, because its summary says as much. */
@@ -186,12 +194,13 @@ function staleText(disruption: DisruptionOf<"stale">, facts: DisruptionFacts): s
 /** How stale the reads are without faults, in parentheses. It can be empty. */
 function staleBaselineText(
   disruption: DisruptionOf<"stale">,
-  { hasDetails }: DisruptionFacts,
+  { hasDetails, lowerBounds }: DisruptionFacts,
   isBound: boolean,
 ): string {
   const { withoutFaults, isUsual, shareBefore, readsBefore } = disruption;
   if (withoutFaults?.count) {
-    return ` (without faults: ${formatCount(withoutFaults.count)}, ${staleAgeText(withoutFaults.ageNs, isBound)})`;
+    const atLeast = lowerBounds?.["staleness.share"] === undefined ? "" : "at least ";
+    return ` (without faults: ${atLeast}${formatCount(withoutFaults.count)}, ${staleAgeText(withoutFaults.ageNs, isBound)})`;
   }
 
   // The library makes no rerun, and traces of 0.16 and earlier do not have its count.

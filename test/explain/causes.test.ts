@@ -5,6 +5,7 @@ import { causeText } from "../../sim/explain/causes/words.ts";
 import { mechanismSvg } from "../../sim/explain/figure/mechanism/draw.ts";
 import { FoldedAxis } from "../../sim/explain/figure/mechanism/folds.ts";
 import { mechanismText, outcomeText, roundsOf } from "../../sim/explain/figure/mechanism/words.ts";
+import { ELECTED } from "../../sim/record/leaders.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { queryOfOperation } from "../../viz/model/navigation/mechanisms.ts";
@@ -248,4 +249,38 @@ test("operations that never end are explained by the protocol's reason", async (
   });
   const { text } = await printed(fields, "run", "--no-trace");
   expect(text).toMatch(/pending at the end.*primary\D*n\d, is down/);
+});
+
+function firstLostElection(fields: object) {
+  const { events, mechanismAt, steps } = replayOf({ duration: "6s", ...fields });
+  const step = steps().find(({ text }) => text.includes("that no node wins"))!;
+  return { events, step, mechanism: mechanismAt(step.event) };
+}
+
+test("a lost election does not count the reply that a paused node sends after it", () => {
+  const faults = [
+    { at: "2s", for: "1500ms", crash: "follower" },
+    { at: "2600ms", for: "2500ms", pause: "leader" },
+  ];
+  const { mechanism } = firstLostElection({ protocol: "multi-paxos", nodes: 3, faults });
+  expect(mechanism.messages.filter(({ untilNs }) => untilNs >= 5.1e9)).toEqual([]);
+  expect(mechanismText(mechanism)).toMatch(/'s Prepare did not reach n\d\.$/);
+});
+
+test("a lost election counts every candidacy, and no reply that was dropped", () => {
+  const faults = [
+    { at: "700ms", transfer: "n1" },
+    { at: "1900ms", for: "2s", block: { from: ["n1", "n2", "n3"], to: ["n3", "n4", "n5"] } },
+    { at: "2s", crash: "n1" },
+    { at: "2001ms", fireTimer: { nodes: "n5", timer: "election" } },
+  ];
+  const { events, step, mechanism } = firstLostElection({ protocol: "raft", nodes: 5, faults });
+  expect(mechanismText(mechanism)).toContain("The replies from n2 and n3 did not reach n5.");
+  expect(mechanismText(mechanism)).not.toMatch(/(denied|granted) by n[23]/);
+
+  const termOf = ({ data }: (typeof events)[number]): number => Object(data).term;
+  const wonTerm = termOf(events.find(({ name, time }) => name === ELECTED && time > 2e9)!);
+  const starts = events.filter((event) => event.name === "election.started" && event.time > 2e9);
+  const lostTerms = starts.map(termOf).filter((term) => term < wonTerm);
+  expect(step.text).toContain(`start ${lostTerms.length} elections in ${new Set(lostTerms).size} terms`);
 });

@@ -6,7 +6,8 @@ import { catchUpsOf } from "../../sim/explain/list/catch-ups.ts";
 import { arrivalOf, firstCopyOf, valueAt, type Spread } from "../../sim/explain/spread/model.ts";
 import { followedText, missText, spreadDetail, spreadTitle, subjectLane } from "../../sim/explain/spread/words.ts";
 import { run } from "../../sim/run/run.ts";
-import { conflictInTrace, historyOfTrace, spreadOf } from "../../sim/run/spread/index.ts";
+import { findersFor, historyOfTrace, spreadOf } from "../../sim/run/spread/index.ts";
+import { formatInstant } from "../../sim/text/times.ts";
 import { formatDuration } from "../../sim/text/units.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { EventLookup } from "../../sim/trace/lookup.ts";
@@ -26,10 +27,10 @@ function simulate(name: string, fields: object) {
 
   const events = new EventLookup(trace);
   const history = historyOfTrace(scenario, result.events, (id) => events.at(id))!;
-  const findConflict = () => conflictInTrace(scenario, trace);
+  const finders = findersFor(scenario, trace, result);
   const steps = () =>
-    summaryOf(trace, result, { protocol: scenario.protocol, counterexample: () => [], findConflict }).steps;
-  return { result, events, history, steps, operations: fatesOf(trace) };
+    summaryOf(trace, result, { protocol: scenario.protocol, counterexample: () => [], ...finders }).steps;
+  return { ...finders, result, events, history, steps, operations: fatesOf(trace) };
 }
 
 /** What the conflict's step draws. */
@@ -129,6 +130,7 @@ describe("a stale read", () => {
 
   test("of a bounded counter follows an acknowledged update that its replica got only later", () => {
     for (const { read, spread } of followReads("crdt-bounded-counter")) {
+      expect(followedText(spread)).toMatch(/c\d's (in|de)crement of k\d/);
       expect([spread.write.key, spread.subject]).toEqual([read.key, read.answeredBy]);
       expect(spread.write.ackNs).toBeLessThan(read.sentNs);
       expect(arrivalOf(subjectLane(spread))?.timeNs ?? Infinity).toBeGreaterThan(read.sentNs);
@@ -186,4 +188,70 @@ test("a run that ends with an operation in progress can be repeated", () => {
   const { events, result, history } = simulate("quorum-store", { faults, workload: { until: "5s" } });
   expect(events.at(result.events - 2)!.reason).toBe("end of run");
   expect(history).toBeDefined();
+});
+
+describe("with overlapping faults", () => {
+  const script = [
+    { at: "1500ms", client: "c1", to: "n1", write: "x", value: 1 },
+    { at: "3900ms", client: "c1", to: "n1", write: "y", value: 2 },
+  ];
+  const faults = [CRASH, { at: "1400ms", for: "2501ms", pause: "n4" }];
+
+  test.each(["lww-register", "gossip-rumours"])("a replica of %s catches up from its own fault's end", (name) => {
+    const { steps, events, result } = simulate(name, { faults, workload: { script } });
+    const isFirstCopy = (id: number): boolean => {
+      const { kind, node, time, cause } = events.at(id)!;
+      const hasWrite = kind === "deliver" && /"x".*\b1\b/.test(JSON.stringify(events.at(cause)!.data));
+      return hasWrite && node === 2 && time > HEAL_NS;
+    };
+    const firstCopy = Array.from({ length: result.events - 1 }, (_, id) => id).find(isFirstCopy)!;
+
+    const ofCrashed = steps().filter(({ text }) => /n3.* caught up/.test(text));
+    expect(ofCrashed.map(({ text, timeNs }) => [text, timeNs])).toEqual([
+      ["n3 has caught up with the writes from before 3s", events.at(firstCopy)!.time],
+    ]);
+  });
+
+  test("the result alone names only the replica of the last fault", () => {
+    const { result } = simulate("crdt-pn-counter", { faults });
+    expect(result.impact!.groups[0]!.catchUp![2]!.behind).toBeGreaterThan(0);
+    expect(catchUpsOf(result).map(({ lagging }) => lagging.map(({ replica }) => replica))).toEqual([["n4"]]);
+  });
+
+  test("a clock's skew does not postpone the catch-up after a partition", () => {
+    const skew = { at: "500ms", for: "4s", skew: { nodes: "n2", by: "1ms" } };
+    const { findCatchUps } = simulate("lww-register", { faults: [skew, PARTITION] });
+    expect(findCatchUps().map(({ sinceNs }) => sinceNs)).toEqual([HEAL_NS]);
+  });
+
+  test("a step does not repeat its time for the last arrival", () => {
+    const { findCatchUps, history } = simulate("gossip-rumours", { faults, nodes: 9 });
+    const { sinceNs, untilNs } = findCatchUps()[0]!;
+    const spread = spreadOf(history, { type: "catchUp", replicas: ["n3"], sinceNs, untilNs })!;
+    expect(arrivalOf(subjectLane(spread))!.timeNs).toBe(untilNs);
+    expect(followedText(spread)).not.toContain(formatInstant(untilNs));
+  });
+
+  test("a paused replica that finds every write in its queue catches up as it resumes, whatever samples say", () => {
+    const { findCatchUps, result } = simulate("gossip-rumours", { faults, nodes: 9 });
+    expect(catchUpsOf(result)[0]!.untilNs).toBeGreaterThan(4e9);
+    expect(findCatchUps()[1]).toMatchObject({ lagging: [{ replica: "n4" }], untilNs: 3.901e9 });
+  });
+});
+
+test("a write of the causal store comes from its Replicate, and not from the Stabilize that releases it", () => {
+  const { findCatchUps, history, events } = simulate("causal-store", {
+    nodes: { eu: 2, us: 2, ap: 2 },
+    network: { zones: { "eu-us": "40ms", "eu-ap": "90ms", "us-ap": "70ms" } },
+    faults: [{ at: "1s", for: "2s", partition: [["eu-1", "eu-2"], "rest"] }],
+  });
+  const arrivals = findCatchUps().flatMap(({ lagging, sinceNs, untilNs }) => {
+    const replicas = lagging.map(({ replica }) => replica);
+    const { earlier, others } = spreadOf(history, { type: "catchUp", replicas, sinceNs, untilNs })!.catchUp!;
+    return [...earlier, ...others];
+  });
+
+  const released = arrivals.filter(({ message }) => message?.name === "Stabilize");
+  const sends = released.flatMap(({ source }) => (source ? events.at(source.events[0])! : []));
+  expect(new Set(sends.map(({ name }) => name))).toEqual(new Set(["Replicate"]));
 });

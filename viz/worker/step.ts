@@ -10,7 +10,8 @@ import { plain, stateChanges, type StateChange } from "../../sim/run/handlers/ch
 import type { HandlerCall } from "../../sim/run/handlers/recorder.ts";
 import { HandlerRerun } from "../../sim/run/handlers/rerun.ts";
 import { effectTexts, grantOf, handledOf, hasSentences, sentenceOf } from "../../sim/run/handlers/wording.ts";
-import { conflictIn, historyOfTrace, spreadOf, type WriteHistory } from "../../sim/run/spread/index.ts";
+import { catchUpsIn, conflictIn, historyOfTrace, spreadOf, type WriteHistory } from "../../sim/run/spread/index.ts";
+import type { CatchUpFacts, SideCatchUp } from "../../sim/explain/list/catch-ups.ts";
 import type { RunConflict, Spread, SpreadQuery } from "../../sim/explain/spread/model.ts";
 import type { TraceEvent, TraceFooter, TraceHeader } from "../../sim/trace/event.ts";
 import { plainText } from "../model/layout/plainText.ts";
@@ -93,6 +94,17 @@ export class TraceSteps {
   conflict(eventCount: number, modules: readonly CarriedModule[] = []): RunConflict | undefined {
     const loaded = this.#loadOnce(modules);
     return loaded === null ? undefined : conflictIn(loaded.scenario, () => this.#historyOnce(eventCount, modules));
+  }
+
+  /** The catch-ups that get steps. */
+  catchUps(
+    result: CatchUpFacts,
+    eventCount: number,
+    modules: readonly CarriedModule[] = [],
+  ): SideCatchUp[] | undefined {
+    const loaded = this.#loadOnce(modules);
+    if (loaded === null) return undefined;
+    return catchUpsIn(loaded.scenario, result, () => this.#historyOnce(eventCount, modules));
   }
 
   #historyOnce(eventCount: number, modules: readonly CarriedModule[]): WriteHistory | undefined {

@@ -33,15 +33,17 @@ export function runSummary(
   result: RunResult,
   isAtHand: boolean,
   explanation?: FailureStory,
-  findConflict?: RunFacts["findConflict"],
+  { findConflict, findCatchUps }: Pick<RunFacts, "findConflict" | "findCatchUps"> = {},
 ): RunSummary {
   try {
     const protocol = protocolOf(trace.header.protocol);
+    let catchUps: RunSummary["catchUps"];
     const summary = summaryOf(trace, result, {
       protocol,
       protocolOptions: protocol?.timeline && optionsIn(trace.header),
       explanation,
       findConflict,
+      findCatchUps: () => (catchUps = findCatchUps?.()),
       counterexample: (level) => counterexampleIn(trace, level),
       mostEvents: isAtHand ? MOST_EVENTS : 0,
     });
@@ -49,6 +51,7 @@ export function runSummary(
     const absentBug = result.mutant === undefined ? caughtBy(trace.header.source, protocol) : undefined;
     return {
       ...summary,
+      catchUps,
       ...(absentBug && { absentBug, headline: headlineWithout(absentBug.name, summary.headline) }),
       remarks: linesBesides(summaryOfFacts(result).remarks, [shownHeadline(summary), ...lost], false),
       notes: [

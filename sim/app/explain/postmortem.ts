@@ -14,7 +14,7 @@ import type { Told } from "../../explain/way.ts";
 import { reportSummary } from "./failure/run-summary.ts";
 import { downtimeText } from "../../explain/facts/summary.ts";
 import { subjectOf } from "./failure/run-subject.ts";
-import { conflictInTrace } from "../../run/spread/index.ts";
+import { findersFor } from "../../run/spread/index.ts";
 import { summaryOf } from "./failure/summary.ts";
 import type { FaultResult, RunResult } from "../../scenario/outcome/result.ts";
 import { clientRows } from "../run/figures.ts";
@@ -183,7 +183,7 @@ async function summaryFor(evidence: Evidence, tried: readonly Remedy[], rerun: R
     protocol: typeof scenario === "string" ? undefined : scenario.scenario.protocol,
     protocolOptions: typeof scenario === "string" ? undefined : scenario.scenario.world.options,
     counterexample: (name) => counterexampleOf({ kind: "level", name }, evidence).map(({ id }) => id),
-    findConflict: typeof scenario === "string" ? undefined : () => conflictInTrace(scenario.scenario, events.trace),
+    ...(typeof scenario !== "string" && findersFor(scenario.scenario, events.trace, result)),
   });
 }
 

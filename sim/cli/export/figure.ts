@@ -8,7 +8,7 @@ import { spreadMechanism } from "../../explain/spread/mechanism.ts";
 import { divergenceQuery } from "../../explain/spread/model.ts";
 import type { Mechanism } from "../../explain/figure/mechanism/model.ts";
 import type { RunFigure } from "../../explain/figure/model.ts";
-import { conflictInTrace, historyOfTrace, spreadOf } from "../../run/spread/index.ts";
+import { findersFor, historyOfTrace, spreadOf } from "../../run/spread/index.ts";
 import { EventLookup } from "../../trace/lookup.ts";
 import type { Chunks } from "../../export/stream.ts";
 import { upgradedResult } from "../../scenario/outcome/stored-result.ts";
@@ -46,10 +46,10 @@ export function* figureChunks(trace: Trace, scenario: Scenario | undefined, opti
     options.isSequence && result?.services === undefined && (stored === undefined || stored.isDeferred);
   const explanation =
     needsRerun && scenario && result && !isAsyncNode(scenario.protocol) ? deferredStory(scenario, result) : undefined;
-  const findConflict = scenario && (() => conflictInTrace(scenario, trace));
+  const finders = scenario && result && findersFor(scenario, trace, result);
   const summary =
     result && trace.footer.complete
-      ? summaryOf(trace, result, { protocol, protocolOptions, counterexample, explanation, findConflict })
+      ? summaryOf(trace, result, { protocol, protocolOptions, counterexample, explanation, ...finders })
       : undefined;
   const figure = figureOf(trace, result, summary, protocol, protocolOptions);
   if (options.isSequence) {

@@ -121,6 +121,14 @@ export function startsLostElection(trace: CausalTrace, id: number): boolean {
   return at >= 0 && hasFailed(trace, at);
 }
 
+/** The event with which that election is over for its candidate: its next start, or any win. Otherwise Infinity. */
+export function endOfElection({ elections }: CausalTrace, id: number): number {
+  const at = elections.findIndex((one) => one.id === id);
+  const { name, node } = elections[at]!;
+  const later = elections.slice(at + 1).filter((one) => partOf(one.name) === partOf(name));
+  return later.find((one) => one.isWon || one.node === node)?.id ?? Infinity;
+}
+
 /** For an election that failed: replies that were too late for its candidate's timer, or else a split vote. */
 function causeOfElection(trace: CausalTrace, at: number): FoundCause | undefined {
   if (!hasFailed(trace, at)) return undefined;

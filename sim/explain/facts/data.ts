@@ -79,7 +79,7 @@ export function staleText(fact: StaleReads): string {
     return `${reads}${isUsual ? " (about the same without faults)" : ""}, ${ageText(fact)}${context}`;
   }
 
-  const usual = `${formatCount(withoutFaults.count)}, ${ageText({ ...fact, ...withoutFaults })}`;
+  const usual = `${atLeast(fact)}${formatCount(withoutFaults.count)}, ${ageText({ ...fact, ...withoutFaults })}`;
   return `${reads}, ${ageText(fact)}${context}. Without faults: ${usual}`;
 }
 

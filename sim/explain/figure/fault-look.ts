@@ -95,6 +95,8 @@ function blockLook([from = [], to = []]: NonNullable<FaultData["groups"]>, nodes
   const coversAll = nodes.length > 2 && nodes.every((node) => from.includes(node) || to.includes(node));
   if (coversAll && to.length === 1) return { words: "incoming blocked", at: to };
   if (coversAll && from.length === 1) return { words: "outgoing blocked", at: from };
-  const text = (side: readonly string[]): string => (side.length > 2 ? `${side.length} nodes` : side.join(", "));
+  const text = (side: readonly string[]): string => (side.length > 3 ? `${side.length} nodes` : side.join(", "));
+  // The label stands on the receivers, so many of them need no names.
+  if (to.length > 2) return { words: `blocked from ${text(from)}`, at: to };
   return { words: `${text(from)} to ${text(to)} blocked`, at: to };
 }

@@ -6,6 +6,7 @@ import type { Annotation, TraceEvent, TraceHeader, TraceSink } from "../../trace
 import { fatesOf } from "../fates.ts";
 import { plainFaultText, type FaultData } from "../fault.ts";
 import { timelineText, type Timeline } from "../meaning.ts";
+import { describeCall } from "../event.ts";
 import { operationText } from "../operation.ts";
 import type { Step } from "../steps/step.ts";
 import type { DataLoss, DescribedOperation, FigureFacts, FigureFault } from "./model.ts";
@@ -115,7 +116,11 @@ class FactReader {
     if (kind === "invoke") this.#pending.set(operation, invoked);
     else this.#pending.delete(operation);
     const outcome = kind === "ok" ? "ok" : "info";
-    const text = operationText({ f, key, input: invoked.input, output: data, outcome });
+    // The argument of a replace is a pair, which would read as a list of siblings.
+    const text =
+      f === "replace"
+        ? describeCall(f, key, invoked.input)
+        : operationText({ f, key, input: invoked.input, output: data, outcome });
     this.texts.set(invoked.id, { text, ...(kind === "ok" && plottedValue(f, invoked.input, data)) });
   }
 }

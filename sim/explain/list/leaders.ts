@@ -219,6 +219,10 @@ export class LeaderSteps {
     if (splitCount === terms.length) return `${candidates} split the vote in ${elections}${until}`;
 
     const splits = splitCount > 0 ? ` (${countOf(splitCount, "split vote")})` : "";
-    return `${candidates} ${byCount(names.length, "starts", "start")} ${elections} that no node wins${splits}${until}`;
+    // Several candidates may stand in one term, and the metric `elections.started` counts each.
+    const startCount = terms.flatMap((term) => term.candidates).length;
+    const inTerms = `${countOf(startCount, "election")}${inGroup} in ${countOf(terms.length, termName(this.#names))}`;
+    const started = terms.length > 1 && startCount > terms.length ? inTerms : elections;
+    return `${candidates} ${byCount(names.length, "starts", "start")} ${started} that no node wins${splits}${until}`;
   }
 }

@@ -30,7 +30,7 @@ import { endpointName, partTitles } from "../names.ts";
 import { explainedOutageText } from "../outages.ts";
 import { describeServerEvent } from "../services/events.ts";
 import { listOf } from "../value.ts";
-import { catchUpSteps } from "./catch-ups.ts";
+import { catchUpSteps, type CatchUpFacts } from "./catch-ups.ts";
 import { DeclaredSteps, type Declarations } from "./declared.ts";
 import { EventSeries, FEW_OPERATIONS } from "./folds.ts";
 import type { Cluster } from "./groups.ts";
@@ -66,6 +66,7 @@ export interface ListedResult extends SeriesFacts {
   readonly outages?: readonly Outage[] | undefined;
   readonly alerts?: AlertGrades | undefined;
   readonly impact?: Impact | undefined;
+  readonly catchUps?: CatchUpFacts["catchUps"];
   readonly conditions?: Pick<Conditions, "splitVotes" | "syncShortfalls"> | undefined;
   readonly violations?: readonly { readonly atNs: number }[];
   readonly expectations?: readonly { readonly atNs?: number | undefined }[];

@@ -34,7 +34,12 @@ type Sheet = LaneSheet & { readonly spread: Spread };
 /** The first lanes that fit, and always those of the subject and its senders. */
 function lanesWithin(spread: Spread, most: number): SpreadLane[] {
   const subject = subjectLane(spread);
-  const main = [subject.node, arrivalOf(subject)?.message?.from, mainLost(subject)[0]?.from];
+  const main = [
+    subject.node,
+    arrivalOf(subject)?.message?.from,
+    arrivalOf(subject)?.source?.from,
+    mainLost(subject)[0]?.from,
+  ];
   main.push(spread.read?.responder, spread.defeat?.node, spread.defeat?.meeting?.node);
   main.push(...(spread.catchUp?.others.slice(0, MOST_ALIKE).map(({ node }) => node) ?? []));
   const isMain = ({ node }: SpreadLane): boolean => main.includes(node);
@@ -118,8 +123,10 @@ function barKeysOf({ write, defeat, lanes }: Spread): [text: string, colour: Col
     ];
   }
   if (!defeat.areSiblings) {
+    // A loser that no replica stored has no bar.
+    const isStored = lanes.some((lane) => firstCopyOf(lane) !== undefined);
     return [
-      [`${own} (loses)`, "accent"],
+      ...(isStored ? [[`${own} (loses)`, "accent"] satisfies [string, Colour]] : []),
       [`${writeText(defeat.winner)} (wins)${write.name === "write" ? ", or another newer value" : ""}`, "warn"],
       ["neither", "stale"],
     ];
@@ -195,7 +202,10 @@ function drawArrows(sheet: Sheet, lanes: readonly SpreadLane[], footY: number): 
     messages
       .filter(({ from, to }) => from !== to && hasLane(from) && hasLane(to))
       .map((one) => drawArrow(sheet, one, styleOf(one)));
-  const bringing = lanes.flatMap(({ changes, unapplied }) => [unapplied, ...changes.map(({ message }) => message)]);
+  const bringing = lanes.flatMap(({ changes, unapplied }) => [
+    unapplied,
+    ...changes.flatMap(({ source, message }) => [source, message]),
+  ]);
   const { defeat } = spread;
   const ofWinner = defeat ? winnersMessages(defeat) : [];
   const candidates = [...bringing, ...(defeat?.ignored ?? []), ...ofWinner].filter((one) => one !== undefined);
@@ -220,7 +230,8 @@ function drawArrows(sheet: Sheet, lanes: readonly SpreadLane[], footY: number): 
     })),
   ];
   const losses = [...groupBy(subject.lost, lossOf).values()].sort((a, b) => b.length - a.length);
-  for (const alike of losses) writeLost(sheet, alike, footY);
+  const drawn = lost.filter(({ from }) => hasLane(from));
+  for (const alike of losses) writeLost(sheet, alike, alike.filter((one) => drawn.includes(one)).length, footY);
   const response = spread.read?.responses[0];
   if (response !== undefined) writeKey(sheet, `${response.name} for the read`, { stroke: "stale", width: 1.4 }, footY);
   for (const name of names) writeKey(sheet, name, { stroke: "ink-2", dash: dashOf(name) }, footY);
@@ -239,11 +250,12 @@ function writeKey({ canvas, frame, space }: Sheet, text: string, style: PathStyl
   canvas.text(text, at.x - width / 2 + 35, y, { colour: "ink-2" });
 }
 
-function writeLost(sheet: Sheet, alike: readonly SpreadMessage[], y: number): void {
+function writeLost(sheet: Sheet, alike: readonly SpreadMessage[], drawnCount: number, y: number): void {
   const first = alike[0]!;
   const { canvas, frame } = sheet;
   const names = alike.length > 1 ? [`${formatCount(alike.length)} × ${first.name}`] : [first.text, first.name];
-  for (const text of names.map((name) => `${name} ${fateText(first)}`)) {
+  const share = drawnCount < alike.length ? ` (${formatCount(drawnCount)} drawn)` : "";
+  for (const text of names.map((name) => `${name} ${fateText(first)}${share}`)) {
     const width = canvas.widthOf(text, FAULT_TEXT) + 4;
     const start = Math.max(MARGIN, Math.min(frame.right - width, frame.x(first.untilNs) - width / 2));
     if (writeBetween(sheet, text, [start, frame.right], [y], FAULT_TEXT)) return;
@@ -270,8 +282,8 @@ function writeOutcome(sheet: Sheet, own: SpreadLane): void {
   }
   if (own.isReplica && endsWithout(own)) {
     writeBetween(sheet, "ends without it", [frame.right - 3, frame.left], beside, STALE_TEXT);
-  } else if (isSubject && arrival?.message !== undefined && spread.defeat === undefined) {
-    const text = `${query.type === "write" && arrival.holding === "own" ? "last, " : ""}from ${arrival.message.from}`;
+  } else if (isSubject && arrival?.source !== undefined && spread.defeat === undefined) {
+    const text = `${query.type === "write" && arrival.holding === "own" ? "last, " : ""}from ${arrival.source.from}`;
     const x = frame.x(arrival.timeNs);
     if (!writeBetween(sheet, text, [x + 4, frame.right], beside, { isBold: true }))
       writeBetween(sheet, text, [x - 4, frame.left], beside, { isBold: true });
@@ -279,7 +291,7 @@ function writeOutcome(sheet: Sheet, own: SpreadLane): void {
   const { meeting, areSiblings } = spread.defeat ?? {};
   if (meeting?.node !== own.node) return;
   const what = areSiblings ? "siblings" : "the winner";
-  const text = meeting.message === undefined ? what : `${what}, from ${meeting.message.from}`;
+  const text = meeting.source === undefined ? what : `${what}, from ${meeting.source.from}`;
   const x = frame.x(meeting.timeNs);
   if (!writeBetween(sheet, text, [x + 4, frame.right], beside, WINNER_TEXT))
     writeBetween(sheet, text, [x - 4, frame.left], beside, WINNER_TEXT);

@@ -38,6 +38,7 @@ export interface RunConflict {
 export interface SpreadWrite {
   /** The event that invoked it. */
   readonly id: number;
+  readonly client: string;
   readonly name: string;
   readonly key: string;
   readonly data: unknown;
@@ -66,7 +67,9 @@ export interface SpreadChange {
   readonly holding: Holding;
   /** The peer's message whose handler made the change. */
   readonly message?: SpreadMessage | undefined;
-  /** A client's request did. */
+  /** The one in which the write or the newer version had come. `message` may only have released it. */
+  readonly source?: SpreadMessage | undefined;
+  /** A client's request made the change. */
   readonly isByClient?: boolean;
 }
 
@@ -99,7 +102,10 @@ export interface SpreadLane {
 export interface NodeArrival {
   readonly node: string;
   readonly timeNs: number;
+  /** The one on which the node applied it. */
   readonly message: SpreadMessage | undefined;
+  /** The one in which it had come, if that is known. */
+  readonly source: SpreadMessage | undefined;
 }
 
 export interface Defeat {
@@ -123,9 +129,9 @@ export interface Defeat {
   readonly ignored: readonly SpreadMessage[];
 }
 
-/** Those on which the other nodes stored the winner. */
+/** Those that brought the winner to the other nodes. */
 export const winnersMessages = ({ stores }: Defeat): SpreadMessage[] =>
-  stores.slice(1).flatMap(({ message }) => message ?? []);
+  stores.slice(1).flatMap(({ source }) => source ?? []);
 
 export const defeatMessages = (defeat: Defeat): SpreadMessage[] => [...winnersMessages(defeat), ...defeat.ignored];
 
@@ -143,8 +149,8 @@ export interface ReadCourse {
 export interface CatchUpCourse {
   /** Whether the subject lacked no other, once it had the followed write. */
   readonly isLast: boolean;
-  /** The messages that had brought it others before, in order of time. */
-  readonly earlier: readonly SpreadMessage[];
+  /** Its arrivals of others before that, in order of time. */
+  readonly earlier: readonly NodeArrival[];
   /** Otherwise its last arrival, of a write that no fault held back. */
   readonly later: NodeArrival | undefined;
   /** The last arrival at each other replica of the query. */
@@ -159,7 +165,7 @@ export interface Spread extends Period {
   /** The replica that the query names, or else one that ends without the write, or else the last to get it. */
   readonly subject: string;
   /** If the subject ends without it: how many later writes it lacks too, and whether those are all. */
-  readonly later: { readonly count: number; readonly isAll: boolean } | undefined;
+  readonly later: { readonly count: number; readonly isAll: boolean; readonly hasOtherKeys: boolean } | undefined;
   /** In that case: the later messages of the same type that arrived before the unapplied one, or else the lost one. */
   readonly overtaking: readonly SpreadMessage[];
   readonly defeat: Defeat | undefined;

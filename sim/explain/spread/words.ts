@@ -9,7 +9,8 @@ import { dropReason, lossText } from "../event.ts";
 import { groupsBy } from "../figure/groups.ts";
 import type { CausalOperation } from "../figure/mechanism/model.ts";
 import type { Period } from "../figure/model.ts";
-import { callText } from "../steps/calls.ts";
+import { isWithinSampling } from "../list/catch-ups.ts";
+import { callText, isDelta } from "../steps/calls.ts";
 import { formatValue, isFlagUpdate, isSameValue, listOf } from "../value.ts";
 import { arrivalOf, endsWithout, erasureOf, firstCopyOf, isOverwritable, valueAt } from "./model.ts";
 import type {
@@ -40,13 +41,11 @@ const FLAG_RULES: typeof RULES = {
   removeWins: "A disable wins over a concurrent enable",
 };
 
-/** A catch-up's time comes from samples, which are this share of its length apart, and at least a millisecond. */
-const SAMPLING = { share: 0.02, leastNs: 1_000_000 };
-
 /** `k2 = 12`, or `the remove of milk from list`. */
 export function writeText(write: SpreadWrite): string {
   const { name, key, data } = write;
   if (name === "write") return `${key} = ${formatValue(data, 40)}`;
+  if (isDelta(write)) return `${write.client}'s ${callText(write)}`;
   return name === "replace" ? `${key} = ${formatValue(Object(data)[1], 40)}` : `the ${callText(write)}`;
 }
 
@@ -63,7 +62,7 @@ export function spreadTitle(spread: Spread): string {
   if (defeat?.areSiblings) return `${write} and ${writeText(defeat.winner)} become siblings`;
   if (defeat !== undefined) return `${write} loses to ${writeText(defeat.winner)}`;
   if (endsWithout(subject)) return lackText(spread, subject);
-  if (query.type !== "write") return `${subject.node} ${arrivalText(spread, write, !isAtStepTime(spread))}`;
+  if (query.type !== "write") return `${subject.node} ${arrivalText(spread, write)}`;
   const replicas = lanes.filter(({ isReplica }) => isReplica);
   const timesNs = replicas.flatMap((lane) => firstCopyOf(lane)?.timeNs ?? []);
   if (timesNs.length < replicas.length)
@@ -72,14 +71,13 @@ export function spreadTitle(spread: Spread): string {
   return `${write} reaches ${all} replicas in ${formatDuration(Math.max(...timesNs) - Math.min(...timesNs))}`;
 }
 
-/** Whether the write arrives at the time of a catch-up's step, which is then not given a second time. */
-function isAtStepTime(spread: Spread): boolean {
-  const { query } = spread;
-  if (query.type !== "catchUp") return false;
+/** Whether an arrival is at the time of a catch-up's step, which is then not given a second time. */
+const isAtStepTime = ({ query }: Spread, timeNs: number): boolean =>
+  query.type === "catchUp" && isWithinSampling(query, timeNs);
 
-  const precisionNs = Math.max(SAMPLING.leastNs, SAMPLING.share * (query.untilNs - query.sinceNs));
-  return query.untilNs - arrivalOf(subjectLane(spread))!.timeNs <= precisionNs;
-}
+/** ` at 2s`, unless that is the step's time. */
+const whenText = (spread: Spread, timeNs: number): string =>
+  isAtStepTime(spread, timeNs) ? "" : ` at ${formatInstant(timeNs)}`;
 
 /** `c1's read k1 → 3, from n2, misses k1 = 4, which was acknowledged at 2s, 800ms before the read began` */
 export function missText({ read: course, write }: Spread, read: CausalOperation | undefined): string | undefined {
@@ -127,23 +125,29 @@ export function followedText(spread: Spread): string {
   }
   if (catchUp === undefined) return `${title}. ${spreadDetail(spread)}`.trim();
 
-  const write = writeText(spread.write);
+  // A counter gets many equal updates.
+  const isAmbiguous = isDelta(spread.write) && spread.write.ackNs < Infinity;
+  const write = writeText(spread.write) + (isAmbiguous ? `, acknowledged at ${formatInstant(spread.write.ackNs)}` : "");
   const lack = catchUp.isLast ? `The last write that ${subject} lacked is ${write}` : `${subject} lacked ${write}`;
-  const arrival = `It ${arrivalText(spread, "that", !isAtStepTime(spread))}`;
-  const parts = [asSentences([lack, arrival]), spreadDetail(spread), asSentences(catchUpTexts(subject, catchUp))];
+  const arrival = `It ${arrivalText(spread, "that")}`;
+  const parts = [asSentences([lack, arrival]), spreadDetail(spread), asSentences(catchUpTexts(spread, catchUp))];
   return parts.filter(Boolean).join(" ");
 }
 
-function catchUpTexts(subject: string, { earlier, later, others }: CatchUpCourse): string[] {
+function catchUpTexts(spread: Spread, { earlier, later, others }: CatchUpCourse): string[] {
   const texts: string[] = [];
-  if (later !== undefined) texts.push(`Its catch-up ends with another write${sourceText(later.message)}`);
-  if (earlier[0] !== undefined) {
-    const senders = namesText([...new Set(earlier.map(({ from }) => from))]);
-    texts.push(`${subject} got other writes from ${senders}, the first at ${formatInstant(earlier[0].untilNs)}`);
+  if (later !== undefined) texts.push(`Its catch-up ends with another write${originText(later)}`);
+
+  const received = earlier.filter(({ source }) => source !== undefined);
+  if (received[0] !== undefined) {
+    const senders = namesText([...new Set(received.map(({ source }) => source!.from))]);
+    const when = whenText(spread, received[0].timeNs);
+    texts.push(`${spread.subject} got other writes from ${senders}${when && `, and applied the first${when}`}`);
   }
 
-  const ends = others.map(({ node, timeNs, message }) => {
-    return `${node} at ${formatInstant(timeNs)} (from ${message?.from ?? "a client"})`;
+  const ends = others.map(({ node, timeNs, message, source }) => {
+    const sender = message === undefined ? "a client" : source?.from;
+    return `${node}${whenText(spread, timeNs)}${sender === undefined ? "" : ` (last write from ${sender})`}`;
   });
   if (ends.length > 0 && ends.length <= MOST_OTHERS) texts.push(`Also caught up: ${ends.join(", ")}`);
   return texts;
@@ -160,30 +164,41 @@ function lackText({ write, later, query, lanes }: Spread, lane: SpreadLane): str
   if (query.type !== "divergence") return `${lane.node} still lacks ${writeText(write)} when the run ends`;
   const { count = 0, isAll = false } = later ?? {};
   const all = count === 1 ? "the write after it" : `any of the ${formatCount(count)} writes after it`;
-  const rest = count === 0 ? "" : `, or ${isAll ? all : countOf(count, "later write")}`;
+  const keys = later?.hasOtherKeys ? " (counting all keys)" : "";
+  const rest = count === 0 ? "" : `, or ${isAll ? all : countOf(count, "later write")}${keys}`;
   return `${lane.node} never applies ${writeText(write)}${rest}`;
 }
 
-const byText = (message: SpreadMessage | undefined): string =>
-  message === undefined ? "" : `, by ${message.name} from ${message.from}`;
+type Delivery = Partial<Pick<NodeArrival, "message" | "source">>;
 
-const sourceText = (message: SpreadMessage | undefined): string => byText(message) || ", from a client";
+const isReleased = ({ message, source }: Delivery): boolean => message?.events[0] !== source?.events[0];
 
-/** Of the subject: `gets k1 = 1 at 2s, by Put from n1`, or `skips k1 = 1, and gets a newer value (2) at 2s, …` */
-function arrivalText(spread: Spread, write: string, hasTime = true): string {
+/** Names the message that had the write, and never one that only released it. */
+function byText(delivery: Delivery): string {
+  const { source } = delivery;
+  if (source === undefined) return "";
+
+  const message = `${source.name} message from ${source.from}`;
+  return isReleased(delivery) ? `, from an earlier ${message}` : `, in the ${message}`;
+}
+
+const originText = (delivery: Delivery): string => (delivery.message ? byText(delivery) : ", from a client");
+
+/** Of the subject: `gets k1 = 1 at 2s, in the Put message from n1`, or `skips k1 = 1, and gets the newer k1 = 2 …` */
+function arrivalText(spread: Spread, write: string): string {
   const lane = subjectLane(spread);
   const arrival = arrivalOf(lane);
   if (arrival === undefined) return `keeps a newer value than ${write}`;
 
-  const when = hasTime ? ` at ${formatInstant(arrival.timeNs)}` : "";
+  const when = whenText(spread, arrival.timeNs);
   const { message } = arrival;
   if (arrival.holding === "newer") {
     const value = valueAt(lane, arrival.timeNs);
     const newer = value === undefined ? "a newer value" : `the newer ${spread.write.key} = ${value}`;
-    return `skips ${write}, and gets ${newer}${when}${arrival.isByClient ? sourceText(undefined) : byText(message)}`;
+    return `skips ${write}, and gets ${newer}${when}${arrival.isByClient ? originText({}) : byText(arrival)}`;
   }
-  if (lane.unapplied === undefined) return `gets ${write}${when}${byText(message)}`;
-  return `applies ${write}${when}${message ? `, on ${message.name} from ${message.from}` : ""}`;
+  if (lane.unapplied === undefined && !isReleased(arrival)) return `gets ${write}${when}${byText(arrival)}`;
+  return `applies ${write}${when}${message ? `, when ${message.name} from ${message.from} arrives` : ""}`;
 }
 
 /** The sentences below the title. */
@@ -217,7 +232,7 @@ function defeatTexts(spread: Spread, defeat: Defeat): (string | undefined)[] {
   const stores = storesText(spread, defeat);
   if (areSiblings) {
     const place = `They first meet on ${meeting!.node} at ${formatInstant(meeting!.timeNs)}`;
-    const values = `${sourceText(meeting!.message)}${outcomeText(spread, meeting!)}`;
+    const values = `${originText(meeting!)}${outcomeText(spread, meeting!)}`;
     return [stores, "Neither write had seen the other, so both are kept", place + values];
   }
 
@@ -229,7 +244,7 @@ function defeatTexts(spread: Spread, defeat: Defeat): (string | undefined)[] {
     rule === undefined && outcome ? "Neither node had seen the other's update" : undefined,
     entries && `The replicas prefer the entry ${entries[1]} to ${entries[0]}`,
     meeting?.message &&
-      `${meeting.node} gets the winner at ${formatInstant(meeting.timeNs)}${byText(meeting.message)}${outcome}`,
+      `${meeting.node} gets the winner at ${formatInstant(meeting.timeNs)}${byText(meeting)}${outcome}`,
   ];
 }
 
@@ -277,7 +292,7 @@ function lastText(spread: Spread, lane: SpreadLane): string | undefined {
   if (endsWithout(lane)) return undefined;
   if (arrival?.holding !== "own" || lane.unapplied || erasureOf(lane))
     return `${lane.node} ${arrivalText(spread, "it")}`;
-  return `${lane.node} is last, at ${formatInstant(arrival.timeNs)}${byText(arrival.message)}`;
+  return `${lane.node} is last, at ${formatInstant(arrival.timeNs)}${byText(arrival)}`;
 }
 
 function erasureText(lane: SpreadLane): string | undefined {
@@ -299,7 +314,7 @@ export const lossOf = (message: SpreadMessage): string => `${message.name} ${fat
 /** The most that have one type and fate. */
 export const mainLost = ({ lost }: SpreadLane): SpreadMessage[] => commonest(lost, lossOf);
 
-function lostText({ write, subject }: Spread, lane: SpreadLane): string | undefined {
+function lostText({ write, subject, lanes }: Spread, lane: SpreadLane): string | undefined {
   const alike = mainLost(lane);
   const [first] = alike;
   if (first === undefined) return undefined;
@@ -309,13 +324,16 @@ function lostText({ write, subject }: Spread, lane: SpreadLane): string | undefi
   const outcome = dropped === undefined ? FATE_WORDS[fate!] : "dropped";
   const messages = alike.length > 1 ? `${formatCount(alike.length)} ${name} messages` : `1 ${name} message`;
   const were = byCount(alike.length, "was", "were");
-  const held = isOverwritable(write) ? "it or a newer value" : "it";
+  // After a sentence about a newer value, "it" would seem to be that value.
+  const isSkipped = arrivalOf(lanes.find(({ node }) => node === subject)!)?.holding === "newer";
+  const it = isSkipped ? writeText(write) : "it";
+  const held = isOverwritable(write) ? `${it} or a newer value` : it;
   if (!lane.areCarriers) return `${messages} to ${lane.node} from ${from}, which had ${held}, ${were} ${outcome}${why}`;
-  if (alike.length > 1) return `${messages} with it from ${from} to ${lane.node} were ${outcome}${why}`;
+  if (alike.length > 1) return `${messages} with ${it} from ${from} to ${lane.node} were ${outcome}${why}`;
   const to = lane.node === subject ? "" : ` to ${lane.node}`;
   if (dropped === undefined)
-    return `${from} sent it${to} at ${formatInstant(fromNs)} in “${text}”, which was ${outcome}`;
-  return `${from} sent it${to} in “${text}”, which was dropped at ${formatInstant(untilNs)}${why}`;
+    return `${from} sent ${it}${to} at ${formatInstant(fromNs)} in “${text}”, which was ${outcome}`;
+  return `${from} sent ${it}${to} in “${text}”, which was dropped at ${formatInstant(untilNs)}${why}`;
 }
 
 /** A replica that lost no message may have waited for a peer that did, as in a ring. */

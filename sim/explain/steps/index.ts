@@ -113,7 +113,8 @@ export function stepsOf(trace: Searchable, facts: RunFacts, endNs: number): Step
   const ofMetric = subject.kind === "metric" ? metricSteps(course, sources) : [];
   // The first event that a metric counts has its step already.
   const isNew = ({ kind, event }: Moment): boolean => kind !== "node" || event !== ofMetric[0]?.event;
-  const listed = listedSteps(list.finish(result), sources).filter(({ moment }) => moment.effect || isNew(moment));
+  const finished = list.finish({ ...result, catchUps: facts.findCatchUps?.() });
+  const listed = listedSteps(finished, sources).filter(({ moment }) => moment.effect || isNew(moment));
   const ending = ofMetric.length > 0 ? [] : endingStep(sources, subject.kind === "none" ? "recovery" : "harm");
   const rollback = subject.name === "writes.lost" ? listed.find(({ moment }) => moment.effect === "loss") : undefined;
   const harm = listed.some(({ step }) => step.kind === "harm") || subject.kind === "none" ? focusOf(listed) : undefined;

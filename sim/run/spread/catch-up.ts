@@ -6,11 +6,13 @@
 import { arrivalOf, endsWithout } from "../../explain/spread/model.ts";
 import type { CatchUpCourse, NodeArrival, QueryOf, Spread, SpreadQuery } from "../../explain/spread/model.ts";
 import type { Write } from "../../record/copies/writes.ts";
+import { isOwed } from "./catch-up-times.ts";
 import { followWrite } from "./follow.ts";
 import type { WriteHistory } from "./history.ts";
 import { holdingsOf, originOf } from "./holdings.ts";
 import { isSeparated } from "./separation.ts";
-import { messageBehind } from "./trail.ts";
+import { sourceOf } from "./source.ts";
+import { messageBehind, trailOf } from "./trail.ts";
 
 export interface Arrival {
   readonly write: Write;
@@ -26,14 +28,9 @@ export interface Arrival {
 
 export function ofCatchUp(history: WriteHistory, query: QueryOf<"catchUp">): Spread | undefined {
   const { replicas, sinceNs, untilNs } = query;
-  // A catch-up that is measured by version vectors also waits for a write whose reply was still in flight.
-  const hasVectors = history.scenario.protocol.drawn?.replicas?.seen !== undefined;
-  const begun = history.writes.filter(({ id }) => history.invocations.get(id)!.time <= sinceNs);
-  const isOwed = ({ write, timeNs }: Arrival): boolean => {
-    const storedNs = originOf(holdingsOf(history, write))?.timeNs ?? Infinity;
-    return write.ackNs <= sinceNs || (hasVectors && storedNs <= sinceNs && timeNs <= untilNs);
-  };
-  const afterFault = arrivalsOf(history, begun).filter((arrival) => arrival.timeNs > sinceNs && isOwed(arrival));
+  const owed = history.writes.filter((write) => isOwed(history, write, sinceNs));
+  const isAwaited = ({ write, timeNs }: Arrival): boolean => write.ackNs <= sinceNs || timeNs <= untilNs;
+  const afterFault = arrivalsOf(history, owed).filter((arrival) => arrival.timeNs > sinceNs && isAwaited(arrival));
   const ofReplicas = afterFault.filter(({ replica }) => replicas.includes(replica));
   const inTime = ofReplicas.filter(({ timeNs }) => timeNs <= untilNs);
 
@@ -98,20 +95,21 @@ function courseOf(
   const followed = arrivalOf(lanes.find(({ node }) => node === subject)!)!;
 
   const earlier = arrivalsAt(subject).filter(({ event }) => event < followed.event);
-  const earlierEvents = new Set(earlier.map(({ event }) => event).reverse());
+  const oneByEvent = earlier.filter(({ event }, at) => event !== earlier[at - 1]?.event).reverse();
 
   const last = arrivalsAt(subject)[0]!;
   const isLast = last.event === followed.event;
 
   // Samples may find a replica caught up while it still lacks a write that loses to its own.
   const isInTime = ({ timeNs }: Arrival): boolean => timeNs <= untilNs;
-  const describe = ({ replica, event, timeNs }: Arrival): NodeArrival => {
-    return { node: replica, timeNs, message: messageBehind(history, event) };
+  const describe = ({ write, replica, event, timeNs }: Arrival): NodeArrival => {
+    const source = sourceOf(trailOf(history, write, holdingsOf(history, write)!), event);
+    return { node: replica, timeNs, message: messageBehind(history, event), source };
   };
   const others = replicas.filter((name) => name !== subject).flatMap((name) => arrivalsAt(name)[0] ?? []);
   return {
     isLast,
-    earlier: [...earlierEvents].flatMap((event) => messageBehind(history, event) ?? []),
+    earlier: oneByEvent.map(describe),
     later: !isLast && isInTime(last) ? describe(last) : undefined,
     others: others.filter(isInTime).map(describe),
   };

@@ -29,6 +29,7 @@ import type { FoundDefeat } from "./defeat.ts";
 import type { WriteHistory } from "./history.ts";
 import { holdingsOf, originOf, valueIn, type HoldingChange } from "./holdings.ts";
 import { laneOf } from "./lane.ts";
+import { sourceOf } from "./source.ts";
 import { describeMessage, messageBehind, trailOf, type Trail } from "./trail.ts";
 
 const LONGEST_ENTRY = 80;
@@ -107,11 +108,11 @@ const worstOff = (replicas: readonly SpreadLane[]): SpreadLane | undefined =>
 
 /** Those that changed what the node held, and the first that was lost. */
 const mainMessagesOf = ({ changes, lost }: SpreadLane): SpreadMessage[] =>
-  [...changes.map(({ message }) => message), lost[0]].filter((message) => message !== undefined);
+  [...changes.flatMap(({ message, source }) => [message, source]), lost[0]].filter((message) => message !== undefined);
 
 /** A message that replaces a defeated write may bring a third write. The defeat has those of the winner. */
 const withoutRivalMessage = (change: SpreadChange): SpreadChange =>
-  change.holding === "newer" ? { ...change, message: undefined } : change;
+  change.holding === "newer" ? { ...change, message: undefined, source: undefined } : change;
 
 /** A version vector also counts a sibling that was replaced before it arrived. Its replica never had that value. */
 function withSkippedSiblings({ history, write }: Trail, { changes }: SpreadLane): readonly SpreadChange[] {
@@ -160,18 +161,23 @@ function periodOf(
 }
 
 function describeWrite(history: WriteHistory, { id, ackNs }: Write): SpreadWrite {
-  const { name, key, data } = history.invocations.get(id)!;
-  return { id, name, key, data: plain(data), ackNs };
+  const { node, name, key, data } = history.invocations.get(id)!;
+  return { id, client: history.nameOf(node), name, key, data: plain(data), ackNs };
 }
 
 function describeDefeat(trail: Trail, replicas: readonly SpreadLane[], found: FoundDefeat): Defeat {
   const { history } = trail;
   const { winner, origin, areSiblings, rule, cause, meeting } = found;
+  const winnersChanges = holdingsOf(history, winner)!;
+  const winnersTrail = trailOf(history, winner, winnersChanges);
   const placeOf = ({ node, event, timeNs }: NonNullable<FoundDefeat["meeting"]>): NodeArrival => {
-    return { node: history.trace.nameOf(node), timeNs, message: messageBehind(history, event) };
+    // Siblings may also meet where the other one arrives.
+    const isOfWinner = !areSiblings || winnersChanges.some((change) => change.event === event);
+    const source = sourceOf(isOfWinner ? winnersTrail : trail, event);
+    return { node: history.trace.nameOf(node), timeNs, message: messageBehind(history, event), source };
   };
 
-  const stores = holdingsOf(history, winner)!.filter(({ holding }) => holding === "own");
+  const stores = winnersChanges.filter(({ holding }) => holding === "own");
   return {
     winner: describeWrite(history, winner),
     node: history.trace.nameOf(origin.node),
@@ -217,7 +223,8 @@ function laterWritesLacked({ history, write, origin }: Trail, node: number): Spr
 
   const later = history.writes.filter(isLater);
   const lacked = later.filter((other) => endsLacking(history, other)?.includes(node));
-  return { count: lacked.length, isAll: lacked.length === later.length };
+  const hasOtherKeys = lacked.some(({ key }) => key !== write.key);
+  return { count: lacked.length, isAll: lacked.length === later.length, hasOtherKeys };
 }
 
 /** Messages of the same type as the one that a node missed, which were sent after it and arrived without it. */

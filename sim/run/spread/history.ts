@@ -162,6 +162,11 @@ export class WriteHistory implements TraceSink {
     if (isBetweenNodes) this.sends.set(id, { ...event });
   }
 
+  /** Unlike the trace, this knows the names of clients. */
+  nameOf(endpoint: number): string {
+    return this.#world!.nameOf(endpoint);
+  }
+
   /** In order of invocation. */
   get writes(): Write[] {
     return [...this.record.writes.all.values()];

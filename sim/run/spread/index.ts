@@ -1,10 +1,12 @@
 /** Chooses the write that answers a question, and follows it. */
+import type { CatchUpFacts } from "../../explain/list/catch-ups.ts";
 import type { QueryOf, RunConflict, Spread, SpreadQuery } from "../../explain/spread/model.ts";
 import type { Write } from "../../record/copies/writes.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import { EventLookup, type Searchable } from "../../trace/lookup.ts";
 import { arrivalsOf, followArrival, ofCatchUp } from "./catch-up.ts";
+import { catchUpsIn } from "./catch-up-times.ts";
 import { mainConflictOf } from "./conflict.ts";
 import { defeatOf } from "./defeat.ts";
 import { endsLacking, followWrite } from "./follow.ts";
@@ -12,7 +14,7 @@ import { WriteHistory } from "./history.ts";
 import { holdingsOf, originOf } from "./holdings.ts";
 import { ofStaleRead } from "./stale-read.ts";
 
-export { WriteHistory };
+export { catchUpsIn, WriteHistory };
 
 const COMPARED = ["kind", "time", "cause", "node", "message"] as const;
 
@@ -46,14 +48,23 @@ export function spreadOf(history: WriteHistory, query: SpreadQuery): Spread | un
   }
 }
 
-/** The conflict that gets a step in a stored run. */
-export function conflictInTrace(scenario: Scenario, trace: Searchable): RunConflict | undefined {
-  if (trace.header.host === "real") return undefined;
-  const events = new EventLookup(trace);
-  return conflictIn(scenario, () => historyOfTrace(scenario, trace.footer.events, (id) => events.at(id)));
+/** What the steps of a stored run take from its history. The run is repeated at most once, and only if needed. */
+export function findersFor(scenario: Scenario, trace: Searchable, result: CatchUpFacts) {
+  let history: WriteHistory | null | undefined = trace.header.host === "real" ? null : undefined;
+  const repeat = (): WriteHistory | undefined => {
+    if (history === undefined) {
+      const events = new EventLookup(trace);
+      history = historyOfTrace(scenario, trace.footer.events, (id) => events.at(id)) ?? null;
+    }
+    return history ?? undefined;
+  };
+  return {
+    findConflict: () => conflictIn(scenario, repeat),
+    findCatchUps: () => catchUpsIn(scenario, result, repeat),
+  };
 }
 
-/** The same for a caller that keeps the history. `repeat` is called only if the protocol's writes can conflict. */
+/** The conflict that gets a step. `repeat` is called only if the protocol's writes can conflict. */
 export function conflictIn(scenario: Scenario, repeat: () => WriteHistory | undefined): RunConflict | undefined {
   const history = mayConflict(scenario) ? repeat() : undefined;
   const conflict = history && mainConflictOf(history);

@@ -7,6 +7,7 @@ import type { TraceEvent } from "../../trace/event.ts";
 import { plain } from "../handlers/changes.ts";
 import type { HintState, WriteHistory } from "./history.ts";
 import { pathsTo, valueIn } from "./holdings.ts";
+import { sourceOf } from "./source.ts";
 import { describeMessage, messageBehind, sendBehind, type Trail } from "./trail.ts";
 import { valuesOn } from "./values.ts";
 
@@ -46,7 +47,9 @@ function changesOf(trail: Trail, node: number): SpreadChange[] {
   for (const { event, timeNs, holding } of ofNode) {
     if (event <= invocation.id) continue;
     const message = isDecision(trail, event) ? undefined : messageBehind(history, event);
-    changes.push({ event, timeNs, holding, message, isByClient: isClientRequest(history, event) });
+    const isGain = holding !== "none" && changes.at(-1)!.holding === "none";
+    const source = message && isGain ? sourceOf(trail, event) : undefined;
+    changes.push({ event, timeNs, holding, message, source, isByClient: isClientRequest(history, event) });
   }
   return changes;
 }

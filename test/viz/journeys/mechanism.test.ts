@@ -91,14 +91,24 @@ test("logs share a column if their rows in view are equal, or they end at one in
   expect(columns).toEqual([[0, 1], [2], [3], [4, 5], [6]]);
 });
 
-test("a set lacks what at least half have, and has the rest in addition", () => {
+test("a set is compared with what at least half have, without calling it behind", () => {
   expect(setDifferences([[1, 2], [1, 2], [1, 9], undefined], 5)).toEqual([
     undefined,
     undefined,
-    "lacks 2; also has 9",
+    "without 2; with 9",
     undefined,
   ]);
-  expect(setDifferences([[1, 2, 3], [4]], 2)).toEqual(["lacks 4", "lacks 1, 2 and 1 more"]);
+  expect(setDifferences([[1, 2, 3], [4]], 2)).toEqual(["without 4", "without 1, 2 and 1 more"]);
+  expect(
+    setDifferences(
+      [
+        [1, 2],
+        [1, 2],
+        [1, 9],
+      ],
+      0,
+    ),
+  ).toEqual([undefined, undefined, "differs in 2"]);
 });
 
 test("no two kinds of fault have the same words", () => {

@@ -5,6 +5,7 @@
 import type { StepStack } from "../../../sim/explain/data/source.ts";
 import type { RunFigure } from "../../../sim/explain/figure/model.ts";
 import type { Mentions } from "../../../sim/explain/free-text.ts";
+import type { SideCatchUp } from "../../../sim/explain/list/catch-ups.ts";
 import type { RemarkLine } from "../../../sim/explain/remarks/words.ts";
 import type { Summary } from "../../../sim/explain/steps/index.ts";
 import type { RunOutcome } from "./outcome.ts";
@@ -79,6 +80,8 @@ export interface Trouble {
 export interface RunSummary extends Summary {
   /** The mutant that the scenario catches, in a run without a mutant. */
   readonly absentBug?: { readonly name: string; readonly summary: string } | undefined;
+  /** Those that have steps, if the run could be repeated. */
+  readonly catchUps?: readonly SideCatchUp[] | undefined;
   /** Those that the headline does not state. */
   readonly remarks: readonly RemarkLine[];
   /** The scenario's description or settings, and the definitions. */

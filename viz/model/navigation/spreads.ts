@@ -21,7 +21,8 @@ function ofDivergence({ story: { result, summary } }: Run, at: number): SpreadQu
   return summary?.missedWrite !== undefined && at === summary.focus ? divergenceQuery(result!.expectations) : undefined;
 }
 
-const catchUpsIn = ({ story: { result } }: Run) => (result === undefined ? [] : catchUpsOf(result));
+const catchUpsIn = ({ story: { result, summary } }: Run) =>
+  summary?.catchUps ?? (result === undefined ? [] : catchUpsOf(result));
 
 function ofCatchUp(run: Run, { kind, timeNs }: Step): SpreadQuery | undefined {
   const finished = kind === "recovery" ? catchUpsIn(run).find(({ untilNs }) => untilNs === timeNs) : undefined;

@@ -40,6 +40,7 @@ export interface SummaryOptions {
   readonly mostEvents?: number;
   readonly lastCall?: RunFacts["lastCall"];
   readonly findConflict?: RunFacts["findConflict"];
+  readonly findCatchUps?: RunFacts["findCatchUps"];
   /** In place of the one that the trace stores. */
   readonly explanation?: FailureStory | undefined;
 }
@@ -69,6 +70,7 @@ export function summaryOfRun(
     lastCall,
     statements: options.statements,
     findConflict: options.findConflict,
+    findCatchUps: options.findCatchUps,
     metric,
     ending: subject.kind === "metric" && metric !== undefined ? metric.sentence : endingOf(subject, result),
     result: { ...result, outages: outagesOf(trace) },

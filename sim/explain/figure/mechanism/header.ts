@@ -10,7 +10,7 @@ import { STEP_COLOURS, type StepTarget } from "../steps.ts";
 import { LINE_HEIGHT, writeBetween, type LaneSheet } from "./arrows.ts";
 import type { FoldedAxis } from "./folds.ts";
 import type { Mechanism } from "./model.ts";
-import { roundsOf } from "./words.ts";
+import { roundsOf, type MessageRound } from "./words.ts";
 
 export const ROUND_HEIGHT = 20;
 const MOST_ROUND_ROWS = 3;
@@ -80,9 +80,20 @@ export function drawOperations(sheet: LaneSheet, { operations, outages }: RunFig
   return points;
 }
 
+/** Crosses that are closer than this are drawn as one. */
+const CROSS_WIDTH = 9;
+
+/** A count must not seem to disagree with the crosses below it. */
+function withOverlapNote(round: MessageRound, frame: Frame): MessageRound {
+  const positions = round.countedEndsNs.map((ns) => frame.x(ns)).sort((a, b) => a - b);
+  const hasOverlap = positions.slice(1).some((x, before) => x - positions[before]! < CROSS_WIDTH);
+  return hasOverlap ? { ...round, text: `${round.text} (some overlap)` } : round;
+}
+
 /** Each round's bracket and label, in as few rows as they fit. */
 export function placeRounds(canvas: Canvas, frame: Frame, mechanism: Mechanism) {
-  const rounds = frame.within(roundsOf(mechanism)).map((round, at, all) => {
+  const noted = roundsOf(mechanism).map((round) => withOverlapNote(round, frame));
+  const rounds = frame.within(noted).map((round, at, all) => {
     const [left, end] = frame.extent(round);
     const next = all[at + 1];
     const half = canvas.widthOf(round.text, { isBold: true }) / 2 + 3;

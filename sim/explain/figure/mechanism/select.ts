@@ -1,7 +1,7 @@
 /** Selects the messages, syncs and timers that show an event's or an operation's causes. */
 import { awaited, fateOf, hopsOf, mainMissing, MOST_MESSAGES, pathTo, type Missing } from "../../causes/causes.ts";
 import type { CausalEvent, CausalTrace } from "../../causes/trace.ts";
-import { causeAt, startsLostElection, type FoundCause } from "../../causes/waits.ts";
+import { causeAt, endOfElection, startsLostElection, type FoundCause } from "../../causes/waits.ts";
 import { FEW_MISSING } from "./model.ts";
 import type { CausalMessage, CausalOperation, Mechanism, MechanismQuery, SyncWait, TimerWait } from "./model.ts";
 import { isLong } from "./words.ts";
@@ -21,13 +21,17 @@ export function mechanismOf(trace: CausalTrace, query: MechanismQuery, grantOf: 
   else if (found?.rounds !== undefined) selection.addElections(found.rounds);
   else selection.addEvent(anchor);
   const isLostElection = operation === undefined && startsLostElection(trace, anchor.id);
-  if (isLostElection && found?.rounds === undefined) selection.addElections([anchor.cause]);
+  if (isLostElection && found?.rounds === undefined) {
+    selection.addElections([anchor.cause]);
+    selection.removeEndingAfter(anchor.id, endOfElection(trace, anchor.id));
+  }
   if (operation !== undefined && missed !== undefined) selection.addAbsence(operation, missed);
   selection.addMissing(found?.timer?.cause ?? operation?.id ?? anchor.id);
   const messages = selection.messages(grantOf);
   const timers = [...selection.timers.values()];
   if (messages.length + timers.length === 0) return undefined;
-  const denial = messages.find(({ grants, events }) => isLostElection && grants === false && events[0] > anchor.id);
+  const denials = messages.filter(({ grants, fate }) => grants === false && fate === "delivered");
+  const denial = denials.find(({ events }) => isLostElection && events[0] > anchor.id);
   const handler = pathTo(trace, denial?.events[0] ?? anchor.id).find(({ kind }) =>
     /^(deliver|timer|synced)$/.test(kind),
   )?.id;
@@ -80,6 +84,15 @@ class Selection {
       for (const request of this.#sentBy(handler))
         if (this.#trace.endOf(request)?.kind !== "drop" || !this.#found?.rounds) this.#addExchange(role, request);
     }
+  }
+
+  /** Of the messages sent after `start`. One that a paused node handles after the election took no part in it. */
+  removeEndingAfter(start: number, end: number): void {
+    for (const { send } of this.#sends.values()) {
+      const isLate = (this.#trace.endOf(send) ?? send).id > end;
+      if (send.id > start && isLate) this.#sends.delete(send.id);
+    }
+    for (const event of this.syncs.keys()) if (event > end) this.syncs.delete(event);
   }
 
   /** With its attempts, and what each receiver sent at once, even if the operation did not wait for that. */

@@ -1,6 +1,6 @@
 /** The names of a mechanism's rounds, and its summary in sentences. */
 import { floorsFor, lengthOf } from "../../../metrics/outages/outage.ts";
-import { countOf, formatDuration } from "../../../text/units.ts";
+import { byCount, countOf, formatDuration } from "../../../text/units.ts";
 import { causeText, FATE_WORDS } from "../../causes/words.ts";
 import { listOf } from "../../value.ts";
 import { groupsBy } from "../groups.ts";
@@ -16,6 +16,8 @@ const LONG_NS = floorsFor(undefined).totalNs;
 export interface MessageRound extends Period {
   readonly text: string;
   readonly isMissing: boolean;
+  /** If the text counts its messages: when each of them ended. */
+  readonly countedEndsNs: readonly number[];
 }
 
 /** Consecutive requests of one type, with their replies. */
@@ -54,13 +56,15 @@ export function roundsOf(mechanism: Mechanism): MessageRound[] {
           ? "undelivered"
           : FATE_WORDS[absence];
     // An operation has only those of some attempts, and others may have been lost in between.
-    const lack = `${round.length > 1 && cause?.type !== "missing" ? `${round.length} × ` : ""}${name} ${fate}`;
+    const isCounted = isMissing && round.length > 1 && cause?.type !== "missing";
+    const lack = `${isCounted ? `${round.length} × ` : ""}${name} ${fate}`;
     const firstReply = formatDuration(
       Math.min(...replies.map(({ untilNs }) => untilNs)) - (timers[0]?.fromNs ?? fromNs),
     );
     return {
       text: isMissing ? lack : isLate && replies.length > 0 ? `${name}: first reply after ${firstReply}` : name,
       isMissing,
+      countedEndsNs: isCounted ? round.map(({ untilNs }) => untilNs) : [],
       fromNs,
       untilNs: Math.max(
         ...[...round, ...replies].map((one) => (role === "missing" && !isFew ? one.fromNs : one.untilNs)),
@@ -131,7 +135,7 @@ function denialsText({ messages, event, example = event, cause }: Mechanism): st
       (nodes) => `was granted by ${nodes}`,
     ),
     clause(
-      replies.filter(({ grants }) => grants === false),
+      replies.filter(({ grants, fate }) => grants === false && fate === "delivered"),
       (nodes) => `was denied by ${nodes}`,
     ),
     clause(
@@ -140,7 +144,13 @@ function denialsText({ messages, event, example = event, cause }: Mechanism): st
       "to",
     ),
   ].flat();
-  return clauses.length === 0 ? undefined : `${first.from}'s ${first.name} ${clauses.join(", and ")}.`;
+  const lost = replies.filter(({ fate }) => fate === "dropped");
+  const sentences = [
+    clauses.length > 0 && `${first.from}'s ${first.name} ${clauses.join(", and ")}.`,
+    lost.length > 0 &&
+      `The ${byCount(lost.length, "reply", "replies")} from ${endsText(lost)} did not reach ${first.from}.`,
+  ];
+  return sentences.filter(Boolean).join(" ") || undefined;
 }
 
 /** Says which nodes granted the request that the path ends with, counting the replies that had arrived by then. */
