@@ -93,8 +93,8 @@ function holdsBack(fault: ListedFault, replica: string): boolean {
 
 /** When the last of the group's faults that could hold this replica back ended. */
 function ownEndNs(group: FaultImpact, faults: CatchUpFacts["faults"], replica: string): number | undefined {
-  const own = group.faults.map((position) => faults[position]!).filter((fault) => holdsBack(fault, replica));
-  return own.length === 0 ? undefined : Math.max(...own.map(({ untilNs }) => untilNs ?? Infinity));
+  const holding = group.faults.map((position) => faults[position]!).filter((fault) => holdsBack(fault, replica));
+  return holding.length === 0 ? undefined : Math.max(...holding.map(({ untilNs }) => untilNs ?? Infinity));
 }
 
 const endsEarly = (group: FaultImpact, faults: CatchUpFacts["faults"], replica: string): boolean =>
