@@ -284,3 +284,15 @@ test("a lost election counts every candidacy, and no reply that was dropped", ()
   const lostTerms = starts.map(termOf).filter((term) => term < wonTerm);
   expect(step.text).toContain(`start ${lostTerms.length} elections in ${new Set(lostTerms).size} terms`);
 });
+
+test("an outage that began before its step's fault says when", () => {
+  const faults = [
+    { at: "700ms", transfer: "n1" },
+    { at: "1500ms", for: "2s", block: { from: "n1", to: ["n2", "n3"] } },
+    { at: "1600ms", for: "2s", crash: "n2" },
+  ];
+  const { steps } = replayOf({ protocol: "raft", faults, workload: { rate: "100/s" } });
+  const outage = steps().find(({ text }) => text.startsWith("no operation succeeds"))!;
+  expect(outage.timeNs).toBeGreaterThanOrEqual(1.6e9);
+  expect(outage.details!.join()).toMatch(/The outage began earlier, at 1\.5\d\ds/);
+});

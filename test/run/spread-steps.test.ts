@@ -148,6 +148,16 @@ describe("a stale read", () => {
   });
 });
 
+test("after a newer value, the lost message names the write that it had", () => {
+  const script = [
+    { at: "1500ms", client: "c1", to: "n1", write: "x", value: 1 },
+    { at: "2s", client: "c1", to: "n1", write: "x", value: 2 },
+  ];
+  const { history, operations } = simulate("lww-register", { faults: [CRASH], workload: { script } });
+  const spread = spreadOf(history, { type: "write", event: operations[0]!.endEvent })!;
+  expect(spreadDetail(spread)).toMatch(/^n3 skips it, and gets the newer x = 2 .*\. .*(with|sent) x = 1 /);
+});
+
 describe.each(["quorum-store-siblings", "crdt-pn-counter", "crdt-or-set", "gossip-rumours"])("in %s", (name) => {
   function followCatchUps(fault: object) {
     const { result, history } = simulate(name, { faults: [fault] });

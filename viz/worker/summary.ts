@@ -63,22 +63,24 @@ export function runSummary(
       units: unitsOf(protocol),
     };
   } catch (error) {
-    // A trace must open even if a block is damaged, or if today's protocol cannot word its messages.
-    const notes = [{ term: "Cause", text: error instanceof Error ? error.message : String(error) }];
-    const headline = "The steps could not be derived from this trace";
-    return {
-      headline,
-      verdict: "unknown",
-      kind: "none",
-      definitions: [],
-      steps: [],
-      focus: -1,
-      course: undefined,
-      remarks: remarkLines(remarksOf(result), false),
-      notes,
-      units: {},
-    };
+    return withoutSteps(result, error);
   }
+}
+
+/** A trace must open even if a block is damaged, or if today's protocol cannot word its messages. */
+function withoutSteps(result: RunResult, error: unknown): RunSummary {
+  return {
+    headline: "The steps could not be derived from this trace",
+    verdict: "unknown",
+    kind: "none",
+    definitions: [],
+    steps: [],
+    focus: -1,
+    course: undefined,
+    remarks: remarkLines(remarksOf(result), false),
+    notes: [{ term: "Cause", text: error instanceof Error ? error.message : String(error) }],
+    units: {},
+  };
 }
 
 /** The page shows only the facts of a pass, if it has any. */

@@ -90,7 +90,9 @@ browserTest(
     await page.click(".of-view");
     await page.click("text=Save SVG");
     const [file] = await Promise.all([page.waitForEvent("download"), page.click(".save-figure >> text=Download")]);
-    expect(readFileSync(await file.path(), "utf8")).toMatch(/AppendEntries dropped<.*>PreVote<.*>RequestVote</s);
+    expect(readFileSync(await file.path(), "utf8")).toMatch(
+      /AppendEntries dropped \(some overlap\)<.*>PreVote<.*>RequestVote</s,
+    );
     await page.click(".tab.of-source");
     await expect.poll(() => page.textContent(".tab-page.of-source")).toContain("Source of onMessage.RequestVoteReply");
     for (const control of [".tab.of-events", ".expander", ".node-name", ".tab.of-steps", "[aria-label='Zoom out']"]) {
