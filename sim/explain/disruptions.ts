@@ -199,8 +199,9 @@ function staleBaselineText(
 ): string {
   const { withoutFaults, isUsual, shareBefore, readsBefore } = disruption;
   if (withoutFaults?.count) {
-    const atLeast = lowerBounds?.["staleness.share"] === undefined ? "" : "at least ";
-    return ` (without faults: ${atLeast}${formatCount(withoutFaults.count)}, ${staleAgeText(withoutFaults.ageNs, isBound)})`;
+    // Two lower bounds do not show which run had more stale reads.
+    const count = lowerBounds?.["staleness.share"] === undefined ? `${formatCount(withoutFaults.count)}, ` : "";
+    return ` (without faults: ${count}${staleAgeText(withoutFaults.ageNs, isBound)})`;
   }
 
   // The library makes no rerun, and traces of 0.16 and earlier do not have its count.

@@ -45,7 +45,7 @@ export function unservedText(
   // An outage that lasts beyond the next fault's start has its other operations on the next line.
   const toleranceNs = Math.max(floors.totalNs, 8 * (outage.resolutionNs ?? 0));
   const outlastsLine = startDelayNs <= 0 && outage.untilNs - untilNs > toleranceNs;
-  if (outlastsLine) return `${outageText}; of those sent until ${formatInstant(untilNs)}, ${harms}`;
+  if (outlastsLine) return `${outageText}; ${harms}, counting those sent until ${formatInstant(untilNs)}`;
 
   const startsTogether = startDelayNs < Math.min(floors.partialNs, lengthOf(outage));
   const endsTogether = untilNs - outage.untilNs < floors.partialNs;

@@ -296,3 +296,31 @@ test("an outage that began before its step's fault says when", () => {
   expect(outage.timeNs).toBeGreaterThanOrEqual(1.6e9);
   expect(outage.details!.join()).toMatch(/The outage began earlier, at 1\.5\d\ds/);
 });
+
+test("a pause that begins during a disk sync is no wait for the disk", () => {
+  const fields = {
+    protocol: "raft",
+    nodes: 1,
+    workload: { script: [{ at: "1s", client: "c1", write: "x", value: 1 }] },
+  };
+  const writeWith = (faults: object[]) => {
+    const { events, mechanismAt } = replayOf({ ...fields, disk: { sync: "50ms" }, faults });
+    return mechanismAt(events.find(({ kind }) => kind === "invoke")!.id);
+  };
+  expect(writeWith([]).syncs).toMatchObject([{ node: "n1" }]);
+
+  const paused = writeWith([{ at: "1020ms", for: "120ms", pause: "n1" }]);
+  expect(paused.syncs).toEqual([]);
+  expect(mechanismText(paused)).not.toContain("sync");
+});
+
+test("an outage that outlasts its step says which operations the step counts", () => {
+  const faults = [
+    { at: "2s", for: "2s", isolate: ["n1", "n2"] },
+    { at: "3900ms", for: "3s", crash: "leader" },
+    { at: "3950ms", for: "1800ms", pause: ["n1", "n2"] },
+  ];
+  const { steps } = replayOf({ protocol: "raft", nodes: 5, seed: 19, duration: "8s", workload: undefined, faults });
+  const { text } = steps().find((step) => step.text.startsWith("no operation succeeds"))!;
+  expect(text).toMatch(/; \d+ operations time out, counting those sent until 4/);
+});

@@ -197,6 +197,18 @@ test("a term without a winner is a step once a later one has begun, unless it is
   ]);
 });
 
+test("the time span of failed elections covers a node that reaches their terms later", () => {
+  const start = (node: number, term: number, seconds: number) => emit("election.started", node, seconds, { term });
+  const lastText = (events: Events) => texts(story([pause(1), ...events, start(0, 9, 9)])).at(-1);
+
+  expect(lastText([start(0, 1, 2), start(0, 2, 3), start(1, 1, 7)])).toBe(
+    "2 node: n1 and n2 start 3 elections in 2 terms that no node wins, until 7s",
+  );
+  expect(lastText([start(0, 1, 2), start(1, 1, 7)])).toBe(
+    "2 node: n1 and n2 start an election that no node wins, until 7s",
+  );
+});
+
 test("a detail is a step only in a run of at most 16 operations", () => {
   const timeline: Timeline = { applied: { detail: true, text: () => "applied" } };
   const withOperations = (length: number) => {

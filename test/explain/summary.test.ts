@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import type { PostMortem } from "../../sim/app/explain/postmortem.ts";
 import { keepingFigures } from "../../sim/cli/run/wrapping.ts";
 import { disruptionText } from "../../sim/explain/disruptions.ts";
+import { staleText } from "../../sim/explain/facts/data.ts";
 import type { Fact } from "../../sim/explain/facts/kinds.ts";
 import { summaryOfFacts } from "../../sim/explain/facts/summary.ts";
 import { harmRemark } from "../../sim/explain/remarks/remark.ts";
@@ -146,6 +147,16 @@ test("a period of stale reads gives their age beside that of a run without fault
   const period = split.disruptions!.find((disruption) => disruption.type === "stale")!;
   expect(period.withoutFaults!.ageNs).toBeLessThanOrEqual(healthyNs);
   expect(disruptionText(period, split)).toMatch(/are stale, .*by \d[\d.]*s.* \(without faults: \d+, .*by \d+ms/);
+});
+
+test("a lower bound on stale reads is not compared with that of a run without faults", () => {
+  const faults = [{ at: "2s", for: "2s", partition: [["n1"], "rest"] }];
+  const split = resultOf({ protocol: "crdt-pn-counter", nodes: 3, duration: "6s", faults });
+  const period = split.disruptions!.find((disruption) => disruption.type === "stale")!;
+
+  expect(period.withoutFaults!.count).toBeGreaterThan(0);
+  expect(disruptionText(period, split)).toMatch(/at least \d+ of .* \(without faults: some by \w+ or more\)/);
+  expect(staleText(factOf(split, "stale")!)).toMatch(/\. Without faults: some by \w+ or more$/);
 });
 
 test.each(["lww-register", "crdt-lww-cart"])("%s has the figures of a run without faults", (protocol) => {

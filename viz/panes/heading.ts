@@ -1,9 +1,11 @@
 /** The selection's heading: the step, operation or event, and what led to it. */
 import type { Mechanism } from "../../sim/explain/figure/mechanism/model.ts";
 import { mechanismText, operationText } from "../../sim/explain/figure/mechanism/words.ts";
+import { mayBeStaler } from "../../sim/explain/figure/why.ts";
 import { followedText, hasOwnTitle, missText, spreadDetail, spreadTitle } from "../../sim/explain/spread/words.ts";
 import { formatInstant } from "../../sim/text/times.ts";
 import { h, setText } from "../dom.ts";
+import { figureIn } from "../panels/plot/outline.ts";
 import { askStep } from "../step/replay.ts";
 import type { Panel, View } from "../view.ts";
 
@@ -55,7 +57,8 @@ function handlerSentences(view: View): HandlerSentence {
 }
 
 /** `words` is the step's own text. It is undefined for an operation that was selected by itself. */
-function spreadHeading(mechanism: Mechanism, words: string | undefined, nodes: readonly string[]): Heading {
+function spreadHeading(mechanism: Mechanism, words: string | undefined, run: View["run"]): Heading {
+  const { nodes } = run;
   const spread = mechanism.spread!;
   const title = capital(spreadTitle(spread), [...nodes, spread.write.key]);
   if (hasOwnTitle(spread)) return [title, spreadDetail(spread)];
@@ -72,7 +75,7 @@ function spreadHeading(mechanism: Mechanism, words: string | undefined, nodes: r
   if (read === undefined) return [stepTitle, detail];
   if (mechanism.example === undefined) return [stepTitle, `${read}. ${detail}`];
   // The age of a sum is only a lower bound, so another read may be staler.
-  const isStalest = operation!.stale?.missed !== undefined;
+  const isStalest = operation!.stale?.missed !== undefined && !mayBeStaler(figureIn(run));
   return [stepTitle, `${isStalest ? "The stalest" : "For example"}: ${read}. ${detail}`];
 }
 
@@ -86,12 +89,13 @@ function causesText(mechanism: Mechanism, hasOutcome: boolean, handlerSentence: 
 }
 
 /** `words` is the text of the step, or else of the event. */
-function headingOf({ session, run: { nodes } }: View, words: string, handlerSentence: HandlerSentence): Heading {
+function headingOf({ session, run }: View, words: string, handlerSentence: HandlerSentence): Heading {
+  const { nodes } = run;
   const { mechanism, playing, event, caption } = session;
   const isCurrent = mechanism !== undefined && (playing || mechanism.event === event || mechanism.example === event);
   if (isCurrent && mechanism.spread) {
     const isOperation = caption === undefined || session.operation !== undefined;
-    return spreadHeading(mechanism, isOperation && mechanism.spread.query.type === "read" ? undefined : words, nodes);
+    return spreadHeading(mechanism, isOperation && mechanism.spread.query.type === "read" ? undefined : words, run);
   }
   const [clause, rest] = caption === undefined ? [words, ""] : firstClause(words);
   const title = capital(clause, nodes);

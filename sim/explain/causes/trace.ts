@@ -233,6 +233,12 @@ export class CausalTrace implements TraceSink {
 
   // Scans.
 
+  /** Whether a pause of the node began in this period. Its length then says nothing about the node's disk. */
+  pausesWithin(node: number, fromNs: number, untilNs: number): boolean {
+    const pauses = this.stops.filter((stop) => stop.kind === "pause" && stop.node === node);
+    return pauses.some(({ time }) => fromNs <= time && time < untilNs);
+  }
+
   /**
    * Whether a message left only when a disk sync ended. A send names only its handler as its cause, so this looks for a
    * sync of its node at the same instant.

@@ -203,6 +203,7 @@ function partsOf(trace: CausalTrace, invoke: CausalEvent, attempts: CausalEvent[
 
 function keyOfHop(trace: CausalTrace, { from, to, isMessage }: Hop): string {
   if (isMessage) return trace.isRetransmitted(from, to.id) ? "retransmitted" : "flight";
+  if (trace.pausesWithin(from.node, from.time, to.time)) return "";
   const writes = [from, ...trace.effectsOf(from.id)].some(({ kind }) => kind === "persist" || kind === "write");
   return writes || (to.kind === "send" && trace.isHeldBySync(to)) ? "sync" : "";
 }

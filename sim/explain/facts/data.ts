@@ -79,7 +79,9 @@ export function staleText(fact: StaleReads): string {
     return `${reads}${isUsual ? " (about the same without faults)" : ""}, ${ageText(fact)}${context}`;
   }
 
-  const usual = `${atLeast(fact)}${formatCount(withoutFaults.count)}, ${ageText({ ...fact, ...withoutFaults })}`;
+  // Two lower bounds do not show which run had more stale reads.
+  const usualCount = fact.isLowerBound ? "" : `${formatCount(withoutFaults.count)}, `;
+  const usual = usualCount + ageText({ ...fact, ...withoutFaults });
   return `${reads}, ${ageText(fact)}${context}. Without faults: ${usual}`;
 }
 

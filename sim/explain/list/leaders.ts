@@ -31,6 +31,8 @@ interface Term {
   readonly timeNs: number;
   readonly period: number;
   readonly candidates: number[];
+  /** When the last of them stood. A node that was cut off may reach the term much later than the first. */
+  lastNs: number;
   isWon: boolean;
 }
 
@@ -96,10 +98,11 @@ export class LeaderSteps {
 
     const { terms } = this.#historyOf(partOf(name));
     if (!terms.has(termNumber)) {
-      terms.set(termNumber, { event: id, timeNs: time, period, candidates: [], isWon: false });
+      terms.set(termNumber, { event: id, timeNs: time, period, candidates: [], lastNs: time, isWon: false });
     }
     const term = terms.get(termNumber)!;
     term.candidates.push(node);
+    term.lastNs = time;
     if (isWon) term.isWon = true;
   }
 
@@ -213,9 +216,13 @@ export class LeaderSteps {
 
     const inGroup = part === "" ? "" : ` in the ${part} group`;
     const elections = (terms.length === 1 ? "an election" : countOf(terms.length, "election")) + inGroup;
-    const until = terms.length === 1 ? "" : `, until ${formatInstant(terms.at(-1)!.timeNs)}`;
-
     const splitCount = terms.filter(({ event }) => this.splitVotes.has(event)).length;
+
+    // The time span covers every candidacy that is counted. One split vote is one moment.
+    const end = formatInstant(terms.reduce((latestNs, { lastNs }) => Math.max(latestNs, lastNs), 0));
+    const isOneMoment = terms.length === 1 && (splitCount === 1 || end === formatInstant(terms[0]!.timeNs));
+    const until = isOneMoment ? "" : `, until ${end}`;
+
     if (splitCount === terms.length) return `${candidates} split the vote in ${elections}${until}`;
 
     const splits = splitCount > 0 ? ` (${countOf(splitCount, "split vote")})` : "";

@@ -125,9 +125,10 @@ function barKeysOf({ write, defeat, lanes }: Spread): [text: string, colour: Col
   if (!defeat.areSiblings) {
     // A loser that no replica stored has no bar.
     const isStored = lanes.some((lane) => firstCopyOf(lane) !== undefined);
+    const others = `, or another value that beats ${own}`;
     return [
       ...(isStored ? [[`${own} (loses)`, "accent"] satisfies [string, Colour]] : []),
-      [`${writeText(defeat.winner)} (wins)${write.name === "write" ? ", or another newer value" : ""}`, "warn"],
+      [`${writeText(defeat.winner)} (wins)${write.name === "write" ? others : ""}`, "warn"],
       ["neither", "stale"],
     ];
   }
@@ -164,6 +165,10 @@ function drawBars(sheet: Sheet, figure: RunFigure, own: SpreadLane): void {
     if (won.timeNs < untilNs) fill(won.timeNs, untilNs, "warn", 0.2);
     if (untilNs < Infinity) fill(Math.max(won.timeNs, untilNs), Infinity, "good", 0.2);
   }
+  // A lane's changes begin with the value that it had when the loser began, and the winner may precede that.
+  const first = own.changes[0]!;
+  if (won !== undefined && first.holding === "newer" && won.timeNs < first.timeNs)
+    fill(won.timeNs, first.timeNs, "warn", 0.2);
   if (!own.isReplica) for (const { fromNs, untilNs } of own.hints) fill(fromNs, untilNs, "term-4", 0.25);
   // A notch marks each change of the value.
   const notches = new Set(
@@ -253,7 +258,8 @@ function writeKey({ canvas, frame, space }: Sheet, text: string, style: PathStyl
 function writeLost(sheet: Sheet, alike: readonly SpreadMessage[], drawnCount: number, y: number): void {
   const first = alike[0]!;
   const { canvas, frame } = sheet;
-  const names = alike.length > 1 ? [`${formatCount(alike.length)} × ${first.name}`] : [first.text, first.name];
+  const bound = subjectLane(sheet.spread).areCarriers ? "at least " : "";
+  const names = alike.length > 1 ? [`${bound}${formatCount(alike.length)} × ${first.name}`] : [first.text, first.name];
   const share = drawnCount < alike.length ? ` (${formatCount(drawnCount)} drawn)` : "";
   for (const text of names.map((name) => `${name} ${fateText(first)}${share}`)) {
     const width = canvas.widthOf(text, FAULT_TEXT) + 4;

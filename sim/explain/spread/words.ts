@@ -329,7 +329,9 @@ function lostText({ write, subject, lanes }: Spread, lane: SpreadLane): string |
   const it = isSkipped ? writeText(write) : "it";
   const held = isOverwritable(write) ? `${it} or a newer value` : it;
   if (!lane.areCarriers) return `${messages} to ${lane.node} from ${from}, which had ${held}, ${were} ${outcome}${why}`;
-  if (alike.length > 1) return `${messages} with ${it} from ${from} to ${lane.node} were ${outcome}${why}`;
+  // A message with a later state may include the write without showing it, so the count is a lower bound.
+  if (alike.length > 1)
+    return `${from} sent ${it} to ${lane.node} in at least ${messages}, which were ${outcome}${why}`;
   const to = lane.node === subject ? "" : ` to ${lane.node}`;
   if (dropped === undefined)
     return `${from} sent ${it}${to} at ${formatInstant(fromNs)} in “${text}”, which was ${outcome}`;

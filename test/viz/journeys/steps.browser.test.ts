@@ -205,6 +205,44 @@ expect: { converged: { within: 2s } }`;
 );
 
 browserTest(
+  "a counter's stale read is only an example, and its count of dropped messages a lower bound",
+  async (page) => {
+    const source = `version: 2
+protocol: crdt-pn-counter
+nodes: 4
+seed: 5
+duration: 10s
+faults: [{ at: 2s, for: 2500ms, block: { from: [n1, n2, n4], to: n3 } }, { at: 3s, for: 1s, crash: n1 }]`;
+    await page.goto(`${await serveViewer({ run: journeyTrace("counter", source) })}run/`);
+    await replayDrawn(page);
+    await page.locator(".step", { hasText: "are stale" }).nth(1).click();
+    await expect
+      .poll(() => page.textContent(".now p"))
+      .toMatch(/^For example: .* to n3 in at least \d+ Whole messages, which were dropped/);
+    await settled(page);
+    expect((await textsOf(page, ".folded text")).join("\n")).toMatch(/^at least \d+ × Whole dropped/m);
+  },
+  LAPTOP,
+);
+
+browserTest(
+  "the key of a conflict says that the winner's colour is that of any value that beats the loser",
+  async (page) => {
+    const source = `version: 2
+protocol: lww-register
+duration: 5s
+faults: [{ at: 1s, for: 2s, partition: [[n1], rest] }]`;
+    await page.goto(`${await serveViewer({ run: journeyTrace("beaten", source) })}run/`);
+    await replayDrawn(page);
+    await page.locator(".step", { hasText: "loses a conflict" }).click();
+    await expect
+      .poll(async () => (await textsOf(page, ".folded text")).join("\n"))
+      .toMatch(/^(k\d = \d+) \(loses\)\n.* \(wins\), or another value that beats \1$/m);
+  },
+  LAPTOP,
+);
+
+browserTest(
   "an ordinary run opens on its stalest read, and follows its catch-up and the next stale read",
   async (page) => {
     const source = `version: 2

@@ -228,6 +228,7 @@ class Selection {
   }
 
   #addSync({ id: event, node, time: fromNs }: CausalEvent, untilNs: number, isAwaited: boolean): void {
+    if (this.#trace.pausesWithin(node, fromNs, untilNs)) return;
     if (fromNs < untilNs && !this.syncs.get(event)?.isAwaited)
       this.syncs.set(event, { node: this.#trace.nameOf(node), event, fromNs, untilNs, isAwaited });
   }
