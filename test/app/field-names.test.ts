@@ -35,7 +35,9 @@ test.each(testedProtocols)("rows name a field of %s as an invariant reads it, if
       // The very same object is no coincidence, unless it is a shared empty one.
       const value = call.after[write.field];
       const isFilled = typeof value === "object" && value !== null && JSON.stringify(value).length > "{}".length;
-      if (isFilled && visibleValues.includes(value)) secondNames.add(renamed(protocol, call, write).field);
+      // A hidden field may share its object with a shown one, as a preset's journal does with the log.
+      const isShared = Object.values(call.after).filter((other) => other === value).length > 1;
+      if (isFilled && !isShared && visibleValues.includes(value)) secondNames.add(renamed(protocol, call, write).field);
     }
   }
 

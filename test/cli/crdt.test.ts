@@ -28,7 +28,5 @@ test("the guide's Yjs list passes a hunt, and fails in two steps if its replicas
   writeFileSync(join(cwd, "shared.ts"), module.replace("clientID: id", "clientID: 1"));
   expect((await splitbrain(["hunt", "./todo.ts", ...HUNT], { cwd })).stdout).toMatch(/^PASS[^]*without\s+a\s+network/);
   const { stdout } = await splitbrain(["hunt", "./shared.ts", ...HUNT], { cwd });
-  expect(stdout).toMatch(
-    /not commutative[^]* 2 {2}n\d insert\(\d\) at index 0 {2}→ \[\d\]\n +(In short|What happened)/,
-  );
+  expect(stdout).toMatch(/not commutative[^]* 2 {2}n\d insert\(\d\) at index 0 {2}→ \[\d\]\n +rerun /);
 });

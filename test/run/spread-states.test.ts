@@ -68,7 +68,8 @@ describe.each(stores)("%s", (name, { model, sb_copies }) => {
       nodes: 3,
       duration: "6s",
       ...(name.startsWith("quorum-store") && { options: { R: 1, W: 1 } }),
-      workload: { rate: "40/s", keys: 2, until: "4s" },
+      // A causal store's client keeps its node, so a few clients may all be on one side, and read nothing stale.
+      workload: { rate: "40/s", keys: 2, until: "4s", ...(name === "causal-store" && { clients: 12 }) },
       faults: [
         { at: "500ms", for: "1s", skew: "n2", by: "-400ms" },
         { at: "2s", for: "1500ms", partition: [["n1"], "rest"] },
