@@ -7,8 +7,8 @@ import { isNightly } from "../cases.ts";
 import { ROOT } from "../house/source.ts";
 
 /** The commit and the version of the previous release. Change them after a release, and empty corrected.json. */
-const PREVIOUS = "50c46890";
-export const PREVIOUS_VERSION = "0.16.0";
+const PREVIOUS = "a8ff2f959";
+export const PREVIOUS_VERSION = "0.17.0";
 
 /** Returns its folder. It is built once, with today's `node_modules`. */
 export function previousRelease(): string {
@@ -24,8 +24,8 @@ export function previousRelease(): string {
 }
 
 /**
- * The folders of the two builds that the generated tests compare. `SPLITBRAIN_TEST_BUILDS=OLD,NEW` names two other
- * built checkouts, to show that a test finds the breaks of an earlier release.
+ * The folders of the two builds that generated-files.test.ts compares. `SPLITBRAIN_TEST_BUILDS=OLD,NEW` names two
+ * other built checkouts, to show that a test finds the breaks of an earlier release.
  */
 export function comparedBuilds(): { readonly before: string; readonly now: string } {
   const [before, now = ROOT] = process.env["SPLITBRAIN_TEST_BUILDS"]?.split(",").map((one) => resolve(one)) ?? [];
