@@ -44,7 +44,6 @@ const ledger = defineProtocol<State, Told, never, {}, {}, State>({
     },
   },
   replicated: ({ orders }) => orders,
-  signature: ({ slots }) => slots.size,
   invariants: [
     {
       name: "orders only grow",

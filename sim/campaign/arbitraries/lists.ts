@@ -1,7 +1,7 @@
 /** A test may list the values to choose from, or give one value as a scenario would. */
 import type { AnyProtocol, Shape, WrittenInvariant } from "../../protocol.ts";
 import type { ScenariosOptions } from "./scenarios.ts";
-import { synonymsOf } from "../../scenario/protocol/later-options.ts";
+import { synonymsOf } from "../../scenario/protocol/synonyms.ts";
 
 export interface WrittenOptions extends Omit<ScenariosOptions, "nodes" | "options"> {
   /** As in a scenario, such as `5` or `{ eu: 3, us: 2 }`, or a list of sizes. Default: as in a hunt of the protocol. */

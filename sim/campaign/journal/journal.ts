@@ -3,6 +3,7 @@
  * which campaign it is; each further one is an outcome, in the order in which they came. It is only ever added to, so that
  * a program that is killed loses at most the line that it was writing.
  */
+import { withoutPrefixes } from "../../scenario/versions/prefixed-names.ts";
 import { Digest } from "../../data/digest.ts";
 import type { CampaignPlan, Outcome, PlannedModule } from "../jobs/job.ts";
 import type { ShardHeader } from "./shard.ts";
@@ -92,7 +93,7 @@ const LINE = /^\{"sum":"([0-9a-f]{16})","entry":(.*)\}$/;
 function readLine(line: string): JournalEntry | undefined {
   const [, sum, text] = LINE.exec(line) ?? [];
   if (sum === undefined || text === undefined || digestOf(text) !== sum) return undefined;
-  return JSON.parse(text) as JournalEntry;
+  return JSON.parse(withoutPrefixes(text)) as JournalEntry;
 }
 
 /** Reads a journal's whole lines. Throws a JournalError where it is none, or of a version that this program does not know. */

@@ -67,7 +67,7 @@ export class Switchboard {
    * would be mutated for both, and hide its own bug.
    */
   withOriginalChecks(protocol: AnyProtocol): AnyProtocol {
-    const checks = ["inspect", "replicated", "holds", "isTombstone", "signature", "validate", "promisesWith"] as const;
+    const checks = ["inspect", "replicated", "holds", "isTombstone", "validate", "promisesWith"] as const;
     const original = (invariant: Invariant): Invariant =>
       this.#suspendedIn(invariant, ["begin", "onChange", "onReply", "onEnd"]);
     const { invariants, swarm } = protocol;

@@ -1,6 +1,6 @@
 /** Whether a hunt may generate what a bundled protocol gained after its first release, such as deletes. */
 import type { AnyProtocol, Shape } from "../../protocol.ts";
-import { synonymsOf } from "../../scenario/protocol/later-options.ts";
+import { synonymsOf } from "../../scenario/protocol/synonyms.ts";
 import { levelsOf } from "../../scenario/workload/levels.ts";
 
 /** The keys that describe the world. Any other may hold a check of the user's, which knows of no addition. */

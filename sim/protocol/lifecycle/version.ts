@@ -29,7 +29,6 @@ export interface Upgrade {
   readonly inspect?: AnyProtocol["inspect"];
   readonly replicated?: AnyProtocol["replicated"];
   readonly holds?: AnyProtocol["holds"];
-  readonly signature?: AnyProtocol["signature"];
   /**
    * Converts the durable fields that the previous version saved. Without it, fields are kept under their names, as they
    * are after a downgrade.
@@ -50,7 +49,6 @@ const others = [
   "inspect",
   "replicated",
   "holds",
-  "signature",
 ] as const;
 
 /** The protocol with these parts replacing its own. In a table of handlers, only the named entries are replaced. */

@@ -4,6 +4,7 @@ import { metricInfo } from "../../metrics/index.ts";
 import { RESULT_REVISION, type ExpectationResult, type RunResult } from "./result.ts";
 import type { ProcessExitResult } from "../services/result.ts";
 import { parseDuration, parseNumber, parseRatio, parseSize } from "../values/quantities.ts";
+import { withoutPrefixes } from "../versions/prefixed-names.ts";
 
 const PARSERS = new Map<string, (text: string) => number>([
   ["duration", parseDuration],
@@ -13,10 +14,17 @@ const PARSERS = new Map<string, (text: string) => number>([
 
 /** Anything that is no run's result is returned as it is. */
 export function upgradedResult<Stored>(given: Stored): Stored {
-  const stored = withEndings(given);
+  const stored = withEndings(withCurrentNames(given));
   const { revision, expectations, metrics = {} } = Object(stored) as Partial<RunResult>;
   if (revision !== undefined || !Array.isArray(expectations)) return stored;
   return { ...stored, revision: RESULT_REVISION, expectations: expectations.map((one) => upgraded(one, metrics)) };
+}
+
+/** A result names options, and may have a metric whose name had the prefix. */
+function withCurrentNames<Stored>(stored: Stored): Stored {
+  const text = JSON.stringify(stored) ?? "";
+  const migrated = withoutPrefixes(text);
+  return migrated === text ? stored : JSON.parse(migrated);
 }
 
 function withEndings<Stored>(stored: Stored): Stored {

@@ -20,6 +20,7 @@ import { operationsOf } from "../workload/operations.ts";
 import { wrongPromises } from "./promise-mistakes.ts";
 import { isRecord } from "../../data/is-record.ts";
 import { invariantMistake } from "./field-checks.ts";
+import { clashesWithBase, prefixedNames } from "./name-clashes.ts";
 import { PROTOCOL_FIELDS } from "./protocol-fields.ts";
 import { checkUnknownFields } from "./unknown-fields.ts";
 
@@ -47,18 +48,18 @@ export function checkParts(value: unknown): PartsCheck {
   const cached = checked.get(value);
   if (cached !== undefined) return cached;
 
-  const typeErrors = missingOrInvalidFields(value);
+  const typeErrors = [...missingOrInvalidFields(value), ...prefixedNames(value)];
   if (isRecord(value["metrics"])) typeErrors.push(...wrongMetrics(value["metrics"]));
   const unknown = checkUnknownFields(value);
   const inconsistencies = typeErrors.length === 0 ? inconsistenciesOf(value as unknown as AnyProtocol) : [];
 
-  // The error for a missing field already names its misspelling.
+  // The error for a missing or renamed field already names its misspelling.
   const alreadyReported = new Set(typeErrors.map(({ about }) => about));
   const misspellings = unknown.mistakes.filter(({ about }) => !alreadyReported.has(about));
 
   const check = {
     mistakes: [...typeErrors, ...misspellings, ...inconsistencies],
-    warnings: [...unknown.warnings, ...ignoredFields(value)],
+    warnings: unknown.warnings,
   };
   checked.set(value, check);
   return check;
@@ -77,6 +78,7 @@ function notAProtocol(value: unknown): PartMistake {
 function inconsistenciesOf(protocol: AnyProtocol): PartMistake[] {
   return [
     ...asyncFunctions(protocol),
+    ...clashesWithBase(protocol),
     ...wrongCommands(protocol),
     ...wrongHolds(protocol),
     ...wrongEmbeddedParts(protocol),
@@ -93,8 +95,7 @@ function inconsistenciesOf(protocol: AnyProtocol): PartMistake[] {
 function missingOrInvalidFields(given: Fields): PartMistake[] {
   const unknownNames = Object.keys(given).filter((name) => !Object.hasOwn(PROTOCOL_FIELDS, name));
   const mistakes: PartMistake[] = [];
-  for (const [name, { isRequired, isAdded, check, must, ifUnneeded }] of Object.entries(PROTOCOL_FIELDS)) {
-    if (isAdded) continue;
+  for (const [name, { isRequired, check, must, ifUnneeded }] of Object.entries(PROTOCOL_FIELDS)) {
     const value = given[name];
     const hint = `It must be ${must}.`;
 
@@ -115,16 +116,6 @@ function detailOf(field: string, value: unknown): string {
   if (field !== "invariants" || !Array.isArray(value)) return "";
   const problem = value.map(invariantMistake).find(Boolean);
   return problem ? `: ${problem}` : "";
-}
-
-/** Warns about a field with a name added after 0.9 and another type, which is taken to be the protocol's own. */
-function ignoredFields(given: Fields): string[] {
-  const warnings: string[] = [];
-  for (const [name, { isAdded, check, must }] of Object.entries(PROTOCOL_FIELDS)) {
-    const isIgnored = isAdded && given[name] !== undefined && !check(given[name]);
-    if (isIgnored) warnings.push(`the protocol's \`${name}\` is ignored, because it is not ${must}`);
-  }
-  return warnings;
 }
 
 /** Rejects async functions and generators, because the runtime does not wait for them. */

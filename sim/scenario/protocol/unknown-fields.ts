@@ -2,7 +2,7 @@
  * Finds unknown fields in a protocol's definition, which would be silently ignored. One that resembles a known name,
  * such as `onMesage`, is an error. Any other may be the user's own, and is a warning.
  */
-import { ESTABLISHED, PROTOCOL_FIELDS } from "./protocol-fields.ts";
+import { PROTOCOL_FIELDS } from "./protocol-fields.ts";
 import type { PartMistake, PartsCheck } from "./protocol-parts.ts";
 import type { Invariant, Mutant, Role } from "../../protocol.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
@@ -67,14 +67,11 @@ export function checkUnknownFields(protocol: Fields): PartsCheck {
   const mistakes: PartMistake[] = [];
   const warnings: string[] = [];
   for (const { owner, fields, known } of objectsIn(protocol)) {
-    // A name that only resembles a field added after 0.9 may be older than that field, so it is no error.
-    const establishedNames = known === PROTOCOL_FIELDS ? ESTABLISHED : Object.keys(known);
-
     for (const name of Object.keys(fields)) {
       if (Object.hasOwn(known, name) || fields[name] === undefined) continue;
       const problem = `${owner} has an unknown field \`${name}\``;
-      const suggestion = didYouMean(name, establishedNames);
-      if (suggestion === "") warnings.push(`${problem}, which is ignored${didYouMean(name, Object.keys(known))}`);
+      const suggestion = didYouMean(name, Object.keys(known));
+      if (suggestion === "") warnings.push(`${problem}, which is ignored`);
       else mistakes.push({ message: problem + suggestion, hint: "Splitbrain would ignore this field.", about: name });
     }
   }

@@ -1,20 +1,8 @@
-/** A name that we add must not change the meaning of a user's module. */
+/** Reading a function's source is fragile, so one module does it. */
 import { expect, test, vi } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { assertProperty, defineInvariant, run } from "../../sim/index.ts";
-import { ESTABLISHED } from "../../sim/scenario/protocol/protocol-fields.ts";
 import { codeOf, sourceFiles } from "./source.ts";
-
-const words = (text = ""): string[] => text.split(/\s+/).filter(Boolean);
-
-test("only the fields of 0.9 make a definition's similar field an error", () => {
-  const fields = `name boot onMessage onRequest onTimer onCommand parts roles instances onPartEvent onAnswer commands
-    onStart onSynced onDisconnect timerOnLoss shutdown onDiskError inspect partitions replicated logged holds isTombstone
-    shardOf signature durable model options aliases properties limits resembles validate rules work unfinished quorums
-    hasOwnLoad copes twins swarm explore versions client events optionalEvents words timeline drawn mutants invariants
-    promises promisesWith recovery transactions metrics takes refusals sometimes summary wireVersion`;
-  expect(ESTABLISHED.toSorted(), "give a new field `isAdded`").toEqual(words(fields).sort());
-});
 
 test("only one module spells out the reading of a function's source", () => {
   // Other spellings, such as `hooks.map(String)`, show only at run time, in the next test.
