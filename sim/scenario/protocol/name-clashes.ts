@@ -33,7 +33,11 @@ function keysAndCodeOf(value: unknown): string[] {
 export function clashesWithBase(variant: AnyProtocol): PartMistake[] {
   const base = baseChecksOf(variant)?.origin;
   if (base === undefined) return [];
-  return [...retypedOptions(variant, base), ...movedNames(variant, base, "options"), ...movedNames(variant, base, "rules")];
+  return [
+    ...retypedOptions(variant, base),
+    ...movedNames(variant, base, "options"),
+    ...movedNames(variant, base, "rules"),
+  ];
 }
 
 /** The base's handlers read such an option too, and would get a value that they do not expect. */
