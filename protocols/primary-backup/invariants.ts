@@ -1,5 +1,6 @@
 /** The safety properties of primary-backup. */
 import { equal, type Invariant, type NodeId, type Value, type View } from "../../sim/protocol.ts";
+import { epochBefore } from "./log.ts";
 import { isWrite, type Entry, type Shown, type Write } from "./state.ts";
 
 const onePrimary: Invariant<Shown, { [epoch: number]: NodeId }> = {
@@ -165,7 +166,7 @@ export const logMatching: Invariant<
     const { log, role } = view.shown(node) as Shown;
     // A primary can lose the end of its log in a crash, but only before it has sent it.
     for (let at = changedFrom(node, view); at < log.length; at += 1) {
-      const own = { entry: log.at(at)!, after: log.at(at - 1)?.epoch ?? 0, node };
+      const own = { entry: log.at(at)!, after: epochBefore(log, at), node };
       const place = `${own.entry.epoch}/${at}`;
       const first = known.get(place);
       if (first === undefined || (first.node === node && role === "primary")) known.set(place, own);

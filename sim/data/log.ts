@@ -31,6 +31,22 @@ const recentlyFrozen: unknown[] = Array.from({ length: RECENT_SIZE });
 /** Replaces each chunk that `compact` has dropped. */
 const DROPPED: never[] = [];
 
+let countsFromEnd = false;
+
+/**
+ * While `read` runs, a negative position in `at` and `slice` counts from a log's end, as in an array. That is for users'
+ * invariants, in which an undefined `at(-1)` would hide a violation. Handlers rely on it, as in `log.at(index - 1)`.
+ */
+export function countingFromEnd<Result>(read: () => Result): Result {
+  const outer = countsFromEnd;
+  countsFromEnd = true;
+  try {
+    return read();
+  } finally {
+    countsFromEnd = outer;
+  }
+}
+
 /** The storage that logs with a common history share. Each log sees a prefix of it. */
 interface Buffer<Entry> {
   /** Full chunks never change. Only the last one grows. */
@@ -66,13 +82,18 @@ export class Log<Entry> extends Immutable {
     return log;
   }
 
-  /** The entry at a position, counted from 0, or undefined if there is none. */
+  /** The entry at a position, counted from 0, or undefined if there is none. In an invariant, -1 is the last. */
   at(position: number): Entry | undefined {
-    const isInLog = position >= this.base && position < this.length;
-    return isInLog ? this.#buffer.chunks[chunkOf(position)]?.[offsetOf(position)] : undefined;
+    const index = this.#fromStart(position);
+    const isInLog = index >= this.base && index < this.length;
+    return isInLog ? this.#buffer.chunks[chunkOf(index)]?.[offsetOf(index)] : undefined;
   }
 
-  /** The last entry, or undefined if there is none. Unlike an array's, `at(-1)` is always undefined. */
+  #fromStart(position: number): number {
+    return position < 0 && countsFromEnd ? this.length + position : position;
+  }
+
+  /** The last entry, or undefined if there is none. In a handler, `at(-1)` is always undefined. */
   last(): Entry | undefined {
     return this.at(this.length - 1);
   }
@@ -125,7 +146,7 @@ export class Log<Entry> extends Immutable {
 
   /** The entries from `from` up to but excluding `to`. A negative `to` counts from the end. */
   slice(from = 0, to = this.length): Entry[] {
-    const begin = Math.max(this.base, from);
+    const begin = Math.max(this.base, this.#fromStart(from));
     const end = to < 0 ? this.length + to : Math.min(to, this.length);
     if (begin >= end) return [];
     if (end === begin + 1) return [this.at(begin) as Entry];

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { afterEach, beforeEach, expect, expectTypeOf, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, expectTypeOf, test, vi } from "vitest";
 import { defineInvariant, explore, protocols, run } from "../../sim/index.ts";
 import type { AbdShown, CrdtShown, Invariant, KafkaShown, RaftShown, Readable } from "../../sim/index.ts";
 import { read, ROOT } from "../house/source.ts";
@@ -80,13 +80,6 @@ test.each<[string, (node: any, context: any) => boolean, string]>([
   ["raft", (_, { all }) => all.n1?.role !== "leader", "reads `all.n1`"],
   ["raft", (_, { up, node }) => up[node]?.role !== "leader", "reads `up[…]`"],
   ["raft", ({ term }, { previous }) => !(previous?.term < term), "`previous` from its second argument"],
-  [
-    "raft",
-    ({ log }) => log.at(log.length - 1) === log.last() && !log.at(-1),
-    "calls `log.at(-1)` with a negative position",
-  ],
-  ["raft", ({ log }) => log.at(-log.length) === undefined, "calls `log.at(…)`"],
-  ["raft", ({ log }) => log.slice(-log.length).length >= 0, "negative start"],
   ["raft", ({ log }) => log[log.length] === undefined, "reads `log[…]`, which was always undefined"],
   ["raft", ({ log }) => !(log.size > 0), "`length` is for lists"],
   [
@@ -119,7 +112,7 @@ test.each<[string, (node: any, context: any) => boolean, string]>([
 });
 
 test.each<[string, (node: any, context: any) => boolean]>([
-  ["raft", ({ log }) => log.every((entry: any, at: number) => (log.at(at - 1)?.term ?? 0) <= entry.term)],
+  ["raft", ({ log }) => log.every((entry: any, at: number) => (log[at - 1]?.term ?? 0) <= entry.term)],
   ["raft", ({ log, matchIndex }) => [1, 2, 3].every((id) => (matchIndex?.[`n${id}`] ?? 0) <= log.length)],
   ["work-queue", ({ jobs, settled }) => Object.keys(jobs).every((id) => settled[id] === undefined)],
   ["raft", (node, { all }) => node.votes.every((one: string) => one.length > 0) && all.every((one: any) => one.role)],
@@ -161,59 +154,78 @@ test("indexing works with twins, in a protocol's own list, and in the explorer's
   expect(violations.map(({ message }) => message)).toContain("it had an entry");
   const own = defineInvariant<RaftShown>("empty", ({ log }) => log[0] === undefined);
   expect(run(small({ ...protocols["raft"], invariants: [own] })).verdict).toBe("fail");
-  const doubtful = defineInvariant<RaftShown>("last", ({ log }) => log.at(-log.length) === undefined);
-  expect(explore(tiny, { invariants: [doubtful] }).warnings).toContainEqual(expect.stringContaining("`last()`"));
+  const doubtful = defineInvariant<RaftShown>("beyond", ({ log }) => log[log.length] === undefined);
+  expect(explore(tiny, { invariants: [doubtful] }).warnings).toContainEqual(expect.stringContaining("`log[…]`"));
 });
 
-test("a written negative position counts from the end, and a computed one stays outside the log", () => {
-  const verdictOf = (holds: (node: any) => boolean) =>
-    run(small(protocols["raft"]!), { invariants: [defineInvariant("mine", holds)] }).verdict;
-  expect(verdictOf(({ log }) => log.at(-1) === undefined)).toBe("fail");
-  expect(verdictOf(({ log }) => log.at(-1) === log[log.length - 1] && log.at(-2) === log[log.length - 2])).toBe("pass");
-  expect(verdictOf(({ log }) => log.slice(-1).length === Math.min(1, log.length))).toBe("pass");
-  expect(verdictOf(({ log }) => log.slice(0, -1).length === Math.max(0, log.length - 1))).toBe("pass");
-  expect(verdictOf(({ log, commitIndex }) => commitIndex > 0 || log.at(commitIndex - 1) === undefined)).toBe("pass");
-});
+const lastTermOf = (log: any): number => log.at(-1)?.term ?? 0;
+const NO_TERM = 0;
 
-test("no second evaluation overrules a violation that a written negative position has found", () => {
-  const resultOf = (holds: (node: any) => boolean) =>
-    run(small(protocols["raft"]!), { invariants: [defineInvariant("mine", holds)] });
-  const NONE = 0;
-  const isNone = (term: number) => term === 0;
-  const lastTerm = (log: any) => log.at(-1)?.term ?? 0;
-
-  // Every entry has a term of at least 1.
-  expect(resultOf(({ log }) => (log.at(-1)?.term ?? 0) === NONE).verdict).toBe("fail");
-  expect(resultOf(({ log }) => isNone(log.at(-1)?.term ?? 0)).verdict).toBe("fail");
-  expect(resultOf(({ log }) => [log].every((entries) => isNone(entries.at(-1)?.term ?? 0))).verdict).toBe("fail");
-  expect(resultOf(({ log }) => log.length < 3 || log.slice(-1).length > NONE + 1).verdict).toBe("fail");
+/** Each says that a log has no entry with a term, which Raft's first leader disproves. */
+const EMPTY_LOG_CLAIMS: [string, (node: any) => boolean][] = [
+  ["directly", ({ log }) => log.at(-1) === undefined],
+  ["in a helper", ({ log }) => lastTermOf(log) === NO_TERM],
+  ["beside a computed position", ({ log }) => log.at(log.length - 1) === log.last() && log.at(-1) === undefined],
+  ["as a computed position", ({ log }) => log.at(-log.length) === undefined],
   // A deep comparison makes the recheck try the log without its proxy.
-  expect(resultOf(({ log }) => isDeepStrictEqual(log, NONE) || log.at(-1) === undefined).verdict).toBe("fail");
+  ["after a deep comparison", ({ log }) => isDeepStrictEqual(log, NO_TERM) || log.at(-1) === undefined],
+];
 
-  const inHelper = resultOf(({ log }) => lastTerm(log) === 0);
-  expect(inHelper.verdict).toBe("pass");
-  expect(inHelper.warnings).toContainEqual(expect.stringContaining("with a negative position"));
-});
+const inFullForm = (holds: (node: any) => boolean): Invariant =>
+  onChange((_, node, view) => (holds(view.shown(node)) ? undefined : { message: "it does not hold", nodes: [node] }));
 
-test("a helper's computed position stays outside the log, beside the predicate's written one", () => {
-  const verdictOf = (holds: (node: any) => boolean) =>
-    run(small(protocols["raft"]!), { invariants: [defineInvariant("mine", holds)] }).verdict;
-  const entryAt = (log: any, index: number) => log.at(index - 1);
-
-  expect(verdictOf(({ log }) => log.at(-1) === log.last() && entryAt(log, 0) === undefined)).toBe("pass");
-  expect(verdictOf(({ log }) => log.at(0) === log[0] && entryAt(log, 0) === undefined)).toBe("pass");
-  expect(verdictOf(({ log }) => log.at(-1) === undefined || entryAt(log, 0) !== undefined)).toBe("fail");
-  const isCommittedOlder = (node: any) =>
-    (entryAt(node.log, node.commitIndex)?.term ?? 0) <= (node.log.at(-1)?.term ?? 0);
-  const correct = run(small(protocols["raft"]!), { invariants: [defineInvariant("mine", isCommittedOlder)] });
-  expect([correct.verdict, correct.warnings ?? []]).toEqual(["pass", []]);
-
-  function overSeveralLines({ log }: any) {
-    const last = log.at(-1);
-    return last === log.last() && entryAt(log, 0) === undefined;
+describe.each([
+  ["a predicate", (holds: (node: any) => boolean) => defineInvariant("mine", holds)],
+  ["the full form", inFullForm],
+])("%s", (_, invariantOf) => {
+  /** When it is added to Raft, and when it is in the protocol's definition. */
+  function verdictsOf(check: typeof run | typeof explore, scenario: object, holds: (node: any) => boolean): string[] {
+    const invariants = [invariantOf(holds)];
+    const variant = { ...protocols["raft"], name: "mine", invariants };
+    return [check(scenario as any, { invariants }).verdict, check({ ...scenario, protocol: variant } as any).verdict];
   }
-  expect(verdictOf(overSeveralLines)).toBe("pass");
+
+  test.each(EMPTY_LOG_CLAIMS)("finds a log's last entry with a negative position %s", (_, holds) => {
+    expect(verdictsOf(run, small("raft"), holds)).toEqual(["fail", "fail"]);
+    expect(verdictsOf(explore, tiny, holds)).toEqual(["fail", "fail"]);
+  });
+
+  test("gets what an array gives for each position, also beyond the log's start", () => {
+    const positions = [-1000, -3, -2, -1, 0, 1];
+    const readsLikeArray = ({ log }: any): boolean => {
+      const entries = [...log];
+      const sliceAgrees = (from: number, to?: number) => log.slice(from, to).length === entries.slice(from, to).length;
+      const agreesAt = (at: number) => log.at(at) === entries.at(at) && sliceAgrees(at) && sliceAgrees(0, at);
+      return log[-1] === undefined && positions.every(agreesAt);
+    };
+    expect(verdictsOf(run, small("raft"), readsLikeArray)).toEqual(["pass", "pass"]);
+  });
 });
+
+test("a handler's `at(-1)` is undefined, also after an invariant has thrown", () => {
+  const raft: any = protocols["raft"];
+  const found = new Set<unknown>();
+  function AppendEntries(state: any, ...others: unknown[]): void {
+    raft.onMessage.AppendEntries(state, ...others);
+    if (state.log.length > 0) found.add(state.log.at(-1));
+  }
+  const variant = { ...raft, name: "mine", onMessage: { ...raft.onMessage, AppendEntries } };
+  const throwing = defineInvariant("throws", ({ log }) => log[99].term > 0);
+
+  expect(run(small(variant), { invariants: [throwing] }).verdict).toBe("fail");
+  run(small(variant));
+  expect([...found]).toEqual([undefined]);
+});
+
+test.each(["raft", "primary-backup", "replica-set", "multi-paxos", "viewstamped", "chain", "hotstuff"])(
+  "the invariants of %s hold as a user's copies, for which a position of -1 is the last entry",
+  (name) => {
+    const base = protocols[name]!;
+    const invariants = base.invariants!.map((invariant) => ({ ...invariant }));
+    const faults = [{ at: "1500ms", for: "1s", crash: "random" }];
+    expect(run({ ...small({ ...base, name: "mine", invariants }), duration: "4s", faults }).verdict).toBe("pass");
+  },
+);
 
 test("the entries that a predicate hands to a helper can be cloned after the run", () => {
   const kept: unknown[] = [];

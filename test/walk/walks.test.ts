@@ -12,6 +12,7 @@ import { equal } from "../../sim/data/equal.ts";
 import { Stream } from "../../sim/kernel/stream.ts";
 import { assertProperty } from "../../sim/property.ts";
 import { defineProtocol, type AnyProtocol } from "../../sim/protocol.ts";
+import { defineInvariant } from "../../sim/protocol/invariants/define-invariant.ts";
 import { brokenLinksClaim, isAsynchronous } from "../../sim/protocol/variants/claims.ts";
 import { loadFor } from "../../sim/scenario/load.ts";
 import { Dice } from "../../sim/scenario/random/dice.ts";
@@ -116,6 +117,13 @@ test("walks give operator commands, and a timed scenario repeats them", () => {
       const { found, unconfirmed } = takeWalks(slice, 4_000, meansOf(protocol));
       expect({ found, unconfirmed }).toEqual({ found: undefined, unconfirmed: [] });
     }
+});
+
+test("in a walk, an invariant's `log.at(-1)` is the last entry", () => {
+  const lastOf = (log: any) => log.at(-1);
+  const hasEmptyLog = defineInvariant("empty log", ({ log }) => lastOf(log) === undefined);
+  const protocol = { ...protocols["raft"]!, name: "mine", invariants: [hasEmptyLog] };
+  expect(takeWalks(1, 4_000, meansOf(protocol)).found).toMatchObject({ failure: { name: "empty log" } });
 });
 
 test("a violation that the simulator does not reproduce is a note", () => {

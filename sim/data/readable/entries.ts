@@ -15,7 +15,8 @@ export function asNumber(key: Key): number | undefined {
 export function entryOf(container: object, key: Key): unknown {
   if (container instanceof Log) {
     const position = asNumber(key);
-    return Number.isInteger(position) ? container.at(position!) : undefined;
+    // As in an array, `log[-1]` is undefined.
+    return Number.isInteger(position) && position! >= 0 ? container.at(position!) : undefined;
   }
   if (!(container instanceof SortedMap)) return Object.hasOwn(container, key) ? Reflect.get(container, key) : undefined;
   const own = container.hasNumericKeys ? asNumber(key) : String(key);

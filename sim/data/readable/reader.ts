@@ -5,7 +5,7 @@
 import { Log } from "../log.ts";
 import { SortedMap } from "../sorted-map.ts";
 import { hasCollection } from "./entries.ts";
-import { LogDecoyWrapper, LogWrapper } from "./log.ts";
+import { LogWrapper } from "./log.ts";
 import { MapWrapper } from "./map.ts";
 import { isObject, originalOf } from "./original.ts";
 import { Path } from "./path.ts";
@@ -65,7 +65,7 @@ export class StateReader implements Wrapping {
     if (!(value instanceof Log || value instanceof SortedMap)) return new Proxy(value, {});
     const { proxy } =
       value instanceof Log
-        ? new LogDecoyWrapper(value, MAP_TARGET, this.root, this)
+        ? new LogWrapper(value, MAP_TARGET, this.root, this)
         : new MapWrapper(value, MAP_TARGET, this.root, this);
     const member = (key: string | symbol): unknown =>
       typeof key === "symbol" || key in value ? Reflect.get(proxy, key) : undefined;

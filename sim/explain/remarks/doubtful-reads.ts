@@ -1,6 +1,7 @@
 /** The wording for a read that probably does not do what an invariant's author meant. */
 export interface DoubtFigures {
   readonly invariant: string;
+  /** `at` and `slice` occur only in the journals and results of 0.17 and earlier. */
   readonly kind: "undefined" | "at" | "slice" | "number" | "has" | "context" | "states";
   readonly path: string;
   readonly keys?: readonly string[];

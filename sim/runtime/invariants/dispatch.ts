@@ -1,5 +1,7 @@
 /** Calls the right hook of an invariant. The simulator and the explorer share it, so that both check the same thing. */
+import { countingFromEnd } from "../../data/log.ts";
 import type { Breach, Invariant, NodeId, Reply, Request, View } from "../../protocol.ts";
+import { isUsersCheck } from "../../protocol/invariants/check-record.ts";
 import { readsBeforeThrow } from "../../protocol/invariants/define-invariant.ts";
 import { isForbidden } from "../forbidden.ts";
 import { thrownInWords } from "../thrown.ts";
@@ -10,8 +12,7 @@ export type Occasion =
   | { readonly type: "reply"; readonly request: Request; readonly reply: Reply }
   | { readonly type: "event"; readonly event: string; readonly fields: unknown };
 
-/** `node` is undefined at the end of a run. */
-export function callHook(
+function callHookFor(
   invariant: Invariant,
   memory: unknown,
   node: NodeId | undefined,
@@ -24,6 +25,13 @@ export function callHook(
   if (occasion.type === "clientChange") return invariant.onClientChange?.(memory, node, view);
   return invariant.onChange?.(memory, node, view);
 }
+
+/** `node` is undefined at the end of a run. */
+export const callHook: typeof callHookFor = (invariant, memory, node, occasion, view) => {
+  // A bundled check may run a user's handlers or merge functions, whose `Log.at` must keep its meaning.
+  if (!isUsersCheck(invariant)) return callHookFor(invariant, memory, node, occasion, view);
+  return countingFromEnd(() => callHookFor(invariant, memory, node, occasion, view));
+};
 
 /** An exception is a violation, unless it is a ForbiddenError. */
 export const dispatch: typeof callHook = (invariant, memory, node, occasion, view) => {
