@@ -23,8 +23,7 @@ export const events = {
   "hint.expired": "A hint expires before it could be delivered.",
 };
 
-/** Events that are renamed if a variant already has its own event of the same name. */
-export const addedEvents = ["repair.finished", "hint.skipped"];
+export const optionalEvents = ["repair.finished", "hint.skipped"];
 
 export const metrics: { readonly [name: string]: EventMetric } = {
   copies: {

@@ -1,6 +1,6 @@
 /** How hunts vary the work queue, and what they can check under each combination of settings. */
 import { ms, type Settings, type Swarm, type SwarmAction, type SwarmPlan, type SwarmRun } from "../../sim/protocol.ts";
-import { addedOptions, pollerOptions, type Options } from "./options.ts";
+import { pollerOptions, type Options } from "./options.ts";
 
 /** A load that the workers can keep up with, so that the queue must be empty at the end. */
 const LIGHT_LOAD = { rate: "6/s", operations: { enqueue: 1 }, final: { after: "6s" } };
@@ -68,7 +68,10 @@ export const swarm: Swarm<Options> = {
     failures: ["0%", "10%", "50%"],
     poison: [0, 2, 5],
     // These need `workers`, so a hunt uses them only on request.
-    ...Object.fromEntries(addedOptions.map((name) => [name, []])),
+    prefetch: [],
+    batch: [],
+    batchFailure: [],
+    whenBusy: [],
   },
   actions: { redrive, redriveOverBadLink, stallWorkers },
   plan: ({ options: { lease, workers } }, random) => ({

@@ -10,7 +10,7 @@ export function mayCall(handler: Handler, target: string): boolean {
   return (
     accesses.some(
       ({ root, keys }) => root === "any" || (root === 1 && keys.length > 0 && (keys[0] ?? target) === target),
-    ) || escapes.some(({ value }) => value.root === 1 && value.keys.length === 0)
+    ) || escapes.some(({ root, keys }) => root === 1 && keys.length === 0)
   );
 }
 
