@@ -24,14 +24,7 @@ test.each<(list: typeof entries) => unknown>([
 
 test("a compacted log keeps its positions", () => {
   const { log } = readable({ log: Log.of(["a", "b", "c", "d"]).compact(2) });
-  expect([log.length, log.base, log[1], log[2], log.last(), log.at(-1)]).toEqual([
-    4,
-    2,
-    undefined,
-    "c",
-    "d",
-    undefined,
-  ]);
+  expect([log.length, log.base, log[1], log[2], log.last(), log.at(-1)]).toEqual([4, 2, undefined, "c", "d", "d"]);
   expect(log.map((entry: string, at: number) => entry + at)).toEqual(["c2", "d3"]);
   expect([log.indexOf("d"), log.findIndex(() => true), Object.keys(log)]).toEqual([3, 2, ["2", "3"]]);
   expect([Log.of().last(), Log.of([1]).compact(1).last()]).toEqual([undefined, undefined]);

@@ -1,7 +1,6 @@
 /** In a variant, a bundled name replaces the bundled rule, whatever the variant's other code says. */
 import { describe, expect, test, vi } from "vitest";
 import { protocols, run } from "../../sim/index.ts";
-import { read } from "../house/source.ts";
 
 const withRules = (base: any, rules: object) => ({ ...base, name: "mine", rules: { ...base.rules, ...rules } });
 
@@ -45,36 +44,25 @@ describe("a variant of the sibling store", () => {
     expect(calledWith({ rate: "50/s", keys: 1 })).toEqual(names);
   });
 
-  const droppingWriteIds =
-    (rule: string) =>
-    (...given: unknown[]) => {
-      const { writes: _writes, history: _history, ...item } = base.rules[rule](...given);
+  test.each([
+    ["written", "writes"],
+    ["written", "history"],
+    ["merge", "writes"],
+    ["merge", "history"],
+  ])("fails with the reason, if its `%s` drops `%s`", (rule, field) => {
+    function dropping(...given: unknown[]): object {
+      const { [field]: _dropped, ...item } = base.rules[rule](...given);
       return item;
-    };
-
-  test("fails `converged` with the field's name, if only `written` drops the write IDs", () => {
-    const { expectations } = run({
+    }
+    const result = run({
       version: 2,
-      protocol: withRules(base, { written: droppingWriteIds("written") }),
-      duration: "4s",
-      workload: { script: [{ at: "1s", client: "c1", replace: "k1" }] },
-      expect: { converged: true },
+      protocol: withRules(base, { [rule]: dropping }),
+      duration: "1s",
+      workload: { rate: "50/s", keys: 1 },
+      expect: { invariants: true },
     });
-    expect(expectations).toContainEqual(
-      expect.objectContaining({ name: "converged", verdict: "fail", detail: expect.stringContaining("k1.writes") }),
-    );
-  });
 
-  test("fails `eventual` under retries, if `written` and `merge` drop them", () => {
-    const scenario = read("test/protocols/mutant-histories/quorum-store/carts.yaml");
-    const failuresOf = (rules: object): string[] => {
-      const { expectations } = run(scenario, { protocols: { "quorum-store-siblings": withRules(base, rules) } });
-      return expectations.filter(({ verdict }) => verdict !== "pass").map(({ name }) => name);
-    };
-
-    expect(failuresOf({})).toEqual([]);
-    expect(failuresOf({ written: droppingWriteIds("written"), merge: droppingWriteIds("merge") })).toEqual([
-      "eventual",
-    ]);
+    expect(result.verdict).toBe("fail");
+    expect(result.violations[0]?.message).toContain("the rules `written` and `merge` must keep");
   });
 });
