@@ -34,7 +34,7 @@ describe("a variant of the sibling store", () => {
 
   test("has its rules called only for a run's requests", () => {
     const names = ["written", "merge", "found", "acknowledged"];
-    const spies = Object.fromEntries(names.map((name) => [name, vi.fn(base.rules[name])]));
+    const spies = Object.fromEntries(names.map((name) => [name, vi.fn<() => unknown>(base.rules[name])]));
     const calledWith = (workload: object): string[] => {
       run({ version: 2, protocol: withRules(base, spies), duration: "1s", workload, expect: { invariants: true } });
       return names.filter((name) => spies[name]!.mock.calls.length > 0);
