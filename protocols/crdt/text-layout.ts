@@ -21,7 +21,7 @@ export function countVisibleBefore<Place>(index: number, { elements, visible }: 
 
 export class Layouts<Place> {
   readonly #order: Order<Place>;
-  /** Only stored texts are in here. They are frozen, whereas a variant may modify any other. */
+  /** Only the results of `effect` are in here. They are frozen, whereas a variant may modify any other. */
   readonly #ofStored = new WeakMap<Text<Place>, Layout<Place>>();
 
   constructor(order: Order<Place>) {
@@ -32,7 +32,7 @@ export class Layouts<Place> {
     return this.#ofStored.get(text) ?? this.#arrange(text);
   }
 
-  /** Remembers the layout of a text that is about to be stored, and that an operation has made from `before`. */
+  /** Remembers the layout of a frozen text that an operation has made from `before`. */
   carryOver(before: Text<Place>, operation: TextOperation<Place>, after: Text<Place>): void {
     this.#ofStored.set(after, this.#afterOperation(before, operation) ?? this.#arrange(after));
   }

@@ -6,10 +6,10 @@
  * the dot (unique ID) of the element to remove. `prepare` makes the operation, and every replica applies its `effect`.
  */
 import { equal, type Value } from "../../sim/protocol.ts";
-import { valuesOf } from "../../sim/protocol/growing.ts";
+import { freeze, valuesOf } from "../../sim/protocol/growing.ts";
 import { TEXT_ARGUMENTS } from "./arguments.ts";
 import type { Dot } from "./context.ts";
-import { editing, type Editor } from "./editor.ts";
+import { withEntries } from "./payloads.ts";
 import { countVisibleBefore, type Layout, Layouts } from "./text-layout.ts";
 import { hasSeen, isLater } from "./type.ts";
 import type { Asked, DataType, Seen, Update } from "./type.ts";
@@ -120,17 +120,13 @@ const writtenBy = <Place>({ dot, time, replica, client, value }: Update): Writte
   return { dot, time, replica, client, value: element, place };
 };
 
-function applyOperation<Place>(
-  editor: Editor,
-  { written, removed }: Text<Place>,
-  operation: TextOperation<Place>,
-): Text<Place> {
+function applyOperation<Place>({ written, removed }: Text<Place>, operation: TextOperation<Place>): Text<Place> {
   if ("insert" in operation) {
     const { insert } = operation;
-    return { written: editor.withEntries(written, [[insert.dot, insert]]), removed };
+    return { written: withEntries(written, [[insert.dot, insert]]), removed };
   }
   const tombstones = operation.remove.map((dot) => [dot, true] as const);
-  return { written, removed: editor.withEntries(removed, tombstones) };
+  return { written, removed: withEntries(removed, tombstones) };
 }
 
 /** The text type whose elements are in this order. */
@@ -158,11 +154,12 @@ export function textOf<Place>(order: Order<Place>): DataType<Text<Place>, TextOp
       const targets = valuesOf(written).filter((element) => removes(update.value, element));
       return { remove: targets.map(({ dot }) => dot) };
     },
-    effect: editing((editor, text, operation) => {
-      const next = applyOperation(editor, text, operation);
-      if (editor.isStored) layouts.carryOver(text, operation, next);
+    effect(text, operation) {
+      // The layout is remembered for this object, so a variant must not modify it.
+      const next = freeze(applyOperation(text, operation));
+      layouts.carryOver(text, operation, next);
       return next;
-    }),
+    },
     specify: (visible) => specified(visible, order),
   };
 }

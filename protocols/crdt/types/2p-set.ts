@@ -2,7 +2,7 @@
  * The two-phase set, in which a removed element never returns: Shapiro et al. (2011), §3.3.2. Specification 12 is
  * state-based, and 13 is operation-based.
  */
-import { editing, union } from "../editor.ts";
+import { union } from "../payloads.ts";
 import { elementsIn, elementsWhere, survivors, textOf } from "../elements.ts";
 import type { DataType, Update } from "../type.ts";
 import type { Elements } from "./g-set.ts";
@@ -19,10 +19,10 @@ function changeOf({ added }: TwoPhases, { f, value }: Update): TwoPhases {
   return { added: {}, removed: added[element] ? { [element]: true } : {} };
 }
 
-const joined = editing((editor, a: TwoPhases, b: TwoPhases): TwoPhases => ({
-  added: union(editor, a.added, b.added),
-  removed: union(editor, a.removed, b.removed),
-}));
+const joined = (a: TwoPhases, b: TwoPhases): TwoPhases => ({
+  added: union(a.added, b.added),
+  removed: union(a.removed, b.removed),
+});
 
 export const twoPhaseSet: DataType<TwoPhases, TwoPhases> = {
   name: "2p-set",

@@ -1,5 +1,5 @@
 /** The grow-only set: Shapiro et al. (2011), specification 11. */
-import { editing, union } from "../editor.ts";
+import { union, withEntries } from "../payloads.ts";
 import { elementsIn, elementsWhere, textOf } from "../elements.ts";
 import type { DataType } from "../type.ts";
 
@@ -16,8 +16,8 @@ export const gSet: DataType<Elements, string> = {
   initial: {},
   value: (elements) => elementsIn(elements, () => true),
   mutate: (_, { value }) => ({ payload: { [textOf(value)]: true } }),
-  join: editing((editor, a, b) => union(editor, a, b)),
+  join: (a, b) => union(a, b),
   prepare: (_, { value }) => textOf(value),
-  effect: editing((editor, elements, element) => editor.withEntries(elements, [[element, true]])),
+  effect: (elements, element) => withEntries(elements, [[element, true]]),
   specify: (visible) => elementsWhere(visible, () => true),
 };

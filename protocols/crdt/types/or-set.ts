@@ -5,7 +5,7 @@
  */
 import { valuesOf } from "../../../sim/protocol/growing.ts";
 import type { Dot } from "../context.ts";
-import { editing, type Editor, union } from "../editor.ts";
+import { union, withEntries } from "../payloads.ts";
 import { elementsIn, elementsWhere, survivors, textOf } from "../elements.ts";
 import type { DataType } from "../type.ts";
 
@@ -23,17 +23,17 @@ type Effect =
 
 const tagsOf = (tags: readonly Dot[]): Tags => Object.fromEntries(tags.map((tag) => [tag, true]));
 
-function joinTags(editor: Editor, a: Tagged, b: Tagged): Tagged {
-  const added = union(editor, a.added, b.added, (ours, theirs) => ({ ...ours, ...theirs }));
-  return { added, removed: union(editor, a.removed, b.removed) };
+function joinTags(a: Tagged, b: Tagged): Tagged {
+  const added = union(a.added, b.added, (ours, theirs) => ({ ...ours, ...theirs }));
+  return { added, removed: union(a.removed, b.removed) };
 }
 
-function applyEffect(editor: Editor, { added, removed }: Tagged, effect: Effect): Tagged {
+function applyEffect({ added, removed }: Tagged, effect: Effect): Tagged {
   const { element } = effect;
   const tags = { ...added[element] };
   if ("tag" in effect) tags[effect.tag] = true;
   else for (const tag of effect.seen) delete tags[tag];
-  return { added: editor.withEntries(added, [[element, tags]]), removed };
+  return { added: withEntries(added, [[element, tags]]), removed };
 }
 
 function hasLiveTag(tags: Tags, removed: Tags): boolean {
@@ -61,11 +61,11 @@ export const orSet: DataType<Tagged, Effect> = {
     if (f === "add") return { payload: { added: { [element]: tagsOf([dot]) }, removed: {} } };
     return { payload: { added: {}, removed: { ...added[element] } } };
   },
-  join: editing(joinTags),
+  join: joinTags,
   prepare({ added }, { f, value, dot }) {
     const element = textOf(value);
     return f === "add" ? { element, tag: dot } : { element, seen: Object.keys(added[element] ?? {}) };
   },
-  effect: editing(applyEffect),
+  effect: applyEffect,
   specify: (visible) => elementsWhere(visible, (updates) => survivors(updates, "add", "remove").length > 0),
 };
