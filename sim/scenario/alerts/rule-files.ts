@@ -3,7 +3,6 @@ import { isMap, isScalar, isSeq, YAMLSeq, type Node } from "yaml";
 import { InputError, type Diagnostic } from "../reading/diagnostics.ts";
 import { parse, Source, type ScenarioDocument } from "../reading/document.ts";
 import { quote } from "../values/quantities.ts";
-import { applyMergeKeys } from "./merge-keys.ts";
 
 type Files = (name: string) => string | undefined;
 
@@ -66,9 +65,7 @@ function contentsOf(file: string, text: string): [Node, Source][] {
 
 /** The map that holds `groups`: the whole document, or the `spec` of a Kubernetes PrometheusRule. */
 function groupsIn(source: Source): Node | undefined {
-  const document = parse(source);
-  applyMergeKeys(document, source);
-  const { contents } = document;
+  const { contents } = parse(source);
   const content = isMap(contents) && contents.has("spec") ? contents.get("spec", true) : contents;
   if (!isMap(content) || !content.has("groups")) return undefined;
   // Prometheus accepts a group whose rules have all been commented out.
