@@ -1,8 +1,4 @@
-/**
- * Calls use the first signature of each, which takes invariants without `begin`. The second keeps
- * `Parameters<typeof …>[0]` a `Protocol`, also with type arguments. Both have the same type parameters, so that
- * `const own: typeof defineProtocol = (protocol) => …` has a typed parameter. `unused` was required in 0.14.
- */
+/** `defineProtocol` and `defineSystem`. An invariant may be written without `begin`, and the result has it. */
 import type { AnyMessage, AnyProtocol, Ctx, Protocol } from "../protocol.ts";
 import { withOwnClaims } from "./variants/claims.ts";
 import type { WrittenInvariant } from "./invariants/invariant.ts";
@@ -27,17 +23,6 @@ export function defineProtocol<
     Ctx<Message, Timer, Options, Rules>,
     WrittenInvariant<Shown>
   >,
-): Protocol<State, Message, Timer, Options, Rules, Shown, Ctx<Message, Timer, Options, Rules>>;
-export function defineProtocol<
-  State extends object,
-  Message extends AnyMessage = never,
-  Timer extends string = never,
-  Options = {},
-  Rules = {},
-  Shown = any,
->(
-  protocol: Protocol<State, Message, Timer, Options, Rules, Shown, Ctx<Message, Timer, Options, Rules>>,
-  unused?: never,
 ): Protocol<State, Message, Timer, Options, Rules, Shown, Ctx<Message, Timer, Options, Rules>>;
 export function defineProtocol(protocol: unknown): AnyProtocol {
   return withOwnClaims(protocol as AnyProtocol);
@@ -65,17 +50,6 @@ export function defineSystem<
     SystemCtx<Message, Timer, Options, Rules>,
     WrittenInvariant<Shown>
   >,
-): Protocol<State, Message, Timer, Options, Rules, Shown, SystemCtx<Message, Timer, Options, Rules>>;
-export function defineSystem<
-  State extends object,
-  Message extends AnyMessage = never,
-  Timer extends string = never,
-  Options = {},
-  Rules = {},
-  Shown = any,
->(
-  protocol: Protocol<State, Message, Timer, Options, Rules, Shown, SystemCtx<Message, Timer, Options, Rules>>,
-  unused?: never,
 ): Protocol<State, Message, Timer, Options, Rules, Shown, SystemCtx<Message, Timer, Options, Rules>>;
 export function defineSystem(protocol: unknown): AnyProtocol {
   return withOwnClaims(withPartsOutside(protocol as AnyProtocol));

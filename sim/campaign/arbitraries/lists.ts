@@ -35,20 +35,3 @@ export type WithWrittenInvariants<Options> = Omit<Options, "invariants"> & {
   /** Your own invariants, which each scenario checks in addition to the protocol's. */
   readonly invariants?: readonly WrittenInvariant[];
 };
-
-/** Fits a list of invariants with or without `begin`. The index signature types the parameters of one written inline. */
-type LooseInvariants = readonly any[] & { readonly [at: number]: WrittenInvariant };
-
-/** What `Parameters<typeof …>` gives. A wrapper may be given any form, and may pass it on under the exported type. */
-export type PassedOptions = Omit<ScenariosOptions, "invariants" | "nodes" | "options"> & {
-  readonly invariants?: LooseInvariants;
-  readonly nodes?: any;
-  readonly options?: { readonly [option: string]: any };
-};
-
-/**
- * A parameter that accepts more in a call than `Parameters<typeof …>` shows, so that a wrapper can pass it on under
- * its exported type. `Call` is a type parameter with a default: a call takes that, and `Parameters` makes it `unknown`.
- * Overloads would do the same, but leave the parameters of `const own: typeof run = (…) => …` without types.
- */
-export type InCall<Call, Accepted, Declared> = unknown extends Call ? Declared : Accepted;
