@@ -52,7 +52,7 @@ export default defineConfig({
   root: import.meta.dirname,
   base: "./",
   plugins: [policy, scenariosFromPage, sharedCode, packedWorker, bundledWorker],
-  build: { outDir: "../.dist/viewer", emptyOutDir: true, target: "es2022", cssTarget: ["chrome123", "firefox120", "safari17.5"], chunkSizeWarningLimit: 5000,
+  build: { outDir: "../.dist/viewer", emptyOutDir: true, target: "es2022", cssTarget: ["chrome123", "firefox125", "safari17.5"], chunkSizeWarningLimit: 5000,
     sourcemap: "hidden", modulePreload: false },
   worker: { format: "es" },
 });

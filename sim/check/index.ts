@@ -10,7 +10,7 @@ export { check, type CheckOptions, mustJudge, noteModel } from "./check.ts";
 export { Convergence } from "./convergence.ts";
 export { HistoryError, formatHistory, operationsOf } from "./history.ts";
 export type { HistoryEvent, HistoryProblem, Operation } from "./history.ts";
-export { type ReadOptions, type Recording, formatAliases, formats, isSessionLog, LOOKED_AT, together } from "./import/index.ts";
+export { type ReadOptions, type Recording, formatAliases, formats, isBinaryHistory, isSessionLog, together } from "./import/index.ts";
 export { fits, isolationLevels, knownLevel, knownLevels, levels, levelsFor, type Shows } from "./known-levels.ts";
 export { implies, strongestOf } from "./lattice.ts";
 export { anyModelOf, models, modelOf } from "./models/index.ts";

@@ -17,8 +17,10 @@ export const SCENARIO: Kind = { what: "a scenario", cure: "run it with `splitbra
 export const HISTORY: Kind = { what: "a history", cure: "check it with `splitbrain check`" };
 export const RESULT: Kind = { what: "the result of a run", cure: "use the scenario or history file instead" };
 
-/** The patterns for a file's first bytes or lines. The first that matches decides. */
-const kinds: readonly (readonly [pattern: RegExp, kind: Kind])[] = [
+type Patterns = readonly (readonly [pattern: RegExp, kind: Kind])[];
+
+/** The patterns for a file's first bytes. */
+const binaryKinds: Patterns = [
   [
     /^SPLITBRN/,
     {
@@ -29,6 +31,11 @@ const kinds: readonly (readonly [pattern: RegExp, kind: Kind])[] = [
   [/^(PK\u0003\u0004|\u00d0\u00cf\u0011\u00e0)/, SPREADSHEET],
   [/^(\u0089PNG|\u00ff\u00d8\u00ff|GIF8)/, PICTURE],
   [/^%PDF/, { what: "a PDF", cure: "copy its text into a text file" }],
+];
+
+/** The patterns for a file's first bytes or lines. The first that matches decides. */
+const kinds: Patterns = [
+  ...binaryKinds,
   [/^<!doctype html>[^]*<title>Splitbrain/i, { what: "a page that Splitbrain wrote", cure: "open it in a browser" }],
   [
     /^\s*<(!doctype|html)\b/i,
@@ -54,9 +61,11 @@ const kinds: readonly (readonly [pattern: RegExp, kind: Kind])[] = [
 ];
 
 /** The kind of a file with this beginning, or undefined if it is not recognized. */
-export function kindOf(beginning: string): Kind | undefined {
-  return kinds.find(([pattern]) => pattern.test(beginning))?.[1];
+export function kindOf(beginning: string, patterns = kinds): Kind | undefined {
+  return patterns.find(([pattern]) => pattern.test(beginning))?.[1];
 }
+
+export const binaryKindOf = (beginning: string): Kind | undefined => kindOf(beginning, binaryKinds);
 
 const PREFIX_LENGTH = 4096;
 

@@ -1,13 +1,11 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readHistoryFile } from "../../sim/cli/check/read.ts";
-import { decoderOf, encodingOf } from "../../sim/input/decode.ts";
+import { historyChunks, wholeText } from "../../sim/input/decode.ts";
 import { readText } from "../../sim/app/load/text-file.node.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
-import { cases } from "../cases.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 
 function fileOf(content: string | Uint8Array, name = "file.txt"): string {
@@ -40,8 +38,6 @@ describe("a text is the same in", () => {
     ["UTF-8 with a mark", `\uFEFF${text}`],
     ["UTF-16 with a mark, as PowerShell saves it", utf16(`\uFEFF${text}`)],
     ["UTF-16 the other way round", utf16(`\uFEFF${text}`, true)],
-    ["UTF-16 without a mark", utf16(text)],
-    ["UTF-16 without a mark, the other way round", utf16(text, true)],
     ["gzip", gzipSync(text)],
     ["the line ends of old Macs, which Excel still writes", text.replace(/\r?\n/g, "\r")],
   ])("%s", (_, bytes) => expect(readText(fileOf(bytes)).replaceAll("\r\n", "\n")).toBe(text.replaceAll("\r\n", "\n")));
@@ -51,32 +47,20 @@ describe("a text is the same in", () => {
   });
 });
 
-describe("what is no text in UTF-8 is refused", () => {
-  it("with the line, the byte, what it is in Windows-1252, and how to convert", () => {
-    expect(refusal(fileOf(Buffer.from("seed: 1\nname: Grüße aus Köln\n", "latin1")))).toBe(
-      "2:9 this file is not valid UTF-8: found the byte 0xfc (ü in Windows-1252) | save the file as UTF-8, or convert it: iconv -f WINDOWS-1252 -t UTF-8 OLD > NEW",
-    );
-  });
-
+describe("a file that is not valid text gets one message", () => {
+  const SAVE = "save it as UTF-8";
   it.each([
-    [
-      "a trace",
-      "SPLITBRN\u0001\0\0\0",
-      "1:1 this is the trace of a run, not text | replay it with `splitbrain view`; the history for `splitbrain check` is in the same folder",
-    ],
+    ["Windows-1252", "protocol: raft\nname: Grüße aus Köln\n", SAVE],
+    ["UTF-8 that ends within a character", "name: caf\xc3", SAVE],
+    ["UTF-16 that ends within a character", "\xff\xfea\0b", SAVE],
+    ["UTF-16 without a mark", "Z\0ü\0", SAVE],
     [
       "a spreadsheet",
-      "PK\u0003\u0004\u0014\0\0\0",
-      "1:1 this is a spreadsheet or a zip archive, not text | save the sheet as CSV (UTF-8), or extract the archive",
+      "PK\x03\x04\x14\0\0\0\xff",
+      "it is a spreadsheet or a zip archive: save the sheet as CSV (UTF-8), or extract the archive",
     ],
-    ["anything else", "\u0001\0\0\0abc", "1:1 this is a binary file, not text | undefined"],
-    [
-      "UTF-32",
-      Buffer.from("fffe0000610000000a000000", "hex"),
-      "1:1 this file is encoded in UTF-32, which is not supported | save it as UTF-8",
-    ],
-  ])("by what it is: %s", (_, content, expected) =>
-    expect(refusal(fileOf(typeof content === "string" ? Buffer.from(content, "latin1") : content))).toBe(expected),
+  ])("%s", (_, bytes, hint) =>
+    expect(refusal(fileOf(Buffer.from(bytes, "latin1")))).toBe(`1:1 this file is not valid text | ${hint}`),
   );
 
   it("in a history, where two keys would otherwise become one", async () => {
@@ -84,42 +68,34 @@ describe("what is no text in UTF-8 is refused", () => {
       (key) => `{"process":0,"type":"invoke","f":"write","key":"${key}","value":1}\n`,
     );
     const reading = readHistoryFile(fileOf(Buffer.from(lines.join(""), "latin1"), "keys.jsonl"), {}, () => undefined);
-    await expect(reading).rejects.toThrow(/keys\.jsonl:1:50: this file is not valid UTF-8: found the byte 0xfc/);
+    await expect(reading).rejects.toThrow("keys.jsonl:1:1: this file is not valid text");
   });
 });
 
-it("property: a text in UTF-8 comes out whole however it is cut into chunks", () => {
-  fc.assert(
-    fc.property(
-      fc.string({ unit: "binary", maxLength: 30 }),
-      fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1 }),
-      (text, sizes) => {
-        const bytes = Buffer.from(text, "utf8");
-        const decode = decoderOf("utf-8", "file");
-        let out = "";
-        for (let at = 0, part = 0; at < bytes.length; part++) {
-          const size = sizes[part % sizes.length]!;
-          out += decode(bytes.subarray(at, at + size));
-          at += size;
-        }
-        expect(out + decode()).toBe(bytes.toString("utf8").replace(/^\uFEFF/, ""));
-      },
-    ),
-    { numRuns: cases(300) },
-  );
+it("a character may span two chunks", () => {
+  const bytes = Buffer.from("東京");
+  expect(wholeText([bytes.subarray(0, 4), bytes.subarray(4)], "file")).toBe("東京");
 });
 
-it("a character that the end of the file cuts is refused, too", () => {
-  const decode = decoderOf("utf-8", "file");
-  expect(decode(Buffer.from("ab\ncé").subarray(0, 5))).toBe("ab\nc");
-  expect(() => decode()).toThrow("file:2:");
+it("a history is read as bytes if a binary format recognises it, or is named", () => {
+  const read = (bytes: string, format?: string): string =>
+    [...historyChunks([Buffer.from(bytes, "latin1")], "file", format)].join("");
+  const cobraLog = "S\0\0\0\0\0\0\0\xff";
+
+  expect(read(cobraLog)).toBe(cobraLog);
+  expect(read("\xff\0\0\0", "dbcop-bincode")).toBe("\xff\0\0\0");
+  expect(() => read("\xff\0\0\0")).toThrow("this file is not valid text");
 });
 
-it("binary formats of histories are told from UTF-16", () => {
-  expect([encodingOf(Buffer.from("S\0\0\0\0\0\0\0\u0001W")), encodingOf(Buffer.from("\u0007\0\0\0\0\0\0\0"))]).toEqual([
-    "binary",
-    "binary",
-  ]);
+it.each([
+  ["東京", 4],
+  ["e\u0301", 1],
+  ["😀", 2],
+])("a caret is in its place after %s, and as wide as it", (word, columns) => {
+  const marked = { file: "a", line: 1, message: "wrong", excerpt: `${word} ${word}`, length: word.length };
+  const { message } = new InputError([{ ...marked, column: word.length + 2 }]);
+
+  expect(message.split("\n")[2]).toBe(`   | ${" ".repeat(columns + 1)}${"^".padEnd(columns, "~")}`);
 });
 
 it("a scenario and its table of latencies are read as PowerShell and Excel save them", async () => {

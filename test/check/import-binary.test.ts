@@ -78,9 +78,8 @@ describe("Cobra's logs", () => {
   });
 });
 
-test("what is compressed, or in another encoding, is told as that", () => {
+test("what is compressed is told as that", () => {
   expect(problems("\u001f\u008b\u0008\0\0")).toEqual(["1:1 the file is gzip-compressed; decompress it first"]);
   expect(problems("\u001f\ufffd\u0008 a")).toEqual(["1:1 the file is gzip-compressed; decompress it first"]);
   expect(problems("PK\u0003\u0004\0\0")).toEqual(["1:1 the file is a zip archive; extract it first"]);
-  expect(problems("\u00ff\u00fe{\0")).toEqual(["1:1 the file is encoded in UTF-16; save it as UTF-8"]);
 });

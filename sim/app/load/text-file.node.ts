@@ -1,8 +1,7 @@
 /** Reads a user's file, pipe or standard input in chunks. It decompresses gzip, and decodes the text. */
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
-import { LOOKED_AT } from "../../check/index.ts";
-import { byCharacters, textDecoder, wholeText, type Decode } from "../../input/decode.ts";
+import { byCharacters, historyChunks, IDENTIFYING_BYTES, wholeText } from "../../input/decode.ts";
 import { UsageError } from "../../input/usage-error.ts";
 
 const CHUNK_BYTES = 1 << 20;
@@ -14,22 +13,16 @@ export interface Watch {
 }
 
 /**
- * Yields a file's text in chunks. A binary file gives one character per byte. Throws an InputError if the text is
- * damaged, and a UsageError if the file cannot be read.
+ * Yields a history in chunks, as {@link historyChunks} does. Throws an InputError if the text is not valid, and a
+ * UsageError if the file cannot be read.
  */
-export function* chunksOf(file: string, watch?: Watch): Generator<string> {
-  let decode: Decode | undefined;
-  for (const chunk of unpacked(bytesIn(file, watch), file)) {
-    decode ??= textDecoder(chunk, file);
-    yield decode(chunk);
-  }
-  const last = decode?.();
-  if (last !== undefined && last !== "") yield last;
+export function chunksOf(file: string, format?: string, watch?: Watch): Generator<string> {
+  return historyChunks(unpacked(bytesIn(file, watch), file), file, format);
 }
 
 /** The whole text of a text file. `shown` is its name in messages. Throws as {@link chunksOf} does. */
 export function readText(file: string, shown = file): string {
-  return wholeText([...unpacked(bytesIn(file), shown)], shown);
+  return wholeText(unpacked(bytesIn(file), shown), shown);
 }
 
 /** A file's first bytes, as one character each. */
@@ -58,11 +51,11 @@ function* bytesIn(file: string, watch?: Watch): Generator<Uint8Array> {
   }
 }
 
-/** Reads the next chunk. From a pipe, it waits for enough bytes to detect the encoding. */
+/** Reads the next chunk. From a pipe, it waits for enough bytes to identify the format. */
 function fill(handle: number, file: string): Uint8Array {
   const bytes = new Uint8Array(CHUNK_BYTES);
   let filled = 0;
-  while (filled < LOOKED_AT) {
+  while (filled < IDENTIFYING_BYTES) {
     const count = read(handle, bytes.subarray(filled), file);
     if (count === 0) break;
     filled += count;

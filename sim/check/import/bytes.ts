@@ -6,9 +6,6 @@ import type { Sink } from "./format.ts";
 import { attempt, Mistake } from "./mistake.ts";
 import type { Piece } from "./pieces.ts";
 
-/** How many of a file's first bytes are looked at to tell what it is. */
-export const LOOKED_AT = 64;
-
 /** Whether the highest byte of a number comes first, or the lowest. */
 type Order = "big" | "little";
 

@@ -16,7 +16,6 @@ import { plume } from "./plume.ts";
 import { porcupine } from "./porcupine.ts";
 import { Reading } from "./reading.ts";
 
-export { LOOKED_AT } from "./bytes.ts";
 export type { Format, Recording } from "./format.ts";
 export type { Reading } from "./reading.ts";
 
@@ -46,6 +45,12 @@ export function isSessionLog(head: string): boolean {
   return cobra.recognises("", head);
 }
 
+/** Whether a history is in a binary format: the one that is named, or else one that recognises its first bytes. */
+export function isBinaryHistory(head: string, name?: string): boolean {
+  const binaryFormats = [dbcopBincode, cobra];
+  return binaryFormats.some((format) => (name === undefined ? format.recognises("", head) : format.name === name));
+}
+
 /** The recording of several sessions, each of which was recorded alone. */
 export function together(sessions: readonly Recording[]): Recording {
   const history = sessions.flatMap((session, process) => session.history.map((event) => ({ ...event, process, client: String(process) })));
@@ -64,8 +69,6 @@ export function beginReading({ format: name, file = "", keep = "events", rename 
 const HINTS: readonly (readonly [beginning: string, hint: string])[] = [
   ["\u001f", "the file is gzip-compressed; decompress it first"],
   ["PK\u0003\u0004", "the file is a zip archive; extract it first"],
-  ["\u00ff\u00fe", "the file is encoded in UTF-16; save it as UTF-8"],
-  ["\u00fe\u00ff", "the file is encoded in UTF-16; save it as UTF-8"],
 ];
 
 function recognise(head: string, file: string): Format {

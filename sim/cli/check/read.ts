@@ -1,9 +1,10 @@
 /** Reads a history from disk in chunks, so that a file may be larger than a text can be, and shows how far it has come. */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { beginReading, HistoryError, isSessionLog, LOOKED_AT, type ReadOptions, type Recording, together } from "../../check/index.ts";
+import { beginReading, HistoryError, isSessionLog, type ReadOptions, type Recording, together } from "../../check/index.ts";
 import { formatCount } from "../../explain/index.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
+import { IDENTIFYING_BYTES } from "../../input/decode.ts";
 import { notAHistory } from "../../input/kinds.ts";
 import type { HistoryFile } from "../../input/judgement.ts";
 import type { Terminal } from "../output/terminal.ts";
@@ -12,9 +13,6 @@ import { diagnosticsOf, linesIn, type LinesAt } from "../../input/lines.ts";
 
 const FIRST_AFTER_MS = 1000;
 const EVERY_MS = 200;
-
-/** So much of a file tells what it is, if it is no history. */
-const LOOKED_AT_LINES = 4096;
 
 export type ShowProgress = Terminal["progress"];
 
@@ -26,7 +24,7 @@ function isRereadable(file: string): boolean {
 /** Logs of sessions in a folder that are one history together, in their order; undefined where it holds other files. */
 export function sessionLogsIn(folder: string): string[] | undefined {
   const logs = readdirSync(folder).filter((name) => name.endsWith(".log")).map((name) => join(folder, name)).filter((log) => statSync(log).isFile() && statSync(log).size > 0);
-  const isOne = logs.length > 0 && logs.every((log) => isSessionLog(bytesOf(log, LOOKED_AT)));
+  const isOne = logs.length > 0 && logs.every((log) => isSessionLog(bytesOf(log, IDENTIFYING_BYTES)));
   return isOne ? logs.sort((a, b) => a.length - b.length || (a < b ? -1 : 1)) : undefined;
 }
 
@@ -41,11 +39,11 @@ export async function readHistoryFile(file: string, options: Pick<ReadOptions, "
 async function readOneFile(file: string, options: Pick<ReadOptions, "format" | "rename">, progress: ShowProgress): Promise<HistoryFile> {
   // The text of what cannot be read twice is kept, for the lines of messages.
   const kept: string[] | undefined = isRereadable(file) ? undefined : [];
-  const linesAt: LinesAt = (numbers) => linesIn(kept ?? chunksOf(file), new Set(numbers));
+  const linesAt: LinesAt = (numbers) => linesIn(kept ?? chunksOf(file, options.format), new Set(numbers));
   const watch = new ReadingProgress(file, progress);
   try {
     const reading = beginReading({ ...options, file, keep: "operations" });
-    for (const chunk of chunksOf(file, watch)) {
+    for (const chunk of chunksOf(file, options.format, watch)) {
       kept?.push(chunk);
       reading.push(chunk);
       // An interruption is heard between two chunks.
@@ -55,7 +53,7 @@ async function readOneFile(file: string, options: Pick<ReadOptions, "format" | "
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     const told = new InputError(diagnosticsOf(file, error.problems, linesAt));
-    throw notAHistory(told, kept === undefined ? bytesOf(file, LOOKED_AT_LINES) : (kept[0] ?? ""), file);
+    throw notAHistory(told, kept === undefined ? bytesOf(file, IDENTIFYING_BYTES) : (kept[0] ?? ""), file);
   } finally {
     progress("");
   }

@@ -59,7 +59,7 @@ export function comparison(
   const measured = measure.filter((metric) => cells.some((cell) => cell.metrics[metric] != null));
   if (measured.length === 0) return "";
   const { metrics, same } = listsEqual ? withoutEqual(measured, cells) : { metrics: measured, same: [] };
-  const { labels, key } = labelsOf(cells, columns - 4 - Math.max(...metrics.map(width)));
+  const { labels, key } = labelsOf(cells, columns - 4 - Math.max(...metrics.map((metric) => width(metric))));
   const [paths = [], ...names] = labels;
   const hasIntervals = cells.some((cell) => metrics.some((metric) => showsInterval(cell.metrics[metric])));
   const layouts = (hasIntervals ? [true, false] : [false]).flatMap((withIntervals) => {

@@ -6,10 +6,10 @@
  *
  * A row that 0.16 stored may be about several nodes, and of any length. Its lines are below it, and are wrapped.
  */
+import width from "string-width";
 import { paragraph } from "../../text/layout.ts";
 import { shorten } from "../../text/shorten.ts";
 import { formatStepTimes } from "../../text/times.ts";
-import { width } from "../../text/width.ts";
 import type { RowLine, StoryRow } from "./step.ts";
 
 export const ROW_COLUMNS = 100;
@@ -40,7 +40,7 @@ export function lineLabel(row: StoryRow, line: RowLine): string {
 
 export function rowLines(rows: readonly StoryRow[], columns: number, indent = ""): string[] {
   const times = formatStepTimes(rows.map(({ timeNs }) => timeNs));
-  const timeWidth = Math.max(0, ...times.map(width)) + 2;
+  const timeWidth = Math.max(0, ...times.map((time) => width(time))) + 2;
   const margin = indent + " ".repeat(timeWidth + 2);
   const room = Math.min(columns, ROW_COLUMNS) - width(indent) - timeWidth;
   const calls = callTexts(rows, room);

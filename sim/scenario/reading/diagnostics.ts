@@ -1,4 +1,5 @@
 /** A mistake in what a user wrote, in the shape of a compiler's message. */
+import width from "string-width";
 import { withoutControls } from "../../text/controls.ts";
 
 export interface Diagnostic {
@@ -151,9 +152,12 @@ function underline(excerpt: string, column: number, length: number): { line: str
   const start = column - 1;
   const from = excerpt.length > WIDEST && start > WIDEST / 2 ? start - WIDEST / 2 : 0;
   const line = printable(excerpt.slice(from, from + WIDEST));
-  const room = Math.max(1, line.length - (start - from));
-  const padding = line.slice(0, start - from).replace(/[^\t]/g, " ").padEnd(start - from);
-  return { line, caret: `${padding}^${"~".repeat(Math.max(0, Math.min(length, room) - 1))}` };
+  const offset = start - from;
+  // An error may be about what is missing after the end of the line.
+  const before = line.slice(0, offset).padEnd(offset);
+  const padding = before.replace(/[^\t]+/g, (text) => " ".repeat(width(text)));
+  const marked = line.slice(offset, offset + length).replaceAll("\t", " ");
+  return { line, caret: padding + "^".padEnd(width(marked), "~") };
 }
 
 /** Control characters must not reach a terminal. */

@@ -5,6 +5,7 @@ import type { UserError } from "../../../runtime/process.ts";
 import type { Command } from "../../../scenario/services/config.ts";
 import { builtin } from "../../../platform/machine.ts";
 import { OutputTail } from "../../../guests/programs/output-tail.ts";
+import { encodingOf } from "../../../input/decode.ts";
 import { withColumn } from "../assertion-log.ts";
 import { failureBlockIn } from "./failure-blocks.ts";
 import { placeInText, readJunit, type FailedTest, type JunitReport } from "./junit.ts";
@@ -38,8 +39,8 @@ function textOf(path: string): string {
   const status = lstatSync(path, { throwIfNoEntry: false });
   if (status?.isFile() !== true || status.size > MAX_REPORT_BYTES) return "";
   const bytes = readFileSync(path);
-  const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
-  return new TextDecoder(encoding).decode(bytes);
+  // A report quotes the output of tests, so an invalid byte must not hide its failures.
+  return new TextDecoder(encodingOf(bytes)).decode(bytes);
 }
 
 /** A report may also be printed, as `node --test --test-reporter=junit` does. */
