@@ -50,8 +50,8 @@ export interface Properties {
   misplaced?(this: void, name: string, names: readonly string[]): string | undefined;
   /** The property that an entry of a manifest or an environment sets, if any. */
   inEntry?(this: void, entry: FileEntry): string | undefined;
-  /** In a file that parses as properties, `inEntry` and these `names` apply only if this option is true. */
-  readonly optIn?: { readonly option: string; readonly names: readonly string[] };
+  /** In a file that parses as properties, `inEntry` and these `names` do not apply if this option is false. */
+  readonly optOut?: { readonly option: string; readonly names: readonly string[] };
   /** Further warnings, from the names of all given properties. */
   warnings?(this: void, names: ReadonlySet<string>, isSet: (option: string) => boolean): readonly string[];
 }
