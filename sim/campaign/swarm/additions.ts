@@ -1,10 +1,8 @@
-/** Whether a hunt may generate what a bundled protocol gained after its first release, such as deletes. */
+/** Whether a hunt may choose a store's operations and consistency levels, and the options that go with them. */
 import type { AnyProtocol, Shape } from "../../protocol.ts";
 import { synonymsOf } from "../../scenario/protocol/synonyms.ts";
 import { levelsOf } from "../../scenario/workload/levels.ts";
 
-/** The keys that describe the world. Any other may hold a check of the user's, which knows of no addition. */
-const WORLD = "version name protocol seed nodes duration network disk cpu clocks faults options workload".split(" ");
 const OPERATIONS = ["operations", "levels", "script"];
 
 interface Stated {
@@ -13,7 +11,7 @@ interface Stated {
   readonly workload?: object | null;
 }
 
-/** False if the settings include a check, the operations or a consistency level. */
+/** False if the settings include the operations or a consistency level, which the additions would override. */
 export function allowsAdditions(protocol: AnyProtocol, stated: Stated): boolean {
   const synonyms = synonymsOf(protocol);
   const levels = levelsOf(protocol) ?? [];
@@ -22,7 +20,6 @@ export function allowsAdditions(protocol: AnyProtocol, stated: Stated): boolean 
     return shape?.type === "choice" && shape.of.some((one) => levels.includes(one));
   };
   return (
-    Object.keys(stated).every((key) => WORLD.includes(key)) &&
     !Object.keys(stated.workload ?? {}).some((key) => OPERATIONS.includes(key)) &&
     !Object.keys(stated.options ?? {}).some(isLevel)
   );

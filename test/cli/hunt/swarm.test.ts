@@ -110,3 +110,14 @@ describe("a hunt of a scenario", () => {
     expect([result.ended, result.failures.filter(({ reproduced }) => !reproduced)]).toEqual(["time", []]);
   });
 });
+
+it("a hunt of a store's variant, with a stated check, finds a bug that only a delete reaches", async () => {
+  const variant = `import { defineProtocol, protocols } from "splitbrain";
+const base = protocols["quorum-store-siblings"];
+const onDelete = () => { throw new Error("deletes are broken"); };
+export default defineProtocol({ ...base, name: "mine", onRequest: { ...base.onRequest, delete: onDelete } });
+`;
+  const cwd = folderWith({ "mine.js": variant, "mine.yaml": "protocol: ./mine.js\nexpect: { converged: true }\n" });
+  const { code, result } = await huntJson(["mine.yaml", "--vary", "--runs", "30", "--workers", "1"], cwd);
+  expect([code, result.failures[0]?.message]).toEqual([1, expect.stringContaining("deletes are broken")]);
+});
