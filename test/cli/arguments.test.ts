@@ -39,10 +39,9 @@ describe("the command line", () => {
     expect(stdout).toMatch(/\nFind bugs:\n {2}hunt /);
   });
 
-  it("shows a command's common options first, and those without effect last", async () => {
+  it("shows a command's common options first", async () => {
     const { stdout } = await splitbrain(["hunt", "--help"], { cwd: emptyFolder() });
     expect(stdout).toMatch(/Common options:\n +--runs[^]*Other options:[^]*--shard/);
-    expect(stdout).toMatch(/--quiet[^]*--search +No effect[^]*--guided +No effect/);
     for (const { common = [], options } of commands)
       expect(Object.keys(options)).toEqual(expect.arrayContaining([...common]));
   });

@@ -24,7 +24,7 @@ function withSmallFiles(args: readonly string[], cwd: string, kib: number): { re
 describe("a hunt that is killed", () => {
   it("reports in the end what an unbroken one reports", slow, async () => {
     const runs = isNightly ? 44 : 12;
-    const args = ["hunt", "quick.yaml", "--runs", String(runs), "--search", "guided"];
+    const args = ["hunt", "quick.yaml", "--runs", String(runs)];
     const whole = await huntJson(args.slice(1), folderWith({ "quick.yaml": quick }));
     const cwd = folderWith({ "quick.yaml": quick });
     const path = join(cwd, ".splitbrain/quick-seed1.hunt.jsonl");

@@ -2,11 +2,10 @@
 import type { Command } from "../command.ts";
 import { imageOptions, options } from "../command.ts";
 import { UsageError } from "../exit.ts";
-import { isMutantSelection, reporters, searches } from "../hunt/choices.ts";
+import { isMutantSelection, reporters } from "../hunt/choices.ts";
 import { withPipedProgress } from "../hunt/piped-progress.ts";
 
 const text = { type: "string", requiresArg: true } as const;
-const withoutEffect = { deprecated: true, describe: "No effect; accepted for old scripts" } as const;
 
 export const huntCommand: Command = {
   name: "hunt",
@@ -50,8 +49,6 @@ export const huntCommand: Command = {
     json: { ...options.json, describe: "Print the result as JSON; same as --reporter json" },
     verbose: { type: "boolean", describe: "Also print the coverage: injected faults, protocol events, and handlers that never ran" },
     quiet: { ...options.quiet, describe: "Print only the summary line" },
-    search: { ...text, choices: searches, ...withoutEffect },
-    guided: { type: "boolean", ...withoutEffect },
   },
   common: ["runs", "time", "set", "seed"],
   examples: [
@@ -68,7 +65,6 @@ export const huntCommand: Command = {
     const terminal = withPipedProgress(given);
     const [scenario, isAll] = [args.text("scenario"), isMutantSelection(args.text("mutant"))];
     if (scenario === undefined && !isAll) throw new UsageError("hunt needs a scenario or a protocol", "`splitbrain list scenarios` and `splitbrain list protocols` list the bundled ones. Only --mutant all works without one.");
-    if ((args.flag("guided") || args.text("search") === "guided") && !args.flag("quiet")) terminal.say("note: a hunt always tries consecutive seeds, because guided search found bugs no faster");
     const { huntSettings } = await import("../hunt/options.ts");
     const { huntScenario } = await import("../hunt/scenario.ts");
     const once = async (): Promise<number> => {

@@ -54,7 +54,7 @@ const isSameRow = (one: Row, other: Row): boolean => one[0] === other[0] && one[
 
 function optionRows({ options }: Command): Row[] {
   return Object.entries(options).flatMap(([name, definition]) =>
-    definition.hidden === true || definition.deprecated === true ? [] : [optionRow(name, definition)],
+    definition.hidden === true ? [] : [optionRow(name, definition)],
   );
 }
 

@@ -18,7 +18,7 @@ test("the journal of a guided hunt from release f731555 resumes, and keeps its 2
   const stored = readFileSync(new URL("../stored/guided-f731555.hunt.jsonl", import.meta.url), "utf8");
   const journal = ".splitbrain/quick-seed1.hunt.jsonl";
   const cwd = folderWith({ "quick.yaml": scenario, [journal]: stored });
-  const { code, stderr, result } = await huntJson(["quick.yaml", "--runs", "24", "--guided", "--resume"], cwd);
+  const { code, stderr, result } = await huntJson(["quick.yaml", "--runs", "24", "--resume"], cwd);
   expect([code, result.runs]).toEqual([0, 24]);
   expect(stderr).toContain("resuming after 20 runs");
   const resumed = readFileSync(join(cwd, journal), "utf8");
