@@ -8,7 +8,7 @@ import { JournalError } from "../../campaign/journal/journal.ts";
 import { throwWrongInput } from "../wrong-input.ts";
 import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
 import { UsageError } from "../../input/usage-error.ts";
-import { asItBegan, runCampaign, type HuntCampaign } from "./campaign.node.ts";
+import { resumedHunt, runCampaign, type HuntCampaign } from "./campaign.node.ts";
 import { ShrinkWorkers } from "./executor.ts";
 import { explainAsFound, writeFailure, type FailureSettings, type Shrink, type WrittenFailure } from "./failures.node.ts";
 import { auditMutants } from "./mutants.ts";
@@ -27,7 +27,7 @@ import type { GivenFile } from "./failure-file.node.ts";
 /** `planHunt` makes the plan from the name of a scenario or a protocol. */
 export async function hunt(given: PlannedHunt, settings: CampaignSettings, caller: Caller): Promise<HuntResult> {
   const { startMs = performance.now() } = settings;
-  const planned = asItBegan(given, settings);
+  const planned = resumedHunt(given, settings);
   const removeFolder = settings.host.files.prepare(settings.folder);
   const release = caller.deferInterrupts();
   const workers = planned.scenario.deployment && new ShrinkWorkers(planned.plan, settings);

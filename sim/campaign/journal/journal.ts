@@ -7,7 +7,7 @@ import { withoutPrefixes } from "../../scenario/versions/prefixed-names.ts";
 import { Digest } from "../../data/digest.ts";
 import type { CampaignPlan, Outcome, PlannedModule } from "../jobs/job.ts";
 import type { ShardHeader } from "./shard.ts";
-import { earlierFields, upgraded, versionOfMetrics } from "./stored-outcome.ts";
+import { upgraded, versionOfMetrics } from "./stored-outcome.ts";
 import { shellQuoted } from "../../text/shell.ts";
 
 /** Of the journal's format. */
@@ -81,9 +81,7 @@ export function journalHeader(program: string, plan: CampaignPlan, firstSeed: nu
 
 /** One line of a journal, its newline included. */
 export function journalLine(entry: JournalEntry): string {
-  const outcome = "outcome" in entry
-    ? { ...entry.outcome, ...earlierFields(entry.outcome.remarks), ...versionOfMetrics(entry.outcome) }
-    : undefined;
+  const outcome = "outcome" in entry ? { ...entry.outcome, ...versionOfMetrics(entry.outcome) } : undefined;
   const text = JSON.stringify({ ...entry, outcome });
   return `{"sum":"${digestOf(text)}","entry":${text}}\n`;
 }
@@ -127,8 +125,8 @@ function headerOf(entry: JournalEntry | undefined, name: string): JournalHeader 
   throw new JournalError(`${name} was written by a newer version of Splitbrain (journal format ${entry.journal}); this version reads formats up to ${JOURNAL_VERSION}`);
 }
 
-/** Earlier releases could run a guided hunt. Only its first runs follow from their seeds alone. */
-export const GUIDED = "guided";
+/** Earlier releases could run a guided hunt. Only its first runs follow from their seeds alone. It resumes unguided. */
+const GUIDED = "guided";
 const UNGUIDED_RUNS = 16;
 
 /** The recorded runs that have a digest and that their seeds alone can repeat, in order. */
@@ -165,7 +163,7 @@ export function differencesOf(journal: JournalHeader, ours: JournalHeader): stri
     [differs(journal.plan.measure, plan.measure), "the measured metrics"],
     [differs(journal.plan.capacity, plan.capacity), "experiment.capacity"],
     [journal.plan.pools !== plan.pools, "experiment.percentiles"],
-    [journal.steering !== ours.steering, ours.steering?.startsWith(MATRIX) === true ?
+    [journal.steering !== GUIDED && journal.steering !== ours.steering, ours.steering?.startsWith(MATRIX) === true ?
       `the experiment's cells${plan.ranks ? " or objective" : ""}` : "the search strategy"],
     [differs(sharing(journal), sharing(ours)), "--shard, --runs or --keep-going"],
   ];

@@ -16,17 +16,6 @@ export interface StoredOutcome extends Outcome {
   readonly qualifiers?: (Qualifiers & { readonly warnings?: readonly string[] }) | undefined;
 }
 
-/** The remarks in the fields that earlier releases had for them. */
-export function earlierFields(remarks: readonly Remark[] = []): Pick<StoredOutcome, "unchecked" | "findings"> {
-  const unchecked = remarks.flatMap(({ severity, subject, text }) =>
-    severity === "harm" ? { name: subject, text } : [],
-  );
-  const findings = remarks.flatMap((one) =>
-    one.severity === "warning" ? { key: remarkKey(one), text: one.text } : [],
-  );
-  return { ...(unchecked.length > 0 && { unchecked }), ...(findings.length > 0 && { findings }) };
-}
-
 const hasMetrics = ({ metrics = {} }: Outcome): boolean => Object.keys(metrics).length > 0;
 
 export const versionOfMetrics = (outcome: Outcome): Pick<StoredOutcome, "metricsVersion"> =>

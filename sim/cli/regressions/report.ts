@@ -1,10 +1,10 @@
 /** What was tried for each kept failure, in words. */
 import type { Finding } from "../../campaign/jobs/job.ts";
-import { earlierFields } from "../../campaign/journal/stored-outcome.ts";
 import { RunTally } from "../../campaign/tally/tally.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
 import { countOf, formatDuration } from "../../explain/index.ts";
-import type { Remark } from "../../explain/remarks/remark.ts";
+import { remarkFields } from "../../explain/remarks/fields.ts";
+import { remarkKey, type Remark } from "../../explain/remarks/remark.ts";
 import { isInVerdictLine, linesBelowVerdict, reservationOf, shortened } from "../../explain/remarks/words.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { plainText } from "../../scenario/services/describe.ts";
@@ -34,11 +34,14 @@ export interface Kept {
 }
 
 export function attemptRemarks(remarks: readonly Remark[] = []): Partial<Attempt> {
-  const { unchecked, findings } = earlierFields(remarks);
+  const { unchecked } = remarkFields(remarks);
+  const warnings = remarks
+    .filter(({ severity }) => severity === "warning")
+    .map((warning) => ({ key: remarkKey(warning), text: warning.text }));
   return {
     ...(remarks.length > 0 && { remarks }),
     ...(unchecked && { unchecked }),
-    ...(findings && { warnings: findings }),
+    ...(warnings.length > 0 && { warnings }),
   };
 }
 

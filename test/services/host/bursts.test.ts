@@ -92,7 +92,7 @@ test("a hunt that began before there were bursts resumes without them", async ()
   expect(header.plan.search).toHaveProperty("bursts");
 
   delete header.plan.search.bursts;
-  writeFileSync(path, journalLine(header));
+  writeFileSync(path, journalLine({ ...header, program: "0.15.0" }));
   const { code, runs, faults } = await hunt("older", store({ SLOW: 1 }), BURST_SEED, 1, "--resume");
 
   expect([code, runs]).toEqual([0, 1]);
