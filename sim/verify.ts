@@ -1,7 +1,7 @@
 /** `verify`: a scenario as one assertion in an ordinary test. It runs the command line, and so uses all cores. */
 import type { HuntResult } from "./app/hunt/result.ts";
 import { gapTexts, lesserGaps, notTestedText } from "./campaign/checks/report.ts";
-import { rowOf, type CountedRemark } from "./explain/remarks/remark.ts";
+import type { CountedRemark } from "./explain/remarks/remark.ts";
 import { remarkLines } from "./explain/remarks/words.ts";
 import { builtin } from "./platform/machine.ts";
 import type { RunResult } from "./scenario/outcome/result.ts";
@@ -80,11 +80,11 @@ function errorOf({ message, frames }: Described): ScenarioError {
   return error;
 }
 
-/** A note or a gap is only printed, because a test may require that there are no warnings. */
+/** Prints the remarks and the gaps, and returns the warnings among them. */
 export function passed(runs: number, remarks: readonly CountedRemark[] = [], gaps: readonly string[] = []): Verified {
-  for (const { text } of remarkLines(remarks)) warn(text);
+  const lines = remarkLines(remarks);
+  for (const { text } of lines) warn(text);
   if (gaps.length > 0) warn(notTestedText(gaps)!);
-  const lines = remarkLines(remarks.filter((one) => !rowOf(one).isOnlyPrinted));
   return { runs, warnings: lines.flatMap(({ label, text }) => (label === "warning" ? text : [])) };
 }
 

@@ -18,7 +18,7 @@ export const noteOnOptions = <Options>(
   when: (options: Options, run: FinishedRun<Options>) => boolean,
   text: string,
 ): ModelLimit<Options> =>
-  Object.assign((run: FinishedRun<Options>) => (when(run.options, run) ? text : undefined), { isUnlisted: true });
+  Object.assign((run: FinishedRun<Options>) => (when(run.options, run) ? text : undefined), { isOnlyAsWritten: true });
 
 export const hasNewLeader = ({ metrics }: FinishedRun<unknown>): boolean => (metrics["leader.changes"] ?? 0) > 1;
 export const hasFailedOver = ({ metrics }: FinishedRun<unknown>): boolean => (metrics["failovers.count"] ?? 0) > 0;

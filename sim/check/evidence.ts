@@ -11,8 +11,6 @@ export interface Evidence {
   readonly note?: string | undefined;
   /** Harm that the check does not cover, although its name suggests so. Reported with a pass. A clause. */
   readonly warning?: string | undefined;
-  /** The warning is about keys that stalled, which the protocol may lose by design. */
-  readonly isOfBlockedKeys?: boolean | undefined;
   /** The figure includes an interval that had not ended. */
   readonly isLowerBound?: boolean | undefined;
 }

@@ -214,7 +214,7 @@ export class Progress implements TraceSink {
     const abandoned = this.#kinds.abandoned(this.#ownOperations);
     const gap = abandoned && `no \`${abandoned}\` was attempted after that, although they were common before`;
     const warning = blocked?.detail ?? this.#declined(sentence);
-    const evidence = { count: asked.length, noun: "client", gap, warning, ...(blocked && { isOfBlockedKeys: true }) };
+    const evidence = { count: asked.length, noun: "client", gap, warning };
     const who = idle > 0 ? "every active client" : "every client";
     const detail = `${who} completed an operation within ${format(wholeMs)} of ${since}`;
     const last = this.#kinds.lastToRecover(this.#sinceNs + tookNs, endNs);

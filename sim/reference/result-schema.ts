@@ -34,7 +34,6 @@ const expectation = object(
     withWarmup: { type: "string", description: "The value that met the limit, if only an outage in the warm-up did." },
     event: eventId,
     atNs: nanoseconds("Virtual time of the event that a failure points to."),
-    isOfBlockedKeys: { const: true, description: "The warning is about keys that stalled." },
     finding: { type: "string", description: "A violation's sentence by itself, if `detail` says more or less." },
     brief: {
       ...object({ read: { type: "string" }, rest: { type: "string" } }, ["read"]),
@@ -49,7 +48,7 @@ const expectation = object(
     anomaly: { type: "string", description: "The anomaly that `detail` describes, such as G-single." },
     place: { type: "string", description: "Where a test of services threw, as file:line." },
   } satisfies FieldsOf<ExpectationResult>,
-  ["examined", "warning", "harm", "withWarmup", "event", "atNs", "isOfBlockedKeys", "finding", "brief", "limit", "key",
+  ["examined", "warning", "harm", "withWarmup", "event", "atNs", "finding", "brief", "limit", "key",
     "transactions", "symptom", "cannotStart", "anomaly", "place", "missedWrite"],
 );
 

@@ -75,7 +75,7 @@ const CALLERS: Record<string, (sources: string[]) => Promise<string>> = {
   library: async ([protocol, invariants]) => remarksOn(valueOf(protocol), valueOf(invariants)).join(),
   async property([protocol, invariants]) {
     const result = await assertProperty(valueOf(protocol), { invariants: valueOf(invariants), runs: 2, probe: true });
-    expect(result.warnings.join()).not.toContain("damaged");
+    expect(result.warnings.join().includes("damaged")).toBe(result.notTested.join().includes("damaged"));
     return result.notTested.join();
   },
   run: (sources) => commandOutput(["run", "--no-trace"], sources),
@@ -307,7 +307,7 @@ test("a variant that drops its base's invariants is reported, unless it says so"
   expect(variant({ invariants: others, knownUntested: [first!.name] })).toEqual([]);
   const { warnings, notTested } = await assertProperty({ ...raft, invariants: [mine] }, { runs: 1 });
   expect([warnings.join(), notTested.join(), output()].map((text) => text.includes("drops"))).toEqual([
-    false,
+    true,
     true,
     true,
   ]);

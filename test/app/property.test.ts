@@ -39,7 +39,8 @@ test("a false property is shrunk to its one operation, and its files replay it",
 test("a true property passes plainly, a doubtful one warns, and one that tests nothing rejects", async () => {
   const check = (holds: (node: any) => boolean) =>
     assertProperty("raft", { ...quick, invariants: [defineInvariant("mine", holds)] });
-  expect(await check((node) => (node.log.last()?.term ?? 0) <= node.term)).toEqual({ runs: 2, warnings: [] });
+  const passed = await check((node) => (node.log.last()?.term ?? 0) <= node.term);
+  expect(passed).toEqual({ runs: 2, warnings: [], checked: { invariants: 2 }, notTested: expect.any(Array) });
   expect((await check((node) => !node.log.at(-node.log.length))).warnings).toEqual([
     expect.stringContaining("`last()`"),
   ]);

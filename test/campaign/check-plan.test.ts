@@ -131,10 +131,10 @@ const islands: AnyProtocol = {
   },
 };
 
-test("a property prints a guarantee that it never checked, and keeps its warnings", async () => {
+test("a property prints and returns a warning about a guarantee that it never checked", async () => {
   const output = printed();
   const result = await assertProperty(islands, { nodes: 3, duration: "5s", runs: 3 });
-  expect(result).toEqual({ runs: 3, warnings: [] });
+  expect(result.warnings).toContainEqual(expect.stringContaining("`converged` was never checked"));
   expect(result.checked).toEqual({ invariants: 3 });
   expect(output()).toMatch(/`converged` was never checked, .*raise `duration`/);
 });

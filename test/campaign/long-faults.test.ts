@@ -178,12 +178,13 @@ test.each(Object.keys(bundled))("%s survives long faults", slow, (name) => {
   if (WITH_LONG_TIMERS.includes(name)) expect(additional).toContain("longFaults");
 });
 
-test("a property finds it with longFaults or faultLength, and only prints it with a plain hunt", async () => {
+test("a property finds it with longFaults or faultLength, and only warns with a plain hunt", async () => {
   const { protocol, out } = await roster();
   const options = { out, runs: 8, walks: false };
   await expect(assertProperty(protocol, { ...options, longFaults: true })).rejects.toThrow("handlers return");
   await expect(assertProperty(protocol, { ...options, faultLength: "31s..40s" })).rejects.toThrow("handlers return");
-  expect((await assertProperty(protocol, { ...options, search: "hunt" })).warnings).toEqual([]);
+  const { warnings } = await assertProperty(protocol, { ...options, search: "hunt" });
+  expect(warnings).toEqual([expect.stringContaining("under faults sized to the timer")]);
   expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("with `longFaults: true`, this would fail"));
 });
 

@@ -60,9 +60,10 @@ test("a correct protocol passes a hunt, whose verdict line has one lead with a f
   expect((await splitbrain(["run", file!, "--no-trace"], { cwd })).code).toBe(1);
 });
 
-test("a property prints a lead, and has no warning", async () => {
+test("a property prints a lead, and returns it as a warning", async () => {
   const { protocol, out } = await moduleOf(tokens("askedAt"));
-  expect((await assertProperty(protocol, { runs: 8, out })).warnings).toEqual([]);
+  const { warnings } = await assertProperty(protocol, { runs: 8, out });
+  expect(warnings).toEqual([expect.stringContaining("with other ratios between your durations")]);
   const file = readdirSync(out).find((name) => name.endsWith(".lead.yaml"))!;
   expect(console.warn).toHaveBeenCalledWith(expect.stringContaining(file));
 });

@@ -150,7 +150,7 @@ test("figures differ only beyond their noise", () => {
 test("a limit on availability does not hide a long wait", () => {
   const fields = { protocol: "abd", workload: { rate: "5/s", timeout: "30s" }, expect: { availability: ">= 99%" } };
   const { result } = simulate({ ...fields, faults: [{ at: "1s", for: "4s", pause: "all" }] });
-  expect([result.verdict, result.remarks?.[0]?.kind, result.unchecked]).toEqual(["pass", "harm.delays", undefined]);
+  expect([result.verdict, result.remarks?.[0]?.kind, result.unchecked?.length]).toEqual(["pass", "harm.delays", 1]);
 });
 
 test("a fault that only moved the leader is not blamed for the next one's outage", () => {

@@ -1,5 +1,4 @@
 /** What a program written for one release would notice in the next. Reworded text and added fields do not count. */
-import { rowOf } from "../../sim/explain/remarks/remark.ts";
 import { read } from "../house/source.ts";
 
 export interface Observed {
@@ -18,7 +17,7 @@ function fieldsOf(value: unknown, path = "", found = new Set<string>()): Set<str
 
 /** The kinds that `verify` and `assertProperty` return in `warnings`. */
 const warningsOf = ({ remarks = [] }: any = {}): string[] =>
-  remarks.filter((one: any) => one.severity === "warning" && !rowOf(one).isOnlyPrinted).map(({ kind }: any) => kind);
+  remarks.filter((one: any) => one.severity === "warning").map(({ kind }: any) => kind);
 
 const verdictsOf = ({ verdict, expectations = [] }: any = {}): Map<string, string> =>
   new Map([["verdict", verdict], ...expectations.map((one: any) => [one.name, one.verdict])]);

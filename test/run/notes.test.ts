@@ -22,7 +22,7 @@ it("a region's crash has a note about messages in flight, and with an isolation 
     } as any);
   const [crashed, isolated] = [resultWith("crash"), resultWith("isolate", "crash")];
   expect([crashed.metrics["writes.lost"], crashed.notes]).toEqual([0, [expect.stringMatching(/in flight.*isolate/)]]);
-  expect(isolated.notes).toBeUndefined();
+  expect(isolated.notes).not.toContainEqual(expect.stringContaining("in flight"));
   // 200 writes a second for 40 ms, less those that were not acknowledged yet.
   expect(isolated.metrics["writes.lost"]).toSatisfy((lost: number) => lost >= 6 && lost <= 9);
 });

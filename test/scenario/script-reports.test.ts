@@ -54,8 +54,7 @@ test.each([
   const text = (options: string) => `version: 2\nprotocol: ${protocol}\nduration: 300ms\noptions: { ${options} }`;
   const [note, ...others] = notesOf(text(disabling), "model.caveat");
   expect([note, others]).toEqual([expect.any(String), []]);
-  const { warnings = [], notes = [] } = run(text(disabling));
-  expect([...warnings, ...notes]).not.toContain(note);
+  expect(run(text(disabling)).notes).toContain(note);
   expect(notesOf(text(working), "model.caveat")).toEqual([]);
 });
 

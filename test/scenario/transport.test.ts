@@ -30,7 +30,7 @@ test.each([
   expect(scenario.world.network.transport).toBe("datagram");
   const { remarks, notes = [] } = run(scenario).result;
   expect(remarks).toContainEqual(expect.objectContaining({ kind: "network.datagrams", figures: { cause } }));
-  expect(notes.join()).not.toContain("datagram");
+  expect(notes.join()).toContain("datagram");
 });
 
 test("`writtenBy` must be a release", () => {

@@ -31,7 +31,7 @@ export class PropertyTally {
   /** Those about something that never happened, or about a name that moved. */
   get warnings(): string[] {
     const remarks = [...(this.#evidence.report().invariantDoubts ?? []), ...this.#runs.remarks];
-    return remarks.filter((one) => rowOf(one).needsEveryRun || rowOf(one).isOnlyPrinted).map(({ text }) => text);
+    return remarks.filter((one) => rowOf(one).needsEveryRun || rowOf(one).isPrinted).map(({ text }) => text);
   }
 }
 

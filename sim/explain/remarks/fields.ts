@@ -1,6 +1,6 @@
 /** A result lists its remarks, and repeats their texts in one field for each severity. */
 import type { Severity } from "./kinds.ts";
-import { bySeverity, harmRemark, remark, rowOf, type Remark } from "./remark.ts";
+import { bySeverity, harmRemark, remark, type Remark } from "./remark.ts";
 
 export interface RemarkFields {
   readonly remarks?: readonly Remark[] | undefined;
@@ -11,8 +11,7 @@ export interface RemarkFields {
 
 export function remarkFields(given: readonly Remark[]): RemarkFields {
   const remarks = given.toSorted(bySeverity);
-  const of = (severity: Severity): Remark[] =>
-    remarks.filter((one) => one.severity === severity && !rowOf(one).isUnlisted);
+  const of = (severity: Severity): Remark[] => remarks.filter((one) => one.severity === severity);
   const fields = {
     remarks,
     unchecked: of("harm").map(({ subject, text }) => ({ name: subject, text })),

@@ -2,9 +2,7 @@
 import { countOf, formatDuration } from "../../text/units.ts";
 
 const note = <Figures = void>(wording: (subject: string, figures: Figures) => string) =>
-  ({ severity: "note", scope: "written", isOnlyPrinted: true, priority: 1, wording }) as const;
-const unlisted = <Figures = void>(wording: (subject: string, figures: Figures) => string) =>
-  ({ ...note(wording), isUnlisted: true }) as const;
+  ({ severity: "note", scope: "written", priority: 1, wording }) as const;
 
 export const meaningKinds = {
   "meaning.stoppedClock": note(
@@ -17,7 +15,7 @@ export const meaningKinds = {
       `the \`${kind}\` fault lasts until ${formatDuration(endNs)}, but the default duration ends the run at ` +
       `${formatDuration(durationNs)}; set \`duration\`, or write \`version: 2\``,
   ),
-  "meaning.twoLinks": unlisted(
+  "meaning.twoLinks": note(
     (cut, { first, second }: { first: string; second: string }) =>
       `two opposite \`block\` faults chose different nodes (${first}, but ${second}); to cut one link in both ` +
       `directions, write \`${cut}\``,
@@ -35,13 +33,13 @@ export const meaningKinds = {
   "meaning.promotions": note(
     (metric) => `\`leader.changes\` counts only elections, and not the failover in this run; use \`${metric}\``,
   ),
-  "meaning.firstElection": unlisted(
+  "meaning.firstElection": note(
     (ready, { hasEarlyFault, isTooShort }: { hasEarlyFault: boolean; isTooShort: boolean }) =>
       "clients started before the first election was over, which the figures include; to leave it out, write " +
       `\`workload: { from: ${ready} }\`${hasEarlyFault ? ", and start the faults after that" : ""}` +
       (isTooShort ? ", and raise `duration`" : ""),
   ),
-  "meaning.firstElectionCounted": unlisted(
+  "meaning.firstElectionCounted": note(
     (metric) => `\`${metric}\` includes the first election, so it is at least 1 even without a fault`,
   ),
   "meaning.sharedNode": note(
@@ -56,18 +54,18 @@ export const meaningKinds = {
   "meaning.keyAsElement": note(
     (key) => `in \`add: ${key}\`, ${key} names the set; to add it as an element, write \`add: SET, value: ${key}\``,
   ),
-  "meaning.unreadWrite": unlisted(
+  "meaning.unreadWrite": note(
     (step) =>
       `${step} replaces only the values that its client has read, so that client's previous write stays as a ` +
       "sibling; for a register whose write replaces all of its replica's values, set `replaces: all`",
   ),
-  "script.retried": unlisted(
+  "script.retried": note(
     (step, { sentTo, retriedAt, others }: { sentTo: string; retriedAt: string; others: number }) =>
       `${step} got no result from ${sentTo}, and was retried at ${retriedAt}` +
       `${others === 0 ? "" : ` (${countOf(others, "more step")} too)`}; to keep each step at the node in its ` +
       "`to`, set `retry: false` in `workload`",
   ),
-  "script.redirected": unlisted(
+  "script.redirected": note(
     (step, figures: { sentTo: string; answeredBy: string; option: string | null; others: number }) =>
       `${step} was sent to ${figures.sentTo}, but ${figures.answeredBy} answered it` +
       `${figures.others === 0 ? "" : ` (${countOf(figures.others, "more step")} also moved)`}; ` +

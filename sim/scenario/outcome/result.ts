@@ -155,8 +155,6 @@ export interface ExpectationResult {
   readonly examined?: { readonly count: number; readonly noun: string } | undefined;
   /** It passed, but the run shows harm that it does not cover. Also among the run's warnings. */
   readonly warning?: string | undefined;
-  /** The warning is about keys that stalled. `verify` and `assertProperty` only print it. */
-  readonly isOfBlockedKeys?: boolean | undefined;
   /** The expectation demands harm, such as `linearizable: false`, and that harm occurred. It passed, but is not good news. */
   readonly harm?: true | undefined;
   /** The value that met the limit, as text, if only an outage in the warm-up did. `metrics` leaves the warm-up out. */

@@ -113,8 +113,8 @@ function judgeRun(run: Run, facts: Facts): Judgement {
 
 function warningsOf(expectations: readonly ExpectationResult[]): Remark[] {
   const remarks: Remark[] = [];
-  for (const { name, warning, isOfBlockedKeys } of expectations) {
-    if (warning) remarks.push(remark(isOfBlockedKeys ? "progress.blockedKeys" : "expectation.warning", name, warning));
+  for (const { name, warning } of expectations) {
+    if (warning) remarks.push(remark("expectation.warning", name, warning));
   }
   return remarks;
 }

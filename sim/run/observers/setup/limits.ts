@@ -35,8 +35,8 @@ function limitsOf(result: RunResult, { protocol, world, expect }: Scenario): Rem
     }
   });
   const kindOf = (at: number) => {
-    const { isOfChecks, isUnlisted } = protocol.limits?.[at] ?? {};
-    if (isUnlisted === true) return "model.caveat";
+    const { isOfChecks, isOnlyAsWritten } = protocol.limits?.[at] ?? {};
+    if (isOnlyAsWritten === true) return "model.caveat";
     return isOfChecks === true ? "checks.limit" : "model.limit";
   };
   return texts.flatMap((text, at) => (text ? remark(kindOf(at), `${protocol.name}.limits[${at}]`, text) : []));
