@@ -41,8 +41,8 @@ test("a true property passes plainly, a doubtful one warns, and one that tests n
     assertProperty("raft", { ...quick, invariants: [defineInvariant("mine", holds)] });
   const passed = await check((node) => (node.log.last()?.term ?? 0) <= node.term);
   expect(passed).toEqual({ runs: 2, warnings: [], checked: { invariants: 2 }, notTested: expect.any(Array) });
-  expect((await check((node) => !node.log.at(-node.log.length))).warnings).toEqual([
-    expect.stringContaining("`last()`"),
+  expect((await check((node) => node.log.every((entry: any) => entry.trem !== 0))).warnings).toEqual([
+    expect.stringContaining("trem"),
   ]);
   expect(vi.mocked(console.warn).mock.calls.filter(([text]) => !text.includes("Never tried"))).toHaveLength(1);
   await expect(check((node) => !node.commitIdx)).rejects.toThrow("`commitIdx`, which was always undefined");
@@ -106,7 +106,7 @@ test("an added rule gets a warning only if nothing calls it", () => {
 test("a hunt of a bundled scenario takes a variant from the current folder, and names both mistakes", async () => {
   const cwd = folderWith({
     // Without the option, each command would also try this check on 3,000 damaged states.
-    "mine.ts": moduleOf("!node.log.at(-node.log.length)", "{ mayNeverFail: true }"),
+    "mine.ts": moduleOf("node.log.every((entry) => entry.trem !== 0)", "{ mayNeverFail: true }"),
     "variant.ts":
       'import { protocols } from "splitbrain";\nexport default { ...protocols.raft, rules: { ...protocols.raft.rules, isUptoDate: () => true } };',
   });
@@ -118,6 +118,6 @@ test("a hunt of a bundled scenario takes a variant from the current folder, and 
   ]) {
     const warnings = String((await json(cwd, ...words)).warnings);
     expect(warnings).toContain("`isUptoDate` was never called");
-    expect(warnings).toContain("`log.at(…)`");
+    expect(warnings).toContain("trem");
   }
 });
