@@ -6,6 +6,7 @@ import type { Message } from "./cluster/messages.ts";
 import type { Move } from "./cluster/space.ts";
 import type { Setup } from "./setup.ts";
 import { keptTransport } from "./tcp.ts";
+import { NO_GUARANTEES } from "../scenario/protocol/added-guarantees.ts";
 
 /** Enough for an election and a retry at every node of a small cluster, should the protocol be fixed. */
 const FINISH_STEPS = 200;
@@ -82,5 +83,6 @@ export function counterexampleText({ scenario, workload, levels, stuck }: Setup,
       // An empty history has no verdict, which would keep the scenario from passing once the bug is fixed.
       ...(schedule.some((step) => "invoke" in step) && Object.fromEntries(levels.map((level) => [level, true]))),
     },
+    ...NO_GUARANTEES,
   });
 }

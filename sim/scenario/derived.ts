@@ -19,6 +19,7 @@ const DROPPED_BY: { readonly [key: string]: readonly Derivation[] } = {
   description: ["live", "compared"],
   catches: ["live", "compared"],
   expect: ["secondRun", "compared"],
+  guarantees: ["compared"],
   sometimes: ["secondRun", "shrunk", "shrunkUnmonitored", "compared"],
   experiment: ["secondRun", "shrunk", "shrunkUnmonitored", "compared"],
   incident: ["secondRun", "varied", "shrunk", "shrunkUnmonitored", "live", "compared"],

@@ -13,6 +13,7 @@ import { operationsOf } from "../../scenario/workload/operations.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { rerun } from "../../run/run.ts";
 import { load } from "../../scenario/load.ts";
+import { NO_GUARANTEES } from "../../scenario/protocol/added-guarantees.ts";
 
 /** A file of the module, as its author wrote it. */
 export interface SourceFile {
@@ -91,6 +92,7 @@ function underFaults(scenario: Scenario, protocol: AnyProtocol): Scenario {
     duration: "5s",
     faults: FAULTS,
     expect: { invariants: "off" },
+    ...NO_GUARANTEES,
   });
   return load({ text, file: "-", protocols: named });
 }

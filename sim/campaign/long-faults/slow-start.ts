@@ -9,6 +9,7 @@ import { WARM_UP } from "../swarm/outline.ts";
 import { rolesIn, targetsAmong } from "../swarm/profile.ts";
 import { ifValid, setupOf, type WatchedJob } from "./scenarios.ts";
 import { LONG_TIMER, TimerWatch } from "./timers.ts";
+import { NO_GUARANTEES } from "../../scenario/protocol/added-guarantees.ts";
 
 /** The probe lasts so many times the longest timer. */
 const PROBE_LENGTH = 10;
@@ -55,6 +56,7 @@ function probe(
     duration: time(durationMs),
     workload,
     expect: { invariants: true },
+    ...NO_GUARANTEES,
   };
   const scenario = ifValid(() => loadFor(protocol, JSON.stringify(data)));
   if (scenario === undefined) return undefined;

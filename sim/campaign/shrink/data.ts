@@ -24,7 +24,7 @@ const KEY_ORDER = [
   ...["version", "name", "description", "protocol", "catches", "folder"],
   ...["compose", "services", "test", "date", "bootFiles", "model", "invariants", "options", "nodes", "roles"],
   ...["seed", "bootSeed", "restartSeed", "savedBoots", "duration", "network", "clocks", "disk", "cpu"],
-  ...["workload", "faults", "timing", "schedule", "expect", "stop"],
+  ...["workload", "faults", "timing", "schedule", "expect", "guarantees", "stop"],
 ];
 
 /** Throws an InputError if the text is not YAML. */

@@ -11,6 +11,7 @@ export interface SwarmData extends Fields {
   readonly workload?: Fields;
   readonly faults?: readonly Fields[];
   readonly expect?: Fields;
+  readonly guarantees?: unknown;
 }
 
 export const isFields = isRecord;

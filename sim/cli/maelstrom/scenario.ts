@@ -2,6 +2,7 @@
 import { stringify } from "yaml";
 import { Stream } from "../../kernel/stream.ts";
 import type { Nemesis, Settings } from "./settings.ts";
+import { NO_GUARANTEES } from "../../scenario/protocol/added-guarantees.ts";
 
 /** How long Maelstrom's clients wait for a reply. */
 const TIMEOUT_MS = 5_000;
@@ -104,6 +105,7 @@ export function scenarioText(settings: Settings, parts: ScenarioParts): string {
     workload: workloadOf(settings, timeoutMs),
     ...(faults.length > 0 && { faults }),
     expect: { invariants: true, ...(clients > 0 && checks) },
+    ...NO_GUARANTEES,
   };
   return stringify(scenario, { lineWidth: 0 });
 }

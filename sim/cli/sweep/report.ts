@@ -243,7 +243,7 @@ function expectAdvice({ json, planned, campaign: { report } }: SweepReportInput,
   const hasSkipped = ({ kinds, samples }: SweptCell): boolean =>
     kinds.unknown > 0 && [...samples.notes.values()].some(({ kind }) => kind === "skipped");
   if (json.verdict !== "unknown" || isDesignSweep(planned.sweep) || !report.cells.some(hasSkipped)) return [];
-  return [`  ${wrap("To measure without the skipped checks, write `expect: { invariants: true }`.", columns - 2, "  ")}`];
+  return [`  ${wrap("To measure without the skipped checks, write `guarantees: off`.", columns - 2, "  ")}`];
 }
 
 function ending(input: SweepReportInput, style: Style): string {

@@ -119,8 +119,10 @@ const converters: Converters = {
   event: ({ of, others }) => (of === undefined ? { type: "string" } : others === undefined ? { enum: of } : { anyOf: [{ enum: of }, { type: "string", pattern: others.source }] }),
   keyDistribution: () => ({ type: "string", pattern: `^\\s*((uniform|sequential)(\\s*\\(\\s*\\))?|zipf\\s*\\(\\s*${NUMBER}\\s*\\)|hotspot\\s*\\(\\s*${SHARE}[\\s,]+${SHARE}\\s*\\))\\s*$` }),
   weights: ({ of }) => weights(of),
-  comparison: ({ unit, isRate }) =>
-    ({ type: "string", pattern: `^\\s*(<=|>=|==|!=|<|>)\\s*${comparands[unit]}${isRate ? "(/s)?" : ""}\\s*$` }),
+  comparison({ unit, isRate, mayBeOff }) {
+    const limit = `^\\s*(<=|>=|==|!=|<|>)\\s*${comparands[unit]}${isRate ? "(/s)?" : ""}\\s*$`;
+    return { type: "string", pattern: mayBeOff ? `${limit}|^off$` : limit };
+  },
   bandwidth: () => ({ type: "string", pattern: `^\\s*${NUMBER}([kKMGT]?bps|${SIZE_UNIT}/s)\\s*$` }),
   size: () => quantity(`(${NUMBER}${SIZE_UNIT}|0+(\\.0+)?)`),
   ends: () => ({ anyOf: [oneEnd, { type: "array", items: oneEnd, minItems: 1 }] }),

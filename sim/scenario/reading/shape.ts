@@ -98,7 +98,14 @@ type OwnShape = { readonly summary?: string } & (
   /** A protocol's event, by name; of these, where they are known. `noun`: what messages call it. */
   | { readonly type: "event"; readonly of?: readonly string[]; readonly others?: RegExp; readonly noun?: string }
   /** `">= 95%"` */
-  | { readonly type: "comparison"; readonly unit: MetricUnit; readonly metric?: string; readonly isRate?: boolean }
+  | {
+      readonly type: "comparison";
+      readonly unit: MetricUnit;
+      readonly metric?: string;
+      readonly isRate?: boolean;
+      /** The word `off` is accepted too. */
+      readonly mayBeOff?: boolean;
+    }
   /** `1Gbps`, `10MiB/s`, held in bytes a second. */
   | { readonly type: "bandwidth" }
   /** `64KiB`, held in bytes. */

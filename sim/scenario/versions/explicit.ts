@@ -10,6 +10,7 @@ import { applyOverrides, type Override } from "../reading/overrides.ts";
 import type { Reader } from "../reading/reader.ts";
 import type { Scenario } from "../scenario.ts";
 import { formatDuration } from "../values/quantities.ts";
+import { GUARANTEES_OFF } from "../protocol/added-guarantees.ts";
 
 export function withSettings(text: string, settings: readonly Override[]): string {
   if (settings.length === 0) return text;
@@ -81,8 +82,10 @@ function asPartition(file: ScenarioFile, fault: FaultItem, path: string, reader:
  */
 export function withoutNewDefaults(document: ScenarioDocument, scenario: Scenario): void {
   const { source, written, random, defaults, world } = scenario;
-  // A text that only lacks its transport has no new defaults.
-  const isExplicit = written === undefined || withSettings(written, explicitTransport(scenario)) === source;
+  // A text that only lacks its transport, or the checks of the release that wrote it, has no new defaults.
+  const transport = explicitTransport(scenario);
+  const olderSettings = [transport, [GUARANTEES_OFF], [...transport, GUARANTEES_OFF]];
+  const isExplicit = written === undefined || olderSettings.some((added) => withSettings(written, added) === source);
   if (isExplicit && defaults?.waitsForCluster !== true) return;
   const faultsIn = ({ yaml }: ScenarioDocument): object[] => yaml.toJS().faults ?? [];
   const listed = faultsIn(new ScenarioDocument(source, "-")).filter((_, at) => random?.isGenerated[at] !== true);

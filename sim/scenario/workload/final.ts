@@ -19,6 +19,7 @@ import type { Reader } from "../reading/reader.ts";
 import { lastEnd } from "../outcome/settling.ts";
 import { isTransactional, modelOfHistory, stepsOf } from "./transactions.ts";
 import { clientsOf, READING, workloadUntil } from "./workload.ts";
+import { keepsGuarantee } from "../protocol/added-guarantees.ts";
 
 /** The operations that read a key. */
 const READ_OPERATIONS = ["read", "get", "poll"];
@@ -91,8 +92,9 @@ function needsFinalReads(file: ScenarioFile, protocol: AnyProtocol, reader: Read
   const mentionsFinal = file.workload.final !== undefined || reader.keyAt("workload.final") !== undefined;
   if (mentionsFinal) return false;
 
-  const checks = reader.at("expect") === undefined ? protocol.promises : file.expect;
-  return checks?.["delivered"] !== undefined && clientsOf(file, protocol, reader) !== 0;
+  const isGuaranteed = protocol.promises?.["delivered"] !== undefined && keepsGuarantee(file, "delivered");
+  const checksDelivery = isGuaranteed || file.expect?.["delivered"] !== undefined;
+  return checksDelivery && clientsOf(file, protocol, reader) !== 0;
 }
 
 /** The time after the workload that `withFinal` needs; 0 if it adds nothing. */

@@ -48,6 +48,7 @@ const CHANGEABLE_KEYS = [
   "timing",
   // These only judge the run.
   "expect",
+  "guarantees",
   "slices",
   ...keysDroppedBy("shrunkUnmonitored"),
 ];

@@ -15,6 +15,7 @@ import type { TraceEvent } from "../../../trace/event.ts";
 import type { Run } from "../../run.ts";
 import { observeMetrics } from "../metrics.ts";
 import type { Observer } from "../observer.ts";
+import { hasOnlyDefaultChecks } from "../../../scenario/protocol/added-guarantees.ts";
 
 const ELECTION_COUNTS = ["leader.changes", "elections.started"];
 const CLIENT_METRIC_KINDS = ["latency", "outage", "operations"];
@@ -45,9 +46,9 @@ function firstElectionRemarks(run: Run, { faults, expectations }: RunResult, fir
   if (startupWinsNs.length === 0) return [];
 
   // A scenario of version 1 with `expect` is a test. It gets notes only on what failed, or was asked for as a measure.
-  const { defaults, promised } = run.scenario;
+  const { defaults } = run.scenario;
   const { measure = [] } = run.options;
-  const isVersion1Test = defaults?.waitsForCluster !== true && promised === undefined;
+  const isVersion1Test = defaults?.waitsForCluster !== true && !hasOnlyDefaultChecks(run.scenario);
   const relevantChecks = isVersion1Test ? expectations.filter(({ verdict }) => verdict === "fail") : expectations;
   const relevantMetrics = [...measure, ...relevantChecks.map(({ name }) => name)];
 
