@@ -35,7 +35,7 @@ export interface Assessed {
 
 /** The caller renders the page. */
 function written(assessment: Assessment, loaded: LoadedScenario, base: string): Assessed["assessment"] {
-  prepareFolder(base);
+  prepareFolder(base, { isShared: true });
   const rows = assessment.rows.map((row) => {
     const file = join(base, `${row.name}.yaml`);
     writeWhole(file, explicitText({ source: row.scenario, file }, loaded.folder, base), "a row's scenario");
@@ -76,7 +76,7 @@ export async function assess(target: AssessTarget, settings: CampaignSettings, c
   const { budget, mostEvents, folder } = settings;
   const slug = `${loaded.slug ?? slugOf(scenario.name)}${scenario.mutant ? `-${slugOf(scenario.mutant)}` : ""}`;
   const common = { file: source.file, runs: target.runs ?? USUAL_SEEDS, budget, mostEvents, ...plannedModules(loaded) };
-  const removeFolder = prepareFolder(folder);
+  const removeFolder = prepareFolder(folder, { isShared: true });
   try {
     const planned = planFor(scenario, registry, common, source.derivation?.layout);
     const sweep: Assessor["sweep"] = async (matrix, stage) => {

@@ -13,8 +13,9 @@ export const DEFAULT_FOLDER = ".splitbrain";
 /**
  * Makes the output folder and sees that it can be written to. Throws a UsageError before anything has been run. What it
  * returns takes the folder away again, as far as it was made here and nothing is in it.
+ * `isShared`: it is for files without secrets, which the user may want to commit.
  */
-export function prepareFolder(folder: string): () => void {
+export function prepareFolder(folder: string, { isShared = false } = {}): () => void {
   const made: string[] = [];
   const remove = (): void => {
     if (made.length > 0 && isIgnoredOnly(folder)) discard(join(folder, GIT_IGNORE));
@@ -26,8 +27,7 @@ export function prepareFolder(folder: string): () => void {
     requireFolder(folder);
     attempt(() => removeLeftovers(folder));
     // Traces may contain secrets, so they must not be committed by accident.
-    if (basename(folder) === DEFAULT_FOLDER && isInRepository(resolve(folder)))
-      attempt(() => writeFileSync(join(folder, GIT_IGNORE), "*\n", { flag: "wx" }));
+    if (!isShared || basename(folder) === DEFAULT_FOLDER) attempt(() => hideFromGit(folder));
     return remove;
   } catch (error) {
     remove();
@@ -41,6 +41,21 @@ const isIgnoredOnly = (folder: string): boolean => existsSync(folder) && readdir
 
 const isInRepository = (path: string): boolean =>
   existsSync(join(path, ".git")) || (dirname(path) !== path && isInRepository(dirname(path)));
+
+/** A .gitignore would hide the user's own files too, so a folder that has any gets none. */
+function hideFromGit(folder: string): void {
+  if (!isInRepository(resolve(folder))) return;
+  if (basename(folder) !== DEFAULT_FOLDER && !hasOnlyOutput(readdirSync(folder))) return;
+  writeFileSync(join(folder, GIT_IGNORE), "*\n", { flag: "wx" });
+}
+
+/** A run's history or a campaign's journal. The names of its other files start in the same way. */
+const RECORD = /^(.+-seed\d+)(\.\w+)*\.(history|hunt|sweep)\.jsonl$/;
+
+function hasOnlyOutput(names: readonly string[]): boolean {
+  const stems = new Set(names.flatMap((name) => RECORD.exec(name)?.[1] ?? []));
+  return names.every((name) => stems.has(name.replace(/(?<=-seed\d+)\..*$/, "")));
+}
 
 /** Creates a folder and its missing parents, and lists them in `made`, innermost first. */
 function makeFolders(folder: string, made: string[]): void {

@@ -38,7 +38,7 @@ export interface Swept {
 export async function sweep(name: string, target: SweepTarget, settings: CampaignSettings,
   caller: Caller): Promise<Swept> {
   const planned = resumedSweep(await planSweep(name, target), settings);
-  const removeFolder = prepareFolder(settings.folder);
+  const removeFolder = prepareFolder(settings.folder, { isShared: true });
   try {
     return written(planned, await runSweep(planned, settings, caller), settings);
   } catch (error) {

@@ -22,7 +22,7 @@ export async function exportData(to: string, format: Format, args: Args, termina
     throw new UsageError("--step must be at least 1ms", "Prometheus keeps one sample per series and millisecond.");
   const figure = figureOptions(args);
   const folder = args.text("out") ?? DEFAULT_FOLDER;
-  const removeEmptyFolder = prepareFolder(folder);
+  const removeEmptyFolder = prepareFolder(folder, { isShared: !args.flag("show-secrets") });
   const written = await withRecording(args, terminal, async (recording) => {
     const path = join(folder, `${recording.name}${figure.isSequence ? ".sequence" : ""}${format.suffix}`);
     const loadScenario = async () => recording.scenario ?? scenarioOfTrace(args, terminal);

@@ -69,7 +69,7 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
       : { to, link: `${base}${linkTo(loaded, checked.run)}`, digest: checked.digest, events: checked.events };
   }
   const folder = args.text("out") ?? DEFAULT_FOLDER;
-  const removeEmptyFolder = prepareFolder(folder);
+  const removeEmptyFolder = prepareFolder(folder, { isShared: !args.flag("show-secrets") });
   try {
     const loaded = await runnableSubject(what, args, terminal);
     if (loaded !== undefined && !isAsyncNode(loaded.scenario.protocol)) {

@@ -69,7 +69,7 @@ export async function keep(args: Args, terminal: Terminal): Promise<number> {
   );
   const withFiles = withConfigurationPaths(moved, homeOf(source), folder);
   const text = withFiles ?? moved;
-  const removeFolder = prepareFolder(folder);
+  const removeFolder = prepareFolder(folder, { isShared: true });
   const options = { seed: undefined, mutant: undefined, overrides: [] };
   const { scenario } = await loadSource({ ...source, text, folder }, options).catch((error: unknown) => {
     removeFolder();

@@ -36,7 +36,7 @@ export function reportStoredSweep({ name, journal }: FoundShard, settings: Setti
   const complete = jsonOf(planned, campaign, [], [], files);
   const json = isInterrupted && complete.verdict === "pass" ? { ...complete, verdict: "unknown" as const } : complete;
   const text = JSON.stringify(json, null, 2);
-  prepareFolder(folder);
+  prepareFolder(folder, { isShared: true });
   writeWhole(files.table, tableOf(campaign.report.cells, planned.sweep.measure), "the table");
   writeWhole(files.result, `${text}\n`, "the result");
   if (!quiet) terminal.say(`note: these are the results that Splitbrain ${journal.header.program} recorded`);
