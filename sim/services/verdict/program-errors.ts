@@ -1,21 +1,38 @@
 /** Groups the errors inside a run's programs by their place in the code, and decides which of them are defects. */
 import { countOf, formatInstant } from "../../explain/index.ts";
+import { seconds } from "../../kernel/time.ts";
 import { errorText, type ProgramErrorKind } from "../../runtime/program-error.ts";
 import type { ExpectationResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
 import { DEFECTS } from "../../scenario/services/config.ts";
 import type { ProgramErrorResult } from "../../scenario/services/result.ts";
-import type { ServicesFacts } from "./facts.ts";
+import type { NoteOf, ServicesFacts } from "./facts.ts";
 import { withoutIds } from "./test-calls.ts";
 
 /** No fault excuses these. */
 const ALWAYS_DEFECTS: readonly ProgramErrorKind[] = ["signal", "sanitizer", "assertion", "panic", "thread"];
+
+/** An error explains an exit that follows within this time. */
+const EXIT_DELAY_NS = seconds(2);
+
+/** Many programs exit until their database listens, some through an assertion. A memory error is never meant. */
+function awaitsDependency({ node, kind, sinceNs }: NoteOf<"error">, facts: ServicesFacts): boolean {
+  if (kind === "signal" || kind === "sanitizer" || !facts.traffic.wasTooEarly(node, sinceNs)) return false;
+  const exit = facts.notesOf("exit").find((one) => one.node === node && one.atNs >= sinceNs);
+  return exit !== undefined && exit.atNs - sinceNs <= EXIT_DELAY_NS;
+}
+
+function isDefect(error: NoteOf<"error">, facts: ServicesFacts): boolean {
+  const isUnprovokedBug = error.kind === "bug" && facts.calls.isCalmAt(error.sinceNs);
+  return (ALWAYS_DEFECTS.includes(error.kind) || isUnprovokedBug) && !awaitsDependency(error, facts);
+}
 
 /** The same in every run that has this error. */
 export const errorKey = ({ service, kind, place, message }: ProgramErrorResult): string =>
   `${service} ${kind} ${place === undefined ? withoutIds(message) : `${place} ${message.split(/[\s:]/)[0]}`}`;
 
 /** Defects come first, and otherwise the earliest. */
-export function programErrorsOf({ notes, serviceOf, calls }: ServicesFacts): ProgramErrorResult[] {
+export function programErrorsOf(facts: ServicesFacts): ProgramErrorResult[] {
+  const { notes, serviceOf } = facts;
   const groups = new Map<string, ProgramErrorResult>();
   const exits = notes.filter((note) => note.type === "exit");
   for (const note of notes) {
@@ -23,7 +40,7 @@ export function programErrorsOf({ notes, serviceOf, calls }: ServicesFacts): Pro
     const { node, kind, message, stack, place, event, sinceNs: atNs } = note;
     const service = serviceOf(node)?.name;
     if (service === undefined) continue;
-    const defects = Number(ALWAYS_DEFECTS.includes(kind) || (kind === "bug" && calls.isCalmAt(atNs)));
+    const defects = Number(isDefect(note, facts));
     const isExit = place !== undefined && exits.some((exit) => exit.node === node && exit.place === place);
     const one = {
       service,
@@ -68,4 +85,14 @@ export function withFirstDefect(result: ExpectationResult, [first]: readonly Pro
   const { event, atNs, place, service, kind } = first;
   const detail = `${result.detail} At ${formatInstant(atNs)}, ${programErrorText(first)}.`;
   return { ...result, detail, event, atNs, ...(place === undefined ? { symptom: `${service} ${kind}` } : { place }) };
+}
+
+/** A defect that precedes every fault fails the run. A limit on defects replaces this rule. */
+export function judgeEarlyDefects({ scenario, errors, calls }: ServicesFacts): ExpectationResult[] {
+  const hasLimit = scenario.expect.some((one) => one.type === "metric" && one.metric === DEFECTS);
+  const [first] = errors;
+  if (hasLimit || first === undefined || first.defects === 0 || first.atNs >= calls.firstFaultNs) return [];
+
+  const failure = withFirstDefect({ name: DEFECTS, verdict: "fail", detail: "A defect preceded every fault." }, errors);
+  return [{ ...failure, detail: `${failure.detail} To accept defects, put a limit on \`${DEFECTS}\` in \`expect\`.` }];
 }

@@ -11,7 +11,7 @@ import { placeIn, summaryOf } from "./error-summary.ts";
 import type { Failed, NoteOf, ServicesFacts } from "./facts.ts";
 import { judgeFirstWrite } from "./store.ts";
 import { judgeJobs } from "./programs.ts";
-import { withFirstDefect } from "./program-errors.ts";
+import { judgeEarlyDefects, withFirstDefect } from "./program-errors.ts";
 import { commonErrors, type Call } from "./test-calls.ts";
 import { judgeCommands } from "./test-commands.ts";
 import { judgeMissingResults } from "./untested.ts";
@@ -49,6 +49,7 @@ export function judgeServices(run: ServicesFacts, own: readonly ExpectationResul
     ...own
       .filter(({ name, verdict }) => name !== "invariants" || verdict === "fail")
       .map((one) => withFirstDefect(one, run.errors)),
+    ...judgeEarlyDefects(run),
   ];
 }
 

@@ -17,6 +17,8 @@ export interface Link {
   acceptedNs?: number;
   /** When it refused one, since it last accepted one. */
   refusalsNs: number[];
+  /** Set once it has accepted one: when it had refused those before. */
+  startupRefusalsNs?: readonly number[];
 }
 
 export interface Segment {
@@ -67,8 +69,15 @@ export class Traffic {
   #onControl({ name, node, peer, time }: TraceEvent): void {
     const link = this.#links.get(peer * this.names.length + node);
     if (link === undefined || link.openedNs === Infinity) return;
+    if (name === "SYN-ACK") link.startupRefusalsNs ??= link.refusalsNs;
     if (name === "SYN-ACK") [link.acceptedNs, link.refusalsNs] = [time, []];
     if (name === "RST") link.refusalsNs.push(time);
+  }
+
+  /** Whether a machine that was not listening yet, and did later, refused this node in the second before `atNs`. */
+  wasTooEarly(node: string, atNs: number): boolean {
+    const isRecent = (refusedNs: number): boolean => refusedNs <= atNs && atNs - refusedNs <= seconds(1);
+    return this.links.some(({ from, startupRefusalsNs = [] }) => from === node && startupRefusalsNs.some(isRecent));
   }
 
   /** The machine that refused or reset a connection of a process in the last second before its exit. */
