@@ -30,6 +30,8 @@ export function additionalRunText(_: string, found: AddedCause & { message: stri
 }
 
 export function additionalRunNote(cause: AddedCause): string {
-  const advice = " The service kept its state. A real one can lose a connection too, so a retry must be safe.";
-  return `It was found ${conditionText(cause)}.${cause.resetService === undefined ? "" : advice}`;
+  const found = `It was found ${conditionText(cause)}.`;
+  if (cause.resetService === undefined) return found;
+  const reason = "The service kept its state. A real one can lose a connection too, so a retry must be safe.";
+  return `${found} ${reason} To turn these resets off, give ${cause.resetService} \`resets: false\`.`;
 }

@@ -70,7 +70,12 @@ const service: FieldsShape = {
     reliable: {
       type: "boolean",
       summary:
-        "Random faults only delay, pause or partition it. Use it for a fake that keeps its state in memory. A hunt's additional runs also reset its connections, and report a failure as a warning.",
+        "Random faults only delay, pause or partition it. Use it for a fake that keeps its state in memory. A hunt also resets its connections.",
+    },
+    resets: {
+      type: "boolean",
+      summary:
+        "With `false`, a hunt does not reset the connections to this `reliable` service. Use it for a fake that lacks the real service's deduplication.",
     },
     restart: {
       type: "switch",

@@ -95,6 +95,8 @@ export interface ServiceConfig {
   readonly place?: { readonly file: string; readonly line: number; readonly column: number; readonly excerpt?: string };
   /** Random schedules do not make it lose its memory or its data. */
   readonly isReliable: boolean;
+  /** `resets: false`: a hunt does not reset the connections to this `reliable` service either. */
+  readonly keepsConnections?: true;
   /** Set if it has `peers`, or is one of a cluster's several services. `formatted` has a text for each instance. */
   readonly peers?: { readonly instances: readonly string[]; readonly formatted?: readonly string[] };
   /** The patterns that read its state from its output. */

@@ -49,6 +49,7 @@ export interface ServiceFile extends ContainerFile {
   readonly peers?: string;
   readonly testOnly?: boolean;
   readonly reliable?: boolean;
+  readonly resets?: boolean;
   readonly once?: boolean;
   readonly after?: After;
   readonly restart?: boolean | string;
@@ -193,6 +194,8 @@ function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConf
   const instances = count === 1 ? [name] : Array.from({ length: count }, (_, at) => `${name}-${at + 1}`);
   const restarts = restart !== false && restart !== "no" && file.once !== true;
   const place = placeOf(reader, `services.${name}.${container ? ("build" in file ? "build" : "image") : kind}`);
+  if (file.resets === false && file.reliable !== true)
+    refuseKey(reader, `services.${name}.resets`, "`resets: false` requires `reliable: true`");
   return {
     name,
     kind,
@@ -213,6 +216,7 @@ function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConf
     ...(place && { place }),
     ...(file.state !== undefined && { state: file.state }),
     isReliable: file.reliable === true,
+    ...(file.resets === false && { keepsConnections: true }),
   };
 }
 

@@ -141,15 +141,19 @@ test("a pass says that its long runs had a later deadline", { ...slow, timeout: 
   expect(stdout.replace(/\s+/g, " ")).toMatch(/deadline of recovers to \S+ in 1 run with longFaults/);
 });
 
-test("a reset at a reliable service only warns, with a file that fails", { timeout: 300_000 }, async () => {
+test("a reset at a reliable service fails the hunt, unless it has `resets: false`", { timeout: 300_000 }, async () => {
   const cwd = projectOf(RETRY);
   const { run } = await huntOf(cwd);
-  const seed = seeds(40).findLast((one) => run(one).advisory?.failures[0]?.resetService);
-  const args = ["hunt", "s.yaml", "--seed", `${seed}`, "--runs", "1", "--workers", "1", "--long-faults", "--json"];
+  const seed = seeds(40).findLast((one) => run(one).failures[0]?.resetService);
+  const args = ["hunt", "s.yaml", "--seed", `${seed}`, "--runs", "1", "--workers", "1"];
   const { code, stdout } = await splitbrain(args, { cwd });
-  const { advisories, remarks } = JSON.parse(stdout);
-  expect([code, advisories]).toMatchObject([0, [{ resetService: "store", faults: 1, reproduced: true }]]);
-  expect(remarks[0].text).toMatch(/store were reset .*warning\.yaml.*the count is 1/);
+  expect(code).toBe(1);
+  expect(stdout.replace(/\s+/g, " ")).toMatch(/the count is 1.*store were reset.*give store `resets: false`/);
+
+  const spared = await splitbrain([...args, "--set", "services.store.resets=false"], { cwd });
+  expect(spared.code).toBe(0);
+  const mortal = await splitbrain([...args, "--set", "services.api.resets=false"], { cwd });
+  expect([mortal.code, mortal.stderr]).toEqual([2, expect.stringContaining("requires `reliable: true`")]);
 });
 
 test("one warning does not hide another assertion or another cause", () => {

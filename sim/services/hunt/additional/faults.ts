@@ -144,8 +144,9 @@ function faultInLateRecovery(stage: Stage, profile: RunProfile): AddedFaults | u
 /** Breaks the connections between one `reliable` service and the others. Undefined if none had any traffic. */
 function resetsOfReliable(stage: Stage, { scenario, requests }: RunProfile): AddedFaults | undefined {
   const used = (scenario.deployment?.services ?? []).filter(
-    ({ isReliable, instances }) =>
+    ({ isReliable, keepsConnections, instances }) =>
       isReliable &&
+      !keepsConnections &&
       instances.length < stage.all.length &&
       requests.some(({ from, to }) => instances.includes(from) !== instances.includes(to)),
   );

@@ -82,7 +82,7 @@ function confirmed(runs: SeedRuns, base: Scenario, added: AddedFaults, found: Re
 
 function combined(own: Result, given: Result | undefined, { name, cause }: AddedFaults, plan: CampaignPlan): Result {
   const { profile: _, ...run }: Result = given ?? { ...NOTHING, kind: "error" };
-  const isAdvisory = plan.longFaults !== "fail" || name === "reliableResets";
+  const isAdvisory = plan.longFaults !== "fail" && name !== "reliableResets";
   return fold(own, run, { name, cause, isAdvisory, sharesTimers: true });
 }
 
