@@ -80,6 +80,7 @@ export const options = {
   runTimeout: { ...text, describe: "Abort a run if a handler or a real program computes for this long without waiting", defaultDescription: "30s" },
   runMemory: { ...text, describe: "Abort a run that needs more than this much memory", defaultDescription: "2GiB" },
   allowCommands: { type: "boolean", describe: "Let the scenario in a trace or journal run its services' commands" },
+  showSecrets: { type: "boolean", describe: "Do not mask the values of environment files and credential headers" },
   watch: { type: "boolean", describe: "Run again whenever the scenario or one of its modules changes" },
   set: { ...text, describe: "Override a scenario setting, as path=value (repeatable)" },
 } as const satisfies { [name: string]: Options };

@@ -72,6 +72,8 @@ export interface Running {
   factBasis(scenario: Scenario): FactBasis;
   /** Why a listed fault affected no node, if that is known. */
   whyMissed?(fault: FaultResult, scenario: Scenario): string | undefined;
+  /** The values that no export may show. A trace gets their fingerprints. */
+  readonly secretsOf?: (scenario: Scenario) => readonly string[];
   /** `run` has no world yet. */
   judge(run: Run, options: RunOptions, faults: FaultLog): Judge;
 }

@@ -12,6 +12,7 @@ import { appliesTo, remark, type Remark } from "../explain/remarks/remark.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { DEFECTS } from "../scenario/services/config.ts";
+import { secretValuesOf } from "../scenario/services/secrets.ts";
 import { searches } from "./hunt/additional/job.ts";
 import { Profiler } from "./hunt/additional/profile.ts";
 import { failedRestarts } from "./hunt/additional/restarts.ts";
@@ -71,6 +72,7 @@ export const servicesSubject: Subject = {
     isNative: hasRealPrograms,
     factBasis: ({ deployment }) => (deployment?.cluster?.hasOperations === true ? "history" : "none"),
     whyMissed,
+    secretsOf: secretValuesOf,
     judge: (...given) => new ServicesJudge(...given),
   },
   hunting: {

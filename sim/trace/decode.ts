@@ -177,7 +177,8 @@ export class Trace {
       if (digest.hex() === this.blocks[index]?.digest) continue;
       throw this.#wrong(`block ${index} does not match the digest in the footer`);
     }
-    if (digest.hex() === this.footer.digest && events === this.footer.events) return;
+    const isSameDigest = this.header.isMasked === true || digest.hex() === this.footer.digest;
+    if (isSameDigest && events === this.footer.events) return;
     throw this.#wrong("its events do not match its digest");
   }
 

@@ -79,10 +79,9 @@ export class TraceEncoder implements TraceSink {
   }
 
   /** Ends the trace. `result` is what the run's report says, as JSON; not `complete` is a run that was interrupted. */
-  finish(result: unknown, complete: boolean, story?: unknown): void {
+  finish(result: unknown, complete: boolean, story?: unknown, digest = this.digest()): void {
     if (this.#isFinished) throw new Error("the trace is already finished");
     this.#isFinished = true;
-    const digest = this.digest();
     if (this.#inBlock > 0 || this.#file?.hasAnnotations) this.#closeBlock();
     this.#file?.finish({ digest, events: this.events, complete, result: result ?? null, story });
   }

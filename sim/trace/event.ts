@@ -9,6 +9,7 @@
  */
 
 import type { ArchitectureLayout, FollowedChanges } from "./architecture.ts";
+import type { Fingerprint } from "./fingerprints.ts";
 
 export const TRACE_VERSION = 1;
 
@@ -266,6 +267,10 @@ export interface TraceHeader {
   readonly isOwnModel?: true;
   /** Set if `defineArchitecture` made the protocol. */
   readonly architecture?: ArchitectureLayout;
+  /** Set for services. Traces of 0.17 and earlier lack it. */
+  readonly secrets?: readonly Fingerprint[];
+  /** Set in a copy without secrets. Its footer has the run's digest, and its blocks have those of the masked events. */
+  readonly isMasked?: true;
   /** Virtual time in nanoseconds that the run was to take. */
   readonly durationNs: number;
   /** The kinds and fields as this program knows them, so that a reader of another version can follow. */

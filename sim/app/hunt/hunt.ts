@@ -20,6 +20,7 @@ import { shrinker } from "./shrinker.ts";
 import { withUndecidedFiles } from "./undecided.ts";
 import { withRemarkFiles } from "./remark-files.ts";
 import type { Caller } from "../caller.ts";
+import { withoutSecrets } from "../secrets/hunt.ts";
 import type { CampaignSettings } from "./settings.ts";
 import type { FoundFailure } from "../../campaign/hunt/tally.ts";
 import type { GivenFile } from "./failure-file.node.ts";
@@ -43,7 +44,8 @@ export async function hunt(given: PlannedHunt, settings: CampaignSettings, calle
     const ended = isInterrupted ? "interrupted" : campaign.ended;
     const probed = [...(await probeRemarks(planned, { ...campaign, ended })), ...sizeRemarks(planned, campaign)];
     const own = huntResult(planned, { ...campaign, report, ended, elapsedMs }, failures, settings.shard, probed);
-    return withUndecidedFiles(settings.audit ? await withAudit(own, planned, settings, caller) : own, planned, settings);
+    const audited = settings.audit ? await withAudit(own, planned, settings, caller) : own;
+    return withoutSecrets(withUndecidedFiles(audited, planned, settings), planned.scenario, settings);
   } catch (error) {
     removeFolder();
     if (error instanceof JournalError || error instanceof ExecutorError) throw new UsageError(error.message, error.hint);

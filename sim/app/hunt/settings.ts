@@ -26,6 +26,8 @@ export interface CampaignSettings {
   readonly memoryMiB: number;
   readonly stallMs: number;
   readonly folder: string;
+  /** The result is not masked. Failure files always are. */
+  readonly showsSecrets?: boolean | undefined;
   /** The words of the command, without what changes nothing in the campaign's report. */
   readonly command: readonly string[];
 }

@@ -1,4 +1,5 @@
 /** `merge`: the result of a hunt from its journal, or from those of its shards. */
+import { withoutSecrets } from "../secrets/hunt.ts";
 import type { FoundShard, MergedShards } from "../../campaign/journal/merge.ts";
 import type { HuntCampaign } from "../hunt/campaign.node.ts";
 import type { FailureSettings } from "../hunt/failures.node.ts";
@@ -14,6 +15,7 @@ import { withRemarkFiles } from "../hunt/remark-files.ts";
 export interface MergeSettings extends Omit<FailureSettings, "mostEvents"> {
   /** Whether the commands that a journal names may run. */
   readonly allowsCommands: boolean;
+  readonly showsSecrets?: boolean | undefined;
 }
 
 /** Undefined unless there is one journal, which is not a shard's. */
@@ -29,7 +31,8 @@ export async function merge(
   const { folder, allowsCommands } = settings;
   const whole = wholeJournal(found);
   const stored = await (whole ? openWholeHunt(whole, allowsCommands) : openShards(found, folder, allowsCommands));
-  return resultOf(stored, settings, caller);
+  const result = await resultOf(stored, settings, caller);
+  return stored.planned === undefined ? result : withoutSecrets(result, stored.planned.scenario, settings);
 }
 
 async function resultOf(stored: StoredHunt, settings: MergeSettings, caller: Caller): Promise<HuntResult> {

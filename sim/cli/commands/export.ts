@@ -69,6 +69,7 @@ export const exportCommand: Command = {
     ...budgetOptions,
     "allow-commands": options.allowCommands,
     json: options.json,
+    "show-secrets": options.showSecrets,
     quiet: { ...options.quiet, describe: "Print only the path or link, without progress" },
   },
   common: ["to", "at", "out"],

@@ -48,6 +48,7 @@ export const huntCommand: Command = {
     out: options.out,
     json: { ...options.json, describe: "Print the result as JSON; same as --reporter json" },
     verbose: { type: "boolean", describe: "Also print the coverage: injected faults, protocol events, and handlers that never ran" },
+    "show-secrets": options.showSecrets,
     quiet: { ...options.quiet, describe: "Print only the summary line" },
   },
   common: ["runs", "time", "set", "seed"],

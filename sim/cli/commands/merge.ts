@@ -15,6 +15,7 @@ export const mergeCommand: Command = {
     "allow-commands": options.allowCommands,
     json: { ...options.json, describe: "Print the result as JSON; same as --reporter json" },
     verbose: { type: "boolean", describe: "Also print a hunt's coverage" },
+    "show-secrets": options.showSecrets,
     quiet: { ...options.quiet, describe: "Print only the summary line" },
   },
   examples: [

@@ -9,7 +9,7 @@ import { exitCodes, UsageError } from "../exit.ts";
 import { DEFAULT_FOLDER, discard, prepareFolder, requireWritable, systemReason } from "../../app/files/output.node.ts";
 import { wrap, type Terminal } from "../output/terminal.ts";
 import type { Format, FormatOptions } from "./formats.ts";
-import { drain, withRecording, type Recording } from "./recording.ts";
+import { drain, withSharedRecording, type Recording } from "./recording.ts";
 import { durationOption, startOf } from "./start.ts";
 import { figureOptions } from "./figure-options.ts";
 
@@ -23,7 +23,7 @@ export async function exportData(to: string, format: Format, args: Args, termina
   const figure = figureOptions(args);
   const folder = args.text("out") ?? DEFAULT_FOLDER;
   const removeEmptyFolder = prepareFolder(folder, { isShared: !args.flag("show-secrets") });
-  const written = await withRecording(args, terminal, async (recording) => {
+  const written = await withSharedRecording(args, terminal, async (recording) => {
     const path = join(folder, `${recording.name}${figure.isSequence ? ".sequence" : ""}${format.suffix}`);
     const loadScenario = async () => recording.scenario ?? scenarioOfTrace(args, terminal);
     const counts = await write(format, recording, { startMs, intervalNs, figure, loadScenario }, path);

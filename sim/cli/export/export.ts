@@ -18,7 +18,7 @@ import {
 import type { Terminal } from "../output/terminal.ts";
 import { baseOf, linkTo } from "./link.ts";
 import { carriedRun, pageOf, pageWithTrace } from "./page.ts";
-import { withRecording, type Recording } from "./recording.ts";
+import { withSharedRecording, type Recording } from "./recording.ts";
 import { writeSite } from "./site.ts";
 import { fileName } from "../../app/files/scenario-file.node.ts";
 import type { LoadedScenario } from "../../app/load/loaded.ts";
@@ -83,7 +83,7 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
       ...write(to, join(folder, one.name), recorded(one, moment, args), one.path),
       ...excerptsIn(one),
     });
-    return await withRecording(args, terminal, use, loaded);
+    return await withSharedRecording(args, terminal, use, loaded);
   } finally {
     removeEmptyFolder();
   }

@@ -53,9 +53,9 @@ export function pageOf(run: CarriedRun, protocol?: string): string {
   );
 }
 
-/** The same page with a recorded run's trace. Throws a UsageError if the trace is too large. */
-export function pageWithTrace(run: CarriedRun, path: string): string {
-  const { size } = statSync(path);
+/** The same page with a recorded run's trace, given by its path or bytes. Throws a UsageError if it is too large. */
+export function pageWithTrace(run: CarriedRun, trace: string | Uint8Array): string {
+  const size = typeof trace === "string" ? statSync(trace).size : trace.length;
   if (size > MOST_TRACE_BYTES)
     throw new UsageError(
       `the trace has ${formatBytes(size)}, and a page can hold at most ${formatBytes(MOST_TRACE_BYTES)}`,
@@ -63,7 +63,8 @@ export function pageWithTrace(run: CarriedRun, path: string): string {
     );
   const page = pageOf(run);
   const end = page.lastIndexOf("</body>");
-  return page.slice(0, end) + carry(carriedIds.trace, readFileSync(path)) + page.slice(end);
+  const bytes = typeof trace === "string" ? readFileSync(trace) : trace;
+  return page.slice(0, end) + carry(carriedIds.trace, bytes) + page.slice(end);
 }
 
 /** The viewer's page, which then opens on this run. */

@@ -1,8 +1,11 @@
 /** The trace that `export` and `logs` read: an existing one, or a temporary one of a scenario that is run first. */
-import { mkdtempSync } from "node:fs";
+import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { maskedTrace } from "../../app/secrets/trace.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
+import { secretValuesOf } from "../../scenario/services/secrets.ts";
 import type { Trace } from "../../trace/decode.ts";
 import { openTraceFile, TraceFile } from "../../trace/file.node.ts";
 import type { Args } from "../command.ts";
@@ -33,6 +36,41 @@ export async function withRecording<Result>(args: Args, terminal: Terminal, use:
   const cutShort = checkTrace(what);
   if (cutShort !== undefined) terminal.say(`${terminal.sayPaint.yellow("warning")}: ${cutShort}`);
   return withFile(what, { name: basename(what).replace(/\.trace(\.part)?$/, "") }, use);
+}
+
+/** The same for every export, which gets a temporary copy without secrets. */
+export function withSharedRecording<Result>(args: Args, terminal: Terminal, use: Use<Result>, loaded?: LoadedScenario) {
+  const useMasked: Use<Result> = async (recording) => {
+    const { trace, path: _, ...about } = recording;
+    const masked = maskedTrace(trace, await knownSecrets(recording, args, terminal));
+    if (masked === undefined) return use(recording);
+    const folder = mkdtempSync(join(tmpdir(), "splitbrain-"));
+    try {
+      const path = join(folder, "masked.trace");
+      writeFileSync(path, masked);
+      return await withFile(path, about, use);
+    } finally {
+      discard(folder, { recursive: true });
+    }
+  };
+  return withRecording(args, terminal, args.flag("show-secrets") ? use : useMasked, loaded);
+}
+
+/** A trace of 0.17 or earlier has no fingerprints, so only its scenario's files can say what is secret. */
+async function knownSecrets({ trace, scenario }: Recording, args: Args, terminal: Terminal) {
+  if (scenario !== undefined) return secretValuesOf(scenario);
+  const { protocol, secrets, source } = trace.header;
+  if (protocol !== SERVICES || secrets !== undefined || !/envFile|compose/.test(source)) return [];
+  try {
+    const { subjectOf } = await import("../load/subject.ts");
+    return secretValuesOf((await subjectOf(args)).scenario);
+  } catch (error) {
+    const [why] = (error as Error).message.split("\n");
+    terminal.say(
+      `${terminal.sayPaint.yellow("warning")}: only credential headers are masked in this older trace: ${why}`,
+    );
+    return [];
+  }
 }
 
 async function withNewRecording<Result>(args: Args, terminal: Terminal, use: Use<Result>, given?: LoadedScenario) {

@@ -46,6 +46,7 @@ export function huntSettings(args: Args): HuntSettings {
     stallMs: duration(args, "run-timeout") ?? 30_000,
     reporter: reporterOf(args),
     quiet: args.flag("quiet"),
+    showsSecrets: args.flag("show-secrets"),
     verbose: args.flag("verbose"),
     set: args.texts("set"),
     folder: args.text("out") ?? DEFAULT_FOLDER,

@@ -1,5 +1,7 @@
 /** Writes the page of a hunt of services, and beside it a replay of each failure. Both open from disk. */
 import { basename, join } from "node:path";
+import type { CampaignSettings } from "../../app/hunt/settings.ts";
+import { maskedTrace } from "../../app/secrets/trace.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { readTraceFile } from "../../trace/file.node.ts";
 import { UsageError } from "../exit.ts";
@@ -8,13 +10,18 @@ import { prepareFolder, writeWhole } from "../../app/files/output.node.ts";
 import type { HuntFailure, HuntResult } from "../../app/hunt/result.ts";
 import { huntPage, shownFailures } from "./page-sections.ts";
 
+type PageSettings = Pick<CampaignSettings, "folder" | "showsSecrets">;
+
 /** Undefined if there is no trace, or a page cannot hold it. `view` still opens a large one. */
-function writeReplay({ trace }: HuntFailure, folder: string): string | undefined {
+function writeReplay({ trace }: HuntFailure, { folder, showsSecrets }: PageSettings): string | undefined {
   if (trace === "") return undefined;
   const name = `${basename(trace, ".trace")}.html`;
   try {
-    const { scenario, seed } = readTraceFile(trace).header;
-    const page = pageWithTrace({ scenario, source: "", seed, moment: "", modules: [], isRecorded: true }, trace);
+    const recorded = readTraceFile(trace);
+    const { scenario, seed } = recorded.header;
+    const masked = showsSecrets === true ? undefined : maskedTrace(recorded);
+    const run = { scenario, source: "", seed, moment: "", modules: [], isRecorded: true } as const;
+    const page = pageWithTrace(run, masked ?? trace);
     writeWhole(join(folder, name), page, "the replay");
     return name;
   } catch (error) {
@@ -23,11 +30,12 @@ function writeReplay({ trace }: HuntFailure, folder: string): string | undefined
   }
 }
 
-export function withPage(result: HuntResult, folder: string): HuntResult {
+export function withPage(result: HuntResult, settings: PageSettings): HuntResult {
+  const { folder } = settings;
   if (result.protocol !== SERVICES || result.runs === 0) return result;
   prepareFolder(folder);
   const page = join(folder, `${basename(result.files.journal, ".jsonl")}.html`);
-  const replays = shownFailures(result).map((failure) => writeReplay(failure, folder));
+  const replays = shownFailures(result).map((failure) => writeReplay(failure, settings));
   writeWhole(page, huntPage(result, replays), "the hunt's page");
   return { ...result, files: { ...result.files, page } };
 }

@@ -49,7 +49,7 @@ export async function huntScenario(
   const result = await whileWorkersLoad(settings, async () =>
     hunt(await planHunt(name, target), { ...settings, startMs }, callerOf(terminal, settings.quiet)),
   );
-  report(withPage(result, settings.folder), settings, terminal);
+  report(withPage(result, settings), settings, terminal);
   return huntExitCode(result);
 }
 

@@ -29,8 +29,9 @@ export async function mergeJournals(args: Args, terminal: Terminal): Promise<num
     if (whole?.journal.header.steering?.startsWith(MATRIX) === true) return reportStoredSweep(whole, settings, terminal);
     const allowsCommands = args.flag("allow-commands");
     const caller = callerOf(terminal, settings.quiet);
-    const result = await merge(found, { ...settings, allowsCommands, host: nodeHost }, caller);
-    report(withPage(result, settings.folder), settings, terminal);
+    const showsSecrets = args.flag("show-secrets");
+    const result = await merge(found, { ...settings, allowsCommands, showsSecrets, host: nodeHost }, caller);
+    report(withPage(result, { ...settings, showsSecrets }), settings, terminal);
     return huntExitCode(result);
   } catch (error) {
     throw error instanceof JournalError ? new UsageError(error.message, error.hint) : error;

@@ -1,6 +1,7 @@
 /** Copies a failure file into the project, with its paths adjusted to the new folder. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
+import { maskedFailureFile } from "../../app/secrets/scenario.ts";
 import { protocolOf } from "../../scenario/parse.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
@@ -75,7 +76,7 @@ export async function keep(args: Args, terminal: Terminal): Promise<number> {
     removeFolder();
     throw error;
   });
-  const kept = withOverrides(text, explicitTransport(scenario));
+  const kept = maskedFailureFile(withOverrides(text, explicitTransport(scenario)), scenario);
   try {
     if (!existsSync(path) || ![text, kept].includes(readFileSync(path, "utf8")))
       writeFileSync(path, kept, { flag: "wx" });

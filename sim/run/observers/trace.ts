@@ -1,5 +1,6 @@
 /** The trace and the digests. */
 import { TraceEncoder } from "../../trace/encode.ts";
+import { fingerprintsOf } from "../../trace/fingerprints.ts";
 import { headerOf } from "../header.ts";
 import { Checksum } from "../lean.ts";
 import { OutputDigest } from "../output-digest.ts";
@@ -9,10 +10,12 @@ import type { Observer } from "./observer.ts";
 
 export function observeTrace(run: Run): Observer {
   const { host, write } = run.options;
+  const values = write && runningOf(run.scenario.protocol).secretsOf?.(run.scenario);
+  const secrets = values && { secrets: fingerprintsOf(values) };
   const encoder =
     run.isLean || run.options.isClientsOnly
       ? new Checksum()
-      : new TraceEncoder({ ...headerOf(run.scenario), ...(host && { host: "real" }) }, write);
+      : new TraceEncoder({ ...headerOf(run.scenario), ...(host && { host: "real" }), ...secrets }, write);
   return {
     sinks: [encoder],
     report: () => ({ digest: encoder.digest() }),

@@ -81,7 +81,7 @@ ${setup}
 ${setup}
       - run: ${run} splitbrain run "./$SCENARIO" --no-trace${flags}
       - run: ${run} splitbrain hunt "./$SCENARIO" --seed "$FIRST_SEED" --time "$TIME" --long-faults --reporter github --out hunt${flags}
-      # The pages show what your programs send and print. Remove the last path if that includes secrets.
+      # The pages show what your programs send and print. Environment files and credential headers are masked.
       - if: always()
         uses: actions/upload-artifact@v6
         with:

@@ -38,4 +38,6 @@ export interface Composed {
   readonly inactive: readonly string[];
   readonly problems: readonly Diagnostic[];
   readonly warnings: readonly string[];
+  /** The values that no shared file may show. */
+  readonly secrets: readonly string[];
 }

@@ -265,6 +265,8 @@ export interface DeploymentLoader {
   compose(folder: string, request: ComposeRequest): Composed;
   /** Why a folder is not a test template; undefined if it is one. */
   problemWithTemplate(folder: string, path: string): string | undefined;
+  /** The values in the environment files of the services and the test, and the Compose secrets. */
+  secretsOf(deployment: Deployment): readonly string[];
   /** Bundles the programs. Throws an InputError. */
   load(deployment: Deployment): CodeFacts;
   /** The lines of a file that was bundled for a `run` service or the test, by its name in stacks. */

@@ -7,6 +7,7 @@ import { hostPath, problemAt } from "./files.ts";
 import { portsOf } from "./ports.ts";
 import { readProject, type Project, type Service } from "./project.ts";
 import { countOf, dependenciesOf, hostsOf, isJob, validName } from "./relations.ts";
+import { secretsOfService } from "./secrets.ts";
 import { findingsOfSharing } from "./sharing.ts";
 import { refusal, type Finding } from "./support.ts";
 import { isMap, mapValues, type Fields } from "./values.ts";
@@ -114,6 +115,7 @@ export function composed(request: ComposeRequest, folder: string): Composed {
     names: [...project.services.keys(), ...project.inactive.keys()],
     inactive: [...project.inactive.keys()],
     problems: [...project.problems, ...refusals],
+    secrets: [...services.keys()].flatMap((service) => secretsOfService(service, project)),
     warnings: [
       ...findings.filter(({ severity }) => severity === "warning").map(sentenceOf),
       ...(project.unset.length > 0 ? [unset] : []),

@@ -59,6 +59,15 @@ export class Loader implements DeploymentLoader {
     return this.#composed.get(key) as Composed;
   }
 
+  secretsOf({ folder, services, test }: Deployment): readonly string[] {
+    const workspace = this.workspace(folder);
+    const users = typeof test === "object" ? [...services, test, test.inherited] : services;
+    // One by one, because a later file may override a value that another service uses.
+    const files = users.flatMap((user) => user?.envFile ?? []).map((path) => workspace.readEnv([path]));
+    const ofCompose = [...this.#composed.values()].flatMap(({ secrets }) => secrets);
+    return [...files.flatMap((variables) => Object.values(variables)), ...ofCompose];
+  }
+
   open(service: ServiceConfig, workspace: Workspace): OpenService {
     const key = JSON.stringify([workspace.folder, { ...service, place: undefined }]);
     if (!this.#opened.has(key)) this.#opened.set(key, (kinds[service.kind] as ServiceKind).open(service, workspace));

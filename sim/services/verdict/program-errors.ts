@@ -17,8 +17,8 @@ const EXIT_DELAY_NS = seconds(2);
 /** Many programs exit until their database listens, some through an assertion. A memory error is never meant. */
 function awaitsDependency({ node, kind, sinceNs }: NoteOf<"error">, facts: ServicesFacts): boolean {
   if (kind === "signal" || kind === "sanitizer" || !facts.traffic.wasTooEarly(node, sinceNs)) return false;
-  const exit = facts.notesOf("exit").find((one) => one.node === node && one.atNs >= sinceNs);
-  return exit !== undefined && exit.atNs - sinceNs <= EXIT_DELAY_NS;
+  const exits = facts.notesOf("exit").filter((exit) => exit.node === node);
+  return exits.some(({ atNs }) => sinceNs <= atNs && atNs <= sinceNs + EXIT_DELAY_NS);
 }
 
 function isDefect(error: NoteOf<"error">, facts: ServicesFacts): boolean {
@@ -89,7 +89,7 @@ export function withFirstDefect(result: ExpectationResult, [first]: readonly Pro
 
 /** A defect that precedes every fault fails the run. A limit on defects replaces this rule. */
 export function judgeEarlyDefects({ scenario, errors, calls }: ServicesFacts): ExpectationResult[] {
-  const hasLimit = scenario.expect.some((one) => one.type === "metric" && one.metric === DEFECTS);
+  const hasLimit = scenario.expect.some((limit) => limit.type === "metric" && limit.metric === DEFECTS);
   const [first] = errors;
   if (hasLimit || first === undefined || first.defects === 0 || first.atNs >= calls.firstFaultNs) return [];
 

@@ -20,7 +20,7 @@ for (let [length, code] = [1, 2]; length <= 30; [length, code] = [length + 1, 2 
     code += 1;
   }
 
-function huffmanDecoded(bytes: string): string {
+export function huffmanDecoded(bytes: string): string {
   let [text, code] = ["", 1];
   for (let bit = 0; bit < 8 * bytes.length; bit += 1) {
     code = 2 * code + ((bytes.charCodeAt(bit >> 3) >> (7 - (bit & 7))) & 1);

@@ -36,7 +36,7 @@ test.each([
 ])("a failed assertion %s fails the run", (_, faults) => {
   const { verdict, expectations } = simulate({ ...bookings(3), faults });
   expect(verdict).toBe("fail");
-  expect(expectations.filter((one) => one.verdict === "fail")).toMatchObject([
+  expect(expectations.filter((result) => result.verdict === "fail")).toMatchObject([
     { name: "process.defects", place: "shelf.mjs:5", detail: expect.stringContaining("the flight is overbooked") },
   ]);
 });

@@ -1,0 +1,35 @@
+/** Masks the secrets in a hunt's result, from which its page, its JUnit XML and its other reports are made. */
+import { maskedFailureFile, secretsOf } from "./scenario.ts";
+import { learnFromTrace } from "./trace.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { Files } from "../host.ts";
+import type { HuntResult } from "../hunt/result.ts";
+import type { CampaignSettings } from "../hunt/settings.ts";
+
+type Settings = Pick<CampaignSettings, "showsSecrets"> & { readonly host: { readonly files: Files } };
+
+export function withoutSecrets(result: HuntResult, scenario: Scenario, settings: Settings): HuntResult {
+  if (scenario.deployment === undefined) return result;
+  const { files } = settings.host;
+  const found = [...result.failures, ...(result.advisories ?? [])];
+  const failures = found.flatMap((failure) => [failure, ...(failure.variants ?? [])]);
+  const scenarios = failures.flatMap((failure) => [failure.scenario, failure.originalScenario ?? ""]).filter(Boolean);
+  const traces = failures.map(({ trace }) => trace).filter(Boolean);
+  const secrets = secretsOf(scenario, [...scenarios, ...traces, result.files.journal]);
+
+  // A message may quote a credential that only a header in the trace shows to be one.
+  for (const path of traces) {
+    const { trace, close } = files.openTrace(path);
+    try {
+      learnFromTrace(secrets, trace);
+    } finally {
+      close();
+    }
+  }
+  for (const path of scenarios) {
+    const text = files.read(path) ?? "";
+    const masked = maskedFailureFile(text, scenario, secrets);
+    if (masked !== text) files.write(path, masked, "the scenario");
+  }
+  return settings.showsSecrets === true ? result : secrets.maskData(result);
+}

@@ -1,0 +1,112 @@
+/**
+ * Masks secrets in whatever is made for sharing. A secret is a value from a scenario's environment files, or a
+ * credential that a header carries. Once it is known, it is masked wherever it occurs.
+ *
+ * The mask has the secret's length, so that `Content-Length` and the lengths in binary protocols stay right.
+ */
+import { forEachCandidate, hashOf, MIN_SECRET_LENGTH, spellingsOf, startOf } from "../../trace/fingerprints.ts";
+import type { Fingerprint } from "../../trace/fingerprints.ts";
+import { credentialsIn } from "./credentials.ts";
+
+/** Returns a text of the same length. */
+export type Rewrite = (text: string) => string;
+
+/** What follows a value that a report or a test runner has truncated. */
+const ELLIPSIS = /^['"]?(…|\.\.\.)/;
+
+function addTo<Item>(lists: Map<number, Item[]>, key: number, item: Item): void {
+  if (!lists.has(key)) lists.set(key, []);
+  lists.get(key)!.push(item);
+}
+
+/** How many characters of the secret are at this position: all, those before an ellipsis, or 0. */
+function matchedLength(text: string, at: number, secret: string): number {
+  let length = 0;
+  while (length < secret.length && text[at + length] === secret[length]) length += 1;
+  if (length === secret.length) return length;
+  return length >= MIN_SECRET_LENGTH && ELLIPSIS.test(text.slice(at + length, at + length + 4)) ? length : 0;
+}
+
+export class Secrets {
+  readonly #names: readonly string[];
+  readonly #values = new Set<string>();
+  readonly #spellings = new Map<number, string[]>();
+  readonly #fingerprints = new Map<number, Fingerprint[]>();
+
+  /** `names` are those of nodes and files. A value such as `DB_HOST=database` stays, because a report needs them. */
+  constructor(names: readonly string[], values: readonly string[] = []) {
+    this.#names = names;
+    for (const value of values) this.add(value);
+  }
+
+  get isEmpty(): boolean {
+    return this.#spellings.size === 0;
+  }
+
+  add(value: string): void {
+    if (this.#values.has(value)) return;
+    this.#values.add(value);
+    for (const spelling of spellingsOf(value)) {
+      const isName = this.#names.some((name) => name.includes(spelling));
+      if (!isName) addTo(this.#spellings, startOf(spelling), spelling);
+    }
+  }
+
+  /** `learn` then recognizes these secrets too. */
+  lookFor(fingerprints: readonly Fingerprint[]): void {
+    for (const fingerprint of fingerprints) addTo(this.#fingerprints, fingerprint[0], fingerprint);
+  }
+
+  /** Adds the secrets that a text has, and returns it unchanged. */
+  readonly learn: Rewrite = (text) => {
+    for (const credential of credentialsIn(text)) this.add(credential);
+    forEachCandidate(text, this.#fingerprints, ([, length, hash], at) => {
+      const candidate = text.slice(at, at + length);
+      if (hashOf(candidate) === hash) this.add(candidate);
+    });
+    return text;
+  };
+
+  readonly mask: Rewrite = (text) => {
+    let masked = "";
+    forEachCandidate(text, this.#spellings, (secret, at) => {
+      const end = at + matchedLength(text, at, secret);
+      // Secrets may overlap, so a part of this one may be masked already.
+      if (end > at) masked = (masked + text.slice(masked.length, at)).padEnd(end, "*");
+    });
+    return masked + text.slice(masked.length);
+  };
+
+  /** A masked copy of plain data. */
+  maskData<Data>(data: Data): Data {
+    rewriteData(data, this.learn);
+    return this.isEmpty ? data : rewriteData(data, this.mask);
+  }
+}
+
+/** Readers choose by these fields, so `POSTGRES_USER=postgres` must not mask `protocol: "postgres"`. */
+const TAGS = new Set(["type", "kind", "protocol", "name", "reason", "verdict", "ended", "severity", "source"]);
+const PLAIN_WORDS = /^[a-z]+([A-Z.][a-z]+)*$/;
+
+/** For a name in our own formats, such as a key or the name of an event. */
+export const rewriteName = (name: string, rewrite: Rewrite): string => (PLAIN_WORDS.test(name) ? name : rewrite(name));
+
+/** A copy of plain data in which every text is rewritten, also in keys and in the `base64` of a binary payload. */
+export function rewriteData<Data>(data: Data, rewrite: Rewrite): Data {
+  if (typeof data === "string") return rewrite(data) as Data;
+  if (Array.isArray(data)) return data.map((item: unknown) => rewriteData(item, rewrite)) as Data;
+  if (typeof data !== "object" || data === null) return data;
+  const entries = Object.entries(data).map(([key, value]) => [
+    rewriteName(key, rewrite),
+    rewriteField(key, value, rewrite),
+  ]);
+  return Object.fromEntries(entries) as Data;
+}
+
+function rewriteField(key: string, value: unknown, rewrite: Rewrite): unknown {
+  if (typeof value !== "string") return rewriteData(value, rewrite);
+  if (key === "base64" && isBase64(value)) return btoa(rewrite(atob(value)));
+  return TAGS.has(key) ? rewriteName(value, rewrite) : rewrite(value);
+}
+
+const isBase64 = (text: string): boolean => text.length % 4 === 0 && /^[A-Za-z\d+/]*={0,2}$/.test(text);

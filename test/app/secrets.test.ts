@@ -1,0 +1,84 @@
+/** Which texts count as secrets, and the encodings in which they are found. */
+import { expect, test } from "vitest";
+import { Secrets } from "../../sim/app/secrets/secrets.ts";
+import { rewriteStream } from "../../sim/app/secrets/streams.ts";
+import { maskedTrace } from "../../sim/app/secrets/trace.ts";
+import { concatBytes } from "../../sim/data/bytes.ts";
+import { composed } from "../../sim/services/compose/services.ts";
+import { readTrace } from "../../sim/trace/decode.ts";
+import { TraceEncoder } from "../../sim/trace/encode.ts";
+import { TraceEvent } from "../../sim/trace/event.ts";
+import { fingerprintsOf } from "../../sim/trace/fingerprints.ts";
+import { HeaderReader } from "../../sim/wire/grpc/hpack.ts";
+import { folders } from "../guests/async/support.ts";
+
+const create = folders();
+const fromHex = (hex: string): string => Buffer.from(hex, "hex").toString("latin1");
+
+test.each([
+  ["Authorization: Bearer made-up-1", "Authorization: Bearer *********"],
+  ["Cookie: a=1; id=made-up-2", "Cookie: a=1; id=*********"],
+  ["set-cookie: id=made-up-3; Path=/checkout", "set-cookie: id=*********; Path=/checkout"],
+  [`{"x-api-key":"made-up-4"} made-up-4`, `{"x-api-key":"*********"} *********`],
+  [`authorization: Basic ${btoa("me:made-up-5")}\nmade-up-5`, "authorization: Basic ****************\n*********"],
+  ["Authorization: Bearer 1234567", "Authorization: Bearer 1234567"],
+  ["Idempotency-Key: order-12345", "Idempotency-Key: order-12345"],
+])("%j is shown as %j", (text, shown) => {
+  expect(new Secrets([]).maskData(text)).toBe(shown);
+});
+
+test("overlapping and truncated values are masked, and our own tags are not", () => {
+  const secrets = new Secrets([], ["abcdefghij", "ghijklmnop", "postgres"]);
+  expect(secrets.mask("<abcdefghijklmnop> 'abcdefgh…' abcdefgh")).toBe("<****************> '********…' abcdefgh");
+  expect(secrets.maskData({ protocol: "postgres", user: "postgres" })).toEqual({
+    protocol: "postgres",
+    user: "********",
+  });
+});
+
+test("a WebSocket client's frame is masked under its key", () => {
+  const head = "GET / HTTP/1.1\r\nSec-WebSocket-Key: x\r\n\r\n\u0081\u0089\u0001\u0001\u0001\u0001";
+  // With a key of ones, "bbbbbbbb!" is sent as "cccccccc ", and an asterisk as a plus sign.
+  expect(rewriteStream(`${head}cccccccc `, new Secrets([], ["bbbbbbbb"]).mask)).toBe(`${head}++++++++ `);
+});
+
+test("an HTTP/2 header is masked in its Huffman code", () => {
+  // `authorization` by its static index, and the code of "0000000000000000": five zero bits for each digit.
+  const block = fromHex(`83578a${"00".repeat(10)}`);
+  const start = `PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n${fromHex("00000d010400000001")}`;
+  const secrets = new Secrets([]);
+  rewriteStream(start + block, secrets.learn);
+  const masked = rewriteStream(start + block, secrets.mask).slice(start.length);
+  expect([...new HeaderReader().read(block).values()]).toEqual(["POST", "0".repeat(16)]);
+  expect([...new HeaderReader().read(masked).values()]).toEqual(["POST", "*".repeat(10)]);
+});
+
+test("a value that spans two segments is masked, also in a retransmission", () => {
+  const pieces: Uint8Array[] = [];
+  const names = { program: "", protocol: "services", scenario: "s", source: "{}", nodes: ["a", "b"], clients: [] };
+  const header = { ...names, version: 1, seed: 1, durationNs: 1, kinds: [], secrets: fingerprintsOf(["made-up-6"]) };
+  const encoder = new TraceEncoder(header, (bytes) => pieces.push(bytes));
+  for (const [id, seq] of [0, 1, 0].entries()) {
+    const data = { port: 80, fromPort: 5000, id: 1, seq, text: ["key=made", "-up-6;"][seq] };
+    encoder.event(Object.assign(new TraceEvent(), { id, kind: "send", node: 0, peer: 1, message: id, data }));
+  }
+  encoder.finish(null, true);
+
+  const sent: unknown[] = [];
+  readTrace(maskedTrace(readTrace(concatBytes(pieces)))!).forEach({ event: ({ data }) => sent.push(data) });
+  expect(sent).toMatchObject([{ text: "key=****" }, { text: "*****;" }, { text: "key=****" }]);
+});
+
+test("Compose's .env, env_file and secrets are secret, and its environment is not", () => {
+  const folder = create({
+    ".env": "KEY=made-up-7",
+    "api.env": "TOKEN=made-up-8",
+    "password.txt": "made-up-9",
+    "compose.yaml": `services:
+  api: { image: api, env_file: api.env, environment: { MODE: production }, secrets: [password] }
+secrets: { password: { file: ./password.txt } }`,
+  });
+  const { secrets } = composed({ files: ["compose.yaml"] }, folder);
+  expect(secrets).toEqual(expect.arrayContaining(["made-up-7", "made-up-8", "made-up-9"]));
+  expect(secrets).not.toContain("production");
+});

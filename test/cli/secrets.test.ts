@@ -1,0 +1,123 @@
+/** Plants made-up tokens in a service, and unpacks everything that is made for sharing. */
+import { readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { inflateRawSync } from "node:zlib";
+import { beforeAll, expect, test } from "vitest";
+import { formats } from "../../sim/cli/export/formats.ts";
+import { readTrace } from "../../sim/trace/decode.ts";
+import { folders } from "../guests/async/support.ts";
+import { splitbrain } from "./cli.ts";
+
+const FROM_FILE = "made-up/file+token-51d7";
+const FROM_HEADER = "made-up-session-90ab";
+const PASSWORD = "made-up-password-3c";
+const MARKER = /made-up[-/%]/;
+
+const cwd = folders()({
+  "app.env": `TOKEN=${FROM_FILE}\nDB=sql://shop:${PASSWORD}@db/shop\nPEER=payments\nREGION=mars-1\n`,
+  "s.yaml": `version: 2
+services:
+  api: { run: ./api.mjs, envFile: ./app.env }
+  payments: { run: ./payments.mjs, reliable: true }
+test: ./test.mjs
+duration: 3s
+workload: { clients: 1, rate: 2/s }
+`,
+  "api.mjs": `import { createServer } from "node:http";
+    const { TOKEN, DB, PEER, REGION } = process.env;
+    const session = ["made", "up", "session", "90ab"].join("-");
+    console.log("starting in", REGION, "with", TOKEN);
+    createServer(async (_, response) => {
+      const body = Buffer.from("\\0" + new URL(DB).password);
+      const headers = { cookie: "id=" + session };
+      await fetch("http://" + PEER + "/?key=" + encodeURIComponent(TOKEN), { method: "POST", headers, body });
+      response.end(TOKEN + " " + session);
+    }).listen(80);`,
+  "payments.mjs": `import { createServer } from "node:http";
+    createServer((request, response) => request.resume().on("end", () => response.end())).listen(80);`,
+  "test.mjs": `import assert from "node:assert";
+    export const client = async () => assert.fail("echoed " + (await (await fetch("http://api/")).text()));`,
+});
+
+const command = (...args: string[]) => splitbrain(args, { cwd });
+const HUNT = ["hunt", "s.yaml", "--runs", "1", "--workers", "1"];
+const TRACE = "hunt/s-seed1.failure.trace";
+
+const packedIn = (page: string, id = ""): Buffer[] =>
+  [...page.matchAll(new RegExp(`<script id="carried-${id}[^>]*>([^<]*)<`, "g"))].map(([, packed]) =>
+    inflateRawSync(Buffer.from(packed!, "base64url")),
+  );
+
+/** A file's text, with what is packed in a page and what is in base64. */
+function unpacked(path: string): string {
+  const text = readFileSync(join(cwd, path), "latin1");
+  const parts = [text, ...packedIn(text, "(?:run|trace)").map((bytes) => bytes.toString("latin1"))].join("\n");
+  const encoded = parts.match(/[A-Za-z\d+/]{24,2000}/g) ?? [];
+  // A length or a tag in front may look like base64 too.
+  const decoded = encoded.flatMap((run) => [0, 1, 2, 3].map((at) => Buffer.from(run.slice(at), "base64").toString()));
+  return [parts, ...decoded].join("\n");
+}
+
+const filesIn = (folder: string): string[] =>
+  readdirSync(join(cwd, folder), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile() && !entry.parentPath.includes("assets"))
+    .map((entry) => join(entry.parentPath, entry.name).slice(cwd.length));
+
+const leaking = (paths: readonly string[]): string[] => paths.filter((path) => MARKER.test(unpacked(path)));
+
+let junit = "";
+beforeAll(async () => {
+  junit = (await command(...HUNT, "--out", "hunt", "--reporter", "junit")).stdout;
+}, 120_000);
+
+test("the trace has every token, and neither JUnit nor what the workflow uploads has one", () => {
+  for (const token of [FROM_FILE, FROM_HEADER, PASSWORD]) expect(unpacked(TRACE)).toContain(token);
+  const uploaded = filesIn("hunt").filter((path) => /\.(html|yaml)$/.test(path));
+  expect(uploaded).toHaveLength(4);
+  expect(leaking(uploaded)).toEqual([]);
+  expect(junit).toContain(`echoed ${"*".repeat(FROM_FILE.length)} ${"*".repeat(FROM_HEADER.length)}`);
+  expect(junit).not.toMatch(MARKER);
+});
+
+test("a page keeps the digest, short values and the names of services", () => {
+  const [bytes] = packedIn(readFileSync(join(cwd, "hunt/s-seed1.failure.html"), "utf8"), "trace");
+  const masked = readTrace(bytes!);
+  masked.verifyDigest();
+  expect(masked.footer.digest).toBe(readTrace(readFileSync(join(cwd, TRACE))).footer.digest);
+  expect(masked.header.secrets).toEqual([]);
+  expect(bytes!.toString()).toContain("starting in mars-1 with ****");
+  expect(unpacked("hunt/s-seed1.failure.html")).toContain("Host: payments");
+});
+
+test("no export has a token, even once the environment file is gone", { timeout: 120_000 }, async () => {
+  const targets = ["html", "site", ...Object.keys(formats)];
+  renameSync(join(cwd, "app.env"), join(cwd, "gone.env"));
+  const exported = [];
+  for (const to of targets) {
+    const { code } = await command("export", TRACE, "--to", to, "--out", "shared");
+    if (code === 0) exported.push(to);
+  }
+  renameSync(join(cwd, "gone.env"), join(cwd, "app.env"));
+  expect(exported).toEqual(expect.arrayContaining(["html", "site", "zipkin", "parquet", "svg"]));
+  expect(leaking(filesIn("shared"))).toEqual([]);
+});
+
+test("a kept failure has no token, and still fails", { timeout: 120_000 }, async () => {
+  await command("keep", "hunt/s-seed1.failure.yaml", "echo");
+  expect(unpacked("regressions/echo.yaml")).toContain("echoed ****");
+  expect(leaking(["regressions/echo.yaml"])).toEqual([]);
+  const { code, stdout } = await command("run", "regressions/echo.yaml", "--no-trace");
+  expect([code, stdout]).toEqual([1, expect.stringContaining(FROM_FILE)]);
+});
+
+test("--show-secrets shows them", { timeout: 120_000 }, async () => {
+  await command("export", "s.yaml", "--out", "open");
+  expect(leaking(filesIn("open"))).toEqual([]);
+  rmSync(join(cwd, "open"), { recursive: true });
+  await command("export", "s.yaml", "--out", "open", "--show-secrets");
+  expect(leaking(filesIn("open"))).toHaveLength(1);
+
+  const { stdout } = await command(...HUNT, "--out", "open", "--reporter", "junit", "--show-secrets");
+  expect(stdout).toContain(FROM_FILE);
+  expect(unpacked("open/s-seed1.failure.html")).toContain(FROM_HEADER);
+});
