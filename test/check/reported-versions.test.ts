@@ -72,10 +72,12 @@ describe.each(GUARANTEES)("%s with versions", (level) => {
       fc.property(reported(fc.oneof(mixed(8), scattered(9), overlapping, overlapping)), (operations) => {
         const verdict = judge(operations, level);
         const isKept = keepsGuarantee(level, operations);
-        expect(verdict.verdict).toBe(isKept && keepsVersions(level, operations) ? "pass" : "fail");
+        // Only monotonic reads leaves the order of a session's writes to the versions.
+        const hasOrder = level === "monotonicReads" ? keepsGuarantee(level, operations, false) : isKept;
+        expect(verdict.verdict).toBe(hasOrder && keepsVersions(level, operations) ? "pass" : "fail");
         const blackBox = judge(operations, level, true);
         expect([blackBox.verdict, blackBox.basis]).toEqual([isKept ? "pass" : "fail", undefined]);
-        if (blackBox.verdict === "fail") expect(verdict.verdict).toBe("fail");
+        if (blackBox.verdict === "fail" && !hasOrder) expect(verdict.verdict).toBe("fail");
         if (blackBox.verdict !== verdict.verdict) onlyByVersions += 1;
       }),
       { numRuns: sampled(250, 25_000), seed: dated(7) },
@@ -129,6 +131,21 @@ describe.each(GUARANTEES)("%s with versions, replayed", (level) => {
   });
 });
 
+describe("a session writes 1 and then 2, and another reads 2 and then 1", () => {
+  const history = (first: Version, second: Version): Operation[] =>
+    told(write("c1", 1, 0, 1, first), write("c1", 2, 2, 3, second), read("c2", 2, 4, 5, second), read("c2", 1, 6, 7, first));
+
+  test("the reads are monotonic if the store orders 1 last, because only monotonic writes forbids that order", () => {
+    const verdict = judge(history(9, 5), "monotonicReads");
+    expect([verdict.verdict, verify(verdict, history(9, 5), kv).outcome]).toEqual(["pass", "verified"]);
+  });
+
+  test("they go back if the store orders 2 last, or reports no versions", () => {
+    expect(judge(history(5, 9), "monotonicReads").verdict).toBe("fail");
+    expect(judge(history(9, 5), "monotonicReads", true).verdict).toBe("fail");
+  });
+});
+
 describe("two writes that were open together, and a session that reads one after the other", () => {
   const history = (first: Version, second: Version): Operation[] => told(write("c1", 1, 0, 20, first), write("c2", 2, 1, 19, second), read("c3", 1, 3, 4, first), read("c3", 2, 5, 6, second));
 
@@ -172,9 +189,9 @@ describe("two writes that were open together, and a session that reads one after
   });
 });
 
-test("versions forgive nothing: what had completed before is older, whatever version it has", () => {
+test("in real time, versions forgive nothing: what had completed before is older, whatever version it has", () => {
   const operations = told(write("c1", 1, 0, 1, 9), write("c1", 2, 2, 3, 4), read("c2", 2, 4, 5, 4), read("c2", 1, 6, 7, 9));
-  expect(judge(operations, "monotonicReads").verdict).toBe("fail");
+  expect(judge(operations, "monotonicReads(realTime)").verdict).toBe("fail");
 });
 
 test("a read of what its session's own comparison replaced fails both by versions and without them", () => {

@@ -48,7 +48,8 @@ const DUTIES: { readonly [level: string]: (operations: readonly Operation[], saw
   },
 };
 
-export function keepsGuarantee(name: string, operations: readonly Operation[]): boolean {
+/** `keepsSessionOrder`: false if the writes of a session may be ordered in any way. */
+export function keepsGuarantee(name: string, operations: readonly Operation[], keepsSessionOrder = true): boolean {
   const [level, isTimed] = [name.replace("(realTime)", ""), name.endsWith("(realTime)")];
   const readers = operations.filter(isReader);
   const writes = operations.filter(isWriter);
@@ -64,7 +65,7 @@ export function keepsGuarantee(name: string, operations: readonly Operation[]): 
   };
   /** What a session writes comes after what it had seen, and so cannot be that. */
   const followed = (saw: Saw): Rule[] => (level !== "writesFollowReads" ? [] : writes.flatMap((write) => [...seenBefore(saw, write), saw.get(write)].map((earlier): Rule => [earlier, write])));
-  const before = (a: Operation, b: Operation): boolean => (isTimed ? a.returned < b.invoked : isBefore(a, b));
+  const before = (a: Operation, b: Operation): boolean => (isTimed ? a.returned < b.invoked : keepsSessionOrder && isBefore(a, b));
   const isKept = (saw: Saw): boolean =>
     [...new Set(operations.map(({ client }) => client))].every((client) => {
       return rulesOf(client, saw).every((owed) => {

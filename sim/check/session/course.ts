@@ -46,15 +46,19 @@ export class Course {
   /** Of all sessions. */
   readonly #events: Int32Array;
   readonly #isTimed: boolean;
+  /** False if only the reported versions order the writes. */
+  readonly #keepsSessionOrder: boolean;
   /** What every session's order keeps. */
   #kept: Pick<SessionOrder, "size" | "before"> | undefined;
 
   /** `isPresent`: nobody saw what had not begun by then, though the orders need not keep real time. */
-  constructor(operations: readonly Operation[], model: Model, guarantee: Guarantee, isTimed: boolean, isPresent = isTimed) {
+  constructor(operations: readonly Operation[], model: Model, guarantee: Guarantee, isTimed: boolean, isPresent = isTimed,
+    keepsSessionOrder = true) {
+    this.#keepsSessionOrder = keepsSessionOrder;
     const there = operations.filter((operation) => model.access?.(operation) !== undefined).sort((a, b) => a.invoked - b.invoked);
     [this.guarantee, this.#isTimed] = [guarantee, isTimed];
     this.sights = new Sights(there, model, isPresent);
-    this.seen = new Seen(this.sights, isTimed);
+    this.seen = new Seen(this.sights, isTimed, keepsSessionOrder);
     this.reported = new Reported(there, model);
     this.order = new SessionOrder(there);
     this.#events = eventsOf(there);
@@ -124,6 +128,7 @@ export class Course {
   #keep(): Pick<SessionOrder, "size" | "before"> {
     if (this.#kept !== undefined) return this.#kept;
     const { size } = this.order;
+    if (!this.#keepsSessionOrder) return { size, before: this.order.before.map(() => []) };
     const before = this.#isTimed ? this.#beforeInTime() : this.order.before;
     const seen = new Map(this.#isFollowing ? this.seen.all() : []);
     this.#kept = { size, before: seen.size === 0 ? before : before.map((list, number) => (seen.has(number) ? [...list, seen.get(number)!] : list)) };

@@ -48,6 +48,14 @@ export class Reported {
     return values.size === 0 ? undefined : VERSIONS;
   }
 
+  /** Whether every read of a written value has a version, so that the versions alone show if one goes back. */
+  get coversAllReads(): boolean {
+    return this.basis === VERSIONS && this.#operations.every((operation) => {
+      const does = this.#model.access?.(operation);
+      return does?.type !== "read" || does.value === this.#model.initial || operation.version !== undefined;
+    });
+  }
+
   /** Of what an operation wrote. */
   written(operation: number): Version | undefined {
     return this.basis === VERSIONS ? this.#operations[operation]!.version : undefined;

@@ -14,6 +14,7 @@ const UNKNOWN = -2;
 export class Seen {
   readonly #sights: Sights;
   readonly #isTimed: boolean;
+  readonly #keepsSessionOrder: boolean;
   readonly #seen: Int32Array;
   /** By write: when it probably took place, within its time. */
   readonly moments: Float64Array;
@@ -22,7 +23,8 @@ export class Seen {
   readonly #ordered = new Map<readonly number[], readonly number[]>();
 
   /** `isTimed`: what had been replaced when something else began is older than that. */
-  constructor(sights: Sights, isTimed: boolean) {
+  constructor(sights: Sights, isTimed: boolean, keepsSessionOrder: boolean) {
+    this.#keepsSessionOrder = keepsSessionOrder;
     [this.#sights, this.#isTimed] = [sights, isTimed];
     this.#seen = new Int32Array(sights.operations.length).fill(UNKNOWN);
     this.moments = this.#probably();
@@ -116,6 +118,7 @@ export class Seen {
   isBehind(write: number, duty: Duty): boolean {
     if (write === duty.write) return false;
     if (write === FIRST) return true;
+    if (!this.#keepsSessionOrder) return false;
     const { operations, sessionOf } = this.#sights;
     return operations[write]!.returned < operations[duty.write]!.invoked && (this.#isTimed || sessionOf[write] === sessionOf[duty.write]);
   }

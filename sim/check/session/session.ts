@@ -19,13 +19,19 @@ export const GUARANTEES = Object.keys(guarantees) as readonly SessionLevel[];
 
 /** `isTimed`: each session's order of writes keeps real time, too. */
 export function judgeSessions(level: SessionLevel, isTimed: boolean, operations: readonly Operation[], model: Model, budget: number): Verdict {
-  const attempt = (isPresent: boolean, most: number): Attempt => {
-    const course = new Course(operations, model, guarantees[level], isTimed, isPresent);
+  const attempt = (isPresent: boolean, most: number, keepsSessionOrder = true): Attempt => {
+    const course = new Course(operations, model, guarantees[level], isTimed, isPresent, keepsSessionOrder);
     return { course, found: search(course, most) };
   };
   // Of values that were written often, few were there when they were seen. Only where the order between sessions says nothing were others.
   const likely = attempt(true, isTimed ? budget : Math.min(budget, TRIED_FIRST * operations.length));
-  const { course, found } = isTimed || likely.found.outcome === "pass" ? likely : attempt(false, budget);
+  const inSessionOrder = isTimed || likely.found.outcome === "pass" ? likely : attempt(false, budget);
+  // In Terry et al., only monotonic writes orders a session's writes. A store whose clocks disagree may order them
+  // otherwise, and a read that follows its reported order does not go back.
+  const mayFollowVersions = level === "monotonicReads" && !isTimed && inSessionOrder.found.outcome === "fail" &&
+    inSessionOrder.course.reported.coversAllReads;
+  const byVersions = mayFollowVersions ? attempt(false, budget, false) : undefined;
+  const { course, found } = byVersions && byVersions.found.outcome !== "fail" ? byVersions : inSessionOrder;
   const { outcome, explored, conflict } = found;
   const base = { consistency: isTimed ? `${level}(realTime)` : level, model: model.name, algorithm: "a write order for each session", basis: course.reported.basis, operations: operations.length };
   if (outcome === "fail") return { ...base, verdict: outcome, explored, ...failureOf(conflict!, course) };

@@ -78,6 +78,9 @@ class Replay {
     const missing = this.#writes.find((deed) => !places.has(deed) && (deed.operation.outcome !== "info" || seen.has(deed)));
     if (missing !== undefined) return `the witness omits operation ${missing.operation.index}`;
     if (places.size < order.length) return "the witness includes an operation that is not a write, or includes a write twice";
+    const { isByWrites, isPassedOn, isTimed, hasVersions } = this.#asked;
+    // Monotonic reads leaves the order of a session's writes to the store, if that reports it.
+    if (!isByWrites && !isPassedOn && !isTimed && hasVersions) return places;
     const latest = new Map<string, number>();
     for (const deed of [...places.keys()].sort((a, b) => places.get(a)! - places.get(b)!)) {
       const { client, index, invoked, returned } = deed.operation;
