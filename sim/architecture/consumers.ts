@@ -13,6 +13,7 @@ export function consumerInvariants({ name: use, model }: Use): Invariant[] {
     clients: view.nodes.filter((node) => view.shown(node)?.[field] !== undefined),
     isUp: (node) => view.isUp(node),
     incarnation: (node) => view.incarnation(node),
+    time: () => view.time(),
     shown: (node) => view.shown(node)?.[field],
     before: (node) => view.before(node)?.[field],
   });

@@ -1,4 +1,5 @@
 /** Plays what nodes show, one change after another, to one invariant, as the world does. */
+import { noTime } from "../../sim/protocol/invariants/no-time.ts";
 import type { Breach, Invariant, NodeId, Reply, Request, View } from "../../sim/protocol.ts";
 
 export class Stage<Shown extends object> {
@@ -42,6 +43,7 @@ export class Stage<Shown extends object> {
       before: (id) => (id === node ? before : this.#shown.get(id)),
       isUp: () => true,
       incarnation: (id) => this.#incarnations.get(id) ?? 1,
+      time: noTime,
     };
   }
 }

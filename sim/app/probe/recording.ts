@@ -9,6 +9,7 @@ export interface RecordedCall {
   readonly node: string;
   readonly occasion: Occasion;
   readonly cluster: Pick<View<Shown>, "nodes" | "clients">;
+  readonly nowNs: number;
   /** What every node and client showed then. */
   readonly states: ReadonlyMap<string, Shown>;
 }
@@ -22,6 +23,8 @@ export function kindOf({ occasion }: RecordedCall): string {
 /** The run has none of its own invariants. It is recorded for the hooks that `checks` have. */
 export function recordCalls(scenario: Scenario, checks: readonly Invariant[], maxSteps: number): RecordedCall[] {
   const calls: RecordedCall[] = [];
+  // `view.time` would make the recorder an invariant that reads the time, which is called far more often.
+  let recorded: Run | undefined;
   const record = (
     memory: { states: Map<string, Shown> },
     node: string | undefined,
@@ -31,7 +34,8 @@ export function recordCalls(scenario: Scenario, checks: readonly Invariant[], ma
     const isChange = occasion.type === "change" || occasion.type === "clientChange";
     if (isChange) memory.states = new Map(memory.states).set(node!, view.shown(node!));
     const given = isChange ? occasion : copyState(occasion);
-    return void calls.push({ node: node!, occasion: given, cluster: view, states: memory.states });
+    const nowNs = recorded?.world.now ?? 0;
+    return void calls.push({ node: node!, occasion: given, cluster: view, nowNs, states: memory.states });
   };
   const hooks = hooksCalling(record, {
     onChange: () => undefined,
@@ -40,14 +44,15 @@ export function recordCalls(scenario: Scenario, checks: readonly Invariant[], ma
     onEvent: Object.assign({}, ...checks.map(({ onEvent }) => onEvent)),
   });
   const recorder: Invariant = { name: "recorder", summary: "", begin: () => ({ states: new Map() }), ...hooks };
-  rerunWith(scenario, recorder, maxSteps);
+  rerunWith(scenario, recorder, maxSteps, (run) => (recorded = run));
   return calls.map((call) => ({ ...call, cluster: { nodes: call.cluster.nodes, clients: call.cluster.clients } }));
 }
 
 /** With this invariant as its only check. */
-export function rerunWith(scenario: Scenario, invariant: Invariant, maxSteps: number) {
+export function rerunWith(scenario: Scenario, invariant: Invariant, maxSteps: number, onStart?: (run: Run) => void) {
   const protocol = { ...scenario.protocol, invariants: [invariant] };
   const advance = (run: Run): void => {
+    onStart?.(run);
     while (run.world.steps() < maxSteps && run.advance(maxSteps - run.world.steps()));
   };
   return rerun({ ...scenario, protocol, expect: [], promised: undefined }, { lean: true }, advance).result;

@@ -161,7 +161,7 @@ function isSelective(gap: CountedGap): boolean {
 /** Walks are too short for most of liveness, and replicas cannot converge while nodes or links stay down. */
 function isMissedByAdditional(gap: CountedGap): boolean {
   const { name, reason, additional, isInvariant, isTotalOfKind = false } = gap;
-  if (reason === "failedAfterCommands") return true;
+  if (reason === "failedAfterCommands" || reason === "untimed") return true;
   const isByDesign =
     additional === "walks" ? isInvariant || isLiveness(name) : reason === "tolerance" || reason === "permanentFault";
   if (isByDesign || additional === "focused" || effectOf(gap) !== "dropped") return false;

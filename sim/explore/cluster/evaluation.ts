@@ -1,5 +1,6 @@
 /** Shows one step to one invariant. */
 import type { Invariant, View } from "../../protocol.ts";
+import { isNoTime, noTime } from "../../protocol/invariants/no-time.ts";
 import { dispatch, hasHook, type Occasion } from "../../runtime/invariants/dispatch.ts";
 import { copyMemory } from "../../runtime/invariants/memory.ts";
 import { programOf } from "../../runtime/program.ts";
@@ -43,7 +44,8 @@ export interface Evaluation {
   readonly askedIsUp: string[];
 }
 
-export function evaluate({ topology, invariants, evidence }: Setup, call: Call, conditions: Conditions): Evaluation {
+export function evaluate(setup: Setup, call: Call, conditions: Conditions): Evaluation {
+  const { topology, invariants, evidence } = setup;
   const { observed, processes } = call;
   const { separates = false, constants, down = [] } = conditions;
   const vary = <Value>(value: Value): Value =>
@@ -76,16 +78,25 @@ export function evaluate({ topology, invariants, evidence }: Setup, call: Call, 
         return view.incarnation(node) > 0 && !down.includes(node);
       },
       incarnation: (node) => (node === name ? observed.incarnation : (other(node)?.state.incarnation ?? 0)),
+      time: noTime,
     };
     examined?.observe(name, seen.now);
-    const breach =
-      examined !== undefined && hasHook(invariant, seen)
-        ? examined.dispatch(invariant, result.memory, name, seen, view)
-        : dispatch(invariant, result.memory, name, seen, view);
-    result.isViolated = breach !== undefined;
+    result.isViolated = isViolated(setup, call.index, [invariant, result.memory, name, seen, view]);
     if (result.isViolated) break;
   }
   return examined === undefined ? result : { ...result, memory: examined.stored(result.memory) };
+}
+
+function isViolated(setup: Setup, index: number, call: Parameters<typeof dispatch>): boolean {
+  const [invariant, , , occasion] = call;
+  const examined = hasHook(invariant, occasion) ? setup.evidence[index] : undefined;
+  try {
+    return (examined === undefined ? dispatch(...call) : examined.dispatch(...call)) !== undefined;
+  } catch (error) {
+    if (!isNoTime(error)) throw error;
+    setup.skippedWithoutTime.add(invariant.name);
+    return false;
+  }
 }
 
 /** As in the simulator, what a step did not change is the same object before and after it. */

@@ -3,6 +3,7 @@ import { countingFromEnd } from "../../data/log.ts";
 import type { Breach, Invariant, NodeId, Reply, Request, View } from "../../protocol.ts";
 import { isUsersCheck } from "../../protocol/invariants/check-record.ts";
 import { readsBeforeThrow } from "../../protocol/invariants/define-invariant.ts";
+import { isNoTime } from "../../protocol/invariants/no-time.ts";
 import { isForbidden } from "../forbidden.ts";
 import { thrownInWords } from "../thrown.ts";
 
@@ -33,7 +34,7 @@ export const callHook: typeof callHookFor = (invariant, memory, node, occasion, 
   return countingFromEnd(() => callHookFor(invariant, memory, node, occasion, view));
 };
 
-/** An exception is a violation, unless it is a ForbiddenError. */
+/** An exception is a violation, unless it is a ForbiddenError or comes from `noTime`. */
 export const dispatch: typeof callHook = (invariant, memory, node, occasion, view) => {
   try {
     return callHook(invariant, memory, node, occasion, view);
@@ -64,7 +65,7 @@ export const hasHook = (invariant: Invariant, occasion: Occasion): boolean =>
   (occasion.type === "event" ? invariant.onEvent?.[occasion.event] : invariant[HOOKS[occasion.type]]) !== undefined;
 
 export function breachOf(error: unknown, name: string, node: NodeId | undefined): Breach {
-  if (isForbidden(error)) throw error;
+  if (isForbidden(error) || isNoTime(error)) throw error;
   const reads = readsBeforeThrow.get(error as object);
   const message = `${name} threw ${thrownInWords(error)}${reads === undefined ? "" : `; ${reads}`}`;
   return { message, nodes: node === undefined ? [] : [node] };

@@ -37,6 +37,9 @@ export function judgeOwnInvariants(list: readonly Invariant[], run: ServicesFact
     return { name, verdict: "fail", detail, symptom: first.invariant, event, atNs };
   }
   const gaps = list.length === 0 ? ["The invariants are not loaded."] : invariants.evidence.flatMap(gapIn);
+  for (const skipped of invariants.skippedWithoutTime) {
+    gaps.push(`“${skipped.name}” reads the time, and the reports of services have no clocks.`);
+  }
   const examined = { count: reports.length, noun: "report" };
   if (gaps.length > 0) return { name, verdict: "unknown", detail: gaps.join(" "), examined };
   const detail = `${countOf(list.length, "invariant")} held in ${countOf(reports.length, "report")}.`;

@@ -18,9 +18,11 @@ export const pause: FaultDefinition = {
     return { nodes: nodes.map((node) => node.index), did: nodes.some((node) => node.isRunning) };
   },
   begin(world, fault, struck) {
+    world.watch.beforeTimeFault(world.now);
     for (const index of struck.nodes) world.node(index).holdPaused(fault.id);
   },
   end(world, fault, struck) {
+    world.watch.beforeTimeFault(world.now);
     for (const index of struck.nodes) world.node(index).releasePaused(fault.id);
   },
 };

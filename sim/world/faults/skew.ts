@@ -45,20 +45,24 @@ export const skew: FaultDefinition = {
   },
   begin(world, fault, struck) {
     const { by, drift, stopped } = fault.params.value as Skew;
+    world.watch.beforeTimeFault(world.now);
     for (const index of struck.nodes) {
       if (by !== undefined) world.simulated(index).jumpClock(by);
       if (drift !== undefined) world.simulated(index).turnClock((clock, now) => clock.addDrift(now, drift));
       if (stopped === true) world.simulated(index).turnClock((clock, now) => clock.stop(now));
     }
+    world.watch.onClocksJumped(world.now);
   },
   end(world, fault, struck) {
     const skewed = fault.params.value as Skew;
     const { drift, stopped, reset } = skewed;
+    world.watch.beforeTimeFault(world.now);
     for (const index of struck.nodes) {
       if (drift !== undefined) world.simulated(index).turnClock((clock, now) => clock.addDrift(now, -drift));
       if (stopped === true) world.simulated(index).turnClock((clock, now) => clock.start(now));
       if (reset) world.simulated(index).jumpClock(-errorOf(skewed, world.now - (struck.data!["sinceNs"] as number)));
     }
+    world.watch.onClocksJumped(world.now);
   },
 };
 

@@ -9,7 +9,14 @@
  */
 import { originalOf } from "../../../../data/readable/original.ts";
 import type { Subject } from "../../../../explain/steps/index.ts";
-import { copyState, type AnyProtocol, type Breach, type Invariant, type View } from "../../../../protocol.ts";
+import {
+  copyState,
+  type AnyProtocol,
+  type Breach,
+  type Invariant,
+  type View,
+  type ViewTime,
+} from "../../../../protocol.ts";
 import { derivedFrom, recordOf } from "../../../../protocol/invariants/check-record.ts";
 import { watchedView, type FieldRead } from "../../../../protocol/invariants/watched-view.ts";
 import { withCloning } from "../../../../runtime/invariants/cloning.ts";
@@ -255,6 +262,14 @@ function failsWith(view: NodeView, recheck: Recheck, replacementOf: (node: strin
   }
 }
 
+/** A copy of the time that the view shows now. */
+function frozenTime(view: NodeView, nodes: readonly string[]): ViewTime {
+  const time = view.time();
+  const clocks = new Map(nodes.map((node) => [node, time.clockOf(node)]));
+  const paused = nodes.filter((node) => time.isPaused(node));
+  return { now: time.now, clockOf: (node) => clocks.get(node)!, isPaused: (node) => paused.includes(node) };
+}
+
 /** Builds `passesWith`. Undefined if the violation does not occur again without any change. */
 function whatIfTest(view: NodeView, breach: Breach, recheck: Recheck): PassesWith | undefined {
   const { nodes, clients } = view;
@@ -267,6 +282,8 @@ function whatIfTest(view: NodeView, breach: Breach, recheck: Recheck): PassesWit
     incarnation: view.incarnation(node),
   });
   const snapshots = new Map([...nodes, ...(clients ?? [])].map((node) => [node, snapshotOf(node)]));
+  // Reading the time changes when an invariant is checked, so it is copied only if the recheck below reads it.
+  let time: ViewTime | undefined;
 
   const passesWith: PassesWith = (changedNode, fields) => {
     const changedState = { ...snapshots.get(changedNode)?.shown, ...fields };
@@ -277,6 +294,7 @@ function whatIfTest(view: NodeView, breach: Breach, recheck: Recheck): PassesWit
       before: (node) => snapshots.get(node)?.before,
       isUp: (node) => snapshots.get(node)?.isUp ?? false,
       incarnation: (node) => snapshots.get(node)?.incarnation ?? 0,
+      time: () => (time ??= frozenTime(view, [...snapshots.keys()])),
     });
     // A violation on other nodes is another violation.
     return String(otherBreach?.nodes) !== String(breach.nodes);
