@@ -222,6 +222,11 @@ export const resultSchema: object = {
       work: { type: "array", items: work, description: "What became of the work that the protocol declares." },
       unfinished: { type: "string", description: "Why the run does not show that the protocol's work gets done." },
       notAsked: { type: "array", items: object({ name: { type: "string" }, reason: { type: "string" } }), description: "Guarantees and end-of-run invariants that were skipped, each with the reason. They do not affect the verdict." },
+      evidenceSettings: {
+        type: "array",
+        items: { type: "string" },
+        description: "If a check failed after the end of the run: the --set values of a run whose trace shows it.",
+      },
       notes: { type: "array", items: { type: "string" }, description: "Limits of the protocol's model that affect this run." },
       warnings: { type: "array", items: { type: "string" }, description: "Likely problems in the protocol or scenario, such as an unknown field. They do not affect the verdict." },
       lostChanges: {
@@ -317,7 +322,7 @@ export const resultSchema: object = {
       "pending", "configuration", "changeStory", "handlerErrors",
       "understatesStaleness", "staleReadsAllowed", "staleReadsRule", "conditions", "recurringFaults",
       "mutant", "outputDigest", "cpuTimeMs", "host", "interrupted", "givenUp", "stopped", "unchecked", "work", "unfinished", "notAsked", "warnings", "lostChanges", "ownInvariants", "notes", "sometimes", "outages", "services", "schedule", "courses", "series", "lowerBounds", "atLeast", "leaderless",
-      "disruptions", "facts", "leaderGaps", "window",
+      "evidenceSettings", "disruptions", "facts", "leaderGaps", "window",
       "fates", "utilization", "slices", "caveats", "alerts", "slo", "incident", "question", "cured", "cost"],
   ),
 };

@@ -142,8 +142,19 @@ function endingLines(input: ReportInput, style: ReportStyle): string[] {
     ...keysLines(result, style),
     ...expectationLines({ expectations: result.expectations.filter(isNotable) }, style),
     ...warningLines(input, style),
-    ...labelled([["replay", shown && paint.bold(`${program} view ${shellQuoted(shown)}`)], ...debug]),
+    ...labelled([
+      ["replay", shown && paint.bold(`${program} view ${shellQuoted(shown)}`)],
+      ["evidence", evidenceCommand(input, program)],
+      ...debug,
+    ]),
   ];
+}
+
+/** For a check that failed after the end of the run, and so of the trace: a longer run, which includes the failure. */
+function evidenceCommand({ result, rerunWords = ["-"] }: ReportInput, program: string): string | undefined {
+  if (result.evidenceSettings === undefined || result.verdict !== "fail") return undefined;
+  const settings = result.evidenceSettings.flatMap((setting) => ["--set", setting]);
+  return `${program} run ${[...rerunWords, ...settings].map(shellQuoted).join(" ")}`;
 }
 
 /** One line, for `--quiet` and for scripts that read along; below it, one unwrapped line for each thing that is not good news. */

@@ -63,8 +63,10 @@ export interface RunResult {
   readonly work?: readonly WorkBalance[] | undefined;
   /** Why the run does not show that this work gets done. */
   readonly unfinished?: string | undefined;
-  /** Of a scenario that expects nothing: what its protocol promises and this run had no room for. It does not count in the verdict. */
+  /** The guarantees and `onEnd` invariants that this run could not test. They do not count in the verdict. */
   readonly notAsked?: readonly NotAsked[] | undefined;
+  /** For a final check that failed after the end of the run: the `--set` values of a run whose trace shows it. */
+  readonly evidenceSettings?: readonly string[] | undefined;
   /** What the scenario's `sometimes` names, and whether this run came by it. It does not count in the verdict: a campaign's runs reach it together. */
   readonly sometimes?: readonly { readonly name: string; readonly reached: boolean }[] | undefined;
   /** What looks wrong in the protocol and changes nothing, such as a field that nobody reads. */
