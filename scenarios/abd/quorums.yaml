@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: ABD stays linearizable through crashes without a leader
 description: >-
   Clients send each request to all five nodes and continue when three respond. There is no leader election, so two

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A threshold pages for every blip, a burn-rate alert only for the outage
 description: >-
   Three half-second restarts fail a few requests each, and then two of three nodes are down for 15 seconds. A threshold
@@ -8,7 +8,7 @@ protocol: lww-register
 nodes: 3
 duration: 100s
 network: { latency: 1ms..3ms }
-workload: { clients: 3, rate: 20/s, timeout: 200ms, operations: { read: 50, write: 50 }, target: any }
+workload: { from: 0s, clients: 3, rate: 20/s, timeout: 200ms, operations: { read: 50, write: 50 }, target: any }
 faults:
   - { name: blip, at: 25s, for: 500ms, crash: all }
   - { name: blip, at: 40s, for: 500ms, crash: all }

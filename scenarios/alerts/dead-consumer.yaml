@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Lag that the consumer reports reads zero once the consumer is dead
 description: >-
   The alert uses the age of the records that the Kafka consumer processes. When the consumer crashes it is no longer
@@ -8,7 +8,7 @@ protocol: kafka
 roles: { controller: 1, broker: 1 }
 options: { partitions: 1, replicationFactor: 1, commit: after }
 duration: 20s
-workload: { clients: { producer: 1, consumer: 1 }, rate: 10/s, keys: { count: 1 } }
+workload: { from: 0s, clients: { producer: 1, consumer: 1 }, rate: 10/s, keys: { count: 1 } }
 faults: [{ at: 8s, crash: consumer-1 }]
 slo: { objective: 99.9%, freshness: { metric: consumer.lagTime, within: 4s } }
 alerts:
@@ -25,3 +25,4 @@ question:
 expect:
   alerts.missed: "== 1"
   alerts.fired: "== 0"
+  delivered: off

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: An error-rate alert misses a slow follower
 description: >-
   Followers serve reads, and one follower's network adds 150 ms to every message. The leader still has a

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: An idempotency key keeps a redelivered job from charging twice
 description: >-
   The ledger records an idempotency key together with each charge.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A redelivered job charges an order twice
 description: >-
   A worker charges an order and crashes before its acknowledgement, so the order is charged again.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A relay publishes the database's changes, so a crash loses no event
 description: >-
   A relay publishes the database's committed changes, as an outbox does.

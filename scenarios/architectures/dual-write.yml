@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A crash between a database write and its event loses the event
 description: >-
   The API writes to the database and then to a topic. A crash between the two loses the event.

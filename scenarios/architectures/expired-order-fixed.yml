@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A job asks the payment provider before it cancels an order
 description: >-
   The provider either voids the payment or reports the charge, so a lost webhook does no harm.

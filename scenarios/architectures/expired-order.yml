@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A job cancels an order that was charged
 description: >-
   The payment provider's webhook is lost, so the job that expires unpaid orders cancels a charged one.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A consumer compares versions, and waits for a lagging replica
 description: >-
   The consumer compares the row's version with the event's, and retries if it is behind.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A consumer reads the changed row from a lagging replica
 description: >-
   A consumer reads the changed row from a replica that does not have the change yet.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: An outbox with one publisher keeps events in order
 description: >-
   The API only writes the outbox row, and the sweeper publishes the rows in order.

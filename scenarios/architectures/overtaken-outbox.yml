@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: An outbox's fast path overtakes its sweeper
 description: >-
   The API crashes before it publishes an event, and publishes the next one before the sweeper finds the first.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Conditional writes keep a retry queue from overwriting newer values
 description: >-
   Each write carries the change's version, and the store rejects older ones.

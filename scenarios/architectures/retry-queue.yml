@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A retry queue writes old values over new ones
 description: >-
   A write that failed is retried from a queue, and overwrites a newer value.

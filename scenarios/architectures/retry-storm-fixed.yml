@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A retry budget keeps retries from multiplying over three hops
 description: >-
   A retry budget of 10% limits each hop to about 1.1 times its load.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Retries multiply over three hops
 description: >-
   Three services each make three attempts, so one request reaches a failing store 27 times.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A lease keeps a slow reader from filling the cache with a stale value
 description: >-
   The reader takes a lease first, and an invalidation cancels it.

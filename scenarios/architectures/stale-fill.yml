@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Cache-aside fills the cache with a stale value after its invalidation
 description: >-
   A slow read fills the cache with an old value, after the write's invalidation.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: One isolated region freezes replication between the other two
 description: >-
   Asia is partitioned for three seconds. Europe and the US still exchange their writes, but a scalar stable time is the
@@ -9,7 +9,7 @@ options: { dependencies: scalar }
 nodes: { eu: 2, us: 2, asia: 2 }
 duration: 7s
 network: { latency: 500us, zones: { eu-us: 40ms, eu-asia: 90ms, us-asia: 70ms } }
-workload: { clients: 4, at: { eu: 2, us: 2 }, rate: 40/s, keys: { count: 6 }, until: 6s }
+workload: { from: 0s, clients: 4, at: { eu: 2, us: 2 }, rate: 40/s, keys: { count: 6 }, until: 6s }
 faults:
   - { at: 2s, for: 3s, partition: [[zone(asia)], rest], name: Asia is unreachable }
 question:

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Explicit dependencies under random faults
 description: >-
   Two regions of two partitions each go through random crashes, partitions and clock faults. Each write lists its nearest

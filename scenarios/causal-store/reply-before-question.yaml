@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Without causal consistency, a reply appears before its question
 description: >-
   A user in Europe posts a question (k1), and one in the US reads it and replies (k2). The link from Europe to Asia is

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Chain replication under random faults
 description: >-
   Random faults affect at most one server at a time, so another server always has every update. They also affect a

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Reading from any server of a chain returns stale values
 description: >-
   With `reads: any`, every server serves reads, which spreads the load and skips the check with the controllers. An
@@ -9,7 +9,7 @@ options: { reads: any }
 roles: { controller: 3, server: 5 }
 duration: 6s
 network: { latency: uniform(1ms 20ms) }
-workload: { clients: 4, rate: 200/s, keys: { count: 1 }, until: 4s }
+workload: { from: 0s, clients: 4, rate: 200/s, keys: { count: 1 }, until: 4s }
 expect:
   invariants: true
   linearizable: false

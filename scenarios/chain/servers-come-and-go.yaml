@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Chain reconfiguration: the tail and head crash, and a server joins"
 description: >-
   The tail crashes, and later the head. The controllers detect each failure and use Raft to agree on a chain without
@@ -8,7 +8,7 @@ protocol: chain
 roles: { controller: 3, server: 3 }
 duration: 12s
 network: { latency: uniform(1ms 5ms), loss: 1% }
-workload: { clients: 3, rate: 100/s, keys: { count: 3 }, until: 10s }
+workload: { from: 0s, clients: 3, rate: 100/s, keys: { count: 3 }, until: 10s }
 faults:
   - { at: 2s, for: 1500ms, crash: role(tail) }
   - { at: 5s, for: 1500ms, crash: role(head) }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A partitioned tail returns stale reads
 description: >-
   Chain replication assumes that an unresponsive server has crashed. This tail is only partitioned from the other nodes,
@@ -9,7 +9,7 @@ options: { confirm: false }
 roles: { controller: 3, server: 3 }
 duration: 8s
 network: { latency: uniform(1ms 5ms) }
-workload: { clients: 4, rate: 100/s, keys: { count: 3 }, until: 7s }
+workload: { from: 0s, clients: 4, rate: 100/s, keys: { count: 3 }, until: 7s }
 faults:
   - { at: 2s, for: 3s, isolate: role(tail) }
 expect:

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Replacing replicas of a running counter
 description: >-
   Two replicas are removed, and two new nodes join with empty disks. Each new node registers with the primary, which

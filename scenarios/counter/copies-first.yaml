@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A rolling upgrade with replicas first drops no messages
 description: >-
   A counter is upgraded while clients increment it. The replicas go first, because version 2 accepts the messages of

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A rolling upgrade with the primary first stalls replication
 description: >-
   The primary is upgraded first. The replicas still run version 1, so they drop its new messages and fall behind until

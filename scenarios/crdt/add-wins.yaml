@@ -1,5 +1,5 @@
 # A last-writer-wins cart loses the item:  splitbrain run crdt/add-wins --set protocol=crdt-lww-cart
-version: 1
+version: 2
 name: An add wins over a concurrent remove
 description: >-
   During a partition, one client adds milk to a cart again, and another removes it 200 ms later on the other side. The

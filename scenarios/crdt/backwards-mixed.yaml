@@ -1,5 +1,5 @@
 # With Fugue, which does not interleave:  splitbrain run crdt/backwards-whole
-version: 1
+version: 2
 name: RGA interleaves text that two clients type backwards
 description: >-
   During a partition, two clients each insert three characters at the start of the same text. RGA orders inserts at the

@@ -1,5 +1,5 @@
 # With RGA, which interleaves:  splitbrain run crdt/backwards-mixed
-version: 1
+version: 2
 name: Fugue does not interleave text that two clients type backwards
 description: >-
   During a partition, two clients each insert three characters at the start of the same text. Fugue attaches each

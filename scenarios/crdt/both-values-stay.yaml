@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A multi-value register keeps concurrent writes as siblings
 description: >-
   Two clients update the same address on different sides of a partition. The register keeps both values and returns them

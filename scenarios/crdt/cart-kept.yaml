@@ -1,5 +1,5 @@
 # With a last-writer-wins cart:  splitbrain run crdt/cart-lost
-version: 1
+version: 2
 name: An OR-Set cart keeps concurrent additions
 description: >-
   Two clients share a shopping cart through two data centres, which are partitioned for one second. One client adds an

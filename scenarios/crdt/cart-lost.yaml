@@ -1,5 +1,5 @@
 # With an OR-Set, which keeps both additions:  splitbrain run crdt/cart-kept
-version: 1
+version: 2
 name: A last-writer-wins cart loses an acknowledged addition
 description: >-
   Two clients update a shopping cart on different sides of a partition. The cart is stored as a single value, so the

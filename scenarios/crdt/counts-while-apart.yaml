@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A G-Counter stays available during a partition
 description: >-
   Five nodes count visitors, and both sides of a 4-second partition keep accepting increments. Reads are stale in the
@@ -10,6 +10,7 @@ seed: 1
 duration: 12s
 network: { latency: lognormal(1ms 8ms), loss: 1%, duplicate: 5% }
 workload:
+  from: 0s
   clients: 4
   rate: 100/s
   keys: { count: 3 }

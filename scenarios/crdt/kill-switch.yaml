@@ -1,5 +1,5 @@
 # With an enable-wins flag:  splitbrain run crdt/kill-switch --set protocol=crdt-ew-flag
-version: 1
+version: 2
 name: A disable-wins flag keeps a kill switch off
 description: >-
   During a partition, an operator disables a faulty feature in one data centre while a routine job enables it in the

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Concurrent moves in a tree do not create a cycle
 description: >-
   During a partition, two clients each move one of two folders into the other. Applying both moves would create a cycle

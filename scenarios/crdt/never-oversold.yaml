@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A bounded counter never oversells during a partition
 description: >-
   Four shops sell from shared stock without coordination, even during a partition. Each shop owns a share of the stock
@@ -10,6 +10,7 @@ seed: 1
 duration: 12s
 network: { latency: lognormal(2ms 10ms) }
 workload:
+  from: 0s
   clients: 4
   rate: 80/s
   keys: { count: 2 }

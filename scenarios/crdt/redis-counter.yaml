@@ -1,5 +1,5 @@
 # The steps and the results are those of the manual of Redis Active-Active, on counters.
-version: 1
+version: 2
 name: A Redis Active-Active counter sums concurrent updates
 description: >-
   Two partitioned sites add 7 and 3, and read 10 once they synchronize. In a second partition, one subtracts 3 and the

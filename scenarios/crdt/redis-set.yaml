@@ -1,5 +1,5 @@
 # The steps and the result are those of the manual of Redis Active-Active, on sets.
-version: 1
+version: 2
 name: A Redis Active-Active set removes only what it has seen
 description: >-
   Both sites hold a and b. During a partition, the first removes a, the second adds c, and the first then removes c,

@@ -1,5 +1,5 @@
 # Run the sweep:  splitbrain sweep crdt/redundant-deltas
-version: 1
+version: 2
 name: Classic deltas cost as much as full states
 description: >-
   Five replicas add to one set in every gossip round. The classic delta algorithm forwards a whole received group if any
@@ -10,6 +10,7 @@ protocol: crdt-g-set
 nodes: 5
 duration: 12s
 workload:
+  from: 0s
   clients: 4
   rate: 50/s
   keys: { count: 1 }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: An increment survives a concurrent removal from a map
 description: >-
   A shopping list has two bottles of milk. During a partition, one client removes the milk while another adds a third

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Client retries make a G-Counter overcount
 description: >-
   Merging replicas is idempotent, but an increment is not. When a response is lost, the client retries on another node,
@@ -10,6 +10,7 @@ seed: 1
 duration: 8s
 network: { latency: 1ms..5ms }
 workload:
+  from: 0s
   clients: 3
   rate: 60/s
   keys: { count: 1 }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Reusing a replica ID after a disk loss loses increments
 description: >-
   A G-Counter node loses its disk, restarts with its old replica ID, and is isolated for one second. Its count starts
@@ -11,6 +11,7 @@ seed: 1
 duration: 8s
 network: { latency: 1ms..5ms }
 workload:
+  from: 0s
   clients: 3
   rate: [{ for: 2500ms, rate: 60/s }, { for: 600ms, rate: 0/s }, { rate: 60/s }]
   keys: { count: 1 }

@@ -1,6 +1,6 @@
 # The steps and the result are those of pull request 82 of basho/riak_dt.
 # With a merge that keeps x:  splitbrain run crdt/riak-merge --mutant unites-shared-dots
-version: 1
+version: 2
 name: An element stays removed after merges with an old replica
 description: >-
   Replicas a and b each add x, and c copies a. Then a removes x and merges b's add, and b removes x too. Both adds are

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Session guarantees hold for clients that switch nodes
 description: >-
   Clients send each request to a random node, and the cluster is partitioned for 3 seconds. Each request carries a
@@ -11,6 +11,7 @@ seed: 1
 duration: 12s
 network: { latency: lognormal(1ms 8ms) }
 workload:
+  from: 0s
   clients: 4
   rate: 60/s
   keys: { count: 3 }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: RGA does not interleave text that two clients type forwards
 description: >-
   During a partition, two clients each type three characters into the same text, each one after the client's previous

@@ -1,5 +1,5 @@
 # Run the sweep:  splitbrain sweep crdt/what-removals-leave
-version: 1
+version: 2
 name: Tombstone growth in OR-Set and ORSWOT
 description: >-
   Clients repeatedly add and remove elements of one set. OR-Set keeps a tombstone for every removed element, so its
@@ -10,6 +10,7 @@ nodes: 3
 duration: 22s
 network: { latency: lognormal(2ms 10ms) }
 workload:
+  from: 0s
   clients: 4
   rate: 50/s
   keys: { count: 1 }

@@ -1,5 +1,5 @@
 # Run the sweep:  splitbrain sweep crdt/what-replicas-send
-version: 1
+version: 2
 name: The cost of state-based, delta and operation-based replication
 description: >-
   The sweep replicates the same OR-Set in three ways. State-based replication periodically sends the whole set, so
@@ -10,6 +10,7 @@ nodes: 5
 duration: 12s
 network: { latency: lognormal(2ms 10ms), loss: 1% }
 workload:
+  from: 0s
   clients: 4
   rate: 50/s
   keys: { count: 5 }

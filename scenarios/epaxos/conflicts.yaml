@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Conflicting commands take the slow path and form dependency cycles
 description: >-
   Clients in three regions write to their nearest node. A write without a concurrent conflict commits in one round trip
@@ -12,6 +12,7 @@ network:
   latency: 500us
   zones: { eu-us: 20ms, us-ap: 30ms, eu-ap: 40ms }
 workload:
+  from: 0s
   clients: 3
   at: { eu: 1, us: 1, ap: 1 }
   target: nearest

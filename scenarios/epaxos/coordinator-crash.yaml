@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A crashed EPaxos coordinator blocks only the key that it was writing
 description: >-
   n1 commits a write to k1 on the fast path and acknowledges it, but its Commit messages are lost and it crashes. There

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: EPaxos under random faults
 description: >-
   Each seed generates different partitions, crashes, pauses and delays, on a network that loses and duplicates messages.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Why EPaxos must keep the promised and the accepted ballot apart
 description: >-
   Two writes conflict, and n1 is partitioned just after it has accepted its own, n1.1, in ballot 0. n2 and n3 recover

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Chain replication: latency of an update and of a query"
 description: >-
   Section 5.1 of van Renesse and Schneider, “Chain replication for supporting high throughput and availability” (OSDI

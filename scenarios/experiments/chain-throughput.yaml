@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Chain replication: reading from any server helps only when updates are rare"
 description: >-
   Figure 4 of van Renesse and Schneider, “Chain replication for supporting high throughput and availability” (OSDI
@@ -30,4 +30,4 @@ experiment:
     roles.server: [2, 3, 10]
   measure: [operations.perSecond, linearizable]
   plot: { line: operations.perSecond, by: [workload.operations, options.reads, roles.server], y: log }
-expect: { invariants: true }
+expect: { invariants: true, linearizable: off }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: The cheapest quorum setting within an SLO
 description: >-
   A read-heavy store has one node in each of three AWS regions, and pays for the traffic between them. The SLO allows
@@ -10,6 +10,7 @@ nodes: { us-east-1: 1, us-west-2: 1, eu-west-1: 1 }
 options: { ask: enoughForReads, patience: 500ms }
 duration: 4s
 workload:
+  from: 0s
   clients: 3
   at: { us-east-1: 1, us-west-2: 1, eu-west-1: 1 }
   target: nearest

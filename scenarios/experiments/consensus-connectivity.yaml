@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Partial connectivity in five consensus protocols
 description: >-
   Links fail while n1 leads, and clients still reach every node. In the star, the nodes reach only n3. In the stale
@@ -23,13 +23,13 @@ experiment:
   vary:
     faults:
       star:
-        - { name: n1 leads first, at: 0s, for: 350ms, skew: { nodes: [n2, n3, n4, n5], stopped: true } }
+        - { name: n1 leads first, at: 0s, for: 350ms, skew: { nodes: [n2, n3, n4, n5], stopped: true, reset: false } }
         - { at: 1s, block: { from: [n1, n2, n4, n5], to: [n1, n2, n4, n5] } }
       stale star:
-        - { name: n1 leads first, at: 0s, for: 350ms, skew: { nodes: [n2, n3, n4, n5], stopped: true } }
+        - { name: n1 leads first, at: 0s, for: 350ms, skew: { nodes: [n2, n3, n4, n5], stopped: true, reset: false } }
         - { at: 900ms, block: { from: [n1, n3], to: [n1, n3] } }
         - { at: 1s, block: { from: [n1, n2, n4, n5], to: [n1, n2, n4, n5] } }
       one link:
-        - { name: n1 leads first, at: 0s, for: 350ms, skew: { nodes: [n2, n3, n4, n5], stopped: true } }
+        - { name: n1 leads first, at: 0s, for: 350ms, skew: { nodes: [n2, n3, n4, n5], stopped: true, reset: false } }
         - { at: 1s, block: { from: [n1, n2], to: [n1, n2] } }
   measure: [availability@broken, leader.changes]

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Tail latency of five consensus protocols on five continents
 description: >-
   Each continent has one node and one client, and the leader is in the US. EPaxos has the lowest median, but writes to a

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: The outage after a crash in five consensus protocols
 description: >-
   The first of five nodes leads, and then crashes. The protocols with a leader serve no client until a timeout has

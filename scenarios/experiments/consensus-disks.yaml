@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Slow disks under five consensus protocols
 description: >-
   A sync takes 10 ms and a message 1 ms, and one write is in progress at a time. A node that sends its proposal while it

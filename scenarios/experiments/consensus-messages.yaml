@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Messages against cluster size for five consensus protocols
 description: >-
   One client writes without a pause, so nothing is batched. Every protocol's cost grows linearly with the cluster. For

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Five consensus protocols in five European regions, as writes conflict
 description: >-
   Each region has one node and one client, and the leader is in Belgium. A share of the writes goes to one hot key. A

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: One slow replica in five consensus protocols
 description: >-
   One node's messages to and from its peers take 40 ms longer, too little for a timeout. A slow leader delays every

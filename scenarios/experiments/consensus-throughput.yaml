@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Latency against throughput for five consensus protocols
 description: >-
   Five nodes each need 200 µs to process a message, and more and more clients write without a pause. Each protocol runs

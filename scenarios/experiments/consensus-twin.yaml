@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: One twin against five consensus protocols
 description: >-
   The leader n1 runs twice, and each instance has its own client. In the split, each has a majority to itself, which
@@ -20,6 +20,7 @@ faults:
   - { at: 0s, twin: n1 }
   - { at: 0s, for: 1400ms, bridge: [[n1, n2, c1], [n3, n4], [n1-twin, n5, c2]] }
 expect: { invariants: off }
+guarantees: off
 experiment:
   repeat: 3
   cells:

@@ -1,6 +1,6 @@
 # Table and plots:     splitbrain sweep experiments/consistency-levels
 # One of the levels:   splitbrain view experiments/consistency-levels --set experiment.cell=causal
-version: 1
+version: 2
 name: Five consistency levels in three regions
 description: >-
   The same workload runs on one server in each of three regions, at each level from linearizable down to eventual. For three

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: What crossing shards costs
 description: >-
   Transactions write two keys, with little contention. Under two-phase locking, one that stays on a shard is a single

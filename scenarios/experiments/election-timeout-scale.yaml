@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: How short a Raft election timeout can be
 description: >-
   Figure 16 (bottom) of Ongaro and Ousterhout, “In search of an understandable consensus algorithm” (USENIX ATC 2014).
@@ -10,7 +10,7 @@ seed: 1
 duration: 30s
 network: { latency: uniform(2ms 5ms) }
 disk: { sync: 0s }
-workload: { clients: 0 }
+workload: { from: 0s, clients: 0 }
 faults:
   - { name: two nodes start late, at: 0s, crash: [n4, n5] }
   - { name: their logs stay short, when: election.won, block: { from: [n4, n5], to: leader } }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: How much randomness a Raft election timeout needs
 description: >-
   Figure 16 (top) of Ongaro and Ousterhout, “In search of an understandable consensus algorithm” (USENIX ATC 2014). The
@@ -13,7 +13,7 @@ seed: 1
 duration: 120s
 network: { latency: normal(3ms 1ms) }
 disk: { sync: 0s }                 # a candidate writes its own vote while it requests the others
-workload: { clients: 0 }
+workload: { from: 0s, clients: 0 }
 faults:
   - { name: two nodes start late, at: 0s, crash: [n4, n5] }
   - { name: their logs stay short, when: election.won, block: { from: [n4, n5], to: leader } }

@@ -1,6 +1,6 @@
 # Table and plots:     splitbrain sweep experiments/five-regions
 # One of the stores:   splitbrain view experiments/five-regions --set experiment.cell=gossip
-version: 1
+version: 2
 name: Raft, quorums and gossip in five regions, through a partition
 description: >-
   Each store has one node in each of five regions, and each region has its own clients. For eight seconds, Asia and

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Five Raft voters among seven AWS regions
 description: >-
   Clients write from Oregon and Ireland. A write takes the client's round trip to the leader, plus the leader's round

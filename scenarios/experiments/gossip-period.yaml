@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Gossip period and fanout: staleness against message cost"
 description: >-
   Last-write-wins registers replicate by gossip. A shorter gossip period or a larger fanout means fewer stale reads, but

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: How many versions behind a partial quorum read is (k-staleness)
 description: >-
   Each write reaches only W of three replicas, and each read contacts R, both chosen at random. This is the model behind
@@ -11,7 +11,7 @@ seed: 1
 duration: 60s
 network: { latency: 1ms }
 disk: { sync: 0s }
-workload: { clients: 1, rate: 200/s, arrivals: regular, inTurn: true, operations: { write: 1, read: 1 }, keys: { count: 1 }, network: { latency: 0s }, retry: false }
+workload: { from: 0s, clients: 1, rate: 200/s, arrivals: regular, inTurn: true, operations: { write: 1, read: 1 }, keys: { count: 1 }, network: { latency: 0s }, retry: false }
 experiment:
   repeat: 10
   measure: [staleness.share, staleness.behind2, staleness.behind3, staleness.behind5, staleness.behind10]

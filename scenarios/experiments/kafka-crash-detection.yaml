@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Kafka detects a crashed broker in 8 seconds and a crashed consumer in 43.5
 description: >-
   A session starts again with each heartbeat, so a crash is detected between one timeout and one timeout less a
@@ -19,3 +19,4 @@ experiment:
   reference: kafka-crash-detection
 expect:
   invariants: true
+  delivered: off

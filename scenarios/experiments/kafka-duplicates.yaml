@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A Kafka consumer's crash repeats half a commit interval of records on average
 description: >-
   With automatic commits every 5 seconds, a crash falls at a random point of the interval. At r records a second, the

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A Kafka leader removes a stuck follower after 1 to 1.5 times replica.lag.time.max.ms
 description: >-
   A follower still reaches the controller, but not its leader. The leader checks the ISR twice per
@@ -18,3 +18,4 @@ experiment:
   reference: kafka-isr-shrink
 expect:
   invariants: true
+  delivered: off

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A Kafka consumer at 80% load recovers from a pause in four times its length
 description: >-
   Records arrive at 8 a second and take 100 ms each. After a pause of P seconds, the backlog drains in P × 0.8 / (1 −
@@ -18,3 +18,4 @@ experiment:
   reference: kafka-lag-recovery
 expect:
   invariants: true
+  delivered: off

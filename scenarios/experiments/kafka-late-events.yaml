@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: The share of late events follows from the delay distribution and the watermark
 description: >-
   Events reach Kafka after an exponential delay with a mean of 2 seconds, the watermark trails by 5, and windows last

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: How much Lifeguard reduces false positives in SWIM
 description: >-
   Messages to and from 2 of 24 nodes are delayed by up to 1.5 seconds, so these nodes accuse healthy members and receive
@@ -11,7 +11,7 @@ nodes: 24
 seed: 1
 duration: 40s
 network: { latency: 1ms..5ms }
-workload: { clients: 0 }
+workload: { from: 0s, clients: 0 }
 faults: [{ at: 2s, slow: { nodes: [n1, n2], by: 100ms..1500ms } }]
 experiment:
   repeat: 10

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Shards for a million requests a second
 description: >-
   One shard is a Raft group of three nodes that need 100 µs for each message, which is an assumed cost. The sweep finds

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Multi-Paxos and Raft across three regions
 description: >-
   Five nodes run in three regions, and the clients are next to the first leader. With majority quorums, Multi-Paxos and
@@ -12,7 +12,7 @@ network:
   zones: { eu-us: uniform(18ms 22ms), eu-ap: uniform(38ms 42ms), us-ap: uniform(28ms 32ms) }
 workload: { clients: 3, at: { eu: 3 }, rate: 40/s, operations: { write: 100 }, target: leader, from: 1s, until: 8s }
 faults:
-  - { name: only eu starts the first election, at: 0s, for: 900ms, skew: { nodes: [zone(us), zone(ap)], stopped: true } }
+  - { name: only eu starts the first election, at: 0s, for: 900ms, skew: { nodes: [zone(us), zone(ap)], stopped: true, reset: false } }
   - { name: eu fails, at: 5s, for: 2s, crash: [eu-1, eu-2] }
 experiment:
   repeat: 10

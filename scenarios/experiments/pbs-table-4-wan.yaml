@@ -1,5 +1,5 @@
 # As in the paper:    splitbrain sweep experiments/pbs-table-4-wan --runs 20 --set experiment.stop.nth=50000
-version: 1
+version: 2
 name: Staleness and latency of partial quorums across data centres (PBS)
 description: >-
   The WAN column of experiments/pbs-table-4. There is one replica in each of three data centres that are 75 ms apart,
@@ -17,7 +17,7 @@ faults:
   - { at: 0s, slow: { link: [n5, [n1, n3]], by: 75ms } }
   - { at: 0s, slow: { link: [n6, [n1, n2]], by: 75ms } }
 disk: { sync: 0s }
-workload: { clients: 1, think: 0s, inTurn: true, operations: { write: 1, read: 1 }, keys: { count: 1 }, network: { latency: 0s }, target: nearest, retry: false, timeout: 60s }
+workload: { from: 0s, clients: 1, think: 0s, inTurn: true, operations: { write: 1, read: 1 }, keys: { count: 1 }, network: { latency: 0s }, target: nearest, retry: false, timeout: 60s }
 experiment:
   repeat: 4
   stop: { event: write.visible, nth: 25000 }

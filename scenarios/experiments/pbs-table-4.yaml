@@ -1,6 +1,6 @@
 # A few minutes:      splitbrain sweep experiments/pbs-table-4
 # As in the paper:    splitbrain sweep experiments/pbs-table-4 --runs 20 --set experiment.stop.nth=50000
-version: 1
+version: 2
 name: Staleness and latency of partial quorums (PBS)
 description: >-
   Reproduces Table 4 of Bailis et al., “Probabilistically bounded staleness for practical partial quorums” (PVLDB 5(8),
@@ -13,7 +13,7 @@ nodes: 6                           # n4 to n6 store no data and only coordinate
 seed: 1
 duration: 10000s
 disk: { sync: 0s }
-workload: { clients: 1, think: 0s, inTurn: true, operations: { write: 1, read: 1 }, keys: { count: 1 }, network: { latency: 0s }, target: nearest, retry: false, timeout: 60s }
+workload: { from: 0s, clients: 1, think: 0s, inTurn: true, operations: { write: 1, read: 1 }, keys: { count: 1 }, network: { latency: 0s }, target: nearest, retry: false, timeout: 60s }
 experiment:
   repeat: 4
   stop: { event: write.visible, nth: 25000 }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: The load at which a retry storm becomes permanent
 description: >-
   A service with a capacity of 300 queries per second and an unbounded queue pauses for 10 seconds. Clients retry once
@@ -11,6 +11,7 @@ duration: 100s
 network: { latency: 1ms }
 cpu: { perMessage: exponential(3333us), inbox: 1000000 }
 workload:
+  from: 0s
   clients: 50
   rate: 60/s
   keys: { count: 1 }
@@ -26,4 +27,4 @@ experiment:
   measure: [unavailable.longest, availability]
   plot: [{ line: unavailable.longest, by: workload.rate }, { line: availability, by: workload.rate }]
   reference: retry-storm
-expect: { invariants: true }
+expect: { invariants: true, progress: off }

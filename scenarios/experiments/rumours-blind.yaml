@@ -1,6 +1,6 @@
 # Takes a few minutes:  splitbrain sweep experiments/rumours-blind
 # Narrower intervals:   splitbrain sweep experiments/rumours-blind --runs 200
-version: 1
+version: 2
 name: How many nodes miss a rumour pushed without feedback
 description: >-
   This reproduces Table 2 of Demers et al., “Epidemic algorithms for replicated database maintenance” (PODC 1987). One

@@ -1,6 +1,6 @@
 # Takes a few minutes:  splitbrain sweep experiments/rumours-pulled
 # Narrower intervals:   splitbrain sweep experiments/rumours-pulled --runs 200
-version: 1
+version: 2
 name: How many nodes miss a pulled rumour
 description: >-
   This reproduces Table 3 of Demers et al., “Epidemic algorithms for replicated database maintenance” (PODC 1987). In

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: SWIM's time to first detection barely depends on cluster size
 description: >-
   Each node probes one random member per period, so a crashed node is first detected after about e/(e-1) = 1.58 periods
@@ -12,7 +12,7 @@ seed: 1
 duration: 30s
 network: { latency: 1ms }
 disk: { sync: 0s }
-workload: { clients: 0 }
+workload: { from: 0s, clients: 0 }
 faults: [{ at: 2999ms, crash: random }]
 experiment:
   repeat: 400

@@ -1,5 +1,5 @@
 # Takes about 40 s of CPU time and 1.8 GB of memory.
-version: 1
+version: 2
 name: HyParView and Plumtree with 10,000 nodes
 description: >-
   This uses the cluster size and view sizes of the papers' simulations: 10,000 nodes, each with five neighbours and a

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Raft's election timeout across three continents
 description: >-
   The leader crashes after ten seconds. A short timeout detects that sooner, but one that is close to the round trips

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Raft election times in a wide-area network
 description: >-
   The wide-area experiment from chapter 9 of Ongaro's dissertation: five nodes with 30 to 40 ms of one-way latency start
@@ -11,7 +11,7 @@ seed: 1
 duration: 30s
 network: { latency: uniform(30ms 40ms) }
 disk: { sync: 0s }
-workload: { clients: 0 }
+workload: { from: 0s, clients: 0 }
 experiment:
   repeat: 1000
   vary:

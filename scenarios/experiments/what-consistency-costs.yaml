@@ -1,6 +1,6 @@
 # Table and plots:     splitbrain sweep experiments/what-consistency-costs
 # One of the two:      splitbrain view experiments/what-consistency-costs --set experiment.cell=register
-version: 1
+version: 2
 name: What consistency costs during a partition
 description: >-
   Raft and a last-write-wins register get the same workload and the same network partition. Raft stays linearizable, but

@@ -1,6 +1,6 @@
 # Table and plots:     splitbrain sweep experiments/which-store
 # One of the stores:   splitbrain view experiments/which-store --set experiment.cell=chain
-version: 1
+version: 2
 name: Seven replicated stores compared
 description: >-
   Raft, chain replication, a Cassandra-style quorum store at three consistency levels, and two last-write-wins registers

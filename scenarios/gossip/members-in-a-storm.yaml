@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: SWIM membership converges after random faults
 description: >-
   Nine nodes run SWIM under random faults that differ with each seed. During the faults, nodes may declare each other

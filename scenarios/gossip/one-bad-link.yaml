@@ -1,5 +1,5 @@
 # Without indirect probes:  splitbrain run gossip/one-bad-link --set options.helpers=0   # exits 1
-version: 1
+version: 2
 name: Indirect probes mask one bad link
 description: >-
   Ten nodes run SWIM, and the link between n1 and n2 drops every packet. When a direct probe times out, three other

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Anti-entropy repairs what rumours miss under random faults
 description: >-
   Ten nodes spread writes by rumour mongering under random faults that differ with each seed. Rumours die out quickly,

@@ -1,5 +1,5 @@
 # With anti-entropy, all nodes converge:  splitbrain run gossip/rumour-dies-out --set options.antiEntropy=both --set expect.converged=true
-version: 1
+version: 2
 name: Without anti-entropy, a rumour misses some nodes
 description: >-
   One write spreads through 100 nodes by rumour mongering. With k = 1, a node stops spreading it after contacting one

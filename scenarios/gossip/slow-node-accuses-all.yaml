@@ -1,5 +1,5 @@
 # With Lifeguard:  splitbrain run gossip/slow-node-accuses-all --set options.lifeguard=all   # exits 1: few false positives remain
-version: 1
+version: 2
 name: One slow node causes healthy nodes to be declared dead
 description: >-
   In a SWIM cluster of 24 nodes, messages to and from n1 are delayed by up to 1.5 seconds. Its probes time out, so it
@@ -10,7 +10,7 @@ nodes: 24
 seed: 1
 duration: 30s
 network: { latency: 1ms..5ms }
-workload: { clients: 0 }
+workload: { from: 0s, clients: 0 }
 faults:
   - { name: n1 is slow, at: 2s, slow: { nodes: n1, by: 100ms..1500ms } }
 expect:

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Plumtree repairs its broadcast tree after random faults
 description: >-
   Nine nodes with up to five neighbours each run under random faults that differ with each seed. Announcements repair

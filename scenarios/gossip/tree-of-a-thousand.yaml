@@ -1,6 +1,6 @@
 # Without the tree:  splitbrain run gossip/tree-of-a-thousand --set options.tree=false   # exits 1: each write arrives four times
 # With 10,000 nodes: splitbrain run experiments/ten-thousand-nodes
-version: 1
+version: 2
 name: Plumtree broadcasts to 1,000 nodes with five neighbours each
 description: >-
   Each of 1,000 nodes has five neighbours and remembers 30 other nodes. The first write floods every link, so each node

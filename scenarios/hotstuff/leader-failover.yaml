@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: HotStuff replaces a crashed leader
 description: >-
   The leader crashes. The other three replicas time out on their pending commands, and send their highest certificates
@@ -8,7 +8,7 @@ nodes: 4
 seed: 1
 duration: 4s
 network: { latency: uniform(2ms 6ms) }
-workload: { clients: 3, rate: 20/s, keys: { count: 2 }, until: 3s }
+workload: { from: 0s, clients: 3, rate: 20/s, keys: { count: 2 }, until: 3s }
 faults:
   - { at: 1s, for: 1s, crash: leader }
 expect:

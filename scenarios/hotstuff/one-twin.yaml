@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Four HotStuff nodes survive a leader that equivocates
 description: >-
   The leader n1 has a twin, and a partition gives each instance its own client, so they propose different blocks in the

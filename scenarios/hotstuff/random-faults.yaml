@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: HotStuff under random faults
 description: >-
   Each seed generates different partitions, crashes, pauses and delays, on a network that loses and duplicates messages.
@@ -8,7 +8,7 @@ nodes: 4
 seed: 1
 duration: 9s
 network: { latency: uniform(1ms 10ms), loss: 1%, duplicate: 2% }
-workload: { clients: 4, rate: 50/s, keys: { count: 3 }, operations: { read: 40, write: 40, cas: 20 }, until: 7s }
+workload: { from: 0s, clients: 4, rate: 50/s, keys: { count: 3 }, operations: { read: 40, write: 40, cas: 20 }, until: 7s }
 faults:
   - { at: 0s, twin: n1 }
   - { at: 500ms, for: 5500ms, random: {} }

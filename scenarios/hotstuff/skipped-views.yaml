@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Three certified blocks must be in consecutive views to commit
 description: >-
   Five leaders in a row are isolated just after they certify one block, so two branches grow in turns: 1.1, 3.1, 5.1

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Two twins among four HotStuff nodes fork the chain
 description: >-
   Four nodes tolerate one Byzantine node. With twins of both n1 and n2, each side of a partition has three identities,

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: ABD reads the latest write from any majority
 description: >-
   n1 is down and misses a write. Then n3 crashes instead. A read asks n1 and n2, takes the newer value, and writes it

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A causal store hides an effect until its cause arrives
 description: >-
   n1's messages do not reach n3. c1 writes a question (k1); c2 reads it and writes an answer (k2). n3 receives the

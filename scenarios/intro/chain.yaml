@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Chain replication replaces a crashed head
 description: >-
   A write passes from the head to the tail, which acknowledges it and serves reads. When the head crashes, the next

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A counter's replicas catch up with their primary
 description: >-
   The primary n1 acknowledges each increment alone, and sends the counts to its replicas later. n3 is partitioned and

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: In an observed-remove set, an addition beats a concurrent removal
 description: >-
   Each addition has a unique tag, and a removal deletes only the tags that it has seen. In a partition n1 adds milk

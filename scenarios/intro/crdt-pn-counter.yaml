@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A replicated counter keeps the updates of both sides
 description: >-
   Each replica counts its own increments and decrements. In a partition both sides accept updates, and reads miss those

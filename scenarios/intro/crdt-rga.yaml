@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Concurrent edits of a text merge in one order
 description: >-
   Each character is placed after the one that preceded it when it was typed. In a partition two replicas type after the

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A slow worker overwrites a newer DNS plan
 description: >-
   Workers check that their plan is newer than the record's, and then write it. n3 is slow, so its check is out of date

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: EPaxos needs a second round trip after a conflict
 description: >-
   There is no leader. A lone write commits in one round trip, the fast path. Then two nodes write the same key at once.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A write spreads from node to node as a rumour
 description: >-
   n1 acknowledges a write at once. Each node that has the write passes it to random peers. A read at n5 is stale until

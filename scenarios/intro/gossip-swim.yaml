@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: SWIM suspects a silent node before it declares it dead
 description: >-
   Nodes probe each other, directly and then through peers. n2 pauses, is suspected, and refutes that when it resumes. n1

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: HotStuff needs the votes of three of its four nodes
 description: >-
   Four nodes tolerate one that crashes or lies, so three votes certify a block. A block commits once two more are

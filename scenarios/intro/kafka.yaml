@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Kafka with acks=1 loses an acknowledged record
 description: >-
   The partition's leader is isolated from the other brokers, but with acks=1 it acknowledges a record alone. The

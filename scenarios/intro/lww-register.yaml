@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A last-write-wins register stays available, and returns stale data
 description: >-
   Each node responds from its own replica, even in a partition, so n1 misses the newer write at n2. After the partition,

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A new Paxos leader keeps the values that were chosen
 description: >-
   A majority accepts a write, and then the leader crashes. Another node runs phase 1 with a higher ballot. Any two

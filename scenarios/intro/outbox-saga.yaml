@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A saga compensates its steps when a service is down
 description: >-
   The orchestrator n1 calls one service after the other, and the first order completes. For the second, n3 does not

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: An outbox publishes an event although the consumer was down
 description: >-
   n1 commits a row and its event in one transaction while the consumer n2 is down. The relay publishes the event again

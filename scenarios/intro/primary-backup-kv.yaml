@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Asynchronous replication loses a write in a failover
 description: >-
   The partitioned primary acknowledges a write that no backup has. The controllers promote a backup. When the old

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Concurrent writes become siblings
 description: >-
   With W=1 both sides of a partition accept a write. Their version vectors show that neither saw the other, so the

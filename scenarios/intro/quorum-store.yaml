@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Read and write quorums overlap in at least one replica
 description: >-
   Each key has three replicas, and a read or write needs two. A write succeeds without the partitioned n1, but a read at

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Raft commits only on the majority's side of a partition
 description: >-
   The leader n1 is partitioned, so its write cannot commit. The other two elect a leader and commit another write. After

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A replica set rolls back a write with w=1
 description: >-
   With w=1 the partitioned primary acknowledges a write alone. The secondaries elect a new primary, which accepts

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A committed transfer across shards outlasts the crash of a shard's leader
 description: >-
   The accounts are on two shards, and each shard is a Raft group. Each transaction locks both, and uses two-phase

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Prepared participants wait for a crashed coordinator
 description: >-
   The first write commits, because both participants vote yes. During the second, the coordinator crashes before their

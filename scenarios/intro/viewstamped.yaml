@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Viewstamped Replication recovers a log from its peers
 description: >-
   The primary crashes and loses its log, which is only in memory. The backups change to the next view, whose primary is

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A queue delivers a job again when its worker crashes
 description: >-
   A received job stays in the queue, hidden by a one-second lease. The worker c1 crashes before it finishes. c2 gets

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A workflow resumes from its history after its worker crashes
 description: >-
   The server records each completed step. The worker crashes during the second step, which times out and is retried

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Kafka loses acks=all writes when the leader is the only in-sync replica
 description: >-
   Both followers are partitioned, so the ISR shrinks to the leader. With Kafka's default min.insync.replicas=1, it
@@ -8,7 +8,7 @@ protocol: kafka
 roles: { controller: 1, broker: 3 }
 options: { partitions: 1, acks: all, minInsyncReplicas: 1 }
 duration: 65s
-workload: { clients: { producer: 1, consumer: 0 }, rate: 5/s, keys: { count: 1 }, until: 24s, final: { after: 25s } }
+workload: { from: 0s, clients: { producer: 1, consumer: 0 }, rate: 5/s, keys: { count: 1 }, until: 24s, final: { after: 25s } }
 faults:
   - { at: 5s, for: 25s, isolate: followers(orders-0) }
   - { at: 25s, for: 2s, crash: leader(orders-0) }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A Kafka consumer at 80% load needs four times as long to catch up as it was paused
 description: >-
   Eight records arrive each second, and the consumer can process ten. It pauses for 10 seconds. Only the spare capacity
@@ -20,3 +20,4 @@ question:
 expect:
   invariants: true
   backlog.drainTime.max: "> 10s"
+  delivered: off

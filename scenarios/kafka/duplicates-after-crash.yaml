@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A Kafka consumer crashes between two automatic commits
 description: >-
   Offsets are committed every 5 seconds, and the consumer crashes 4 seconds after a commit. Its replacement starts from
@@ -8,7 +8,7 @@ protocol: kafka
 roles: { controller: 1, broker: 3 }
 options: { partitions: 1, commit: auto, autoCommitInterval: 5s, staticMembership: true }
 duration: 13s
-workload: { clients: { producer: 1, consumer: 1 }, rate: 20/s, keys: { count: 1 }, until: 11s }
+workload: { from: 0s, clients: { producer: 1, consumer: 1 }, rate: 20/s, keys: { count: 1 }, until: 11s }
 faults: [{ at: 9s, for: 1s, crash: consumer-1 }]
 question:
   asks: How many duplicates follow a consumer crash?
@@ -20,3 +20,4 @@ question:
 expect:
   invariants: true
   records.duplicated.count: "> 0"
+  delivered: off

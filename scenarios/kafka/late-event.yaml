@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Late events are dropped from event-time windows
 description: >-
   A consumer counts records in 5-second windows. Its watermark trails the newest event by 1 second, but events reach
@@ -21,3 +21,4 @@ question:
 expect:
   invariants: true
   records.late.count: "> 0"
+  delivered: off

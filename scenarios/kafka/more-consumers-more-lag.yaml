@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Adding Kafka consumers beyond the partition count only adds rebalances
 description: >-
   Two consumers each process 2 records a second, and 4 arrive. Three more join, but the topic has only two partitions,
@@ -8,7 +8,7 @@ protocol: kafka
 roles: { controller: 1, broker: 3 }
 options: { partitions: 2, processingTime: 500ms, commit: after }
 duration: 50s
-workload: { clients: { producer: 1, consumer: 2 }, rate: 4/s, keys: { count: 4 }, until: 49s }
+workload: { from: 0s, clients: { producer: 1, consumer: 2 }, rate: 4/s, keys: { count: 4 }, until: 49s }
 faults:
   - { at: 12s, join: consumer-3 }
   - { at: 22s, join: consumer-4 }

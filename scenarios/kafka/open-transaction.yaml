@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: An open Kafka transaction stalls read_committed consumers
 description: >-
   One of two transactional producers crashes with a transaction open, and does not come back. The other keeps
@@ -22,3 +22,4 @@ question:
 expect:
   invariants: true
   transactions.expired.count: "> 0"
+  delivered: off

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: All Kafka brokers lose power before they flush
 description: >-
   Kafka relies on replication instead of fsync, and leaves flushing to the operating system. When all three brokers

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Kafka with safe settings under random faults
 description: >-
   Brokers, controllers and clients crash, pause and are partitioned at random. With acks=all, min.insync.replicas=2,

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Kafka retries reorder and duplicate records without idempotence
 description: >-
   A producer has five requests in flight when its requests are dropped for a while. They time out together and are

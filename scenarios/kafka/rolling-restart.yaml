@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A rolling restart of three Kafka consumers
 description: >-
   Each consumer in turn shuts down cleanly and is back 4 seconds later. Every departure and every return causes a
@@ -8,7 +8,7 @@ protocol: kafka
 roles: { controller: 1, broker: 3 }
 options: { partitions: 6, partitionAssignmentStrategy: range, staticMembership: false }
 duration: 42s
-workload: { clients: { producer: 1, consumer: 3 }, rate: 3/s, keys: { count: 6 }, until: 40s }
+workload: { from: 0s, clients: { producer: 1, consumer: 3 }, rate: 3/s, keys: { count: 6 }, until: 40s }
 faults:
   - { at: 10s, for: 4s, restart: consumer-1 }
   - { at: 20s, for: 4s, restart: consumer-2 }
@@ -25,3 +25,4 @@ question:
 expect:
   invariants: true
   rebalances.count: "> 1"
+  delivered: off

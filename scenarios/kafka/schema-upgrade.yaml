@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A schema upgrade in the wrong order breaks consumers and the replay
 description: >-
   The registry's BACKWARD rule assumes that consumers upgrade first. Here the producer gets schema 2 first, and the old
@@ -8,7 +8,7 @@ protocol: kafka
 roles: { controller: 1, broker: 1 }
 options: { partitions: 1, replicationFactor: 1, compatibility: BACKWARD, staticMembership: true }
 duration: 14s
-workload: { clients: { producer: 1, consumer: 1 }, rate: 10/s, keys: { count: 1 }, until: 12s, final: { after: 1s } }
+workload: { from: 0s, clients: { producer: 1, consumer: 1 }, rate: 10/s, keys: { count: 1 }, until: 12s, final: { after: 1s } }
 faults:
   - { at: 5s, upgrade: producer-1, to: 2 }
   - { at: 7s, upgrade: consumer-1, to: 2 }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Available with every node partitioned
 description: >-
   For 6 s, every node is partitioned from all the others. The store stays fully available, which the CAP theorem

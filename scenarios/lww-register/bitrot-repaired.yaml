@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Gossip restores a corrupted disk
 description: >-
   Bit rot corrupts the disks of two nodes in turn. Each detects the damage by checksum when it restarts and starts with

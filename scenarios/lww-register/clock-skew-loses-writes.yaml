@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Clock skew loses writes under last write wins
 description: >-
   The clocks of two nodes fall 2 s behind. Writes on those nodes get older timestamps than the stored values, so they

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Timestamps make delayed gossip harmless
 description: >-
   For 3 s, messages between n1 and the other nodes are held while clients keep writing. They then arrive in one burst,

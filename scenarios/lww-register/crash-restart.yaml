@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Acknowledged writes survive crashes
 description: >-
   Nodes crash and lose their unsynced data. A node syncs each write to disk before it acknowledges it, so the newest

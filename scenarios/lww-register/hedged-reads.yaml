@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Hedged reads cut tail latency
 description: >-
   Nodes pause for 40 to 120 ms at random, as in garbage collection, which pushes the 99th percentile of reads above 80

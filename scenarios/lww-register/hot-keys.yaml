@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Hot keys make stale reads common
 description: >-
   10% of the keys get 90% of the operations. A write reaches the other nodes with the next gossip round, so a frequently

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Gossip repairs misdirected disk writes
 description: >-
   For 5 s, the disk writes of two nodes land in the wrong place. Checksums do not detect this, because the old data is

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Multi-region replicas trade staleness for latency
 description: >-
   Clients in three regions each use the nearest node, in a closed loop, so latency is that of the local network. Regions

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Gossip over TCP is no fresher than over UDP
 description: >-
   Gossip runs over ordered connections on a network with 10% packet loss. A lost message is retransmitted after 200 ms

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Replicas converge after a partition heals
 description: >-
   Five nodes are partitioned into two groups for 6 s. Both sides stay available and serve stale reads, so the history is

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Last-write-wins registers under random faults
 description: >-
   Each seed injects different random faults. The store is not linearizable, but the newest acknowledged write of each

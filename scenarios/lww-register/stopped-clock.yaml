@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A stopped clock loses writes under last write wins
 description: >-
   One node's clock stops for 4 s and then runs 4 s behind. Its writes get older timestamps than those of the other
@@ -18,7 +18,7 @@ workload:
   from: 1s
   until: 12s
 faults:
-  - { name: n1's clock stops, at: 3s, for: 4s, skew: { nodes: n1, stopped: true } }
+  - { name: n1's clock stops, at: 3s, for: 4s, skew: { nodes: n1, stopped: true, reset: false } }
   - { name: n1's clock is corrected, at: 9s, skew: { nodes: n1, by: 4s } }
 expect:
   invariants: true

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Quorums that do not intersect choose two values for one slot
 description: >-
   Quorums of three for phase 1 and two for phase 2 need not intersect among five nodes. During a partition, the leader

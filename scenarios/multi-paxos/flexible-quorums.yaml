@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Flexible quorums: two of five nodes keep committing, but cannot elect a leader"
 description: >-
   With a phase 2 quorum of two, the leader and one follower keep committing while three of the five nodes are down, which

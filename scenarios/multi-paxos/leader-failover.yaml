@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A new Paxos leader finishes its predecessor's slots
 description: >-
   The leader crashes with proposals in flight. Its successor runs phase 1 once for all open slots, proposes again the

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "AWS, 2025: a race condition empties DynamoDB's DNS record"
 description: >-
   Three workers apply numbered DNS plans. Each checks that its plan is newer than the active one, and writes it later.
@@ -9,7 +9,7 @@ options: { compareWhenWriting: false }
 nodes: 4
 duration: 55s
 network: { latency: 60ms }
-workload: { clients: 3, rate: 20/s, operations: { read: 100 }, until: 52s }
+workload: { from: 0s, clients: 3, rate: 20/s, operations: { read: 100 }, until: 52s }
 faults:
   - { name: slow worker, at: 10s, for: 42s, slow: { nodes: n4, by: 650ms } }
 expect:

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Cloudflare, 2020: a partial partition causes repeated etcd elections"
 description: >-
   A switch partly fails. All Raft nodes are up, but some cannot reach each other. Nodes that cannot hear the leader
@@ -9,7 +9,7 @@ options: { preVote: false, checkQuorum: false }
 nodes: 5
 duration: 25s
 network: { latency: 1ms..5ms }
-workload: { clients: 5, rate: 50/s, keys: { count: 10 }, target: any, until: 23s }
+workload: { from: 0s, clients: 5, rate: 50/s, keys: { count: 10 }, target: any, until: 23s }
 faults:
   - { name: failed links from n4, at: 5s, for: 15s, block: { from: [n4], to: [n1, n3, n5] } }
   - { name: failed links to n4, at: 5s, for: 15s, block: { from: [n1, n3, n5], to: [n4] } }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "etcd, 2020: a distributed lock without fencing tokens loses updates"
 description: >-
   Five clients increment one counter under a lock: they read it, work for up to 2 seconds, and write it back. The lock
@@ -10,6 +10,7 @@ nodes: 2
 duration: 7m
 network: { latency: 1ms..2ms }
 workload:
+  from: 0s
   clients: 5
   think: 1ms
   keys: { count: 1 }

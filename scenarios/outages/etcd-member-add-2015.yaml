@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "etcd, 2015: a member is added and never starts, so the cluster loses its quorum"
 description: >-
   An operator adds a second voter to a one-node cluster, and the new process does not stay up. The quorum is then two

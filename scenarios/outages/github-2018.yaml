@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "GitHub, 2018: a 43-second partition causes a MySQL split brain"
 description: >-
   Maintenance disconnects the US East data centre for 43 seconds. Orchestrator, the failover tool, still has a Raft
@@ -9,7 +9,7 @@ options: { replication: asynchronous, fencing: false, heartbeat: 500ms, deadAfte
 roles: { controller: { east: 1, west: 1, cloud: 1 }, database: { east: 2, west: 2 } }
 duration: 54s
 network: { latency: 1ms..3ms, zones: { east-west: 30ms, east-cloud: 15ms, west-cloud: 30ms } }
-workload: { clients: 4, at: { east: 2, west: 2 }, rate: 45/s, keys: { count: 1 }, operations: { add: 100 }, until: 51s }
+workload: { from: 0s, clients: 4, at: { east: 2, west: 2 }, rate: 45/s, keys: { count: 1 }, operations: { add: 100 }, until: 51s }
 faults:
   - name: maintenance
     at: 5s

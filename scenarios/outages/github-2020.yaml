@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "GitHub, 2020: new ZooKeeper hosts join too quickly and form a second cluster"
 description: >-
   Two new hosts are added to a three-node coordination service, and the second change starts before the first is

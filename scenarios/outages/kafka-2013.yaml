@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Kafka 0.8, 2013: the ISR shrinks to one broker, and half of the acknowledged writes are lost"
 description: >-
   Jepsen partitions a leader from its followers, but not from ZooKeeper. It removes them from the ISR and acknowledges
@@ -18,6 +18,7 @@ options:
   metadataMaxAge: 1s
 duration: 23s
 workload:
+  from: 0s
   clients: { producer: 1, consumer: 0 }
   rate: 50/s
   arrivals: regular

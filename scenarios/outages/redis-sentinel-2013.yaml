@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Redis Sentinel, 2013: split brain loses over half of the acknowledged writes"
 description: >-
   Jepsen partitions five Redis nodes, each with a Sentinel, into two and three. The primary is in the minority and keeps

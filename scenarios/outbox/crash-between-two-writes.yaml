@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A dual write loses events when the service crashes
 description: >-
   A service commits a row and then publishes an event. If it crashes between the two, the row has changed but the event

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: An outbox publishes duplicates, so the consumer must be idempotent
 description: >-
   A relay cannot tell whether its message or the acknowledgement was lost, so it publishes the event again. A consumer
@@ -10,7 +10,7 @@ options: { inbox: false, poll: 50ms }
 nodes: 3
 duration: 15s
 network: { latency: 1ms..10ms, loss: 1% }
-workload: { clients: 5, rate: 100/s, keys: { count: 20 }, operations: { write: 100 }, until: 12s }
+workload: { from: 0s, clients: 5, rate: 100/s, keys: { count: 20 }, operations: { write: 100 }, until: 12s }
 question:
   asks: Why does my consumer credit an account twice for one event?
   answer: >-

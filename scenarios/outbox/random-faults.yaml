@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A transactional outbox under random faults
 description: >-
   The database and the consumer crash and are partitioned at random. Every committed change must reach the consumer in

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A saga's refund overtakes the charge
 description: >-
   Three services reserve (n2), charge (n3) and ship (n4) an order. The link to the payment service is sometimes slow, so

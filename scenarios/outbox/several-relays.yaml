@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Several outbox relays with SKIP LOCKED reorder events
 description: >-
   Three instances of a service each run a relay. Each relay claims the outbox rows that no other relay has locked, as
@@ -10,7 +10,7 @@ options: { relays: 3, locking: rows }
 nodes: 4
 duration: 12s
 network: { latency: 1ms..10ms }
-workload: { clients: 5, rate: 100/s, keys: { count: 5 }, operations: { write: 100 }, until: 10s }
+workload: { from: 0s, clients: 5, rate: 100/s, keys: { count: 5 }, operations: { write: 100 }, until: 10s }
 question:
   asks: Can I run several outbox relays and keep each key's events in order?
   answer: >-

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: An outbox relay's cursor skips a transaction that commits late
 description: >-
   A transaction gets its id when it starts and commits up to 20 ms later. The relay polls the outbox for ids above the
@@ -9,7 +9,7 @@ options: { relay: number, transaction: 1ms..20ms }
 nodes: 3
 duration: 20s
 network: { latency: 1ms..5ms }
-workload: { clients: 5, rate: 100/s, keys: { count: 20 }, operations: { write: 100 }, until: 17s }
+workload: { from: 0s, clients: 5, rate: 100/s, keys: { count: 20 }, operations: { write: 100 }, until: 17s }
 question:
   asks: My outbox has every event. Why do some never reach the consumer?
   answer: >-

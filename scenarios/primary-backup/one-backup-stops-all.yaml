@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Synchronous replication blocks writes while one backup is down
 description: >-
   With synchronous replication, the primary acknowledges a write only when every backup has stored it. One of two

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Repeated failovers under random faults
 description: >-
   Every few seconds the primary is partitioned or crashes, and a backup is promoted. Random faults also affect a

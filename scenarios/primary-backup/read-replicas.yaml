@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Users miss their own writes on read replicas
 description: >-
   Each user saves a change and loads the page again. Reads go to two replicas that apply each write about 100 ms late,

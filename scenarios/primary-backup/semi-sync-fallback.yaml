@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: MySQL semi-synchronous replication times out, and a failover loses writes
 description: >-
   The primary loses its link to both backups. Writes block for the semi-sync timeout (rpl_semi_sync_source_timeout, here

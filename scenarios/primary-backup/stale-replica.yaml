@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A backup that was down is promoted, and the writes that it missed are lost
 description: >-
   Two databases replicate asynchronously. The backup is down from 2 to 14 seconds, while the primary keeps acknowledging
@@ -8,7 +8,7 @@ protocol: primary-backup
 options: { replication: asynchronous }
 roles: { controller: 3, database: 2 }
 duration: 22s
-workload: { clients: 2, rate: 10/s, arrivals: regular, operations: [add], until: 19s }
+workload: { from: 0s, clients: 2, rate: 10/s, arrivals: regular, operations: [add], until: 19s }
 faults:
   - { at: 2s, for: 12s, crash: database-2 }
   - { at: 12s, for: 5s, crash: database-1 }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Patroni's synchronous mode delays a failover to avoid losing writes
 description: >-
   The primary and its synchronous standby crash together, while the third database is missing a second of writes. As
@@ -10,7 +10,7 @@ options: { replication: synchronous-standby }
 roles: { controller: 3, database: 3 }
 duration: 12s
 network: { latency: 1ms..3ms }
-workload: { clients: 4, rate: 100/s, keys: { count: 1 }, operations: { add: 100 }, until: 10s }
+workload: { from: 0s, clients: 4, rate: 100/s, keys: { count: 1 }, operations: { add: 100 }, until: 10s }
 faults:
   - { name: replication failure, at: 2s, for: 1500ms, block: { from: database-1, to: database-3 } }
   - { at: 3s, for: 6s, crash: database-1 }

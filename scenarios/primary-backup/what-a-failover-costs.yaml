@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Failover with asynchronous replication loses acknowledged writes"
 description: >-
   A primary replicates asynchronously, as MySQL, PostgreSQL and Redis do by default, to two backups in a region 40 ms
@@ -9,7 +9,7 @@ options: { replication: asynchronous }
 roles: { controller: 3, database: { near: 1, far: 2 } }
 duration: 12s
 network: { latency: 1ms..3ms, zones: { near-far: 40ms } }
-workload: { clients: 10, rate: 300/s, keys: { count: 1 }, operations: { add: 100 }, until: 9s }
+workload: { from: 0s, clients: 10, rate: 300/s, keys: { count: 1 }, operations: { add: 100 }, until: 9s }
 faults:
   - { at: 6s, for: 3s, isolate: role(primary) }
   - { at: 6s, for: 3s, crash: role(primary) }

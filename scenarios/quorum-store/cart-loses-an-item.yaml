@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Last write wins loses a shopping cart update
 description: >-
   Two clients share a shopping cart in a Cassandra-style store with two data centres, at consistency level LOCAL_ONE.

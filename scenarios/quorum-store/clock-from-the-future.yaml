@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Clock skew: a future timestamp masks later writes"
 description: >-
   In Cassandra, conflicts are resolved by timestamp. For one second, a coordinator's clock is 10 s ahead, and it accepts

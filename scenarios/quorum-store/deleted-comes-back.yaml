@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Deleted data is resurrected after gc_grace_seconds
 description: >-
   A delete writes a tombstone, which is purged after the grace period (Cassandra's gc_grace_seconds). One replica is

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Bootstrap and decommission under load
 description: >-
   Two nodes join a Cassandra-style ring, and an operator decommissions another. While data is streamed to the new
@@ -8,7 +8,7 @@ protocol: quorum-store
 nodes: 4
 duration: 12s
 network: { latency: 1ms..10ms }
-workload: { clients: 5, rate: 200/s, keys: { count: 30 }, retry: false, until: 10s }
+workload: { from: 0s, clients: 5, rate: 200/s, keys: { count: 30 }, retry: false, until: 10s }
 faults:
   - { at: 2s, join: n5 }
   - { at: 4s, join: n6 }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: R + W > N is not enough for linearizability
 description: >-
   With replication factor 3 and quorum reads and writes, every read sees every completed write. But while a write is in
@@ -9,7 +9,7 @@ options: { N: 3, R: 2, W: 2, readRepair: background }
 nodes: 5
 duration: 6s
 network: { latency: mix(80% 1ms..3ms 20% 20ms..100ms) }
-workload: { clients: 8, rate: 400/s, keys: { count: 5 }, operations: { read: 80, write: 20 }, retry: false, until: 5s }
+workload: { from: 0s, clients: 8, rate: 400/s, keys: { count: 5 }, operations: { read: 80, write: 20 }, retry: false, until: 5s }
 expect:
   invariants: true
   linearizable: false

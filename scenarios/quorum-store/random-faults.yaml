@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Session guarantees under random faults
 description: >-
   Each seed injects different random faults into a Cassandra-style store with replication factor 3, reads at ONE and

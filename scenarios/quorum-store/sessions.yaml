@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Session guarantees at consistency level ONE
 description: >-
   With R = W = 1, requests are fast and stale reads are common. Session guarantees (read your writes, monotonic reads,
@@ -11,7 +11,7 @@ nodes: 5
 duration: 8s
 network: { latency: mix(80% 1ms..3ms 20% 20ms..100ms), loss: 1% }
 clocks: { offset: -20ms..20ms }
-workload: { clients: 6, rate: 150/s, keys: { count: 4 }, until: 6s }
+workload: { from: 0s, clients: 6, rate: 150/s, keys: { count: 4 }, until: 6s }
 faults:
   - { at: 2s, for: 2s, partition: [[n1, n2], rest] }
 expect:

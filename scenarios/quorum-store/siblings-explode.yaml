@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Sibling explosion without dotted version vectors
 description: >-
   Twelve clients keep reading a shopping cart and writing it back. With one version vector per key, as in Dynamo and
@@ -10,7 +10,7 @@ options: { contexts: whole }
 nodes: 3
 duration: 4s
 network: { latency: 1ms..10ms }
-workload: { clients: 12, think: 5ms..30ms, keys: { count: 1 }, operations: { read: 1, replace: 1 }, until: 3s }
+workload: { from: 0s, clients: 12, think: 5ms..30ms, keys: { count: 1 }, operations: { read: 1, replace: 1 }, until: 3s }
 expect:
   invariants: true
   siblings.max: "> 200"

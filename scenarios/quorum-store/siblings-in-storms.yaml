@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Siblings preserve every write under random faults
 description: >-
   Each seed injects different random faults into a Riak-style store while clients read shopping carts and write them

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Siblings keep both concurrent cart updates
 description: >-
   Two clients share a shopping cart in a Riak-style store with two data centres. During a partition, each reads the

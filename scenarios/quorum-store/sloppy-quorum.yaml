@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A sloppy quorum stays available but serves stale reads
 description: >-
   In a sloppy quorum, as in Dynamo and Riak, fallback nodes stand in for unreachable replicas. During a partition both

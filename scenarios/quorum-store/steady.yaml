@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: QUORUM tolerates one failed replica
 description: >-
   A Cassandra-style cluster of six nodes with replication factor 3 reads and writes at QUORUM. One node is down for 3 s.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Cassandra at LOCAL_QUORUM while a data centre is partitioned
 description: >-
   Cassandra with replication factor 3 in each of two data centres (NetworkTopologyStrategy) reads and writes at
@@ -14,6 +14,7 @@ nodes: { eu: 3, us: 3 }
 duration: 22s
 network: { latency: 500us..2ms, zones: { eu-us: 40ms } }
 workload:
+  from: 0s
   clients: 4
   at: { eu: 2, us: 2 }
   target: nearest

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Discarding corrupt disks on a majority loses committed writes
 description: >-
   Three of five disks are corrupted. All nodes lose power, and those three restart first. They detect the damage by

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Nodes with corrupt disks halt, and the majority continues
 description: >-
   One bit flips on each of two disks. The nodes detect it by checksum at their next restart and stay down (`recovery:

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Silent disk corruption makes a follower diverge
 description: >-
   Bits flip on the disk of a follower that has no checksums. After a restart it loads the corrupted log and applies an

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A partial partition with one bridge node causes repeated elections
 description: >-
   Two pairs of nodes cannot reach each other, and the fifth node reaches both. Each pair forms a majority with the

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Packet loss in bursts causes elections that uniform loss does not
 description: >-
   For 8 seconds, 20% of all messages are lost. Uniform loss at that rate (`flaky` instead of `burst`) drops one

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Raft stays linearizable under clock skew
 description: >-
   Node clocks are off by seconds, drift, and jump in both directions. Reads and writes remain linearizable, because

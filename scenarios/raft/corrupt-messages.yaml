@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Corrupt messages without checksums break Raft's invariants
 description: >-
   For 4 seconds, 2% of messages have one bit flipped in transit, and no checksum detects it. A follower may accept an

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Nodes crash halfway through handling a message
 description: >-
   Nodes repeatedly crash between two effects of one handler: after saving an entry but before acknowledging it, or after
@@ -13,6 +13,7 @@ duration: 12s
 network: { latency: 500us..3ms }
 disk: { sync: 500us..4ms, write: 20us }
 workload:
+  from: 0s
   clients: 4
   rate: 300/s
   keys: { count: 3, distribution: uniform }

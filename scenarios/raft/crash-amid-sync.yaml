@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Nodes crash during an fsync
 description: >-
   Nodes repeatedly crash in the middle of a sync. The disk keeps all of the pending writes, none of them, or a prefix.
@@ -12,6 +12,7 @@ duration: 12s
 network: { latency: 500us..3ms }
 disk: { sync: 1ms..8ms, write: 20us }
 workload:
+  from: 0s
   clients: 4
   rate: 300/s
   keys: { count: 3, distribution: uniform }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Nodes crash and restart without losing acknowledged writes
 description: >-
   Every 1 to 2 seconds a node crashes and loses its unsynced writes. It restarts within a second, restores its term,

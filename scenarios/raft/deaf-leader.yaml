@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Check-quorum replaces a leader that can send but not receive
 description: >-
   A one-way partition lets the leader's heartbeats through but blocks all replies. No follower starts an election, and

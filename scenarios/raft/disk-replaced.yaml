@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Restarting nodes with empty disks loses committed writes
 description: >-
   A node loses its disk and restarts under its old name, so it has forgotten its votes and the entries it acknowledged.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A candidate waits for a delayed vote
 description: >-
   The election timer of n1 fires early. One of its two vote requests is dropped and the other is delayed by 50 ms, so

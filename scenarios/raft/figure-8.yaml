@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Figure 8: why a leader must not commit an earlier term's entry by counting replicas"
 description: >-
   Figure 8 of the Raft paper (§5.4.2), step by step. (a) n1 leads and replicates an entry to n2 only. (b) n1 crashes; n5

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Pre-vote protects the leader from one flapping link
 description: >-
   The link between the leader and one follower fails for 400 ms of every 600 ms, so that follower misses heartbeats.

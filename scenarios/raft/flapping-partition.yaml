@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Partitions that change faster than elections complete
 description: >-
   Partitions start and heal every second or so. Terms rise, the leader changes often, and clients retry their commands

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A node that does not persist its vote votes twice
 description: >-
   Figure 2 requires a node to persist its vote, and the mutant does not. Election timeouts are close together, so
@@ -12,6 +12,7 @@ duration: 4s
 network: { latency: constant(10ms) }
 disk: { sync: constant(500us), write: constant(0us) }
 workload:
+  from: 0s
   clients: 1
   rate: 20/s
   keys: { count: 3, distribution: uniform }

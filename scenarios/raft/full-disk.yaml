@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: The leader's disk fills up
 description: >-
   The leader's disk is full for 2 seconds, and later a follower's for 1 second. An entry that cannot be written is never

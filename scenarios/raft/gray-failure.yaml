@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Gray failure: a slow leader is never replaced"
 description: >-
   Every message to or from the leader takes 60 ms longer. Its heartbeats are late but regular, so no follower starts an

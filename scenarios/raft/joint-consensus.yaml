@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Joint consensus replaces two of three nodes, including the leader
 description: >-
   n4 and n5 join as learners and catch up. The leader then commits a joint configuration, in which every decision needs

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Leader failover during a network partition
 description: >-
   In a five-node Raft cluster, the leader and one follower are partitioned from the rest for 5 seconds. They cannot

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A learner serves reads, and votes only after it is promoted
 description: >-
   n4 joins as a learner and catches up from a snapshot (dissertation §4.2.1). It serves linearizable reads, but counts in
@@ -9,7 +9,7 @@ options: { snapshotEvery: 20, followerReads: true, preVote: true }
 nodes: 3
 duration: 6s
 network: { latency: uniform(1ms 5ms) }
-workload: { clients: 3, rate: 40/s, keys: { count: 5 }, target: any, until: 5s }
+workload: { from: 0s, clients: 3, rate: 40/s, keys: { count: 5 }, target: any, until: 5s }
 faults:
   - { at: 1500ms, join: n4 }
   - { at: 1600ms, addLearner: n4 }

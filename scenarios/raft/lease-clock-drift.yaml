@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Clock drift breaks lease reads
 description: >-
   With `reads: lease`, a leader serves reads without contacting its followers for almost an election timeout after they
@@ -12,7 +12,7 @@ duration: 5s
 network: { latency: uniform(1ms 5ms) }
 workload: { clients: 4, rate: 60/s, keys: { count: 1 }, operations: { read: 1, write: 1 }, target: any, from: 1s, until: 4500ms }
 faults:
-  - { name: slow clock, at: 1500ms, for: 3s, skew: { nodes: leader, drift: -500000ppm } }
+  - { name: slow clock, at: 1500ms, for: 3s, skew: { nodes: leader, drift: -500000ppm, reset: false } }
   - { at: 2s, for: 2s, partition: [leader, rest] }
 expect:
   invariants: true

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Disks that acknowledge fsync without writing lose committed entries
 description: >-
   The disks of a majority report successful syncs but write nothing, as faulty firmware can. Clients receive

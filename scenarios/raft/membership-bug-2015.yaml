@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "The 2015 bug: two single-server changes with disjoint majorities"
 description: >-
   The dissertation's single-server changes had a bug, which Ongaro published in 2015. (a) n1 leads and appends the removal

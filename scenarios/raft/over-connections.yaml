@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Raft over TCP-like connections
 description: >-
   The nodes use ordered connections. 1% of messages are lost and retransmitted after 200 ms, which delays the messages

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A paused leader serves no stale reads when it resumes
 description: >-
   The leader repeatedly pauses for a second, as in a long garbage collection, and another leader is elected. The old

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Load ramps up until the leader is saturated
 description: >-
   The request rate rises linearly from 100 to 1,500 per second. Latency grows as the leader's CPU approaches saturation,

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Raft under random faults
 description: >-
   Each seed generates a different schedule of faults, using a random subset of fault kinds, with fault-free periods in

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Random faults that leave only a majority running
 description: >-
   After a period of random faults, only a randomly chosen majority recovers. The other two nodes stay crashed, paused,

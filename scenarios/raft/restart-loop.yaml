@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Two of three nodes are in a restart loop
 description: >-
   n1 is restarted every 500 ms, as by an overeager health check. n2 crashes repeatedly and is down a third of the time.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A retry budget prevents a retry storm
 description: >-
   The cluster, load and 500 ms pause are those of raft/retry-storm, but each client may retry only one operation in ten,

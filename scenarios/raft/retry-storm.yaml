@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Retry storm: a 500 ms pause causes permanent overload of a Raft cluster"
 description: >-
   Clients retry immediately if they get no response within 30 ms. All nodes pause for 500 ms. When they resume, the

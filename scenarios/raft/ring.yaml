@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A ring partition prevents a stable leader
 description: >-
   Each of five nodes can reach only its two neighbours. Any leader has a majority, but two nodes cannot hear it and

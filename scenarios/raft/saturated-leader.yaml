@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A leader with a throttled CPU is deposed
 description: >-
   Each message costs 200 µs of CPU time on average. While the leader's CPU is ten times slower, its inbox fills, latency

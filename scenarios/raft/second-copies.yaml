@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Duplicate messages and client retries are applied once
 description: >-
   For 5 seconds, half of the messages between nodes are delivered twice, often out of order. Clients retry after 20 ms
@@ -10,6 +10,7 @@ seed: 1
 duration: 10s
 network: { latency: lognormal(2ms 20ms) }
 workload:
+  from: 0s
   clients: 4
   rate: 120/s
   keys: { count: 2, distribution: uniform }

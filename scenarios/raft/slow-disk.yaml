@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A slow disk matters on the leader but not on a follower
 description: >-
   For 3 seconds a follower's syncs take 20 to 40 ms longer, with no effect on clients, because the other nodes form a

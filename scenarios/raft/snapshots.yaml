@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A lagging follower catches up from a snapshot
 description: >-
   Each node takes a snapshot every 50 entries and compacts its log (§7). A follower is down while the leader discards
@@ -9,7 +9,7 @@ options: { snapshotEvery: 50, snapshotChunk: 4, preVote: true }
 nodes: 3
 duration: 7s
 network: { latency: uniform(1ms 5ms) }
-workload: { clients: 3, rate: 60/s, keys: { count: 40 }, operations: { read: 1, write: 3 }, until: 6s }
+workload: { from: 0s, clients: 3, rate: 60/s, keys: { count: 40 }, operations: { read: 1, write: 3 }, until: 6s }
 faults:
   - { at: 1s, for: 2s, crash: follower }
   - { at: 3s, for: 1s, flaky: { nodes: all, loss: 15% } }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Without randomized timeouts every election is a split vote
 description: >-
   All nodes have the same election timeout, so they become candidates at the same moment, vote for themselves, and

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A partitioned leader that reads locally returns stale values
 description: >-
   The mutant serves reads from the leader's own state, without a round of heartbeats to confirm that it still leads

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A delayed snapshot must not roll a follower back
 description: >-
   n3 falls behind, and the leader's snapshot for it is delayed by 600 ms. Meanwhile the leader sends the snapshot again,
@@ -10,7 +10,7 @@ options: { preVote: true }
 nodes: 3
 duration: 4s
 network: { latency: constant(5ms) }
-workload: { clients: 2, rate: 20/s, keys: { count: 2 }, operations: { write: 1 }, until: 3s }
+workload: { from: 0s, clients: 2, rate: 20/s, keys: { count: 2 }, operations: { write: 1 }, until: 3s }
 faults:
   - { name: n1 leads, at: 700ms, transfer: n1 }
   - { name: n3 falls behind, at: 1s, for: 1s, block: { from: n1, to: n3 } }

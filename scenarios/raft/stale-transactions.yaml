@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Stale read-only transactions are serializable but not strictly serializable
 description: >-
   The mutant serves read-only transactions from the leader's own state, without confirming that it still leads. While

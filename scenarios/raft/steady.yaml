@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Raft without faults
 description: >-
   Five nodes on a fast, reliable network elect one leader and then serve 2,000 operations per second. This is the

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A leader with a stopped clock serves no stale reads
 description: >-
   Twice, the leader's clock stops and the leader is then partitioned. Its timers never fire, so check-quorum
@@ -21,7 +21,7 @@ workload:
   from: 1s
   until: 10s
 faults:
-  - { name: stopped clock, every: 4s, between: [2s, 10s], for: 3s, skew: { nodes: leader, stopped: true } }
+  - { name: stopped clock, every: 4s, between: [2s, 10s], for: 3s, skew: { nodes: leader, stopped: true, reset: false } }
   - { every: 4s, between: [2100ms, 10s], for: 2s, isolate: leader }
 expect:
   linearizable: true

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "Swizzle-clogging: delayed messages arrive from old terms"
 description: >-
   The links of three nodes are clogged one after another and then released in a different order, a fault pattern from

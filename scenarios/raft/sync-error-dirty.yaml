@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Retrying a failed fsync is harmless if the kernel keeps the pages dirty
 description: >-
   The mutant of raft/sync-error-ignored retries a failed sync, but here the kernel keeps the pages dirty, so a

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Retrying a failed fsync loses committed writes (fsyncgate)
 description: >-
   The mutant retries a failed sync instead of stopping. The retry succeeds without writing anything, because the kernel

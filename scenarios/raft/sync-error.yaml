@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Stopping on a failed fsync keeps acknowledged writes safe
 description: >-
   Syncs fail on the leader for 1 second, and later on a minority of the nodes. Their kernels mark the failed pages

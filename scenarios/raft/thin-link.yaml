@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Writes exceed the bandwidth of the links
 description: >-
   Each link carries 2 Mbit/s and queues up to 128 KiB. Values are 4 KiB. For 3 seconds the request rate rises from 20 to

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Power failures with torn writes
 description: >-
   About once a second all five nodes crash together. Each disk keeps only a prefix of its unsynced writes, so every node

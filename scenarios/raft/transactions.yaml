@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Transactions stay strictly serializable across leader failures
 description: >-
   Clients run transactions of up to four steps that read lists and append to them. Raft stores each transaction as one

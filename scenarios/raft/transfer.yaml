@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Leadership transfer avoids the downtime of an election timeout
 description: >-
   Before maintenance, an operator transfers leadership, as with `etcdctl move-leader`. The successor catches up and
@@ -8,7 +8,7 @@ protocol: raft
 nodes: 5
 duration: 12s
 network: { latency: uniform(1ms 5ms) }
-workload: { clients: 4, rate: 200/s, until: 11s }
+workload: { from: 0s, clients: 4, rate: 200/s, until: 11s }
 faults:
   - { at: 3s, transfer: follower }
   - { at: 5s, for: 2s, crash: leader, name: unplanned crash }

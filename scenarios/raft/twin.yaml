@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: One node that runs twice breaks Raft
 description: >-
   A second instance of n1 starts with the same identity, as if its virtual machine had been cloned. During a partition,

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Raft across two regions
 description: >-
   Three nodes are in two European zones and two are in the US, 40 ms away. A European leader commits within a few

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: The cost of running Raft in three availability zones
 description: >-
   Three nodes in three zones survive the loss of any one zone, but every write crosses to two other zones. The report

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Raft survives the loss of a zone
 description: >-
   Five nodes are spread over three zones: two in eu, two in us and one in ap. Twice, a whole zone loses power and its

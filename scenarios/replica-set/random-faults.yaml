@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Linearizable reads and majority writes under random faults
 description: >-
   Five members go through random crashes, partitions and clock faults, with timeouts shortened so that they elect

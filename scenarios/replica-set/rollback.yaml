@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: "A partitioned primary acknowledges writes with w: 1, and rolls them back"
 description: >-
   The primary is partitioned from both secondaries, but clients still reach it. With w: 1 it goes on acknowledging

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Causal sessions while two members act as the primary
 description: >-
   The partition from MongoDB's manual: the primary and one secondary lose contact with the other three, which elect a
@@ -18,7 +18,7 @@ duration: 3s
 workload: { clients: 4, think: 5ms..40ms, keys: { count: 3 }, from: 100ms, until: 2500ms, timeout: 500ms }
 faults:
   - { at: 500ms, for: 1200ms, partition: [[leader, follower], rest] }
-  - { at: 500ms, for: 1200ms, skew: { nodes: leader, stopped: true } }
+  - { at: 500ms, for: 1200ms, skew: { nodes: leader, stopped: true, reset: false } }
 expect:
   readYourWrites: true
   monotonicReads: true

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Bank transfers keep their total through shard failovers
 description: >-
   Clients move money between twelve accounts on three shards, and read all balances. Half of the transfers cross shards.

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A clock beyond TrueTime's bound makes Spanner return a stale read
 description: >-
   The second coordinator's clock is 200 ms behind, although the system assumes that no clock is off by more than 4 ms.

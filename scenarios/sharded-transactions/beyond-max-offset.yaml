@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A clock beyond the maximum offset makes CockroachDB return a stale read
 description: >-
   A write is acknowledged, and then read through two coordinators whose clocks are behind. The first is 300 ms behind, so

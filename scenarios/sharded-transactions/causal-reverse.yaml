@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: CockroachDB shows a later write without an earlier one
 description: >-
   All clocks are within the maximum offset. One client writes k1 through a coordinator whose clock is right. After that

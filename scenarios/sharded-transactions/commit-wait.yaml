@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Spanner's commit wait makes writes take twice the clock uncertainty
 description: >-
   Each commit takes the latest time of its TrueTime interval as its timestamp, and is acknowledged only when the

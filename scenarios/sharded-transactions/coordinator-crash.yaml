@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A coordinator crash leaves locks that the shards resolve
 description: >-
   The coordinator crashes twice during a transaction on two shards. The first time, both shards have prepared and no

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A transaction across shards takes twice as long
 description: >-
   Half of the transactions stay on one shard, where one Raft entry commits them. The others need two-phase commit: one

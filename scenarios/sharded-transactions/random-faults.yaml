@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Serializable transactions under random faults
 description: >-
   Transactions on a few keys contend across two shards while each seed generates different partitions, crashes and

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Snapshot isolation allows write skew
 description: >-
   Two doctors are on call, k1 and k2, on different shards. Each checks that both are on call, and then signs off. Under

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Two-phase commit blocks while its coordinator is down
 description: >-
   The coordinator crashes while both participants are prepared. They cannot commit or abort alone, so they keep their
@@ -8,7 +8,7 @@ protocol: two-phase-commit
 nodes: 3
 duration: 5s
 network: { latency: 10ms }
-workload: { clients: 1, think: 0ms, keys: { count: 1 }, operations: { write: 1 }, target: sticky, until: 4s }
+workload: { from: 0s, clients: 1, think: 0ms, keys: { count: 1 }, operations: { write: 1 }, target: sticky, until: 4s }
 faults:
   - { at: 1030ms, for: 2s, crash: n1 }
 expect:

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Why a node must keep its view number on disk
 description: >-
   n2 starts a view change and restarts. With the view on disk, it can only recover into a later view, and the cluster

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Viewstamped Replication survives a rolling restart, but not two restarts at once
 description: >-
   All three nodes restart in turn, and each recovers the log from the other two. Then two nodes restart together. Each
@@ -7,7 +7,7 @@ description: >-
 protocol: viewstamped
 nodes: 3
 duration: 8s
-workload: { rate: 20/s }
+workload: { from: 0s, rate: 20/s }
 faults:
   - { at: 1s, restart: n1 }
   - { at: 2s, restart: n2 }

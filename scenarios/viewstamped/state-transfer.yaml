@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Why state transfer must not truncate the log before the new one arrives
 description: >-
   n1 commits a write with n3, which does not hear that it is committed. n2 starts view 2, but its StartView is lost. n3

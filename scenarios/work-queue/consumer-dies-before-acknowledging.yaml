@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A crashed consumer's job stays hidden until the visibility timeout
 description: >-
   A worker receives a job and crashes before deleting it. Like SQS, the queue cannot detect the crash, so the job stays

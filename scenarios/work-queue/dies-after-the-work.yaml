@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A crash between the work and the acknowledgement duplicates the job
 description: >-
   Three of five workers each crash about once a second, which also aborts their pending sends and receives. The queue

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Jobs that outlast the visibility timeout run twice
 description: >-
   The visibility timeout (the lease) is 300 ms, and jobs take up to 500 ms. When it expires, the queue redelivers the job
@@ -9,7 +9,7 @@ options: { lease: 300ms, renew: false, work: 100ms..500ms, wait: 1s, limit: 20, 
 nodes: 2
 duration: 20s
 network: { latency: 1ms..5ms }
-workload: { clients: 10, rate: 20/s, keys: { count: 1 }, operations: { enqueue: 40, dequeue: 60 }, timeout: 3s, until: 18s }
+workload: { from: 0s, clients: 10, rate: 20/s, keys: { count: 1 }, operations: { enqueue: 40, dequeue: 60 }, timeout: 3s, until: 18s }
 question:
   asks: Nothing has failed. Why do jobs run twice?
   answer: >-

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A schema change during a rolling upgrade sends jobs to the dead-letter queue
 description: >-
   Four instances both produce and consume jobs. Two are upgraded and immediately write a new schema that the other two
@@ -9,7 +9,7 @@ options: { limit: 2 }
 nodes: 2
 duration: 30s
 network: { latency: 1ms..5ms }
-workload: { clients: 4, rate: 60/s, keys: { count: 1 }, operations: { enqueue: 40, dequeue: 60 }, until: 20s }
+workload: { from: 0s, clients: 4, rate: 60/s, keys: { count: 1 }, operations: { enqueue: 40, dequeue: 60 }, until: 20s }
 faults:
   - { name: upgrade the first two instances, at: 3s, for: 100ms, upgrade: [c1, c2], to: 3 }
   - { name: upgrade the other two, at: 13s, for: 100ms, upgrade: [c3, c4], to: 3 }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: One failed message redelivers its whole batch
 description: >-
   A handler that is not idempotent takes SQS messages in batches of up to ten, and fails the batch if any message fails.

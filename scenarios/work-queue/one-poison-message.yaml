@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A poison message blocks its FIFO message group
 description: >-
   Each key is a message group of a FIFO queue, as in SQS. One job fails on every attempt, and the jobs behind it wait
@@ -8,7 +8,7 @@ options: { order: key, poison: 20, backoff: 1s, limit: 5, workers: 1, wait: 20s 
 nodes: 2
 duration: 30s
 network: { latency: 1ms..5ms }
-workload: { clients: 10, rate: 40/s, keys: { count: 4 }, operations: { enqueue: 100 }, until: 25s }
+workload: { from: 0s, clients: 10, rate: 40/s, keys: { count: 4 }, operations: { enqueue: 100 }, until: 25s }
 question:
   asks: One message cannot be processed. What happens to the others?
   answer: >-

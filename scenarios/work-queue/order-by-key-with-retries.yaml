@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Retries reorder the jobs of a key
 description: >-
   One attempt in ten fails and is retried after a backoff. Meanwhile another worker completes the next job of the same
@@ -9,7 +9,7 @@ options: { order: none, failures: 10%, backoff: 200ms, limit: 20, wait: 200ms }
 nodes: 2
 duration: 18s
 network: { latency: 1ms..5ms }
-workload: { clients: 15, rate: 200/s, keys: { count: 5 }, operations: { enqueue: 40, dequeue: 60 }, timeout: 2s, until: 12s }
+workload: { from: 0s, clients: 15, rate: 200/s, keys: { count: 5 }, operations: { enqueue: 40, dequeue: 60 }, timeout: 2s, until: 12s }
 question:
   asks: How do I retry without breaking the order of each key?
   answer: >-

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Prefetched messages expire before a worker starts them
 description: >-
   A subscriber buffers up to 100 messages, as a Pub/Sub client may. Each takes half a second, far less than the
@@ -21,3 +21,4 @@ question:
 expect:
   invariants: off # this store has no fencing tokens to check
   jobs.duplicated.count: "> 0"
+  delivered: off

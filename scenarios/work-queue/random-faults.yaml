@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A work queue under random faults
 description: >-
   The queue and the store crash and are partitioned at random. Workers pause for longer than their visibility timeout,

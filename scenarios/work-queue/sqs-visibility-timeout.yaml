@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: SQS with a 30-second visibility timeout and jobs of up to 45 seconds
 description: >-
   Ten workers long poll an SQS standard queue with maxReceiveCount 5. A job arrives every ten seconds on average and
@@ -18,7 +18,7 @@ options:
 nodes: 2
 duration: 35m
 network: { latency: 2ms..10ms }
-workload: { clients: 1, rate: 0.1/s, keys: { count: 1 }, operations: { enqueue: 100 }, until: 30m }
+workload: { from: 0s, clients: 1, rate: 0.1/s, keys: { count: 1 }, operations: { enqueue: 100 }, until: 30m }
 question:
   asks: Does our SQS visibility timeout cause duplicates?
   answer: >-
@@ -35,3 +35,4 @@ experiment:
 expect:
   invariants: off # this store has no fencing tokens to check
   jobs.duplicated.count: "> 0"
+  delivered: off

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A throttled consumer sends good messages to the dead-letter queue
 description: >-
   AWS Lambda's poller keeps receiving from SQS while the function is at its reserved concurrency, here two. Each refused
@@ -21,3 +21,4 @@ question:
 expect:
   invariants: true
   jobs.dead.count: "> 0"
+  delivered: off

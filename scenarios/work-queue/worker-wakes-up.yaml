@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A paused worker writes after losing its lease
 description: >-
   Every second a worker pauses for 800 ms, as in a long garbage collection, and its 300 ms lease (a lock, or an SQS

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A slow activity times out and charges the customer twice
 description: >-
   A charge usually takes a second, but one in ten takes eight. The start-to-close timeout is five seconds. A timeout does
@@ -10,7 +10,7 @@ options:
   steps:
     charge: { service: payment, duration: mix(90% 1s 10% 8s), startToClose: 5s }
 duration: 100s
-workload: { clients: 2, rate: 1/s, until: 60s }
+workload: { from: 0s, clients: 2, rate: 1/s, until: 60s }
 question:
   asks: Can an activity run twice?
   answer: >-

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A cancelled activity keeps running, because it sends no heartbeats
 description: >-
   Half of the orders are cancelled two seconds in, while a ten-second activity books the courier. The workflow releases its
@@ -13,7 +13,7 @@ options:
   cancelRate: 50%
   cancelAfter: 2s
 duration: 45s
-workload: { clients: 2, rate: 1/s, until: 30s }
+workload: { from: 0s, clients: 2, rate: 1/s, until: 30s }
 question:
   asks: Why does a cancelled activity keep running?
   answer: >-

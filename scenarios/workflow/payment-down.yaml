@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Orders are dead-lettered while the payment service is down
 description: >-
   An order is paid and then shipped. Each step has a timeout and three retries, and an order whose step still fails goes to
@@ -12,7 +12,7 @@ options:
     ship: { service: shipping, duration: 200ms..800ms, startToClose: 5s, retry: { maximumAttempts: 4 } }
   onFailure: dead-letter
 duration: 16m
-workload: { clients: 2, rate: 6/m, until: 13m }
+workload: { from: 0s, clients: 2, rate: 6/m, until: 13m }
 faults:
   - { at: 1m, for: 10m, crash: payment }
   - { at: 14m, redrive: all, to: server }

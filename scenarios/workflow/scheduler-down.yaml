@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: After an outage, a schedule runs once and skips the other missed times
 description: >-
   A report takes 20 seconds and is scheduled every five minutes. The server is down for an hour. When it returns, twelve
@@ -11,7 +11,7 @@ options:
     report: { duration: 20s, startToClose: 1m }
   schedule: { every: 5m }
 duration: 118m
-workload: { clients: 0 }
+workload: { from: 0s, clients: 0 }
 faults:
   - { at: 22m, for: 1h, crash: server }
 question:

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Parallel steps, a signal, a 30-day timer and compensations
 description: >-
   A trip books a flight and a hotel in parallel, waits up to two days for the traveller to confirm, sleeps for 30 days, and
@@ -14,7 +14,7 @@ options:
     wait: { sleep: 30d }
     charge: { service: payment, nonRetryableRate: 20%, startToClose: 10s, idempotent: true }
 duration: 35d
-workload: { clients: 2, rate: 1/h, until: 20h }
+workload: { from: 0s, clients: 2, rate: 1/h, until: 20h }
 faults:
   - { at: 10d, for: 1h, crash: server }
 expect:

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A deploy that adds a step stalls the running workflows
 description: >-
   Version 2 adds a fraud check at the start of the workflow. A workflow that began under version 1 has a history without
@@ -13,7 +13,7 @@ options:
     cooling-off: { sleep: 1h }
     ship: { startToClose: 5s }
 duration: 4h
-workload: { clients: 2, rate: 20/h, until: 150m }
+workload: { from: 0s, clients: 2, rate: 20/h, until: 150m }
 faults:
   - { at: 90m, upgrade: role(worker), to: 2 }
 question:

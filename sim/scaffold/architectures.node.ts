@@ -6,8 +6,7 @@ const DEFAULT = "dual-write";
 /** These describe the example, and would be wrong once it is edited. */
 const PROSE = /^(name|description|question):.*\n( .*\n)*/gm;
 
-/** The examples state their times, so version 2 changes only their hunts. */
-const asTemplate = (text: string): string => text.replace(PROSE, "").replace(/^version: 1$/m, "version: 2");
+const asTemplate = (text: string): string => text.replace(PROSE, "");
 
 const pathOf = (file: string): string => packagePath("scenarios", "architectures", file);
 

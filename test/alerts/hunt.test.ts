@@ -44,7 +44,7 @@ faults:
   const shrunk = parse(text);
   expect(shrunk.faults).toHaveLength(1);
   expect(shrunk.workload).toEqual(parse(WATCHED).workload);
-  const { alerts, virtualTimeNs } = run(scenarioOf(text.replace("version: 1\n", ""))).result;
+  const { alerts, virtualTimeNs } = run(scenarioOf(text.replace(/^version: \d\n/m, ""))).result;
   expect(alerts!.outages.map(({ detection }) => detection)).toEqual([null]);
   expect(virtualTimeNs - alerts!.outages[0]!.untilNs).toBeGreaterThan(3e9);
   expect(virtualTimeNs).toBeLessThan(20e9);
@@ -59,7 +59,7 @@ expect: { alerts.missed: "== 0" }`);
   const document = new ScenarioDocument(scenario.source, "test.yaml");
   putUnderRandomFaults(document, scenario);
   const minutes = Array.from({ length: 20 }, (_, seed) => {
-    const { random } = scenarioOf(document.text.replace("version: 1\n", `seed: ${seed}\n`));
+    const { random } = scenarioOf(document.text.replace(/^version: \d\n/m, `seed: ${seed}\n`));
     const single = (random!.schedule as { at?: string; for: string }[]).filter(({ at }) => at !== undefined);
     return single.map((fault) => parseDuration(fault.for) / 60e9);
   }).flat();

@@ -8,7 +8,7 @@ import { scenarioOf } from "./scenario.ts";
 
 function asked(name: string) {
   const text = readFileSync(new URL(`../../scenarios/alerts/${name}.yaml`, import.meta.url), "utf8");
-  const scenario = scenarioOf(text.replace("version: 1\n", ""));
+  const scenario = scenarioOf(text.replace(/^version: \d\n/m, ""));
   const { result, history } = run(scenario);
   const invoked = new Map();
   const ended = history.flatMap((event) => {

@@ -205,7 +205,9 @@ groups: [{ name: second, rules: [{ alert: C, expr: up == 0, labels: { <<: [{ a: 
       { name: "B", forMs: 2000, labels: { severity: "page" } },
       { name: "C", forMs: 0, labels: { a: "b" } },
     ]);
-    expect(JSON.stringify(scenarioOf(source.replace("version: 1\n", "")).monitoring)).toBe(JSON.stringify(monitoring));
+    expect(JSON.stringify(scenarioOf(source.replace(/^version: \d\n/m, "")).monitoring)).toBe(
+      JSON.stringify(monitoring),
+    );
     expect(errorsIn(text, MANIFESTS.replace("alert: C, expr: up == 0", "alert: C, expr: day()"))).toEqual([
       "r.yml:15:52 unknown function `day`",
     ]);
@@ -216,7 +218,7 @@ groups: [{ name: second, rules: [{ alert: C, expr: up == 0, labels: { <<: [{ a: 
     ["a PrometheusRule", `kind: PrometheusRule\nspec:\n${VALID.replace(/^(?=.)/gm, "  ")}`],
   ])("%s becomes part of the scenario's text, and its group interval applies", (_, file) => {
     const { source } = scenarioOf(`${RAFT_OUTAGE}alerts: [r.yml]`, { "r.yml": file });
-    const { fired } = run(scenarioOf(source.replace("version: 1\n", ""))).result.alerts!;
+    const { fired } = run(scenarioOf(source.replace(/^version: \d\n/m, ""))).result.alerts!;
     expect(fired.map(({ firedNs, resolvedNs }) => [firedNs, resolvedNs])).toEqual([
       [4e9, 10e9],
       [6e9, 10e9],

@@ -10,6 +10,7 @@ import { slow } from "../cases.ts";
 import { testedProtocols } from "../registry.ts";
 
 const small = {
+  version: 1,
   protocol: "raft",
   duration: "1s",
   workload: { clients: 1, rate: "10/s" },
@@ -60,7 +61,7 @@ it("a crashed leader is among `all`, and not among `up`", () => {
 
 it.each(testedProtocols)("an invariant applies to %s", (protocol) => {
   const invariants = [defineInvariant("false", () => false)];
-  const { violations } = run({ protocol, duration: "10ms", expect: { invariants: true }, invariants });
+  const { violations } = run({ version: 1, protocol, duration: "10ms", expect: { invariants: true }, invariants });
   expect(violations.map(({ invariant }) => invariant)).toEqual(["false"]);
 });
 

@@ -22,7 +22,7 @@ function printed(): () => string {
 const SHORT = { duration: "1500ms", workload: { rate: "20/s" }, expect: { invariants: true } };
 
 function remarksOn(protocol: AnyProtocol | string, invariants?: Invariant[], rest: object = {}): string[] {
-  const result = run({ protocol, ...SHORT, ...rest }, { probe: true, ...(invariants && { invariants }) });
+  const result = run({ version: 1, protocol, ...SHORT, ...rest }, { probe: true, ...(invariants && { invariants }) });
   expect(result.verdict).toBe("pass");
   expect(result.warnings?.join() ?? "").not.toContain("damaged");
   return (result.remarks ?? []).filter(({ severity }) => severity === "reservation").map(({ text }) => text);
@@ -233,7 +233,7 @@ test("a misspelled top-level field gets the same sentence in either form and fro
   ];
   for (const invariant of forms) {
     expect(remarksOn({ ...valueOf(PROTOCOL), invariants: [invariant] })).toEqual([sentence]);
-    const added = run({ protocol: valueOf(PROTOCOL), ...SHORT }, { invariants: [invariant] });
+    const added = run({ version: 1, protocol: valueOf(PROTOCOL), ...SHORT }, { invariants: [invariant] });
     expect(added.expectations).toMatchObject([{ verdict: "unknown", detail: expect.stringContaining(sentence) }]);
   }
 });
@@ -332,7 +332,8 @@ test.each(testedProtocols)("no check of %s counts as a user's, and a variant tha
   const protocol = protocols[name]!;
   expect(protocol.invariants?.filter(isUsersCheck) ?? []).toEqual([]);
   const brief = { duration: "1ms", workload: { clients: 0 } };
-  const kindsOf = (one: AnyProtocol) => run({ protocol: one, ...brief }).remarks?.map(({ kind }) => kind) ?? [];
+  const kindsOf = (one: AnyProtocol) =>
+    run({ version: 1, protocol: one, ...brief }).remarks?.map(({ kind }) => kind) ?? [];
   expect(kindsOf({ ...protocol, name: "same" })).not.toContain("checks.replaced");
   // A system gets the invariants of its parts' instances back when it is loaded.
   if (protocol.invariants?.length && protocol.instances === undefined)

@@ -87,6 +87,7 @@ test("an added rule gets a warning only if nothing calls it", () => {
   const raft = protocols["raft"]!;
   const rules = { ...raft.rules, nextTerms: raft.rules.nextTerm };
   const scenario = (more: object) => ({
+    version: 1,
     protocol: { ...raft, rules: { ...rules, ...more } },
     nodes: 1,
     duration: "1s",

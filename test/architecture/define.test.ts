@@ -11,7 +11,7 @@ import {
 } from "../../sim/library.ts";
 
 const runOf = (protocol: AnyProtocol, settings: string) =>
-  run(`{ protocol: x, ${settings} }`, { protocols: { x: protocol } });
+  run(`{ version: 1, protocol: x, ${settings} }`, { protocols: { x: protocol } });
 
 /** Runs one handler once, at 1 s, and returns its result. */
 function resultOf(store: any, handler: any, settings = ""): unknown {

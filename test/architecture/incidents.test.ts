@@ -6,7 +6,7 @@ import { defineArchitecture, ms, run, type AnyProtocol } from "../../sim/library
 function runOf(protocol: AnyProtocol, operations: readonly string[], settings = "") {
   const script = operations.map((one, at) => `{ client: c${at + 1}, ${one} }`).join();
   const workload = `workload: { clients: ${operations.length}, timeout: 3s, script: [${script}] }`;
-  return run(`{ protocol: x, duration: 5s, ${workload}, ${settings} }`, { protocols: { x: protocol } });
+  return run(`{ version: 1, protocol: x, duration: 5s, ${workload}, ${settings} }`, { protocols: { x: protocol } });
 }
 
 test("a poison job crashes its worker once for each delivery, until it is dead-lettered", () => {

@@ -4,7 +4,7 @@ import { kafka } from "../../protocols/kafka/index.ts";
 import { defineArchitecture, ms, run, seconds, type AnyProtocol } from "../../sim/library.ts";
 
 const runOf = (protocol: AnyProtocol, settings: string, mutant?: string) =>
-  run(`{ protocol: x, ${settings} }`, { protocols: { x: protocol }, mutant });
+  run(`{ version: 1, protocol: x, ${settings} }`, { protocols: { x: protocol }, mutant });
 
 const violated = ({ violations }: ReturnType<typeof run>) => [...new Set(violations.map(({ invariant }) => invariant))];
 

@@ -7,7 +7,7 @@ function runOf(definition: any, operations: readonly string[], settings: object 
   const x = defineArchitecture({ name: "x", uses: { db: "raft" }, ...definition });
   const script = operations.map((one, at) => `{ client: c${at + 1}, ${one} }`).join();
   const set = Object.fromEntries(Object.entries(settings).map(([path, value]) => [path, JSON.stringify(value)]));
-  return run(`{ protocol: x, duration: 12s, workload: { clients: 6, timeout: 5s, script: [${script}] } }`, {
+  return run(`{ version: 1, protocol: x, duration: 12s, workload: { clients: 6, timeout: 5s, script: [${script}] } }`, {
     protocols: { x },
     set,
   });

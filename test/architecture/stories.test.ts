@@ -45,7 +45,7 @@ const shopOf = (db: string): any =>
 
 function textOf(operations: readonly string[], rest = ""): string {
   const script = operations.map((one, at) => `{ client: c${(at % 4) + 1}, ${one} }`).join();
-  return `{ protocol: shop, duration: 14s, workload: { clients: 4, script: [${script}] }, ${rest} }`;
+  return `{ version: 1, protocol: shop, duration: 14s, workload: { clients: 4, script: [${script}] }, ${rest} }`;
 }
 
 function linesOf(operations: readonly string[], db = "raft", rest = ""): string[] {

@@ -16,7 +16,7 @@ export async function printAsync(root: string): Promise<void> {
   const { default: liferaft } = await import(pathToFileURL(`${root}test/guests/async/packages/liferaft.mjs`).href);
   const measure = (duration: string): { events: number; seconds: number } => {
     const workload = { clients: 2, rate: "2/s", operations: { write: 1 } };
-    const scenario = { name: "liferaft", protocol: "liferaft", nodes: 3, duration, workload };
+    const scenario = { version: 1, name: "liferaft", protocol: "liferaft", nodes: 3, duration, workload };
     let events = 0;
     const seconds = cpuSeconds(() => ({ events } = run(scenario, { protocols: { liferaft } })));
     return { events, seconds };

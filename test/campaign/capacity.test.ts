@@ -64,6 +64,7 @@ const job = { index: 0, seed: 1 };
 function planWith(keys: object, load: object) {
   const workload = { clients: 1, operations: { read: 1 }, retry: false, timeout: "60s", arrivals: "regular", ...load };
   const usual = {
+    version: 1,
     protocol: "server",
     nodes: 1,
     duration: "8s",
@@ -126,7 +127,10 @@ test("a range that misses the capacity gives a lower bound or no value", () => {
 });
 
 test("a violation at a high rate is reported, and not searched around", () => {
-  expect(search({ cpu, protocol: "fragile" })).toMatchObject({ kind: "fail", failures: [{ name: "handlers return" }] });
+  expect(search({ version: 1, cpu, protocol: "fragile" })).toMatchObject({
+    kind: "fail",
+    failures: [{ name: "handlers return" }],
+  });
 });
 
 test.each(["crash", "pause"])("a CPU is idle during a %s", (kind) => {

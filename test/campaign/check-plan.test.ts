@@ -110,7 +110,10 @@ test.each(names)("a check of %s that is called and cannot fail is reported, and 
   const variant = { ...protocol, invariants: [...(protocol.invariants ?? []), ...own] };
   // Only a pass is probed, and Kafka completes no operation in its first 300 ms.
   const duration = name === "kafka" ? "1500ms" : "300ms";
-  const { remarks = [] } = run({ protocol: variant, duration, expect: { invariants: true } }, { probe: true });
+  const { remarks = [] } = run(
+    { version: 1, protocol: variant, duration, expect: { invariants: true } },
+    { probe: true },
+  );
   expect(calls).toBeGreaterThan(0);
   expect(remarks.filter(({ kind }) => kind === "checks.cannotFail").map(({ subject }) => subject)).toEqual(["unable"]);
 });
@@ -164,8 +167,14 @@ test.each([
 ])("%s with %j loses no write that it has logged but not applied again", (protocol, options) => {
   const workload = { clients: 1, keys: { count: 1 }, operations: { write: 1 }, rate: "10/s", until: "1.5s" };
   const lost = (lose: string) =>
-    run({ protocol, options, duration: "2s", workload, faults: [{ at: "1.9s", for: "50ms", crash: "all", lose }] })
-      .metrics["writes.lost"];
+    run({
+      version: 1,
+      protocol,
+      options,
+      duration: "2s",
+      workload,
+      faults: [{ at: "1.9s", for: "50ms", crash: "all", lose }],
+    }).metrics["writes.lost"];
   expect(lost("unsynced")).toBe(0);
   expect(lost("disk")).toBeGreaterThan(0);
 });
@@ -183,6 +192,7 @@ test.each([
   };
   const workload = { rate: "50/s", keys: { count: 8 }, timeout: "1s" };
   const result = run({
+    version: 1,
     protocol,
     nodes: 5,
     workload,
@@ -206,7 +216,7 @@ function progressOverManyKeys(isDropped: (key: string, requests: number) => bool
     swarm: { tolerates: () => ({ down: 0 }) },
   };
   const usual = { rate: "50/s", keys: { count: 1000 }, timeout: "1s", retry: false };
-  const scenario = { protocol, seed, nodes: 1, duration: "60s", workload: { ...usual, ...workload } };
+  const scenario = { version: 1, protocol, seed, nodes: 1, duration: "60s", workload: { ...usual, ...workload } };
   return run({ ...scenario, expect: { progress: { within: "10s" } } }).expectations[1]!;
 }
 

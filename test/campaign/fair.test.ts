@@ -80,6 +80,7 @@ it.each([
 ])("clocks that go on %s do not stop for good where nodes are to converge", async (_, faults) => {
   const workload = { clients: 1, rate: "20/s", operations: { write: 1 }, until: "1s" };
   const { failures } = await small({
+    version: 1,
     protocol: "teller",
     options: { mutant: "stuck" },
     nodes: 3,
@@ -95,6 +96,7 @@ it.each(["crash", "leave"])(
   "a minority that is gone by `%s` does not become half of the nodes where clients are to get on",
   async (kind) => {
     const scenario = {
+      version: 1,
       protocol: "abd",
       nodes: 5,
       duration: "2s",
@@ -115,6 +117,7 @@ it("keeps the option by which the protocol promises what has failed", async () =
   const options = { mutant: "session-ignored", readYourWrites: true };
   const workload = { clients: 2, rate: "50/s", keys: { count: 2 }, target: "any" };
   const { data, failures } = await small({
+    version: 1,
     protocol: "crdt-lww-register",
     options,
     nodes: 3,

@@ -34,10 +34,10 @@ test("`defineScenario` returns its argument, and refuses one without a version",
 test("an invariant needs no `begin`, and an invalid one's error names the field", () => {
   const never = { name: "never", summary: "", onChange: () => ({ message: "no", nodes: [] }) };
   expect(run(READS, { invariants: [never] }).violations[0]).toMatchObject({ invariant: "never" });
-  expect(explore({ protocol: "abd", invariants: [never as never] }).verdict).toBe("fail");
+  expect(explore({ version: 1, protocol: "abd", invariants: [never as never] }).verdict).toBe("fail");
   const invariants = [{ ...never, onEnd: true }] as never;
   expect(() => run(READS, { invariants })).toThrow("`onEnd` of “never” must be a function");
-  expect(() => run({ protocol: { ...protocols["abd"]!, invariants } })).toThrow("`onEnd` of “never”");
+  expect(() => run({ version: 1, protocol: { ...protocols["abd"]!, invariants } })).toThrow("`onEnd` of “never”");
 });
 
 const small = (key: string) =>

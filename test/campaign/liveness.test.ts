@@ -148,7 +148,15 @@ describe.each(tolerant)("%s", (protocol) => {
   it("recovers from a burst at three times its measured capacity", { ...slow, timeout: 600_000 }, () => {
     const simulate = (duration: string, load: object) => {
       const workload = { keys: { count: 1000 }, operations: { write: 1 }, from: "1s", ...load };
-      return run({ protocol, nodes: 5, cpu: { perMessage: "1ms" }, duration, workload, expect: {} } as never);
+      return run({
+        version: 1,
+        protocol,
+        nodes: 5,
+        cpu: { perMessage: "1ms" },
+        duration,
+        workload,
+        expect: {},
+      } as never);
     };
     const capacity = simulate("2s", { clients: 32, think: "0s" }).metrics["operations.ok"]!;
     const stage = (length: string, share: number) => ({ for: length, rate: `${Math.round(share * capacity)}/s` });

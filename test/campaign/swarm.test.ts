@@ -264,6 +264,7 @@ describe("in a scenario file", () => {
 
   it("`values.distinct` cycles through the values", () => {
     const { history } = run({
+      version: 1,
       protocol: store,
       nodes: 1,
       duration: "1s",
@@ -274,12 +275,13 @@ describe("in a scenario file", () => {
 
   it("`values.descending` counts down from 999", () => {
     const workload = { script, values: { descending: true } };
-    const { history } = run({ protocol: store, nodes: 1, duration: "1s", workload });
+    const { history } = run({ version: 1, protocol: store, nodes: 1, duration: "1s", workload });
     expect(history.filter(({ type }) => type === "invoke").map(({ value }) => value)).toEqual([999, 998, 997, 996]);
   });
 
   it("`when: acknowledgement` starts a fault when a client completes an update, and ignores reads", () => {
     const { history, faults } = run({
+      version: 1,
       protocol: store,
       nodes: 1,
       duration: "1s",

@@ -118,7 +118,7 @@ function scenarioOf(model: string, replies: readonly Answer[]): Parameters<typeo
     ...values,
   };
   const levels = Object.fromEntries(levelsFor(anyModelOf(model)).map((level) => [level, true]));
-  return { protocol, nodes: 1, duration: "2s", workload, expect: levels };
+  return { version: 1, protocol, nodes: 1, duration: "2s", workload, expect: levels };
 }
 
 /** What `splitbrain check --verify --json --html` does with the history that the run wrote. */

@@ -30,7 +30,7 @@ test.each([
     { at: "1200ms", client: "c1", [second]: "cart", value, to: "n1" },
   ];
   const faults = [{ at: "1s", isolate: "n3" }];
-  const scenario = { protocol, nodes: 3, duration: "3s", workload: { clients: 1, script }, faults };
+  const scenario = { version: 1, protocol, nodes: 3, duration: "3s", workload: { clients: 1, script }, faults };
   const { expectations } = run({ ...scenario, expect: { converged: { within: "1s" } } });
   const detail = expect.stringContaining(`n3 lacks c1's ${second} of "${value}"`);
   expect(expectations.find(({ name }) => name === "converged")).toMatchObject({ key: "cart", detail });

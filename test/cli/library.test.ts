@@ -27,6 +27,7 @@ const lonely = defineProtocol<State>({
 });
 
 const scenario = {
+  version: 1,
   protocol: lonely,
   nodes: 2,
   duration: "2s",

@@ -10,7 +10,7 @@ const invariant = (isBad: (view: any) => boolean = () => false) => ({
 });
 const base = { name: "tiny", boot: () => ({ count: 0 }), onMessage: {}, onRequest: {}, invariants: [invariant()] };
 const explored = (protocol: object, bounds: object, nodes = 2) =>
-  explore({ protocol: { ...base, ...protocol } as any, nodes, explore: bounds });
+  explore({ version: 1, protocol: { ...base, ...protocol } as any, nodes, explore: bounds });
 
 const chained = {
   onStart: (_: any, ctx: any) => ctx.self === "n1" && ctx.setTimer("first", ms(1)),

@@ -13,7 +13,7 @@ describe("real bugs", () => {
     ["abd", "reads-store-nothing", /^Read of k1 by c\d returned null/],
     ...slowCases(["dns-plans", "old-plan-applied", /plans never go back/]),
   ])("%s with %s fails within the default bounds, and so does its counterexample", (protocol, mutant, failure) => {
-    const { verdict, counterexample } = explore({ protocol }, { mutant });
+    const { verdict, counterexample } = explore({ version: 1, protocol }, { mutant });
     expect(verdict).toBe("fail");
     expect(counterexample!.failures[0]!.detail).toMatch(failure);
 
@@ -33,7 +33,7 @@ describe("real bugs", () => {
   });
 
   test.each(["raft", "abd", "dns-plans"])("%s passes its default bounds", slow, (protocol) => {
-    expect(explore({ protocol }).verdict).toBe("pass");
+    expect(explore({ version: 1, protocol }).verdict).toBe("pass");
   });
 });
 
@@ -59,7 +59,13 @@ function listener(isBad: (got: readonly number[]) => boolean, numbers = (_: Ctx<
 }
 
 const stepsOf = (protocol: AnyProtocol, bounds: object, rest: object = {}) => {
-  const { verdict, counterexample } = explore({ protocol, nodes: 2, explore: { crashes: 0, ...bounds }, ...rest });
+  const { verdict, counterexample } = explore({
+    version: 1,
+    protocol,
+    nodes: 2,
+    explore: { crashes: 0, ...bounds },
+    ...rest,
+  });
   return verdict === "fail" ? counterexample!.steps : verdict;
 };
 const link = { from: "n1", to: "n2" };
@@ -76,7 +82,13 @@ describe("what is searched", () => {
 
   test("a counterexample keeps its TCP, and replays", () => {
     const protocol = listener((got) => got.length === 2);
-    const { counterexample } = explore({ protocol, nodes: 2, network: { transport: "tcp" }, explore: { crashes: 0 } });
+    const { counterexample } = explore({
+      version: 1,
+      protocol,
+      nodes: 2,
+      network: { transport: "tcp" },
+      explore: { crashes: 0 },
+    });
 
     expect(counterexample!.scenario).toContain("transport: tcp");
     expect(run(counterexample!.scenario, { protocols: { listener: protocol } }).verdict).toBe("fail");
@@ -149,17 +161,19 @@ describe("what is searched", () => {
 
   test("a handler that throws is a violation", () => {
     const thrower = { ...secondFirst, onMessage: { Number: () => JSON.parse("{") } };
-    expect(explore({ protocol: thrower }).counterexample!.failures[0]!.detail).toMatch(/n2's onMessage\.Number threw/);
+    expect(explore({ version: 1, protocol: thrower }).counterexample!.failures[0]!.detail).toMatch(
+      /n2's onMessage\.Number threw/,
+    );
   });
 });
 
 test("automatic bounds report the same counts as a search that is given them", () => {
   const protocol = listener(() => false);
-  const { searches, automaticBounds, tooLarge } = explore({ protocol, nodes: 2 });
+  const { searches, automaticBounds, tooLarge } = explore({ version: 1, protocol, nodes: 2 });
   expect([automaticBounds, tooLarge]).toEqual([true, []]);
   // It has no timers, so `timeouts` is raised without a new search.
   expect(searches[0]!.bounds).toMatchObject({ timeouts: 4, crashes: 2, duplicates: 1 });
-  expect(explore({ protocol, nodes: 2, explore: searches[0]!.bounds }).searches).toEqual(searches);
+  expect(explore({ version: 1, protocol, nodes: 2, explore: searches[0]!.bounds }).searches).toEqual(searches);
 });
 
 test("an automatic raise that is too large is tried once without faults, and not raised again", () => {
@@ -185,7 +199,7 @@ describe("no pass without a complete check", () => {
       },
     };
     const { verdict, reason, variety, searches } = explore(
-      { protocol: echo, explore: { crashes: 0 } },
+      { version: 1, protocol: echo, explore: { crashes: 0 } },
       { states: 200 },
     );
     expect([verdict, reason]).toEqual(["unknown", "the search stopped because it reached the limit of 200 states"]);
@@ -194,14 +208,14 @@ describe("no pass without a complete check", () => {
   });
 
   test("bounds within which no operation can succeed are unknown", () => {
-    expect(explore({ protocol: "raft", explore: { timeouts: 0 } })).toMatchObject({
+    expect(explore({ version: 1, protocol: "raft", explore: { timeouts: 0 } })).toMatchObject({
       verdict: "unknown",
       reason: expect.stringMatching(/^no operation can succeed/),
     });
   });
 
   test("a protocol without invariants or operations is unknown", () => {
-    expect(explore({ protocol: { ...oneVote, invariants: [] } })).toMatchObject({
+    expect(explore({ version: 1, protocol: { ...oneVote, invariants: [] } })).toMatchObject({
       verdict: "unknown",
       reason: expect.stringMatching(/^there was nothing to check/),
     });
@@ -209,7 +223,7 @@ describe("no pass without a complete check", () => {
 
   test("a violation that the simulator does not confirm is unknown", () => {
     let calls = 0;
-    expect(explore({ protocol: listener(() => (calls += 1) === 1) })).toMatchObject({
+    expect(explore({ version: 1, protocol: listener(() => (calls += 1) === 1) })).toMatchObject({
       verdict: "unknown",
       reason: expect.stringMatching(/outside its state/),
     });
@@ -248,12 +262,16 @@ describe("refusals", () => {
       (got) => got[0]! > 0,
       (ctx) => [ctx.now],
     );
-    expect(explore({ protocol, explore: { clocks: "stopped" } })).toMatchObject({ verdict: "pass", clocks: "stopped" });
+    expect(explore({ version: 1, protocol, explore: { clocks: "stopped" } })).toMatchObject({
+      verdict: "pass",
+      clocks: "stopped",
+    });
   });
 });
 
 describe("a schedule that is written by hand", () => {
-  const scheduled = (schedule: object[], rest: object = {}) => run({ protocol: oneVote, schedule, ...rest });
+  const scheduled = (schedule: object[], rest: object = {}) =>
+    run({ version: 1, protocol: oneVote, schedule, ...rest });
 
   test("skips the steps that are not possible, with a warning", () => {
     const { warnings } = scheduled([{ timer: "stand", node: "n1" }, { deliver: "Yes", ...link }, { sync: "n3" }]);

@@ -90,6 +90,7 @@ test.for(seeds(1))("the search reaches what simulated runs reach, in protocol %i
   const [searched, simulated] = [new Set<string>(), new Set<string>()];
   // Each node's timer fires once per boot.
   const explored = {
+    version: 1,
     protocol: protocolOf(seed, searched),
     nodes: 2,
     network,

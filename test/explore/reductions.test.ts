@@ -10,11 +10,11 @@ const script = (...steps: [string, string][]) =>
 const searches: [name: string, verdict: string, scenario: ScenarioObject, mutant?: string][] = [
   ["one-vote", "pass", { protocol: oneVote, explore: faults }],
   ["one-vote, forgetful", "fail", { protocol: oneVote, explore: faults }, "forgetful"],
-  ["one-vote, ordered", "pass", { protocol: oneVote, network: { fifo: true }, explore: faults }],
+  ["one-vote, ordered", "pass", { version: 1, protocol: oneVote, network: { fifo: true }, explore: faults }],
   [
     "one-vote, ordered and forgetful",
     "fail",
-    { protocol: oneVote, network: { fifo: true }, explore: faults },
+    { version: 1, protocol: oneVote, network: { fifo: true }, explore: faults },
     "forgetful",
   ],
   [
@@ -28,6 +28,7 @@ const searches: [name: string, verdict: string, scenario: ScenarioObject, mutant
     "abd, nothing saved",
     "fail",
     {
+      version: 1,
       protocol: "abd",
       workload: { clients: 1, script: script(["c1", "write"], ["c1", "read"]) },
       explore: { crashes: 1 },
@@ -63,7 +64,7 @@ test("symmetry counts the states up to renaming", () => {
   // After three boots, one of three nodes stands (1 class, 3 states). Its sync sends two Asks. Each peer then has not
   // received its Ask, is syncing, has its Yes in flight, or has had it delivered: 4 × 4 states, or 10 unordered pairs.
   const count = (symmetry: boolean) =>
-    explore({ protocol: oneVote, explore: { timeouts: 1 } }, { symmetry, partialOrder: false }).states;
+    explore({ version: 1, protocol: oneVote, explore: { timeouts: 1 } }, { symmetry, partialOrder: false }).states;
   expect(count(false)).toBe(4 + 3 * (1 + 16));
   expect(count(true)).toBe(4 + 1 + 10);
 });

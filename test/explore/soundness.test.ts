@@ -12,7 +12,7 @@ const never = (isBad: (shown: any) => boolean) => ({
 });
 const explored = (protocol: object, bounds: object = {}, rest: object = {}, settings: object = {}) =>
   explore(
-    { protocol: { ...base, ...protocol } as any, nodes: 2, explore: { crashes: 0, ...bounds }, ...rest },
+    { version: 1, protocol: { ...base, ...protocol } as any, nodes: 2, explore: { crashes: 0, ...bounds }, ...rest },
     settings,
   );
 

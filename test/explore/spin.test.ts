@@ -52,7 +52,7 @@ programTest(
   programs,
   "Spin counts the same states for a protocol module with syncs, a crash, a drop and a duplicate",
   () => {
-    const ours = explore({ protocol: oneVote, explore: bounds }, { symmetry: false, partialOrder: false });
+    const ours = explore({ version: 1, protocol: oneVote, explore: bounds }, { symmetry: false, partialOrder: false });
     const theirs = spin(oneVoteInPromela(true));
     expect([ours.verdict, theirs.errors]).toEqual(["pass", 0]);
     // Ours has one more state per node, before that node's first boot.
@@ -61,6 +61,6 @@ programTest(
 );
 
 programTest(programs, "Spin also finds two leaders if the vote is not saved", () => {
-  expect(explore({ protocol: oneVote, explore: bounds }, { mutant: "forgetful" }).verdict).toBe("fail");
+  expect(explore({ version: 1, protocol: oneVote, explore: bounds }, { mutant: "forgetful" }).verdict).toBe("fail");
   expect(spin(oneVoteInPromela(false)).errors).toBe(1);
 });

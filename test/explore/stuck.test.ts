@@ -5,7 +5,7 @@ import { isNightly } from "../cases.ts";
 import { singlePaxos } from "./single-paxos.ts";
 
 const stuck = (protocol: any, bounds: object, more = {}) =>
-  explore({ protocol, explore: { operations: 1, ...bounds }, ...more }, { stuck: true });
+  explore({ version: 1, protocol, explore: { operations: 1, ...bounds }, ...more }, { stuck: true });
 
 test("two-phase commit blocks a prepared participant when the coordinator stays down", () => {
   const { verdict, counterexample, stuck: found } = stuck("two-phase-commit", {});
@@ -112,7 +112,7 @@ test("a declared `sometimes` that no state reaches is reported, with or without 
     },
   });
   const unreached = (timeouts: number) =>
-    explore({ protocol: marking, explore: { operations: 1, timeouts } }).neverReached;
+    explore({ version: 1, protocol: marking, explore: { operations: 1, timeouts } }).neverReached;
   expect([unreached(0), unreached(1)]).toEqual([["timed out"], []]);
   expect(stuck(marking, { down: 0, timeouts: 1 }).neverReached).toEqual([]);
 });

@@ -98,7 +98,7 @@ describe("a server that can do 100 operations a second, and gets 300", () => {
 
 describe("recovery", () => {
   const raft = (...faults: object[]) => {
-    const { metrics } = runOf({ protocol: "raft", workload: { rate: "30/s" }, faults });
+    const { metrics } = runOf({ version: 1, protocol: "raft", workload: { rate: "30/s" }, faults });
     return [metrics["faults.recovery.meanNs"], metrics["faults.unavailable.meanNs"], metrics["recovery.timeNs"]];
   };
   const crash = { at: "1s", for: "2s", crash: "all" };
@@ -115,14 +115,25 @@ describe("recovery", () => {
 
   test("never ends if reads come back and writes do not", () => {
     const faults = [{ at: "2s", crash: "n1" }];
-    const result = runOf({ protocol: "quorum-store", options: { R: 1, W: 3 }, workload: { rate: "30/s" }, faults });
+    const result = runOf({
+      version: 1,
+      protocol: "quorum-store",
+      options: { R: 1, W: 3 },
+      workload: { rate: "30/s" },
+      faults,
+    });
     expect([result.metrics["recovery.timeNs"], result.atLeast?.["recovery.timeNs"]]).toEqual([null, 4 * S]);
     expect(result.lowerBounds).toHaveProperty(["recovery.time"]);
   });
 });
 
 test("a write that a replica missed gives a lower bound on its visibility", () => {
-  const store = { protocol: "quorum-store", options: { R: 1, W: 1, measure: true }, workload: { rate: "50/s" } };
+  const store = {
+    version: 1,
+    protocol: "quorum-store",
+    options: { R: 1, W: 1, measure: true },
+    workload: { rate: "50/s" },
+  };
   const faults = [{ at: "1s", for: "3s", isolate: "n1" }];
   const limits = { "visibility.p99": "< 100ms", "visibility.max": "< 1m" };
   expect(verdictsOf({ ...store, faults, expect: limits })).toEqual(["fail", "unknown"]);

@@ -15,6 +15,7 @@ const serving = testedProtocols.filter((name) => protocols[name]!.hasOwnLoad ===
 
 test.each(serving)("pending operations of %s count as they end in a longer run", (protocol) => {
   const scenario = {
+    version: 1,
     protocol,
     ...(protocol === "hotstuff" && { nodes: 4 }),
     network: { latency: "20ms" },
@@ -28,6 +29,7 @@ test.each(serving)("pending operations of %s count as they end in a longer run",
 });
 
 const register = {
+  version: 1,
   protocol: "lww-register",
   duration: "2s",
   network: { latency: "20ms" },

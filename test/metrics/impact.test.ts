@@ -152,7 +152,13 @@ describe.each([1, 2, 3])("a recount with seed %i", (seed) => {
 
 test("a restarted Kafka broker has caught up when its high watermarks have", () => {
   const faults = [{ at: "1s", for: "14s", crash: "broker-1" }];
-  const { groups, states } = recorded({ protocol: "kafka", duration: "17s", workload: { rate: "5/s" }, faults });
+  const { groups, states } = recorded({
+    version: 1,
+    protocol: "kafka",
+    duration: "17s",
+    workload: { rate: "5/s" },
+    faults,
+  });
   const marks = states.filter(({ time }) => time < seconds(15)).map(({ shown }) => shown.highWatermarks ?? {});
   const hasAll = (own: any): boolean =>
     marks.every((one) => Object.keys(one).every((name) => own?.[name] >= one[name]));
@@ -191,7 +197,13 @@ describe("a custom protocol", () => {
 
 test.each(["500ms", "30s"])("without a quorum only the last second succeeds, with a timeout of %s", (timeout) => {
   const faults = [{ at: "1s", for: "2s", crash: ["n1", "n2", "n3"] }];
-  const { groups, operations } = simulate({ protocol: "raft", nodes: 3, workload: { rate: "20/s", timeout }, faults });
+  const { groups, operations } = simulate({
+    version: 1,
+    protocol: "raft",
+    nodes: 3,
+    workload: { rate: "20/s", timeout },
+    faults,
+  });
   const invoked = operations.filter(({ start }) => start.f === "write" && start.time > START && start.time < ms(2900));
   const { before, during } = groups[0]!.operations.find(({ operation }) => operation === "write")!;
   expect(during.operations).toBeGreaterThanOrEqual(invoked.length);
@@ -206,7 +218,13 @@ test.each(["500ms", "30s"])("without a quorum only the last second succeeds, wit
 describe("the line about clients", () => {
   test("counts the sends that wait for a paused broker, although the failover took longer", () => {
     const faults = [{ at: "2s", for: "14s", pause: "broker-1" }];
-    const { operations, report } = simulate({ protocol: "kafka", duration: "18s", workload: { rate: "10/s" }, faults });
+    const { operations, report } = simulate({
+      version: 1,
+      protocol: "kafka",
+      duration: "18s",
+      workload: { rate: "10/s" },
+      faults,
+    });
     const waited = operations.filter(
       ({ start, end }) => start.f === "send" && start.time < seconds(15) && end.time >= seconds(16),
     );
@@ -219,7 +237,11 @@ describe("the line about clients", () => {
   });
 
   test("marks an outage that began outside the fault", () => {
-    const { result, groups } = simulate({ protocol: "periodic", faults: [{ at: "1s", for: "1s", pause: "all" }] });
+    const { result, groups } = simulate({
+      version: 1,
+      protocol: "periodic",
+      faults: [{ at: "1s", for: "1s", pause: "all" }],
+    });
     const textOf = (fromNs: number): string =>
       impactText(
         { ...groups[0]!, outages: [{ ...groups[0]!.outages[0]!, fromNs, untilNs: fromNs + seconds(1) }] },
@@ -243,7 +265,7 @@ test("an outage that begins with an operation in flight belongs only to the faul
     { at: "2s", for: "1s", pause: "n1" },
   ];
   const workload = { script, retry: false, timeout: "5s", network: { latency: "20ms" } };
-  const { groups } = simulate({ protocol: "periodic", nodes: 2, workload, faults });
+  const { groups } = simulate({ version: 1, protocol: "periodic", nodes: 2, workload, faults });
   expect(groups.map(({ outages }) => outages.map(({ fromNs }) => fromNs))).toEqual([[], [ms(1990)]]);
 });
 
@@ -257,7 +279,13 @@ test("the minority's client is separated from the majority's", () => {
       ],
     },
   ];
-  const [group] = simulate({ protocol: "abd", nodes: 3, workload: { clients: 2, rate: "40/s" }, faults }).groups;
+  const [group] = simulate({
+    version: 1,
+    protocol: "abd",
+    nodes: 3,
+    workload: { clients: 2, rate: "40/s" },
+    faults,
+  }).groups;
   const shares = group!.sides!.map(({ clients, operations: [read] }) => [clients, read!.during.succeeded > 0]);
   expect(shares).toEqual([
     [["c1"], false],
@@ -270,20 +298,25 @@ test("overlapping and repeated faults are grouped, and --verbose shows every gro
   const others = [3, 4, 5, 6, 7, 8].map((at) => pause(at * 1000, `n${1 + (at % 3)}`));
   const worst = { at: "9s", for: "2s", crash: ["n1", "n2"] };
   const faults = [pause(500, "n1"), pause(600, "n2"), pause(1500, "n3"), pause(2000, "n3"), ...others, worst];
-  const { groups, report } = simulate({ protocol: "abd", nodes: 3, duration: "12s", faults });
+  const { groups, report } = simulate({ version: 1, protocol: "abd", nodes: 3, duration: "12s", faults });
   expect(groups.map((one) => one.faults.length)).toEqual([2, 2, 1, 1, 1, 1, 1, 1, 1]);
   expect(report(false)).not.toContain("Fault impact");
   expect(report(true).match(/^ {4}replicas /gm)).toHaveLength(9);
 });
 
 test("a follower's crash harms none of Raft's operations, and a hunt does not measure that", () => {
-  const fields = { protocol: "raft", nodes: 5, faults: [{ at: "2s", for: "1s", crash: "follower" }] };
+  const fields = { version: 1, protocol: "raft", nodes: 5, faults: [{ at: "2s", for: "1s", crash: "follower" }] };
   expect(simulate(fields).report()).toMatch(/clients +(\d+) of \1 operations succeeded, the slowest in [\d.]+ms/);
   expect(simulate(fields, { history: false }).result.impact).toBeUndefined();
 });
 
 test("a warm-up is suggested only if it makes the limit hold", () => {
-  const fields = { protocol: "raft", options: { electionTimeout: "1s..2s" }, expect: { "latency.max": "< 100ms" } };
+  const fields = {
+    version: 1,
+    protocol: "raft",
+    options: { electionTimeout: "1s..2s" },
+    expect: { "latency.max": "< 100ms" },
+  };
   expect(simulate(fields).report()).toMatch(/`workload\.warmup`\s+to\s+2s/);
   expect(simulate({ ...fields, workload: { warmup: "2s" } }).result.verdict).toBe("pass");
   expect(simulate({ ...fields, expect: { "latency.max": "< 1ms" } }).report()).not.toContain("warmup");
@@ -294,7 +327,7 @@ const UNMEASURED = ["abd", "dns-plans", "two-phase-commit", "gossip-swim", "outb
 
 test.each(testedProtocols)("the replicas of %s catch up after a pause, or are not measured", (protocol) => {
   const faults = [{ at: "1500ms", for: "200ms", pause: "all" }];
-  const { result } = simulate({ protocol, faults, workload: { rate: "15/s", until: "2s" } });
+  const { result } = simulate({ version: 1, protocol, faults, workload: { rate: "15/s", until: "2s" } });
   if (UNMEASURED.includes(protocol)) expect(result.impact!.lag).toBeUndefined();
   else expect(result.metrics["catchUp.timeNs"]).toBeTypeOf("number");
 });
@@ -318,6 +351,7 @@ test("a crash that `restart` ends has the impact of one with `for`, and each rep
 
 test("an outage that continues under a later fault has its figures there, and not under the earlier fault", () => {
   const { result } = simulate({
+    version: 1,
     protocol: "periodic",
     duration: "12s",
     workload: { rate: "20/s", operations: { read: 1 }, retry: false },

@@ -17,6 +17,7 @@ const SINGLE = [false, false];
 
 function simulate(nodes: number, commands: readonly object[]): boolean[] {
   const { faults, metrics } = run({
+    version: 1,
     protocol: "raft",
     nodes,
     duration: "5s",

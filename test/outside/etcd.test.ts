@@ -126,6 +126,7 @@ async function realFailovers(count: number): Promise<number[]> {
 
 function simulatedFailover(seed: number): number {
   const { metrics } = run({
+    version: 1,
     protocol: "raft",
     options: { heartbeat: "100ms", electionTimeout: "1s..2s", preVote: true, checkQuorum: true },
     nodes: 3,

@@ -47,7 +47,7 @@ describe("kafka", () => {
       "work.records.completed": acknowledged.length - missed,
     };
   }
-  const scenario = (brokers: number, options: string, faults: string) => `protocol: kafka
+  const scenario = (brokers: number, options: string, faults: string) => `version: 1\nprotocol: kafka
 roles: { controller: 1, broker: ${brokers} }
 options: { partitions: 2, replicationFactor: ${brokers}, requestTimeout: 500ms, brokerSessionTimeout: 1s, brokerHeartbeatInterval: 300ms,
   sessionTimeout: 1s, heartbeatInterval: 300ms, groupInitialRebalanceDelay: 0s, ${options} }
@@ -82,7 +82,7 @@ faults: [${nodes.map((node, at) => `{ every: 700ms, between: [${300 + 250 * at}m
 
 it.each(["", "batch: 3, prefetch: 4"])("work-queue, with crashes and redeliveries { %s }", (options) =>
   check(
-    `protocol: work-queue
+    `version: 1\nprotocol: work-queue
 options: { workers: 2, work: 10ms..60ms, lease: 300ms, renew: false, once: false, failures: 30%, limit: 2, wait: 1s, ${options} }
 nodes: 2
 duration: 8s
@@ -120,7 +120,7 @@ ${crashes("n1", "n2")}`,
 
 it("outbox, with crashes and republished events", () =>
   check(
-    `protocol: outbox
+    `version: 1\nprotocol: outbox
 options: { inbox: false }
 nodes: 2
 duration: 7s
@@ -146,7 +146,7 @@ ${crashes("n1", "n2")}`,
 
 it("outbox-saga, with crashes and compensations", () =>
   check(
-    `protocol: outbox-saga
+    `version: 1\nprotocol: outbox-saga
 options: { refusals: 20% }
 nodes: 3
 duration: 9s
@@ -168,7 +168,7 @@ ${crashes("n1", "n2")}`,
 
 it("workflow, with crashes and repeated attempts", () =>
   check(
-    `protocol: workflow
+    `version: 1\nprotocol: workflow
 nodes: [server, worker-1, pay]
 options:
   steps: { pay: { service: pay, duration: 50ms..400ms, startToClose: 300ms, idempotent: false, retry: { initialInterval: 100ms } } }

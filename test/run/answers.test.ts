@@ -21,7 +21,7 @@ function verdictOf(protocol: Protocol, scenario: Partial<ScenarioObject> = {}): 
     verdict,
     expectations,
     notAsked = [],
-  } = run({ protocol, nodes: 1, duration: "2s", workload: { rate: "20/s" }, ...scenario });
+  } = run({ version: 1, protocol, nodes: 1, duration: "2s", workload: { rate: "20/s" }, ...scenario });
   return [
     verdict,
     ...expectations.map((one) => `${one.name} ${one.verdict}`),

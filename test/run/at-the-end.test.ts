@@ -33,7 +33,7 @@ const idle = defineProtocol<{ jobs: number }>({
 const workload = { clients: 1, rate: "50/s", operations: { write: 1 }, until: "1s" } as const;
 
 test("an invariant is asked at the end, once, when all has been calm for two seconds", () => {
-  const { violations, verdict, notAsked } = run({ protocol: idle, nodes: 1, duration: "3s", workload });
+  const { violations, verdict, notAsked } = run({ version: 1, protocol: idle, nodes: 1, duration: "3s", workload });
   expect(violations.map(({ invariant, message, atNs }) => [invariant, message, atNs])).toEqual([
     ["drained", "n1 still had jobs", 3e9],
   ]);
@@ -46,7 +46,7 @@ test.each([
   ["a fault lasts to the end", "4s", [{ at: "500ms", pause: "n1" }]],
   ["a fault ended a second ago", "4s", [{ at: "500ms", for: "2500ms", slow: { nodes: "n1", by: "1ms" } }]],
 ])("it is not asked where %s, and the run says so", (_when, duration, faults) => {
-  const { violations, notAsked } = run({ protocol: idle, nodes: 1, duration, workload, faults });
+  const { violations, notAsked } = run({ version: 1, protocol: idle, nodes: 1, duration, workload, faults });
   expect(violations).toEqual([]);
   expect(notAsked?.map(({ name }) => name)).toContain("drained");
 });
@@ -59,7 +59,7 @@ test.each([
     ["drained"],
   ],
 ])("it is asked %s, though the workload does not say when it ends", (_when, own, broken) => {
-  const { violations, notAsked } = run({ protocol: idle, nodes: 1, duration: "3s", workload: own });
+  const { violations, notAsked } = run({ version: 1, protocol: idle, nodes: 1, duration: "3s", workload: own });
   expect([violations.map(({ invariant }) => invariant), notAsked]).toEqual([broken, undefined]);
 });
 

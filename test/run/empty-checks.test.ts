@@ -31,6 +31,7 @@ describe("progress of each kind of operation", () => {
   const progress = (protocol: AnyProtocol, duration = "5s", within = "1s") =>
     verdictOn(
       run({
+        version: 1,
         protocol,
         nodes: 1,
         duration,
@@ -90,7 +91,7 @@ describe("client programs", () => {
 
   test("their messages count: three pings and three pongs", () => {
     const script = [100, 200, 300].map((at) => ({ at: `${at}ms`, client: "c1", read: "k1" }));
-    const { metrics } = run({ protocol: pinging, nodes: 1, duration: "1s", workload: { script } });
+    const { metrics } = run({ version: 1, protocol: pinging, nodes: 1, duration: "1s", workload: { script } });
     expect(metrics).toMatchObject({
       "messages.sent": 6,
       "messages.delivered": 6,
@@ -104,6 +105,7 @@ describe("client programs", () => {
       { length: 30 },
       (_, seed) =>
         run({
+          version: 1,
           protocol,
           seed,
           nodes: 2,
@@ -148,7 +150,13 @@ describe("parts", () => {
     onRequest: {},
   });
   const running = (fault: object): RunValue =>
-    run({ protocol: shards, roles: { left: 3, right: 3 }, duration: "3s", faults: [{ at: "1s", ...fault }] });
+    run({
+      version: 1,
+      protocol: shards,
+      roles: { left: 3, right: 3 },
+      duration: "3s",
+      faults: [{ at: "1s", ...fault }],
+    });
 
   test("each part elects a leader, and one of them a second one, which detects the fault", () => {
     const { metrics, faults } = running({ crash: "leader(a)" });
@@ -178,7 +186,7 @@ test("staleness is not measured if no read returns a written value", () => {
   });
   expect(
     verdictOn(
-      run({ protocol: wrapping, nodes: 1, duration: "1s", expect: { "staleness.share": "== 0%" } }),
+      run({ version: 1, protocol: wrapping, nodes: 1, duration: "1s", expect: { "staleness.share": "== 0%" } }),
       "staleness.share",
     )?.verdict,
   ).toBe("unknown");

@@ -48,6 +48,7 @@ test.each([
 ])("%s: %s is a %s with harm %s", (name, wanted, verdict, harm) => {
   const script = [100, 200, 300, 400].map((at) => ({ at: `${at}ms`, client: "c1", read: "k1" }));
   const { expectations } = run({
+    version: 1,
     protocol: flaky,
     nodes: 1,
     duration: "1s",

@@ -31,6 +31,7 @@ const write = { at: "1200ms", client: "c1", write: "k1", to: "n1" };
 
 function converging(more: object, within = "100ms", protocol = periodic) {
   const { expectations, metrics, history } = run({
+    version: 1,
     protocol,
     nodes: 2,
     duration: "10s",

@@ -1,4 +1,4 @@
-/** Without `expect`, `converged` is checked even if the workload leaves it no time. */
+/** A guaranteed `converged` is checked even if the workload leaves it no time. */
 import { expect, test } from "vitest";
 import { runScenario } from "../scenario/running.ts";
 
@@ -7,17 +7,19 @@ const converged = ({ expectations }: ReturnType<typeof store>) => expectations.f
 const WRITES = "workload: { rate: 50/s, operations: [write] }";
 
 test("the replicas get time after the end, which changes neither the digest nor a figure", () => {
-  const [checked, unchecked] = [store(WRITES), store(`${WRITES}\nexpect: { invariants: true }`)];
+  const [checked, unchecked] = [store(WRITES), store(`${WRITES}\nguarantees: off`)];
   expect(converged(checked)).toMatchObject({ verdict: "pass", detail: expect.stringContaining("after the end") });
   expect([checked.digest, checked.metrics]).toEqual([unchecked.digest, unchecked.metrics]);
 });
 
-test.each(["rate: 50/s", "script: [{ at: 100ms, client: c1, write: k }]"])(
-  "replicas that never agree get a warning, and the run still passes: %s",
+const slowLinks = (workload: string, latency: string) =>
+  store(`workload: { ${workload}, network: { latency: 1ms } }\nnetwork: { latency: ${latency} }`);
+
+test.each(["rate: 50/s", "script: [{ at: 3900ms, client: c1, write: k }]"])(
+  "replicas get ten minutes to agree, and then the run fails: %s",
   (workload) => {
-    const result = store(`workload: { ${workload}, network: { latency: 1ms } }\nnetwork: { latency: 1m }`);
-    expect([result.verdict, result.notAsked?.map(({ name }) => name)]).toEqual(["pass", ["converged"]]);
-    expect(result.remarks?.map(({ kind }) => kind)).toContain("converged.differed");
+    expect(converged(slowLinks(workload, "1m"))?.verdict).toBe("pass");
+    expect(converged(slowLinks(workload, "11m"))).toMatchObject({ verdict: "fail", symptom: "diverged" });
   },
 );
 

@@ -8,7 +8,7 @@ const eventualOf = ({ expectations }: ReturnType<typeof run>) => expectations.fi
 const readable = testedProtocols.filter((name) => Object.hasOwn(models, String(protocols[name]!.model)));
 
 test.each(readable)("%s gets final reads that change nothing else", (protocol) => {
-  const scenario = { protocol, duration: "1s", workload: { rate: "30/s", keys: { count: 2 } } };
+  const scenario = { version: 1, protocol, duration: "1s", workload: { rate: "30/s", keys: { count: 2 } } };
   const plain = run({ ...scenario, expect: { invariants: true } });
   const checked = run({ ...scenario, expect: { eventual: true } });
   const { verdict, detail } = eventualOf(checked);
@@ -19,7 +19,9 @@ test.each(readable)("%s gets final reads that change nothing else", (protocol) =
 
 test("they wait for a fault that outlasts the run, and name one that never ends", () => {
   const under = (fault: object) =>
-    eventualOf(run({ protocol: "crdt-g-set", duration: "500ms", faults: [fault], expect: { eventual: true } }));
+    eventualOf(
+      run({ version: 1, protocol: "crdt-g-set", duration: "500ms", faults: [fault], expect: { eventual: true } }),
+    );
   expect(under({ at: "100ms", for: "8s", isolate: "n1" }).verdict).toBe("pass");
   expect(under({ at: "100ms", isolate: "n1" })).toMatchObject({
     verdict: "fail",
@@ -28,6 +30,11 @@ test("they wait for a fault that outlasts the run, and name one that never ends"
 });
 
 test("a run that stops early has none, so its verdict is unknown", () => {
-  const result = run({ protocol: "raft", stop: { event: "election.won", after: "300ms" }, expect: { eventual: true } });
+  const result = run({
+    version: 1,
+    protocol: "raft",
+    stop: { event: "election.won", after: "300ms" },
+    expect: { eventual: true },
+  });
   expect(eventualOf(result)).toMatchObject({ verdict: "unknown", detail: expect.stringContaining("no final reads") });
 });

@@ -5,6 +5,7 @@ import { run } from "../../sim/index.ts";
 it("a region's crash has a note about messages in flight, and with an isolation it loses them instead", () => {
   const resultWith = (...kinds: string[]) =>
     run({
+      version: 1,
       protocol: "primary-backup",
       options: { replication: "asynchronous" },
       roles: { controller: 3, database: { east: 1, west: 2 } },
@@ -34,6 +35,7 @@ it("a custom protocol's limits see the faults that took effect, and one that thr
     () => JSON.parse(""),
   ];
   const { notes } = run({
+    version: 1,
     protocol: { ...protocols["abd"]!, name: "limited", limits },
     duration: "100ms",
     faults: [

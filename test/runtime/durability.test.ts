@@ -72,6 +72,7 @@ test("a single Raft node does not commit two concurrent writes on a full disk", 
     { at: "1500ms", client, read: client },
   ]);
   const { verdict, history } = run({
+    version: 1,
     protocol: "raft",
     nodes: 1,
     seed: 961,

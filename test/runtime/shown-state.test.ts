@@ -11,6 +11,7 @@ beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => undefin
 afterEach(() => void vi.restoreAllMocks());
 
 const small = (protocol: unknown): any => ({
+  version: 1,
   protocol,
   duration: "1s",
   workload: { rate: "20/s" },

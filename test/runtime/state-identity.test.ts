@@ -9,7 +9,7 @@ beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => undefin
 afterEach(() => void vi.restoreAllMocks());
 
 function resultOf(protocol: any, invariant: Invariant, rate = "20/s"): unknown[] {
-  const scenario = { protocol, duration: "1s", workload: { rate }, expect: { invariants: true } };
+  const scenario = { version: 1, protocol, duration: "1s", workload: { rate }, expect: { invariants: true } };
   const { verdict, warnings = [] } = run(scenario as any, { invariants: [invariant] });
   return [verdict, ...warnings];
 }
@@ -110,7 +110,13 @@ test("a repeated evaluation changes the memory once, in a run and in the explore
     },
   };
   expect(resultOf("raft", counting)).toEqual(["pass"]);
-  const tiny = { protocol: "raft", nodes: 1, expect: { invariants: true }, explore: { operations: 1, timeouts: 1 } };
+  const tiny = {
+    version: 1,
+    protocol: "raft",
+    nodes: 1,
+    expect: { invariants: true },
+    explore: { operations: 1, timeouts: 1 },
+  };
   expect(explore(tiny, { invariants: [counting] }).verdict).toBe("pass");
 });
 

@@ -60,7 +60,7 @@ test.each(Object.entries(OPERATIONS))("no reply makes the metrics of a %s histor
   fc.assert(
     fc.property(fc.array(replies, { minLength: 1, maxLength: 6 }), values, (answers, held) => {
       const { metrics } = run(
-        { protocol: "p", nodes: 1, duration: "150ms", workload },
+        { version: 1, protocol: "p", nodes: 1, duration: "150ms", workload },
         { protocols: { p: replying(model, operations, answers, held) } },
       );
       expect(Object.values(metrics).filter((value) => value !== null && !Number.isFinite(value))).toEqual([]);
@@ -77,6 +77,7 @@ test("a custom operation makes a loss on its own key undecidable, and leaves oth
       { at: "300ms", client: "c1", read: "k1" },
     ];
     return run({
+      version: 1,
       protocol: replying("kv", ["read", "write", "custom"], [{ type: "ok" }], {}),
       nodes: 1,
       duration: "1s",

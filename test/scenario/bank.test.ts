@@ -19,7 +19,7 @@ function banking(fee: number, balances: Record<string, number> = { alice: 50, bo
       },
     },
   });
-  return run({ protocol, nodes: 1, duration: "2s", expect: { constantTotal: true } });
+  return run({ version: 1, protocol, nodes: 1, duration: "2s", expect: { constantTotal: true } });
 }
 
 const transfersIn = ({ history }: RunValue): Transfer[] =>

@@ -34,7 +34,7 @@ describe("boundary values", () => {
   );
 
   test.each(withOptions)("in the options of %s", (protocol, { options: fields }) => {
-    const base = { protocol, duration: "2s", faults: [crash] };
+    const base = { version: 1, protocol, duration: "2s", faults: [crash] };
     const values = boundaryValues({ type: "fields", fields: fields as FieldsShape["fields"] });
     expect(values.length).toBeGreaterThanOrEqual(Object.keys(fields as object).length);
     expect(defects(sample(values, 3).map((options) => ({ ...base, options })))).toEqual([]);
@@ -45,7 +45,13 @@ describe("boundary values", () => {
     (kind, { params, beside, required = [] }) => {
       const fields = { [kind]: params, ...beside, for: { type: "durationRange" } } as FieldsShape["fields"];
       const values = boundaryValues({ type: "fields", fields, required: [kind, ...required] }) as object[];
-      const base = { protocol: "raft", duration: "1s", cpu: { perMessage: "10us" }, workload: { rate: "20/s" } };
+      const base = {
+        version: 1,
+        protocol: "raft",
+        duration: "1s",
+        cpu: { perMessage: "10us" },
+        workload: { rate: "20/s" },
+      };
       const scenarios = sample(values, 2).map((fault) => ({ ...base, faults: [{ at: "400ms", ...fault }] }));
       expect(defects(scenarios)).toEqual([]);
     },
@@ -53,7 +59,7 @@ describe("boundary values", () => {
 
   test.each(["network", "clocks", "disk", "cpu", "workload"])("under the key %s", (key) => {
     const values = boundaryValues(scenarioShape(protocols["raft"], []).fields[key] as FileShape);
-    const base = { protocol: "raft", duration: "1s", workload: { rate: "20/s" } };
+    const base = { version: 1, protocol: "raft", duration: "1s", workload: { rate: "20/s" } };
     expect(defects(sample(values, 4).map((value) => ({ ...base, [key]: value })))).toEqual([]);
   });
 });
@@ -67,7 +73,7 @@ describe("values that used to end in an internal error", () => {
     { faults: [{ at: "100ms", for: longest, crash: "n1" }] },
     { faults: [{ when: "election.won", after: longest, crash: "n1" }] },
   ])("a timeout past the end of virtual time never fires: %j", (rest) => {
-    expect(attempt({ protocol: "raft", duration: "1s", ...rest }, STEPS)).toEqual({ wasRejected: false });
+    expect(attempt({ version: 1, protocol: "raft", duration: "1s", ...rest }, STEPS)).toEqual({ wasRejected: false });
   });
 
   test("a duration below a microsecond is rejected by the option's name", () => {

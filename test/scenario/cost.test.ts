@@ -50,7 +50,7 @@ describe("an expectation of costs", () => {
 });
 
 it("a run says what it cost: three nodes for a workload of 3.6 seconds at 1 an hour are 0.003, and a million operations that by their number", () => {
-  const priced = { protocol: "lww-register", nodes: 3, duration: "5s", workload: { until: "3600ms", arrivals: "regular" } };
+  const priced = { version: 1, protocol: "lww-register", nodes: 3, duration: "5s", workload: { until: "3600ms", arrivals: "regular" } };
   const { cost, metrics, digest } = run({ ...priced, cost: { perNodeHour: 1, currency: "CHF" } });
   const answered = (metrics["operations.ok"] as number) + (metrics["operations.mismatch"] as number);
   expect(cost).toMatchObject({ currency: "CHF", total: 0.003, items: [{ item: "nodes", quantity: 0.003, unit: "node hours", price: 1, cost: 0.003 }] });

@@ -11,7 +11,7 @@ const scripted = (rest: string, ...steps: string[]): string =>
   `version: 2\nprotocol: ${rest}\nworkload: { script: [${steps.map((step) => `{ client: c1, ${step} }`).join()}] }`;
 
 test("the first election gets a note, whose line takes it out of the figures", () => {
-  const text = "protocol: raft\nduration: 4s\noptions: { electionTimeout: 1200ms..1900ms }\n";
+  const text = "version: 1\nprotocol: raft\nduration: 4s\noptions: { electionTimeout: 1200ms..1900ms }\n";
   const before = runScenario(text);
   const line = "workload: { from: 2s }";
   expect(before.remarks?.find(({ kind }) => kind === "meaning.firstElection")?.text).toContain(line);
@@ -21,7 +21,7 @@ test("the first election gets a note, whose line takes it out of the figures", (
 });
 
 test("a limit on the changes of leader is told about the first one", () => {
-  expect(kindsOf('protocol: raft\nduration: 1s\nexpect: { leader.changes: "== 0" }')).toContain(
+  expect(kindsOf('version: 1\nprotocol: raft\nduration: 1s\nexpect: { leader.changes: "== 0" }')).toContain(
     "meaning.firstElectionCounted",
   );
 });
@@ -41,7 +41,9 @@ test("a measured convergence.time is that of a longer run, and changes no other 
 test.each(["faults: [{ at: 100ms, isolate: n1 }]", "network: { loss: 100% }"])(
   "with %s it stays a lower bound",
   (line) => {
-    const { lowerBounds } = runScenario(`protocol: lww-register\nduration: 1s\nmetrics: [convergence.time]\n${line}`);
+    const { lowerBounds } = runScenario(
+      `version: 1\nprotocol: lww-register\nduration: 1s\nmetrics: [convergence.time]\n${line}`,
+    );
     expect(Object.keys(lowerBounds ?? {})).toContain("convergence.time");
   },
 );
@@ -116,7 +118,7 @@ test.each([
 });
 
 test("an override that loses to a varied setting of another name gets a warning", () => {
-  const text = "protocol: kafka\nexperiment: { vary: { options.min.insync.replicas: [1, 2] } }";
+  const text = "version: 1\nprotocol: kafka\nexperiment: { vary: { options.min.insync.replicas: [1, 2] } }";
   const warningsWith = (path: string) =>
     load({ text, file: "s.yaml", protocols }, { overrides: [{ path, value: "2" }] }).warnings ?? [];
   expect(warningsWith("options.minInsyncReplicas").join()).toContain("minInsyncReplicas=2 has no effect");

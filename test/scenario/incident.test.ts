@@ -7,6 +7,7 @@ import { type InputError, run } from "../../sim/index.ts";
 import { isNightly } from "../cases.ts";
 
 const scenario = {
+  version: 1,
   protocol: "dns-plans",
   nodes: 4,
   duration: "20s",

@@ -30,6 +30,7 @@ describe("a last look", () => {
       { at: "200ms", client: "c1", write: "b", to: "n2" },
     ];
     const scenario = {
+      version: 1,
       protocol: alone,
       nodes: 2,
       duration: "5s",
@@ -64,6 +65,7 @@ describe("a last look", () => {
 
   test("takes all that is left in a queue whose jobs are to be delivered, also what comes back when a lease is over", () => {
     const scenario = {
+      version: 1,
       protocol: jobs,
       nodes: 1,
       duration: "6s",

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { defineProtocol, InputError, run } from "../../sim/index.ts";
 
 const scenario = (expected: Record<string, boolean>, more: object = {}): Parameters<typeof run>[0] => ({
+  version: 1,
   protocol: "lww-register",
   nodes: 3,
   seed: 3,
@@ -43,7 +44,7 @@ describe("levels in a scenario", () => {
       },
     });
     const workload = { clients: 2, rate: "50/s", keys: { count: 1 }, operations: { increment: 1, read: 1 }, until: "1s" };
-    const counted = { protocol: counting, nodes: 1, duration: "2s", workload };
+    const counted = { version: 1, protocol: counting, nodes: 1, duration: "2s", workload };
     expect(run({ ...counted, expect: { linearizable: true, sequential: true } }).verdict).toBe("pass");
     expect(() => run({ ...counted, expect: { causal: true } })).toThrow(InputError);
     expect(() => run({ ...counted, expect: { "boundedStaleness(long)": true } })).toThrow(/boundedStaleness/);

@@ -94,7 +94,7 @@ describe("a metric that a protocol declares", () => {
       onRequest: {},
       metrics: { news: { event: "heard", perNode: true, everywhere: "what", summary: "Who has heard" } },
     });
-    const { metrics } = run({ nodes: 5, duration: "10ms", workload: { clients: 0 }, protocol: told });
+    const { metrics } = run({ version: 1, nodes: 5, duration: "10ms", workload: { clients: 0 }, protocol: told });
     expect(metrics).toMatchObject({ "news.count": 9, "news.perNode": 9 / 5, "news.residue": 3 / 5 / 2 });
   });
 
@@ -112,7 +112,14 @@ describe("a metric that a protocol declares", () => {
       { at: "200ms", crash: "n2" },
       { at: "400ms", slow: { nodes: "n3", by: "1ms" } },
     ];
-    const { metrics } = run({ nodes: 4, duration: "1s", workload: { clients: 0 }, protocol: detector, faults });
+    const { metrics } = run({
+      version: 1,
+      nodes: 4,
+      duration: "1s",
+      workload: { clients: 0 },
+      protocol: detector,
+      faults,
+    });
     expect(metrics).toMatchObject({
       "detection.count": 3,
       "detection.falseAlarms": 1,

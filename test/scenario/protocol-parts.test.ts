@@ -18,7 +18,7 @@ const withParts = (parts: object): Protocol =>
 
 function refusal(parts: object): string {
   try {
-    return run({ protocol: withParts(parts), nodes: 2, duration: "500ms" }).verdict;
+    return run({ version: 1, protocol: withParts(parts), nodes: 2, duration: "500ms" }).verdict;
   } catch (error) {
     return error instanceof InputError
       ? error.diagnostics.map(({ message }) => message).join("; ")
@@ -55,7 +55,7 @@ describe("a part that nobody reads", () => {
   });
 
   it("is a warning where it has not", () => {
-    const { verdict, warnings } = run({ protocol: withParts({ flavour: "sweet" }), duration: "500ms" });
+    const { verdict, warnings } = run({ version: 1, protocol: withParts({ flavour: "sweet" }), duration: "500ms" });
     expect([verdict, warnings]).toEqual(["pass", ["the protocol has an unknown field `flavour`, which is ignored"]]);
   });
 });
@@ -97,7 +97,8 @@ it("a part of what is drawn that no copy has is told when the run is over", () =
     drawn: { replicas: { field: "items", value: "value", version: "stmap" } },
   });
   expect(
-    run({ protocol, nodes: 1, duration: "500ms", workload: { rate: "50/s", operations: { write: 1 } } }).warnings,
+    run({ version: 1, protocol, nodes: 1, duration: "500ms", workload: { rate: "50/s", operations: { write: 1 } } })
+      .warnings,
   ).toEqual([
     "`drawn.replicas.version` refers to the field `stmap`, which no item in `items` has, did you mean `stamp`?",
   ]);
@@ -139,6 +140,7 @@ describe("a handler that goes on after it has returned", () => {
   it("meets a state that changes no more, where nobody could see it go on", () => {
     let seen: { last: number } | undefined;
     run({
+      version: 1,
       protocol: withParts({ onStart: (state: { last: number }) => void (seen = state) }),
       nodes: 1,
       duration: "500ms",
@@ -149,6 +151,7 @@ describe("a handler that goes on after it has returned", () => {
 
 it("a handler that throws is told by file and line", () => {
   const { violations } = run({
+    version: 1,
     protocol: withParts({
       onRequest: {
         read: () => {

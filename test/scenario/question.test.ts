@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { run } from "../../sim/index.ts";
 
 const scenario = {
+  version: 1,
   protocol: "work-queue",
   nodes: 2,
   duration: "4s",

@@ -120,13 +120,22 @@ describe("network.regions", () => {
   test("a Raft write takes the round trips to the leader and to its nearest majority", () => {
     const workload = { clients: 1, at: { tokyo: 1 }, rate: "5/s", operations: { write: 1 }, retry: { after: "1s" } };
     const options = { preferredLeader: "virginia", electionTimeout: "1s..2s" };
-    const keys = { protocol: "raft", duration: "4s", nodes: THREE, disk: { sync: "0s" }, options, workload };
+    const keys = {
+      version: 1,
+      protocol: "raft",
+      duration: "4s",
+      nodes: THREE,
+      disk: { sync: "0s" },
+      options,
+      workload,
+    };
     const { metrics } = run(scenario({ ...keys, network: { regions: "rtt.csv" } })).result;
     expect(Math.abs(metrics["latency.p50Ns"]! / 1e6 - (146 + 68.5))).toBeLessThan(1);
   });
 
   test("makes hyphenated names separate regions, slices and data centres", () => {
     const keys = {
+      version: 1,
       protocol: "quorum-store",
       nodes: { "us-east-1": 2, "us-west-2": 2 },
       options: { N: 4, R: "LOCAL_QUORUM", W: "LOCAL_QUORUM" },

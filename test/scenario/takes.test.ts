@@ -34,7 +34,7 @@ const both = defineProtocol<{ elements: readonly Value[]; jobs: readonly Value[]
 /** What one client asks, a tenth of a second each, as the history has it. */
 function asked(...operations: readonly string[]): unknown[] {
   const script = operations.map((f, at) => ({ at: `${100 * (at + 1)}ms`, client: "c1", [f]: "k1" }));
-  const { history } = run({ protocol: both, nodes: 1, duration: "3s", workload: { clients: 1, script } });
+  const { history } = run({ version: 1, protocol: both, nodes: 1, duration: "3s", workload: { clients: 1, script } });
   return history.filter(({ type }) => type === "ok").map(({ f, value }) => [f, value]);
 }
 

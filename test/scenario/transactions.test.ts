@@ -13,7 +13,7 @@ const of = (rest: string): ReturnType<typeof parseScenario> => parseScenario(hea
 
 /** A run of three seconds with 200 transactions a second. */
 const outcome = (txn: object, more: object = {}): readonly HistoryEvent[] => {
-  const result = run({ protocol: "raft", seed: 5, duration: "3s", workload: { clients: 4, rate: "200/s", keys: { count: 3 }, operations: { txn: 100 }, txn, until: "2s" }, expect: { strictSerializable: true }, ...more });
+  const result = run({ version: 1, protocol: "raft", seed: 5, duration: "3s", workload: { clients: 4, rate: "200/s", keys: { count: 3 }, operations: { txn: 100 }, txn, until: "2s" }, expect: { strictSerializable: true }, ...more });
   expect(result.expectations.filter(({ verdict }) => verdict !== "pass")).toEqual([]);
   return result.history;
 };
@@ -103,7 +103,7 @@ describe("a script of transactions", () => {
   });
 
   test("what it writes is unique, and its reads see it", () => {
-    const { history } = run({ protocol: "raft", duration: "3s", workload: { script: ["1s", "2s"].map((at) => ({ at, client: "c1", txn: ["append k1", "append k1", "r k1"] })) }, expect: { strictSerializable: true } });
+    const { history } = run({ version: 1, protocol: "raft", duration: "3s", workload: { script: ["1s", "2s"].map((at) => ({ at, client: "c1", txn: ["append k1", "append k1", "r k1"] })) }, expect: { strictSerializable: true } });
     expect(stepsOf(history, "ok")).toEqual([
       [["append", "k1", 1], ["append", "k1", 2], ["r", "k1", [1, 2]]],
       [["append", "k1", 3], ["append", "k1", 4], ["r", "k1", [1, 2, 3, 4]]],
@@ -128,7 +128,7 @@ describe("the versions that Raft reports of transactions", () => {
   };
 
   test("are one for each step, the index of the entry that wrote what it read or wrote", () => {
-    const { history } = run({ protocol: "raft", nodes: 1, duration: "3s", workload: { script: ["1s", "2s"].map((at) => ({ at, client: "c1", txn: ["r k1", "append k1", "r k2"] })) }, expect: { strictSerializable: true } });
+    const { history } = run({ version: 1, protocol: "raft", nodes: 1, duration: "3s", workload: { script: ["1s", "2s"].map((at) => ({ at, client: "c1", txn: ["r k1", "append k1", "r k2"] })) }, expect: { strictSerializable: true } });
     // Before the first stands the no-op of the leader's term.
     expect(history.flatMap(({ type, version }) => (type === "ok" ? [version] : []))).toEqual([[0, 2, 0], [2, 3, 0]]);
   });

@@ -64,7 +64,7 @@ describe("validate", () => {
   });
 
   test("a warning reaches the result of the library's run", () => {
-    expect(run({ protocol: store, nodes: 2, duration: "1ms" }).warnings).toEqual(["few nodes; add some"]);
+    expect(run({ version: 1, protocol: store, nodes: 2, duration: "1ms" }).warnings).toEqual(["few nodes; add some"]);
   });
 
   test("the hook sees zones, regions and the nodes that join later", () => {

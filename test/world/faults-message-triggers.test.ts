@@ -22,6 +22,7 @@ const pingPong = defineProtocol<object, { type: "Ping" } | { type: "Pong" }, "pi
 
 async function started(fault: object): Promise<unknown> {
   const { faults } = await run({
+    version: 1,
     protocol: pingPong,
     nodes: 2,
     duration: "100ms",
@@ -44,6 +45,7 @@ describe("a fault that waits for a message", () => {
 
   it("crashes no process if the operator received the message", async () => {
     const { faults } = await run({
+      version: 1,
       protocol: {
         ...pingPong,
         client: { boot: () => ({}), onOperation: { read() {} }, onMessage: {} },

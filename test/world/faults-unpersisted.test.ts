@@ -32,6 +32,7 @@ const counting = (skipped: readonly number[], acknowledges = true) =>
 
 async function started(protocol: AnyProtocol, trigger: object = {}): Promise<unknown> {
   const { faults } = await run({
+    version: 1,
     protocol,
     nodes: 2,
     duration: "100ms",

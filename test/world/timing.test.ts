@@ -17,6 +17,7 @@ function eventsOf(data: object): TraceEvent[] {
 }
 
 const read = {
+  version: 1,
   protocol: "counter",
   nodes: 1,
   duration: "1s",
@@ -42,6 +43,7 @@ describe("pinned timing", () => {
 
   it("keeps a timer's delay within the range that the protocol asks for", () => {
     const raft = {
+      version: 1,
       protocol: "raft",
       nodes: 3,
       duration: "400ms",

@@ -129,7 +129,7 @@ test("stabilize ends if the nodes never become quiet", () => {
     onMessage: { Ping: (_: object, message: object, from: string, ctx: any) => ctx.send(from, message) },
     onRequest: {},
   };
-  expect(run({ protocol, schedule: [{ stabilize: "all" }] }).warnings).toContainEqual(
+  expect(run({ version: 1, protocol, schedule: [{ stabilize: "all" }] }).warnings).toContainEqual(
     expect.stringContaining("stopped after 1,000"),
   );
 });
@@ -149,13 +149,14 @@ test.each([
 
 test("a client beyond the stated number is refused", () => {
   const schedule = [{ invoke: "read", client: "c4", to: "n1" }];
-  expect(() => run({ protocol: "raft", workload: { clients: 3 }, schedule })).toThrow("clients: 4");
+  expect(() => run({ version: 1, protocol: "raft", workload: { clients: 3 }, schedule })).toThrow("clients: 4");
 });
 
 test("a pin gets a note only if it matches nothing", () => {
   const notesFor = (node: string) =>
     (
       run({
+        version: 1,
         protocol: "raft",
         duration: "200ms",
         faults: [{ at: "10ms", fireTimer: { nodes: "n1", timer: "election" } }],
@@ -187,7 +188,7 @@ test("a note names the clock of a timer's own node, if advancing all would elect
     ...campaign("n3"),
     { assert: "n3", state: { role: "leader" } },
   ];
-  expect(JSON.stringify(run({ protocol: "etcd", schedule }).remarks)).toContain("advance: 4s, node:");
+  expect(JSON.stringify(run({ version: 1, protocol: "etcd", schedule }).remarks)).toContain("advance: 4s, node:");
   const advised = schedule.flatMap((step: any) => (step.timer ? [{ advance: "4s", node: step.node }, step] : step));
-  expect(run({ protocol: "etcd", schedule: advised, expect: { invariants: true } }).verdict).toBe("pass");
+  expect(run({ version: 1, protocol: "etcd", schedule: advised, expect: { invariants: true } }).verdict).toBe("pass");
 });

@@ -84,6 +84,7 @@ function underFaults(scenario: Scenario, protocol: AnyProtocol): Scenario {
   };
   const workload = operationsOf(protocol).length > 0 ? { rate: "50/s" } : undefined;
   const { text, named } = textOfObject({
+    version: 1,
     protocol,
     nodes,
     roles,

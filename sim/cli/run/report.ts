@@ -154,7 +154,8 @@ function endingLines(input: ReportInput, style: ReportStyle): string[] {
 function evidenceCommand({ result, rerunWords = ["-"] }: ReportInput, program: string): string | undefined {
   if (result.evidenceSettings === undefined || result.verdict !== "fail") return undefined;
   const settings = result.evidenceSettings.flatMap((setting) => ["--set", setting]);
-  return `${program} run ${[...rerunWords, ...settings].map(shellQuoted).join(" ")}`;
+  const mutant = result.mutant === undefined ? [] : ["--mutant", result.mutant];
+  return `${program} run ${[...rerunWords, ...mutant, ...settings].map(shellQuoted).join(" ")}`;
 }
 
 /** One line, for `--quiet` and for scripts that read along; below it, one unwrapped line for each thing that is not good news. */

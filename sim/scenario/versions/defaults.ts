@@ -58,5 +58,5 @@ const BY_VERSION: ReadonlyMap<unknown, Defaults> = new Map([
 export const VERSIONS = [...BY_VERSION.keys()] as readonly number[];
 export const NEWEST_VERSION = Math.max(...VERSIONS);
 
-/** A missing or unknown version is reported when the file is read. */
+/** A scenario without a version has got the newest by now. An unknown one is reported when the file is read. */
 export const defaultsIn = ({ yaml }: ScenarioDocument): Defaults => BY_VERSION.get(yaml.get("version")) ?? FIRST;

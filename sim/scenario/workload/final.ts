@@ -77,8 +77,13 @@ export function withFinal(file: ScenarioFile, protocol: AnyProtocol | undefined,
   const after = finalAfter(protocol, file.options);
   const extended = { ...file, workload: { ...workload, final: { after } } };
 
-  const workloadTime = (workloadUntil(extended, reader) ?? 0) - (workload.from ?? 0);
-  if (workloadTime < MIN_WORKLOAD_TIME) return file;
+  const until = workloadUntil(extended, reader) ?? 0;
+  if (until - (workload.from ?? 0) < MIN_WORKLOAD_TIME) return file;
+
+  // A guarantee that the scenario does not name is skipped, and never makes the scenario invalid.
+  const isOnlyAdded = reader.at("expect") !== undefined && file.expect?.["delivered"] === undefined;
+  if (isOnlyAdded && workload.script?.some((step) => (step?.at ?? 0) >= until)) return file;
+
   const startsInTime = lastEnd(extended, protocol, reader).at + after < duration;
   return startsInTime ? extended : file;
 }

@@ -26,6 +26,7 @@ test.each(twenty.slice(0, sampled(5, 20)))(
     const at = Object.fromEntries(clients.map((region) => [region, 1]));
     const { best } = await search(
       planned({
+        version: 1,
         protocol,
         seed,
         network,
@@ -53,7 +54,13 @@ test("identical designs tie in at least 18 of 20 trials", { ...slow, timeout: 12
   for (const trial of twenty) {
     // Random streams are named after nodes, so these cells have different noise with the same seed.
     const cells = Object.fromEntries(["a", "b"].map((name) => [name, { nodes: [1, 2, 3].map((n) => name + n) }]));
-    const file = { protocol: "abd", seed: 100 * trial, duration: "500ms", network: { latency: "1ms..20ms" } };
+    const file = {
+      version: 1,
+      protocol: "abd",
+      seed: 100 * trial,
+      duration: "500ms",
+      network: { latency: "1ms..20ms" },
+    };
     const experiment = { repeat: 5, minimize: "latency.mean", tolerance: "0%", cells };
     const { best, ranking } = await search(
       planned({ ...file, workload: { rate: "20/s", arrivals: "regular" }, expect: { linearizable: true }, experiment }),
@@ -93,7 +100,14 @@ test.each(Object.entries(registry))("%s can be placed, and can lose a region", (
   const among = ["eu-west-1", "eu-west-2", "eu-west-3", "eu-central-1"];
   const place = { nodes: 4, among, roles: roles && Object.keys(roles) };
   const experiment = { minimize: "messages.sent", measure: "nodes.crashes", place, survive: "region", failover: "0s" };
-  const { plan, sweep } = planned({ protocol, network, duration: "200ms", workload: { rate: "10/s" }, experiment });
+  const { plan, sweep } = planned({
+    version: 1,
+    protocol,
+    network,
+    duration: "200ms",
+    workload: { rate: "10/s" },
+    experiment,
+  });
   expect(sweep.cells[0]!.losses!.map(({ name }) => name).sort()).toEqual(among.toSorted());
   const { metrics, message } = runJob(plan, jobAt(sweep, sweep.cells.length), { protocols: registry });
   expect(metrics["nodes.crashes"], message).toBe(place.roles?.length ?? 1);
@@ -104,6 +118,7 @@ test.each([
   ["raft", false],
 ])("the answer says if %s passed a level without a guarantee", async (protocol, isWarned) => {
   const file = {
+    version: 1,
     protocol,
     duration: "3s",
     workload: { clients: 1, rate: "10/s", target: "sticky", arrivals: "regular" },

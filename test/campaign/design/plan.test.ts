@@ -29,10 +29,10 @@ test("`place` works with latencies in `network.zones`", () => {
 
 test("impossible cells are skipped, even the first, and only in a search for a design", () => {
   const vary = { "options.N": [1, 2], "options.R": [3, 2, 1] };
-  const { cells, design } = planned({ protocol: "quorum-store", experiment: { minimize, vary } }).sweep;
+  const { cells, design } = planned({ version: 1, protocol: "quorum-store", experiment: { minimize, vary } }).sweep;
   expect(cells.map(({ label }) => label).sort()).toEqual(["N 1, R 1", "N 2, R 1", "N 2, R 2"]);
   expect(design!.impossible).toHaveLength(3);
-  expect(() => planned({ protocol: "quorum-store", experiment: { vary } })).toThrow(/\bR\b/);
+  expect(() => planned({ version: 1, protocol: "quorum-store", experiment: { vary } })).toThrow(/\bR\b/);
 });
 
 test.each([

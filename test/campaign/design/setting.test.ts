@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { planned, search } from "./search.ts";
 
-const abd = { protocol: "abd", duration: "1s", workload: { rate: "5/s", arrivals: "regular" } };
+const abd = { version: 1, protocol: "abd", duration: "1s", workload: { rate: "5/s", arrivals: "regular" } };
 
 test("three nodes are the fewest that keep a majority after a crash", async () => {
   const experiment = { repeat: 1, minimize: "nodes", vary: { nodes: [2, 3] }, survive: "node", failover: "0s" };

@@ -94,5 +94,5 @@ test("a scenario can expect it of a protocol that keeps the writes of failed tra
   });
   const workload = { rate: "50/s", keys: { count: 2 }, until: "1s" };
   const expected = { readUncommitted: true, readCommitted: false };
-  expect(run({ protocol, nodes: 1, duration: "2s", workload, expect: expected }).verdict).toBe("pass");
+  expect(run({ version: 1, protocol, nodes: 1, duration: "2s", workload, expect: expected }).verdict).toBe("pass");
 });

@@ -115,6 +115,7 @@ test("a run of the simulator may end before its queue is drained", () => {
     { at: "0s", client: "c1", dequeue: "k1" },
   ];
   const { expectations } = run({
+    version: 1,
     protocol: "work-queue",
     nodes: 1,
     duration: "100ms",

@@ -47,6 +47,7 @@ function delivered({ positionOf, limit = Infinity, overlap = 0 }: Consumer, kept
   const operations = { send: 9, poll: 1 };
   const workload = { rate: "100/s", keys: { count: 2 }, operations, until: "1s", final: { after: "100ms" } };
   const { expectations } = run({
+    version: 1,
     protocol,
     nodes: 1,
     duration: "3s",

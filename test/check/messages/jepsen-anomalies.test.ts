@@ -106,7 +106,7 @@ describe("a protocol's log", () => {
       ...(nth <= polls ? [{ at: `${nth}50ms`, client: "c2", poll: "k1" }] : []),
     ]);
     const workload = { clients: 2, script, ...(hasFinal && { final: { after: "1s" } }) };
-    const { history } = run({ protocol, nodes: 1, duration: hasFinal ? "5s" : "1s", workload, expect: {} });
+    const { history } = run({ version: 1, protocol, nodes: 1, duration: hasFinal ? "5s" : "1s", workload, expect: {} });
     return check(history);
   }
   const atEnd = (change: (pairs: Pairs) => Pairs) => (pairs: Pairs, client: string) =>

@@ -117,7 +117,10 @@ const base = protocols["quorum-store-siblings"];
 const onDelete = () => { throw new Error("deletes are broken"); };
 export default defineProtocol({ ...base, name: "mine", onRequest: { ...base.onRequest, delete: onDelete } });
 `;
-  const cwd = folderWith({ "mine.js": variant, "mine.yaml": "protocol: ./mine.js\nexpect: { converged: true }\n" });
+  const cwd = folderWith({
+    "mine.js": variant,
+    "mine.yaml": "version: 1\nprotocol: ./mine.js\nexpect: { converged: true }\n",
+  });
   const { code, result } = await huntJson(["mine.yaml", "--vary", "--runs", "30", "--workers", "1"], cwd);
   expect([code, result.failures[0]?.message]).toEqual([1, expect.stringContaining("deletes are broken")]);
 });

@@ -270,6 +270,7 @@ export function scenarioOf(pair: Pair, side: "real" | "model", fault: string): F
           workload: { ...workload, service: pair.service, keys: 1, operations: { add: 3, read } },
         }
       : {
+          version: 1,
           protocol: pair.preset,
           options: pair.options,
           workload: {

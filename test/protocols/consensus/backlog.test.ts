@@ -26,6 +26,7 @@ const burst = (clients: number, step: object) => ({
 
 describe("Multi-Paxos, on lossless links with a round trip of four heartbeats", () => {
   const settings = {
+    version: 1,
     protocol: "multi-paxos",
     duration: "6s",
     options: { heartbeat: "50ms", electionTimeout: "1s..2s" },
@@ -47,6 +48,7 @@ describe("Multi-Paxos, on lossless links with a round trip of four heartbeats", 
 
 test("EPaxos recovers the backlog of a crashed coordinator, eight instances at a time on each node", () => {
   const { sent } = play({
+    version: 1,
     protocol: "epaxos",
     duration: "2s",
     options: { recoveryTimeout: "300ms..301ms" },
@@ -66,6 +68,7 @@ test("an EPaxos node takes no new command while one of its own waits for its rec
   Object.assign(workload.script[9]!, { at: "200ms", to: "n1" });
   Object.assign(workload.script[10]!, { at: "600ms", to: "n1" });
   const { sent } = play({
+    version: 1,
     protocol: "epaxos",
     duration: "601.5ms",
     options: { recoveryTimeout: "300ms..301ms", retransmitTimeout: "10s" },
@@ -79,6 +82,7 @@ test("an EPaxos node takes no new command while one of its own waits for its rec
 
 test("a preferred HotStuff leader that misses the replies to its takeover learns of its term", () => {
   const { result, sent } = play({
+    version: 1,
     protocol: "hotstuff",
     nodes: 4,
     duration: "5s",

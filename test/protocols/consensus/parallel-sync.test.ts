@@ -149,5 +149,7 @@ it.each([
   ["raft", 1],
 ])("explore accepts %s with parallelSync", (protocol, timeouts) => {
   const bounds = { operations: 1, timeouts, crashes: 1 };
-  expect(explore({ protocol, nodes: 2, options: { parallelSync: true }, explore: bounds }).verdict).toBe("pass");
+  expect(explore({ version: 1, protocol, nodes: 2, options: { parallelSync: true }, explore: bounds }).verdict).toBe(
+    "pass",
+  );
 });

@@ -56,8 +56,8 @@ test.each([
 
 test("explore finds replicas that do not converge, and passes those that do", () => {
   const bounds = { nodes: 2, explore: { operations: 2, timeouts: 1, clients: 1 } };
-  expect(explore({ protocol: types.register("ties"), ...bounds }).verdict).toBe("fail");
-  expect(explore({ protocol: types.register(), ...bounds }).verdict).toBe("pass");
+  expect(explore({ version: 1, protocol: types.register("ties"), ...bounds }).verdict).toBe("fail");
+  expect(explore({ version: 1, protocol: types.register(), ...bounds }).verdict).toBe("pass");
   const bundled = {
     protocol: "crdt-lww-register",
     nodes: 2,
@@ -90,6 +90,7 @@ const maximum = {
 
 test("a run says that a type has no specification, and its clients do not retry", () => {
   const result = run({
+    version: 1,
     protocol: defineCrdt(maximum),
     duration: "1s",
     faults: [{ at: "0s", for: "500ms", pause: "n1" }],

@@ -4,6 +4,7 @@ import { run } from "../../../sim/index.ts";
 
 it("a replica that joined still gets deltas from a peer that has restarted since", () => {
   const { history, verdict } = run({
+    version: 1,
     protocol: "crdt-g-counter",
     options: { by: "delta" },
     nodes: 1,

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { run, type ScenarioObject } from "../../../sim/library.ts";
 
 const scenario = (options: object, guarantee: string): ScenarioObject => ({
+  version: 1,
   protocol: "crdt-lww-register",
   options,
   nodes: 3,

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { run, type ScenarioObject } from "../../../sim/library.ts";
 
 const scenario = (protocol: string, options: object, guarantee: string, seed: number): ScenarioObject => ({
+  version: 1,
   protocol,
   options,
   nodes: 4,

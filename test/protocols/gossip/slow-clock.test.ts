@@ -6,6 +6,7 @@ it.each(["gossip-rumours", "gossip-plumtree"])(
   "%s keeps a session's later write despite a slow clock",
   async (protocol) => {
     const { verdict } = await run({
+      version: 1,
       protocol,
       options: { monotonicReads: true },
       nodes: 2,

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { parse, record } from "../wire.ts";
 
-const text = (options: string, rest = ""): string => `protocol: kafka
+const text = (options: string, rest = ""): string => `version: 1\nprotocol: kafka
 roles: { controller: 1, broker: 1 }
 options: { partitions: 1, replicationFactor: 1, groupInitialRebalanceDelay: 0s, ${options} }
 ${rest}`;

@@ -12,6 +12,7 @@ const moved = keys.find((key) => preferenceList(ringOf(["n1", "n2"], 8), key)[0]
 it("a former replica that missed the end of a join serves a stale read, although R + W > N", () => {
   const verdictWith = (faults: any[]) =>
     run({
+      version: 1,
       protocol: store,
       nodes: 1,
       options: { N: 1, R: "ALL", W: "ALL", tokens: 8, ringDelay: "400ms", antiEntropy: "0s" },
@@ -39,6 +40,7 @@ it("a coordinator that ignores pending replicas violates an invariant", () => {
   };
   const violated = (protocol: any) =>
     run({
+      version: 1,
       protocol,
       nodes: 3,
       options: { N: 3, W: "ALL", antiEntropy: "0s" },
@@ -61,6 +63,7 @@ it.each([
   const script = (f: string, fromMs: number) =>
     keys.map((key, at) => ({ at: `${fromMs + at}ms`, client: "c1", to: "n1", [f]: key }));
   const { verdict } = run({
+    version: 1,
     protocol: store,
     nodes: 3,
     options: { N: 1, R: 1, W: 1, antiEntropy: "0s" },

@@ -3,6 +3,7 @@ import { run } from "../../../sim/index.ts";
 
 test("a learner that only a deposed leader added is not compared with the members", () => {
   const { verdict, history } = run({
+    version: 1,
     protocol: "raft",
     nodes: 4,
     seed: 3,

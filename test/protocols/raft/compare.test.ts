@@ -37,7 +37,13 @@ const versionedRecord = defineSystem<{ version: number }, never, "swap">({
   },
 });
 
-const scenario = { protocol: "versioned-record", nodes: 3, duration: "1s", workload: { clients: 0 } } as const;
+const scenario = {
+  version: 1,
+  protocol: "versioned-record",
+  nodes: 3,
+  duration: "1s",
+  workload: { clients: 0 },
+} as const;
 const protocols = { "versioned-record": versionedRecord };
 
 it("a compare-and-set ignores the order of a record's keys, and fails on a different record", () => {

@@ -22,7 +22,7 @@ test("ranges of open writes hold the same numbers as a set", () => {
 
 test("a write's size does not grow with the writes that an outage leaves open", () => {
   const bytesAt = (rate: number) =>
-    run(`{ protocol: mongodb, duration: 6s, workload: { rate: ${rate}/s, operations: [write] },
+    run(`{ version: 1, protocol: mongodb, duration: 6s, workload: { rate: ${rate}/s, operations: [write] },
       faults: [{ at: 2s, isolate: primary }] }`).metrics["bytes.perOperation"]!;
   expect(bytesAt(200)).toBeLessThan(1.2 * bytesAt(20));
 });

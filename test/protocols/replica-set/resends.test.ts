@@ -3,7 +3,7 @@ import { run } from "../../../sim/index.ts";
 
 test.each(["mongodb", "replica-set"])("in %s, an isolated secondary costs few bytes and catches up", (protocol) => {
   const runWith = (faults: string) =>
-    run(`{ protocol: ${protocol}, duration: 23s, workload: { rate: 20/s, operations: [write], from: 13s, until: 21s },
+    run(`{ version: 1, protocol: ${protocol}, duration: 23s, workload: { rate: 20/s, operations: [write], from: 13s, until: 21s },
       faults: [${faults}], network: { transport: datagram }, expect: { converged: { within: 500ms } } }`);
   const isolated = runWith("{ at: 13s, for: 8s, isolate: follower }");
   expect(isolated.verdict).toBe("pass");

@@ -3,6 +3,7 @@ import { run } from "../../../sim/library.ts";
 
 test("adding a node that does not run a shard says where parts run", () => {
   const { violations } = run({
+    version: 1,
     protocol: "sharded-transactions",
     options: { shard: { instances: 1, replicas: 3 } },
     roles: { coordinator: 1, storage: 4 },

@@ -49,9 +49,9 @@ test.each(testedProtocols)(
 
 test("so have three sides with constant latencies, where actions coincide with other events", slow, () => {
   const setups = [
-    { protocol: "raft", network: { latency: "5ms", fifo: true } },
-    { protocol: "quorum-store", network: { latency: "1ms", duplicate: "10%" }, cpu: { perMessage: "1ms" } },
-    { protocol: "lww-register", nodes: { eu: 2, us: 1 }, network: { latency: "5ms" } },
+    { version: 1, protocol: "raft", network: { latency: "5ms", fifo: true } },
+    { version: 1, protocol: "quorum-store", network: { latency: "1ms", duplicate: "10%" }, cpu: { perMessage: "1ms" } },
+    { version: 1, protocol: "lww-register", nodes: { eu: 2, us: 1 }, network: { latency: "5ms" } },
   ];
   fc.assert(
     fc.property(moves, (all) => play(setups, all)),

@@ -108,7 +108,9 @@ test("a comparison states a trade-off only if each side is better at something",
 test("a comparison names what differs beside the protocol", () => {
   const caveats = (...setups: Setup[]) => caveatsOf(played(setups).frame().sides, setups).join(" ");
   expect(caveats(raft, register)).toBe("");
-  expect(caveats(raft, { protocol: "abd", network: { latency: "1ms" } })).toMatch(/differ in network.*clients of abd/);
+  expect(caveats(raft, { version: 1, protocol: "abd", network: { latency: "1ms" } })).toMatch(
+    /differ in network.*clients of abd/,
+  );
 });
 
 test("a redirect to another region costs a round trip to it", () => {

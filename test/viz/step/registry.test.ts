@@ -9,7 +9,7 @@ test.each(testedProtocols)("%s keeps its digest when it is recorded, and each st
   const source = Object.values(bundledScenarios).find(
     (text) => text.includes(`\nprotocol: ${protocol}\n`) && !/^experiment:/m.test(text),
   );
-  const scenario = scenarioOf(source ?? { protocol, workload: { clients: 2, rate: "20/s" } });
+  const scenario = scenarioOf(source ?? { version: 1, protocol, workload: { clients: 2, rate: "20/s" } });
   const { events, calls, digests } = lockstep(scenario, 800);
   expect(digests[0]).toBe(digests[1]);
   const steps = calls.map((call) => explainStep(events[call.event]!, [call], scenario.protocol, false));

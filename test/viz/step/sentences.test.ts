@@ -14,6 +14,7 @@ const WORDED = testedProtocols.filter((name) => protocols[name]!.sentences && !S
 
 const faulty = (protocol: string, seed: number, options: object): Scenario =>
   scenarioOf({
+    version: 1,
     protocol,
     seed,
     options,

@@ -43,6 +43,7 @@ test("in a contested election each event has a sentence, and a message's forecas
 test("a replay explains events in any order, across a change of seed, and refuses another run's trace", () => {
   const workload = { clients: 2, rate: "200/s" };
   const scenario = scenarioOf({
+    version: 1,
     protocol: "raft",
     nodes: 3,
     duration: "3s",
