@@ -42,7 +42,7 @@ const withLostDisks = (protocol: string) => ({
   seed: dated(1),
   duration: "4s",
   workload: { rate: "20/s" },
-  faults: [{ at: "2s", for: "200ms", crash: { nodes: "all", lose: "everything" } }],
+  faults: [{ at: "2s", for: "200ms", crash: "all", lose: "disk" }],
 });
 
 test("a limit never turns a failure into a pass", () => {
@@ -64,7 +64,7 @@ const withMutant = (protocol: string, mutant: string, seed: number) => ({
 
 test.each([
   ["raft", "follower-reads", "linearizable"],
-  ["lww-register", "last-heard-wins", "converged"],
+  ["lww-register", "tells-one-peer-only", "converged"],
 ])("%s with the mutant %s fails %s with a limit too", (protocol, mutant, guarantee) => {
   expect(expectSameFailuresWithLimit(withMutant(protocol, mutant, 1))).toContain(guarantee);
 });

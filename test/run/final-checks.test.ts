@@ -43,7 +43,7 @@ function queue(drainsAfterNs: number, tickNs = seconds(1)): AnyProtocol {
 const SCENARIO = `protocol: queue
 nodes: 2
 duration: 2s
-workload: { rate: 20/s, operations: [write], target: n1 }`;
+workload: { clients: 1, rate: 20/s, operations: [write], target: sticky }`;
 
 const CHECKS = [
   { name: "converged", alone: "expect: { invariants: off }" },
