@@ -121,3 +121,8 @@ test("--show-secrets shows them", { timeout: 120_000 }, async () => {
   expect(stdout).toContain(FROM_FILE);
   expect(unpacked("open/s-seed1.failure.html")).toContain(FROM_HEADER);
 });
+
+test("services get no link", async () => {
+  const { code, stdout, stderr } = await command("export", "s.yaml", "--to", "link");
+  expect([code, stdout, stderr]).toEqual([2, "", expect.stringContaining("a link cannot run services")]);
+});

@@ -4,6 +4,7 @@ import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
 import { isAsyncNode } from "../../guests/common/guest.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Args } from "../command.ts";
+import { UsageError } from "../exit.ts";
 import type { Moment } from "../../trace/moment.ts";
 import { addressIn, momentOf } from "../load/moment.ts";
 import { DEFAULT_FOLDER, prepareFolder, writeWhole } from "../../app/files/output.node.ts";
@@ -62,6 +63,8 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
   const what = args.text("what") as string;
   if (to === "link") {
     const loaded = await subjectOf(args);
+    if (loaded.scenario.deployment !== undefined)
+      throw new UsageError("a link cannot run services", "Use --to html or --to site, which include the trace.");
     const checked = await check(loaded, moment, args, terminal);
     if (checked === undefined) throw notReproduced(what, headerOf(what));
     return checked === "interrupted"

@@ -1,6 +1,7 @@
 /** A hunt's result as JUnit's XML, which most services that run tests read: a case a distinct failure, and one for all the rest. */
 import { seedOf } from "../../app/hunt/file-seed.ts";
 import { countOf } from "../../explain/index.ts";
+import { additionalRunNote } from "../../explain/remarks/additional-runs.ts";
 import { remarkLines } from "../../explain/remarks/words.ts";
 import { missingSentence } from "../../app/merge/missing.node.ts";
 import { continuation, otherMessages } from "./report.ts";
@@ -16,7 +17,10 @@ export function formatJunit(result: HuntResult): string {
   const { scenario, protocol, mutant, runs, failures, withoutVerdict, wallTimeMs, missing = [], audit = [] } = result;
   const className = `splitbrain.${bareName(protocol)}`;
   const seconds = wallTimeMs / 1000;
-  const others = failures.map((failure) => ["", ...otherMessages(failure)].join("\n"));
+  const others = failures.map((failure) => {
+    const resets = failure.resetService === undefined ? [] : [additionalRunNote(failure)];
+    return ["", ...resets, ...otherMessages(failure)].join("\n");
+  });
   const remarks = remarkLines(result.remarks).map(({ label, text }) => `${label}: ${text}`);
   const output = [...remarks, ...untestedLines(result)].join("\n");
   const cases = [
