@@ -7,7 +7,7 @@ import { folders } from "../guests/async/support.ts";
 import { splitbrain } from "./cli.ts";
 
 const create = folders();
-const SCENARIO = "{ protocol: raft, duration: 1s }";
+const SCENARIO = "{ version: 2, protocol: raft, duration: 1s }";
 
 function repository(files: Record<string, string> = {}) {
   const cwd = create({ "s.yaml": SCENARIO, ...files });
