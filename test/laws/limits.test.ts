@@ -46,8 +46,8 @@ const withLostDisks = (protocol: string) => ({
 });
 
 test("a limit never turns a failure into a pass", () => {
-  const failed = testedProtocols.filter((protocol) => expectSameFailuresWithLimit(withLostDisks(protocol)).length > 0);
-  expect(failed).toEqual(expect.arrayContaining(["raft", "abd", "primary-backup-kv"]));
+  const failed = testedProtocols.flatMap((protocol) => expectSameFailuresWithLimit(withLostDisks(protocol)));
+  expect(failed).toEqual(expect.arrayContaining(["linearizable", "writes.lost"]));
 });
 
 const withMutant = (protocol: string, mutant: string, seed: number) => ({

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { stringify } from "yaml";
 import { traced } from "./traced.ts";
 
-const store = (fields: object) => traced(stringify({ version: 1, protocol: "quorum-store-siblings", ...fields }));
+const store = (fields: object) => traced(stringify({ protocol: "quorum-store-siblings", ...fields }));
 
 test("a read that misses an acknowledged write is stale by that write's age", () => {
   const { result } = store({

@@ -66,7 +66,7 @@ describe("what a protocol promises", () => {
   const promises = { linearizable: true, converged: { within: "1s" }, progress: { within: "1s" } };
   const diverging = { boot: ({ self }: any) => ({ count: 0, self }), replicated: ({ self }: any) => self };
 
-  it("decides where the scenario expects nothing, as far as the run has room for it", () => {
+  it("decides unless the scenario turns it off, as far as the run has room for it", () => {
     const wrong: Handler = (state, request: Request, ctx) =>
       ctx.reply(request, { type: "ok", value: (state.count += 1) });
     expect(verdictOf(serving(answer, { promises, boot: () => ({ count: null }) }))).toEqual([
@@ -83,18 +83,19 @@ describe("what a protocol promises", () => {
       "converged pass",
       "progress pass",
     ]);
-    expect(verdictOf(serving(wrong, { promises }), { expect: { invariants: true } })).toEqual([
-      "pass",
-      "invariants pass",
-    ]);
+    expect(verdictOf(serving(wrong, { promises }), { expect: { invariants: true } })).toContain("linearizable fail");
+    expect(verdictOf(serving(wrong, { promises }), { guarantees: "off" })).toEqual(["pass", "invariants pass"]);
   });
 
   it("leaves the verdict open where none of it could be asked", () => {
-    expect(
-      verdictOf(serving(answer, { ...diverging, promises: { converged: { within: "3s" } } }), { nodes: 2 }),
-    ).toEqual(["unknown", "invariants pass", "promises unknown", "converged not asked"]);
-    // Each node answers alone, so progress holds under the lasting fault, and counts as checked.
     const cut = { faults: [{ at: "1s", isolate: "n1" }], nodes: 2 };
+    expect(verdictOf(serving(answer, { ...diverging, promises: { converged: true } }), cut)).toEqual([
+      "unknown",
+      "invariants pass",
+      "promises unknown",
+      "converged not asked",
+    ]);
+    // Each node answers alone, so progress holds under the lasting fault, and counts as checked.
     expect(verdictOf(serving(answer, { promises: { progress: true } }), cut)).toEqual([
       "pass",
       "invariants pass",
@@ -105,9 +106,12 @@ describe("what a protocol promises", () => {
   it("has as much more time as the protocol's own times are longer", () => {
     const options = { patience: { type: "duration", default: 1_000_000_000 } } as const;
     const promised = serving(answer, { ...diverging, options, promises: { converged: { within: "400ms" } } });
-    expect(verdictOf(promised, { nodes: 2, workload: { until: "1s" } })).toContain("converged fail");
-    expect(verdictOf(promised, { nodes: 2, workload: { until: "1s" }, options: { patience: "3s" } })).toContain(
-      "converged not asked",
-    );
+    const failsAfterEnd = (patience: string): boolean => {
+      const workload = { until: "1s" };
+      const result = run({ protocol: promised, nodes: 2, duration: "2s", workload, options: { patience } });
+      expect(result.verdict).toBe("fail");
+      return result.evidenceSettings !== undefined;
+    };
+    expect([failsAfterEnd("1s"), failsAfterEnd("3s")]).toEqual([false, true]);
   });
 });

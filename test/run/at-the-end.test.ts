@@ -43,10 +43,16 @@ test("an invariant is asked at the end, once, when all has been calm for two sec
 
 test.each([
   ["the workload goes on", "2.9s", []],
-  ["a fault lasts to the end", "4s", [{ at: "500ms", pause: "n1" }]],
   ["a fault ended a second ago", "4s", [{ at: "500ms", for: "2500ms", slow: { nodes: "n1", by: "1ms" } }]],
-])("it is not asked where %s, and the run says so", (_when, duration, faults) => {
+])("it is asked after the end where %s", (_when, duration, faults) => {
   const { violations, notAsked } = run({ version: 1, protocol: idle, nodes: 1, duration, workload, faults });
+  expect(violations.map(({ message }) => message)).toEqual([expect.stringContaining("after the end of the run")]);
+  expect(notAsked).toBeUndefined();
+});
+
+test("it is not asked where a fault lasts to the end, and the run says so", () => {
+  const faults = [{ at: "500ms", pause: "n1" }];
+  const { violations, notAsked } = run({ version: 1, protocol: idle, nodes: 1, duration: "4s", workload, faults });
   expect(violations).toEqual([]);
   expect(notAsked?.map(({ name }) => name)).toContain("drained");
 });
@@ -64,16 +70,16 @@ test.each([
 });
 
 test("drawn scenarios end in calm, unless they are to be too short for that", () => {
-  const notAsked = (duration?: string): unknown[] =>
+  const failsAfterEnd = (duration?: string): boolean[] =>
     fc
       .sample(scenarios(idle, duration === undefined ? {} : { duration }), { numRuns: 10, seed: 1 })
-      .map((scenario) => run(scenario).notAsked?.[0]?.name);
-  expect(notAsked()).toEqual(Array(10).fill(undefined));
-  expect(notAsked("2s")).toEqual(Array(10).fill("drained"));
+      .map((scenario) => run(scenario).evidenceSettings !== undefined);
+  expect(failsAfterEnd()).not.toContain(true);
+  expect(failsAfterEnd("2s")).toContain(true);
 });
 
 test.each([
-  ["the workload goes on", {}, ["drained"]],
+  ["the workload goes on", {}, []],
   ["a fault stays", { workload, faults: [{ at: "1s", pause: "n1" }] }, ["drained"]],
   ["all is calm after a restart", { workload, faults: [{ at: "500ms", restart: "n1" }] }, []],
 ])("a hunt says whether it is left out where %s", (_when, more, names) => {

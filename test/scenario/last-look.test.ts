@@ -55,7 +55,7 @@ describe("a last look", () => {
 
   test("passes by who is down, and its sessions follow redirections", () => {
     const text =
-      "version: 1\nprotocol: raft\nnodes: 3\nduration: 8s\nworkload: { keys: { count: 2 }, final: { after: 1s } }\nfaults: [{ at: 5s, crash: n2 }]\nexpect: { linearizable: true, eventual: true }";
+      "version: 1\nprotocol: raft\nnodes: 3\nduration: 8s\nworkload: { keys: { count: 2 }, final: { after: 1s } }\nfaults: [{ at: 5s, crash: n2 }]\nexpect: { linearizable: true, eventual: true }\nguarantees: off";
     expect(runScenario(text).expectations.map(({ name, verdict }) => [name, verdict])).toEqual([
       ["invariants", "pass"],
       ["linearizable", "pass"],

@@ -11,6 +11,7 @@ const scenario = (expected: Record<string, boolean>, more: object = {}): Paramet
   workload: { clients: 4, rate: "100/s", keys: { count: 2 }, target: "any", until: "3s" },
   faults: [{ at: "1s", for: "1s", partition: [["n1"], "rest"] }],
   expect: expected,
+  guarantees: "off",
   ...more,
 });
 

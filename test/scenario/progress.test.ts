@@ -175,7 +175,7 @@ describe("`progress` in a scenario", () => {
     ],
     ["nobody who could get on", "workload: { clients: 0 }\nexpect: { progress: true }", "4:21 `progress` needs clients, but the workload has none"],
     ["no time", "expect: { progress: {} }", "3:21 the key `within` is missing"],
-    ["a word", "expect: { progress: soon }", "3:21 expected true or false, found `soon`"],
+    ["a word", "expect: { progress: soon }", "3:21 expected true, false or off, found `soon`"],
   ])("%s", (_what, text, ...expected) => expect(mistakes(text)).toEqual(expected));
 
   it("a duration that would suffice does", () => {

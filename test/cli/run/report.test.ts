@@ -127,7 +127,7 @@ describe("the verdict", () => {
     const incident = `{ date: 2020-01-01, source: "https://example.org", cure: { nodes: 3 }, cured: { latency.p50: "< 1ns" } }`;
     writeFileSync(
       join(cwd, "s.yaml"),
-      `{ version: 1, protocol: lww-register, nodes: 2, duration: 1s, workload: { clients: 1, rate: 20/s }, expect: { invariants: true }, incident: ${incident} }`,
+      `{ version: 1, protocol: lww-register, nodes: 2, duration: 1s, workload: { clients: 1, rate: 20/s }, guarantees: off, incident: ${incident} }`,
     );
     const [full, quiet] = [
       await splitbrain(["run", "s.yaml"], { cwd }),
