@@ -78,10 +78,13 @@ test.each(isNightly ? CASES : CASES.slice(0, 2))(
   },
 );
 
-test("a violation of `promisesWith` without `promises` is reported, and fails nothing", async () => {
-  const output = commandsFor("{ ...wrong, promisesWith: () => ({ linearizable: true }) }");
-  for (const command of ["run", "sweep"])
-    expect(await output(command)).toMatch(/PASS.*but `linearizable`.* was violated/);
+test("a guarantee that only `promisesWith` declares is enforced", async () => {
+  const cwd = folderWith({
+    "p.js": moduleOf("{ ...wrong, promisesWith: () => ({ linearizable: true }) }"),
+    "s.yaml": "version: 1\nprotocol: ./p.js\nduration: 2s\nworkload: { rate: 20/s }\n",
+  });
+  const { code, stdout } = await splitbrain(["run", "s.yaml", "--no-trace"], { cwd });
+  expect([code, stdout]).toEqual([1, expect.stringContaining("✗ linearizable")]);
 });
 
 test("one cell of a sweep does not vouch for another", async () => {

@@ -135,7 +135,7 @@ function firstForEachCheck(gaps: readonly CheckGap[]): CheckGap[] {
 
 /** Returns a test for whether the run evaluated the check with a given name. */
 function evaluatedIn({ result, levels }: RunOutcome): IsEvaluated {
-  const { expectations, remarks = [] } = result;
+  const { expectations } = result;
   // A sweep may measure a consistency level in place of expecting it.
   const measuredLevels = Object.entries(levels)
     .map(([name, verdict]) => ({ name, verdict }))
@@ -146,9 +146,7 @@ function evaluatedIn({ result, levels }: RunOutcome): IsEvaluated {
 
   return (name) => {
     if (checks.some((check) => check.name === name)) return true;
-    if (isLevel(name) && heldLevels.some((level) => implies(level.name, name))) return true;
-    // This remark says that the check was evaluated and violated, but was not allowed to fail the run.
-    return remarks.some(({ kind, subject }) => kind === "checks.unenforced" && subject === name);
+    return isLevel(name) && heldLevels.some((level) => implies(level.name, name));
   };
 }
 
