@@ -97,7 +97,7 @@ export class Stalls<Key> {
     track.current.attempts += 1;
   }
 
-  end(key: Key, { time, kind, name, reason }: TraceEvent, isCompleted: boolean): void {
+  end(key: Key, { time, kind, name, reason }: TraceEvent, isCompleted: boolean, isOutage = false): void {
     const track = this.#tracks.get(key);
     if (track === undefined) return;
     advance(track, time);
@@ -108,7 +108,7 @@ export class Stalls<Key> {
     track.failures += 1;
     current.failures += 1;
     current.lastFailureNs = time;
-    if (kind !== "fail") return;
+    if (kind !== "fail" || isOutage) return;
     if (this.#isRead(name)) current.hasRefusedRead = true;
     else {
       current.refusal = reason;

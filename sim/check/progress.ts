@@ -88,6 +88,8 @@ export class Progress implements TraceSink {
   readonly #idle = new Set<number>();
   readonly #refusals: { readonly [reason: string]: unknown };
   readonly #isTimedOutRefusal: ProgressOptions["isTimedOutRefusal"];
+  /** The kinds of operation of which a timeout has aborted one, and none has succeeded since. */
+  readonly #timingOut = new Set<string>();
 
   /** Endpoints from here on are no clients of the workload. */
   readonly #outside: number;
@@ -124,10 +126,10 @@ export class Progress implements TraceSink {
       case "invoke":
         return this.#invoke(event);
       case "ok":
+        this.#timingOut.delete(event.name);
         return this.#end(event, true);
       case "fail":
-        if (this.#isTimedOutRefusal?.(event)) return this.#end(event, false);
-        return this.#end(event, event.reason === "mismatch" || Object.hasOwn(this.#refusals, event.reason));
+        return this.#fail(event);
       case "info":
         // What is pending at the end of the run has not been given up.
         if (event.reason !== "end of run") this.#end(event, false);
@@ -253,16 +255,25 @@ export class Progress implements TraceSink {
     client.firstOperation = event.operation;
   }
 
-  #end(event: TraceEvent, isAnswer: boolean): void {
+  #fail(event: TraceEvent): void {
+    if (this.#isTimedOutRefusal?.(event)) this.#timingOut.add(event.name);
+    const isRefusal = Object.hasOwn(this.#refusals, event.reason);
+    // Operations that wait for their timeout hold locks. The conflicts with those belong to the same outage.
+    const isOutage = isRefusal && this.#timingOut.has(event.name);
+    this.#end(event, !isOutage && (isRefusal || event.reason === "mismatch"), isOutage);
+  }
+
+  /** `isOutage`: it was refused because the system cannot serve it, and not because the system declines it. */
+  #end(event: TraceEvent, isAnswer: boolean, isOutage = false): void {
     if (event.node >= this.#outside) return;
     this.#kinds.end(event, isAnswer);
     const client = this.#client(event.node);
     client.open -= 1;
     if (event.operation < this.#firstOperation) client.openBefore -= 1;
     else {
-      this.#clientStalls.end(event.node, event, isAnswer);
+      this.#clientStalls.end(event.node, event, isAnswer, isOutage);
       this.#keys.end(event);
-      this.#kindStalls.end(event.name, event, isAnswer);
+      this.#kindStalls.end(event.name, event, isAnswer, isOutage);
     }
     if (!isAnswer && event.operation === client.firstOperation) {
       client.gaveUp = true;

@@ -96,3 +96,27 @@ test("a counter that every replica has lost counts, even if another key lags", (
   const ending = { ...held({ k: 0, other: 1 }, { k: 0, other: 2 }), merges: true };
   expect(writesLost(historyOf("c1 increment k 1", "c1 increment other 1"), "counter", ending)).toBe(1);
 });
+
+/** Names the replica that served each operation, in order. */
+function servedBy(history: readonly HistoryEvent[], ...replicas: readonly string[]): HistoryEvent[] {
+  return history.map((event) => ({ ...event, notes: { servedBy: replicas[event.process]! } }));
+}
+
+test("a removal is lost if its replica had seen every addition, and the element is back everywhere", () => {
+  const removed = historyOf("c1 add s 7", "c1 remove s 7");
+  expect(writesLost(servedBy(removed, "n1", "n1"), "set", held({ s: [7] }, { s: [7] }))).toBe(1);
+  expect(writesLost(servedBy(removed, "n1", "n1"), "set", held({ s: [7] }, { s: [] }))).toBe(0);
+  expect(writesLost(servedBy(removed, "n1", "n1"), "set", held({ s: { added: [7], removed: [7] } }))).toBe(0);
+
+  const readFirst = historyOf("c1 add s 7", "c2 read s null → [7]", "c2 remove s 7");
+  expect(writesLost(servedBy(readFirst, "n1", "n2", "n2"), "set", held({ s: [7] }))).toBe(1);
+});
+
+test("a later or concurrent addition explains an element that is back", () => {
+  const back = held({ s: [7] });
+  expect(writesLost(servedBy(historyOf("c1 add s 7", "c2 remove s 7"), "n1", "n2"), "set", back)).toBe(0);
+  for (const again of ["c2 add s 7", "c2 add s 7?"]) {
+    const history = historyOf("c1 add s 7", "c1 remove s 7", again);
+    expect(writesLost(servedBy(history, "n1", "n1", "n1"), "set", back)).toBe(0);
+  }
+});

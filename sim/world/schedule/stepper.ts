@@ -62,6 +62,11 @@ export class Stepper {
     return [...this.obstacles.keys()];
   }
 
+  /** The messages that no step has delivered or dropped. */
+  get flights(): Flight[] {
+    return this.#held.flights.map(({ flight }) => flight);
+  }
+
   get joiningClients(): string[] {
     const { topology } = this.#world;
     const joins = this.#steps.filter((step) => step.type === "join");
