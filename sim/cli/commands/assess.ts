@@ -19,7 +19,8 @@ export const assessCommand: Command = {
     guard: {
       ...text,
       describe: "The rows that decide the exit code, separated by commas: their names, node or all",
-      defaultDescription: "node: the faults of one node that keep its disk",
+      defaultDescription:
+        "node: the faults of one node that keep its disk; a limit on lost writes guards all rows that keep their disks",
     },
     runs: { ...text, describe: "The number of seeds and fault times for each row", defaultDescription: "3" },
     "no-remedies": { type: "boolean", describe: "Print only the table" },
