@@ -100,7 +100,7 @@ test.each([
   ["retry: c1, to: n1", /c1 has no pending request/],
 ])("the impossible step { %s } says why", (step, reason) => {
   const { verdict, warnings, remarks } = run(raft(STAND, step));
-  expect([verdict, warnings]).toEqual(["pass", [expect.stringMatching(reason)]]);
+  expect([verdict, warnings]).toEqual(["unknown", [expect.stringMatching(reason)]]);
   expect(remarks).toContainEqual(
     expect.objectContaining({ severity: "reservation", figures: { skipped: 1, steps: 2 } }),
   );

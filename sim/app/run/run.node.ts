@@ -177,7 +177,7 @@ async function checkRepeatable(finished: ScenarioRun): Promise<ScenarioRun> {
 }
 
 /** After a pass, adds remarks about the user's invariants that reject no damaged state. */
-async function probeInvariants(result: RunResult, loaded: LoadedScenario): Promise<RunResult> {
+export async function probeInvariants(result: RunResult, loaded: LoadedScenario): Promise<RunResult> {
   const { parseWith } = loaded;
   const hasPassed = result.verdict === "pass" && !isCutOff(result);
   if (!hasPassed || parseWith === undefined) return result;

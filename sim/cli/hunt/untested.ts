@@ -17,7 +17,7 @@ export function whyUntested(result: HuntResult): string[] {
       "No run had an outage as long as monitoring.minOutage, so the alerts were not graded. Try more runs or a longer `duration`. If the scenario has its own `random` faults, give them a `length`.",
     invariants: invariantGaps.map((gap) => `In these runs, ${gap}.${stateHint(result.protocol)}`),
     checks:
-      "The runs checked no expectation. Turn `invariants` on, or add `random: {}` to `faults` to enforce the scenario's limits on metrics.",
+      "The runs checked no expectation. Check an invariant or a guarantee, or add `random: {}` to `faults` to enforce the scenario's limits on metrics.",
     faults:
       "No fault affected any node. Check that `nodes` under `random` matches nodes of this protocol, or try more runs.",
     ...(result.protocol === SERVICES && {

@@ -1,6 +1,6 @@
 /** What was tried for each kept failure, in words. */
 import type { Finding } from "../../campaign/jobs/job.ts";
-import { RunTally } from "../../campaign/tally/tally.ts";
+import { RunTally, type RemarkOfRuns } from "../../campaign/tally/tally.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
 import { countOf, formatDuration } from "../../explain/index.ts";
 import { remarkFields } from "../../explain/remarks/fields.ts";
@@ -45,7 +45,15 @@ export function attemptRemarks(remarks: readonly Remark[] = []): Partial<Attempt
   };
 }
 
-const remarksIn = ({ attempts }: Kept) => new RunTally(attempts.map((one) => ({ ...one, kind: one.verdict }))).remarks;
+function remarksIn({ attempts }: Kept): RemarkOfRuns[] {
+  const runs = attempts.map((attempt) => ({ ...attempt, kind: attempt.verdict }));
+  const counted = new RunTally(runs).remarks;
+
+  // Variations do not report what an invariant examined, so they refute no doubt about the file as it was kept.
+  const known = new Set(counted.map(remarkKey));
+  const doubts = new RunTally(runs.slice(0, 1)).remarks.filter((remark) => !known.has(remarkKey(remark)));
+  return [...counted, ...doubts];
+}
 
 const MARKS = { pass: "✓", fail: "✗", unknown: "?" };
 

@@ -18,6 +18,7 @@ import { runVariations } from "./variations.ts";
 import { stamped } from "../../scenario/versions/release.ts";
 import { explicitText } from "../../app/files/scenario-file.node.ts";
 import type { LoadedScenario } from "../../app/load/loaded.ts";
+import { probeInvariants } from "../../app/run/run.node.ts";
 import { simulate } from "../../app/run/simulate.node.ts";
 import { callerOf } from "../caller.ts";
 import { budgetOf, loadOptionsOf } from "../load/options.ts";
@@ -56,7 +57,8 @@ async function runKept(file: string, nearby: number, args: Args, terminal: Termi
   const isDone = result.verdict === "fail" || nearby === 0;
   const others = isDone ? [] : await runVariations(loaded, nearby, settings, (text) => terminal.progress(text));
   if (others === undefined) return undefined;
-  const attempts = [attemptOf(result, loaded), ...others.map(({ number: _, ...attempt }) => attempt)];
+  const asKept = attemptOf(await probeInvariants(result, loaded), loaded);
+  const attempts = [asKept, ...others.map(({ number: _, ...attempt }) => attempt)];
   const failed = others.find(({ verdict }) => verdict === "fail");
   // A variation may have too little time for a verdict, which says nothing about the bug.
   if (failed === undefined) return { file, verdict: result.verdict, attempts, rerun: file };

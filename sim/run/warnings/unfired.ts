@@ -6,6 +6,8 @@
  */
 import { countOf, formatInstant } from "../../explain/index.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
+import { metricInfo } from "../../metrics/index.ts";
+import type { Claim } from "../../metrics/kinds/gaps.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { FaultResult } from "../../scenario/outcome/result.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
@@ -60,6 +62,13 @@ export function hasMissedAllFaults(faults: readonly FaultResult[], scenario: Sce
   const shouldTakeEffect = (config: FaultConfig, index: number): boolean =>
     !isGenerated(index, scenario) && config.kind !== "heal" && !waitsForUnpersisted(config, scenario.protocol);
   return scenario.world.faults.some(shouldTakeEffect) && !faults.some(({ did: hadEffect }) => hadEffect);
+}
+
+/** A limit on outages or on availability is about the scenario's faults. If none took effect, it holds untested. */
+export function missedFaultsGap(claim: Claim, faults: readonly FaultResult[], scenario: Scenario): string | undefined {
+  const kind = metricInfo(claim.metric)?.kind;
+  const limitsOutages = claim.isUpperBound ? kind === "outage" : kind === "availability";
+  return limitsOutages && hasMissedAllFaults(faults, scenario) ? "no fault affected any node" : undefined;
 }
 
 /** A fault starts `at` a time, `every` so often, or `when` an event has occurred for the `nth` time. */

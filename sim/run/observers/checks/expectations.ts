@@ -17,6 +17,7 @@ import { expectationsOf } from "../../lean.ts";
 import { alertMoment } from "../../monitor.ts";
 import type { Run } from "../../run.ts";
 import type { Judgement } from "../../subject.ts";
+import { missedFaultsGap } from "../../warnings/unfired.ts";
 import { observeHistory } from "./history.ts";
 import { observeInvariants } from "./invariants.ts";
 import { observeMetrics } from "../metrics.ts";
@@ -56,7 +57,7 @@ export function observeExpectations(run: Run): Observer & { facts(): Facts } {
 
 function gatherFacts(run: Run, metrics: MetricValues): Facts {
   // `fold` has accumulated the metrics from the run's events.
-  const { fold, bounds } = run.observer(observeMetrics);
+  const { fold, bounds, faults } = run.observer(observeMetrics);
   const { undone, balances } = run.observer(observeWork).done();
   const replicas = run.observer(observeReplicas);
   const monitoring = run.observer(observeMonitoring);
@@ -85,7 +86,9 @@ function gatherFacts(run: Run, metrics: MetricValues): Facts {
     // For the report on a metric's expectation: what the value is based on, and when it was reached.
     evidenceOf(claim) {
       const ofAlert = alertEvidence(claim.metric, alerts);
-      return ofAlert ?? fold.evidence(claim, end, replicas.lag.evidence(claim, end));
+      const evidence = ofAlert ?? fold.evidence(claim, end, replicas.lag.evidence(claim, end));
+      const gap = evidence.gap ?? missedFaultsGap(claim, faults, run.scenario);
+      return gap === undefined ? evidence : { ...evidence, gap };
     },
     momentOf: (metric) => alertMoment(metric, alerts) ?? fold.momentOf(metric),
   };

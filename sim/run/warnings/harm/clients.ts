@@ -18,7 +18,10 @@ export function downtime(run: EndState): UncheckedHarm[] {
   const { metrics } = run.facts;
   const { servesClients } = observed.end;
   if (servesClients && metrics["operations.invoked"] === 0) {
-    return [{ name: "operations.invoked", text: "no client invoked an operation" }];
+    const { writtenBy, world } = run.scenario;
+    // Shrinking removes the clients from a failure that does not need them.
+    const wereRemoved = writtenBy !== undefined && world.workload.clients === 0;
+    return wereRemoved ? [] : [{ name: "operations.invoked", text: "no client invoked an operation" }];
   }
 
   const open = outageAtEnd(run);
