@@ -37,8 +37,9 @@ test("every caller reports a fix that fails", async () => {
   const browser = ask({ type: "fix", scenario: { name: "s", source }, result: library, verify: true });
   expect(JSON.stringify(browser)).toContain("linearizable");
   const { result: hunt } = await huntJson(["s.yaml", "--runs", "1"], cwd);
-  expect(hunt.verdict).toBe("pass");
-  expect(hunt.remarks).toContainEqual(expect.objectContaining({ kind: "fix.failed", subject: "linearizable" }));
+  const failure = { name: "linearizable", message: expect.stringMatching(/^With the fix: /), reproduced: true };
+  expect(hunt).toMatchObject({ verdict: "fail", failures: [failure] });
+  expect((await splitbrain(["run", hunt.failures[0]!.scenario], { cwd })).code).toBe(1);
 });
 
 test("the editor refuses what a run refuses", () => {

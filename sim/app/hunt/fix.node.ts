@@ -1,31 +1,44 @@
-/** `run` also checks an outage's fix, so a hunt runs it once. That qualifies the verdict, and never changes it. */
+/** `run` also checks an outage's fix, so a hunt runs it once. If the fix fails, so does the hunt. */
 import type { PlannedHunt } from "./scenario-plan.ts";
 import type { CampaignSettings } from "./settings.ts";
 import { Spending, usualMemoryMiB } from "../run/budget.node.ts";
 import { runOnce } from "../run/run.ts";
 import { inTurns } from "../run/simulate.node.ts";
-import { writtenJob } from "../../campaign/hunt/as-written.ts";
-import type { Outcome } from "../../campaign/jobs/job.ts";
+import { FAILED_FIX, writtenJob } from "../../campaign/hunt/as-written.ts";
+import type { Failure, Outcome } from "../../campaign/jobs/job.ts";
 import { withoutResult } from "../../campaign/jobs/run-job.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
-import { remark, type Remark } from "../../explain/remarks/remark.ts";
+import { remark } from "../../explain/remarks/remark.ts";
 import { restoreMachine } from "../../platform/guard.ts";
+import type { ExpectationResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 
 /** `asWritten` is the run of the scenario as written, if that has anything to report. */
-export async function withFixRemarks(
+export async function withFixVerdict(
   asWritten: Outcome | undefined,
   { fix, firstSeed }: PlannedHunt,
   settings: CampaignSettings,
   isAbandoned: () => boolean,
 ): Promise<Outcome | undefined> {
-  const remarks = fix === undefined || isAbandoned() ? [] : await remarksOn(fix, settings, isAbandoned);
-  if (remarks.length === 0) return asWritten;
-  const own = asWritten ?? withoutResult(writtenJob(firstSeed), { kind: "pass" });
-  return { ...own, remarks: [...(own.remarks ?? []), ...remarks] };
+  if (fix === undefined || isAbandoned()) return asWritten;
+  const { failures = [], remarks = [] } = await judgeFix(fix, settings, isAbandoned);
+  if (failures.length + remarks.length === 0) return asWritten;
+
+  const known = asWritten ?? withoutResult(writtenJob(firstSeed), { kind: "pass" });
+  const qualified = { ...known, remarks: [...(known.remarks ?? []), ...remarks] };
+  if (failures.length === 0) return qualified;
+  return { ...qualified, kind: "fail", failures: [...known.failures, ...failures], endsHunt: true };
 }
 
-async function remarksOn(fix: Scenario, settings: CampaignSettings, isAbandoned: () => boolean): Promise<Remark[]> {
+function failureOfFix({ name, detail }: ExpectationResult): Failure {
+  return { name, message: `With the fix: ${detail}`, shape: `${name} with the fix`, symptom: FAILED_FIX, event: -1 };
+}
+
+async function judgeFix(
+  fix: Scenario,
+  settings: CampaignSettings,
+  isAbandoned: () => boolean,
+): Promise<Partial<Pick<Outcome, "failures" | "remarks">>> {
   const { budget, mostEvents, stallMs } = settings;
   const spending = new Spending({ mostEvents, stallMs, memoryMiB: usualMemoryMiB() });
   const guard = watchdog(stallMs, (place) => {
@@ -36,13 +49,15 @@ async function remarksOn(fix: Scenario, settings: CampaignSettings, isAbandoned:
   try {
     const driving = { mostSteps: mostEvents, guard, abortReason, isAbandoned };
     const outcome = await inTurns(runOnce(fix, { history: false, budget }, driving));
-    if (outcome === undefined) return [];
+    if (outcome === undefined) return {};
     const { givenUp, expectations } = outcome.result;
-    if (givenUp !== undefined) return [remark("fix.aborted", "", { reason: givenUp })];
-    return expectations.flatMap(({ name, verdict }) =>
-      verdict === "pass" ? [] : remark(verdict === "fail" ? "fix.failed" : "fix.unknown", name),
-    );
+    if (givenUp !== undefined) return { remarks: [remark("fix.aborted", "", { reason: givenUp })] };
+    return {
+      failures: expectations.filter(({ verdict }) => verdict === "fail").map(failureOfFix),
+      remarks: expectations.flatMap(({ name, verdict }) => (verdict === "unknown" ? remark("fix.unknown", name) : [])),
+    };
   } catch (error) {
-    return [remark("fix.aborted", "", { reason: error instanceof Error ? error.message : String(error) })];
+    const reason = error instanceof Error ? error.message : String(error);
+    return { remarks: [remark("fix.aborted", "", { reason })] };
   }
 }

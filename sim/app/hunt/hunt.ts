@@ -1,6 +1,6 @@
 /** `hunt`: the search, and then the shrinking of each failure. */
 import { remark } from "../../explain/remarks/remark.ts";
-import { planFor } from "../../campaign/hunt/as-written.ts";
+import { needsWholeScenario, planFor } from "../../campaign/hunt/as-written.ts";
 import { ExecutorError, type Executor } from "../../campaign/jobs/executor.ts";
 import { scenarioOf, type Registry } from "../../campaign/jobs/run-job.ts";
 import { probeModules } from "../probe/probe.node.ts";
@@ -62,6 +62,8 @@ async function probeRemarks({ plan, loaded, firstSeed }: PlannedHunt, { report, 
     scenarioOf(plan, { index, seed: firstSeed + index }, registry);
   return report.outcomes.pass === 0 ? [] : probeModules(loaded, scenarioAt, report.runs);
 }
+
+const keepWhole: Shrink = async ({ source }) => ({ text: source });
 
 /** Runs with fewer operations take well under a second, so their size is not why none finished. */
 const MANY_OPERATIONS = 2_000;
@@ -148,8 +150,9 @@ export async function writeFailures({ report, ended, hasForeignRuns }: HuntCampa
     for (const failure of queue) {
       time.startFailure();
       const own = { ...planned, plan: planFor(planned.plan, failure.job) };
+      const staysWhole = failure.job.isAsWritten === true && needsWholeScenario(planned.plan, failure);
       const written = hasForeignRuns === true && !failsAgain(planned, failure) ? recordedFailure(failure)
-        : await writeFailure(failure, own, writing, shrink,
+        : await writeFailure(failure, own, writing, staysWhole ? keepWhole : shrink,
           warnings.has(failure) ? advisoryFile(planned, failure) : undefined);
       results.set(failure, written.unconfirmed ? { ...written, details: early.get(failure) } : written);
     }

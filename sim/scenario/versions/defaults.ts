@@ -19,8 +19,6 @@ export interface Defaults {
   readonly refusesUnnamedNodes: boolean;
   /** `skew.reset`: a skew with `for` sets the clock right at its end. */
   readonly resetsClocks: boolean;
-  /** `random: {}` in `faults`: a hunt enforces limits of zero on lost or duplicated work. */
-  readonly enforcesZeroLimits: boolean;
   /** `--long-faults`: a violation under long faults fails a hunt. */
   readonly failsUnderLongFaults: boolean;
 }
@@ -33,7 +31,6 @@ const FIRST: Defaults = {
   isolatesWholeZones: false,
   refusesUnnamedNodes: false,
   resetsClocks: false,
-  enforcesZeroLimits: false,
   failsUnderLongFaults: false,
 };
 
@@ -49,7 +46,6 @@ const BY_VERSION: ReadonlyMap<unknown, Defaults> = new Map([
       isolatesWholeZones: true,
       refusesUnnamedNodes: true,
       resetsClocks: true,
-      enforcesZeroLimits: true,
       failsUnderLongFaults: true,
     },
   ],

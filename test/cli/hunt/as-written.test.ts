@@ -1,4 +1,7 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
+import { parse } from "yaml";
 import { formatJunit } from "../../../sim/cli/hunt/junit.ts";
 import { splitbrain } from "../cli.ts";
 import { folderWith, huntJson, moduleWith } from "../hunting.ts";
@@ -23,10 +26,10 @@ expect: { ${expected} }
 `,
   });
 
-test("duplicated work in the scenario as written fails the hunt, its merged shards and its failure file", async () => {
-  const cwd = folder(ALWAYS, NO_DUPLICATES);
+test("a broken limit in the scenario as written fails the hunt, its merged shards and its failure file", async () => {
+  const cwd = folder("", 'latency.max: "< 1ms"');
   const { code, result } = await huntJson(["s.yaml", "--runs", "4", "--shard", "2/2"], cwd);
-  const failures = [{ name: "duplicates.count", isAsWritten: true, faults: 0, reproduced: true }];
+  const failures = [{ name: "latency.max", isAsWritten: true, faults: 0, reproduced: true }];
   expect([code, result]).toMatchObject([1, { runs: 0, ended: "failure", failures }]);
   expect((await splitbrain(["run", result.failures[0]!.scenario], { cwd })).code).toBe(1);
   for (const journal of [".splitbrain", "all"]) {
@@ -35,28 +38,42 @@ test("duplicated work in the scenario as written fails the hunt, its merged shar
   }
 });
 
-test("another broken limit and an unknown check appear in the verdict line", async () => {
-  const cwd = folder("", 'latency.max: "< 1ms", election.time: "< 1s"');
+test("a broken limit on time is not shrunk", async () => {
+  const cwd = folder("", 'latency.max: "< 1ms"');
+  const { result } = await huntJson(["s.yaml", "--runs", "2"], cwd);
+  const saved = parse(readFileSync(join(cwd, result.failures[0]!.scenario), "utf8"));
+  expect(saved).toMatchObject({ duration: "3s", network: { latency: "1ms" }, workload: { think: "50ms" } });
+});
+
+test("an expected violation that does not occur fails the hunt", async () => {
+  const { code, result } = await huntJson(["s.yaml", "--runs", "2"], folder("", 'duplicates.count: "> 0"'));
+  expect([code, result.failures]).toMatchObject([1, [{ name: "duplicates.count", isAsWritten: true }]]);
+});
+
+test("a check that the scenario as written cannot decide appears in the verdict line", async () => {
+  const cwd = folder("", `${NO_DUPLICATES}, election.time: "< 1s"`);
   const { code, stdout } = await splitbrain(["hunt", "s.yaml", "--runs", "2"], { cwd });
   expect(stdout.replace(/\s+/g, " ")).toContain(
-    "PASS: no failure in 2 runs, but in the scenario as written, latency.max was 2ms (expected < 1ms) and election.time could not be decided",
+    "PASS: no failure in 2 runs, but in the scenario as written, election.time could not be decided",
   );
   expect(code).toBe(0);
 });
 
-test("under added faults a limit of zero is a warning, and its advice makes the hunt fail", slow, async () => {
-  const cwd = folder(AFTER_FAULT, NO_DUPLICATES);
-  const warned = await huntJson(["s.yaml", "--runs", "8"], cwd);
-  expect([warned.code, warned.result.runs]).toEqual([0, 8]);
-  expect(warned.result.warnings).toContainEqual(expect.stringMatching(/duplicates\.count was \d.*`random: \{\}`/));
-  const enforced = await huntJson(["s.yaml", "--runs", "8", "--set", "faults=[{ random: {} }]"], cwd);
-  expect([enforced.code, enforced.result.failures[0]?.name]).toEqual([1, "duplicates.count"]);
+test.each([
+  [AFTER_FAULT, NO_DUPLICATES],
+  [`if (state.reads === 1 && ctx.now > 3e8) for (let n = 0; n < 3; n += 1) ${ALWAYS}`, 'duplicates.count: "<= 2"'],
+])("an upper limit on duplicated work is enforced under added faults (%#)", slow, async (read, limit) => {
+  const cwd = folder(read, limit);
+  expect((await splitbrain(["run", "s.yaml", "--no-trace"], { cwd })).code).toBe(0);
+  const { code, result } = await huntJson(["s.yaml", "--runs", "8"], cwd);
+  expect([code, result.failures[0]?.name]).toEqual([1, "duplicates.count"]);
 });
 
-test("a hunt whose runs check nothing is unknown", async () => {
-  const cwd = folder("", `invariants: off, ${NO_DUPLICATES}`);
+test.each(["invariants: off, ", ""])("a hunt that skips its only limit is unknown, also merged (%s)", async (more) => {
+  const cwd = folder("", `${more}latency.max: "< 1s"`);
   const { code, stdout } = await splitbrain(["hunt", "s.yaml", "--runs", "2"], { cwd });
   expect([code, stdout]).toEqual([3, expect.stringContaining("The runs checked no expectation.")]);
+  expect((await splitbrain(["merge", ".splitbrain", "--out", "all"], { cwd })).code).toBe(3);
 });
 
 test("a hang in the scenario as written alone leaves a file that repeats it, and JUnit passes with the hunt", async () => {

@@ -67,10 +67,7 @@ test("a hunt enforces a limit of zero on lost writes, and its failure fails agai
   const cwd = folderWith({ "one.yaml": lossy(1), "two.yaml": lossy(2), "forgetful.js": forgetful });
   const flags = ["--runs", "8", "--workers", "1", "--no-long-faults"];
   const first = await huntJson(["one.yaml", ...flags], cwd);
-  expect([first.code, first.result.remarks?.map(({ kind }) => kind)]).toEqual([
-    0,
-    expect.arrayContaining(["hunt.zeroLimit"]),
-  ]);
+  expect([first.code, first.result.failures.map(({ name }) => name)]).toEqual([1, ["writes.lost"]]);
   const { code, result } = await huntJson(["two.yaml", ...flags], cwd);
   expect([code, result.failures.map(({ name }) => name)]).toEqual([1, ["writes.lost"]]);
   const file = result.failures[0]!.scenario;

@@ -1,0 +1,50 @@
+/** A law over the registry: a hunt never passes what `run` fails. The nightly tries every protocol and mutant. */
+import { expect, test } from "vitest";
+import { protocols as registry } from "../../protocols/index.ts";
+import { isNightly } from "../cases.ts";
+import { splitbrain } from "../cli/cli.ts";
+import { folderWith } from "../cli/hunting.ts";
+
+const protocols = isNightly ? Object.keys(registry) : ["raft", "crdt-or-set"];
+
+/** The exit codes of `run` and of a hunt of one run, which is made only if `run` fails. */
+async function exitCodes(protocol: string, settings: object, huntFlags: readonly string[] = []) {
+  const cwd = folderWith({ "s.yaml": JSON.stringify({ version: 2, protocol, ...settings }) });
+  const { code: run } = await splitbrain(["run", "s.yaml", "--no-trace"], { cwd });
+  if (run !== 1) return { run };
+
+  // Shrinking costs most of a hunt's time, and does not change its verdict.
+  const flags = ["--runs", "1", "--workers", "1", "--time", "1s", ...huntFlags];
+  const { code: hunt } = await splitbrain(["hunt", "s.yaml", ...flags], { cwd });
+  return { run, hunt };
+}
+
+/** Every run breaks this limit, and a hunt skips it under its own faults. */
+const BROKEN_LIMIT = { expect: { "messages.sent": "> 1000000000" } };
+
+test.each(protocols)("a hunt of %s fails on a limit that the scenario breaks as written", async (protocol) => {
+  expect(await exitCodes(protocol, BROKEN_LIMIT)).toEqual({ run: 1, hunt: 1 });
+});
+
+test("so does a hunt that varies the scenario", async () => {
+  expect(await exitCodes("raft", BROKEN_LIMIT, ["--vary"])).toEqual({ run: 1, hunt: 1 });
+});
+
+test("a hunt fails on each mutant that `run` catches", { timeout: 3_600_000 }, async () => {
+  const mutants = isNightly
+    ? protocols.flatMap((protocol) => Object.keys(registry[protocol]!.mutants ?? {}).map((name) => [protocol, name]))
+    : [
+        ["abd", "reads-store-nothing"],
+        ["chain", "head-answers"],
+      ];
+
+  let caught = 0;
+  for (const [protocol, mutant] of mutants) {
+    const faults = [{ at: "2s", for: "1s", isolate: "n1" }];
+    const { run, hunt } = await exitCodes(protocol!, { options: { mutant }, workload: { rate: "50/s" }, faults });
+    if (run !== 1) continue;
+    caught += 1;
+    expect.soft(hunt, `${protocol} with ${mutant}`).toBe(1);
+  }
+  expect(caught).toBeGreaterThan(0);
+});
