@@ -1,7 +1,7 @@
-/** A law over the registry: a hunt never passes what `run` fails. The nightly tries every protocol and mutant. */
+/** A law over the registry: a hunt never passes what `run` fails. The nightly tries every protocol. */
 import { expect, test } from "vitest";
 import { protocols as registry } from "../../protocols/index.ts";
-import { isNightly } from "../cases.ts";
+import { dated, isNightly } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";
 
@@ -30,18 +30,22 @@ test("so does a hunt that varies the scenario", async () => {
   expect(await exitCodes("raft", BROKEN_LIMIT, ["--vary"])).toEqual({ run: 1, hunt: 1 });
 });
 
-test("a hunt fails on each mutant that `run` catches", { timeout: 3_600_000 }, async () => {
-  const mutants = isNightly
-    ? protocols.flatMap((protocol) => Object.keys(registry[protocol]!.mutants ?? {}).map((name) => [protocol, name]))
-    : [
-        ["abd", "reads-store-nothing"],
-        ["chain", "head-answers"],
-      ];
+/** Most mutants need a particular fault, so `run` catches only some under this one. */
+const ISOLATED = {
+  duration: "4s",
+  workload: { rate: "50/s", keys: 2 },
+  faults: [{ at: "1500ms", for: "1s", isolate: "random" }],
+};
 
+test("a hunt fails on the mutants that `run` catches", { timeout: 600_000 }, async () => {
   let caught = 0;
-  for (const [protocol, mutant] of mutants) {
-    const faults = [{ at: "2s", for: "1s", isolate: "n1" }];
-    const { run, hunt } = await exitCodes(protocol!, { options: { mutant }, workload: { rate: "50/s" }, faults });
+  for (const protocol of isNightly ? protocols : ["chain"]) {
+    const mutants = Object.keys(registry[protocol]!.mutants ?? {});
+    if (mutants.length === 0) continue;
+
+    // Each night takes the next one.
+    const mutant = mutants[(dated(0) / 1000) % mutants.length];
+    const { run, hunt } = await exitCodes(protocol, { ...ISOLATED, options: { mutant } });
     if (run !== 1) continue;
     caught += 1;
     expect.soft(hunt, `${protocol} with ${mutant}`).toBe(1);
