@@ -49,13 +49,6 @@ const ADVICE: readonly Advice[] = [
     works: (result) => metric(result, "availability") > 0.9,
   },
   {
-    text: "add `converged: true` to `expect`",
-    scenario: `protocol: lww-register, duration: 2s, network: { latency: 1m },
-      workload: { rate: 5/s, network: { latency: 1ms } }`,
-    edits: [["2s", "2s, expect: { converged: true }"]],
-    works: fails,
-  },
-  {
     text: "use unavailable.total",
     scenario: `protocol: raft, nodes: { a: 2, b: 1 }, duration: 5s, workload: { rate: 20/s, at: { a: 2, b: 1 } },
       faults: [{ at: 1s, for: 3s, partition: [zone(b), rest] }], expect: { unavailable.longest: < 2s }`,

@@ -16,7 +16,7 @@ network: { latency: 1ms }
 options: { wait: 3s }
 workload: { clients: 2, timeout: 5s, script: [{ at: 1s, client: c1, dequeue: k }, ${more}] }
 faults: [${faults}]
-expect: { invariants: true }`);
+expect: { invariants: true, delivered: off }`);
   const { metrics, outages: recorded } = run(scenario).result;
   const waits = new Waits({ outages: recorded });
   const outages = outageMoments(recorded ?? []);

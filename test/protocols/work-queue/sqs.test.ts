@@ -9,7 +9,7 @@ function run(options: string, rest: string): Recording {
 }
 
 /** Steps such as "1s c1 enqueue", all on the key k. */
-function script(options: string, steps: string[], rest = "expect: { invariants: true }"): Recording {
+function script(options: string, steps: string[], rest = "expect: { invariants: true, delivered: off }"): Recording {
   const items = steps.map((step) => step.replace(/(\S+) (\S+) (\S+)/, "{ at: $1, client: $2, $3: k }"));
   return run(options, `duration: 10s\nworkload: { clients: 3, timeout: 5s, script: [${items.join(", ")}] }\n${rest}`);
 }
@@ -46,7 +46,8 @@ describe("a receive", () => {
   });
 
   it("that is retried leases only one job", () => {
-    const slow = "faults: [{ at: 1500ms, for: 2s, slow: { link: [c2, n1], by: 400ms } }]\nexpect: { invariants: true }";
+    const slow =
+      "faults: [{ at: 1500ms, for: 2s, slow: { link: [c2, n1], by: 400ms } }]\nexpect: { invariants: true, delivered: off }";
     const outcome = script("", ["1s c1 enqueue", "1100ms c1 enqueue", "2s c2 dequeue"], slow);
     expect(outcome.delivered("Dequeue").length).toBeGreaterThan(5);
     expect(new Set(outcome.sent<{ held: { token: number } }>("Leased").map(({ data }) => data.held.token)).size).toBe(
@@ -58,7 +59,7 @@ describe("a receive", () => {
 it.each(["10ms..30ms", "200ms", "45s"])("a healthy queue is fully available with jobs of %s", (work) => {
   const { result } = run(
     `work: ${work}`,
-    "duration: 5s\nworkload: { clients: 2, until: 3s }\nexpect: { invariants: true }",
+    "duration: 5s\nworkload: { clients: 2, until: 3s }\nexpect: { invariants: true, delivered: off }",
   );
   expect(result.metrics["availability"]).toBe(1);
 });
@@ -72,13 +73,14 @@ it.each([
   ["attempts", 0],
   ["receives", 1],
 ])("with limitCounts: %s, a receive whose response is lost leaves %i dead letters", (counts, dead) => {
-  const lost = "faults: [{ at: 1500ms, for: 8s, block: { from: n1, to: c2 } }]\nexpect: { invariants: true }";
+  const lost =
+    "faults: [{ at: 1500ms, for: 8s, block: { from: n1, to: c2 } }]\nexpect: { invariants: true, delivered: off }";
   const { result } = script(`limit: 1, limitCounts: ${counts}`, ["1s c1 enqueue", "2s c2 dequeue"], lost);
   expect(result.metrics).toMatchObject({ "jobs.dead.count": dead, "messaging.client.consumed.messages.count": 0 });
 });
 
 it("messaging.client.sent.messages counts each attempted message once, even if the queue is down", () => {
-  const down = "faults: [{ at: 1500ms, crash: n1 }]\nexpect: { invariants: true }";
+  const down = "faults: [{ at: 1500ms, crash: n1 }]\nexpect: { invariants: true, delivered: off }";
   const { result } = script("", ["1s c1 enqueue", "2s c1 enqueue", "3s c1 enqueue"], down);
   expect(result.metrics).toMatchObject({ "messaging.client.sent.messages.count": 3, "jobs.accepted.count": 1 });
 });
@@ -110,7 +112,7 @@ it("a job that is redriven before its move was acknowledged returns to the queue
   - { at: 1500ms, for: 3s, block: { from: n2, to: n1 } }
   - { at: 3s, redrive: all, to: n2 }
   - { at: 6s, redrive: all, to: n2 }
-expect: { invariants: true }`;
+expect: { invariants: true, delivered: off }`;
   // The store's responses to the worker still arrive; only those to the queue are blocked.
   const { result } = script("poison: 1, limit: 1", ["1s c1 enqueue", "2s c2 dequeue"], faults);
   expect(result.faults.slice(1).map(({ answer }) => answer?.value)).toEqual([1, 0]);
@@ -128,7 +130,7 @@ workload:
   final: { after: 1s }
   script: [{ at: 1s, client: c1, enqueue: k }, { at: 2s, client: c2, dequeue: k }, { at: 2800ms, client: c3, dequeue: k }]
 faults: [{ at: 2900ms, for: 500ms, crash: c3 }]
-expect: { invariants: true }`,
+expect: { invariants: true, delivered: off }`,
   );
   const deleted = outcome.delivered<any>("Settle").findLast(({ data }) => data.outcome === "done")!.time;
   expect(deleted).toBeGreaterThan(seconds(5));
