@@ -82,7 +82,7 @@ describe("grading", () => {
 
   test("an outage is missed if its alert stays pending, or if the only alert always fires", () => {
     const alerts = "alerts: [{ name: Down, expr: up == 0, for: 8s }, { name: Watchdog, expr: vector(1) }]";
-    const result = graded(`${alerts}\nexpect: { alerts.missed: "== 0" }`);
+    const result = graded(`${alerts}\nexpect: { alerts.missed: "== 0" }\nguarantees: off`);
     const [outage] = result.alerts!.outages;
     expect(outage).toMatchObject({ detection: null, pending: "Down" });
     expect(Math.abs(outage!.fromNs - 5.5e9)).toBeLessThan(0.3e9);

@@ -28,7 +28,7 @@ const FAULTS = [
 const LIMITS = [{}, {}, { "writes.lost": "== 0" }, { availability: "== 100%" }];
 
 const scenarios = fc.record({
-  version: 1,
+  version: fc.constant(1 as const),
   protocol: fc.constantFrom(...Object.keys(protocols)),
   seed: fc.integer({ min: 1, max: 1_000 }),
   faults: fc.subarray(FAULTS, { minLength: 2 }),

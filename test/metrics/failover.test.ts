@@ -56,7 +56,7 @@ test.each([
 });
 
 test("a failover that never ends is a lower bound, and fails a limit", () => {
-  const rest = 'duration: 6s\nexpect: { failover.time: "< 1s" }';
+  const rest = 'duration: 6s\nexpect: { failover.time: "< 1s" }\nguarantees: off';
   const { result } = observed("raft", "{ at: 2s, crash: [leader, follower] }", rest);
   expect(result.expectations.at(-1)).toMatchObject({ verdict: "fail", detail: expect.stringContaining("4s or more") });
 });

@@ -105,7 +105,7 @@ describe("work", () => {
 
   test("a limit on skipped records is unknown without consumers, and one on the brokers is not", () => {
     const { expectations } = bundled(`protocol: kafka, duration: 3s, workload: { rate: 5/s, clients: { consumer: 0 } },
-      expect: { invariants: off, records.skipped.count: "== 0", leader.unclean.count: "== 0" }`);
+      expect: { invariants: off, records.skipped.count: "== 0", leader.unclean.count: "== 0" }, guarantees: off`);
     expect(expectations.map(({ verdict }) => verdict)).toEqual(["unknown", "pass"]);
   });
 
@@ -172,7 +172,7 @@ describe("the verdict line", () => {
 
   test.each([
     ["protocol: raft, faults: [{ at: 6s, crash: [n1, n2] }], expect: { linearizable: true }", "progress"],
-    ["protocol: crdt-or-set, network: { loss: 100% }, expect: {}", "converged"],
+    ["protocol: crdt-or-set, network: { loss: 100% }, expect: { converged: off }", "converged"],
     ["protocol: raft, faults: [{ at: 2s, for: 3s, crash: all }], expect: { linearizable: true }", "availability"],
     ["protocol: crdt-g-counter, faults: [{ at: 1s, isolate: n1 }], expect: { availability: '> 99%' }", "converged"],
     [

@@ -17,7 +17,7 @@ it.each([3_050, 3_055, 3_060, 3_065])("a run that ends at %i ms, during a final 
       operations: { transfer: 1 },
       rate: "5/s",
     },
-    expect: { invariants: true },
+    guarantees: "off",
   } as never);
   expect([verdict, notAsked]).toEqual(["pass", []]);
 });

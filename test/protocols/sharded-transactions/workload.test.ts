@@ -55,6 +55,7 @@ it("the two doctors cannot both sign off under two-phase locking", () => {
       network: { latency: "2ms" },
       workload: { script },
       expect: { serializable: true },
+      guarantees: "off",
     });
     return [expectations.at(-1)?.verdict, metrics["operations.ok"]];
   };
