@@ -28,7 +28,6 @@ const FAULTS = [
 const LIMITS = [{}, {}, { "writes.lost": "== 0" }, { availability: "== 100%" }];
 
 const scenarios = fc.record({
-  version: fc.constant(1 as const),
   protocol: fc.constantFrom(...Object.keys(protocols)),
   seed: fc.integer({ min: 1, max: 1_000 }),
   faults: fc.subarray(FAULTS, { minLength: 2 }),
@@ -45,7 +44,7 @@ async function compareHunt(run: RunResult, cwd: string): Promise<void> {
   const due = sharedRemarks(run).filter(({ severity }) => severity !== "harm" || hunt.verdict === "pass");
   expect(remarks.map(remarkKey)).toEqual(expect.arrayContaining(due.map(remarkKey)));
   for (const { name, verdict } of run.expectations) {
-    if (verdict === "fail" && name !== "availability") expect(hunt.verdict).toBe("fail");
+    if (verdict === "fail") expect(hunt.verdict).toBe("fail");
     else if (verdict !== "pass")
       expect(remarks).toContainEqual(expect.objectContaining({ severity: "unmet", subject: name }));
   }

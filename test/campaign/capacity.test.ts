@@ -71,7 +71,7 @@ function planWith(keys: object, load: object) {
     network: { latency: "0s" },
     expect: { availability: "> 0%" },
   };
-  const text = JSON.stringify({ version: 1, ...usual, ...keys, workload });
+  const text = JSON.stringify({ ...usual, ...keys, workload });
   return { text, file: "-", overrides: [], mostEvents: 1e7, measure: ["capacity"] };
 }
 

@@ -42,7 +42,7 @@ it("a hunt asks for progress after an upgrade, which is over at once", () => {
       protocol: "counter",
       duration: "10s",
       faults: [{ at: "1s", upgrade: "n1", to: 2 }],
-      expect: { invariants: true, converged: "off" },
+      expect: { invariants: true, linearizable: "off" },
     }),
   );
   const asking = askingForPromises(plan, commonScenario(plan, 1, registry), registry);

@@ -34,7 +34,6 @@ test.each(["multi-paxos", "raft"])(
   "in %s, a round trip of 160 ms is late for a timer of at most 130 ms",
   (protocol) => {
     const fields = {
-      version: 1,
       protocol,
       nodes: 5,
       options: { electionTimeout: "120ms..130ms", heartbeat: "30ms" },
@@ -58,7 +57,7 @@ test.each(["multi-paxos", "raft"])(
 );
 
 test("a suspicion shows the direct probe and each helper's, which end at the crashed member", () => {
-  const fields = { version: 1, protocol: "gossip-swim", nodes: 8, options: { helpers: 2 }, workload: { clients: 0 } };
+  const fields = { protocol: "gossip-swim", nodes: 8, options: { helpers: 2 }, workload: { clients: 0 } };
   const { events, mechanismAt } = replayOf({ ...fields, faults: [{ at: "1s", crash: "n4" }] });
   const { cause, messages, timers } = mechanismAt(events.find(({ name }) => name === "member.suspected")!.id);
   expect(cause).toMatchObject({ timer: "period", missing: { name: "Ping", fate: "down", count: 3, to: ["n4"] } });
@@ -68,7 +67,7 @@ test("a suspicion shows the direct probe and each helper's, which end at the cra
 
 test("a deaf leader's operations time out while the replies to it are blocked", () => {
   const faults = [{ at: "2s", for: "2s", block: { from: "followers", to: "leader" } }];
-  const { result, mechanismAt, run } = replayOf({ version: 1, protocol: "raft", faults });
+  const { result, mechanismAt, run } = replayOf({ protocol: "raft", faults });
   const { cause, reason } = unserved(result)[0]!;
   expect(JSON.stringify(reason ?? "")).not.toContain("reaches only");
   expect(cause).toMatchObject({ type: "missing", missing: { name: "AppendEntriesReply", fate: "blocked" } });
@@ -88,11 +87,7 @@ test("a slow link's hop is named with its delay, and another node's timer is no 
   const { cause } = unserved(resultOf({ ...base, protocol: "chain", roles: { controller: 3, server: 3 }, faults }))[0]!;
   expect(causeText(cause!)).toMatch(/took 20\dms from \S+ to server-2|took 20\dms from server-2/);
 
-  const { events, mechanismAt } = replayOf({
-    version: 1,
-    protocol: "raft",
-    faults: [{ at: "1s", for: "1s", pause: "leader" }],
-  });
+  const { events, mechanismAt } = replayOf({ protocol: "raft", faults: [{ at: "1s", for: "1s", pause: "leader" }] });
   const won = events.filter(({ name }) => name === "election.won");
   expect(mechanismAt(won[1]!.id).cause).toMatchObject({ timer: "election", heard: { stop: "pause" } });
   const heartbeat = events.findLast(({ kind, name }) => kind === "deliver" && name === "AppendEntries")!;
@@ -116,13 +111,7 @@ test("a split vote shows the heartbeats that its first candidate missed", () => 
     { at: "1ms", for: "100ms", crash: ["n2", "n3"] },
     { at: "3s", isolate: "n1" },
   ];
-  const { events, mechanismAt } = replayOf({
-    version: 1,
-    protocol: "raft",
-    options,
-    network: { latency: "5ms" },
-    faults,
-  });
+  const { events, mechanismAt } = replayOf({ protocol: "raft", options, network: { latency: "5ms" }, faults });
   const mechanism = mechanismAt(events.find(({ name, time }) => name === "election.started" && time > 3e9)!.id);
   expect(mechanismText(mechanism)).toMatch(/election timer fired .* AppendEntries .* blocked\. .* split the vote\.$/);
   const missing = mechanism.messages.filter(({ role }) => role === "missing");
@@ -136,12 +125,7 @@ test("a lost election shows the vote that a longer log denies, and the request t
     { at: "3s", crash: "n2" },
     { at: "3010ms", fireTimer: { nodes: "n1", timer: "election" } },
   ];
-  const { events, mechanismAt, steps } = replayOf({
-    version: 1,
-    protocol: "raft",
-    options: { preVote: false },
-    faults,
-  });
+  const { events, mechanismAt, steps } = replayOf({ protocol: "raft", options: { preVote: false }, faults });
   const start = events.find(({ name, time }) => name === "election.started" && time > 3e9)!;
   const mechanism = mechanismAt(start.id);
   expect(mechanismText(mechanism)).toContain("n1's RequestVote was denied by n3, and did not reach n2.");
@@ -167,34 +151,21 @@ test("a write waits for the faster of two slow disks, and one that times out for
     { at: "1s", diskSlow: { nodes: "n2", by: "90ms" } },
     { at: "1s", diskSlow: { nodes: "n3", by: "150ms" } },
   ];
-  expect(awaitedBy({ version: 1, protocol: "raft", faults: slowDisks })).toEqual(["n2"]);
+  expect(awaitedBy({ protocol: "raft", faults: slowDisks })).toEqual(["n2"]);
   const stall = [{ at: "1s", for: "3s", diskStall: "n3" }];
-  expect(awaitedBy({ version: 1, protocol: "quorum-store", nodes: 3, options: { W: 3 }, faults: stall })).toContain(
-    "n3",
-  );
+  expect(awaitedBy({ protocol: "quorum-store", nodes: 3, options: { W: 3 }, faults: stall })).toContain("n3");
 });
 
 test("a member that is not heard refutes its suspicion in vain", () => {
   const faults = [{ at: "1s", for: "3s", block: { from: "n2", to: ["n1", "n3", "n4", "n5"] } }];
-  const { steps, mechanismAt } = replayOf({
-    version: 1,
-    protocol: "gossip-swim",
-    nodes: 5,
-    workload: { clients: 0 },
-    faults,
-  });
+  const { steps, mechanismAt } = replayOf({ protocol: "gossip-swim", nodes: 5, workload: { clients: 0 }, faults });
   const step = steps().find(({ text }) => text.startsWith("n2 refutes a suspicion"))!;
   expect(mechanismText(mechanismAt(step.event))).toMatch(/n2's \w+ did not reach n\d\./);
 });
 
 test("a longer time is never narrower than a briefer one, and an idle node has no lane", () => {
   const faults = [{ at: "2s", for: "1s", slow: { nodes: "server-2", by: "200ms" } }];
-  const { run, mechanismAt, events } = replayOf({
-    version: 1,
-    protocol: "chain",
-    roles: { controller: 3, server: 3 },
-    faults,
-  });
+  const { run, mechanismAt, events } = replayOf({ protocol: "chain", roles: { controller: 3, server: 3 }, faults });
   const writes = events.filter(({ kind, name, time }) => kind === "invoke" && name === "write" && time > 2e9);
   const drawn = writes.map(({ id }) => mechanismAt(id));
   const axes = drawn.map((one) => new FoldedAxis(one).segments.filter(({ kind }) => kind !== "margin"));
@@ -212,7 +183,6 @@ test("a longer time is never narrower than a briefer one, and an idle node has n
 test("an aborted transaction with two equal waits shows its coordinator's timer, and reads as refused", () => {
   // The client waits 200 ms for the paused node, and then the coordinator waits 200 ms for its vote.
   const { events, mechanismAt } = replayOf({
-    version: 1,
     protocol: "two-phase-commit",
     network: { latency: "20ms" },
     workload: { script: [{ at: "2s", client: "c1", to: "n3", write: "stock", value: 4 }] },
@@ -224,13 +194,7 @@ test("an aborted transaction with two equal waits shows its coordinator's timer,
 });
 
 test("an outage that goes on after recovery.time qualifies its pass", async () => {
-  const fields = {
-    version: 1,
-    protocol: "quorum-store",
-    nodes: 5,
-    duration: "12s",
-    workload: { rate: "20/s", keys: 20 },
-  };
+  const fields = { protocol: "quorum-store", nodes: 5, duration: "12s", workload: { rate: "20/s", keys: 20 } };
   const reportWith = async (transport: string) => {
     const faults = [{ at: "3s", for: "3500ms", partition: [["n1", "n2"], "rest"] }];
     const limits = { "recovery.time": "< 1500ms", "unavailable.total": "< 10s" };
@@ -242,18 +206,11 @@ test("an outage that goes on after recovery.time qualifies its pass", async () =
 });
 
 test("lanes show a suspect and a dead member, and a hint", () => {
-  const swim = {
-    version: 1,
-    protocol: "gossip-swim",
-    nodes: 4,
-    workload: { clients: 0 },
-    faults: [{ at: "1s", crash: "n4" }],
-  };
+  const swim = { protocol: "gossip-swim", nodes: 4, workload: { clients: 0 }, faults: [{ at: "1s", crash: "n4" }] };
   const spans = replayOf(swim).desk.values("n4");
   expect(spans.filter(({ node }) => node === 0).map(({ type }) => type)).toEqual(["suspect", "dead"]);
 
   const hints = replayOf({
-    version: 1,
     protocol: "quorum-store",
     nodes: 5,
     options: { quorum: "sloppy", N: 3, W: 3, R: 1, antiEntropy: "0s" },
@@ -271,7 +228,7 @@ test.each(Object.keys(protocols))("the replay of %s finds each cause of its repo
     { at: "3s", for: "1s", slow: { nodes: "all", by: "150ms" } },
   ];
   const workload = protocol === "gossip-swim" ? { clients: 0 } : { rate: "5/s" };
-  const { result, mechanismAt, run, events } = replayOf({ version: 1, protocol, faults, workload });
+  const { result, mechanismAt, run, events } = replayOf({ protocol, faults, workload });
   const causes = unserved(result).flatMap(({ cause }) => cause ?? []);
   for (const cause of causes) expect(cause).toMatchObject(mechanismAt(cause.event).cause!);
   const others = events.filter(({ kind, time }) => time > 2e9 && (kind === "invoke" || kind === "emit")).slice(0, 20);
@@ -305,7 +262,7 @@ test("a lost election does not count the reply that a paused node sends after it
     { at: "2s", for: "1500ms", crash: "follower" },
     { at: "2600ms", for: "2500ms", pause: "leader" },
   ];
-  const { mechanism } = firstLostElection({ version: 1, protocol: "multi-paxos", nodes: 3, faults });
+  const { mechanism } = firstLostElection({ protocol: "multi-paxos", nodes: 3, faults });
   expect(mechanism.messages.filter(({ untilNs }) => untilNs >= 5.1e9)).toEqual([]);
   expect(mechanismText(mechanism)).toMatch(/'s Prepare did not reach n\d\.$/);
 });
@@ -317,7 +274,7 @@ test("a lost election counts every candidacy, and no reply that was dropped", ()
     { at: "2s", crash: "n1" },
     { at: "2001ms", fireTimer: { nodes: "n5", timer: "election" } },
   ];
-  const { events, step, mechanism } = firstLostElection({ version: 1, protocol: "raft", nodes: 5, faults });
+  const { events, step, mechanism } = firstLostElection({ protocol: "raft", nodes: 5, faults });
   expect(mechanismText(mechanism)).toContain("The replies from n2 and n3 did not reach n5.");
   expect(mechanismText(mechanism)).not.toMatch(/(denied|granted) by n[23]/);
 
@@ -334,7 +291,7 @@ test("an outage that began before its step's fault says when", () => {
     { at: "1500ms", for: "2s", block: { from: "n1", to: ["n2", "n3"] } },
     { at: "1600ms", for: "2s", crash: "n2" },
   ];
-  const { steps } = replayOf({ version: 1, protocol: "raft", faults, workload: { rate: "100/s" } });
+  const { steps } = replayOf({ protocol: "raft", faults, workload: { rate: "100/s" } });
   const outage = steps().find(({ text }) => text.startsWith("no operation succeeds"))!;
   expect(outage.timeNs).toBeGreaterThanOrEqual(1.6e9);
   expect(outage.details!.join()).toMatch(/The outage began earlier, at 1\.5\d\ds/);
@@ -342,7 +299,6 @@ test("an outage that began before its step's fault says when", () => {
 
 test("a pause that begins during a disk sync is no wait for the disk", () => {
   const fields = {
-    version: 1,
     protocol: "raft",
     nodes: 1,
     workload: { script: [{ at: "1s", client: "c1", write: "x", value: 1 }] },
@@ -364,15 +320,7 @@ test("an outage that outlasts its step says which operations the step counts", (
     { at: "3900ms", for: "3s", crash: "leader" },
     { at: "3950ms", for: "1800ms", pause: ["n1", "n2"] },
   ];
-  const { steps } = replayOf({
-    version: 1,
-    protocol: "raft",
-    nodes: 5,
-    seed: 19,
-    duration: "8s",
-    workload: undefined,
-    faults,
-  });
+  const { steps } = replayOf({ protocol: "raft", nodes: 5, seed: 19, duration: "8s", workload: undefined, faults });
   const { text } = steps().find((step) => step.text.startsWith("no operation succeeds"))!;
   expect(text).toMatch(/; \d+ operations time out, counting those sent until 4/);
 });

@@ -35,20 +35,20 @@ test.each([
     1,
   ],
 ])("a placebo that begins %s is not blamed for an outage", (_, faults, crash) => {
-  expect(simulate({ version: 1, protocol: "abd", faults }).unserved.at(-1)!.needs).toEqual([crash]);
+  expect(simulate({ protocol: "abd", faults }).unserved.at(-1)!.needs).toEqual([crash]);
 });
 
 test("an outage needs both crashes if each leaves a majority, and neither if each takes it", () => {
   const needsWith = (first: string[], second: string[]) => {
     const faults = [first, second].map((crash, at) => ({ at: `${2 + at}s`, crash }));
-    return simulate({ version: 1, protocol: "abd", faults }).unserved.at(-1)!.needs;
+    return simulate({ protocol: "abd", faults }).unserved.at(-1)!.needs;
   };
   expect(needsWith(["n1"], ["n2"])).toEqual([0, 1]);
   expect(needsWith(["n1", "n2"], ["n2", "n3"])).toEqual([]);
 });
 
 test("controls only take a harmless fault out of the facts, and a closed loop has none", () => {
-  const fields = { version: 1, protocol: "abd", faults: [{ at: "2s", ...PLACEBO }, MAJORITY_DOWN] };
+  const fields = { protocol: "abd", faults: [{ at: "2s", ...PLACEBO }, MAJORITY_DOWN] };
   const plain = simulate(fields, false);
   const { result } = simulate(fields);
   expect({ ...result, disruptions: [], facts: [] }).toEqual({ ...plain.result, disruptions: [], facts: [] });
@@ -61,7 +61,7 @@ test("controls only take a harmless fault out of the facts, and a closed loop ha
 });
 
 test("a placebo alone costs nothing", () => {
-  const { result } = simulate({ version: 1, protocol: "raft", faults: [{ at: "3s", ...PLACEBO }] });
+  const { result } = simulate({ protocol: "raft", faults: [{ at: "3s", ...PLACEBO }] });
   expect(result.disruptions!.map(({ type }) => type)).toEqual(["served"]);
 });
 
@@ -71,7 +71,6 @@ test.each([
 ])("the reason under a %s that never ends is the node, which is %s", (kind, type) => {
   const workload = { rate: "5/s", timeout: "30s" };
   const { unserved, history } = simulate({
-    version: 1,
     protocol: "lww-register",
     nodes: 1,
     workload,
@@ -99,7 +98,6 @@ test("a reason must hold for most of the waiting, however many operations had it
 test("sends that queue behind a request which a crash lost name its timeout", () => {
   const faults = [{ at: "6s", for: "2s", crash: "leader(orders-0)" }];
   const { result, unserved } = simulate({
-    version: 1,
     protocol: "kafka",
     nodes: undefined,
     options: { partitions: 1 },
@@ -113,7 +111,6 @@ test.each([false, true])(
   "a returning follower deposes the leader only without pre-vote (Ongaro, §9.6): %s",
   (preVote) => {
     const { moments, result } = simulate({
-      version: 1,
       protocol: "raft",
       options: { preVote },
       duration: "5s",
@@ -133,13 +130,7 @@ test("each step of a script has its result", () => {
     { at: "4s", read: "k" },
   ];
   const workload = { timeout: "500ms", script: script.map((step) => ({ ...step, client: "c1" })) };
-  const { steps } = simulate({
-    version: 1,
-    protocol: "lww-register",
-    nodes: 1,
-    workload,
-    faults: [{ at: "3s", pause: "n1" }],
-  });
+  const { steps } = simulate({ protocol: "lww-register", nodes: 1, workload, faults: [{ at: "3s", pause: "n1" }] });
   expect(steps.map(({ text }) => text)).toEqual([
     "n1 acknowledges c1's write k = 7",
     "c1's read k returns 7 from n1",
@@ -157,12 +148,7 @@ test("figures differ only beyond their noise", () => {
 });
 
 test("a limit on availability does not hide a long wait", () => {
-  const fields = {
-    version: 1,
-    protocol: "abd",
-    workload: { rate: "5/s", timeout: "30s" },
-    expect: { availability: ">= 99%" },
-  };
+  const fields = { protocol: "abd", workload: { rate: "5/s", timeout: "30s" }, expect: { availability: ">= 99%" } };
   const { result } = simulate({ ...fields, faults: [{ at: "1s", for: "4s", pause: "all" }] });
   expect([result.verdict, result.remarks?.[0]?.kind, result.unchecked?.length]).toEqual(["pass", "harm.delays", 1]);
 });
@@ -173,7 +159,6 @@ test("a fault that only moved the leader is not blamed for the next one's outage
     { at: "5s", isolate: "leader" },
   ];
   const { unserved } = simulate({
-    version: 1,
     protocol: "raft",
     nodes: 5,
     options: { preVote: true },
@@ -201,7 +186,7 @@ test("a broker without a replica does not keep lost writes from being counted", 
 test("a counter's staleness is a lower bound if missed updates can cancel each other out", () => {
   const staleLine = (protocol: string, keys = 1) => {
     const faults = [{ at: "2s", for: "4s", isolate: "n1" }];
-    const { result } = simulate({ version: 1, protocol, workload: { rate: "40/s", keys }, faults });
+    const { result } = simulate({ protocol, workload: { rate: "40/s", keys }, faults });
     return disruptionText(
       result.disruptions!.find(({ type }) => type === "stale")!,
       { ...result, hasDetails: true },
@@ -218,7 +203,7 @@ test("a script's step is listed with its own consistency level", () => {
     { at: "2s", client: "c2", to: "n2", read: "x" },
     { at: "2s", client: "c1", to: "n3", read: "x", level: 1 },
   ];
-  const { steps } = simulate({ version: 1, protocol: "quorum-store", workload: { script } }, false);
+  const { steps } = simulate({ protocol: "quorum-store", workload: { script } }, false);
   expect(steps.map(({ text }) => text).sort()).toEqual([
     "c1's read x returns 7 from n3 (level 1)",
     "c2's read x returns 7 from n2",

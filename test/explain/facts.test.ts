@@ -42,7 +42,7 @@ test("the state names the nodes that were down, and not a fault that was over", 
     { at: "1s", for: "500ms", skew: "n3", by: "1s" },
     { at: "3s", for: "2s", crash: ["n1", "n2"] },
   ];
-  expect(headlineOf({ version: 1, protocol: "abd", nodes: 3, faults })).toMatch(
+  expect(headlineOf({ protocol: "abd", nodes: 3, faults })).toMatch(
     /^No operation succeeded for [\d.]+s, while n1 and n2 were down\. \d+ of \d+ operations timed out$/,
   );
 });
@@ -52,26 +52,20 @@ test("the state has only nodes that were down together, and an outage only those
     { at: "2s", for: "400ms", crash: ["n1", "n2"] },
     { at: "2400ms", for: "400ms", crash: ["n2", "n3"] },
   ];
-  expect(headlineOf({ version: 1, protocol: "abd", nodes: 3, faults })).toMatch(
-    /^No operation .*while n1 and n2 were down/,
-  );
+  expect(headlineOf({ protocol: "abd", nodes: 3, faults })).toMatch(/^No operation .*while n1 and n2 were down/);
 });
 
 test("an outage after a restart is not put under the next restart, which its operations lived to see", () => {
   const faults = ["2s", "5s"].map((at) => ({ at, restart: "leader" }));
-  const headline = headlineOf({ version: 1, protocol: "etcd", nodes: 3, duration: "9s", faults });
+  const headline = headlineOf({ protocol: "etcd", nodes: 3, duration: "9s", faults });
   expect(headline).toMatch(/^No operation succeeded/);
   expect(headline).not.toContain("down");
 });
 
 test("a coordinator has its title, and an outage names no first target, which would clear the others", () => {
   const faults = [{ at: "2s", for: "2s", crash: "n1" }];
-  expect(headlineOf({ version: 1, protocol: "two-phase-commit", faults })).toContain("while n1 (coordinator) was down");
-  const failover = headlineOf({
-    version: 1,
-    protocol: "primary-backup",
-    faults: [{ at: "2s", for: "2s", crash: "leader" }],
-  });
+  expect(headlineOf({ protocol: "two-phase-commit", faults })).toContain("while n1 (coordinator) was down");
+  const failover = headlineOf({ protocol: "primary-backup", faults: [{ at: "2s", for: "2s", crash: "leader" }] });
   expect(failover).toMatch(/timed out$/);
 });
 
@@ -81,7 +75,7 @@ test("a write that was undone and stayed lost is one harm", async () => {
     { at: "3s", client: "c2", to: "n2", write: "x", value: "b" },
   ];
   const faults = [{ at: "1s", skew: "n2", by: "-2s" }];
-  const { text } = await printed({ version: 1, protocol: "lww-register", nodes: 3, workload: { script }, faults });
+  const { text } = await printed({ protocol: "lww-register", nodes: 3, workload: { script }, faults });
   expect(text).toContain("PASS, but 1 acknowledged write was undone by an earlier one not checked");
   expect(text).not.toContain("write was lost");
 });
@@ -110,15 +104,12 @@ test("the smaller side of a partition is the one with fewer nodes, however many 
       ],
     },
   ];
-  expect(headlineOf({ version: 1, protocol: "abd", nodes: 3, faults })).toContain(
-    "c1, c2 and n1 were partitioned from n2 and n3",
-  );
+  expect(headlineOf({ protocol: "abd", nodes: 3, faults })).toContain("c1, c2 and n1 were partitioned from n2 and n3");
 });
 
 test("reads that are as stale without the fault are not put beside it", () => {
   const faults = [{ at: "3s", for: "1s", diskFull: "n3" }];
   const fields = {
-    version: 1,
     protocol: "lww-register",
     network: { latency: "50ms" },
     workload: { rate: "50/s", keys: 1 },
@@ -132,7 +123,7 @@ test("reads that are as stale without the fault are not put beside it", () => {
 test("a calm headline says only what was measured", () => {
   expect(headlineOf({ protocol: "raft" })).toMatch(/^\d+ operations completed, each within \S+$/);
   expect(headlineOf({ protocol: "crdt-rga" })).toMatch(/\. Stale reads were not measured$/);
-  expect(headlineOf({ version: 1, protocol: "raft", workload: { clients: 0 } })).toBe("");
+  expect(headlineOf({ protocol: "raft", workload: { clients: 0 } })).toBe("");
 });
 
 test("the report and `explain` open with the same headline, and the verdict has its keys on another line", async () => {
@@ -147,11 +138,7 @@ test("the report and `explain` open with the same headline, and the verdict has 
 test("a node that crashed after its reply does not acknowledge anything", async () => {
   const workload = { script: [{ at: "1s", client: "c1", to: "leader", write: "x", value: 1 }] };
   const faults = [{ when: "entry.committed", nth: 2, crash: "leader" }];
-  const { text } = await printed(
-    { version: 1, protocol: "raft", nodes: 3, duration: "3s", workload, faults },
-    "run",
-    "--no-trace",
-  );
+  const { text } = await printed({ protocol: "raft", nodes: 3, duration: "3s", workload, faults }, "run", "--no-trace");
   expect(text).toMatch(/(n\d) \(leader\) crashes.* c1's write x = 1 succeeds \(\1 replied before it crashed\)/);
 });
 
@@ -187,7 +174,7 @@ test("a clock that was set back is not ahead of itself", async () => {
 
 test("a one-way block is not called a partitioned network", () => {
   const faults = [during({ block: { from: "leader", to: "followers" } })];
-  expect(headlineOf({ version: 1, protocol: "raft", nodes: 3, faults })).toMatch(/while the one-way .* was active/);
+  expect(headlineOf({ protocol: "raft", nodes: 3, faults })).toMatch(/while the one-way .* was active/);
 });
 
 test("the size of a majority does not pass for the number of running nodes", async () => {
@@ -211,13 +198,7 @@ test("a headline names no state without a fault that reruns found necessary", as
 });
 
 test("a paused member that is declared dead does not pass for another node", () => {
-  const fields = {
-    version: 1,
-    protocol: "gossip-swim",
-    nodes: 4,
-    workload: undefined,
-    faults: [during({ pause: "n4" })],
-  };
+  const fields = { protocol: "gossip-swim", nodes: 4, workload: undefined, faults: [during({ pause: "n4" })] };
   expect(headlineOf(fields)).toBe("1 running node was declared dead");
 });
 
@@ -258,9 +239,7 @@ test("a write whose concurrent rival it never met was not replaced by a later wr
 
 test("a lower bound on stale reads is not told as their number", () => {
   const faults = [{ at: "1s", for: "2s", isolate: "n1" }];
-  expect(headlineOf({ version: 1, protocol: "crdt-pn-counter", faults })).toMatch(
-    /^At least \d+ of \d+ reads were stale/,
-  );
+  expect(headlineOf({ protocol: "crdt-pn-counter", faults })).toMatch(/^At least \d+ of \d+ reads were stale/);
 });
 
 test("a latency beyond the run's length says where it comes from", async () => {

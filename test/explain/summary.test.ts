@@ -52,7 +52,6 @@ test.each(testedProtocols)(
   { timeout: 60_000 },
   async (protocol) => {
     const { headline, verdict, explanation, caption, replay } = await placesOf({
-      version: 1,
       protocol,
       duration: "6s",
       workload: { rate: "10/s" },
@@ -78,14 +77,7 @@ test.each(testedProtocols)(
 
 test("undone writes have one count in all five places, and the caption relates it to the plot's", async () => {
   const faults = [{ at: "1s", skew: "n2", by: "2s" }];
-  const places = await placesOf({
-    version: 1,
-    protocol: "lww-register",
-    nodes: 3,
-    duration: "6s",
-    workload: { keys: 2 },
-    faults,
-  });
+  const places = await placesOf({ protocol: "lww-register", nodes: 3, duration: "6s", workload: { keys: 2 }, faults });
   const [undone, count] = /^(\d+) acknowledged writes were undone/.exec(places.headline)!;
   for (const text of [places.verdict, places.explanation, places.caption, places.replay.headline]) {
     expect(text).toContain(undone);
@@ -123,15 +115,7 @@ test("slow operations are not stated beside a loss", () => {
 
 test("an outage has the length of its metric, also where the result's outage starts later", async () => {
   const faults = [{ at: "4s", for: "1s", block: { from: "leader", to: "followers" } }];
-  const fields = {
-    version: 1,
-    protocol: "viewstamped",
-    nodes: 5,
-    seed: 3,
-    duration: "6s",
-    workload: { rate: "50/s" },
-    faults,
-  };
+  const fields = { protocol: "viewstamped", nodes: 5, seed: 3, duration: "6s", workload: { rate: "50/s" }, faults };
   const result = resultOf(fields);
   const longestNs = result.metrics["unavailable.longestNs"]!;
   expect(result.outages![0]!.longestNs).toBeLessThan(longestNs - 1e6);
@@ -143,34 +127,21 @@ test("an outage has the length of its metric, also where the result's outage sta
 });
 
 test("writes that wait for a chain's repair are an outage, and operations that fail by turns are none", () => {
-  const chain = {
-    version: 1,
-    protocol: "chain",
-    roles: { controller: 3, server: 4 },
-    duration: "5s",
-    workload: { rate: "80/s" },
-  };
+  const chain = { protocol: "chain", roles: { controller: 3, server: 4 }, duration: "5s", workload: { rate: "80/s" } };
   const repaired = resultOf({ ...chain, faults: [{ at: "2s", for: "2s", crash: "server-2" }] });
   expect(factOf(repaired, "outage")).toMatchObject({
     scope: "writes",
     lengthNs: repaired.metrics["unavailable.writesNs"],
   });
 
-  const store = {
-    version: 1,
-    protocol: "quorum-store",
-    nodes: 5,
-    seed: 21,
-    duration: "10s",
-    workload: { rate: "100/s" },
-  };
+  const store = { protocol: "quorum-store", nodes: 5, seed: 21, duration: "10s", workload: { rate: "100/s" } };
   const degraded = resultOf({ ...store, faults: [{ at: "4s", for: "5s", crash: ["n2", "n3"] }] });
   expect(factOf(degraded, "failed")).toBeDefined();
   expect(factOf(degraded, "outage")).toBeUndefined();
 });
 
 test("a period of stale reads gives their age beside that of a run without faults", () => {
-  const fields = { version: 1, protocol: "crdt-or-set", nodes: 3, duration: "6s" };
+  const fields = { protocol: "crdt-or-set", nodes: 3, duration: "6s" };
   const healthyNs = factOf(resultOf(fields), "stale")!.ageNs;
   const split = resultOf({ ...fields, faults: [{ at: "2s", for: "2s", partition: [["n1"], "rest"] }] });
   const period = split.disruptions!.find((disruption) => disruption.type === "stale")!;
@@ -180,7 +151,7 @@ test("a period of stale reads gives their age beside that of a run without fault
 
 test("a lower bound on stale reads is not compared with that of a run without faults", () => {
   const faults = [{ at: "2s", for: "2s", partition: [["n1"], "rest"] }];
-  const split = resultOf({ version: 1, protocol: "crdt-pn-counter", nodes: 3, duration: "6s", faults });
+  const split = resultOf({ protocol: "crdt-pn-counter", nodes: 3, duration: "6s", faults });
   const period = split.disruptions!.find((disruption) => disruption.type === "stale")!;
 
   expect(period.withoutFaults!.count).toBeGreaterThan(0);
@@ -189,7 +160,7 @@ test("a lower bound on stale reads is not compared with that of a run without fa
 });
 
 test.each(["lww-register", "crdt-lww-cart"])("%s has the figures of a run without faults", (protocol) => {
-  const fields = { version: 1, protocol, nodes: 3, duration: "6s", workload: { rate: "40/s", keys: 2 } };
+  const fields = { protocol, nodes: 3, duration: "6s", workload: { rate: "40/s", keys: 2 } };
   const healthy = resultOf(fields);
   const split = resultOf({ ...fields, faults: [{ at: "2s", for: "2s", partition: [["n1"], ["n2", "n3"]] }] });
   const { count, ageNs } = factOf(healthy, "stale")!;
@@ -210,14 +181,7 @@ test("replaced writes are no fact if as many are replaced without the partition"
 });
 
 test("a pause that harms no job makes no dequeue slow or refused", async () => {
-  const queue = {
-    version: 1,
-    protocol: "work-queue",
-    nodes: 4,
-    seed: 9,
-    options: { work: "200ms" },
-    workload: { rate: "8/s" },
-  };
+  const queue = { protocol: "work-queue", nodes: 4, seed: 9, options: { work: "200ms" }, workload: { rate: "8/s" } };
   const { text } = await printed({ ...queue, duration: "20s", faults: [{ at: "5s", for: "4s", pause: "n3" }] });
   expect(text).toMatch(/\d+ operations completed/);
   expect(text).not.toContain("dequeue");
@@ -229,19 +193,14 @@ test("a read that a restarted node served was not stale while that node was down
     { at: "2010ms", client: "c1", to: "n1", read: "x" },
   ];
   const faults = [{ at: "2s", for: "50ms", crash: "n1", lose: "disk" }];
-  const result = resultOf({ version: 1, protocol: "lww-register", nodes: 1, workload: { script }, faults });
+  const result = resultOf({ protocol: "lww-register", nodes: 1, workload: { script }, faults });
   expect(result.disruptions!.map(({ type }) => type)).toContain("stale");
   expect(factOf(result, "stale")).toMatchObject({ count: 1, of: 1 });
   expect(factOf(result, "stale")).not.toHaveProperty("state");
 });
 
 test("a remedy that halves the lost writes helps, although the limit still fails", { timeout: 60_000 }, async () => {
-  const sentinel = {
-    version: 1,
-    protocol: "redis-sentinel",
-    options: { "down-after-milliseconds": 5000 },
-    duration: "50s",
-  };
+  const sentinel = { protocol: "redis-sentinel", options: { "down-after-milliseconds": 5000 }, duration: "50s" };
   const faults = [{ at: "3s", for: "40s", isolate: "leader" }];
   const fields = { ...sentinel, workload: { clients: 2, rate: "3/s" }, faults, expect: { "writes.lost": "== 0" } };
   const { text } = await printed(fields, "explain", "--runs", "8");
@@ -250,7 +209,7 @@ test("a remedy that halves the lost writes helps, although the limit still fails
 
 test("the lower half has labels, and a limit has its value beside its mark", async () => {
   const faults = [{ at: "1s", for: "1s", crash: "leader" }];
-  const fields = { version: 1, protocol: "raft", nodes: 3, duration: "4s", faults, expect: { availability: ">= 99%" } };
+  const fields = { protocol: "raft", nodes: 3, duration: "4s", faults, expect: { availability: ">= 99%" } };
   const cwd = folderWith({ "s.yaml": JSON.stringify({ version: 2, ...fields }) });
   const { stdout } = await splitbrain(["run", "s.yaml", "--no-trace"], { cwd });
   expect(stdout).toMatch(/^ {2}1\.000s {2}n\d \(leader\) crashes$/m);
@@ -268,7 +227,6 @@ test("a line does not break inside a figure", () => {
 test("the offsets topic can have too few in-sync replicas only in a run with a consumer group", () => {
   const shortPartitions = (clients: object): string[] => {
     const { conditions } = resultOf({
-      version: 1,
       protocol: "kafka",
       roles: { controller: 1, broker: 2 },
       options: { partitions: 1, replicationFactor: 2, minInsyncReplicas: 2 },
@@ -284,11 +242,7 @@ test("the offsets topic can have too few in-sync replicas only in a run with a c
 
 test("a fault's stale reads are counted on the timeline, and not again for another window", async () => {
   const blocked = [{ at: "2s", for: "2s", block: { from: "n1", to: "n3" } }];
-  const { text } = await printed(
-    { version: 1, protocol: "causal-store", nodes: 3, faults: blocked },
-    "run",
-    "--verbose",
-  );
+  const { text } = await printed({ protocol: "causal-store", nodes: 3, faults: blocked }, "run", "--verbose");
   const [timeline, impact] = text.split("Fault impact");
   expect(timeline).toMatch(/\d+ of \d+ reads are stale/);
   expect(impact).toContain("its stale reads are counted above");

@@ -6,7 +6,7 @@ import { observe } from "./observe.ts";
 
 const partition = [{ at: "1s", for: "2s", partition: ["n1", "n2"] }];
 const scripted = (protocol: string, ...script: object[]) =>
-  observe({ version: 1, protocol, nodes: 2, duration: "8s", workload: { clients: 2, script }, faults: partition });
+  observe({ protocol, nodes: 2, duration: "8s", workload: { clients: 2, script }, faults: partition });
 
 test("a stale read names the write that it missed, and a discarded write its winner", () => {
   const { fates, result } = scripted(
@@ -56,7 +56,7 @@ describe("a leader that stays isolated", () => {
   test.each(systems)("loses the writes that it acknowledges alone: %s", (protocol, options, isolate) => {
     const faults = [{ at: "3s", isolate }];
     const fields = { duration: "20s", workload: { rate: "5/s" }, expect: { "writes.lost": "== 0" } };
-    const { result, fates } = observe({ version: 1, protocol, options, faults, ...fields });
+    const { result, fates } = observe({ protocol, options, faults, ...fields });
     const [old] = result.faults[0]!.nodes;
     const isStranded = ({ name, answeredBy, sentNs, error }: (typeof fates)[number]): boolean =>
       name !== "read" && answeredBy === old && sentNs > seconds(3) && error === undefined;
@@ -71,7 +71,7 @@ test.each(["crdt-pn-counter", "crdt-g-set", "abd"])(
   "%s loses no write, although the scenario has no final reads",
   (protocol) => {
     const fields = { nodes: 3, duration: "4s", workload: { rate: "20/s" }, expect: { "writes.lost": "== 0" } };
-    const { result } = observe({ version: 1, protocol, ...fields, faults: [{ at: "1s", for: "1s", isolate: "n1" }] });
+    const { result } = observe({ protocol, ...fields, faults: [{ at: "1s", for: "1s", isolate: "n1" }] });
     expect([result.metrics["writes.lost"], result.verdict]).toEqual([0, "pass"]);
   },
 );
@@ -79,7 +79,6 @@ test.each(["crdt-pn-counter", "crdt-g-set", "abd"])(
 describe("final reads", () => {
   const cassandra = (workload: object, duration: string) =>
     observe({
-      version: 1,
       protocol: "cassandra",
       options: { consistency: "ONE", hinted_handoff_enabled: false },
       nodes: 5,
@@ -96,14 +95,7 @@ describe("final reads", () => {
 
   test("are added for the keys that the run's own did not reach", () => {
     const workload = { rate: "10/s", keys: 1000, until: "2s", final: { after: "990ms" } };
-    const fields = {
-      version: 1,
-      protocol: "lww-register",
-      nodes: 2,
-      duration: "3s",
-      workload,
-      expect: { eventual: true },
-    };
+    const fields = { protocol: "lww-register", nodes: 2, duration: "3s", workload, expect: { eventual: true } };
     expect(observe(fields).result.verdict).toBe("pass");
     const lasting = observe({ ...fields, faults: [{ at: "1500ms", isolate: "n1" }] }).result;
     expect(lasting.verdict).toBe("fail");
@@ -115,14 +107,7 @@ test("without a majority on any side, the outage says so", () => {
     { at: "1s", for: "3s", partition: [["n1", "n2"], "rest"] },
     { at: "1s", for: "3s", crash: "n3" },
   ];
-  const { result } = observe({
-    version: 1,
-    protocol: "raft",
-    nodes: 5,
-    duration: "6s",
-    workload: { rate: "10/s" },
-    faults,
-  });
+  const { result } = observe({ protocol: "raft", nodes: 5, duration: "6s", workload: { rate: "10/s" }, faults });
   expect(result.outages).toMatchObject([
     { scope: "all", reason: { text: expect.stringContaining("majority (3 of 5 nodes)") } },
   ]);
@@ -130,7 +115,6 @@ test("without a majority on any side, the outage says so", () => {
 
 test("a partial outage names its partitions, and qualifies a limit that passed", () => {
   const { result } = observe({
-    version: 1,
     protocol: "kafka",
     options: { partitions: 3, acks: 1 },
     duration: "16s",
@@ -146,7 +130,7 @@ test("a partial outage names its partitions, and qualifies a limit that passed",
 test("a failover that delays one request counts with that wait", () => {
   const workload = { rate: "4/s", arrivals: "regular", clients: 1 };
   const faults = [{ at: "2990ms", crash: "leader" }];
-  const { result, calls } = observe({ version: 1, protocol: "raft", nodes: 3, duration: "6s", workload, faults });
+  const { result, calls } = observe({ protocol: "raft", nodes: 3, duration: "6s", workload, faults });
   const later = calls.filter(({ startNs }) => startNs > ms(2990));
   const waitNs = Math.min(...later.map(({ endNs }) => endNs)) - Math.min(...later.map(({ startNs }) => startNs));
   expect(result.outages).toEqual([]);
@@ -158,27 +142,13 @@ test("overlapping crashes end with the last one", () => {
     { at: "1s", for: "1s", crash: "n1" },
     { at: "1500ms", for: "2s", crash: "n1" },
   ];
-  const { result } = observe({
-    version: 1,
-    protocol: "raft",
-    nodes: 3,
-    duration: "5s",
-    workload: { rate: "10/s" },
-    faults,
-  });
+  const { result } = observe({ protocol: "raft", nodes: 3, duration: "5s", workload: { rate: "10/s" }, faults });
   expect(result.impact!.groups).toMatchObject([{ faults: [0, 1], untilNs: ms(3500) }]);
 });
 
 test("under a lasting fault, a guarantee that holds is checked, and one that does not is skipped", () => {
   const under = (fault: object) =>
-    observe({
-      version: 1,
-      protocol: "lww-register",
-      nodes: 3,
-      duration: "6s",
-      workload: { rate: "10/s" },
-      faults: [fault],
-    }).result;
+    observe({ protocol: "lww-register", nodes: 3, duration: "6s", workload: { rate: "10/s" }, faults: [fault] }).result;
   const { expectations, verdict } = under({ at: "1s", crash: "n1" });
   expect(verdict).toBe("pass");
   expect(expectations.find(({ name }) => name === "converged")!.detail).toContain("left out: n1 (down)");
@@ -187,8 +157,9 @@ test("under a lasting fault, a guarantee that holds is checked, and one that doe
 
 test("Kafka's producer waits for its request timeout only if a lost request is not retransmitted", () => {
   const longestWait = (network: object) =>
-    observe({ version: 1, protocol: "kafka", duration: "40s", workload: { rate: "3/s", until: "8s", network } }).result
-      .metrics["latency.maxNs"];
+    observe({ protocol: "kafka", duration: "40s", workload: { rate: "3/s", until: "8s", network } }).result.metrics[
+      "latency.maxNs"
+    ];
   expect(longestWait({ loss: "10%", transport: "datagram" })).toBeGreaterThanOrEqual(seconds(30));
   expect(longestWait({ loss: "10%", fifo: true })).toBeLessThan(seconds(10));
   expect(longestWait({ loss: "10%" })).toBeLessThan(seconds(10));
@@ -203,7 +174,7 @@ test("a counter's retries that were applied twice are neither lost writes nor st
     { at: "5s", client: "c1", read: "k" },
   ];
   const faults = [{ at: "1s", for: "1s", diskSlow: { nodes: "all", by: "300ms" } }];
-  const fields = { version: 1, protocol: "crdt-pn-counter", nodes: 2, duration: "8s", faults };
+  const fields = { protocol: "crdt-pn-counter", nodes: 2, duration: "8s", faults };
   const { result, calls } = observe({ ...fields, workload: { clients: 2, script, retry: { after: "200ms" } } });
   expect(calls.at(-1)!.value).toBeLessThan(-1);
   expect(result.metrics).toMatchObject({ "writes.lost": null, "staleness.share": 0 });
@@ -212,7 +183,6 @@ test("a counter's retries that were applied twice are neither lost writes nor st
 test.each(["2s", undefined])("requests that a fault blocks do not count against a later one (for: %s)", (length) => {
   // Without retries, requests to the crashed node time out after 6 s, during a fault that harms nothing.
   const { result, calls } = observe({
-    version: 1,
     protocol: "lww-register",
     nodes: 3,
     duration: "12s",

@@ -81,7 +81,6 @@ export function ordinaryScenario(seed: number): Ordinary {
   const rest = { version, seed, duration: `${Math.ceil(end + 4 + 2 * scale)}s`, workload, ...fields };
   const size = scale === 1 && { nodes: 3 };
   return {
-    version: 1,
     protocol,
     ...size,
     ...rest,

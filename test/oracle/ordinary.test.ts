@@ -18,7 +18,7 @@ test.each(seedsFrom(1, 20))("the ordinary scenario of seed %i raises no alarm", 
 test("a total outage of a CRDT raises no alarm while every replica is down", () => {
   const faults = [{ at: "3s", for: "2s", crash: "all" }];
   const rest = { version: 1, nodes: 3, duration: "8s", workload: { rate: "20/s", timeout: "30s" } };
-  expect(alarmsOf({ version: 1, protocol: "crdt-g-counter", faults, ...rest }, false)).toEqual([]);
+  expect(alarmsOf({ protocol: "crdt-g-counter", faults, ...rest }, false)).toEqual([]);
 });
 
 // Outages and effects are statistical, so a few alarms are bad luck.

@@ -17,65 +17,62 @@ test("each line's reason counts the replicas that were up at its time", () => {
     { at: "2s", for: "3s", kill: "n1" },
     { at: "3s", for: "1s", kill: "n2" },
   ];
-  const reasons = reasonsOf({ version: 1, protocol: "cassandra", options: { consistency: "ALL" }, faults });
+  const reasons = reasonsOf({ protocol: "cassandra", options: { consistency: "ALL" }, faults });
   expect(reasons.map((text) => /reaches (\d) of them, and .=ALL/.exec(text)?.[1])).toEqual(["2", "1", "2"]);
 });
 
 test.each([
-  ["majority replication needs 2", { version: 1, protocol: "primary-backup-kv", faults: crash("database-1") }],
+  ["majority replication needs 2", { protocol: "primary-backup-kv", faults: crash("database-1") }],
   [
     "has no synchronous standby",
     {
-      version: 1,
       protocol: "primary-backup-kv",
       options: { replication: "synchronous-standby-strict" },
       faults: crash("database-1"),
     },
   ],
-  ["cannot renew its lease", { version: 1, protocol: "primary-backup-kv", faults: crash("role(controller)") }],
-  ["R=ALL needs 3", { version: 1, protocol: "quorum-store", options: { R: "ALL" }, faults: crash("n1") }],
-  ["n3 reaches only 1 of 3", { version: 1, protocol: "epaxos", faults: crash(["n1", "n2"]) }],
+  ["cannot renew its lease", { protocol: "primary-backup-kv", faults: crash("role(controller)") }],
+  ["R=ALL needs 3", { protocol: "quorum-store", options: { R: "ALL" }, faults: crash("n1") }],
+  ["n3 reaches only 1 of 3", { protocol: "epaxos", faults: crash(["n1", "n2"]) }],
   ["No leader is elected", { protocol: "raft", options: { electionTimeout: "1h..2h" } }],
   [
     "TCP is retransmitting",
-    { version: 1, protocol: "etcd", duration: "20s", workload: { rate: "5/s", from: "4s", network: { loss: "40%" } } },
+    { protocol: "etcd", duration: "20s", workload: { rate: "5/s", from: "4s", network: { loss: "40%" } } },
   ],
 ])("a reason says: %s", (text, fields) => expect(reasonsOf(fields)[0]).toContain(text));
 
 test("a client that stays with a deposed master is the reason for its errors", () => {
   const options = { "min-replicas-to-write": 1, "min-replicas-max-lag": 3, "down-after-milliseconds": 1000 };
   const faults = [{ at: "2s", isolate: "database-1" }];
-  expect(reasonsOf({ version: 1, protocol: "redis-sentinel", duration: "9s", options, faults })[0]).toContain(
-    "former master",
-  );
+  expect(reasonsOf({ protocol: "redis-sentinel", duration: "9s", options, faults })[0]).toContain("former master");
 });
 
 test("a throttle is printed in its unit, and explains the wait", async () => {
   const faults = [{ at: "1s", for: "1s", throttle: { nodes: "leader", bandwidth: "1Mbps" } }];
   const workload = { rate: "20/s", values: { size: "16KiB" } };
-  expect(await reportOf({ version: 1, protocol: "etcd", duration: "3s", workload, faults })).toMatch(
+  expect(await reportOf({ protocol: "etcd", duration: "3s", workload, faults })).toMatch(
     /falls to 1Mbps.*bandwidth is saturated/,
   );
 });
 
 test("a dead node's lag is harm only if it leaves a single replica", async () => {
-  const fields = { version: 1, protocol: "redis-sentinel", faults: [{ at: "2s", kill: "database-2" }] };
+  const fields = { protocol: "redis-sentinel", faults: [{ at: "2s", kill: "database-2" }] };
   expect(await reportOf(fields)).toMatch(/^(?!.*replication\.lag).*PASS/);
   expect(await reportOf({ ...fields, nodes: 2 })).toMatch(/replication\.lag was .* \(with database-2 down\)/);
 });
 
 test("a fault on links that carry nothing says so", async () => {
   const withLoss = (protocol: string, where: object) =>
-    reportOf({ version: 1, protocol, faults: [{ at: "2s", flaky: { ...where, loss: "50%" } }] });
+    reportOf({ protocol, faults: [{ at: "2s", flaky: { ...where, loss: "50%" } }] });
   expect(await withLoss("abd", { nodes: "all" })).toMatch(/messages among .*no message crosses these links/);
   expect(await withLoss("abd", { link: ["c1", "n1"] })).toMatch(/^(?!.*no message crosses).*between c1 and n1/);
   expect(await withLoss("etcd", { nodes: "all" })).not.toContain("no message crosses");
 });
 
 test("a failure detector's report has a detection for each survivor", async () => {
-  expect(
-    await reportOf({ version: 1, protocol: "gossip-swim", nodes: 5, workload: undefined, faults: crash("n2") }),
-  ).toContain("detection 4 ");
+  expect(await reportOf({ protocol: "gossip-swim", nodes: 5, workload: undefined, faults: crash("n2") })).toContain(
+    "detection 4 ",
+  );
 });
 
 test("stale reads are marked unless the fault made them worse", () => {
@@ -89,7 +86,6 @@ test("stale reads are marked unless the fault made them worse", () => {
 
 test("an add-wins set's staleness is a lower bound, and a three-way split is no single side's", async () => {
   const text = await reportOf({
-    version: 1,
     protocol: "crdt-or-set",
     workload: { rate: "50/s" },
     nodes: 3,
@@ -109,7 +105,7 @@ test("a short outage at the end does not hide a longer one before it", async () 
     { at: "2s", for: "4s", crash: "all" },
     { at: "10s", crash: ["n1", "n2"] },
   ];
-  expect(await reportOf({ version: 1, protocol: "raft", nodes: 3, duration: "12s", faults })).toMatch(
+  expect(await reportOf({ protocol: "raft", nodes: 3, duration: "12s", faults })).toMatch(
     /PASS, but no operation succeeded after 10\S+ and no operation succeeded for 4\S+ \(service was degraded for 6/,
   );
 });
@@ -150,13 +146,8 @@ test("a script that ends during its fault mentions the skipped check of progress
 
 test("no suspicion across a partition or an isolation is a false alarm", () => {
   const metricsWith = (fault: object) =>
-    resultOf({
-      version: 1,
-      protocol: "gossip-swim",
-      nodes: 5,
-      duration: "20s",
-      faults: [{ at: "2s", for: "8s", ...fault }],
-    }).metrics;
+    resultOf({ protocol: "gossip-swim", nodes: 5, duration: "20s", faults: [{ at: "2s", for: "8s", ...fault }] })
+      .metrics;
   for (const fault of [{ isolate: ["n1", "n2"] }, { partition: ["n1", "n2", "rest"] }]) {
     const metrics = metricsWith(fault);
     // Each of n1 and n2 suspects the four others, and each of the other three suspects those two.

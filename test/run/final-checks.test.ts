@@ -31,6 +31,7 @@ function queue(drainsAfterNs: number, tickNs = seconds(1)): AnyProtocol {
     invariants: [
       {
         name: "drained",
+        summary: "In the end no write is queued.",
         onEnd(_: unknown, view: any) {
           const nodes = view.nodes.filter((node: string) => view.shown(node).queued > 0);
           return nodes.length > 0 ? { message: "the queue is not empty", nodes } : undefined;

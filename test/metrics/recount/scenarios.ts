@@ -113,11 +113,7 @@ function blackouts(nodes: string[] | undefined, pending: fc.Arbitrary<number>, h
 
 const variants: { readonly [family: string]: { readonly [Key in keyof Case]?: fc.Arbitrary<Case[Key]> } } = {
   faults: {},
-  failover: {
-    version: 1,
-    protocol: raft,
-    workload: record({ rate: rate(20, 40), operations, timeout: oneOf("300ms", "10s") }),
-  },
+  failover: { protocol: raft, workload: record({ rate: rate(20, 40), operations, timeout: oneOf("300ms", "10s") }) },
   overload: {
     workload: record({ rate: rate(60, 100), timeout: oneOf("300ms", "10s"), retry: fc.boolean() }),
     more: record({ cpu: record({ perMessage: oneOf("15ms", "40ms"), inbox: oneOf(5, 1000) }) }),
@@ -144,12 +140,10 @@ const variants: { readonly [family: string]: { readonly [Key in keyof Case]?: fc
     }),
   },
   counters: {
-    version: 1,
     protocol: oneOf("crdt-g-counter", "crdt-pn-counter"),
     workload: record({ rate: rate(40, 80), keys: constant({ count: 2 }), timeout: oneOf("300ms", "10s") }),
   },
   sets: {
-    version: 1,
     protocol: oneOf("crdt-g-set", "crdt-2p-set", "crdt-or-set"),
     workload: record({ rate: rate(30, 60), keys: constant({ count: 2 }), values: oneOf(undefined, { distinct: 4 }) }),
   },
@@ -176,7 +170,6 @@ const variants: { readonly [family: string]: { readonly [Key in keyof Case]?: fc
     more: constant({ network: { latency: "20ms", fifo: true } }),
   },
   "bad disks": {
-    version: 1,
     protocol: raft,
     faults: fc.tuple(
       timed(constant({ diskFull: NODES[0] })),
@@ -190,16 +183,11 @@ const variants: { readonly [family: string]: { readonly [Key in keyof Case]?: fc
     more: constant({ ...lan, options: { snapshotEvery: 4, snapshotTrailing: 0 } }),
   },
   refusals: {
-    version: 1,
     protocol: constant("two-phase-commit"),
     faults: fc.tuple(timed(constant({ diskStall: NODES[1] })).map(forGood)),
   },
-  upgrade: {
-    version: 1,
-    protocol: constant("newer"),
-    faults: fc.tuple(timed(node.map((nodes) => ({ upgrade: nodes, to: 2 })))),
-  },
-  twins: { version: 1, protocol: constant("newer"), faults: fc.tuple(timed(record({ twin: node })).map(forGood)) },
+  upgrade: { protocol: constant("newer"), faults: fc.tuple(timed(node.map((nodes) => ({ upgrade: nodes, to: 2 })))) },
+  twins: { protocol: constant("newer"), faults: fc.tuple(timed(record({ twin: node })).map(forGood)) },
   "alerted outages": blackouts(NODES, oneOf(0, 200), fc.boolean()),
   "missed outages": blackouts(NODES, constant(700), constant(false)),
   "ungraded outages": blackouts(NODES, constant(700), constant(true)),

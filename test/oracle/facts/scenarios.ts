@@ -46,59 +46,45 @@ function ordinary(protocol: string, { pick, period }: Dice): Generated {
   };
   const faults = Array.from({ length: pick(0, 1, 1, 1, 2, 2) }, faultOf);
   const workload = { rate: scale > 2 ? "3/s" : pick("5/s", "15/s") };
-  return {
-    version: 1,
-    protocol,
-    duration: `${6 + 4 * scale}s`,
-    ...(protocol !== "gossip-swim" && { workload }),
-    faults,
-  };
+  return { protocol, duration: `${6 + 4 * scale}s`, ...(protocol !== "gossip-swim" && { workload }), faults };
 }
 
 const RECIPES: readonly ((dice: Dice) => Generated)[] = [
   ({ pick }) => ({ protocol: pick("raft", "epaxos", "quorum-store") }),
   ({ pick, period }) => ({
-    version: 1,
     protocol: pick("primary-backup", "primary-backup-kv"),
     options: { replication: "asynchronous", fencing: false },
     faults: [{ ...period(), isolate: ["primary", "c1"] }],
   }),
   ({ pick }) => ({
-    version: 1,
     protocol: "lww-register",
     faults: [{ at: "1s", skew: { nodes: "n1", by: pick("1s", "2s") } }],
   }),
-  ({ period }) => ({ version: 1, protocol: "lww-register", faults: [{ ...period(), isolate: "n1" }] }),
+  ({ period }) => ({ protocol: "lww-register", faults: [{ ...period(), isolate: "n1" }] }),
   ({ pick }) => ({
-    version: 1,
     protocol: "lww-register",
     expect: { invariants: true },
     workload: { rate: "15/s", keys: pick(5, 20), until: "6s" },
     faults: [{ at: "1s", isolate: "random" }],
   }),
   ({ pick }) => ({
-    version: 1,
     protocol: "crdt-g-counter",
     workload: { rate: "15/s", network: { loss: pick("10%", "20%") } },
   }),
   ({ pick, period }) => ({
-    version: 1,
     protocol: pick("crdt-lww-cart", "crdt-or-set"),
     workload: { clients: 1, rate: "10/s", target: "sticky" },
     faults: [{ ...period(), isolate: "random" }],
   }),
   ({ pick, period }) => ({
-    version: 1,
     protocol: pick("crdt-mv-register", "quorum-store-siblings"),
     faults: [{ ...period(), isolate: "n1" }],
   }),
   ({ pick }) => ({
-    version: 1,
     protocol: "crdt-bounded-counter",
     workload: { rate: "10/s", operations: { increment: 1, decrement: pick(3, 5) } },
   }),
   ({ pick, period }) => ({
-    version: 1,
     protocol: "gossip-swim",
     nodes: pick(3, 5),
     duration: "15s",
@@ -107,7 +93,6 @@ const RECIPES: readonly ((dice: Dice) => Generated)[] = [
     faults: [{ ...period(3), isolate: "random" }],
   }),
   ({ pick }) => ({
-    version: 1,
     protocol: "quorum-store",
     nodes: 4,
     faults: [
@@ -116,7 +101,6 @@ const RECIPES: readonly ((dice: Dice) => Generated)[] = [
     ],
   }),
   ({ pick }) => ({
-    version: 1,
     protocol: "quorum-store",
     nodes: 4,
     options: { replace: { n5: "n2" } },
@@ -126,7 +110,6 @@ const RECIPES: readonly ((dice: Dice) => Generated)[] = [
     ],
   }),
   ({ pick, period }) => ({
-    version: 1,
     protocol: "kafka",
     duration: "24s",
     roles: { controller: 1, broker: 3 },
@@ -135,40 +118,30 @@ const RECIPES: readonly ((dice: Dice) => Generated)[] = [
     faults: [{ ...period(6), crash: ["broker-1", "broker-2"] }],
   }),
   ({ pick }) => ({
-    version: 1,
     protocol: "raft",
     options: { electionTimeout: pick("150ms..155ms", "150ms..160ms") },
     network: { latency: "10ms" },
     faults: [{ at: "4s", crash: "leader" }],
   }),
   ({ pick }) => ({
-    version: 1,
     protocol: pick("raft", "abd"),
     workload: { rate: "10/s", timeout: "30s" },
     faults: [{ at: "3s", crash: "all" }],
   }),
   ({ pick, period }) => ({
-    version: 1,
     protocol: pick("raft", "multi-paxos"),
     faults: [{ ...period(), slow: { nodes: "all", by: "15ms" } }],
   }),
-  ({ pick }) => ({
-    version: 1,
-    protocol: "raft",
-    nodes: 1,
-    cpu: { perMessage: pick("50ms", "60ms") },
-    workload: { rate: "25/s" },
-  }),
-  ({ period }) => ({ version: 1, protocol: "work-queue", nodes: 2, faults: [{ ...period(), pause: "n2" }] }),
-  ({ period }) => ({ version: 1, protocol: "outbox", faults: [{ ...period(), isolate: "n1" }] }),
+  ({ pick }) => ({ protocol: "raft", nodes: 1, cpu: { perMessage: pick("50ms", "60ms") }, workload: { rate: "25/s" } }),
+  ({ period }) => ({ protocol: "work-queue", nodes: 2, faults: [{ ...period(), pause: "n2" }] }),
+  ({ period }) => ({ protocol: "outbox", faults: [{ ...period(), isolate: "n1" }] }),
   ({ period }) => ({
-    version: 1,
     protocol: "outbox",
     network: { duplicate: "20%" },
     options: { inbox: false },
     faults: [{ ...period(), isolate: "n2" }],
   }),
-  ({ period }) => ({ version: 1, protocol: "abd", faults: [{ ...period(), isolate: "n1" }] }),
+  ({ period }) => ({ protocol: "abd", faults: [{ ...period(), isolate: "n1" }] }),
 ];
 
 export const RECIPE_COUNT = RECIPES.length;
