@@ -148,7 +148,7 @@ test("a stale read after two elections fits on one screen, and every step is in 
     invoke("read", null),
     { stabilize: "n1" },
   ];
-  const { story } = runOf({}, { version: 1, protocol: "raft", nodes: 5, options: { mutant: "local-reads" }, schedule });
+  const { story } = runOf({}, { protocol: "raft", nodes: 5, options: { mutant: "local-reads" }, schedule });
   const lines = shortExplanationLines(story, "explain it", 100);
   expect(lines.length).toBeLessThanOrEqual(24);
   const text = lines.join(" ").replace(/\s+/g, " ");
