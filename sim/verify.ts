@@ -15,7 +15,7 @@ export interface VerifyOptions {
   readonly runs?: number;
   /** Hunts for this long, such as "30s". */
   readonly time?: string;
-  /** As `hunt --long-faults`: a violation under faults that outlast a timer fails the hunt. */
+  /** False leaves out the runs with long faults, as `hunt --no-long-faults` does. Default: true. */
   readonly longFaults?: boolean;
   readonly seed?: number;
   /** Overrides settings by their path: `{ "services.api.count": 3 }`. */
@@ -52,7 +52,7 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
   const { runs, time, workers, seed, set = {}, out } = options;
   const settings = [...flags({ seed }), ...Object.entries(set).map(([path, value]) => `--set=${path}=${value}`)];
   if (runs === undefined && time === undefined) return verifyRun([file, ...settings], flags({ out }));
-  if (options.longFaults === true) settings.push("--long-faults");
+  if (options.longFaults === false) settings.push("--no-long-faults");
   const hunt = await command<HuntResult>(["hunt", file, ...settings, ...flags({ runs, time, workers, out })]);
   const [failure] = hunt.failures;
   if (failure === undefined && hunt.verdict !== "pass") throw new ScenarioError(describeUndecided(hunt));

@@ -26,7 +26,7 @@ export function exampleSteps(paths: readonly string[]): string {
   }
   const scenario = join(folder, "scenario.yaml");
   const service = /^ +(\w+):/m.exec(readFileSync(scenario, "utf8"))?.[1];
-  const hunt = `  ${programName()} hunt ${shellQuoted(scenario)} --long-faults`;
+  const hunt = `  ${programName()} hunt ${shellQuoted(scenario)}`;
   const ofCluster = clusterSteps(folder);
   if (ofCluster !== undefined) return [...written, ofCluster].join("\n");
   return [

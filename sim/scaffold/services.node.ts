@@ -99,7 +99,7 @@ const test = `import { verify } from "splitbrain";
 import { test } from "vitest";
 
 test("each order is charged once, under random faults", () =>
-  verify("./NAME.yaml", { runs: 30, longFaults: true }), 300_000);
+  verify("./NAME.yaml", { runs: 30 }), 300_000);
 `;
 
 const scenario = `version: 2

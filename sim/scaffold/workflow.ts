@@ -38,7 +38,7 @@ jobs:
         if: matrix.shard == 1
         run: npx --no splitbrain run "$SCENARIO" --no-trace
       - name: Hunt
-        run: npx --no splitbrain hunt "$SCENARIO" --long-faults --seed "$FIRST_SEED" --runs "$RUNS" --shard \${{ matrix.shard }}/$SHARDS --reporter github --out hunt
+        run: npx --no splitbrain hunt "$SCENARIO" --seed "$FIRST_SEED" --runs "$RUNS" --shard \${{ matrix.shard }}/$SHARDS --reporter github --out hunt
       - name: Upload the failing scenario
         if: failure()
         uses: actions/upload-artifact@v6

@@ -50,7 +50,9 @@ test("the editor refuses what a run refuses", () => {
 
 test("assertProperty names a field that an invariant never found", async () => {
   const invariants = [defineInvariant("terms", (node: any) => node.log.every((entry: any) => entry.epoch >= 1))];
-  await expect(assertProperty("raft", { invariants, runs: 2, out: folderWith({}) })).rejects.toThrow("epoch");
+  await expect(assertProperty("raft", { invariants, search: "basic", runs: 2, out: folderWith({}) })).rejects.toThrow(
+    "epoch",
+  );
 });
 
 const questioned = {
@@ -115,7 +117,7 @@ test("no caller passes a run that was cut off, or gives it a second run", async 
   abortAfter(30);
   const library = run(source);
   expect([library.verdict, library.digest, library.question?.changed]).toEqual(["unknown", ran.digest, undefined]);
-  const property = assertProperty("raft", { runs: 2, out: cwd });
+  const property = assertProperty("raft", { search: "basic", runs: 2, out: cwd });
   await expect(property).rejects.toThrow(/^No run failed, but .*still running/);
 });
 
@@ -141,7 +143,7 @@ test("of a run that was cut off, every caller counts a violated invariant, and n
 
 test("every caller fails the scenario that assertProperty shrinks, even under fake timers", async () => {
   const out = folderWith({});
-  const options = { out, runs: 1, nodes: [3], expect: { "messages.sent": "== 0" } };
+  const options = { out, search: "basic" as const, runs: 1, nodes: [3], expect: { "messages.sent": "== 0" } };
   vi.useFakeTimers();
   const { message } = await assertProperty("raft", options)
     .then(

@@ -14,7 +14,9 @@ test("the library's errors and warnings show control characters as symbols", asy
   expect(() => run({ version: 1, protocol: "raft", [NAME]: 1 } as any)).toThrow(/^[\P{Cc}\n]*bad[\P{Cc}\n]*$/u);
   expect(() => run({ version: 1, protocol: "raft", duration: "1s" }).metric!(NAME)).toThrow(SHOWN);
   const invariants = [defineInvariant(NAME, (node) => node.term < 1)];
-  await expect(assertProperty("raft", { invariants, runs: 1, out: emptyFolder() })).rejects.toThrow(SHOWN);
+  await expect(assertProperty("raft", { invariants, search: "basic", runs: 1, out: emptyFolder() })).rejects.toThrow(
+    SHOWN,
+  );
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   run(
     { version: 1, protocol: "raft", duration: "1s" },

@@ -74,7 +74,12 @@ async function commandOutput(command: string[], [protocol, invariants]: string[]
 const CALLERS: Record<string, (sources: string[]) => Promise<string>> = {
   library: async ([protocol, invariants]) => remarksOn(valueOf(protocol), valueOf(invariants)).join(),
   async property([protocol, invariants]) {
-    const result = await assertProperty(valueOf(protocol), { invariants: valueOf(invariants), runs: 2, probe: true });
+    const result = await assertProperty(valueOf(protocol), {
+      invariants: valueOf(invariants),
+      search: "basic",
+      runs: 2,
+      probe: true,
+    });
     expect(result.warnings.join().includes("damaged")).toBe(result.notTested.join().includes("damaged"));
     return result.notTested.join();
   },
@@ -275,11 +280,16 @@ test("an inline check sees damaged states only with `probe`, and `mayNeverFail` 
   const roles = new Set<string>();
   const holds = (node: any): boolean => roles.add(node.role).size > 0;
   const protocol = valueOf(PROTOCOL);
-  await assertProperty(protocol, { invariants: [defineInvariant("spy", holds)], runs: 2 });
+  await assertProperty(protocol, { invariants: [defineInvariant("spy", holds)], search: "basic", runs: 2 });
   expect(remarksOn(protocol, [defineInvariant("spy", holds, { mayNeverFail: true })])).toEqual([]);
   expect([...roles].sort()).toEqual(["follower", "leader"]);
   expect(output()).not.toContain("damaged");
-  await assertProperty(protocol, { invariants: [defineInvariant("spy", holds)], runs: 2, probe: true });
+  await assertProperty(protocol, {
+    invariants: [defineInvariant("spy", holds)],
+    search: "basic",
+    runs: 2,
+    probe: true,
+  });
   expect(roles.size).toBeGreaterThan(2);
   expect(output()).toContain("“spy” never failed");
 });
@@ -305,7 +315,7 @@ test("a variant that drops its base's invariants is reported, unless it says so"
   expect(variant({ invariants: [...raft.invariants!, mine] })).toEqual([]);
   expect(variant({ invariants: [mine], knownUntested: ["inherited"] })).toEqual([]);
   expect(variant({ invariants: others, knownUntested: [first!.name] })).toEqual([]);
-  const { warnings, notTested } = await assertProperty({ ...raft, invariants: [mine] }, { runs: 1 });
+  const { warnings, notTested } = await assertProperty({ ...raft, invariants: [mine] }, { search: "basic", runs: 1 });
   expect([warnings.join(), notTested.join(), output()].map((text) => text.includes("drops"))).toEqual([
     true,
     true,

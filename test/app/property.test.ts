@@ -17,7 +17,7 @@ import { folderWith } from "../cli/hunting.ts";
 beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => undefined));
 afterEach(() => void vi.restoreAllMocks());
 
-const quick = { runs: 2, nodes: [3], mostFaults: 2, duration: "1s", expect: { invariants: true } };
+const quick = { probe: false, runs: 2, nodes: [3], mostFaults: 2, duration: "1s", expect: { invariants: true } };
 const json = async (cwd: string, ...words: string[]) =>
   JSON.parse((await splitbrain([...words, "--json"], { cwd })).stdout);
 const moduleOf = (body: string, options = "{}"): string =>
@@ -27,7 +27,9 @@ export default [defineInvariant("mine", (node) => ${body}, ${options})];`;
 test("a false property is shrunk to its one operation, and its files replay it", async () => {
   const out = folderWith({ "mine.ts": moduleOf("(node.values.k1 ?? 0) >= 0") });
   const invariants = [defineInvariant("mine", (node) => (node.values.k1 ?? 0) >= 0)];
-  const { message } = await assertProperty("crdt-pn-counter", { invariants, out }).catch((error) => error);
+  const { message } = await assertProperty("crdt-pn-counter", { invariants, out, search: "basic" }).catch(
+    (error) => error,
+  );
   expect(message).toContain("shrunk to 0 faults and 1 operation");
   const file = /^Scenario: (.*)/m.exec(message)![1]!;
   const { violations, seed } = await json(out, "run", file, "--set=invariants=./mine.ts");

@@ -46,7 +46,7 @@ test("a declared field that no node had in the run is a violation, also in a var
 test("assertProperty rejects with that message alone, and saves nothing", async () => {
   const out = emptyFolder();
   const invariants = [defineInvariant("mine", (node) => node.logs.length >= 0)];
-  await expect(assertProperty("raft", { invariants, runs: 1, out })).rejects.toMatchObject({
+  await expect(assertProperty("raft", { invariants, search: "basic", runs: 1, out })).rejects.toMatchObject({
     message: `The invariant “mine” reads \`logs\`, which no node has. Did you mean \`log\`? ${COMMAND}`,
   });
   expect(readdirSync(out)).toEqual([]);

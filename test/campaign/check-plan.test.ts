@@ -84,7 +84,7 @@ test.each(names)("every caller evaluates or reports each check of %s", async (na
     ).toEqual([]);
   }
   printed();
-  const { checked, notTested } = await assertProperty(name, { runs: 2 });
+  const { checked, notTested } = await assertProperty(name, { search: "basic", runs: 2 });
   const unchecked = Object.keys(protocol.promises ?? {}).filter((one) => !isAmong(one, checked));
   for (const one of unchecked) expect(notTested.find((line) => line.startsWith("guarantees"))).toContain(one);
 });
@@ -269,7 +269,7 @@ test.each<[string, Partial<AnyProtocol>]>([
   ],
 ])("a property prints a gap: %s", async (text, parts) => {
   const output = printed();
-  await assertProperty({ ...islands, promises: {}, ...parts }, { nodes: 2, runs: 1 });
+  await assertProperty({ ...islands, promises: {}, ...parts }, { nodes: 2, search: "basic", runs: 1 });
   expect(output()).toContain(text);
 });
 

@@ -10,7 +10,7 @@ import { emptyFolder } from "../cli/cli.ts";
 /** As many runs as the written test makes. */
 const numRuns = Number(/runs: ([\d_]+)/.exec(protocolTestTemplate)?.[1]?.replaceAll("_", ""));
 const check = (protocol: AnyProtocol, runs: number) =>
-  assertProperty(protocol, { search: "hunt", longFaults: true, runs, out: emptyFolder() });
+  assertProperty(protocol, { search: "hunt", runs, out: emptyFolder() });
 const protocols: { readonly [name: string]: AnyProtocol } = { election, register };
 const mistakes = Object.entries(protocols).flatMap(([name, { mutants = {} }]) =>
   Object.keys(mutants).map((mistake) => [name, mistake] as const),

@@ -50,16 +50,15 @@ async function roster(): Promise<{ protocol: AnyProtocol; out: string }> {
 }
 
 test.each(["./roster.mjs", ...slowCases("s.yaml")])(
-  "a hunt of %s reports an eviction bug, and fails only with the flag",
+  "a hunt of %s fails on an eviction bug, unless it leaves out long faults",
   async (name) => {
     const cwd = folder();
     const { result } = await huntJson([name, "--runs", "4"], cwd);
-    expect(result).toMatchObject({ verdict: "pass", failures: [] });
-    expect(result.advisories).toMatchObject([{ faults: 1, longFault: { name: "evict", delayNs: 30e9 } }]);
-    const { scenario } = result.advisories![0]!;
-    expect(result.remarks![0]).toMatchObject({ severity: "reservation", text: expect.stringContaining(scenario) });
+    expect(result.failures).toMatchObject([{ name: "handlers return" }]);
+    const { scenario, timeNeeds } = result.failures[0]!;
+    expect(timeNeeds!.outageNs).toBeGreaterThan(25e9);
     expect((await splitbrain(["run", scenario], { cwd })).code).toBe(1);
-    expect((await huntJson([name, "--runs", "4", "--long-faults"], cwd)).result.verdict).toBe("fail");
+    expect((await huntJson([name, "--runs", "4", "--no-long-faults"], cwd)).result.verdict).toBe("pass");
   },
 );
 
@@ -135,7 +134,7 @@ test("prolonging a scenario's outage by 30 s moves everything after its start by
 test("long faults that end by `faultsEndMs` are allowed", async () => {
   const { protocol, out } = await roster();
   const patient = { ...protocol, swarm: { nodes: [2], plan: () => ({ faultsEndMs: 60_000 }) } };
-  const options = { out, runs: 8, longFaults: true, walks: false };
+  const options = { out, runs: 8, walks: false };
   await expect(assertProperty(patient, options)).rejects.toThrow("handlers return");
 });
 
@@ -168,7 +167,7 @@ test.each(Object.keys(bundled))("%s survives long faults", slow, (name) => {
   const outcomes = Array.from({ length: cases(8) }, (_, index) => {
     const seed = dated(1_001) + index;
     const outcome = runJob(plan, { index, seed, lean: true }, { protocols: bundled });
-    expect(outcome.failures, `splitbrain hunt ${name} --long-faults --seed ${seed - index}`).toEqual([]);
+    expect(outcome.failures, `splitbrain hunt ${name} --seed ${seed - index}`).toEqual([]);
     return outcome;
   });
   const passed = outcomes.filter(({ kind }) => kind === "pass");
@@ -178,18 +177,18 @@ test.each(Object.keys(bundled))("%s survives long faults", slow, (name) => {
   if (WITH_LONG_TIMERS.includes(name)) expect(additional).toContain("longFaults");
 });
 
-test("a property finds it with longFaults or faultLength, and only warns with a plain hunt", async () => {
+test("a property finds it by default or with faultLength, and not with longFaults: false", async () => {
   const { protocol, out } = await roster();
   const options = { out, runs: 8, walks: false };
-  await expect(assertProperty(protocol, { ...options, longFaults: true })).rejects.toThrow("handlers return");
+  await expect(assertProperty(protocol, options)).rejects.toThrow("handlers return");
   await expect(assertProperty(protocol, { ...options, faultLength: "31s..40s" })).rejects.toThrow("handlers return");
-  const { warnings } = await assertProperty(protocol, { ...options, search: "hunt" });
-  expect(warnings).toEqual([expect.stringContaining("under faults sized to the timer")]);
-  expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("with `longFaults: true`, this would fail"));
+  const { notTested } = await assertProperty(protocol, { ...options, longFaults: false });
+  expect(notTested.join()).toContain("no fault outlasted the timer `evict` (30s)");
 });
 
 test.each<Partial<AnyProtocol>>([
   { swarm: { nodes: [2], without: ["longFaults"] } },
+  { swarm: { nodes: [2], assumes: { outage: "20s" } } },
   { swarm: { nodes: [2], plan: () => ({ faultsEndMs: 20_000 }) } },
   { options: { grace: { type: "duration", default: ms(30_000), weakens: true } } },
 ])("no fault outlasts a timer under the declaration %j", async (declared) => {
@@ -226,9 +225,9 @@ test("a server that waits 30 s before it serves gets runs in which it does", asy
 test("an untimed walk fires a timer of 30 s", async () => {
   const invariants = [defineInvariant<{ isReady: boolean }>("waits", ({ isReady }) => !isReady)];
   const protocol = { ...waiting, onRequest: {}, swarm: { asynchronous: true } };
-  await expect(assertProperty(protocol, { invariants, out: folder(), runs: 1, walks: true })).rejects.toThrow(
-    "schedule:",
-  );
+  await expect(
+    assertProperty(protocol, { invariants, out: folder(), search: "basic", runs: 1, walks: true }),
+  ).rejects.toThrow("schedule:");
 });
 
 /** A job whose own run served no client, and set a timer of this length. */

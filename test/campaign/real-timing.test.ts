@@ -62,7 +62,7 @@ test("a correct protocol passes a hunt, whose verdict line has one lead with a f
 
 test("a property prints a lead, and returns it as a warning", async () => {
   const { protocol, out } = await moduleOf(tokens("askedAt"));
-  const { warnings } = await assertProperty(protocol, { runs: 8, out });
+  const { warnings } = await assertProperty(protocol, { search: "basic", runs: 8, out });
   expect(warnings).toEqual([expect.stringContaining("with other ratios between your durations")]);
   const file = readdirSync(out).find((name) => name.endsWith(".lead.yaml"))!;
   expect(console.warn).toHaveBeenCalledWith(expect.stringContaining(file));
@@ -70,7 +70,9 @@ test("a property prints a lead, and returns it as a warning", async () => {
 
 test("a bug that needs a delay of 5 s fails with the default timing", async () => {
   const { protocol, out } = await moduleOf(tokens("ctx.now"));
-  const { message } = await assertProperty(protocol, { runs: 8, seed: 501, out }).catch((error) => error);
+  const { message } = await assertProperty(protocol, { search: "basic", runs: 8, seed: 501, out }).catch(
+    (error) => error,
+  );
   expect(message).toContain("was violated");
   expect(message).not.toContain("default timing");
 });

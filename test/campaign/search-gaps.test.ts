@@ -66,7 +66,7 @@ test("a command precedes a lasting outage if the protocol declares `actions: {}`
 const idle: AnyProtocol = {
   name: "idle",
   options: { sweepEvery: duration(ms(100)), idleAfter: duration(24 * HOUR) },
-  swarm: { nodes: [1], without: ["skew"] },
+  swarm: { nodes: [1], without: ["skew", "pause"] },
   boot: (ctx) => ({ since: ctx.now }),
   onStart: (_, ctx) => ctx.setTimer("sweep", ctx.options.sweepEvery),
   onRequest: {},
@@ -88,7 +88,7 @@ test("`scenarios` keeps the ratios between a protocol's durations", () => {
 test("behind a day, only a mutant fails, and only where its protocol passes", () => {
   const outcomesOf = (protocol: AnyProtocol, mutant?: string) => {
     const protocols = { idle: protocol };
-    const plan = { ...swarmPlan("idle", protocols), longFaults: "warn" as const, mutant };
+    const plan = { ...swarmPlan("idle", protocols), longFaults: "fail" as const, mutant };
     return (index: number) => runJob(plan, { index, seed: index + 1, lean: true }, { protocols });
   };
   const mutants = { throws: { summary: "", onTimer: idle.onTimer } };
@@ -158,7 +158,7 @@ test("a budget adds walks, and is checked", async () => {
   counting.onTimer = { ...counting.onTimer, beat: (...given) => ((calls += 1), beat!(...given)) };
   const callsWith = async (walks: true | { steps: number }) => {
     calls = 0;
-    await assertProperty(counting, { runs: 1, walks, out: emptyFolder() });
+    await assertProperty(counting, { search: "basic", runs: 1, walks, out: emptyFolder() });
     return calls;
   };
   expect(await callsWith({ steps: 20_000 })).toBeGreaterThan(await callsWith(true));

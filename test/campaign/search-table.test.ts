@@ -109,12 +109,12 @@ test("the failure of a basic fault's run repeats from its text", () => {
   expect([again.digest, again.failures[0]?.name]).toEqual([digest, "handlers return"]);
 });
 
-test("a property prints the basic faults that it could have tried, and keeps them out of its warnings", async () => {
+test("a property prints the faults that it never tried, and keeps them out of its warnings", async () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const options = { runs: 1, nodes: 3, mostFaults: 1, faults: ["crash", "partition"] };
   expect((await assertProperty(beats(), options)).warnings).toEqual([]);
-  expect(warn).toHaveBeenCalledWith(expect.stringMatching(/Never tried in 1 run: (crashes|partitions)\.$/));
+  expect(warn).toHaveBeenCalledWith(expect.stringMatching(/Never tried in 1 run: (crashes|partitions),.* clock skew/));
 });
 
 test("a hunt counts its further work, and names the searches that it was too short for", async () => {
@@ -122,7 +122,7 @@ test("a hunt counts its further work, and names the searches that it was too sho
     const args = ["hunt", "raft", "--seed", "501", "--runs", runs, "--workers", "1"];
     return (await splitbrain(args, { cwd: folderWith({}) })).stdout.replace(/\s+/g, " ");
   };
-  expect(await hunted("1")).toMatch(/Not tested:.* a sustained load; focused runs; walks;/);
+  expect(await hunted("1")).toMatch(/Not tested:.* a sustained load; focused runs; long pauses; clock jumps; walks;/);
   const longer = await hunted("8");
   expect(longer).toMatch(/Took (\d+) walks and (\d+) additional runs?\..* walks=\1 additional-runs=\2/);
   expect(longer).not.toContain("; walks;");

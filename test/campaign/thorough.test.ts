@@ -19,7 +19,7 @@ test.each([
 test("a thorough search prints what it leaves out", async () => {
   const warn = vi.spyOn(console, "warn").mockReturnValue();
   const { warnings } = await assertProperty("lww-register", { search: "thorough", faults: [], runs: 1 });
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining("the hunt and the walks, because you set `faults`"));
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("additional runs, because you set `faults`"));
   expect(warnings.join()).not.toContain("thorough");
 });
 

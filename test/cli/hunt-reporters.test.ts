@@ -20,7 +20,7 @@ const clean: HuntResult = {
   version: 1, scenario: "A <test> & more", protocol: "raft", verdict: "pass", ended: "runs", firstSeed: 1, runs: 1000, events: 184_023, virtualTime: "20000s", virtualTimeNs: 20_000e9,
   outcomes: { pass: 1000, fail: 0, unknown: 0, endless: 0, died: 0, error: 0 }, failures: [], withoutVerdict: [], faults: { crash: { runs: 300, times: 412 } },
   moments: { "election.won": 1000, "leader.stepped-down": 17 }, momentsNeverSeen: ["term.lost"], reached: {}, neverReached: [], rulesNeverReached: ["rule afterPreVotes"], phases: { "crash @ start": 12, "crash @ election.won": 290 }, leftOut: ["availability"],
-  failureRate: { atMost: 0.003, confidence: 0.95 }, wallTimeMs: 12_340, files: { journal: ".splitbrain/a-seed1.hunt.jsonl" },
+  wallTimeMs: 12_340, files: { journal: ".splitbrain/a-seed1.hunt.jsonl" },
 };
 
 const failure: HuntFailure = {
@@ -28,8 +28,7 @@ const failure: HuntFailure = {
   trace: ".splitbrain/a-seed411.failure.trace", history: ".splitbrain/a-seed411.failure.history.jsonl", reproduced: true,
 };
 
-const { failureRate: _, ...rest } = clean;
-const failing: HuntResult = { ...rest, verdict: "fail", ended: "failure", runs: 411, outcomes: { ...clean.outcomes, pass: 409, fail: 1, died: 1 }, failures: [failure], withoutVerdict: [{ kind: "died", message: "the worker exited with code 3", seed: 17, runs: 1 }] };
+const failing: HuntResult = { ...clean, verdict: "fail", ended: "failure", runs: 411, outcomes: { ...clean.outcomes, pass: 409, fail: 1, died: 1 }, failures: [failure], withoutVerdict: [{ kind: "died", message: "the worker exited with code 3", seed: 17, runs: 1 }] };
 
 const mutant = { summary: "It votes twice.", also: [], runs: 9, events: 900, withoutVerdict: 0, wallTimeMs: 1_500 };
 const audited: HuntResult = {
@@ -83,7 +82,6 @@ describe("a hunt's report", () => {
     // Of the phases that there are, faults struck in two: that is said once, and not of every kind.
     expect(text.replace(/\s+/g, " ")).toContain("in 300 of 1,000 runs No fault was active right after leader.stepped-down, term.lost.");
     expect(text.replace(/\s+/g, " ")).toContain("skipped availability: limits on metrics apply only to the scenario's own faults");
-    expect(text).toContain("With 95% confidence, at most 0.3% of runs like these fail");
   });
 
   it("of a mutant says how often its mistake acted", () => {
@@ -114,7 +112,7 @@ describe("the report of a hunt that passed", () => {
 
   it("says what was checked and what was not tested, without internal names", () => {
     const text = words({ ...passed, sometimesNeverReached: ["two leaders"], untested: [{ dimension: "faults", detail: "", items: ["partitions", "clock skew"] }] });
-    expect(text).toContain("Simulated 5,000 operations (98% got a response) and 412 faults in 12.3 s. Checked: invariants, progress (480 runs).");
+    expect(text).toContain("Simulated 5,000 operations (98% got a response) and 412 faults in 12.3 s. Checked: invariants, progress (skipped in 520 runs).");
     expect(text).toContain("Not tested: skipped check (availability); unreached condition (two leaders); faults (partitions, clock skew); 1 code path that never ran.");
     expect(text).not.toMatch(/afterPreVotes|election\.won|term\.lost/);
   });
@@ -149,7 +147,7 @@ describe("a hunt's report in a terminal", () => {
   });
 
   it("says when no fault affected any node", () => {
-    const untested: HuntResult = { ...rest, verdict: "unknown", faults: {} };
+    const untested: HuntResult = { ...clean, verdict: "unknown", faults: {} };
     expect(formatHunt(untested, style)).toContain("UNKNOWN: no failure in 1,000 runs, but nothing was tested\nNo fault affected any node.");
     expect(formatJunit(untested)).toContain('errors="1"');
   });
@@ -195,7 +193,7 @@ describe("github", () => {
       "::warning title=died (seed 17%2C 1 run)::the worker exited with code 3",
       "::notice title=splitbrain hunt::A <test> & more: fail, 1 failure in 411 runs (184,023 events, 5h33m of virtual time)",
     ]);
-    expect(formatGithub(clean)).toContain("; at most 0.3%25 of runs like these fail (95%25 confidence)");
+    expect(formatGithub(clean)).toContain("pass, no failure in 1,000 runs");
   });
 
   it("has a warning for each mutant that an audit missed, and a table of all of them", () => {

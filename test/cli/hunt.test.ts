@@ -22,7 +22,6 @@ describe("splitbrain hunt", () => {
     const verbose = await splitbrain(["merge", ".splitbrain", "--verbose"], { cwd });
     for (const part of ["raft · 6 runs from seed 1", "Injected faults", "Protocol events"]) expect(verbose.stdout).toContain(part);
     // The rule of three: 3 in 6.
-    expect(stdout.replace(/\s+/g, " ")).toContain("With 95% confidence, at most 50% of runs like these fail (rule of three).");
     expect(stdout.trimEnd().split("\n").at(-1)).toMatch(/^hunt: verdict=pass runs=6 failures=0 failed-runs=0 without-verdict=0 events=\d+ first-seed=1 ended=runs\b/);
   });
 
@@ -202,7 +201,7 @@ describe("a hunt's reporters", () => {
 
   it("json: as --json", slow, async () => {
     const { stdout } = await splitbrain(["hunt", "quick.yaml", "--runs", "2", "--reporter", "json"], { cwd: folderWith({ "quick.yaml": quick }) });
-    expect(JSON.parse(stdout)).toMatchObject({ version: 1, scenario: "Quick", protocol: "raft", verdict: "pass", runs: 2, failures: [], neverReached: expect.arrayContaining(["prevote.denied"]), failureRate: { atMost: 1, confidence: 0.95 } });
+    expect(JSON.parse(stdout)).toMatchObject({ version: 1, scenario: "Quick", protocol: "raft", verdict: "pass", runs: 2, failures: [], neverReached: expect.arrayContaining(["prevote.denied"]) });
   });
 });
 
@@ -218,8 +217,8 @@ describe("a scenario from standard input", () => {
 it("a hunt whose faults match no node has tested nothing, and claims no bound on the failure rate", async () => {
   const cwd = folderWith({ "quick.yaml": `${quick}faults: [{ random: { nodes: role(consumer) } }]\n` });
   const { code, stdout } = await splitbrain(["hunt", "quick.yaml", "--runs", "2", "--json"], { cwd });
-  const { verdict, faults, outcomes, failureRate } = JSON.parse(stdout) as HuntResult;
-  expect([code, verdict, faults, outcomes.pass, failureRate]).toEqual([3, "unknown", {}, 2, undefined]);
+  const { verdict, faults, outcomes } = JSON.parse(stdout) as HuntResult;
+  expect([code, verdict, faults, outcomes.pass]).toEqual([3, "unknown", {}, 2]);
 });
 
 it.each([

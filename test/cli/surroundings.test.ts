@@ -30,7 +30,7 @@ test("`run` works if Node.js permits only access to files", LONG, () => {
 test("a property runs in a vm context", LONG, () => {
   const cwd = folderWith({
     "a.test.mjs": `import { assertProperty } from ${JSON.stringify(join(root, ".dist/index.js"))};
-      test("a", { timeout: 200_000 }, () => assertProperty("abd", { runs: 1 }));`,
+      test("a", { timeout: 200_000 }, () => assertProperty("abd", { search: "basic", runs: 1 }));`,
   });
   const vitest = join(root, "node_modules/vitest/vitest.mjs");
   const { status, stdout, stderr } = node(cwd, vitest, "run", "--globals", "--pool=vmForks");

@@ -36,7 +36,7 @@ test("no other module reads a function's source while a variant, its invariants,
     const invariants = [...paxos.invariants, ...both("own")];
     await assertProperty(
       { ...paxos, name: "own", onStart, rules: { ...paxos.rules, query }, invariants },
-      { runs: 2, walks: true, probe: true, invariants: both("added") },
+      { search: "basic", runs: 2, walks: true, probe: true, invariants: both("added") },
     );
     run("architectures/dual-write");
   } finally {

@@ -257,8 +257,10 @@ test("focused runs have many whole commands from the start, and only the options
 test("assertProperty takes walks on request", async () => {
   const lease = leaseOf(false, { asynchronous: true });
   const out = `${(await import("node:os")).tmpdir()}/splitbrain-walks`;
-  await assertProperty(lease, { runs: 2, out });
-  await expect(assertProperty(lease, { runs: 2, out, walks: true })).rejects.toThrow(/“one holder”[^]*schedule:/);
+  await assertProperty(lease, { search: "basic", runs: 2, out });
+  await expect(assertProperty(lease, { search: "basic", runs: 2, out, walks: true })).rejects.toThrow(
+    /“one holder”[^]*schedule:/,
+  );
   await expect(assertProperty(lease, { walks: true, mostFaults: 1 })).rejects.toThrow(
     /cannot be used with `mostFaults`/,
   );

@@ -59,16 +59,12 @@ export interface HuntTarget extends LoadOptions {
   readonly defaultOptions?: boolean | undefined;
   /** False: a hunt of a protocol takes no walks. */
   readonly walks?: boolean | undefined;
-  /** True: a failure under faults that are sized to a long timer fails the hunt. */
-  readonly longFaults?: boolean | undefined;
-  /** True: the hunt has no such runs. */
+  /** True: the hunt has no runs with long faults or clock jumps. */
   readonly skipsLongFaults?: boolean | undefined;
 }
 
-export function longFaultsOf(target: HuntTarget, { defaults }: Scenario): CampaignPlan["longFaults"] {
-  if (target.skipsLongFaults === true) return undefined;
-  return target.longFaults === true || defaults?.failsUnderLongFaults === true ? "fail" : "warn";
-}
+export const longFaultsOf = ({ skipsLongFaults }: HuntTarget): CampaignPlan["longFaults"] =>
+  skipsLongFaults === true ? undefined : "fail";
 
 /** Throws a UsageError if the scenario has no room for random faults. */
 export function planScenarioHunt(
@@ -96,7 +92,7 @@ export function planScenarioHunt(
     overrides: asOverrides(unmet, scenario),
     mostEvents: target.mostEvents,
     budget: target.budget,
-    longFaults: longFaultsOf(target, scenario),
+    longFaults: longFaultsOf(target),
     ...(scenario.deployment === undefined && { basicFaults: true }),
     ...plannedModules(loaded),
     ...(isRunFirst && { written: writtenPlan(asWritten, scenario, leftOut) }),

@@ -16,9 +16,8 @@
  * Each invariant has one `CheckRecord` (`protocol/invariants/check-record.ts`) with its origin and form, which `derivedFrom`
  * passes to a wrapper. The probe and the explanation call it with `callHook`, and record its reads with `watchedView`.
  *
- * `campaign/long-faults` watches a seed's timers, and may add a run that outlasts one. Unless the plan's `longFaults`
- * is `fail`, its failure becomes the outcome's `advisory`, which `writeFailures` shrinks unless a failure ended the
- * search. `services/hunt/additional` does the same for services: `Profiler` watches the seed's run, `chooseFaults`
+ * `campaign/long-faults` watches a seed's timers, and may add a run that outlasts one. `services/hunt/additional`
+ * does the same for services: `Profiler` watches the seed's run, `chooseFaults`
  * picks the faults, and `lengthened` makes room for them.
  */
 import { isMap } from "yaml";

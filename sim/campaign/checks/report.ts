@@ -158,12 +158,13 @@ function isSelective(gap: CountedGap): boolean {
   return !isTotal && (SELECTIVE.includes(reason) || (isOwn === true && reason === "withdrawn"));
 }
 
+const BY_DESIGN: readonly GapReason[] = ["tolerance", "permanentFault", "longWait"];
+
 /** Walks are too short for most of liveness, and replicas cannot converge while nodes or links stay down. */
 function isMissedByAdditional(gap: CountedGap): boolean {
   const { name, reason, additional, isInvariant, isTotalOfKind = false } = gap;
   if (reason === "failedAfterCommands" || reason === "untimed") return true;
-  const isByDesign =
-    additional === "walks" ? isInvariant || isLiveness(name) : reason === "tolerance" || reason === "permanentFault";
+  const isByDesign = additional === "walks" ? isInvariant || isLiveness(name) : BY_DESIGN.includes(reason);
   if (isByDesign || additional === "focused" || effectOf(gap) !== "dropped") return false;
   return isTotalOfKind || [...SELECTIVE, "withdrawn", "exempt"].includes(reason);
 }

@@ -157,7 +157,7 @@ export function differencesOf(journal: JournalHeader, ours: JournalHeader): stri
     [differs(journal.model, ours.model), "the model module"],
     [differs(journal.invariants, ours.invariants), "the module of invariants"],
     [journal.firstSeed !== ours.firstSeed, `the first seed (${journal.firstSeed} and ${ours.firstSeed})`],
-    [(journal.plan.longFaults === "fail") !== (plan.longFaults === "fail"), "--long-faults"],
+    [journal.program === ours.program && journal.plan.longFaults !== plan.longFaults, "--no-long-faults"],
     [journal.plan.budget !== plan.budget, "--budget"],
     [journal.plan.mostEvents !== plan.mostEvents, "--run-events"],
     [differs(journal.plan.measure, plan.measure), "the measured metrics"],

@@ -15,7 +15,6 @@ import type { Search, Searched, SeedRuns } from "./search.ts";
 import type { Fields } from "../swarm/data.ts";
 import { LONGEST_HEARTBEAT_MS, MAX_DELAY_RATIO } from "../swarm/timescale.ts";
 import { hasOwnTiming } from "../timing/durations.ts";
-import { every, positionOf } from "./schedule.ts";
 
 type WatchedRuns = SeedRuns & WatchedJob;
 
@@ -29,15 +28,15 @@ const MOSTLY_IDLE = 300;
 const isExcluded = ({ scenario }: Watched): boolean =>
   scenario.protocol.swarm?.without?.includes("longFaults") === true;
 
-/** A seed has at most one warning. `isNeeded` overrides `swarm.without`. */
+/** `isNeeded` overrides `swarm.without`. */
 const longSearch = (
   search: (runs: WatchedRuns, own: Searched) => Searched,
   isNeeded?: (own: Searched) => boolean,
 ): Search => ({
   applies: ({ plan }) => plan.longFaults !== undefined && fixedTiming(plan) === undefined,
   run(runs, own) {
-    const { watched, advisory } = own;
-    if (watched === undefined || advisory !== undefined || (isExcluded(watched) && !isNeeded?.(own))) return own;
+    const { watched } = own;
+    if (watched === undefined || (isExcluded(watched) && !isNeeded?.(own))) return own;
     return search({ ...runs, watched }, own);
   },
 });
@@ -45,11 +44,12 @@ const longSearch = (
 const attemptLong = (runs: WatchedRuns, forms: Forms, events = Infinity): Searched | undefined =>
   attempt(runs.under(forLongOutage(runs.plan, runs.watched.scenario)), forms, { mostEvents: MAX_OVERRUN * events });
 
-const foldLong = ({ plan }: SeedRuns, own: Searched, run: Searched | undefined, longFault: ProtocolTimer): Searched =>
+/** An earlier release may have recorded a violation under long faults as a warning, and that verdict stays. */
+const foldLong = ({ job }: SeedRuns, own: Searched, run: Searched | undefined, longFault: ProtocolTimer): Searched =>
   fold(own, run, {
     name: "longFaults",
     cause: { longFault },
-    isAdvisory: plan.longFaults === "warn",
+    isAdvisory: job.recorded === "pass",
     sharesTimers: true,
   });
 
@@ -71,9 +71,7 @@ function withSlowStart(runs: WatchedRuns, own: Searched): Searched {
   if (run === undefined) return own;
   if (run.kind === "fail" && own.kind !== "pass") return run;
   if (run.kind !== "pass") return asLast(own, run);
-  // A timed walk's violation always fails the hunt.
-  const ofWalks = (own.kind !== "pass" || runs.plan.longFaults === "fail") && { scaledToMs: start.scaledToMs };
-  const base = { ...replacedBy(own, run), ...ofWalks, slowStart: start };
+  const base = { ...replacedBy(own, run), scaledToMs: start.scaledToMs, slowStart: start };
   const broken = !runs.job.recorded && breaksLinks(runs) ? scaled({ additional: "brokenLinks" }) : undefined;
   return broken === undefined ? base : asLast(base, broken);
 }
@@ -84,7 +82,7 @@ export const failover = longSearch((runs, own) => {
 });
 
 export const longFaults = longSearch((runs, own) => {
-  const scaledToMs = runs.plan.longFaults === "fail" && !own.slowStart ? idleTimescaleMs(runs.watched) : undefined;
+  const scaledToMs = own.slowStart ? undefined : idleTimescaleMs(runs.watched);
   const choice = new LongRuns(runs, own.events, own.slowStart);
   let all = scaledToMs === undefined ? own : { ...own, scaledToMs };
   let long = choice.first();
@@ -107,13 +105,11 @@ function idleTimescaleMs({ scenario: { generated, world }, backgroundEvents }: W
 
 /** Beyond the events of the seed's own run. A short timer that only faults start, such as a retry, could add far more. */
 const OWN_SCALE_EVENTS = 2_500;
-const warningTurn = every(3);
 
 /** The usual timescale has a ceiling. A protocol whose periods are all above it has its seed again, at their scale. */
 export const ownScale = longSearch((runs, own) => {
   const { protocol, world, generated } = runs.watched.scenario;
   if (generated === undefined || own.slowStart) return own;
-  if (runs.plan.longFaults === "warn" && !warningTurn(positionOf(runs.job))) return own;
   const timer = slowPeriodOf(runs.watched, generated.timescaleMs);
   if (timer === undefined || !hasOwnTiming(protocol)) return own;
   const limitMs = assumedLimitNs(protocol, (world.options ?? {}) as Fields, generated.timescaleMs) / NS_PER_MS;

@@ -34,6 +34,12 @@ export const factor = <const Value>(name: string, values: readonly Value[]): Fac
 export const weighted = <const Value>(entries: readonly (readonly [Value, number])[]): Value[] =>
   entries.flatMap(([value, weight]) => Array.from({ length: weight }, () => value));
 
+/** Chooses the value that `preferred` has under a factor's name, if that is one of the factor's values. */
+export function preferring(choose: Choose, preferred: { readonly [factor: string]: unknown }): Choose {
+  return (factor) =>
+    factor.values.find((value) => value !== undefined && value === preferred[factor.name]) ?? choose(factor);
+}
+
 /** Later runs use the rows again, with some values sampled at random so that they reach any combination. */
 const ROWS = 512;
 const RESAMPLED_SHARE = 1 / 3;

@@ -22,6 +22,7 @@ export const FEATURES = [
   "bandwidth",
   "overload",
   "sustainedLoad",
+  "steadyLoad",
   "longFaults",
 ];
 

@@ -53,6 +53,11 @@ export function outlineOf(context: RunContext, workload: Fields | undefined, len
     context.liveness !== undefined ||
     "progress" in (stated.expect ?? {});
   const ending = { recovers, readsAtEnd: !recovers || choose(ENDING) !== "recover" };
+  if (context.load !== undefined) {
+    const loadEndMs = context.load.reduce((sumMs, [lengthMs]) => sumMs + lengthMs, 0);
+    return { ending, window: { fromMs: 0, untilMs: Math.ceil(loadEndMs) } };
+  }
+
   // Without clients, a protocol may decide during the warm-up, and then fall silent. An action may need that time.
   const startsAtOnce =
     context.additional === "focused" &&

@@ -20,10 +20,10 @@ export const huntCommand: Command = {
     "no-walks": { type: "boolean", describe: "With a protocol, take no walks (short random schedules) or focused runs" },
     "long-faults": {
       type: "boolean",
-      describe: "Fail if a fault that is sized to a long timer, such as a lease, causes a violation",
-      defaultDescription: "fail in version 2 of a scenario; otherwise report it, and pass",
+      describe: "Add runs whose faults outlast long timers, such as a lease, and runs whose clocks jump",
+      defaultDescription: "on",
     },
-    "no-long-faults": { type: "boolean", describe: "Leave out the runs with such faults" },
+    "no-long-faults": { type: "boolean", describe: "Leave out those runs" },
     rounds: {
       ...text,
       describe: "With services, repeat the workload this many times in each run, to test more faults per boot",

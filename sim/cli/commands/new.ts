@@ -150,7 +150,7 @@ function servicesSteps(paths: readonly string[], missing: readonly string[]): st
   return [
     ...["Wrote:", "", ...paths.map((path) => `  ${path}`), ""],
     ...["Without faults the test passes. A hunt finds the worker's bug:", "", `  ${program} run ${scenario}`,
-      `  ${program} hunt ${scenario} --long-faults`, ""],
+      `  ${program} hunt ${scenario}`, ""],
     ...["The same hunt as an ordinary test:", "", ...install, `  npx vitest run ${test}`],
   ].join("\n");
 }
@@ -162,7 +162,7 @@ async function architectureSteps(paths: readonly string[], columns: number): Pro
   return [
     ["Wrote:", "", ...paths.map((path) => `  ${path}`)].join("\n"),
     `The first design fails, and the second passes:\n\n  ${program} run ${broken}\n  ${program} run ${fixed}`,
-    `Try the fixed design under random faults:\n\n  ${program} hunt ${fixed} --long-faults`,
+    `Try the fixed design under random faults:\n\n  ${program} hunt ${fixed}`,
     paragraph(`These names select other examples: ${names.join(", ")}.`, columns),
   ].join("\n\n");
 }
@@ -171,7 +171,7 @@ function nextSteps(kind: Kind, paths: readonly string[], missing: readonly strin
   const scenario = shellQuoted(paths.at(-1) as string);
   const test = shellQuoted(paths[1] ?? "");
   const steps = [`Wrote ${paths.length > 1 ? paths.slice(0, -1).join(", ") + " and " : ""}${paths.at(-1)}.`, "", `  ${programName()} run ${scenario}`, `  ${programName()} view ${scenario}`];
-  const hunt = `  ${programName()} hunt ${shellQuoted(paths[0] as string)} --time 10s --long-faults`;
+  const hunt = `  ${programName()} hunt ${shellQuoted(paths[0] as string)} --time 10s`;
   if (kind === "crdt") steps.push("", "Check the merge laws and the specification on random updates:", "", hunt);
   if (kind === "protocol" || kind === "system") steps.push("", "Check every schedule of a few operations and faults:", "", `  ${programName()} explore ${shellQuoted(paths[0] as string)}`);
   if (hasTest(kind)) steps.push("", `The test runs ${kind === "node" ? "30" : "500"} random scenarios with crashes, partitions and delays:`, "", ...(missing.length > 0 ? [`  npm install --save-dev ${missing.map(shellQuoted).join(" ")}`] : []), `  npx vitest run ${test}`);

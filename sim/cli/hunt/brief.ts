@@ -81,7 +81,7 @@ export function checkedText({ expected = [], checked, runs, remarks = [], checkG
   if (remarks.some(({ kind }) => kind === "hunt.onlyExceptions")) return "only that no handler throws";
   const withRuns = (name: string, count = runs): string => {
     if (count === runs) return name;
-    if (name !== RECOVERS) return `${name} (${countOf(count, "run")})`;
+    if (name !== RECOVERS) return `${name} (skipped in ${countOf(runs - count, "run")})`;
     return `${name} (in ${formatCount(count)} of ${countOf(runs, "run")}; the rest had no fault, or could not show a recovery)`;
   };
   const vacuous = neverChecked({ checkGaps }).filter(({ isInvariant, hook }) => !isInvariant && hook === undefined);

@@ -1,6 +1,6 @@
 /** A hunt's result as workflow commands, which GitHub shows as annotations, and as Markdown for the page of a run. */
 import { seedOf } from "../../app/hunt/file-seed.ts";
-import { countOf, formatCount, formatDuration, formatRatio } from "../../explain/index.ts";
+import { countOf, formatCount, formatDuration } from "../../explain/index.ts";
 import { remarkLines } from "../../explain/remarks/words.ts";
 import { codeCell, command, tableCell } from "../output/github.ts";
 import { missingSentence } from "../../app/merge/missing.node.ts";
@@ -24,10 +24,9 @@ export function formatGithub(result: HuntResult): string {
   return [...errors, ...warnings, ...vacuous, ...missing, ...auditWarnings(result.audit ?? []), command("notice", undefined, "splitbrain hunt", sentence(result))].join("\n");
 }
 
-function sentence({ scenario, verdict, runs, events, virtualTimeNs, failures, failureRate }: HuntResult): string {
+function sentence({ scenario, verdict, runs, events, virtualTimeNs, failures }: HuntResult): string {
   const found = failures.length === 0 ? "no failure" : failures.length === 1 ? "1 failure" : `${formatCount(failures.length)} distinct failures`;
-  const bound = failureRate === undefined || failureRate.atMost === 1 ? "" : `; at most ${formatRatio(failureRate.atMost)} of runs like these fail (95% confidence)`;
-  return `${scenario}: ${verdict}, ${found} in ${countOf(runs, "run")} (${countOf(events, "event")}, ${formatDuration(virtualTimeNs)} of virtual time)${bound}`;
+  return `${scenario}: ${verdict}, ${found} in ${countOf(runs, "run")} (${countOf(events, "event")}, ${formatDuration(virtualTimeNs)} of virtual time)`;
 }
 
 export function githubSummary(result: HuntResult): string {

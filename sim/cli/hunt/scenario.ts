@@ -31,7 +31,6 @@ export function targetOf(args: Args, { budget, mostEvents, quiet, runs }: HuntSe
     rounds: args.whole("rounds", 1, 1_000),
     vary: args.flag("vary"),
     defaultOptions: args.flag("default-options"),
-    longFaults: args.flag("long-faults"),
     skipsLongFaults: args.flag("no-long-faults"),
     walks: !args.flag("no-walks"),
     ...(quiet && { say: () => undefined }),

@@ -80,7 +80,7 @@ ${setup}
     steps:
 ${setup}
       - run: ${run} splitbrain run "./$SCENARIO" --no-trace${flags}
-      - run: ${run} splitbrain hunt "./$SCENARIO" --seed "$FIRST_SEED" --time "$TIME" --long-faults --reporter github --out hunt${flags}
+      - run: ${run} splitbrain hunt "./$SCENARIO" --seed "$FIRST_SEED" --time "$TIME" --reporter github --out hunt${flags}
       # The pages show what your programs send and print. Environment files and credential headers are masked.
       - if: always()
         uses: actions/upload-artifact@v6

@@ -19,8 +19,6 @@ export interface Defaults {
   readonly refusesUnnamedNodes: boolean;
   /** `skew.reset`: a skew with `for` sets the clock right at its end. */
   readonly resetsClocks: boolean;
-  /** `--long-faults`: a violation under long faults fails a hunt. */
-  readonly failsUnderLongFaults: boolean;
 }
 
 const FIRST: Defaults = {
@@ -31,7 +29,6 @@ const FIRST: Defaults = {
   isolatesWholeZones: false,
   refusesUnnamedNodes: false,
   resetsClocks: false,
-  failsUnderLongFaults: false,
 };
 
 const BY_VERSION: ReadonlyMap<unknown, Defaults> = new Map([
@@ -46,7 +43,6 @@ const BY_VERSION: ReadonlyMap<unknown, Defaults> = new Map([
       isolatesWholeZones: true,
       refusesUnnamedNodes: true,
       resetsClocks: true,
-      failsUnderLongFaults: true,
     },
   ],
 ]);

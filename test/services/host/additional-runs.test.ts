@@ -90,8 +90,8 @@ function projectOf(files: object, scenario: object = {}, env?: object): string {
   return create({ ...files, "s.yaml": JSON.stringify(all) });
 }
 
-async function huntOf(folder: string, longFaults = false) {
-  const { plan, registry: protocols } = await planHunt(join(folder, "s.yaml"), { ...TARGET, longFaults });
+async function huntOf(folder: string) {
+  const { plan, registry: protocols } = await planHunt(join(folder, "s.yaml"), TARGET);
   const outcomes: Outcome[] = [];
   const run = (seed: number) => (outcomes[seed] ??= runJob(plan, { index: seed, seed, lean: true }, { protocols }));
   const faults = (seed: number) => faultsOf(readData(scenarioOf(plan, { index: 0, seed }, protocols).source));
@@ -103,11 +103,10 @@ test.each([
   ...slowCases(["a late recovery", QUEUE, { duration: "50s" }, { source: "recovery", name: "POST /forget" }]),
 ])("a hunt reaches %s, and the fix passes", { timeout: 300_000 }, async (_, files, scenario, longFault) => {
   const { run } = await huntOf(projectOf(files, scenario));
-  const seed = seeds(30).find((one) => run(one).advisory?.failures[0]?.longFault?.source === longFault.source)!;
+  const seed = seeds(30).find((one) => run(one).failures[0]?.longFault?.source === longFault.source)!;
   const failures = [{ name: "check", longFault }];
-  expect(run(seed)).toMatchObject({ kind: "pass", advisory: { failures } });
-  expect((await huntOf(projectOf(files, scenario), true)).run(seed)).toMatchObject({ kind: "fail", failures });
-  const fixed = (await huntOf(projectOf(files, scenario, { FIXED: "1" }), true)).run(seed);
+  expect(run(seed)).toMatchObject({ kind: "fail", failures });
+  const fixed = (await huntOf(projectOf(files, scenario, { FIXED: "1" }))).run(seed);
   expect(fixed).toMatchObject({
     kind: "pass",
     covered: expect.arrayContaining([expect.stringMatching(/^additional/)]),
@@ -115,10 +114,10 @@ test.each([
   expect(fixed).not.toHaveProperty("profile");
 });
 
-test("a test that fails in any longer run gets no warning", { ...slow, timeout: 300_000 }, async () => {
+test("a test that fails in any longer run does not fail the hunt", { ...slow, timeout: 300_000 }, async () => {
   const { run } = await huntOf(projectOf({ ...LOCK, "test.mjs": testWith("performance.now() < 30_000") }));
-  const isDiscarded = ({ advisory, checkGaps = [] }: Outcome): boolean => {
-    expect(advisory).toBeUndefined();
+  const isDiscarded = ({ failures, checkGaps = [] }: Outcome): boolean => {
+    expect(failures).toEqual([]);
     return checkGaps.some(({ name, detail }) => name === "longFaults" && detail === "unknown");
   };
   expect(seeds(30).some((seed) => isDiscarded(run(seed)))).toBe(true);

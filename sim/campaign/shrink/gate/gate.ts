@@ -13,6 +13,8 @@ import { isProgram } from "../../../runtime/program.ts";
 import { keysDroppedBy } from "../../../scenario/derived.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import type { Failure } from "../../jobs/job.ts";
+import type { SwarmData } from "../../swarm/data.ts";
+import { exceedsBounds } from "../../time/extent.ts";
 import { inOrderOf, isEqual, pick, scriptOf, without, type ScenarioData } from "../data.ts";
 import { withinDeclaration, withTransport } from "../declared.ts";
 import type { Observation } from "../observe.ts";
@@ -83,6 +85,7 @@ export function gateOf(found: FoundRun): Gate {
     // Pins that were recorded from a script fit no other workload.
     if (keepsWorkload && !isEqual(given.workload?.script, candidate.workload?.script)) return undefined;
     if (!allowsFaults(candidate, before, found) || !allowsOperations(candidate, before, found)) return undefined;
+    if (exceedsBounds(scenario.protocol, candidate as SwarmData, before as SwarmData)) return undefined;
     return ifDeclared(candidate);
   };
 }

@@ -7,6 +7,7 @@ import { isProgram } from "../../../runtime/program.ts";
 import { commandsOf, nodesByPart } from "../../../scenario/random/item.ts";
 import { drawable } from "../../../scenario/random/kinds.ts";
 import type { Scene } from "../../../scenario/random/victims.ts";
+import { boundsClockError } from "../assumptions.ts";
 import type { RunContext } from "../context.ts";
 import { clientCount, type Fields, type SwarmData } from "../data.ts";
 import { featuresOfFault } from "../features.ts";
@@ -50,10 +51,15 @@ function sceneOf(context: RunContext, data: SwarmData, clients: string[], action
   };
 }
 
-function mayUseKind(kind: string, { kinds: namedKinds, allows }: RunContext, scene: Scene): boolean {
+/** The patterns' skews add up beyond any bound. With one, a run has offsets instead, and `time/jumps.ts` has jumps. */
+const allowsInPattern = (context: RunContext, feature: string): boolean =>
+  context.allows(feature) && !(feature === "skew" && boundsClockError(context));
+
+function mayUseKind(kind: string, context: RunContext, scene: Scene): boolean {
+  const { kinds: namedKinds } = context;
   if (!isPossibleIn(scene, kind)) return false;
   if (namedKinds !== undefined) return namedKinds.includes(kind);
-  return allows(kind) && drawable[kind]!.isOnlyNamed?.(scene) !== true;
+  return allowsInPattern(context, kind) && drawable[kind]!.isOnlyNamed?.(scene) !== true;
 }
 
 /** False if the cluster lacks what this kind of fault needs. A single node, for example, has no links to other nodes. */
@@ -68,12 +74,13 @@ function leaderSelectors({ protocol, profile, swarm }: RunContext, scene: Scene)
 }
 
 /** Whether the run may have this item of a pattern. */
-export function isAllowed(item: Fields, { kinds: namedKinds, allows }: RunContext, { scene }: Stage): boolean {
+export function isAllowed(item: Fields, context: RunContext, { scene }: Stage): boolean {
+  const { kinds: namedKinds } = context;
   const features = featuresOfFault(item);
   const isPossible = features.includes("clientFaults") || Object.keys(item).every((key) => isPossibleIn(scene, key));
   if (!isPossible) return false;
 
-  if (namedKinds === undefined) return features.every((feature) => allows(feature));
+  if (namedKinds === undefined) return features.every((feature) => allowsInPattern(context, feature));
   const faultKinds = features.filter((feature) => feature in drawable);
   return faultKinds.every((kind) => namedKinds.includes(kind));
 }

@@ -43,7 +43,7 @@ interface Schedule {
 }
 
 /** A period with a constant rate of operations. */
-type RateStage = readonly [lengthMs: number, perMs: number];
+export type RateStage = readonly [lengthMs: number, perMs: number];
 
 /** Returns no keys if `workload` already has a pace. */
 export function generatePace(context: RunContext, workload: Fields, schedule: Schedule, dice: Dice): Fields {
@@ -64,22 +64,29 @@ export function generatePace(context: RunContext, workload: Fields, schedule: Sc
   if (context.additional !== undefined && context.liveness !== undefined) {
     return closedLoop(workload, ADDITIONAL_LOAD / timescaleMs);
   }
-  if (styleOf(context) === "think" && !hasEpisodes(kind)) {
+  if (styleOf(context) === "think" && !hasEpisodes(kind) && context.load === undefined) {
     return closedLoop(workload, Math.min(steadyPerMs, MAX_CLOSED_LOOP_LOAD / timescaleMs));
   }
 
+  const stages = context.load ?? stagesBeforeRecovery(context, schedule, faultsPerMs, dice);
+  const rate: Fields[] = stages.map(([lengthMs, perMs]) => ({ for: time(lengthMs), rate: rateOf(perMs) }));
+  if (hasRecovery) rate.push({ rate: rateOf(recoveryPerMs) });
+  // The stages count from the clients' start, which a preset delays. These must stay in step with the faults.
+  if (context.load !== undefined) return { from: "0s", rate };
+  // Random arrivals would leave some tiny runs without any operation.
+  return kind === "tiny" ? { rate, arrivals: "regular" } : { rate };
+}
+
+function stagesBeforeRecovery(context: RunContext, schedule: Schedule, faultsPerMs: number, dice: Dice): RateStage[] {
+  const { fromMs, restMs = 0 } = schedule.window;
   const stages: RateStage[] = [];
-  if (window.fromMs > 0) {
-    const warmUpPerMs = kind === "tiny" ? 0 : Math.max(faultsPerMs / 2, WARM_UP_OPERATIONS / window.fromMs);
-    stages.push([window.fromMs, warmUpPerMs]);
+  if (fromMs > 0) {
+    const warmUpPerMs = context.kind === "tiny" ? 0 : Math.max(faultsPerMs / 2, WARM_UP_OPERATIONS / fromMs);
+    stages.push([fromMs, warmUpPerMs]);
   }
   stages.push(...stagesDuringFaults(context, schedule, faultsPerMs, dice));
   if (restMs > 0) stages.push([restMs, 0]);
-
-  const rate: Fields[] = stages.map(([lengthMs, perMs]) => ({ for: time(lengthMs), rate: rateOf(perMs) }));
-  if (hasRecovery) rate.push({ rate: rateOf(recoveryPerMs) });
-  // Random arrivals would leave some tiny runs without any operation.
-  return kind === "tiny" ? { rate, arrivals: "regular" } : { rate };
+  return stages;
 }
 
 const styleOf = ({ choose, kind }: RunContext): string => choose(loadFactors(kind).style);

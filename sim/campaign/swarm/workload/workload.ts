@@ -113,7 +113,7 @@ function toleratesRepeats(protocol: AnyProtocol): boolean {
 }
 
 /** Either transactions only, or a weighted mix of some single operations. */
-function generateOperations({ protocol, allows, choose }: RunContext, dice: Dice): Fields {
+function generateOperations({ protocol, allows, choose, hasAllOperations }: RunContext, dice: Dice): Fields {
   const served = checkableOperations(protocol);
   const transactionModels = transactionsOf(protocol);
   const prefersTransactions = (): boolean => served.length === 0 || (allows("transactions") && choose(TRANSACTIONS));
@@ -124,7 +124,7 @@ function generateOperations({ protocol, allows, choose }: RunContext, dice: Dice
 
   const producer = PRODUCERS.find((name) => served.includes(name));
   const chosen = served.filter((name) => {
-    if (producer === undefined || name === producer) return true;
+    if (producer === undefined || name === producer || hasAllOperations) return true;
     return dice.chance(name === "read" ? 0.9 : 0.75);
   });
   const weights = chosen.map((name) => [name, dice.pick(possibleWeights(name, producer))]);

@@ -80,10 +80,9 @@ function confirmed(runs: SeedRuns, base: Scenario, added: AddedFaults, found: Re
   return runWith(runs, base, isSame ? added : patient, { isFull: true });
 }
 
-function combined(own: Result, given: Result | undefined, { name, cause }: AddedFaults, plan: CampaignPlan): Result {
+function combined(own: Result, given: Result | undefined, { name, cause }: AddedFaults): Result {
   const { profile: _, ...run }: Result = given ?? { ...NOTHING, kind: "error" };
-  const isAdvisory = plan.longFaults !== "fail" && name !== "reliableResets";
-  return fold(own, run, { name, cause, isAdvisory, sharesTimers: true });
+  return fold(own, run, { name, cause, sharesTimers: true });
 }
 
 export const searches: readonly SearchRow[] = [
@@ -109,5 +108,5 @@ function withAdditionalRun(runs: SeedRuns, { profile, ...own }: Result): Result 
       : ifValid(() => runs.scenarioWith([{ path: "faults", value: JSON.stringify(ownFaults) }]));
   if (base === undefined) return own;
   const found = runWith(runs, base, added, { mostEvents: MAX_OVERRUN * events });
-  return combined(own, found?.kind === "fail" ? confirmed(runs, base, added, found) : found, added, plan);
+  return combined(own, found?.kind === "fail" ? confirmed(runs, base, added, found) : found, added);
 }
