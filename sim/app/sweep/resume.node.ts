@@ -23,17 +23,19 @@ export function withResumedSlug<Sweep extends Named>(named: Sweep, { resume, fol
 }
 
 export function resumedSweep(named: NamedSweep, { resume, folder }: Resuming): NamedSweep {
-  const planned = withResumedSlug(named, { resume, folder });
-  if (!resume || (planned.sweep.design ?? planned.plan.question) === undefined) return planned;
+  const renamed = withResumedSlug(named, { resume, folder });
+  if (!resume) return renamed;
   try {
-    const journal = readJournalFile(journalPath(planned, folder));
+    const journal = readJournalFile(journalPath(renamed, folder));
+    const planned = { ...renamed, plan: { ...renamed.plan, storedBy: journal?.header.plan.storedBy } };
     if (planned.sweep.design !== undefined) return asJournalled(planned, journal?.header);
+    if (planned.plan.question === undefined) return planned;
     if (journal === undefined || journal.header.plan.question !== undefined) return planned;
     // Earlier releases checked nothing in the sweep of a question.
     return { ...planned, plan: { ...planned.plan, overrides: journal.header.plan.overrides, question: undefined } };
   } catch (error) {
     // The campaign reports a journal that is missing or damaged when it opens it.
-    if (error instanceof JournalError) return planned;
+    if (error instanceof JournalError) return renamed;
     throw error;
   }
 }

@@ -40,9 +40,9 @@ interface Contents {
 }
 
 /** Lets clients pick any node, because those that stay with the current leader never contact a deposed one. */
-function clientsUseAnyNode({ workload }: Contents, { protocol, world }: Scenario): Variation[] {
+function clientsUseAnyNode({ workload }: Contents, { world }: Scenario): Variation[] {
   const isOpen = workload?.target === undefined && workload?.script === undefined && world.workload.clients > 0;
-  return isOpen && protocol.client?.target !== undefined && protocol.client.target !== "any"
+  return isOpen && world.workload.target !== "any"
     ? [{ share: 0.5, overrides: [{ path: "workload.target", value: "any" }] }]
     : [];
 }

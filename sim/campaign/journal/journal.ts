@@ -3,6 +3,7 @@
  * which campaign it is; each further one is an outcome, in the order in which they came. It is only ever added to, so that
  * a program that is killed loses at most the line that it was writing.
  */
+import { isBefore } from "../../scenario/versions/release.ts";
 import { withoutPrefixes } from "../../scenario/versions/prefixed-names.ts";
 import { Digest } from "../../data/digest.ts";
 import type { CampaignPlan, Outcome, PlannedModule } from "../jobs/job.ts";
@@ -121,7 +122,8 @@ export function readJournal(lines: Iterable<string>, name: string): Journal {
 
 function headerOf(entry: JournalEntry | undefined, name: string): JournalHeader {
   if (entry === undefined || !("journal" in entry)) throw new JournalError(`${name} is not a journal of a hunt or sweep, or its first line is damaged`);
-  if (entry.journal <= JOURNAL_VERSION) return entry;
+  const plan = isBefore(entry.program, 18) ? { ...entry.plan, storedBy: entry.program } : entry.plan;
+  if (entry.journal <= JOURNAL_VERSION) return { ...entry, plan };
   throw new JournalError(`${name} was written by a newer version of Splitbrain (journal format ${entry.journal}); this version reads formats up to ${JOURNAL_VERSION}`);
 }
 

@@ -24,6 +24,19 @@ function distancesText({ roundTripNs, zones }: CellSetup): string {
   return `round trips of ${range} between ${zones > 1 ? "zones" : "nodes"}`;
 }
 
+const ROUTES = {
+  any: "any node",
+  leader: "the leader",
+  nearest: "the nearest node",
+  sticky: "the node that last responded",
+} as const;
+
+/** Empty unless the clients are in zones, because the choice of a node then decides much of the latency. */
+function routingText({ clientZones, target }: CellSetup): string {
+  if (clientZones.length === 0) return "";
+  return target === undefined ? "where the client program sends them" : `to ${ROUTES[target]} first`;
+}
+
 function clientsText({ clients, clientZones, zones, timeoutNs }: CellSetup): string {
   if (clients === 0) return "no clients";
   const where = clientZones.length > 0 ? ` in ${listOf(clientZones)}` : zones > 1 ? " in no zone" : "";
@@ -73,11 +86,13 @@ export function setupRows({ setups, firstSeed }: SweepPlan, cells: readonly Swep
   const labels = cells.map(({ settings }) => Object.values(settings).join(", "));
   const row = (text: (setup: CellSetup) => string): string[] => variants(setups.map(text), labels);
   const faults = cells.map(({ samples }) => faultsText(samples.faults));
+  const hasRouting = setups.every((setup) => routingText(setup) !== "");
   const isKnown = cells.some(({ samples }) => samples.faults !== undefined);
   return [
     ["nodes", row(nodesText)],
     ["network", row(distancesText)],
     ["clients", row(clientsText)],
+    ...(hasRouting ? [["requests go", row(routingText)] satisfies [string, string[]]] : []),
     ["workload", row(workloadText)],
     ["duration", row(durationText)],
     ...(isKnown ? [[`faults, seed ${firstSeed}`, variants(faults, labels)] satisfies [string, string[]]] : []),

@@ -1,4 +1,5 @@
 /** What the cells of a sweep simulate: their nodes, distances, clients and length. */
+import { isProgram } from "../../runtime/program.ts";
 import { median } from "../../kernel/distribution.ts";
 import { pairsAmong } from "../../scenario/regions/pairs.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -26,6 +27,8 @@ export interface CellSetup {
   readonly measuredNs: readonly [from: number, until: number];
   readonly stopsAt: string | undefined;
   readonly timeoutNs: number;
+  /** Undefined if the clients are programs, which choose for themselves. */
+  readonly target: Scenario["world"]["workload"]["target"] | undefined;
   readonly durationNs: number;
   readonly hasDefaultDuration: boolean;
   /** By item of `faults`: its `at`, if that is one instant. */
@@ -71,6 +74,7 @@ export function setupOf(scenario: Scenario): CellSetup {
     measuredNs: [workload.from + (scenario.warmupNs ?? 0), workload.until],
     stopsAt: scenario.stop?.event,
     timeoutNs: workload.timeout,
+    target: isProgram(scenario.protocol.client) ? undefined : workload.target,
     durationNs: duration,
     faultTimesNs: (scenario.random ? [] : scenario.world.faults).map(({ start }) =>
       start.type === "at" && start.at[0] === start.at[1] ? start.at[0] : undefined,

@@ -4,7 +4,7 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { clientsShape } from "../workload/client-kinds.ts";
 import { hasLevels, levelsOf, levelsShape } from "../workload/levels.ts";
 import { operationsOf, scriptedOperations } from "../workload/operations.ts";
-import type { FieldsShape } from "../reading/shape.ts";
+import type { FieldsShape, FileShape } from "../reading/shape.ts";
 import { interfaceOf, loaderOf } from "../services/config.ts";
 import { TRANSACTION_MODELS, transactionsOf } from "../workload/transactions.ts";
 import { clientNetwork, clientZones } from "./network.ts";
@@ -133,6 +133,13 @@ const warmup = {
   summary: "How much of the workload's start is left out of latency, availability, throughput, staleness, outages, SLOs and costs.",
 } as const;
 
+const target: FileShape = {
+  type: "choice",
+  of: ["any", "leader", "nearest", "sticky"],
+  summary: "Which node a client contacts first; nearest picks at random among those with the lowest latency. " +
+    "Default: the protocol's choice, or any. With `at` in version 2, nearest replaces any.",
+};
+
 export function workload(protocol: AnyProtocol | undefined): FieldsShape {
   const served = protocol === undefined ? undefined : operationsOf(protocol);
   return {
@@ -173,11 +180,7 @@ export function workload(protocol: AnyProtocol | undefined): FieldsShape {
       timeout: { type: "duration", min: 1, default: seconds(1), summary: "How long a client waits for an operation, including retries. After that, the outcome is recorded as unknown." },
       retry: { type: "either", scalar: { type: "boolean" }, map: retry, summary: "The retry policy, or false to disable retries." },
       hedge: hedge(served),
-      target: {
-        type: "choice",
-        of: ["any", "leader", "nearest", "sticky"],
-        summary: "Which node a client contacts first; nearest picks at random among those with the lowest latency. Default: the protocol's choice, or any.",
-      },
+      target,
       at: clientZones,
       network: clientNetwork,
     },

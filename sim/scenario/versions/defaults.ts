@@ -19,6 +19,8 @@ export interface Defaults {
   readonly refusesUnnamedNodes: boolean;
   /** `skew.reset`: a skew with `for` sets the clock right at its end. */
   readonly resetsClocks: boolean;
+  /** `workload.target`, `retry.after` and `timeout`: clients in `workload.at` allow for the distances. */
+  readonly suitsPlacedClients: boolean;
 }
 
 const FIRST: Defaults = {
@@ -29,6 +31,7 @@ const FIRST: Defaults = {
   isolatesWholeZones: false,
   refusesUnnamedNodes: false,
   resetsClocks: false,
+  suitsPlacedClients: false,
 };
 
 const BY_VERSION: ReadonlyMap<unknown, Defaults> = new Map([
@@ -43,6 +46,7 @@ const BY_VERSION: ReadonlyMap<unknown, Defaults> = new Map([
       isolatesWholeZones: true,
       refusesUnnamedNodes: true,
       resetsClocks: true,
+      suitsPlacedClients: true,
     },
   ],
 ]);
