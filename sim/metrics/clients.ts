@@ -234,10 +234,16 @@ export class ClientMetrics {
     if (this.#cachedFigures !== undefined) return this.#cachedFigures;
 
     const { slices = [] } = this.#config;
+    this.#cachedFigures = this.countOperations([WHOLE_WORKLOAD, ...slices]);
+    for (const figures of this.#cachedFigures) this.#countThroughput(figures);
+    return this.#cachedFigures;
+  }
+
+  /** The figures of any slices, but for their throughput, which takes a pass over the whole log for each. */
+  countOperations(slices: readonly Slice[]): SliceFigures[] {
     const hasPeriods = slices.some(({ period }) => period !== undefined);
     const periods = hasPeriods ? rowsByPeriod(new Fates(this.record, this.rules, this.#nowNs)) : undefined;
-    this.#cachedFigures = [WHOLE_WORKLOAD, ...slices].map((slice) => this.#countSlice(slice, periods));
-    return this.#cachedFigures;
+    return slices.map((slice) => this.#countSlice(slice, periods));
   }
 
   /** Counts the operations that were invoked in a slice. `periods` is defined if any slice has a `period`. */
@@ -263,8 +269,6 @@ export class ClientMetrics {
     if (firstBlocked !== undefined) {
       figures.firstFailure ??= { event: log.ids[firstBlocked]!, timeNs: log.startsNs[firstBlocked]! };
     }
-
-    this.#countThroughput(figures);
     return figures;
   }
 

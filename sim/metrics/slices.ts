@@ -92,6 +92,10 @@ export class SliceFigures {
     }
   }
 
+  get availability(): number | null {
+    return ratio(this.completed + this.completedLate - this.blocked, this.invoked - this.inFlight);
+  }
+
   report(
     values: MetricValues,
     bounds: LowerBounds,
@@ -99,7 +103,7 @@ export class SliceFigures {
     keptUp: boolean,
     percentiles?: readonly string[],
   ): void {
-    values["availability"] = ratio(this.completed + this.completedLate - this.blocked, this.invoked - this.inFlight);
+    values["availability"] = this.availability;
     const served = keptUp && (this.slice.between ?? this.slice.period) === undefined ? this.completed : this.served;
     values["operations.perSecond"] = ratio(served, (untilNs - fromNs) / 1e9);
     this.latency.report(values, bounds, percentiles);

@@ -52,9 +52,13 @@ export class Staleness {
     return metric.startsWith("staleness.versions.") ? new Sample(this.#versions) : undefined;
   }
 
+  get share(): number | null {
+    return ratio(this.#outdated, this.#times.count);
+  }
+
   values(percentiles: readonly string[] = []): MetricValues {
     const reads = this.#times.count;
-    const values: MetricValues = { "staleness.share": ratio(this.#outdated, reads) };
+    const values: MetricValues = { "staleness.share": this.share };
     BEHIND.forEach((versions, at) => void (values[`staleness.behind${versions}`] = ratio(this.#behind[at]!, reads)));
     for (const [name, histogram] of [["time", this.#times], ["versions", this.#versions]] as const) {
       const [p50 = null, p99 = null] = histogram.percentiles(500, 990);

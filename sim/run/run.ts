@@ -1,3 +1,4 @@
+import type { RunOverTime } from "../metrics/over-time.ts";
 import type { HistoryEvent } from "../check/history.ts";
 import type { BegunFault } from "./observers/setup/faults.ts";
 import type { VerdictKind } from "../check/verdict.ts";
@@ -46,6 +47,8 @@ export interface RunOutcome {
   readonly listedFaults: readonly ListedFault[];
   /** The measurements behind a latency or a staleness, such as `latency.read.p99@eu`. */
   sampleOf(metric: string): Sample | undefined;
+  /** Counts the run's bins for a sweep's figure. */
+  overTime(): RunOverTime | undefined;
 }
 
 /** A run in progress. It drives a scenario's world, and calls the hooks of its observers. */

@@ -217,15 +217,17 @@ browserTest("the page of a sweep opens from its file, without a network, and sho
   expect(await page.locator("h1").textContent()).toBe("Losses </script> & <b>more</b>");
   expect(await page.locator("section h2").allTextContents()).toEqual([
     "Comparison",
-    "messages.perOperation by network.loss", "staleness.share by network.loss and options.gossipPeriod", "Distribution of messages.perOperation",
-    "staleness.share", "messages.perOperation", "Runs with the highest staleness.share",
+    "Messages per operation by network.loss messages.perOperation",
+    "Stale reads by network.loss and options.gossipPeriod staleness.share",
+    "Messages per operation: distribution over the runs messages.perOperation",
+    "Single runs",
   ]);
   // Two lines, with a band each; six fields; six curves.
   expect([await page.locator("path.band").count(), await page.locator("rect.field").count(), await page.locator("section:nth-of-type(4) path.curve").count()]).toEqual([2, 6, 6]);
   // The third cell's mean, as the result has it.
-  const cell = page.locator("section:nth-of-type(6) tbody tr:nth-child(3)");
+  const cell = page.locator('.is-overview [data-cell="2"][data-measure="messages.perOperation"]');
   const mean = (result.cells[2]?.metrics["messages.perOperation"] as { readonly mean: number }).mean;
-  expect(Number(await cell.locator("td").first().textContent())).toBeCloseTo(mean, 1);
+  expect(Number(await cell.textContent())).toBeCloseTo(mean, 1);
 }, paper);
 
 slowBrowserTest("the page of a sweep tells the figures at the pointer, and may be light or dark", async (page) => {

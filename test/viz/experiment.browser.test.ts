@@ -25,8 +25,13 @@ experiment:
   plot: { cdf: latency.p50 }
 `;
 
-async function download(page: Page, name: string): Promise<string> {
-  const [file] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name }).first().click()]);
+async function download(page: Page, name: string, section?: string): Promise<string> {
+  const scope =
+    section === undefined ? page : page.locator("section", { has: page.locator("h2", { hasText: section }) });
+  const [file] = await Promise.all([
+    page.waitForEvent("download"),
+    scope.getByRole("button", { name }).first().click(),
+  ]);
   return readFileSync(await file.path(), "utf8");
 }
 
@@ -63,8 +68,11 @@ browserTest(
     expect(await figures()).toEqual(written);
     expect(await download(page, "Download all runs")).toBe(table);
     const mean = ranked("raft").reduce((sum, row) => sum + Number(row["latency.p50Ns"]), 0) / 5;
-    expect(Number(rowsOf(await download(page, "Download CSV"))[0]!["value"])).toBeCloseTo(mean);
-    const svg = await download(page, "Download SVG");
+    expect(Number(rowsOf(await download(page, "Download CSV", "Comparison"))[0]!["value"])).toBeCloseTo(mean);
+    expect(await download(page, "Download SVG", "Over time")).toBe(readFileSync(join(cwd, files.figure), "utf8"));
+    expect(await page.textContent(".over-time svg")).toContain("Operations that succeed");
+    expect(await download(page, "Download CSV", "Over time")).toMatch(/^cell,metric,timeNs,.*\nraft,availability,-/);
+    const svg = await download(page, "Download SVG", "Comparison");
     expect(parseXml(svg).text).toContain("register");
     expect(svg).not.toMatch(/var\(|oklab|class=/);
     expect(await barriersOn(page)).toEqual([]);

@@ -1,6 +1,7 @@
 /** The numbers behind a figure, as CSV. Durations are in nanoseconds, as in the sweep's own table. */
 import type { DesignData } from "../../sim/campaign/design/page.ts";
 import type { CellData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
+import type { OverTimeFigure } from "../../sim/explain/over-time/model.ts";
 import { csvCell } from "../../sim/scenario/values/csv.ts";
 import { estimateOf } from "./format.ts";
 
@@ -55,4 +56,29 @@ export function rankingCsv({ metrics }: SweepPage, { rows, objective, against, s
     return [row.label, row.standing, ...figures, row.isOnFrontier, row.reason];
   });
   return [head, ...lines].map((line) => `${line.map((one) => csvCell(String(one ?? ""))).join(",")}\n`).join("");
+}
+
+const CURVES = [
+  { level: "success", metric: "availability", factor: 1 },
+  { level: "p50Us", metric: "latency.p50Ns", factor: 1000 },
+  { level: "p99Us", metric: "latency.p99Ns", factor: 1000 },
+  { level: "stale", metric: "staleness.share", factor: 1 },
+] as const;
+
+/** A row for each point of the figure over time. */
+export function overTimeCsv({ groups }: OverTimeFigure): string {
+  const lines = ["cell,metric,timeNs,mean,p10,p90"];
+  for (const { heading, series } of groups) {
+    for (const { name, curves } of series) {
+      const cell = csvCell([name, heading].filter(Boolean).join(", "));
+      for (const { level, metric, factor } of CURVES) {
+        for (const point of curves[level]) {
+          if (point === null) continue;
+          const values = [point.mean, point.low, point.high].map((value) => value * factor);
+          lines.push([cell, metric, point.timeNs, ...values].join(","));
+        }
+      }
+    }
+  }
+  return `${lines.join("\n")}\n`;
 }

@@ -4,13 +4,15 @@ import { save } from "../download.ts";
 import { drawBars, slicesOf } from "./bars.ts";
 import { drawCdf } from "./cdf.ts";
 import type { PlotData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
-import { distributionCsv, estimatesCsv, rankingCsv } from "./csv.ts";
+import { distributionCsv, estimatesCsv, overTimeCsv, rankingCsv } from "./csv.ts";
 import { estimateName, estimateOf } from "./format.ts";
 import { drawHeat } from "./heat.ts";
 import { drawLines, showsRuns } from "./lines.ts";
-import { fitsOverview, overviewTable } from "./overview.ts";
+import { comparisonTable } from "./comparison.ts";
+import { overTimeSvg } from "../../sim/explain/over-time/svg.ts";
+import { metricTitle } from "../../sim/explain/metric-titles.ts";
 import { svgOf } from "./svg.ts";
-import { besideTable, extremesTable, figuresTable, passedTable, publishedTable } from "./tables.ts";
+import { besideTable, extremesTable, passedTable, percentilesTable, publishedTable } from "./tables.ts";
 import type { DesignData } from "../../sim/campaign/design/page.ts";
 import { answerBox, rankingTable } from "./design.ts";
 import { afterLoss, drawTradeOff, isPlotted } from "./trade-off.ts";
@@ -30,9 +32,13 @@ export function introduction(page: SweepPage): HTMLElement {
       h("span", { class: `chip is-${page.verdict}` }, page.outcomes),
     ),
     page.failures.length > 0 && h("ul", { class: "failures" }, ...page.failures.map((failure) => h("li", {}, failure))),
-    Boolean(page.notes?.length) &&
-      h("ul", { class: "warnings" }, ...page.notes!.map((note) => h("li", {}, ...withCode(note)))),
   );
+}
+
+function warningsSection({ notes = [] }: SweepPage): HTMLElement[] {
+  if (notes.length === 0) return [];
+  const items = notes.map((note) => h("li", {}, ...withCode(note)));
+  return [section("Warnings", "", h("ul", { class: "warnings" }, ...items))];
 }
 
 function section(title: string, about: string, ...content: Node[]): HTMLElement {
@@ -46,35 +52,57 @@ function section(title: string, about: string, ...content: Node[]): HTMLElement 
 }
 
 /** `hint` says what a click on the figure opens. */
-function withDownloads(figure: HTMLElement, page: SweepPage, hint: string, csv: () => string): HTMLElement {
+function withDownloads(
+  figure: HTMLElement,
+  page: SweepPage,
+  hint: string,
+  csv: () => string,
+  svg = () => svgOf(figure),
+): HTMLElement {
   const title = figure.querySelector("h2")!.textContent;
   const button = (format: string, type: string, text: () => string): HTMLElement => {
     const click = (): void => save(new Blob([text()], { type }), `${page.title} ${title}`, format.toLowerCase());
     return h("button", { type: "button", title: `Download “${title}”`, click }, `Download ${format}`);
   };
-  const buttons = [button("SVG", "image/svg+xml", () => svgOf(figure)), button("CSV", "text/csv", csv)];
+  const buttons = [button("SVG", "image/svg+xml", svg), button("CSV", "text/csv", csv)];
   figure.append(h("div", { class: "downloads" }, page.replay && h("span", {}, hint), ...buttons));
   return figure;
 }
 
 const MEDIAN_HINT = "Click a value to replay the cell's median run.";
 
-function overviewSection(page: SweepPage): HTMLElement {
+function overTimeSection(page: SweepPage): HTMLElement[] {
+  const figure = page.overTime;
+  if (figure === undefined) return [];
+
+  const svg = new DOMParser().parseFromString(overTimeSvg(figure, { isInPage: true }), "image/svg+xml");
+  const content = section(
+    "Over time",
+    "",
+    h("div", { class: "table-box over-time", tabindex: 0 }, svg.documentElement),
+  );
+  const csv = (): string => overTimeCsv(figure);
+  return [withDownloads(content, page, "", csv, () => overTimeSvg(figure))];
+}
+
+function comparisonSection(page: SweepPage): HTMLElement {
+  const differences = page.comparedWith.length > 0 ? ", and then its difference from runs with the same seeds" : "";
   const about =
-    "Unless noted, a figure is the mean of a cell's runs. " +
-    "For a consistency level, it is the share of runs that did not violate the level.";
+    `Each value is the mean of a cell's runs, unless noted. Below it is its 95% confidence interval${differences}. ` +
+    "For a consistency level, the value is the share of runs that did not violate it.";
   const csv = (): string => estimatesCsv(page, Object.keys(page.metrics));
-  return withDownloads(section("Comparison", about, overviewTable(page)), page, MEDIAN_HINT, csv);
+  return withDownloads(section("Comparison", about, folded(page, comparisonTable(page))), page, MEDIAN_HINT, csv);
 }
 
 function plotSection(page: SweepPage, plot: PlotData): HTMLElement {
   const by = plot.by.map((axis) => page.axes[axis]!.path).join(" and ");
   const { metric, against } = plot;
+  const name = metricTitle(metric);
   const titles = {
-    cdf: `Distribution of ${metric}`,
-    line: against === undefined ? `${metric} by ${by}` : `${metric} against ${against}`,
-    heat: `${metric} by ${by}`,
-    bars: slicesOf(page, metric).length > 0 ? `${metric} by slice` : `${metric} by cell`,
+    cdf: `${name}: distribution over the runs`,
+    line: against === undefined ? `${name} by ${by}` : `${name} against ${metricTitle(against).toLowerCase()}`,
+    heat: `${name} by ${by}`,
+    bars: slicesOf(page, metric).length > 0 ? `${name} by slice` : `${name} by cell`,
   } as const;
   const estimate = estimateName(page, metric);
   const isShort = page.cells.some(({ figures }) => figures[metric]?.missing || figures[metric]?.lowerBounds);
@@ -94,6 +122,7 @@ function plotSection(page: SweepPage, plot: PlotData): HTMLElement {
     `${page.metrics[plot.metric]!.summary} ${abouts[plot.kind]}`,
     drawings[plot.kind](page, plot),
   );
+  figure.querySelector("h2")!.append(" ", h("code", {}, metric));
   if (plot.kind === "cdf")
     return withDownloads(figure, page, "Click a point to replay that run.", () => distributionCsv(page, metric));
   const others = plot.kind === "bars" ? slicesOf(page, metric) : [against ?? []].flat();
@@ -152,13 +181,18 @@ function besideSection({ published, ...page }: SweepPage): HTMLElement[] {
   ];
 }
 
-/** The tables of a metric's slices are folded into its own section. */
-function metricSection(page: SweepPage, metric: string): HTMLElement[] {
-  const { summary, slice } = page.metrics[metric]!;
-  if (slice !== undefined && Object.hasOwn(page.metrics, slice.of)) return [];
-  const tables = slicesOf(page, metric).flatMap((name) => [h("h3", {}, name), figuresTable(page, name)]);
-  const slices = tables.length === 0 ? [] : [h("details", {}, h("summary", {}, "By slice"), ...tables)];
-  return [section(metric, summary, folded(page, figuresTable(page, metric)), ...slices)];
+/** What single runs gave. It is folded, because the comparison answers most questions. */
+function runsSection(page: SweepPage): HTMLElement[] {
+  const [metric] = Object.keys(page.metrics);
+  if (metric === undefined) return [];
+  const details = (summary: string, table: HTMLElement) => h("details", {}, h("summary", {}, summary), table);
+  const parts = [details("Percentiles across the seeds", percentilesTable(page))];
+
+  if (!page.design) {
+    const which = page.metrics[metric]!.extreme === "least" ? "lowest" : "highest";
+    parts.push(details(`The run of each cell with the ${which} ${metric}`, extremesTable(page, metric)));
+  }
+  return [section("Single runs", "", ...parts)];
 }
 
 export function footer(page: SweepPage): HTMLElement {
@@ -196,22 +230,14 @@ function designSections(page: SweepPage, design: DesignData): HTMLElement[] {
 }
 
 export function sections(page: SweepPage): HTMLElement[] {
-  const measured = Object.keys(page.metrics);
   return [
     ...(page.design ? designSections(page, page.design) : passedSection(page)),
-    ...(fitsOverview(page) && !page.design ? [overviewSection(page)] : []),
+    ...overTimeSection(page),
+    comparisonSection(page),
     ...page.plots.map((plot) => plotSection(page, plot)),
     ...publishedSection(page),
     ...besideSection(page),
-    ...measured.flatMap((metric) => metricSection(page, metric)),
-    ...measured
-      .slice(0, page.design ? 0 : 1)
-      .map((metric) =>
-        section(
-          `Runs with the ${page.metrics[metric]!.extreme === "least" ? "lowest" : "highest"} ${metric}`,
-          "The most extreme run of each cell, and the command that reproduces it.",
-          extremesTable(page, metric),
-        ),
-      ),
+    ...warningsSection(page),
+    ...runsSection(page),
   ];
 }

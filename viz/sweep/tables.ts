@@ -1,10 +1,8 @@
 /** The figures themselves, in tables. */
-import { scaleLinear } from "d3";
-import { coverage } from "../../sim/explain/estimates.ts";
 import { formatCount } from "../../sim/explain/index.ts";
-import { h, s } from "../dom.ts";
+import { h } from "../dom.ts";
 import type { Figures, PublishedData, SweepPage, Unit } from "../../sim/campaign/sweep/page-data.ts";
-import { cellName, estimateText, figure, interval, percent, signed } from "./format.ts";
+import { cellName, figure, interval, percent } from "./format.ts";
 import { opensRun } from "./points.ts";
 
 function head(...names: (string | HTMLElement)[]): HTMLElement {
@@ -12,66 +10,33 @@ function head(...names: (string | HTMLElement)[]): HTMLElement {
   return h("thead", {}, h("tr", {}, ...cells));
 }
 
-/** A line a cell: the mean with its interval, percentiles, and how far it is from other cells. */
-export function figuresTable(page: SweepPage, metric: string): HTMLElement {
-  const { unit, extreme, percentiles, kind } = page.metrics[metric]!;
-  const all = page.cells.map(({ figures }) => figures[metric] ?? null);
-  const hasMissing = all.some((figures) => figures === null || figures.missing > 0);
-  const hasBounds = all.some((figures) => figures?.lowerBounds);
-  const names = [
-    ...page.axes.map(({ path }) => path),
-    ...(kind === "pooled" ? ["pooled", "operations"] : []),
-    ...[kind === undefined ? "mean" : "mean of runs", "95% CI", ...page.comparedWith, ...percentiles],
-    ...[extreme === "least" ? "min" : "max", "runs"],
-    ...(hasMissing ? ["no value"] : []),
-    ...(hasBounds ? ["lower bounds"] : []),
-  ];
-  const drawn = whiskers(all);
-  const rows = page.cells.map((cell, at) => {
-    const figures = all[at] ?? null;
-    const cells = figures === null ? Array.from({ length: 6 }, () => h("td", {}, "–")) : figureCells(figures, unit, drawn(figures));
-    const missing = hasMissing ? [h("td", {}, String(figures?.missing ?? cell.runs))] : [];
-    if (hasBounds) missing.push(h("td", {}, String(figures?.lowerBounds ?? 0)));
-    const pooled = kind === "pooled" ? pooledCells(figures, unit) : [];
-    const differences = page.comparedWith.map((_, which) => h("td", { title: "The mean difference between runs with the same seed, and its 95% confidence interval" }, ...differenceParts(figures?.differences[which] ?? null, unit, cell.runs)));
-    return h("tr", {}, ...cell.at.map((value, axis) => h("th", { scope: "row" }, page.axes[axis]!.values[value]!)), ...pooled, ...cells.slice(0, 2), ...differences, ...cells.slice(2), h("td", {}, String(cell.runs)), ...missing);
+/** A row for each metric and cell: how the value is distributed over the seeds. */
+export function percentilesTable(page: SweepPage): HTMLElement {
+  const bodies = Object.entries(page.metrics).map(([metric, { unit, extreme, percentiles, kind }]) => {
+    // The comparison has the pooled percentile in place of this mean.
+    const isPooled = kind === "pooled";
+    const titles = [...percentiles, extreme === "least" ? "min" : "max"];
+    if (isPooled) titles.push("mean of runs", "operations");
+    const headings = titles.map((title) => h("th", { scope: "col" }, title));
+
+    const rows = page.cells.map((cell) => {
+      const figures = cell.figures[metric];
+      const values = figures ? percentileCells(figures, unit, isPooled) : titles.map(() => h("td", {}, "–"));
+      return h("tr", {}, h("th", { scope: "row" }, cellName(page, cell)), ...values);
+    });
+    const heading = h("tr", { class: "is-heading" }, h("th", { scope: "rowgroup" }, metric), ...headings);
+    return h("tbody", {}, heading, ...rows);
   });
-  return h("div", { class: "table-box", tabindex: 0 }, h("table", { class: "figures" }, head(...names), h("tbody", {}, ...rows)));
+  return h("div", { class: "table-box", tabindex: 0 }, h("table", { class: "figures" }, ...bodies));
 }
 
-/** The difference, and its interval below it. */
-function differenceParts(difference: Figures["differences"][number], unit: Unit, runs: number): (string | Node)[] {
-  if (difference === null) return ["–"];
-  const remarks = [interval(difference.ci95, unit), coverage(difference.pairs, runs)];
-  return [signed(difference, unit), ...remarks.map((text) => h("span", { class: "off" }, text))];
-}
-
-function pooledCells(figures: Figures | null, unit: Unit): HTMLElement[] {
-  const { ci95 = null, operations = 0 } = figures?.pooled ?? {};
-  return [
-    h("td", {}, h("b", {}, estimateText(figures, unit)), h("span", { class: "off" }, interval(ci95, unit))),
-    h("td", {}, formatCount(operations)),
-  ];
-}
-
-function figureCells(figures: Figures, unit: Unit, whisker: Node): HTMLElement[] {
-  const { mean, ci95, extreme, lowerBounds = 0 } = figures;
-  const cells = [h("td", {}, h("b", {}, figure(mean, unit, lowerBounds > 0))), h("td", { class: "whisker-cell" }, whisker, h("span", { class: "off" }, interval(ci95, unit)))];
-  const percentiles = figures.percentiles.map((one) => h("td", { title: `95% confidence interval: ${interval(one.ci95, unit)}` }, figure(one.value, unit, one.isLowerBound)));
-  return [...cells, ...percentiles, h("td", {}, figure(extreme.value, unit, extreme.isLowerBound))];
-}
-
-const WHISKER_WIDTH = 140;
-
-/** Means and intervals on one scale, so that they can be compared down the column. */
-function whiskers(all: readonly (Figures | null)[]): (figures: Figures) => Node {
-  const ends = all.flatMap((figures) => (figures === null ? [] : [figures.mean, ...(figures.ci95 ?? [])]));
-  const x = scaleLinear([Math.min(...ends), Math.max(...ends)], [5, WHISKER_WIDTH - 5]);
-  return ({ mean, ci95 }) =>
-    s("svg", { viewBox: `0 0 ${WHISKER_WIDTH} 14`, width: WHISKER_WIDTH, height: 14, "aria-hidden": "true" },
-      s("line", { class: "whisker-base", x1: 0, x2: WHISKER_WIDTH, y1: 7, y2: 7 }),
-      ci95 !== null && s("line", { class: "whisker-range", x1: x(ci95[0]), x2: x(ci95[1]), y1: 7, y2: 7 }),
-      s("circle", { class: "whisker-dot", cx: x(mean), cy: 7, r: 3.2 }));
+function percentileCells(figures: Figures, unit: Unit, isPooled: boolean): HTMLElement[] {
+  const { percentiles, extreme, mean, pooled, lowerBounds = 0 } = figures;
+  const cells = percentiles.map(({ value, ci95, isLowerBound }) =>
+    h("td", { title: `95% confidence interval: ${interval(ci95, unit)}` }, figure(value, unit, isLowerBound)));
+  cells.push(h("td", {}, figure(extreme.value, unit, extreme.isLowerBound)));
+  if (!isPooled) return cells;
+  return [...cells, h("td", {}, figure(mean, unit, lowerBounds > 0)), h("td", {}, formatCount(pooled?.operations ?? 0))];
 }
 
 /** Every cell beside its published curve. */

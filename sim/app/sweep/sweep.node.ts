@@ -1,4 +1,6 @@
 /** `sweep`: planned, run, and its files written. */
+import { overTimeFigure } from "../../campaign/sweep/over-time.ts";
+import { overTimeSvg } from "../../explain/over-time/svg.ts";
 import { join } from "node:path";
 import { ExecutorError } from "../../campaign/jobs/executor.ts";
 import { JournalError } from "../../campaign/journal/journal.ts";
@@ -6,7 +8,7 @@ import { cellsJson, publishedJson, referenceJson, type SweepJson } from "../../c
 import { besidePublished, type Beside } from "../../campaign/sweep/published.ts";
 import { compareWith, type Comparison } from "../../campaign/sweep/reference.ts";
 import { tableOf } from "../../campaign/sweep/table.ts";
-import { sweepVerdict } from "../../campaign/sweep/sweep.ts";
+import { sweepVerdict, type SweepReport } from "../../campaign/sweep/sweep.ts";
 import { UsageError } from "../../input/usage-error.ts";
 import { prepareFolder, writeWhole } from "../files/output.node.ts";
 import { runSweep, type SweepCampaign } from "./campaign.node.ts";
@@ -53,11 +55,20 @@ function written(planned: NamedSweep, campaign: SweepCampaign, settings: Campaig
   const besides = planned.published === undefined ? [] : besidePublished(planned.published, campaign.report.cells);
   const base = join(settings.folder, `${planned.slug}-seed${planned.sweep.firstSeed}.sweep`);
   const best = writeWinner(planned, campaign.report, `${base}.best.yaml`);
-  const files = { table: `${base}.csv`, page: `${base}.html`, result: `${base}.json`, ...(best && { best }) };
+  const figure = writeFigure(planned, campaign.report, base);
+  const files = { table: `${base}.csv`, page: `${base}.html`, result: `${base}.json`, ...(best && { best }), ...figure };
   const json = jsonOf(planned, campaign, comparisons, besides, files);
   writeWhole(files.table, tableOf(campaign.report.cells, planned.sweep.measure), "the table");
   writeWhole(files.result, `${JSON.stringify(json, null, 2)}\n`, "the result");
   return { planned, campaign, comparisons, besides, json, base };
+}
+
+/** Writes the figure over time, if the runs have one. */
+export function writeFigure(subject: SweepSubject, { cells }: SweepReport, base: string): { figure?: string } {
+  const figure = overTimeFigure(subject, cells);
+  if (figure === undefined) return {};
+  writeWhole(`${base}.svg`, overTimeSvg(figure), "the figure");
+  return { figure: `${base}.svg` };
 }
 
 export function jsonOf({ scenario, sweep: matrix, reference, published, protocol }: SweepSubject, { report: swept, isInterrupted, elapsedMs }: SweepCampaign, comparisons: readonly Comparison[], besides: readonly Beside[], files: SweepJson["files"]): SweepJson {

@@ -2,16 +2,17 @@
 import type { Histogram } from "../../metrics/histogram.ts";
 import type { RunOutcome } from "../../run/run.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
-import type { CampaignPlan, Outcome, Qualifiers } from "../jobs/job.ts";
+import type { CampaignPlan, Job, Outcome, Qualifiers } from "../jobs/job.ts";
 import { combined, type Frequencies, type RunSample } from "../statistics/pooled.ts";
 import { metricOf, percentileOf, THROUGHPUT } from "./names.ts";
 import { withBounds } from "../../metrics/bounds.ts";
 
 export function collect(
   { measure: asked, alsoMeasure = [], pools, ranks }: CampaignPlan,
-  { result, levels, sampleOf, backlog, begunFaults }: RunOutcome,
+  { keepsBins }: Job,
+  { result, levels, sampleOf, overTime, backlog, begunFaults }: RunOutcome,
   isScript = false,
-): Pick<Outcome, "metrics" | "qualifiers" | "samples" | "load"> {
+): Pick<Outcome, "metrics" | "qualifiers" | "samples" | "overTime" | "load"> {
   if (asked === undefined) return { metrics: {} };
   const measure = [...asked, ...alsoMeasure];
   const names = measure.map(metricOf);
@@ -28,6 +29,7 @@ export function collect(
       load: { ...backlog, busiest: result.utilization?.[0], availability: result.metrics["availability"] ?? null },
     }),
     ...(pools && { samples: samplesOf(names, sampleOf) }),
+    ...(keepsBins && { overTime: overTime() }),
   };
 }
 

@@ -31,7 +31,8 @@ export interface SweepJson extends Partial<DesignJson> {
   /** Published figures of which there is one for each cell, beside ours. */
   readonly published?: PublishedJson | undefined;
   readonly wallTimeMs: number;
-  readonly files: { readonly table?: string; readonly page?: string; readonly result?: string; readonly best?: string };
+  readonly files: { readonly table?: string; readonly page?: string; readonly result?: string; readonly best?: string;
+    readonly figure?: string };
 }
 
 export interface SweptCellJson {

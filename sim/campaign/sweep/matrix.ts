@@ -48,10 +48,12 @@ const AHEAD = 16_384;
  * The jobs of a matrix. All cells are run under the same seeds, so that what differs between them is not luck (common
  * random numbers); and seed by seed, so that what has been done is a fair share of every cell, wherever it was interrupted.
  */
-export function matrixSteering(cells: readonly SweepCell[], firstSeed: number, onOutcome: (outcome: Outcome, cell: number, seed: number) => void): Steering {
+export function matrixSteering(cells: readonly SweepCell[], firstSeed: number, binnedSeeds: number,
+  onOutcome: (outcome: Outcome, cell: number, seed: number) => void): Steering {
   const jobAt = (index: number): Job => {
     const { overrides, seed } = cells[index % cells.length] as SweepCell;
-    return { index, seed: seed ?? seedAt(firstSeed, Math.floor(index / cells.length)), overrides };
+    const round = Math.floor(index / cells.length);
+    return { index, seed: seed ?? seedAt(firstSeed, round), overrides, ...(round < binnedSeeds && { keepsBins: true }) };
   };
   return {
     batch: 1,

@@ -1,4 +1,5 @@
 /** What the page of a sweep is made from, as the command line writes it into the page. */
+import type { OverTimeFigure } from "../../explain/over-time/model.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Pooled } from "../statistics/pooled.ts";
 import type { Difference } from "./difference.ts";
@@ -22,6 +23,7 @@ export interface SweepPage {
   /** With what each cell is compared: `from the first`, or `from loss 0%` and the like. */
   readonly comparedWith: readonly string[];
   readonly metrics: { readonly [metric: string]: MetricData };
+  readonly overTime?: OverTimeFigure | undefined;
   readonly plots: readonly PlotData[];
   readonly design?: DesignData | undefined;
   readonly reference?: ReferenceData | undefined;

@@ -28,6 +28,7 @@ import type {
 } from "./page-data.ts";
 import { splitSlice } from "../../metrics/slices.ts";
 import { noteTexts } from "./notes.ts";
+import { overTimeFigure } from "./over-time.ts";
 import { plotsFor } from "./plots.ts";
 import type { PlannedSweep } from "./plan.ts";
 import { shellQuoted } from "../../text/shell.ts";
@@ -53,6 +54,7 @@ export function pageData(planned: PlannedSweep, report: SweepReport, call: Sweep
   );
   const { runs, events, failures, outcomes } = campaign;
   const mutant = scenario.mutant === undefined ? "" : ` with the mutant ${scenario.mutant}`;
+  const overTime = overTimeFigure(planned, cells);
   const page: SweepPage = {
     title: scenario.name,
     description: scenario.description.replace(/\s+/g, " ").trim(),
@@ -78,7 +80,8 @@ export function pageData(planned: PlannedSweep, report: SweepReport, call: Sweep
     })),
     comparedWith: comparedWith(cells),
     metrics: Object.fromEntries(measured.map((metric) => [metric, metricData(metric, cells)])),
-    plots: plotsFor(experiment, measured, sweep.repeat),
+    overTime,
+    plots: plotsFor(experiment, measured, { runs: sweep.repeat, hasFigure: overTime !== undefined }),
     reference: reference && referenceData(reference, compareWith(reference, cells), cells),
     published: published && publishedData(published, besidePublished(published, cells), cells),
     command: `${call.program} sweep ${shellQuoted(call.scenario)} --runs ${sweep.repeat} --seed ${sweep.firstSeed}${givenText(call)}`,

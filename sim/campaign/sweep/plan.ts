@@ -114,6 +114,7 @@ export function planOf(scenario: Scenario, registry: Registry, settings: SweepSe
     ...remarksOnFiles(scenario),
     added,
     setups: scenarios.map(setupOf),
+    hasFaults: scenarios.some(({ world, random }) => world.faults.length > 0 || random !== undefined),
     repeat: runs ?? experiment.repeat ?? USUAL_REPEAT,
     firstSeed,
     measure: [...new Set([...measure, ...throughput])],

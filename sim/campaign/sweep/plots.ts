@@ -8,35 +8,47 @@ import type { PlotData } from "./page-data.ts";
 import { isLoad } from "./plan.ts";
 import { numbersOf } from "./scale.ts";
 
-/** `measured`: the metrics that some run has a value for. `runs`: of each cell. */
-export function plotsFor({ plots, axes }: Experiment, measured: readonly string[], runs: number): PlotData[] {
-  return (plots.length > 0 ? plots : measured.flatMap((metric) => usualPlots(metric, axes, measured, runs)))
+interface SweepTraits {
+  /** Of each cell. */
+  readonly runs: number;
+  /** Whether the page has the figure over time. */
+  readonly hasFigure: boolean;
+}
+
+/** `measured`: the metrics that some run has a value for. */
+export function plotsFor({ plots, axes }: Experiment, measured: readonly string[], traits: SweepTraits): PlotData[] {
+  // The table compares a metric's slices.
+  const isSliceOfMeasured = (name: string): boolean => {
+    const { metric, slice } = splitSlice(name);
+    return slice !== undefined && measured.includes(metric);
+  };
+  const plotted = measured.filter((metric) => !isSliceOfMeasured(metric));
+  const chosen = plots.length > 0 ? plots : plotted.flatMap((metric) => usualPlots(metric, axes, traits));
+  return chosen
     .filter(({ metric, against = metric }) => measured.includes(metric) && measured.includes(against))
     .map(({ by, ...plot }) => ({ ...plot, by: by.map((path) => axes.findIndex((axis) => axis.path === path)) }));
 }
 
-/** Fewer runs make no distribution, so each is plotted against the setting. */
+/** Fewer runs make no distribution. */
 const LEAST_RUNS_OF_CDF = 20;
-const MOST_BARS = 8;
 /** A heat map has no intervals, so it is only for settings that would need more curves. */
 const MOST_CURVES = 5;
+const METRICS_OF_FIGURE = ["availability", "latency.p50", "latency.p99", "staleness.share"];
 
-function usualPlots(metric: string, axes: readonly Axis[], measured: readonly string[], runs: number): Plot[] {
+function usualPlots(metric: string, axes: readonly Axis[], { runs, hasFigure }: SweepTraits): Plot[] {
   const by = axes.map(({ path }) => path);
   const plot: Plot = { kind: usualKind(axes), metric, by, x: "linear", y: "linear" };
   if (plot.kind === "line" && axes.length === 2 && axes[1]!.values.length > axes[0]!.values.length) by.reverse();
+
   const load = axes.find(isLoad);
   const hasKnee = load !== undefined && metricInfo(metric)?.kind === "latency";
   const knee: Plot[] = hasKnee ? [{ ...plot, kind: "line", by: [load.path], against: THROUGHPUT, y: "log" }] : [];
-  const whole = splitSlice(metric).metric;
-  const isSliced =
-    measured.includes(whole) && measured.some((one) => one !== whole && splitSlice(one).metric === whole);
-  const cells = axes.reduce((product, { values }) => product * values.length, 1);
-  const suitsBars = isSliced || (isLevel(metric) && plot.kind === "cdf");
-  if (!suitsBars && plot.kind === "cdf" && runs < LEAST_RUNS_OF_CDF)
-    return axes.length === 0 ? [] : [...knee, { ...plot, kind: "line" }];
-  if (!suitsBars || cells > MOST_BARS) return [...knee, plot];
-  return metric === whole ? [...knee, { ...plot, kind: "bars" }] : [];
+  if (plot.kind !== "cdf") return [...knee, plot];
+
+  // The cells have names, so there is no curve through them, and the table has their means.
+  const isInFigure = hasFigure && METRICS_OF_FIGURE.includes(splitSlice(metric).metric);
+  const hasDistribution = runs >= LEAST_RUNS_OF_CDF && !isLevel(metric);
+  return hasDistribution && !isInFigure ? [...knee, plot] : knee;
 }
 
 function usualKind(axes: readonly Axis[]): Plot["kind"] {

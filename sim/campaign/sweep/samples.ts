@@ -1,3 +1,4 @@
+import type { RunOverTime } from "../../metrics/over-time.ts";
 import type { Outcome, OutcomeKind, Qualifiers } from "../jobs/job.ts";
 import type { RunSample } from "../statistics/pooled.ts";
 import { GapTally } from "../tally/gaps.ts";
@@ -30,6 +31,8 @@ export class CellSamples {
   readonly #bounded = new Map<string, Set<number>>();
   readonly #notes: Notes = new Map();
   readonly operations: { readonly [name: string]: RunSample }[] = [];
+  /** Of the runs that have bins, with the faults that their scenario lists. */
+  readonly overTime: { readonly run: RunOverTime; readonly faults: NonNullable<Qualifiers["faults"]> }[] = [];
   readonly outcomes: { readonly seed: number; readonly kind: OutcomeKind; readonly digest: string; readonly events: number }[] = [];
 
   /** `metrics`: by the names that they have in results. */
@@ -47,6 +50,9 @@ export class CellSamples {
     for (const metric in qualifiers?.lowerBounds) this.#bounded.get(metric)?.add(this.runs);
     for (const [key, note] of notesOf(outcome)) addNote(this.#notes, key, note);
     if (samples !== undefined) this.operations.push(samples);
+    if (outcome.overTime && !isAborted(outcome)) {
+      this.overTime.push({ run: outcome.overTime, faults: qualifiers?.faults ?? [] });
+    }
     if (this.runs === 0) this.faults = qualifiers?.faults;
     const timers = qualifiers?.faults?.[0]?.timers ?? [];
     const locked = this.runs === 0 ? timers : this.lockedTimers;

@@ -35,6 +35,8 @@ export interface SweepPlan {
   readonly added?: readonly string[] | undefined;
   /** By cell. A journal does not have them. */
   readonly setups?: readonly CellSetup[] | undefined;
+  /** Some cell has a fault, so the sweep draws its figure over time. */
+  readonly hasFaults?: boolean | undefined;
   readonly design?: DesignPlan | undefined;
 }
 

@@ -1,5 +1,6 @@
 /** The flags of `export --to svg`. */
-import { WIDTH, type SvgOptions } from "../../explain/figure/svg.ts";
+import { WIDTH } from "../../explain/figure/document.ts";
+import type { SvgOptions } from "../../explain/figure/svg.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { durationOrNothing } from "./start.ts";

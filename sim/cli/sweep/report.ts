@@ -249,6 +249,7 @@ function expectAdvice({ json, planned, campaign: { report } }: SweepReportInput,
 function ending(input: SweepReportInput, style: Style): string {
   const { files } = input.json;
   const rows = [["  table", files.table ?? ""], ["  result", files.result ?? ""], ["  page", style.paint.bold(files.page ?? "")]].filter((row) => row[0] !== "  page" || files.page !== undefined);
+  if (files.figure !== undefined) rows.splice(2, 0, ["  figure", files.figure]);
   if (files.best !== undefined) rows.unshift(["  best", files.best]);
   const lines = [verdictLine(input, style), ...expectAdvice(input, style), ...alignRows(rows)];
   return `${lines.join("\n")}\n\n${summaryLine(input.json)}`;

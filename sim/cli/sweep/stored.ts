@@ -15,7 +15,7 @@ import type { HuntSettings } from "../hunt/options.ts";
 import { prepareFolder, writeWhole } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { formatSweep } from "./report.ts";
-import { jsonOf, type SweepSubject } from "../../app/sweep/sweep.node.ts";
+import { jsonOf, writeFigure, type SweepSubject } from "../../app/sweep/sweep.node.ts";
 import { isDesignSweep, LEAST_FRESH_SEEDS } from "../../campaign/design/design.ts";
 import { recordedRace } from "../../campaign/design/race.ts";
 import { sweepExitCode } from "./scenario.ts";
@@ -32,11 +32,11 @@ export function reportStoredSweep({ name, journal }: FoundShard, settings: Setti
   const campaign = { report: reportOf(journal, planned.sweep), isInterrupted, elapsedMs: journal.elapsedMs };
   // The sweep's own files also have its comparison with a reference, so they are not overwritten.
   const base = join(folder, `${stemOf(name)}-seed${journal.header.firstSeed}.recorded`);
-  const files = { table: `${base}.csv`, result: `${base}.json` };
+  prepareFolder(folder, { isShared: true });
+  const files = { table: `${base}.csv`, result: `${base}.json`, ...writeFigure(planned, campaign.report, base) };
   const complete = jsonOf(planned, campaign, [], [], files);
   const json = isInterrupted && complete.verdict === "pass" ? { ...complete, verdict: "unknown" as const } : complete;
   const text = JSON.stringify(json, null, 2);
-  prepareFolder(folder, { isShared: true });
   writeWhole(files.table, tableOf(campaign.report.cells, planned.sweep.measure), "the table");
   writeWhole(files.result, `${text}\n`, "the result");
   if (!quiet) terminal.say(`note: these are the results that Splitbrain ${journal.header.program} recorded`);

@@ -5,7 +5,8 @@ import { countOf, formatDuration } from "../../text/units.ts";
 import { gapText, gapTitle, mainGaps } from "../leader-gaps.ts";
 import { excerptOf } from "./build.ts";
 import { groupsBy } from "./groups.ts";
-import { BOLD, Canvas, escapeXml, fitted, textWidth } from "./canvas.ts";
+import { BOLD, Canvas, fitted, textWidth } from "./canvas.ts";
+import { documentOf, WIDTH } from "./document.ts";
 import { Frame, MARGIN } from "./frame.ts";
 import { laneOf, mainNodes } from "./lanes.ts";
 import {
@@ -22,14 +23,11 @@ import { leadSentence } from "./sentences.ts";
 import { drawStepNumber, drawStepNumbers, MOST_STEPS, shownSteps } from "./steps.ts";
 import { operationTitle, reasonOf } from "./why.ts";
 
-/** In CSS pixels, of which an inch has 96. */
-export const WIDTH = { least: 288, usual: 672, most: 3840 };
 const MOST_LANES = 8;
 /** The maximum length of one text, which may come from a user. */
 const MOST_LETTERS = 300;
 /** The maximum number of example operations for one mark. */
 const MOST_EXAMPLES = 3;
-const FONT = "Inter, 'Segoe UI', Roboto, Helvetica, Arial, sans-serif";
 
 export interface SvgOptions {
   readonly width?: number | undefined;
@@ -190,16 +188,4 @@ function exampleTexts(figure: RunFigure, frame: Frame): string[] {
       const title = `Example (${markLabels[example.mark]}): ${brief(operationTitle(example))}${error}`;
       return `${title}. ${brief(reasonOf(figure, example))}`;
     });
-}
-
-export function documentOf(canvas: Canvas, width: number, title: string, description: string[]): string {
-  canvas.y += 8;
-  const size = `width="${width}" height="${canvas.y}"`;
-  return [
-    `<svg xmlns="http://www.w3.org/2000/svg" ${size} viewBox="0 0 ${width} ${canvas.y}" role="img" font-family="${FONT}">`,
-    `<title>${escapeXml(title)}</title><desc>${escapeXml(description.join(" ").trim())}</desc>`,
-    `<rect ${size} fill="${canvas.colour("panel")}"/>`,
-    canvas.markup,
-    "</svg>\n",
-  ].join("\n");
 }

@@ -1,4 +1,5 @@
 /** The metrics that are folds over the events. */
+import { binWidthNs, overTimeOf, type RunOverTime } from "../../metrics/over-time.ts";
 import { remark } from "../../explain/remarks/remark.ts";
 import type { LowerBounds } from "../../metrics/bounds.ts";
 import type { Metrics } from "../../metrics/index.ts";
@@ -20,6 +21,11 @@ export function observeMetrics(run: Run): MetricsObserver {
   const delayNs = (): number => (run.world as World | undefined)?.postponement.delayNs ?? 0;
   const measure = run.options.measure ?? run.scenario.experiment?.measure;
   const fold = metricsOf(run.scenario, !run.seesHarm, run.skipsRoutine, delayNs, measure, run.isClockJump);
+  const overTime = (): RunOverTime | undefined => {
+    const { from, until, rate } = run.scenario.world.workload;
+    const widthNs = binWidthNs(until - from, typeof rate === "number" ? rate : undefined);
+    return overTimeOf(fold.clients, run.world.now, widthNs);
+  };
   return {
     fold,
     bounds: {},
@@ -45,6 +51,7 @@ export function observeMetrics(run: Run): MetricsObserver {
     },
     remarks: () => fold.warnings().map(({ subject, text }) => remark("protocol.metric", subject, text)),
     // Not enumerable: the outcomes of two identical runs must compare as equal, and two functions never do.
-    close: () => Object.defineProperty({}, "sampleOf", { value: fold.sampleOf.bind(fold) }),
+    close: () =>
+      Object.defineProperties({}, { sampleOf: { value: fold.sampleOf.bind(fold) }, overTime: { value: overTime } }),
   };
 }

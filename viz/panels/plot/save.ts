@@ -1,6 +1,7 @@
 /** Saves a drawing as SVG, with the choices that `export --to svg` has. */
 import type { Period } from "../../../sim/explain/figure/model.ts";
-import { WIDTH, type SvgOptions } from "../../../sim/explain/figure/svg.ts";
+import { WIDTH } from "../../../sim/explain/figure/document.ts";
+import type { SvgOptions } from "../../../sim/explain/figure/svg.ts";
 import { h } from "../../dom.ts";
 import { save } from "../../download.ts";
 

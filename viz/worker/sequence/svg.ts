@@ -3,7 +3,8 @@ import { box, linesOf, textWidth, type Canvas, type Colour } from "../../../sim/
 import { Frame, MARGIN } from "../../../sim/explain/figure/frame.ts";
 import type { RunFigure } from "../../../sim/explain/figure/model.ts";
 import { drawStepNumber } from "../../../sim/explain/figure/steps.ts";
-import { brief, documentOf, drawStepList, titled, WIDTH, type SvgOptions } from "../../../sim/explain/figure/svg.ts";
+import { documentOf, WIDTH } from "../../../sim/explain/figure/document.ts";
+import { brief, drawStepList, titled, type SvgOptions } from "../../../sim/explain/figure/svg.ts";
 import { formatStepTimes } from "../../../sim/text/times.ts";
 import type { Story } from "../../model/narrative/story.ts";
 

@@ -1,0 +1,50 @@
+/** A metric's name in words, for a heading. Its key is shown beside it. */
+import { splitSlice } from "../metrics/slices.ts";
+
+/** The metrics whose key does not read as a title. */
+const TITLES = new Map([
+  ["availability", "Operations that succeed"],
+  ["operations.perSecond", "Throughput"],
+  ["staleness.share", "Stale reads"],
+  ["unavailable.longest", "Longest outage"],
+  ["unavailable.reads", "Longest outage of reads"],
+  ["unavailable.writes", "Longest outage of writes"],
+  ["unavailable.worstClient", "Longest outage of one client"],
+  ["writes.lost", "Acknowledged writes lost"],
+]);
+
+const STATISTICS = new Map([
+  ["p50", "median"],
+  ["p95", "95th percentile"],
+  ["p99", "99th percentile"],
+  ["p999", "99.9th percentile"],
+  ["max", "maximum"],
+  ["mean", "mean"],
+]);
+
+const SLICES = new Map([
+  ["before", "before the faults"],
+  ["during", "during the faults"],
+  ["after", "after the faults"],
+]);
+
+/** `latency.read.p99@eu` is "Read latency, 99th percentile, eu". */
+export function metricTitle(name: string): string {
+  const { metric, slice } = splitSlice(name);
+  const title = TITLES.get(metric) ?? titleFromKey(metric);
+  return slice === undefined ? title : `${title}, ${SLICES.get(slice) ?? slice}`;
+}
+
+function titleFromKey(metric: string): string {
+  // A label, as in `lag(a.b).max`, is the user's text.
+  if (metric.includes("(")) return metric;
+
+  const parts = metric.split(".");
+  const statistic = STATISTICS.get(parts.at(-1)!);
+  if (statistic !== undefined) parts.pop();
+  if (parts[0] === "latency") parts.reverse();
+
+  const words = parts.join(" ").replace(/[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`);
+  const title = words.charAt(0).toUpperCase() + words.slice(1);
+  return statistic === undefined ? title : `${title}, ${statistic}`;
+}
