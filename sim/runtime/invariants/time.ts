@@ -1,11 +1,16 @@
 /** The time that invariants see, and a record of what the current evaluation has read of it. */
 import type { NodeId, ViewTime } from "../../protocol.ts";
-import { formatDuration } from "../../text/units.ts";
+import { NS_PER_MS } from "../../kernel/time.ts";
 
 export interface ClockedNode {
   readonly isPaused?: boolean;
   /** What its clock shows at a true time. Default: that time. */
   clockAt?(timeNs: number): number;
+}
+
+function sizeText(sizeNs: number): string {
+  const sizeMs = sizeNs / NS_PER_MS;
+  return sizeMs < 1_000 ? `${Number(sizeMs.toPrecision(3))}ms` : `${Math.round(sizeMs) / 1_000}s`;
 }
 
 export class InvariantTime {
@@ -46,7 +51,7 @@ export class InvariantTime {
   describe(): string {
     const clocks = [...(this.#readNodes ?? [])].map((node) => {
       const errorNs = this.#clockOf(node) - this.#nowNs;
-      const error = errorNs === 0 ? "" : ` (${formatDuration(Math.abs(errorNs))} ${errorNs > 0 ? "ahead" : "behind"})`;
+      const error = errorNs === 0 ? "" : ` (${sizeText(Math.abs(errorNs))} ${errorNs > 0 ? "ahead" : "behind"})`;
       const pause = this.#isPaused(node) ? ", and it is paused" : "";
       return `${node}'s clock shows ${this.#clockOf(node)}${error}${pause}`;
     });
