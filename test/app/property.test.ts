@@ -17,7 +17,8 @@ import { folderWith } from "../cli/hunting.ts";
 beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => undefined));
 afterEach(() => void vi.restoreAllMocks());
 
-const quick = { probe: false, runs: 2, nodes: [3], mostFaults: 2, duration: "1s", expect: { invariants: true } };
+const onlyInvariants = { invariants: true, linearizable: "off", progress: "off", converged: "off" };
+const quick = { probe: false, runs: 2, nodes: [3], mostFaults: 2, duration: "1s", expect: onlyInvariants };
 const json = async (cwd: string, ...words: string[]) =>
   JSON.parse((await splitbrain([...words, "--json"], { cwd })).stdout);
 const moduleOf = (body: string, options = "{}"): string =>
@@ -123,4 +124,14 @@ test("a hunt of a bundled scenario takes a variant from the current folder, and 
     expect(warnings).toContain("`isUptoDate` was never called");
     expect(warnings).toContain("trem");
   }
+});
+
+test("`expect` adds to the guarantees in the basic search too, and `off` removes one", async () => {
+  const checksWith = async (expect: object) => {
+    const { checked } = await assertProperty("raft", { search: "basic", runs: 2, nodes: [3], expect: { ...expect } });
+    return Object.keys(checked);
+  };
+
+  expect(await checksWith({ "operations.invoked": "> 0" })).toContain("linearizable");
+  expect(await checksWith({ linearizable: "off" })).not.toContain("linearizable");
 });

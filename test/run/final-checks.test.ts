@@ -89,3 +89,15 @@ describe.each(CHECKS)("$name", ({ name, alone }) => {
     expect(result.notAsked?.map((skipped) => skipped.name)).toEqual([name === "converged" ? name : "drained"]);
   });
 });
+
+test("`converged` is unknown if a handler throws while the run continues", () => {
+  const base = queue(seconds(30));
+  const drain = () => {
+    throw new Error("the queue is corrupt");
+  };
+  const throwing = { ...base, invariants: [], onTimer: { ...base.onTimer, drain } };
+  const { result } = run(loadFor(throwing, SCENARIO, "queue.yaml"));
+
+  expect(result.verdict).toBe("unknown");
+  expect(result.expectations.find(({ name }) => name === "converged")?.detail).toContain("A handler threw");
+});

@@ -115,7 +115,7 @@ export const reconnectMs = ({ network }: SwarmData): number => (network?.["fifo"
 /** The deadline of a check, as in `progress: { within: "2s" }`, or its default. 0 if `expect` lacks the check. */
 export function withinMs(expect: Fields, name: "progress" | "converged"): number {
   const check = expect[name];
-  if (check === undefined) return 0;
+  if (check === undefined || check === "off") return 0;
 
   const statedMs = isFields(check) ? millisecondsOf(check["within"]) : undefined;
   const defaultNs = name === "progress" ? PROGRESS_WITHIN : CONVERGED_WITHIN;
