@@ -30,11 +30,14 @@ export function announceConfiguration(state: State, ctx: RaftCtx): void {
 /**
  * A removed node never receives the entry that removes it, and would otherwise start elections forever. Followers
  * notify it too, because the leader may have joined after the node's last configuration.
+ *
+ * The same holds for a node whose addition a later leader overwrote (§4.1), even if no change was ever committed.
  */
 export function notifyIfRemoved(state: State, node: NodeId, ctx: RaftCtx): void {
   const { configuration, commitIndex } = state;
-  if (configuration === null || state.configurationIndex > commitIndex) return;
-  if (membersOf(configuration).includes(node)) return;
+  if (state.configurationIndex > commitIndex) return;
+  const members = configuration === null ? ctx.nodes : membersOf(configuration);
+  if (members.includes(node)) return;
   ctx.send(node, { type: "Removed", commitIndex, commitTerm: termAt(state.log, commitIndex) });
 }
 

@@ -28,7 +28,7 @@ const WARM_UP_OPERATIONS = 10;
 /** Operations per timescale in an additional run, if they take no time. */
 const ADDITIONAL_LOAD = 7;
 /** Operations per timescale. */
-const MAX_CLOSED_LOOP_LOAD = 5;
+export const MAX_CLOSED_LOOP_LOAD = 5;
 const MAX_STAGES = 16;
 /** Operations in one surge. */
 const SURGES = [15, 30, 50];
@@ -102,7 +102,7 @@ function rateDuringFaults({ kind, choose, timescaleMs }: RunContext, { fromMs, u
 }
 
 /** Each client waits between its operations, so that together they invoke about `perMs` a millisecond. */
-function closedLoop(workload: Fields, perMs: number): Fields {
+export function closedLoop(workload: Fields, perMs: number): Fields {
   const meanMs = clientCount(workload) / perMs;
   return { think: `${time(meanMs / 10)}..${time(2 * meanMs)}` };
 }
