@@ -95,7 +95,7 @@ function interpret(entry: FileEntry): FileMeaning[] {
 }
 
 export const files: PresetFiles = {
-  formats: [],
+  formats: ["yaml-1.1"], // Patroni uses PyYAML.
   markers:
     /^(\S*\.)?(bootstrap\.dcs\.|patroni\.|PATRONI_|SPILO_|loop_wait |retry_timeout |use_pg_rewind |synchronous_\w+ |wal_(level|sender_timeout) |postgresql\.(data_dir|parameters)\b)/,
   interpret,

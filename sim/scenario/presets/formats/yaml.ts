@@ -1,5 +1,17 @@
 /** YAML and JSON, with the argument lists, environments and texts that manifests and Helm values embed. */
-import { isAlias, isMap, isNode, isScalar, isSeq, parseAllDocuments, type Node, type YAMLSeq } from "yaml";
+import {
+  isAlias,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  parse,
+  parseAllDocuments,
+  visit,
+  type Document,
+  type Node,
+  type YAMLSeq,
+} from "yaml";
 import { readArguments, readVariable, type Word } from "./lines.ts";
 import { MOST_ENTRIES, type Text } from "./text.ts";
 
@@ -21,11 +33,25 @@ function likelyCause(source: string): string {
   return source.includes("\u00A0") ? "it has a no-break space" : "if it is a template, use its output";
 }
 
+/** The integers of YAML 1.1 that 1.2 reads otherwise, such as `060` (48), `2_000`, `0b11` and `1:30` (90). */
+const OLD_INTEGER = /^[-+]?(0[0-7_]+|0b[01_]+|0x[\da-fA-F_]+|[1-9][\d_]*(:[0-5]?\d)*)$/;
+
+/** Words such as `yes` and `off` need no change, because a boolean option accepts them anyway. */
+function useOldNumbers(document: Document): void {
+  visit(document, {
+    Scalar(place, node) {
+      const isInteger = node.type === "PLAIN" && node.tag === undefined && OLD_INTEGER.test(node.source ?? "");
+      if (isInteger && place !== "key") node.value = parse(node.source!, { version: "1.1" });
+    },
+  });
+}
+
 export function readYaml(text: Text, source = text.text): void {
   if (/([[{]\s*){100}|(- ){100}|^ {1000}/m.test(source)) return text.fail("is nested too deeply", 0);
   const documents = parseAllDocuments(source, { uniqueKeys: false, prettyErrors: false, logLevel: "silent" });
   const [error] = documents.flatMap(({ errors }) => errors);
   if (error !== undefined) return text.fail(`is not valid YAML or JSON; ${likelyCause(source)}`, error.pos[0]);
+  if (text.file.formats.includes("yaml-1.1")) documents.forEach(useOldNumbers);
   const { unit } = text;
   for (const [index, { contents }] of documents.entries()) {
     text.unit = `${unit}/${index}`;
