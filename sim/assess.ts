@@ -4,6 +4,7 @@ import { assessOn, type Assessor } from "./app/assess/assess.ts";
 import { planFor, USUAL_SEEDS } from "./app/assess/plan.ts";
 import type { Assessment } from "./app/assess/result.ts";
 import { generatedScenario, storageNamedIn, systemOf, type Derivation } from "./app/assess/subject.ts";
+import { requireKnownOptions, type OptionNames } from "./app/known-options.ts";
 import { prepared } from "./app/load/exported.ts";
 import { loadText, registryWith } from "./app/load/loaded.ts";
 import { sweepOn } from "./app/sweep/sweep.ts";
@@ -48,6 +49,16 @@ export interface AssessOptions {
   readonly files?: Files;
 }
 
+const ASSESS_OPTIONS: OptionNames<AssessOptions> = {
+  runs: true,
+  seed: true,
+  guard: true,
+  expect: true,
+  remedies: true,
+  set: true,
+  files: true,
+};
+
 const MOST_EVENTS = 20_000_000;
 
 function textOf(
@@ -82,6 +93,7 @@ function textOf(
  * `splitbrain assess --json`. Rejects with an {@link InputError} if the scenario or a file is wrong.
  */
 export async function assess(subject: AssessSubject, options: AssessOptions = {}): Promise<Assessment> {
+  requireKnownOptions("assess", options, ASSESS_OPTIONS);
   const { runs = USUAL_SEEDS, seed, guard, remedies = true } = options;
   if (!Number.isInteger(runs) || runs < 1) throw new RangeError(`\`runs\` must be a positive integer, not ${runs}`);
   const overrides = [

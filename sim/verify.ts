@@ -1,5 +1,6 @@
 /** `verify`: a scenario as one assertion in an ordinary test. It runs the command line, and so uses all cores. */
 import type { HuntResult } from "./app/hunt/result.ts";
+import { requireKnownOptions, type OptionNames } from "./app/known-options.ts";
 import { gapTexts, lesserGaps, notTestedText } from "./campaign/checks/report.ts";
 import type { CountedRemark } from "./explain/remarks/remark.ts";
 import { remarkLines } from "./explain/remarks/words.ts";
@@ -26,6 +27,16 @@ export interface VerifyOptions {
   readonly out?: string;
 }
 
+const VERIFY_OPTIONS: OptionNames<VerifyOptions> = {
+  runs: true,
+  time: true,
+  longFaults: true,
+  seed: true,
+  set: true,
+  workers: true,
+  out: true,
+};
+
 export interface Verified {
   readonly runs: number;
   /** Also printed, such as a process that crashed or a promise that never settled. */
@@ -48,6 +59,7 @@ export class ScenarioError extends Error {
  *     test("orders are charged once", () => verify("./shop.yaml", { runs: 100 }), 120_000);
  */
 export async function verify(scenario: string | URL, options: VerifyOptions = {}): Promise<Verified> {
+  requireKnownOptions("verify", options, VERIFY_OPTIONS);
   const file = pathOf(scenario, new Error().stack ?? "");
   const { runs, time, workers, seed, set = {}, out } = options;
   const settings = [...flags({ seed }), ...Object.entries(set).map(([path, value]) => `--set=${path}=${value}`)];

@@ -41,12 +41,6 @@ export function runJobs(workers: Workers, options: HuntOptions, counter?: Counte
   return new Campaign(workers, options, counter).run();
 }
 
-/** `runJobs` in this thread and without a pause, for a test that cannot await. */
-export function runJobsNow(run: (job: Job) => Outcome, options: HuntOptions, counter?: Counter): void {
-  const thisThread: Workers = { width: 1, run: async (job) => run(job) };
-  new Campaign(thisThread, options, counter).runNow(run);
-}
-
 /**
  * A campaign in progress. Each job goes through these states:
  *
@@ -95,14 +89,6 @@ class Campaign {
       this.#startJobs();
       if (this.#running.size > 0) await Promise.race(this.#running);
       else if (!this.#finished.has(this.#nextToCount)) return;
-    }
-  }
-
-  runNow(run: (job: Job) => Outcome): void {
-    this.#planBatch();
-    for (let job = this.#takeWaiting(); job !== undefined; job = this.#takeWaiting()) {
-      this.#store(run(job));
-      this.#countFinished();
     }
   }
 

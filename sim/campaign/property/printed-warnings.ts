@@ -3,6 +3,7 @@ import { appliesTo, rowOf } from "../../explain/remarks/remark.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import { EvidenceTally } from "../tally/evidence.ts";
 import { RunTally } from "../tally/tally.ts";
+import { unfakedTurn } from "../../platform/next-turn.ts";
 import { warn } from "../../text/warn.ts";
 
 const printed = new Set<string>();
@@ -37,16 +38,22 @@ export class PropertyTally {
 
 /** A property that waits between its runs is taken to have ended after this long without one. */
 const QUIET_MS = 1000;
+/** A test runner may end its worker sooner than that, so such a property also warns after this many runs. */
+const FIRST_RUNS = 3;
 
 /** The evidence of all runs of one arbitrary. fast-check does not say when a property ends, so that is inferred. */
 export class PropertyPool {
   readonly #tally = new PropertyTally();
   #lastSeed = 0;
+  #runs = 0;
   #isWaiting = false;
+  #pausesBetweenRuns = false;
 
   add(result: RunResult, hasWarnings: boolean): void {
     this.#tally.add(result);
     this.#lastSeed = result.seed;
+    this.#runs += 1;
+    if (this.#pausesBetweenRuns && this.#runs >= FIRST_RUNS) warnOnce(this.#tally.warnings, `in ${this.#runs} runs, `);
     if (hasWarnings && !this.#isWaiting) void this.#warnAtEnd();
   }
 
@@ -56,8 +63,9 @@ export class PropertyPool {
     let seed = this.#lastSeed;
     this.#isWaiting = true;
     await Promise.resolve();
-    if (seed === this.#lastSeed) await timer(0);
-    if (seed === this.#lastSeed)
+    if (seed === this.#lastSeed) await unfakedTurn();
+    this.#pausesBetweenRuns = seed === this.#lastSeed;
+    if (this.#pausesBetweenRuns)
       do {
         seed = this.#lastSeed;
         await timer(QUIET_MS);
