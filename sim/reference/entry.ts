@@ -49,6 +49,8 @@ export interface ProtocolEntry extends Listed {
   readonly commands: readonly Setting[];
   readonly events: readonly Listed[];
   readonly metrics: readonly (Listed & { readonly statistics: readonly string[] })[];
+  /** The functions that a variant can replace. */
+  readonly rules: readonly Listed[];
   readonly mutants: readonly Listed[];
   readonly scenarios: readonly Listed[];
   /** Its page in the manual, relative to the package. */

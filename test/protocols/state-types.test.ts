@@ -42,6 +42,8 @@ test.each(Object.keys(protocols))("the state type of %s has the fields of its ru
   const state = stateOf(name);
   const undeclared = new Set<string>();
   const seen = new Set<string>();
+  const required = state.fields.filter(({ optional }) => !optional).map((field) => field.name);
+  const absent = new Set<string>();
   const recorder: Invariant<object> = {
     name: "fields",
     summary: "",
@@ -49,6 +51,7 @@ test.each(Object.keys(protocols))("the state type of %s has the fields of its ru
     onChange(_memory, node, view) {
       const shown = view.shown(node)!;
       for (const field of Object.keys(shown)) seen.add(field);
+      for (const field of required) if (!(field in shown)) absent.add(field);
       for (const path of undeclaredPaths(shown, state.fields, state)) undeclared.add(path);
       return undefined;
     },
@@ -61,7 +64,7 @@ test.each(Object.keys(protocols))("the state type of %s has the fields of its ru
   expect(violations).toEqual([]);
   expect(seen.size).toBeGreaterThan(0);
   expect([...undeclared]).toEqual([]);
-  expect(state.fields.filter((field) => !field.optional && !seen.has(field.name))).toEqual([]);
+  expect([...absent], "a field that some roles lack must be optional").toEqual([]);
 });
 
 test("every field has a comment", () => {

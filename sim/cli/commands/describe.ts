@@ -39,6 +39,7 @@ export const describeCommand: Command = {
     ["$0 describe raft", "A summary of Raft's options, guarantees, mutants and scenarios"],
     ["$0 describe kafka options", "All of Kafka's options, with types and defaults"],
     ["$0 describe raft state", "The fields that an invariant can read"],
+    ["$0 describe raft rules", "The rules that a variant can replace"],
     ["$0 describe kafka acks", "One option"],
     ["$0 describe cassandra", "Which protocol models Cassandra, and how its settings map"],
     ["$0 describe visibilityTimeout", "Our option for a real system's setting"],

@@ -159,6 +159,7 @@ function protocolSections(entry: ProtocolEntry, style: Style): string[] {
     settingSection("Commands, for use in `faults`", entry.commands, style),
     section("Events, for use in `when` and `stop`", entry.events, style),
     section("Metrics", withStatistics, style),
+    section("Rules, which a variant can replace", entry.rules, style),
     section("Mutants", entry.mutants, style),
     section("Scenarios", entry.scenarios, style),
   ];

@@ -1,11 +1,11 @@
 /**
- * Reads the state types that `protocols/types.ts` exports, such as `RaftShown`, with the compiler.
+ * Reads the types that `protocols/types.ts` exports, such as `RaftShown` and `RaftRules`, with the compiler.
  *
  * A type is printed as an invariant needs it: aliases are resolved, `readonly` is dropped, and a named record such as
  * `Entry` is listed once, after the fields. The results are committed, so the build needs no type checker.
  */
 import { join } from "node:path";
-import { API, SymbolFlags, TypeFlags } from "typescript/unstable/sync";
+import { API, SignatureKind, SymbolFlags, TypeFlags } from "typescript/unstable/sync";
 
 /** Our own collections, which the manual explains. */
 const COLLECTIONS = ["Log", "SortedMap"];
@@ -136,18 +136,37 @@ class StatePrinter {
   }
 }
 
-function readStateTypes(root) {
+/** By rule: its parameters, and the first sentence of its function's comment. */
+function rulesOf(checker, type) {
+  const rules = checker.getPropertiesOfType(type).map((property) => {
+    const ruleType = checker.getTypeOfSymbol(property);
+    const [signature] = checker.getSignaturesOfType(ruleType, SignatureKind.Call);
+    const parameters = (signature?.getParameters() ?? []).map(({ name }) => (/^__\d/.test(name) ? "{…}" : name));
+
+    const documented = [property, ruleType.getSymbol()];
+    const comment = documented.map((symbol) => symbol?.getDocumentationComment(checker)).find(Boolean) ?? "";
+    const [firstSentence] = comment.replace(/\s+/g, " ").split(/(?<=\.) (?=[A-Z])/);
+    return [property.name, `(${parameters.join(", ")}) ${firstSentence}`.trim()];
+  });
+  return Object.fromEntries(rules);
+}
+
+function readTypes(root) {
   const api = new API({ cwd: root });
   try {
     const config = join(root, ".tsconfig.types.json");
     const { checker, program } = /** @type {any} */ (api.updateSnapshot({ openProjects: [config] }).getProject(config));
     const module = checker.getSymbolAtLocation(program.getSourceFile(join(root, "protocols/types.ts")));
-    const exported = checker.getExportsOfModule(module).filter(({ name }) => name.endsWith("Shown"));
-
-    return exported.map((symbol) => {
+    const exported = checker.getExportsOfModule(module).map((symbol) => {
       const declared = (symbol.flags & SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
-      return { name: symbol.name, ...new StatePrinter(checker).print(checker.getDeclaredTypeOfSymbol(declared)) };
+      return { name: symbol.name, type: checker.getDeclaredTypeOfSymbol(declared) };
     });
+
+    const endingIn = (suffix) => exported.filter(({ name }) => name.endsWith(suffix));
+    return {
+      states: endingIn("Shown").map(({ name, type }) => ({ name, ...new StatePrinter(checker).print(type) })),
+      ruleTypes: endingIn("Rules").map(({ name, type }) => ({ name, rules: rulesOf(checker, type) })),
+    };
   } finally {
     api.close();
   }
@@ -167,9 +186,10 @@ function fileText(types, valueOf) {
  * @returns {Record<string, string>}
  */
 export function stateTypeFiles(root) {
-  const types = readStateTypes(root);
+  const { states, ruleTypes } = readTypes(root);
   return {
-    "sim/reference/state-types.json": fileText(types, ({ fields, records }) => ({ fields, records })),
-    "sim/scenario/protocol/state-fields.json": fileText(types, ({ fields }) => fields.map(({ name }) => name)),
+    "sim/reference/state-types.json": fileText(states, ({ fields, records }) => ({ fields, records })),
+    "sim/scenario/protocol/state-fields.json": fileText(states, ({ fields }) => fields.map(({ name }) => name)),
+    "sim/reference/rule-summaries.json": fileText(ruleTypes, ({ rules }) => rules),
   };
 }
