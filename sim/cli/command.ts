@@ -22,7 +22,10 @@ export interface Command {
 /** Stands for `-` on its way through yargs, which would make an empty text of it. */
 export const STANDARD_INPUT = "\u0000standard input";
 
-const textOf = (value: unknown): string => (value === STANDARD_INPUT ? "-" : String(value));
+/** Put before an argument that starts with a dash, so that yargs does not read it as an option. */
+export const LITERAL = "\u0000literal ";
+
+export const textOf = (value: unknown): string => (value === STANDARD_INPUT ? "-" : String(value).replace(LITERAL, ""));
 
 /** What was given on the command line, by name. */
 export class Args {

@@ -15,8 +15,22 @@ let heardMs = -Infinity;
 /** An interruption that came between two stages of a command, for the next one to handle. */
 let isPending = false;
 
-function hear(): void {
+/**
+ * A shell ends a loop or a script only if its child died of the signal. An exit code of 130 would tell it that we have
+ * handled the signal. So once the report is written, the signal is raised again. Windows has no such convention.
+ */
+function raiseAtExit(signal: NodeJS.Signals): void {
+  if (process.platform === "win32") return;
+  process.once("exit", (code) => {
+    if (code !== exitCodes.interrupted) return;
+    process.removeAllListeners(signal);
+    process.kill(process.pid, signal);
+  });
+}
+
+function hear(signal: NodeJS.Signals): void {
   if (performance.now() - heardMs < SAME_SIGNAL_MS) return;
+  if (heardMs === -Infinity) raiseAtExit(signal);
   act();
   heardMs = performance.now();
 }

@@ -3,10 +3,11 @@ import yargs from "yargs";
 import type { Argv } from "yargs";
 import { didYouMean, oneOf, someOf } from "../scenario/reading/diagnostics.ts";
 import { VERSION } from "../version.ts";
-import { Args, options, STANDARD_INPUT, type Command } from "./command.ts";
+import { Args, options, textOf, type Command } from "./command.ts";
 import { exitCodes, UsageError } from "./exit.ts";
 import { formatHelp, type Task } from "./help.ts";
 import type { Terminal } from "./output/terminal.ts";
+import { preparedWords } from "./words.ts";
 
 /** Reads the command line and runs its command. Returns the exit code; throws a UsageError where it is wrong. */
 export async function parseCommandLine(argv: readonly string[], tasks: readonly Task[], terminal: Terminal): Promise<number> {
@@ -18,7 +19,7 @@ export async function parseCommandLine(argv: readonly string[], tasks: readonly 
   checkCommandName(argv, commands);
   // The command is run when yargs is done: while one runs inside of it, yargs composes its help, which nobody reads.
   let chosen: (() => Promise<number>) | undefined;
-  const parser = configure(yargs(argv.map((word) => (word === "-" ? STANDARD_INPUT : word))), terminal);
+  const parser = configure(yargs(preparedWords(argv, commands)), terminal);
   for (const command of commands) {
     const choose = (values: { readonly [name: string]: unknown }): void => {
       const given = withRest(values, command);
@@ -95,7 +96,7 @@ function checkArguments(values: { readonly [name: string]: unknown }, command: C
     throw new UsageError(`${command.name} has no option ${given}${suggestion}`, hints.flat().join("\n"));
   }
   const surplus = (values["_"] as readonly unknown[]).slice(1);
-  if (surplus.length > 0) throw new UsageError(`unexpected argument '${String(surplus[0])}' for ${command.name}`, `Usage: splitbrain ${command.usage}`);
+  if (surplus.length > 0) throw new UsageError(`unexpected argument '${textOf(surplus[0])}' for ${command.name}`, `Usage: splitbrain ${command.usage}`);
 }
 
 /** What yargs finds wrong of itself, as a sentence that names the option or what is missing. */

@@ -20,7 +20,7 @@ export const nodeFlags: string[] = isNightly
   : [...(await import(/* @vite-ignore */ shortLived)).UNOPTIMIZED, "--import", shortLived];
 
 export interface Outcome {
-  /** Null where a signal ended it. */
+  /** As a shell reports it: 130 after SIGINT, and 143 after SIGTERM. Null if another signal ended it. */
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -72,6 +72,8 @@ function withFewWorkers(args: readonly string[]): readonly string[] {
   return isCampaign && !args.includes("--workers") && !args.includes("--queue") ? [...args, "--workers", "1"] : args;
 }
 
+const SIGNAL_CODES: { readonly [signal: string]: number } = { SIGINT: 130, SIGTERM: 143 };
+
 /** Everything that it prints, and how it ends. */
 export async function outcomeOf(child: ChildProcess): Promise<Outcome> {
   let stdout = "";
@@ -79,7 +81,8 @@ export async function outcomeOf(child: ChildProcess): Promise<Outcome> {
   child.stdout?.setEncoding("utf8").on("data", (text: string) => (stdout += text));
   child.stderr?.setEncoding("utf8").on("data", (text: string) => (stderr += text));
   const code = await new Promise<number | null>((resolve) => child.on("close", resolve));
-  return asOnAnyMachine({ code, stdout, stderr });
+  const signalCode = SIGNAL_CODES[child.signalCode ?? ""] ?? null;
+  return asOnAnyMachine({ code: code ?? signalCode, stdout, stderr });
 }
 
 /** A command prints progress lines only after ten seconds, so they depend on the machine's speed. */

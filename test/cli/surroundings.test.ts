@@ -52,7 +52,7 @@ test.runIf(hasSignals)("SIGTERM ends a run with `--run-memory`, and its quiet li
   await printed(child, "stderr", /started/);
   child.kill("SIGTERM");
   const { code, stdout } = await ended;
-  expect([code, stdout.split(" ")[0]]).toEqual([130, "interrupted"]);
+  expect([code, stdout.split(" ")[0]]).toEqual([143, "interrupted"]);
 });
 
 test.runIf(hasSignals)("SIGHUP leaves no process of a run with `--run-memory`", LONG, async () => {

@@ -9,6 +9,7 @@
  */
 import type { Caller } from "../caller.ts";
 import { prepareFolder, RunFiles, type Texts } from "../files/output.node.ts";
+import { withOwnName } from "../files/own-name.node.ts";
 import { explicitText, fileName } from "../files/scenario-file.node.ts";
 import { located, type LoadedScenario } from "../load/loaded.ts";
 import type { Budget } from "./budget.node.ts";
@@ -57,14 +58,15 @@ export interface ScenarioRun extends StepList {
   readonly changed?: RunResult | undefined;
 }
 
-export async function run(loaded: LoadedScenario, settings: RunSettings, caller: Caller): Promise<ScenarioRun> {
+export async function run(given: LoadedScenario, settings: RunSettings, caller: Caller): Promise<ScenarioRun> {
+  const removeFolder = prepareFolder(settings.folder);
+  const loaded = withOwnName(given, settings.folder);
   const doRun = async (needed: NeededRun): Promise<ScenarioRun> => {
     if (needed.role !== "own") return runToFiles(loadedSecondRun(loaded, needed), settings, caller);
     const mainRun = await runToFiles(loaded, settings, caller);
     return checkRepeatable(mainRun);
   };
 
-  const removeFolder = prepareFolder(settings.folder);
   try {
     const { own: mainRun, ...combined } = await completeAsync(runScenario<ScenarioRun>(loaded.scenario), doRun);
     const result = settings.isReal ? combined.result : await probeInvariants(combined.result, loaded);

@@ -65,7 +65,7 @@ export const exportCommand: Command = {
     mutant: options.mutant,
     set: options.set,
     ...imageOptions,
-    out: options.out,
+    out: { ...options.out, describe: "Folder for the export, or the file itself, such as figure.svg" },
     ...budgetOptions,
     "allow-commands": options.allowCommands,
     json: options.json,

@@ -52,6 +52,7 @@ export const newCommand: Command = {
     if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, files: paths }, null, 2));
     else if (workflow !== undefined && !args.flag("quiet"))
       terminal.print([`Wrote ${paths[0]}.`, ...workflow.notes].map((one) => paragraph(one, terminal.columns)).join("\n"));
+    else if (kind === "ci" && !args.flag("quiet")) terminal.print(await ciSteps(paths, folder, terminal.columns));
     else if (kind === "devcontainer" && !args.flag("quiet"))
       terminal.print((await import("../../scaffold/devcontainer.ts")).devcontainerSteps(paths[0] as string, folder).map((one) => (one.startsWith(" ") ? one : paragraph(one, terminal.columns))).join("\n\n"));
     else if (kind === "architecture" && !args.flag("quiet")) terminal.print(await architectureSteps(paths, terminal.columns));
@@ -116,14 +117,15 @@ function checkedName(name: string): string {
 
 /** Writes all of the files or none; what exists already is left as it is, and refused. */
 async function writeNewFiles(folder: string, files: readonly NewFile[]): Promise<string[]> {
-  const { existsSync, mkdirSync, writeFileSync } = await import("node:fs");
+  const { existsSync, mkdirSync } = await import("node:fs");
+  const { createFiles } = await import("../../app/files/new-files.node.ts");
   const { dirname, join } = await import("node:path");
   const { withSchemaLine } = await import("../../scaffold/schema-line.node.ts");
   const paths = files.map((file) => join(folder, file.name));
   for (const path of paths) if (existsSync(path)) throw new UsageError(`${path} already exists, so no files were written`, "Choose another name: splitbrain new KIND NAME");
   try {
     for (const path of paths) mkdirSync(dirname(path), { recursive: true });
-    paths.forEach((path, index) => writeFileSync(path, withSchemaLine(path, files[index]!.text), { flag: "wx" }));
+    createFiles(paths.map((path, index) => ({ path, text: withSchemaLine(path, files[index]!.text) })));
   } catch (error) {
     throw new UsageError(`cannot write to ${folder}: ${(error as Error).message}`);
   }
@@ -153,6 +155,13 @@ function servicesSteps(paths: readonly string[], missing: readonly string[]): st
       `  ${program} hunt ${scenario}`, ""],
     ...["The same hunt as an ordinary test:", "", ...install, `  npx vitest run ${test}`],
   ].join("\n");
+}
+
+/** For a project that has no scenario yet. */
+async function ciSteps(paths: readonly string[], folder: string, columns: number): Promise<string> {
+  const { notes } = (await import("../../scaffold/ci/installation.node.ts")).installation(folder);
+  const noScenario = "No scenario was found, so edit its `hunt` step to name what it should test.";
+  return [`Wrote ${paths[0]}.`, noScenario, ...notes].map((text) => paragraph(text, columns)).join("\n");
 }
 
 async function architectureSteps(paths: readonly string[], columns: number): Promise<string> {

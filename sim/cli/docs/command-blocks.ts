@@ -13,7 +13,8 @@ const meanings: { readonly [Name in keyof typeof exitCodes]: string } = {
   usage: "The command line or an input file is invalid.",
   unknown: "The verdict is unknown: a limit was reached, or there was nothing to check.",
   internal: "Internal error. This is a bug in Splitbrain; please report it with the output.",
-  interrupted: "Interrupted by Ctrl-C.",
+  interrupted:
+    "Interrupted by Ctrl-C. After its report, the process ends by the signal, so a shell shows 143 for SIGTERM.",
 };
 
 export const commandBlocks = { commands: commandsBlock, "exit-codes": exitCodesBlock };

@@ -6,12 +6,13 @@ import type { Chunks, Counts } from "../../export/stream.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
-import { DEFAULT_FOLDER, discard, prepareFolder, requireWritable, systemReason } from "../../app/files/output.node.ts";
+import { discard, prepareFolder, requireWritable, systemReason } from "../../app/files/output.node.ts";
 import { wrap, type Terminal } from "../output/terminal.ts";
 import type { Format, FormatOptions } from "./formats.ts";
 import { drain, withSharedRecording, type Recording } from "./recording.ts";
 import { durationOption, startOf } from "./start.ts";
 import { figureOptions } from "./figure-options.ts";
+import { exportTarget } from "./target.ts";
 
 const OTHER_FOLDER = "Choose another folder with --out.";
 
@@ -21,10 +22,10 @@ export async function exportData(to: string, format: Format, args: Args, termina
   if (intervalNs !== undefined && intervalNs < 1e6)
     throw new UsageError("--step must be at least 1ms", "Prometheus keeps one sample per series and millisecond.");
   const figure = figureOptions(args);
-  const folder = args.text("out") ?? DEFAULT_FOLDER;
+  const { folder, file: namedFile } = exportTarget(to, args);
   const removeEmptyFolder = prepareFolder(folder, { isShared: !args.flag("show-secrets") });
   const written = await withSharedRecording(args, terminal, async (recording) => {
-    const path = join(folder, `${recording.name}${figure.isSequence ? ".sequence" : ""}${format.suffix}`);
+    const path = namedFile ?? join(folder, `${recording.name}${figure.isSequence ? ".sequence" : ""}${format.suffix}`);
     const loadScenario = async () => recording.scenario ?? scenarioOfTrace(args, terminal);
     const counts = await write(format, recording, { startMs, intervalNs, figure, loadScenario }, path);
     return counts === "interrupted" ? counts : { path, counts, footer: recording.trace.footer };

@@ -3,11 +3,12 @@ import { join } from "node:path";
 import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
 import { isAsyncNode } from "../../guests/common/guest.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
+import { exportTarget } from "./target.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import type { Moment } from "../../trace/moment.ts";
 import { addressIn, momentOf } from "../load/moment.ts";
-import { DEFAULT_FOLDER, prepareFolder, writeWhole } from "../../app/files/output.node.ts";
+import { prepareFolder, writeWhole } from "../../app/files/output.node.ts";
 import {
   cannotRerun,
   CODE_CHANGED,
@@ -71,19 +72,20 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
       ? checked
       : { to, link: `${base}${linkTo(loaded, checked.run)}`, digest: checked.digest, events: checked.events };
   }
-  const folder = args.text("out") ?? DEFAULT_FOLDER;
+  const { folder, file } = exportTarget(to, args);
+  const pathOf = (name: string): string => file ?? join(folder, `${name}${to === "site" ? "-site" : ".html"}`);
   const removeEmptyFolder = prepareFolder(folder, { isShared: !args.flag("show-secrets") });
   try {
     const loaded = await runnableSubject(what, args, terminal);
     if (loaded !== undefined && !isAsyncNode(loaded.scenario.protocol)) {
       const checked = await check(loaded, moment, args, terminal);
       if (checked === "interrupted") return checked;
-      if (checked !== undefined) return write(to, join(folder, fileName(loaded)), checked);
+      if (checked !== undefined) return write(to, pathOf(fileName(loaded)), checked);
       terminal.say(recordedNote(CODE_CHANGED));
     }
     // A browser cannot run real processes, async nodes or services, so it gets the trace instead of the scenario.
     const use = async (one: Recording) => ({
-      ...write(to, join(folder, one.name), recorded(one, moment, args), one.path),
+      ...write(to, pathOf(one.name), recorded(one, moment, args), one.path),
       ...excerptsIn(one),
     });
     return await withSharedRecording(args, terminal, use, loaded);
@@ -108,10 +110,10 @@ function write(
   { run, protocol, digest, events }: Checked,
   trace?: string,
 ): Exported {
-  if (to === "site") return { to, folder: writeSite(`${path}-site`, run, trace), digest, events };
+  if (to === "site") return { to, folder: writeSite(path, run, trace), digest, events };
   const page = trace === undefined ? pageOf(run, protocol) : pageWithTrace(run, trace);
-  writeWhole(`${path}.html`, page, "the page", "Choose another folder with --out.");
-  const written = { to, file: `${path}.html`, bytes: Buffer.byteLength(page), digest, events };
+  writeWhole(path, page, "the page", "Choose another folder with --out.");
+  const written = { to, file: path, bytes: Buffer.byteLength(page), digest, events };
   return trace === undefined ? written : { ...written, hasTrace: true };
 }
 

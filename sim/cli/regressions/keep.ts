@@ -1,5 +1,5 @@
 /** Copies a failure file into the project, with its paths adjusted to the new folder. */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { maskedFailureFile } from "../../app/secrets/scenario.ts";
 import { protocolOf } from "../../scenario/parse.ts";
@@ -10,6 +10,7 @@ import { loadSource } from "../../app/load/load-scenario.node.ts";
 import { findScenario } from "../../app/load/namesake.node.ts";
 import type { ScenarioSource } from "../../app/load/scenario-source.node.ts";
 import { prepareFolder, systemReason, DEFAULT_FOLDER } from "../../app/files/output.node.ts";
+import { createFiles } from "../../app/files/new-files.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { programName, shellQuoted } from "../../platform/program.ts";
 import { KEPT_FOLDER } from "../../platform/folders.ts";
@@ -78,13 +79,11 @@ export async function keep(args: Args, terminal: Terminal): Promise<number> {
   });
   const kept = maskedFailureFile(withOverrides(text, explicitTransport(scenario)), scenario);
   try {
-    if (!existsSync(path) || ![text, kept].includes(readFileSync(path, "utf8")))
-      writeFileSync(path, kept, { flag: "wx" });
+    if (!existsSync(path) || ![text, kept].includes(readFileSync(path, "utf8"))) createFiles([{ path, text: kept }]);
   } catch (error) {
-    throw new UsageError(
-      `cannot write ${path}: ${systemReason(error)}`,
-      "Give another name: splitbrain keep FAILURE NAME",
-    );
+    removeFolder();
+    const hint = existsSync(path) ? "Give another name: splitbrain keep FAILURE NAME" : undefined;
+    throw new UsageError(`cannot write ${path}: ${systemReason(error)}`, hint);
   }
   const command = `${programName()} regressions${folder === KEPT_FOLDER ? "" : ` ${shellQuoted(folder)}`}`;
   const steps = `Wrote ${path}. Commit it. This runs all kept failures, and fails until the bug is fixed:\n\n  ${command}`;
