@@ -35,7 +35,7 @@ test("a false property is shrunk to its one operation, and its files replay it",
   const file = /^Scenario: (.*)/m.exec(message)![1]!;
   const { violations, seed } = await json(out, "run", file, "--set=invariants=./mine.ts");
   expect(message).toContain(`“mine” was violated: ${violations[0].message}`);
-  expect(message).toMatch(new RegExp(`npx splitbrain view .*trace.? --at ${violations[0].event}$`));
+  expect(message).toMatch(new RegExp(`npx splitbrain view .*trace.? --at ${violations[0].event}$`, "m"));
   expect(readTraceFile(file.replace(/yaml$/, "trace")).header.seed).toBe(seed);
 });
 
@@ -66,7 +66,8 @@ test("under fast-check, only a doubt that no run settles is printed", async () =
   const invariants = [
     defineInvariant<RaftShown>("pooled", ({ matchIndex }) => matchIndex?.["n2"] !== -1 && matchIndex?.["m2"] !== -1),
   ];
-  const arbitrary = scenarios("raft", { ...quick, faults: [], nodes: [1, 3], invariants });
+  const { probe: _probe, runs: _runs, ...generated } = quick;
+  const arbitrary = scenarios("raft", { ...generated, faults: [], nodes: [1, 3], invariants });
   const warnings = fc.sample(arbitrary, { numRuns: 8, seed: 1 }).flatMap((scenario) => run(scenario).warnings);
   expect(warnings.join()).toContain("matchIndex.n2");
   await Promise.resolve();
