@@ -120,6 +120,93 @@ test("a gossip timer of diverged replicas shows its dropped message, and not its
   expect(outcomes).not.toContainEqual(expect.stringContaining("round"));
 });
 
+/** n1 refuses writes while it holds a lock. Its `Release` to n2 would free that, and a timer frees it after 2s. */
+const locking: Partial<AnyProtocol> = {
+  boot: () => ({ isLocked: false, beats: 0 }),
+  onStart(_, ctx) {
+    if (ctx.self !== "n1") return;
+    ctx.setTimer("lock", ms(100));
+    ctx.setTimer("beat", ms(1));
+  },
+  onTimer: {
+    lock(state, ctx) {
+      state.isLocked = true;
+      ctx.send("n2", { type: "Release" });
+      ctx.setTimer("expire", ms(2000));
+    },
+    expire: (state) => void (state.isLocked = false),
+    beat(state, ctx) {
+      state.beats += 1;
+      ctx.send("n3", { type: "Beat" });
+      ctx.setTimer("beat", ms(state.isLocked ? 50 : 1));
+    },
+  },
+  onMessage: {
+    Beat() {},
+    Release: (_, __, from, ctx) => ctx.send(from, { type: "Released" }),
+    Released: (state) => void (state.isLocked = false),
+  },
+  onRequest: { write: (state, request, ctx) => void (state.isLocked || ctx.reply(request, { type: "ok" })) },
+};
+
+// The longer run has more events after its recovery than are recorded.
+test.each(["3s", "15s"])("a stall in a run of %s is told from its start, with the lost message", (duration) => {
+  const script = [200, 700, 1200, 2500].map((at) => ({ at: `${at}ms`, client: "c1", write: "k1", to: "n1" }));
+  const rows = rowsOf(locking, {
+    duration,
+    workload: { script, retry: false, timeout: "400ms" },
+    faults: [{ at: "90ms", for: "20ms", block: { from: "n1", to: "n2" } }],
+    expect: { progress: { within: "1s" } },
+  });
+
+  const loss = rows.indexOf("n1's Release to n2 is lost");
+  expect(rows[loss - 1]).toBe("n1's lock timer fires | isLocked true");
+  expect(rows.slice(loss)).toContain("n1 gets c1's write k1 = 1 | no change | read isLocked true");
+  expect(rows.filter((text) => text.includes("gets n1's Beat"))).toHaveLength(1);
+  expect(rows.join()).not.toContain("expire");
+  expect(rows.at(-1)).toBe("still stalled; since 200ms, the nodes sent Beat");
+});
+
+test("a read shows the diverged key first, and a stamp has one unit in every field", () => {
+  const entry = (value: string, stamp: number) => ({ value, stamp });
+  const common = { first: entry("a rather long value", 1), second: entry("another long value", 2) };
+  const rows = rowsOf(
+    {
+      boot: () => ({ entries: { ...common }, seen: 0 }),
+      replicated: ({ entries }) => entries,
+      onStart: (_, ctx) => ctx.setTimer("pull", ms(100)),
+      onRequest: {
+        write(state, request, ctx) {
+          state.entries[request.key] = entry("new", ms(40));
+          ctx.send("n2", { type: "Seen", upTo: ms(40) });
+          ctx.reply(request, { type: "ok" });
+        },
+      },
+      onTimer: {
+        pull(state, ctx) {
+          if (ctx.self === "n2") ctx.send("n1", { type: "Pull", after: state.seen });
+          ctx.setTimer("pull", ms(100));
+        },
+      },
+      onMessage: {
+        Seen: (state, { upTo }) => void (state.seen = upTo),
+        Pull(state, { after }, from, ctx) {
+          const isNewer = Object.values<{ stamp: number }>(state.entries).some(({ stamp }) => stamp > after);
+          if (isNewer) ctx.send(from, { type: "Seen", upTo: after });
+        },
+      },
+    },
+    {
+      nodes: 2,
+      workload: { script: [{ at: "40ms", client: "c1", write: "k7", to: "n1" }], until: "50ms" },
+      expect: { converged: { within: "1s" } },
+    },
+  );
+
+  expect(rows).toContain("n1 gets n2's Pull {after: 40ms} | no change | read entries[k7] = {value: new, stamp: 40ms}");
+  expect(rows.join()).not.toContain("40000000");
+});
+
 const row = (text: string, ...lines: RowLine[]): StoryRow => ({
   event: 0,
   timeNs: ms(404),
@@ -212,6 +299,7 @@ test("a row has only what its own call changed", () => {
   expect(rowsOf(asking, { faults: [{ at: "1ms", isolate: "n3" }] })).toEqual([
     "n3 is isolated from all other nodes",
     "n1's ask timer fires | round 1",
+    "n1's Ask to n3 is lost",
     "n2 gets n1's Ask | sends Yes",
     "n1 gets n2's Yes | isDone true",
   ]);

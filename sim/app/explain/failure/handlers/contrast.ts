@@ -32,7 +32,8 @@ function firstDifference(path: string, name: string, one: unknown, other: unknow
   const key = keys.find((field) => !equal(sides[0][field], sides[1][field]));
   if (key !== undefined)
     return firstDifference(path === "" ? key : `${path}.${key}`, key, sides[0][key], sides[1][key]);
-  return sides.map((value) => `${path} = ${briefText(value, name, Math.max(SHORT_LIST, LONGEST_ENTRY - path.length))}`);
+  const room = Math.max(SHORT_LIST, LONGEST_ENTRY - path.length);
+  return sides.map((value) => `${path} = ${briefText(value, name, room, new Set())}`);
 }
 
 const isSame = (one: HandlerEffect, other: HandlerEffect): boolean =>

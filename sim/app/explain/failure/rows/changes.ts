@@ -53,7 +53,10 @@ export function changesOf(call: Call, findings: Findings, focus: Focus): RowChan
   return worthShowing.map(({ write, shown }) => {
     const named = { ...shown, field: withPart(call, shown.field) };
     const lossReason = isDurable(findings, call, write) ? "not on disk" : "not durable";
-    return { write, text: (room) => changeText(named, room, isLost(write, call) ? lossReason : undefined) };
+    return {
+      write,
+      text: (room) => changeText(named, room, findings.times, isLost(write, call) ? lossReason : undefined),
+    };
   });
 }
 

@@ -1,14 +1,18 @@
 /** Which calls and which changes the rows show. No declared event, name or fixed version is needed to choose them. */
+import { groupBy } from "../../../../data/group-by.ts";
 import { equal, type AnyProtocol } from "../../../../protocol.ts";
 import { outside } from "../../../../protocol/parts.ts";
 import { shownBy, type State } from "../../../../runtime/snapshot.ts";
 import { answeredBy, type Failure, type Start } from "../handlers/start.ts";
-import { codeOf, type Call } from "../handlers/calls.ts";
+import { codeOf, outputsOf, type Call } from "../handlers/calls.ts";
 import { carries, type Decider } from "../handlers/deciding.ts";
+import type { LostMessages } from "../handlers/losses.ts";
+import type { Stall } from "../handlers/stall.ts";
 import type { Messages } from "../handlers/messages.ts";
 import { addTo, rootOf, type Slice } from "../handlers/slice.ts";
 import { deltaOf, writesBetween, type Write } from "../handlers/writes.ts";
 import { contains, pathOf, withEntry } from "../handlers/entries.ts";
+import type { Times } from "./times.ts";
 import { isSetback, onlyTracksRequest } from "./values.ts";
 
 /** What the search for the failure's causes found. */
@@ -18,12 +22,15 @@ export interface Findings {
   readonly start: Start;
   readonly deciders: readonly Decider[];
   readonly suspect: { readonly call: Call } | undefined;
-  /** For a check at the end of the run: the last turn of each loop that was still running. */
-  readonly lastTurns: readonly Call[];
+  /** For a check at the end of the run: one turn of each loop that was running, the first in a stall. */
+  readonly turns: readonly Call[];
+  readonly stall: Stall | undefined;
+  readonly losses: readonly LostMessages[];
+  readonly times: Times;
 }
 
 export interface Focus {
-  /** The calls that decided the check, and the suspect. */
+  /** The calls that decided the check, or one round of a stall, and the suspect. */
   readonly central: ReadonlySet<Call>;
   /** The calls one step behind those. */
   readonly causes: ReadonlySet<Call>;
@@ -41,6 +48,8 @@ export interface Focus {
 
 /** How many messages are followed back from a central call. */
 const MOST_HOPS = 6;
+/** A longer round of a stall is left to the steps of `explain`. */
+const MOST_TURNS = 10;
 /** So many of the first and of the last changes of an entry are undone, to learn whether the check sees it. */
 const SAMPLES = 6;
 
@@ -51,7 +60,7 @@ export function focusOf(findings: Findings, messages: Messages): Focus {
   const { calls, operations } = failure;
   const checked = checkedWrites(findings);
   const central = centralCalls(findings, checked);
-  const behind = writesBehind(central, slice);
+  const behind = writesBehind(central, findings);
   const stalled = stalledCalls(findings);
   const isOperation = (call: Call): boolean => {
     const own = call.hook === "onOperation" ? [call.input[0].operation] : answeredBy(call);
@@ -77,7 +86,15 @@ export function focusOf(findings: Findings, messages: Messages): Focus {
   const lowering = [...slice.needs.keys()].filter(
     (call) => call.writes.some(({ direction }) => direction === "lowers") && roots.has(rootOf(call, slice)),
   );
-  const detailed = new Set([...lastHops, ...stalled, ...lowering, ...[...central, ...causes].filter(takesBack)]);
+  // In a stall, the reason why a call changes nothing is in the state that it read.
+  const idle = findings.stall && !suspect ? [...central].filter(({ writes }) => writes.length === 0).reverse() : [];
+  const detailed = new Set([
+    ...lastHops,
+    ...stalled,
+    ...idle,
+    ...lowering,
+    ...[...central, ...causes].filter(takesBack),
+  ]);
   for (const call of suspect ? [] : [...detailed].flatMap((one) => overtakenBy(one, calls, messages)))
     detailed.add(call);
   const deciding = new Set([...slice.needs.values()].flatMap((need) => need.deciding));
@@ -85,7 +102,10 @@ export function focusOf(findings: Findings, messages: Messages): Focus {
 }
 
 /** The last writes of diverged replicas are usually correct, so one of them is enough, and a suspect needs none. */
-function centralCalls({ failure, start, deciders, suspect }: Findings, checked: ReadonlySet<Write>): Set<Call> {
+function centralCalls(findings: Findings, checked: ReadonlySet<Write>): Set<Call> {
+  const { failure, start, deciders, suspect, stall, turns } = findings;
+  if (stall !== undefined) return new Set([...distinctTurns(turns), ...(suspect ? [suspect.call] : [])]);
+
   const deciding = deciders.map(({ call }) => call).sort((a, b) => a.index - b.index);
   const found = isDivergence(failure)
     ? [...startOfDisagreement(failure, checked), ...deciding.slice(-1)].filter(() => suspect === undefined)
@@ -93,14 +113,23 @@ function centralCalls({ failure, start, deciders, suspect }: Findings, checked: 
   return new Set([...found, ...(suspect ? [suspect.call] : [])]);
 }
 
+/** The first node stands for the others on which a handler changes the same fields, and sends the same messages. */
+function distinctTurns(turns: readonly Call[]): Call[] {
+  const alike = groupBy(turns, (call) => {
+    const outputs = outputsOf(call).map(({ method, args }) => `${method} ${args[1]?.type}`);
+    return [call.name, ...new Set(call.writes.map(({ field }) => field)), ...new Set(outputs)].join();
+  });
+  return [...alike.values()].map((calls) => calls[0]!).slice(0, MOST_TURNS);
+}
+
 /** When something never happens, the cause is in what the nodes do instead. Of replicas, what they do with their data. */
-function stalledCalls({ failure, start, deciders, suspect, lastTurns }: Findings): Call[] {
+function stalledCalls({ failure, start, deciders, suspect, turns, stall }: Findings): Call[] {
   const readsData = ({ hook, reads }: Call): boolean =>
     hook === "onMessage" && start.read.some(({ field }) => reads.has(field));
-  if (suspect !== undefined) return [];
-  if (!isDivergence(failure)) return deciders.some(({ writes }) => writes.length > 0) ? [] : [...lastTurns];
-  const turns = lastTurns.filter(deciders.length > 0 ? readsData : ({ hook }) => hook === "onMessage");
-  return [...new Map(turns.map((call) => [call.name, call])).values()].slice(0, 2);
+  if (suspect !== undefined || stall !== undefined) return [];
+  if (!isDivergence(failure)) return deciders.some(({ writes }) => writes.length > 0) ? [] : [...turns];
+  const ofData = turns.filter(deciders.length > 0 ? readsData : ({ hook }) => hook === "onMessage");
+  return [...new Map(ofData.map((call) => [call.name, call])).values()].slice(0, 2);
 }
 
 /** The slice may lack that call, if it only restores a value. Yet its lateness is often the bug. */
@@ -128,12 +157,15 @@ function chainOf(call: Call, slice: Slice): Call[] {
 }
 
 /** For each call on the way to a central one, the latest write that decided it, unless that is on such a way too. */
-function writesBehind(central: ReadonlySet<Call>, slice: Slice): Map<Call, Write[]> {
+function writesBehind(central: ReadonlySet<Call>, { slice, stall, turns }: Findings): Map<Call, Write[]> {
+  // A field that changes in each round of a stall, such as a counter, is shown by that round.
+  const fieldsOfRound = new Set((stall ? turns : []).flatMap(({ writes }) => writes.map(({ field }) => field)));
   const found = new Map<Call, Write[]>();
   const roots = new Set([...central].map((call) => rootOf(call, slice)));
   for (const call of new Set([...central].flatMap((one) => chainOf(one, slice)))) {
     const { deciding = [], causes = [] } = slice.needs.get(call) ?? {};
-    const decides = (write: Write): boolean => deciding.some((one) => one === write) && !onlyTracksRequest(write);
+    const decides = (write: Write): boolean =>
+      deciding.some((one) => one === write) && !onlyTracksRequest(write) && !fieldsOfRound.has(write.field);
     const [cause] = [...causes].filter((one) => one.writes.some(decides)).sort((a, b) => b.index - a.index);
     if (cause === undefined || roots.has(rootOf(cause, slice))) continue;
     for (const write of cause.writes.filter(decides)) addTo(found, cause, write);
