@@ -31,7 +31,9 @@ describe("splitbrain hunt", () => {
     expect([code, result.verdict, result.ended, result.outcomes.fail, result.failures.length]).toEqual([1, "fail", "failure", 1, 1]);
     const [failure] = result.failures;
     const seed = result.firstSeed + result.runs - 1;
-    expect(failure).toMatchObject({ seed, reproduced: true, runs: 1, scenario: `.splitbrain/broken-quorum-off-by-one-seed${seed}.failure.yaml` });
+    const { seed: fileSeed } = parse(readFileSync(join(cwd, failure?.scenario as string), "utf8")) as { seed: number };
+    const stem = `.splitbrain/broken-quorum-off-by-one-seed${fileSeed}${fileSeed === seed ? "" : `-hunt${seed}`}`;
+    expect(failure).toMatchObject({ seed, reproduced: true, runs: 1, scenario: `${stem}.failure.yaml` });
     for (const file of [failure?.scenario, failure?.trace, failure?.history]) expect(existsSync(join(cwd, file as string)), file).toBe(true);
 
     const file = parse(readFileSync(join(cwd, failure?.scenario as string), "utf8")) as { readonly options: { readonly mutant: string }; readonly faults: readonly object[] };

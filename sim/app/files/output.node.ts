@@ -50,11 +50,11 @@ function hideFromGit(folder: string): void {
 }
 
 /** A run's history or a campaign's journal. The names of its other files start in the same way. */
-const RECORD = /^(.+-seed\d+)(\.\w+)*\.(history|hunt|sweep)\.jsonl$/;
+const RECORD = /^(.+-seed\d+(?:-hunt\d+)?)(\.\w+)*\.(history|hunt|sweep)\.jsonl$/;
 
 function hasOnlyOutput(names: readonly string[]): boolean {
   const stems = new Set(names.flatMap((name) => RECORD.exec(name)?.[1] ?? []));
-  return names.every((name) => stems.has(name.replace(/(?<=-seed\d+)\..*$/, "")));
+  return names.every((name) => stems.has(name.replace(/(?<=-seed\d+(?:-hunt\d+)?)\..*$/, "")));
 }
 
 /** Creates a folder and its missing parents, and lists them in `made`, innermost first. */
@@ -95,7 +95,7 @@ export function discard(path: string, { recursive = false } = {}): void {
 }
 
 /** What is written in one go and put in its place when it is whole. A trace is not: what a killed run leaves of it can be read. */
-const UNFINISHED = /-seed\d+(\.\w+)*\.(jsonl|yaml|csv|html|json)\.part$/;
+const UNFINISHED = /-seed\d+(-hunt\d+)?(\.\w+)*\.(jsonl|yaml|csv|html|json)\.part$/;
 const STALE_MS = 600_000;
 
 /** Files that a killed process was about to finish, long ago. */

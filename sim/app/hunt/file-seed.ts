@@ -1,6 +1,6 @@
 /**
- * A failure has one seed: that of its file. Shrinking may replace the seed with which the hunt found it. That one still
- * names the files, and is the `seed` of the JSON result.
+ * A failure has one seed: that of its file. Shrinking may replace the seed with which the hunt found it. That one is
+ * still the `seed` of the JSON result, with which `--seed` repeats the hunt.
  */
 
 /** A symbol, so that JSON leaves it out. */

@@ -31,6 +31,21 @@ test("a harmless fault is not blamed, and the first symptom is the first sample 
   expect(timeline.map(({ phase, timeNs }) => [phase, timeNs])).toEqual([["symptom", 4e9]]);
 });
 
+test("the count of faults includes the pins, as in a hunt's report", async () => {
+  const { summary } = await explained(
+    `boot: () => ({ got: 0 }), onStart: (_, ctx) => void (ctx.self === "n1" && ctx.setTimer("send", 1e9)),
+    onTimer: { send(_, ctx) { for (const peer of ctx.peers) ctx.send(peer, { type: "M" }); } },
+    onMessage: { M(state) { state.got += 1; } },
+    invariants: [{ name: "someone got it", summary: "A peer has it.",
+      onEnd: (_, view) => (view.nodes.some((node) => view.shown(node).got) ? undefined : { message: "none has it" }) }]`,
+    `nodes: 3, duration: 5s, faults: [{ at: 900ms, for: 200ms, crash: n2 }],
+    timing: [{ at: 900ms, for: 200ms, node: n1, message: M, to: n3, lost: true }]`,
+  );
+  expect(summary[1]).toBe(
+    "The scenario has 2 faults, of which 1 is pinned under `timing`. Of the others, it needs the crash fault on n2 at 900ms.",
+  );
+});
+
 test("of two faults, the one that matters is blamed although the other is nearer", async () => {
   const { summary } = await explained(
     growing,
