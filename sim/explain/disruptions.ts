@@ -184,12 +184,19 @@ function staleText(disruption: DisruptionOf<"stale">, facts: DisruptionFacts): s
   }
 
   const atLeast = isCountLowerBound ? "at least " : "";
-  const share = `${formatCount(stale)} of ${countOf(reads, "read")} ${byCount(stale, "is", "are")} stale`;
+  // The period runs from one stale read to another, so "2 of 2" would say nothing about their share.
+  const staleReads = reads === 2 ? countOf(stale, "read") : `${formatCount(stale)} of ${countOf(reads, "read")}`;
+  const share = `${staleReads} ${byCount(stale, "is", "are")} stale`;
   // If reads are stale without faults too, their number may be the same, and only their age differs.
   const showsAge = facts.hasDetails || Boolean(disruption.withoutFaults?.count);
   const age = showsAge ? `, ${staleAgeText(ageNs, isAgeLowerBound)}` : "";
-  return `${untilText(disruption)}, ${atLeast}${share}${age}${baseline}`;
+  const until = hasUsualStaleReads(disruption) ? "" : `${untilText(disruption)}, `;
+  return `${until}${atLeast}${share}${age}${baseline}`;
 }
+
+/** The last stale read may then be an ordinary one, which does not show when the fault's effect ended. */
+const hasUsualStaleReads = ({ withoutFaults, isUsual, shareBefore }: DisruptionOf<"stale">): boolean =>
+  withoutFaults === undefined ? isUsual === true || Boolean(shareBefore) : withoutFaults.count > 0;
 
 /** How stale the reads are without faults, in parentheses. It can be empty. */
 function staleBaselineText(
@@ -256,7 +263,10 @@ function reasonOf(
 ): string | undefined {
   const { declared, reason, cause, fromNs, untilNs, slowestNs } = disruption;
   if (declared === undefined) return reason?.type === "declared" && !reason.isExample ? reason.text : undefined;
-  if (declared.length > 0) return declared[0]!.text;
+
+  // A reason that few of the operations met would read as the reason for all.
+  const [mostCommon] = declared;
+  if (mostCommon !== undefined && mostCommon.count > harmedIn(disruption) / 2) return mostCommon.text;
 
   const waiting = { fromNs, untilNs: Math.max(untilNs, fromNs + slowestNs) };
   const leaderGap = gapReason(leaderGaps, waiting, floorsFor(fates?.rules.timeoutNs).partialNs, hasDetails);

@@ -169,13 +169,22 @@ export function phraseOfMeaning(
   return { text: `${who}: ${sentence.replace(/^\p{Lu}(?!\p{Lu})/u, (letter) => letter.toLowerCase())}`, unused };
 }
 
-/** An event's phrase with the event that an observer derived from it: `…, so a write is rolled back`. */
+/**
+ * An event's phrase with the event that an observer derived from it: `…, so a write is rolled back`. If the phrase
+ * counts several of those things, it is not known how many of them that holds for.
+ */
 export function withConsequence(phrase: string, name: string): string {
   if (phrase.includes(name.split(".").at(-1)!)) return phrase;
   const [, noun, state] = /^(?:.*\/)?([a-z]+)\.((?:[a-z]+-)?[a-z]+ed(?:-back)?|late|lost|kept)$/.exec(name) ?? [];
   if (noun === undefined || state === undefined) return `${phrase}, so ${name.replace(/[./]/g, " ")}`;
-  const subject = /[^s]s$/.test(noun) ? `${noun} are` : `${/^[aeio]/.test(noun) ? "an" : "a"} ${noun} is`;
-  return `${phrase}, so ${subject} ${state.replace(/-(?=back)/, " ")}`;
+  return `${phrase}, so ${subjectAndVerb(noun, phrase)} ${state.replace(/-(?=back)/, " ")}`;
+}
+
+function subjectAndVerb(noun: string, phrase: string): string {
+  const isPlural = /[^s]s$/.test(noun);
+  if (isPlural) return `${noun} are`;
+  if (phrase.includes(` ${noun}s`)) return "at least one is";
+  return `${/^[aeio]/.test(noun) ? "an" : "a"} ${noun} is`;
 }
 
 // Text in stored files. The events' text is part of a run's digest, so it cannot become fields.

@@ -192,7 +192,7 @@ test("a counter's staleness is a lower bound if missed updates can cancel each o
       { ...result, hasDetails: true },
     );
   };
-  expect(staleLine("crdt-pn-counter")).toMatch(/^until \S+ at least .* or more/);
+  expect(staleLine("crdt-pn-counter")).toMatch(/^at least .* or more/);
   expect(staleLine("crdt-g-counter")).toMatch(/^until \S+ \d+ of .* by up to/);
   expect(staleLine("lww-register", 10)).toMatch(/^until \S+ \d+ of .* by up to/);
 });

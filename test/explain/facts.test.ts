@@ -80,10 +80,10 @@ test("a write that was undone and stayed lost is one harm", async () => {
   expect(text).not.toContain("write was lost");
 });
 
-test("a verdict names a false death once, and not the metrics that count it", () => {
+test("a verdict states false alarms in their own words, because a death may be none of them", () => {
   const remarks = ["suspicion", "detection"].map((name) => harmRemark({ name: `${name}.falseAlarms`, text: name }));
   const worded = summaryOfFacts({ remarks, facts: [{ kind: "declaredDead", count: 2 }] }).remarks;
-  expect(worded.map(({ text }) => text)).toEqual(["2 running nodes were declared dead"]);
+  expect(worded.map(({ text }) => text)).toEqual(["suspicion", "detection"]);
 });
 
 test("writes that abort after a timeout are told as failures", async () => {
@@ -239,7 +239,9 @@ test("a write whose concurrent rival it never met was not replaced by a later wr
 
 test("a lower bound on stale reads is not told as their number", () => {
   const faults = [{ at: "1s", for: "2s", isolate: "n1" }];
-  expect(headlineOf({ protocol: "crdt-pn-counter", faults })).toMatch(/^At least \d+ of \d+ reads were stale/);
+  expect(headlineOf({ protocol: "crdt-pn-counter", faults })).toMatch(
+    /^Reads were stale, some by \S+ or more, mostly while n1/,
+  );
 });
 
 test("a latency beyond the run's length says where it comes from", async () => {

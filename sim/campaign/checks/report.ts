@@ -119,8 +119,11 @@ export function gapTexts(gaps: readonly CountedGap[]): string[] {
 function runsText({ runs, additional }: CountedGap): string {
   if (additional === "walks") return `the walks of ${countOf(runs, "cluster")}`;
   if (additional === "focused") return countOf(runs, "focused run");
-  return `${countOf(runs, "run")}${additional === undefined ? "" : ` with ${additional}`}`;
+  return `${countOf(runs, "run")}${additional === undefined ? "" : ` with ${additionalText(additional)}`}`;
 }
+
+/** Other additional runs have the name by which `swarm.without` turns them off. */
+export const additionalText = (name: string): string => (name === "denseLoad" ? "a dense load" : name);
 
 const extensionText = (gap: CountedGap): string =>
   `to ${gap.runs > 1 ? "as much as " : ""}${formatDuration(ms(gap.withinMs ?? 0))} in ${runsText(gap)}, because ${whyText(gap)}`;
@@ -136,7 +139,7 @@ export function gapText(gap: CountedGap): string {
   if (reason === "endedEarly") return `${runs} ended before their full length, ${why}`;
   if (reason === "fields") return `${name} was not checked at every change, ${why}`;
   if (reason === "discarded")
-    return `${name === "focused" ? "focused runs" : `additional runs with ${name}`}: ${gap.runs} discarded, ${why}`;
+    return `${name === "focused" ? "focused runs" : `additional runs with ${additionalText(name)}`}: ${gap.runs} discarded, ${why}`;
   if (effectOf(gap) === "dropped") return `skipped ${checkLabel(gap)} in ${runs}, ${why}`;
   return `extended the deadline of ${name} ${extensionText(gap)}`;
 }

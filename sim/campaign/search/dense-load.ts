@@ -59,7 +59,10 @@ export const denseLoad: Search = {
 
   run(runs, seedSoFar) {
     const data = ifValid(() => denseScenario(runs));
-    return fold(seedSoFar, data && judged(runs, data), { name: "denseLoad" });
+    const run = data && judged(runs, data);
+    // This search leaves out the timed checks itself. What the user's `expect` leaves out, the seed's own run reports.
+    const checkGaps = run?.checkGaps?.filter(({ reason }) => reason !== "expect");
+    return fold(seedSoFar, run && checkGaps ? { ...run, checkGaps } : run, { name: "denseLoad" });
   },
 };
 

@@ -37,8 +37,9 @@ export function checkLines(input: ReportInput, style: ReportStyle): string[] {
     else detailed.push(check);
   }
 
-  // A skipped check may be why the verdict is unknown, so its reason is then printed.
-  const isBrief = !isVerbose && result.facts !== undefined && result.verdict !== "unknown";
+  // A skipped check may be why the verdict is unknown, so its reason is then printed, unless `promises` lists it.
+  const hasReasonsBelow = result.expectations.some(({ name, verdict }) => name === "promises" && verdict === "unknown");
+  const isBrief = !isVerbose && result.facts !== undefined && (result.verdict !== "unknown" || hasReasonsBelow);
   if (isBrief) {
     for (const { name } of skipped) marks.push(paint.dim(`  – ${name} (skipped)`));
     if (isStalenessUnknown(result)) marks.push(paint.dim("  – stale reads (not measured)"));

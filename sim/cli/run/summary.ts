@@ -26,20 +26,14 @@ export function summaryLines(input: ReportInput, facts: readonly string[], style
   const { result, isVerbose } = input;
   const { columns } = style;
   const work = (result.work ?? []).map(balanceText);
-  const staleReads = staleReadsText(result);
-  const settings = staleReads === undefined ? [] : [staleReads];
   if (isVerbose) {
+    const staleReads = staleReadsText(result);
+    const settings = staleReads === undefined ? [] : [staleReads];
     const sentences = [...facts, ...work, ...settings].map((text) => paragraph(text, columns, "  "));
     return [...sentences, ...huntLines(input, style), ...checkLines(input, style)];
   }
 
-  const rows = [
-    ...workloadRows(result),
-    ...labelled("work", work),
-    ...summaryRows(input),
-    ...labelled("also", facts),
-    ...labelled("settings", settings),
-  ];
+  const rows = [...workloadRows(result), ...labelled("work", work), ...summaryRows(input), ...labelled("also", facts)];
   // The checks of services are sentences of any length, which need the whole width.
   if (result.facts === undefined) return [...fitRows(rows, columns), ...checkLines(input, style)];
 
@@ -99,14 +93,19 @@ function outcomesText(result: RunResult): string {
   const failed = number("operations.fail") + number("operations.refused") - refused;
 
   const parts: string[] = [];
-  if (refused > 0) parts.push(`${formatCount(refused)} refused`);
+  if (refused > 0) parts.push(`${formatCount(refused)} ${refusalText(result)}`);
   if (failed > 0) parts.push(`${formatCount(failed)} failed`);
   if (timedOut > 0) parts.push(`${formatCount(timedOut)} timed out`);
   if (otherUnknown > 0) parts.push(`${formatCount(otherUnknown)} with unknown outcome`);
   if (pending > 0) parts.push(`${formatCount(pending)} pending at the end`);
 
-  if (parts.length > 0) return `of which ${parts.join(", ")}`;
-  return unfinished > 0 ? `all answered but ${formatCount(unfinished)} in flight` : "all answered";
+  return parts.length > 0 ? `of which ${parts.join(", ")}` : "all answered";
+}
+
+/** A busy consumer declines its own `dequeue`, and sends nothing. Any other refusal has a fact. */
+function refusalText({ facts, work = [] }: RunResult): string {
+  const hasOnlyBusyConsumers = work.length > 0 && facts?.every(({ kind }) => kind !== "refused") === true;
+  return hasOnlyBusyConsumers ? "not sent (consumer busy)" : "refused";
 }
 
 /** How many of the unfinished operations were waiting at the end, and not merely in flight. */

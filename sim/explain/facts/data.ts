@@ -63,9 +63,16 @@ const ageText = ({ ageNs, isLowerBound }: StaleReads): string => staleAgeText(ag
 
 const atLeast = ({ isLowerBound }: StaleReads): string => (isLowerBound ? "at least " : "");
 
+/** Where reads are stale without faults too, a lower bound or a smaller count says nothing. Their age is the finding. */
+function statesOnlyAge({ count, isLowerBound, withoutFaults }: StaleReads): boolean {
+  return withoutFaults !== undefined && (isLowerBound === true || count < withoutFaults.count);
+}
+
 /** Their age decides whether they qualify a pass, so the verdict has it too. */
-export const staleClause = (fact: StaleReads): string =>
-  `${atLeast(fact)}${countOf(fact.count, "read")} ${were(fact.count)} stale, ${ageText(fact)}`;
+export function staleClause(fact: StaleReads): string {
+  if (statesOnlyAge(fact)) return `reads were stale, ${ageText(fact)}`;
+  return `${atLeast(fact)}${countOf(fact.count, "read")} ${were(fact.count)} stale, ${ageText(fact)}`;
+}
 
 export function staleText(fact: StaleReads): string {
   const { count, of, isUsual, withoutFaults, beforeFaults, state, qualifier } = fact;
@@ -79,10 +86,11 @@ export function staleText(fact: StaleReads): string {
     return `${reads}${isUsual ? " (about the same without faults)" : ""}, ${ageText(fact)}${context}`;
   }
 
-  // Two lower bounds do not show which run had more stale reads.
-  const usualCount = fact.isLowerBound ? "" : `${formatCount(withoutFaults.count)}, `;
-  const usual = usualCount + ageText({ ...fact, ...withoutFaults });
-  return `${reads}, ${ageText(fact)}${context}. Without faults: ${usual}`;
+  const usualAge = ageText({ ...fact, ...withoutFaults });
+  if (statesOnlyAge(fact)) {
+    return `${staleClause(fact)}${stateText(state, "mostly")}${qualifierText(qualifier)}. Without faults: ${usualAge}`;
+  }
+  return `${reads}, ${ageText(fact)}${context}. Without faults: ${formatCount(withoutFaults.count)}, ${usualAge}`;
 }
 
 interface Staleness {
@@ -91,7 +99,7 @@ interface Staleness {
   readonly metrics: { readonly [name: string]: number | null };
 }
 
-/** What the settings do not guarantee. Undefined if the run had stale reads, which say more. */
+/** For `--verbose`: what the settings do not guarantee. Undefined if the run had stale reads, which say more. */
 export function staleReadsText({ staleReadsRule, staleReadsAllowed, metrics }: Staleness): string | undefined {
   const clause = staleReadsRule ?? staleReadsAllowed;
   return clause && !metrics["staleness.share"] ? `stale reads are possible (${clause})` : undefined;

@@ -53,7 +53,6 @@ export const factKinds = {
   heldDead: row(cluster.heldDeadText, { metrics: ["converged"], brief: cluster.heldDeadClause }),
   declaredDead: row(
     (fact: Counted & { readonly state?: ClusterState }) => deadClause(fact) + stateText(fact.state, "mostly"),
-    { brief: deadClause, covers: (_, metric) => metric.endsWith(".falseAlarms") },
   ),
   outage: row(service.outagesText, {
     size: ({ lengthNs }) => lengthNs,

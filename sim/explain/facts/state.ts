@@ -25,7 +25,7 @@ export type Qualifier =
   | { readonly type: "firstSentTo" | "clients" | "servedBy"; readonly names: readonly string[] }
   | { readonly type: "missedLostWrite" };
 
-const MOST_NAMED = 4;
+export const MOST_NAMED = 4;
 const MOST_CLAUSES = 3;
 
 const IMPAIRMENTS = new Map([

@@ -10,6 +10,7 @@
 import { formatDuration } from "../../text/units.ts";
 import { remarksOf, type RemarkFields } from "../remarks/fields.ts";
 import { harmRemark, type Remark } from "../remarks/remark.ts";
+import type { StaleReads } from "./data.ts";
 import { factKinds, rowOf, type Fact, type FactKind } from "./kinds.ts";
 import type { Operations } from "./service.ts";
 
@@ -79,7 +80,14 @@ export function summaryOfFacts(result: Summarized, check?: StatedCheck): FactSum
 function isWorthStating(fact: Fact, facts: readonly Fact[], check: StatedCheck | undefined): boolean {
   if (fact.kind === "completed") return check === undefined;
   if (fact.kind === "slow") return !facts.some(({ kind }) => kind === "lost");
+  if (fact.kind === "stale") return !isFresherThanUsual(fact);
   return sameHarmAs(fact, facts) === fact;
+}
+
+/** Whether fewer reads were stale than without faults, and those were about as old. */
+function isFresherThanUsual({ count, ageNs, isUsual, withoutFaults }: StaleReads): boolean {
+  if (withoutFaults === undefined || count >= withoutFaults.count) return false;
+  return isUsual === true || ageNs <= NOTABLY_LONGER * withoutFaults.ageNs;
 }
 
 /** Writes that were undone and stayed lost are one harm, which the fact `undone` states. Any other fact is its own. */
@@ -101,7 +109,7 @@ function sentencesOf(facts: readonly Fact[]): string[] {
     };
     const text = rowOf(fact).wording({ ...fact, ...context } as Fact);
     // The names of nodes keep their case.
-    return text.replace(/^(a|at|no|the)(?= )/, (word) => word[0]!.toUpperCase() + word.slice(1));
+    return text.replace(/^(a|at|no|reads|the)(?= )/, (word) => word[0]!.toUpperCase() + word.slice(1));
   });
 }
 

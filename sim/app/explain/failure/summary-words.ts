@@ -1,5 +1,4 @@
 /** The sentences of a run's summary: its headline, the definitions under it, and the text of its last step. */
-import { staleReadsText } from "../../../explain/facts/data.ts";
 import { summaryOfFacts } from "../../../explain/facts/summary.ts";
 import { reservationOf } from "../../../explain/remarks/words.ts";
 import { firstSentence } from "../../../explain/free-text.ts";
@@ -97,9 +96,6 @@ export function definitionsOf(
   if (bug) definitions.push({ term: `Injected bug ${mutant}`, text: bug });
 
   for (const balance of work) definitions.push({ term: "Work", text: `${balanceText(balance)}.` });
-
-  const staleReads = staleReadsText(result);
-  if (staleReads !== undefined) definitions.push({ term: "Settings", text: `${staleReads}.` });
   return definitions;
 }
 
