@@ -36,7 +36,7 @@ test("the README's property test is the one in the guide to invariants", () => {
 
 test("the README's wrong invariant fails with the rows that it quotes", async () => {
   const invariant = new Function("defineInvariant", `return ${textsOf("README.md", "js")[0]}`)(defineInvariant);
-  const options = { invariants: [invariant], runs: 20, search: "thorough", out: emptyFolder() } as const;
+  const options = { invariants: [invariant], runs: 20, out: emptyFolder() } as const;
   const { message } = await assertProperty("raft", options).catch((error) => error);
   expect(misquoted(textsOf("README.md", "text").at(-1)!, message), message).toEqual([]);
 });
