@@ -107,9 +107,6 @@ describe.each([1, 2, 3])("a recount with seed %i", (seed) => {
           latency: { p50Ns: took[(took.length - 1) >> 1], maxNs: took.at(-1) },
         });
       }
-    const keys = [...new Set(operations.map(({ start }) => start.key))];
-    const behind = ({ shown }: (typeof states)[number]): number =>
-      keys.flatMap((key) => missed(operations, key, shown.registers[key]?.value, END)).length;
     // Lag goes by timestamps, so it also counts the winner of two concurrent writes.
     const stamps = new Map(
       states.flatMap(({ shown }) => Object.values<any>(shown.registers).map(({ value, stamp }) => [value, stamp])),
@@ -120,7 +117,7 @@ describe.each([1, 2, 3])("a recount with seed %i", (seed) => {
     const times = [0, 1, 2].map((node) => {
       const own = states.filter((one) => one.node === node);
       const atEnd = lacked(own.findLast(({ time }) => time <= END)!);
-      const atNs = own.find((one) => behind(one) === 0)!.time;
+      const atNs = own.find((one) => lacked(one) === 0)!.time;
       expect([groups[0]!.catchUp![node]!.behind, result.impact!.lag!.replicas[node]!.behind[100]]).toEqual([
         atEnd,
         atEnd,

@@ -6,7 +6,7 @@ import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
 import type { Finding, Outcome, Qualifiers } from "../jobs/job.ts";
 
 /** Raise it when a release changes how a metric is defined. Digests do not show such a change. */
-const METRICS_VERSION = 6;
+const METRICS_VERSION = 7;
 
 export interface StoredOutcome extends Outcome {
   /** Absent in the journals of 0.10 and earlier. */

@@ -1,6 +1,9 @@
 /**
  * Folds the periods in which a node lacked an acknowledged write into its lag and its catch-up times. A period is added
  * when it ends, so a write that turns out to be lost never counts for the nodes that did not get it.
+ *
+ * This is the definition of a catch-up: a node has caught up when it holds every write that was acknowledged by the
+ * fault's end, or one that beats it. The periods come from the record's stores, or from a rerun's history.
  */
 import type { CopyChange, Version, Write } from "./writes.ts";
 
@@ -42,7 +45,7 @@ export class Backlog {
     this.#ends.push({ atNs, behind: new Uint32Array(nodes), caughtUpNs: new Float64Array(nodes).fill(atNs) });
   }
 
-  drop({ position }: Write, { node, timeNs }: CopyChange): void {
+  drop({ position }: Write, { node, timeNs }: Pick<CopyChange, "node" | "timeNs">): void {
     const times = (this.#dropped[node] ??= []);
     while (times.length <= position) times.push(0);
     times[position] = timeNs;

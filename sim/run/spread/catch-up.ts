@@ -100,7 +100,7 @@ function courseOf(
   const last = arrivalsAt(subject)[0]!;
   const isLast = last.event === followed.event;
 
-  // Samples may find a replica caught up while it still lacks a write that loses to its own.
+  // Without `copies`, samples may find a replica caught up while it still lacks a write that loses to its own.
   const isInTime = ({ timeNs }: Arrival): boolean => timeNs <= untilNs;
   const describe = ({ write, replica, event, timeNs }: Arrival): NodeArrival => {
     const source = sourceOf(trailOf(history, write, holdingsOf(history, write)!), event);
