@@ -106,7 +106,7 @@ export function withJoinedValues(frame: Frame, spans: readonly RoleSpan[]): Role
 
 export function drawLanes(canvas: Canvas, frame: Frame, figure: RunFigure, lanes: readonly Lane[], height: number) {
   const mostBehind = Math.max(MIN_LAG_SCALE, ...lanes.map(({ behind }) => Math.max(0, ...behind)));
-  const { stepNs = 0, unit } = figure.impact?.lag ?? {};
+  const { stepNs = 0 } = figure.impact?.lag ?? {};
   for (const lane of lanes) {
     const y = canvas.y + height / 2;
     const line = new LabelLine(frame.left - STEP_WIDTH, frame.right);
@@ -123,7 +123,7 @@ export function drawLanes(canvas: Canvas, frame: Frame, figure: RunFigure, lanes
     const peak = Math.max(0, ...lane.behind);
     const peakNs = lane.behind.indexOf(peak) * stepNs;
     if (peak > 1 && 4 * peak > mostBehind && frame.shows(peakNs)) {
-      const text = `up to ${lagText(peak, unit!)} behind`;
+      const text = peakText(figure, lane, peak, peakNs);
       const width = textWidth(text);
       const x = [frame.x(peakNs) + 14, frame.x(peakNs) - width - 12].find(
         (at) => at > frame.left && line.take(at, width),
@@ -132,6 +132,16 @@ export function drawLanes(canvas: Canvas, frame: Frame, figure: RunFigure, lanes
     }
     canvas.y += height;
   }
+}
+
+/** A peak at a fault's end has the exact count of the fault's table, which the nearest sample misses by a few. */
+function peakText({ impact }: RunFigure, { nodes }: Lane, peak: number, peakNs: number): string {
+  const { stepNs, unit } = impact!.lag!;
+  const group = impact!.groups.find(({ untilNs }) => untilNs !== null && Math.abs(untilNs - peakNs) <= stepNs);
+  const atEnd = group?.catchUp?.filter(({ replica }) => nodes.includes(replica)) ?? [];
+  const behind = Math.max(0, ...atEnd.map((catchUp) => catchUp.behind));
+  if (behind === 0) return `up to ${lagText(peak, unit)} behind`;
+  return `${nodes.length > 1 ? "up to " : ""}${lagText(behind, unit)} behind`;
 }
 
 function lagArea(frame: Frame, behind: readonly number[], stepNs: number, base: number, scale: number): string {

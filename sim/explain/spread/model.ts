@@ -94,6 +94,8 @@ export interface SpreadLane {
   readonly lost: readonly SpreadMessage[];
   /** False if their contents do not show the write. Their senders had it or a newer version, and their type spread it. */
   readonly areCarriers: boolean;
+  /** If they are carriers: the other lost messages that could have brought it, or a newer version. */
+  readonly alsoLost: readonly SpreadMessage[];
   /** A message with the write that arrived before the node applied it. */
   readonly unapplied: SpreadMessage | undefined;
 }
@@ -143,6 +145,8 @@ export interface ReadCourse {
   readonly responses: readonly SpreadMessage[];
   /** The replicas that then had the write, or a newer version. */
   readonly holders: readonly string[];
+  /** The subject had a version that beats the write, and does not include it. No single write is known to have won. */
+  readonly isWriteReplaced?: boolean;
 }
 
 /** How the writes arrived that replicas lacked when a fault ended. */
@@ -184,7 +188,7 @@ export const coversAt = ({ changes }: SpreadLane, atNs: number): boolean =>
   (changes.findLast(({ timeNs }) => timeNs <= atNs)?.holding ?? "none") !== "none";
 
 /** A later write may take the place of a register's write, but not that of a set's or a counter's update. */
-export const isOverwritable = ({ name }: SpreadWrite): boolean => name === "write" || name === "replace";
+export const isOverwritable = ({ name }: Pick<SpreadWrite, "name">): boolean => name === "write" || name === "replace";
 
 export const valueAt = ({ values }: Pick<SpreadLane, "values">, atNs: number): string | undefined =>
   values.findLast(({ timeNs }) => timeNs <= atNs)?.text;

@@ -61,6 +61,7 @@ export function spreadTitle(spread: Spread): string {
   const subject = subjectLane(spread);
   if (defeat?.areSiblings) return `${write} and ${writeText(defeat.winner)} become siblings`;
   if (defeat !== undefined) return `${write} loses to ${writeText(defeat.winner)}`;
+  if (spread.read?.isWriteReplaced) return `${subject.node} has lost ${write}`;
   if (endsWithout(subject)) return lackText(spread, subject);
   if (query.type !== "write") return `${subject.node} ${arrivalText(spread, write)}`;
   const replicas = lanes.filter(({ isReplica }) => isReplica);
@@ -118,6 +119,7 @@ export function followedText(spread: Spread): string {
   const { read, catchUp, subject, defeat, lanes } = spread;
   const title = spreadTitle(spread);
   const sources = [read?.responder, ...(read?.responses.map(({ from }) => from) ?? [])];
+  if (read?.isWriteReplaced) return `${title}. ${spreadDetail(spread)}`;
   if (read !== undefined && defeat === undefined) {
     const before = asSentences(readTexts(spread, read));
     const isAboutSubject = lanes.some(({ node }) => node === subject && sources.includes(node));
@@ -192,6 +194,10 @@ function arrivalText(spread: Spread, write: string): string {
 
   const when = whenText(spread, arrival.timeNs);
   const { message } = arrival;
+  if (arrival.holding === "newer" && spread.write.name === "add") {
+    const element = formatValue(spread.write.data, 40);
+    return `skips ${write}, and gets a newer state without ${element}${when}${byText(arrival)}`;
+  }
   if (arrival.holding === "newer") {
     const value = valueAt(lane, arrival.timeNs);
     const newer = value === undefined ? "a newer value" : `the newer ${spread.write.key} = ${value}`;
@@ -205,6 +211,8 @@ function arrivalText(spread: Spread, write: string): string {
 export function spreadDetail(spread: Spread): string {
   const { defeat, query } = spread;
   const lane = subjectLane(spread);
+  if (spread.read?.isWriteReplaced) return `Its ${spread.write.key} had a newer version, without that update.`;
+
   const sentences =
     defeat !== undefined
       ? defeatTexts(spread, defeat)
@@ -212,6 +220,7 @@ export function spreadDetail(spread: Spread): string {
           query.type === "write" && lastText(spread, lane),
           erasureText(lane),
           lostText(spread, lane) ?? lostElsewhereText(spread),
+          ...otherLossTexts(lane),
           unappliedText(lane),
           ...spread.lanes.map((holder) => hintText(holder, lane)),
           query.type === "write" && meansText(spread),
@@ -336,6 +345,21 @@ function lostText({ write, subject, lanes }: Spread, lane: SpreadLane): string |
   if (dropped === undefined)
     return `${from} sent ${it}${to} at ${formatInstant(fromNs)} in “${text}”, which was ${outcome}`;
   return `${from} sent ${it}${to} in “${text}”, which was dropped at ${formatInstant(untilNs)}${why}`;
+}
+
+/** A sentence for each cause of delay that `lostText` does not name, such as a partition after a packet loss. */
+function otherLossTexts(lane: SpreadLane): string[] {
+  const [named] = mainLost(lane);
+  if (named === undefined) return [];
+
+  const others = [...lane.lost, ...lane.alsoLost].filter((message) => fateText(message) !== fateText(named));
+  return groupsBy(others, fateText).map(([, alike]) => {
+    const { fate, dropped } = alike[0]!;
+    const from = namesText([...new Set(alike.map((message) => message.from))]);
+    const messages = `${countOf(alike.length, "other message")} to ${lane.node} from ${from}`;
+    const outcome = dropped === undefined ? FATE_WORDS[fate!] : `dropped (${dropReason(dropped)})`;
+    return `${messages}, which had it or a later update, ${byCount(alike.length, "was", "were")} ${outcome}`;
+  });
 }
 
 /** A replica that lost no message may have waited for a peer that did, as in a ring. */

@@ -4,7 +4,7 @@
  * That is the node which responded, or else one that it asked, as a coordinator does.
  */
 import { fateOf, pathTo } from "../../explain/causes/causes.ts";
-import { coversAt, type QueryOf, type ReadCourse, type Spread } from "../../explain/spread/model.ts";
+import { coversAt, isOverwritable, type QueryOf, type ReadCourse, type Spread } from "../../explain/spread/model.ts";
 import type { Write } from "../../record/copies/writes.ts";
 import { defeatOf } from "./defeat.ts";
 import { followWrite } from "./follow.ts";
@@ -41,7 +41,14 @@ export function ofStaleRead(history: WriteHistory, query: QueryOf<"read">): Spre
 
   const replica = trace.nameOf(fromReplicas[0]!.node);
   const spread = followWrite(history, write, query, { replica, read, defeat: defeatOf(history, write) });
-  return spread && wasDefeatedBy(spread, reply.time) ? spread : undefined;
+  if (spread !== undefined && wasDefeatedBy(spread, reply.time)) return spread;
+
+  // A register that holds a whole set drops an element with any version that had not seen it.
+  const { node, id } = fromReplicas[0]!;
+  const isWriteReplaced = !isOverwritable({ name: write.f }) && holdingAt(history, write, node, id) === "newer";
+  return isWriteReplaced
+    ? followWrite(history, write, query, { replica, read: { ...read, isWriteReplaced } })
+    : undefined;
 }
 
 function holdingAt(history: WriteHistory, write: Write, node: number, event: number) {

@@ -104,26 +104,31 @@ export function drawMessages(sheet: LaneSheet, mechanism: Mechanism): EventLine[
   });
   for (const [at, message] of [...shown.entries()].reverse()) {
     if (isLong(message.slow)) writeOnArrow(sheet, message, lines[at]!);
-    if (showsGrant(message, mechanism)) drawGrant(sheet, message, lines[at]!.from.x);
+    if (showsGrant(message, mechanism)) drawGrant(sheet, message, lines[at]!.from.x, mechanism);
   }
   return lines;
 }
 
-/** The votes that an event counted, or those of an election that failed. */
+/** The votes of an election, including those that arrive after it is decided. */
 function showsGrant({ grants, fate, events, role }: CausalMessage, mechanism: Mechanism): boolean {
-  const { messages, event, isLostElection } = mechanism;
+  const { messages, event, isLostElection, operations } = mechanism;
   if (grants === undefined || fate !== "delivered") return false;
   if (isLostElection) return role !== "round";
-  return events[1] <= event && (messages.length <= CROWDED || role === "path");
+  // An operation's later replies are no votes on the event.
+  if (events[1] > event && operations.length > 0) return false;
+  return messages.length <= CROWDED || role === "path";
 }
 
-/** On its sender's lane. */
-function drawGrant({ canvas, space, yOf }: LaneSheet, { from, grants }: CausalMessage, x: number): void {
+/** On its sender's lane. A vote that the event did not count is grey. */
+function drawGrant({ canvas, space, yOf }: LaneSheet, message: CausalMessage, x: number, mechanism: Mechanism): void {
+  const { from, grants, events } = message;
+  const isCounted = mechanism.isLostElection || events[1] <= mechanism.event;
+  const colour = grants ? "good" : "bad";
   const spots = [9, 24, -9].map((dx) => ({ x: x + dx, y: yOf(from) }));
   const spot = spots.find((one) => space.take([one], 15, 11));
   if (spot === undefined) return;
   canvas.path(circle(spot, 7), { fill: "panel" });
-  canvas.path(circle(spot, 7) + grantMark(spot, grants!), { stroke: grants ? "good" : "bad", width: 1.3 });
+  canvas.path(circle(spot, 7) + grantMark(spot, grants!), { stroke: isCounted ? colour : "ink-2", width: 1.3 });
 }
 
 function writeOnArrow({ canvas, space }: LaneSheet, { name, slow }: CausalMessage, { from, to }: EventLine): void {
