@@ -30,6 +30,7 @@ import "./live/state.css";
 import "./live/stage.css";
 import "./live/story.css";
 import { bundledScenarios, designFiles } from "../sim/scenario/bundled.ts";
+import { nameIn, withNameLine } from "../sim/text/name-line.ts";
 import { countOf } from "../sim/text/units.ts";
 import type { TraceHeader } from "../sim/trace/event.ts";
 import { SERVICES } from "../sim/trace/service-names.ts";
@@ -81,6 +82,8 @@ const workspace = new Workspace({
 });
 /** What is shown now, as the address says it. */
 let started = "";
+/** While files are being opened over a live cluster: the address that has its session. */
+let liveAddress: string | undefined;
 
 const tour = new Tour((id) => go({ type: "bundled", id, seed: undefined }));
 
@@ -192,15 +195,16 @@ function experimentOf(header: TraceHeader, origin: Origin, wanted: Wanted): (() 
   const { experiment, protocol } = header;
   if (experiment === undefined || protocol === SERVICES || againOf(header, wanted) === undefined) return undefined;
   return async () =>
-    go({ type: "experiment", of: { type: "scenario", packed: await packScenario(detached(experiment, header.program)),
-      seed: undefined } });
+    go({ type: "experiment", of: { type: "scenario", seed: undefined,
+      packed: await packed(header.scenario, detached(experiment, header.program)) } });
 }
 
 async function openExperiment(of: WantedScenario): Promise<void> {
   const text = of.type === "bundled" ? scenarioOf(of.id)?.source : await unpackScenario(of.packed);
   // That says what is wrong with the link.
   if (text === undefined) return open(of);
-  const source = { scenario: { name: of.type === "bundled" ? of.id : "scenario.yaml", source: text }, seed: of.seed };
+  const name = of.type === "bundled" ? of.id : `${nameIn(text)}.yaml`;
+  const source = { scenario: { name, source: text }, seed: of.seed };
   const [left, pool] = [turnTo(() => loadingPage("Planning the experiment").element), new Pool(workshop, 1)];
   try {
     const planned = await pool.do({ type: "sweep-plan", ...source });
@@ -216,11 +220,23 @@ async function openExperiment(of: WantedScenario): Promise<void> {
 
 /** What is open stays open. */
 function complain(problems: readonly Notice[]): void {
-  if (!workspace.isOpen) return welcome(...problems);
-  workspace.showAgain();
+  if (workspace.isOpen) workspace.showAgain();
+  else if (liveAddress === undefined) return welcome(...problems);
+  else if (!isLive(location.hash)) {
+    // A damaged trace is found only after its page has replaced the cluster's.
+    history.replaceState(null, "", liveAddress);
+    void start();
+  }
   const dialog = noticeDialog(problems, actions);
   document.body.append(dialog);
   dialog.showModal();
+}
+
+/** `history.edn (2)`, if a file of that name is open. Jepsen gives every history the same name. */
+function unusedName(name: string): string {
+  let unused = name;
+  for (let nth = 2; workspace.has(addressOf({ type: "file", name: unused })); nth += 1) unused = `${name} (${nth})`;
+  return unused;
 }
 
 function showHistoryOf(history: HistoryData, address: string): void {
@@ -258,16 +274,20 @@ function againOf(header: TraceHeader, wanted: Wanted): ((seed: number) => void) 
 }
 
 /** A scenario for an address, with its name in the first line, for who waits for it. */
-const packed = (name: string, source: string): Promise<string> => packScenario(`# ${name}\n${source}`);
+const packed = (name: string, source: string): Promise<string> => packScenario(withNameLine(name, source));
 
 /** Opens files of every kind, the last one in front; and says what cannot be opened. */
 async function openFiles(files: readonly File[]): Promise<void> {
   tour.leave();
   const loading = loadingPage(files.length === 1 ? `Reading ${files[0]!.name}` : `Reading ${files.length} files`);
-  const brought = await bring(files, carried.run?.modules ?? [], startWorker(), turnTo(() => loading.element));
+  // A live cluster goes on until a file takes its place.
+  const left = isLive(location.hash) ? page.signal : turnTo(() => loading.element);
+  const brought = await bring(files, carried.run?.modules ?? [], startWorker(), left);
   if (brought === undefined) return;
+  liveAddress = isLive(location.hash) ? location.href : undefined;
   const problems: Notice[] = [];
-  for (const [{ name }, one] of brought) {
+  for (const [file, one] of brought) {
+    const name = unusedName(file.name);
     const wanted: Wanted = one.type === "scenario" ? { type: "scenario", packed: await packed(one.scenario.name, one.scenario.source), seed: undefined } : { type: "file", name };
     if (one.type === "problem") {
       problems.push(one);
@@ -275,10 +295,11 @@ async function openFiles(files: readonly File[]): Promise<void> {
     }
     visit(addressOf(wanted));
     started = identity();
-    if (one.type === "history") showHistoryOf(one.history, started);
+    if (one.type === "history") showHistoryOf(name === file.name ? one.history : { ...one.history, title: name }, started);
     else await load(`Reading ${name}`, () => (one.type === "trace" ? { type: "open", trace: one.trace } : { type: "run", scenario: one.scenario.name, source: one.scenario.source, seed: undefined, modules: modulesOf(one.scenario.source) }), wanted);
   }
   if (problems.length > 0) complain(problems);
+  liveAddress = undefined;
 }
 
 /** The address without the moment. */
@@ -327,7 +348,7 @@ async function open(wanted: Wanted): Promise<void> {
     case "scenario": {
       const source = await unpackScenario(wanted.packed);
       if (source === undefined) return welcome({ title: "This link is damaged", message: "The scenario in the link cannot be decoded. The link may have been truncated." });
-      const name = /^# (.*)\n/.exec(source)?.[1] ?? "scenario";
+      const name = nameIn(source);
       return load(`Running “${name}”`, () => ({ type: "run", scenario: name, source, seed: wanted.seed, modules: modulesOf(source) }), wanted);
     }
     case "trace": {

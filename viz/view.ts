@@ -24,6 +24,8 @@ export interface View {
   rows: { top: Top; count: number };
   /** The key whose copies the cluster's picture has; undefined: whichever the worker takes. */
   key?: string | undefined;
+  /** The key that the reader chose. Without one, `key` follows the current event. */
+  chosenKey?: string | undefined;
   /** Neither Events nor all messages are chosen, so the timeline shows messages only if they are few. */
   readonly isCalm?: boolean;
   showsAllMessages?: boolean;

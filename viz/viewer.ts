@@ -47,6 +47,7 @@ export class Viewer implements View {
   details: Details | undefined;
   rows: View["rows"] = { top: "parting", count: 20 };
   key: string | undefined;
+  chosenKey: string | undefined;
   showsAllMessages = false;
   readonly #panels: Panel[];
   /** Those that are mostly text, and take their time. */
@@ -226,7 +227,8 @@ export class Viewer implements View {
       const omitted = this.panes.isOpen("timeline")
         ? { window: this.session.folded ? undefined : this.session.window }
         : { window: undefined, axis: undefined, step: undefined };
-      const text = this.#prefix + addressText({ ...this.session.address, ...this.find.address, ...omitted });
+      const chosen = { pane: this.panes.linkedTab, key: this.chosenKey };
+      const text = this.#prefix + addressText({ ...this.session.address, ...this.find.address, ...chosen, ...omitted });
       if (text === this.#address) return;
       this.#address = text;
       history.replaceState(null, "", `#${text}`);
@@ -246,5 +248,6 @@ export class Viewer implements View {
     this.find.visit(address);
     this.session.visit(address);
     this.panes.visit(address);
+    if (address.key !== undefined) this.key = this.chosenKey = address.key;
   }
 }

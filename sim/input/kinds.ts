@@ -49,6 +49,8 @@ const kinds: Patterns = [
     },
   ],
   [/^\s*\{\s*"version"[^]*"verdict"\s*:/, RESULT],
+  // Its examples may look like any of the following.
+  [/^```/m, { what: "a Markdown document", cure: "copy the example that you want into a file of its own" }],
   [/:type\s+:(invoke|ok|fail|info)\b|"type"\s*:\s*"(invoke|ok|fail|info)"|^.*\s:invoke\s+:\w/m, HISTORY],
   [
     /^(import|export)\s.*|\bdefine(Protocol|Model)\(/m,
@@ -75,7 +77,17 @@ export function notAScenario(error: unknown, text: string, file: string): unknow
 }
 
 export function notAHistory(error: unknown, text: string, file: string): unknown {
+  if (error instanceof InputError && isOtherJson(text.slice(0, PREFIX_LENGTH))) {
+    return inputError(file, "this is not a history", "a history lists events, each with `process`, `type` and `f`");
+  }
   return insteadOf(error, text, file, HISTORY);
+}
+
+/** One object over many lines, such as a `package.json`, with nothing that belongs to an operation. */
+function isOtherJson(beginning: string): boolean {
+  const isOneObject = /^\s*\{\s*\n\s*"/.test(beginning);
+  const hasOperationField = /"(f|process|value|input|output|history|operations|events)"\s*:/i.test(beginning);
+  return isOneObject && !hasOperationField && kindOf(beginning) === undefined;
 }
 
 function insteadOf(error: unknown, text: string, file: string, expected: Kind): unknown {

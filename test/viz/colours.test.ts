@@ -7,7 +7,7 @@ import { commonGround } from "../../viz/worker/sameChecks.ts";
 import { runNames } from "../../viz/compare/settings.ts";
 import { statesOf } from "../../viz/drawing/copies.ts";
 import { Desk } from "../../viz/model/indexing/desk.ts";
-import { conflictsAt, newestLeader } from "../../viz/model/layout/conflicts.ts";
+import { conflictsAt, conflictsWithCommitted, newestLeader } from "../../viz/model/layout/conflicts.ts";
 import { parseLayout } from "../../viz/panes/layout.ts";
 import { figureOf } from "../../viz/worker/figure.ts";
 import { zoneLatenciesOf } from "../../viz/worker/zones.ts";
@@ -50,6 +50,13 @@ test("an old primary that restarts in its old role is not the newest leader", ()
   );
   const leaders = [0.9e9, 2.9e9, 3.9e9].map((timeNs) => run.nodes[newestLeader(run, "log", run.eventAt(timeNs))!.node]);
   expect(leaders).toEqual(["database-1", "database-2", "database-2"]);
+});
+
+test("the entry that was committed first is preferred to a later leader's, even once that is committed too", () => {
+  const entries = [{ term: 5 }, { term: 5 }, { term: 6 }, undefined];
+  expect(conflictsWithCommitted(1, entries, [1, 2, 1, 1])).toEqual([false, false, true, false]);
+  expect(conflictsWithCommitted(1, entries, [1, 2, 2, 1])).toEqual([false, false, true, false]);
+  expect(conflictsWithCommitted(1, entries, [1, 1, 1, 1])).toBeUndefined();
 });
 
 test("without a leader, the majority's entry is not preferred", () => {

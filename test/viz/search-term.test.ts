@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { searchTerm } from "../../viz/site/search-term.ts";
+import { searchTerm, searchTokens } from "../../viz/site/search-term.ts";
 
 const termsOf = (text: string): string[] => text.split(" ").flatMap((word) => searchTerm(word) ?? []);
 
@@ -9,4 +9,11 @@ test.each([
 ])("the question “%s” has the terms of “%s”", (question, heading) => {
   expect(termsOf(question)).toEqual(termsOf(heading));
   expect(termsOf(question)).toHaveLength(heading.split(" ").length);
+});
+
+test("a heading that has only filler words is found by those words", () => {
+  const indexed = searchTokens("What if", "title").flatMap((token) => searchTerm(token) ?? []);
+  const sought = searchTokens("what if").flatMap((token) => searchTerm(token) ?? []);
+  expect(sought).toHaveLength(1);
+  expect(indexed).toEqual(sought);
 });

@@ -285,7 +285,7 @@ slowBrowserTest("with another seed the scenario on the screen runs, with its set
 slowBrowserTest("what if: a trace whose scenario cannot be run says so when it is asked", async (page) => {
   await open(page, "small/");
   await page.click("text=What if…");
-  await page.waitForFunction(() => document.querySelector(".what-if .menu-note")?.textContent === "Cannot run the scenario: the key `protocol` is missing.");
+  await page.waitForFunction(() => document.querySelector(".what-if .menu-note")?.textContent === "Cannot run the scenario: the key protocol is missing.");
   await expect.poll(() => page.locator(".run-tab").count()).toBe(0);
 });
 

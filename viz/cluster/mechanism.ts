@@ -44,7 +44,7 @@ export function mechanismMarks(
           : 0.5;
       const tip = along(from, to, progress, isDropped ? -4 : 0);
       const tickAt = along(from, hasArrow ? to : places.centre, 0, 7);
-      const tick = grants === undefined || !hasEnded || isDropped ? [] : [tickOf(tickAt, grants)];
+      const tick = grants === undefined || isDropped ? [] : [tickOf(tickAt, grants, hasEnded)];
       if (tick.length > 0 || (isDropped && hasArrow)) space.taken.push(rectangleAt(isDropped ? tip : tickAt, 16));
       if (!hasArrow) return tick;
       if (isDropped && role === "missing") names.set("", [`${name} dropped`, from, tip, "is-dropped"]);
@@ -60,8 +60,14 @@ export function mechanismMarks(
   ];
 }
 
-const tickOf = (at: Spot, grants: boolean): SVGElement =>
-  s("path", { class: grants ? "grant-mark" : "grant-mark is-denied", d: circle(at, 7) + grantMark(at, grants) });
+/** A vote that has not arrived is grey. */
+function tickOf(at: Spot, grants: boolean, hasArrived: boolean): SVGElement {
+  const countedClass = grants ? "grant-mark" : "grant-mark is-denied";
+  return s("path", {
+    class: hasArrived ? countedClass : "grant-mark is-in-flight",
+    d: circle(at, 7) + grantMark(at, grants),
+  });
+}
 
 function arrowOf({ role, name, from, to, replyTo, events }: CausalMessage, start: Spot, tip: Spot, isDropped: boolean) {
   const kind = `causal is-${isDropped ? "dropped" : role}${replyTo === undefined ? "" : " is-reply"}`;

@@ -17,7 +17,8 @@ export class KeyChoice {
     this.element.append(this.#follow);
     this.element.addEventListener("change", () => {
       this.#followed = -1;
-      view.key = this.element.value === "" ? undefined : this.element.value;
+      view.chosenKey = this.element.value === "" ? undefined : this.element.value;
+      view.key = view.chosenKey;
       view.session.onChange();
     });
   }
@@ -25,20 +26,19 @@ export class KeyChoice {
   update(): void {
     const drawing = this.#view.shown?.drawing;
     if (drawing === undefined || drawing.key === undefined) return;
-    if (this.element.value === "") this.#followEvent(drawing.key, drawing.keys);
+    const chosen = drawing.keys.find((key) => key === this.#view.chosenKey);
+    if (chosen === undefined) this.#followEvent(drawing.key, drawing.keys);
     setAttribute(this.element, "hidden", undefined);
     const nameOf = (key: string): string => (drawing.isAboutNode ? `views of ${key}` : `key ${key}`);
-    const label = this.element.value === "" ? nameOf(drawing.key) : "follow the event";
+    const label = chosen === undefined ? nameOf(drawing.key) : "follow the event";
     if (this.#follow.textContent !== label) this.#follow.textContent = label;
     const listed = drawing.keys.join("\n");
-    if (listed === this.#listed) return;
-    this.#listed = listed;
-    const chosen = this.element.value;
-    this.element.replaceChildren(
-      this.#follow,
-      h("optgroup", { label: "Always show" }, ...drawing.keys.map((key) => h("option", { value: key }, nameOf(key)))),
-    );
-    this.element.value = drawing.keys.includes(chosen) ? chosen : "";
+    if (listed !== this.#listed) {
+      this.#listed = listed;
+      const options = drawing.keys.map((key) => h("option", { value: key }, nameOf(key)));
+      this.element.replaceChildren(this.#follow, h("optgroup", { label: "Always show" }, ...options));
+    }
+    if (this.element.value !== (chosen ?? "")) this.element.value = chosen ?? "";
   }
 
   /** Switches to the current event's key, if it has one. During playback the key stays, so that it can be read. */

@@ -1,4 +1,5 @@
 /** The scenario of a run, as its reader would have it in a file. */
+import { withoutNameLine } from "../../sim/text/name-line.ts";
 import type { TraceHeader } from "../../sim/trace/event.ts";
 import type { ScenarioText } from "../model/wire.ts";
 
@@ -9,8 +10,7 @@ export function textOfRun({
   undrawn = source,
   seed,
 }: Pick<TraceHeader, "scenario" | "source" | "undrawn" | "seed">): ScenarioText {
-  // What came by an address has its name in the first line.
-  return { name, source: withSeed(undrawn.replace(`# ${name}\n`, ""), seed) };
+  return { name, source: withSeed(withoutNameLine(name, undrawn), seed) };
 }
 
 /** The seed that a scenario has where it says nothing. */

@@ -1,7 +1,7 @@
 /** The scenario editor's dialog: the text, its errors, and a hunt over its seeds. */
 import type { Diagnostic } from "../../sim/scenario/reading/diagnostics.ts";
 import { countOf } from "../../sim/text/units.ts";
-import { h, icon, setText } from "../dom.ts";
+import { h, icon, setText, withCode } from "../dom.ts";
 import type { ScenarioText } from "../model/wire.ts";
 import { draftOf, keepDraft } from "./drafts.ts";
 import { Editor } from "./editor.ts";
@@ -144,7 +144,7 @@ export class Workbench {
         "button",
         { type: "button", click: () => this.#editor.goTo(mistake) },
         h("code", {}, `${line}:${column}`),
-        h("span", {}, message, hint !== undefined && h("small", {}, hint)),
+        h("span", {}, ...withCode(message), hint !== undefined && h("small", {}, ...withCode(hint))),
       ),
       meant !== undefined &&
         h(

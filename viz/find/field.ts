@@ -19,6 +19,8 @@ export class FindField {
   #offered: readonly Suggestion[] = [];
   /** The index of the highlighted suggestion, or -1. */
   #chosen = -1;
+  /** The filter before the user began to type what may become a time. */
+  #filterBeforeTarget = "";
 
   constructor(view: View) {
     this.#view = view;
@@ -56,15 +58,19 @@ export class FindField {
   }
 
   #focused(): void {
-    this.#view.find.filter.learn();
+    const { filter } = this.#view.find;
+    this.#filterBeforeTarget = beginsLikeTarget(filter.text) ? "" : filter.text;
+    filter.learn();
     this.#offer();
   }
 
   #written(): void {
     const { value } = this.#input;
     const { filter } = this.#view.find;
-    // A jump target is not a filter.
-    if (targetOf(value) === undefined && !value.startsWith("#")) filter.write(value);
+    if (!beginsLikeTarget(value)) this.#filterBeforeTarget = value;
+
+    // `7.3` is a filter, but only until it becomes `7.3s`.
+    filter.write(isJump(value) ? this.#filterBeforeTarget : value);
     this.#offer();
   }
 
@@ -165,7 +171,7 @@ export class FindField {
     if (offer !== undefined) return this.#take(offer);
     const { value } = this.#input;
     const { find } = this.#view;
-    if (targetOf(value) === undefined && !value.startsWith("#")) {
+    if (!isJump(value)) {
       this.#close();
       return find.goToMatch(by);
     }
@@ -177,5 +183,9 @@ export class FindField {
     this.#input.blur();
   }
 }
+
+const beginsLikeTarget = (text: string): boolean => /^\s*[#@\d]/.test(text);
+
+const isJump = (text: string): boolean => targetOf(text) !== undefined || text.startsWith("#");
 
 let fieldCount = 0;

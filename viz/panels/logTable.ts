@@ -5,7 +5,7 @@ import { listOf } from "../../sim/explain/value.ts";
 import { SERVICES } from "../../sim/trace/service-names.ts";
 import { h, isNarrow, setAttribute, setText } from "../dom.ts";
 import { drawnIn } from "../drawing/drawing.ts";
-import { conflictsAt, type Leader } from "../model/layout/conflicts.ts";
+import { conflictsAt, conflictsWithCommitted, type Leader } from "../model/layout/conflicts.ts";
 import { entryText, epochOf, termOf } from "../model/layout/entries.ts";
 import { inNodeOrder } from "../model/layout/nodeOrder.ts";
 import { termClass } from "../model/layout/palette.ts";
@@ -55,6 +55,8 @@ export class LogTable implements StateTable {
   /** The first row that is wholly in view. */
   #firstInView = 0;
   #leader: Leader | undefined;
+  /** In the rows that are drawn: whether the newest leader contradicts a committed entry. */
+  #isLeaderAtFault = false;
   /** When the reader last laid a hand on it. */
   #touchedAt = -Infinity;
 
@@ -114,6 +116,7 @@ export class LogTable implements StateTable {
     const commits = shown.nodes.map((fields) => fields.find((field) => field.name === commitField)?.value);
     this.#showKey(of, commits);
     const rows = Math.min(extent - top, this.#view.rows.count + (this.#follows === "reader" ? 2 : 0));
+    this.#isLeaderAtFault = this.#contradictsCommitted(rows, commits);
     for (let at = 0; at < rows; at += 1) this.#drawRow(this.#row(at), top + at, of, commits, at);
     for (let at = rows; at < this.#rows.length; at += 1) (this.#rows[at] as Row).element.hidden = true;
     if (this.#follows !== "reader") this.#scrollTo(place);
@@ -126,7 +129,21 @@ export class LogTable implements StateTable {
     setText(this.#summary, `${shown.isBefore === true ? "Just before this event: " : ""}${summaryOf(longest, highest, isInNameOnly ? undefined : parting)}${isInNameOnly || parting === undefined ? marked : ""}${this.#conflictNote()}`);
   }
 
+  /** Only a violation counts. Under asynchronous replication, a new leader may replace what the old one committed. */
+  #contradictsCommitted(rows: number, commits: readonly unknown[]): boolean {
+    const { of, top } = this.#view.shown!.open!;
+    if (this.#leader === undefined || this.#view.run.story.summary?.violated === undefined) return false;
+
+    for (let at = 0; at < rows; at += 1) {
+      const entries = of.map((field) => (field.type === "log" ? field.entries[at] : undefined));
+      if (this.#isHarmless(top + at, entries)) continue;
+      if (conflictsWithCommitted(top + at, entries, commits)?.[this.#leader.node]) return true;
+    }
+    return false;
+  }
+
   #conflictNote(): string {
+    if (this.#isLeaderAtFault) return ". Red entries conflict with committed ones";
     const leader = this.#view.run.nodes[this.#leader?.node ?? -1];
     const isMarked = this.#scroll.querySelector(".log-row:not([hidden]) .is-different") !== null;
     return isMarked && leader !== undefined ? `. Red entries conflict with ${leader}, the newest leader` : "";
@@ -180,7 +197,10 @@ export class LogTable implements StateTable {
     setText(row.index, String(index));
     const entries = of.map((field) => (field.type === "log" ? field.entries[at] : undefined));
     const open = this.#view.shown!.open!;
-    const differs = this.#isHarmless(position, entries) ? [] : conflictsAt(position, open, this.#leader);
+    const conflicts = this.#isLeaderAtFault
+      ? (conflictsWithCommitted(position, entries, commits) ?? [])
+      : conflictsAt(position, open, this.#leader);
+    const differs = this.#isHarmless(position, entries) ? [] : conflicts;
     row.element.classList.toggle("is-named", this.#view.shown?.open?.named.includes(position) === true);
     row.cells.forEach((cell, node) => {
       const entry = entries[node];

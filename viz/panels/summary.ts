@@ -45,10 +45,13 @@ export function summaryPanel(view: View, title = "What happened"): Panel | undef
   hideCutLine(body, element);
 
   let markedStep = -1;
-  // The replay opens on a late step. What precedes the steps stays in view until another one is chosen.
+  // The replay opens on a late step. Until another is chosen, the list scrolls only as far as that step's row.
   let staysAtTop = rows !== undefined || (summary.sides?.length ?? 0) > 0;
   function scrollToMarkedStep(): void {
-    if (!staysAtTop) scrollToStep(buttons[markedStep], body);
+    if (!staysAtTop) return scrollToStep(buttons[markedStep], body);
+
+    const markedRow = rows?.element.querySelector<HTMLElement>(".row-heading[aria-current]");
+    if (markedRow) scrollToStep(markedRow, body);
   }
   new ResizeObserver(scrollToMarkedStep).observe(body);
 

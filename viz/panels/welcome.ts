@@ -1,6 +1,7 @@
 /** What the page shows when it has no run: a tour, scenarios to run here, and how to bring a file. */
-import { h, icon, setText } from "../dom.ts";
+import { h, icon, setText, withCode } from "../dom.ts";
 import { Pool } from "../edit/pool.ts";
+import { withSeed } from "../edit/textOf.ts";
 import type { BundledScenario } from "../scenarios.ts";
 import type { Problem } from "../start/brought.ts";
 import { gallery, scenarioCard } from "../start/gallery.ts";
@@ -19,9 +20,17 @@ export interface StartActions extends PageActions {
 }
 
 export function welcomePage(actions: StartActions, scenarios: readonly BundledScenario[], notices: readonly Notice[], closed: AbortSignal): HTMLElement {
-  const seed = h("input", { type: "number", min: 0, step: 1, placeholder: "default", "aria-label": "Seed", class: "seed" });
+  const seed = h("input", { type: "number", min: 0, max: Number.MAX_SAFE_INTEGER, step: 1, placeholder: "default",
+    "aria-label": "Seed", class: "seed" });
   const edits = h("input", { type: "checkbox" });
-  const run = (scenario: BundledScenario) => edits.checked ? actions.edit({ name: scenario.title, source: scenario.source }) : actions.runScenario(scenario, seed.value === "" ? undefined : Number(seed.value));
+  const run = (scenario: BundledScenario): void => {
+    if (!seed.reportValidity()) return;
+    const chosenSeed = seed.value === "" ? undefined : Number(seed.value);
+    if (!edits.checked) return actions.runScenario(scenario, chosenSeed);
+
+    const source = chosenSeed === undefined ? scenario.source : withSeed(scenario.source, chosenSeed);
+    actions.edit({ name: scenario.title, source });
+  };
   const all = gallery(scenarios, run);
   const found = h("p", { class: "hint", role: "status" });
   const search = h("input", { type: "search", class: "scenario-search", placeholder: `Search ${scenarios.length} scenarios: cassandra, sqs …`, "aria-label": "Search the scenarios" });
@@ -64,7 +73,7 @@ export function welcomePage(actions: StartActions, scenarios: readonly BundledSc
 
 /** What went wrong; a scenario can be mended at once. */
 export function callout({ title, message, scenario }: Notice, { edit }: Pick<PageActions, "edit">): HTMLElement {
-  const text = message.includes("\n") ? h("pre", { tabindex: 0 }, message) : h("p", {}, message);
+  const text = message.includes("\n") ? h("pre", { tabindex: 0 }, message) : h("p", {}, ...withCode(message));
   return h("div", { class: "callout is-bad", role: "alert" }, h("strong", {}, title), text, scenario !== undefined && h("button", { type: "button", class: "text-button", click: () => edit(scenario) }, "Fix it in the editor"));
 }
 

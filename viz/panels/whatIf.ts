@@ -1,8 +1,9 @@
 /** The "What if" menu. It reruns the scenario beside this run, with a change at the current time or another option. */
-import { h, setText } from "../dom.ts";
+import { h, setText, withCode } from "../dom.ts";
 import { continueItem } from "../live/continue.ts";
 import {
   healings,
+  isTooLate,
   lossOfMessage,
   nextLuck,
   otherLuck,
@@ -29,6 +30,11 @@ type Runnable = Exclude<Changed, { readonly problem: string }>;
 /** A schedule leaves no room for faults or another seed. */
 const HAS_SCHEDULE = "This run follows an explicit schedule. To add a crash or a loss, edit its steps.";
 
+const HAS_ENDED = "The run ends here. Go to an earlier time to add a fault or to reseed.";
+
+/** `form` is where the change was entered, and where an error in it appears. */
+type Branch = (change: Change, form?: HTMLElement) => void;
+
 export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
   const { run, session, link } = view;
   const settings = h("div", { class: "what-if-settings" });
@@ -36,21 +42,28 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
   const live = h("div");
   const fromBeginning = h("div", { class: "what-if-beginning" });
   const problem = h("p", { class: "menu-note", role: "status" });
-  const element = menuOf([settings, list, live, fromBeginning, problem], view);
+  const saving = h("div");
+  // It stays in view while the choices scroll.
+  const foot = h("div", { class: "what-if-foot" }, saving, problem);
+  const element = menuOf([settings, list, live, fromBeginning, foot], view);
   let shown = "";
 
-  const ask = async (change: Change | undefined, use: (scenario: Runnable) => void): Promise<void> => {
+  const ask = async (
+    change: Change | undefined,
+    place: HTMLElement,
+    use: (scenario: Runnable) => void,
+  ): Promise<void> => {
     const changed = await link.changed(change);
     if (!("problem" in changed)) return use(changed);
-    setText(problem, changed.problem);
     element.open = true;
+    showProblem(problem, changed.problem, place);
   };
-  const branch = (change: Change): void =>
-    void ask(change, (scenario) => {
+  const branch: Branch = (change, form = foot) =>
+    void ask(change, form, (scenario) => {
       if (change.type === "luck") nextLuck();
       element.open = scenario.isForCommandLine === true;
       if (!element.open) return actions.branch(scenario);
-      void ask(undefined, (asIs) => showFiles(problem, scenario, asIs, actions.saveText));
+      void ask(undefined, foot, (asIs) => showFiles(problem, scenario, asIs, actions.saveText));
     });
   /** Fills the menu. If the run cannot be repeated, it says so instead of offering choices. */
   const fill = async (): Promise<void> => {
@@ -61,12 +74,13 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
     if ((list.hidden = asItIs.hasSchedule === true)) setText(problem, HAS_SCHEDULE);
     if (!list.hidden && !asItIs.isForCommandLine)
       live.replaceChildren(continueItem(run.story.header, asItIs.source, () => session.timeNs));
-    fromBeginning.replaceChildren(...choicesAtStart(asItIs, offer, branch), saveItem(asItIs, actions));
+    fromBeginning.replaceChildren(...choicesAtStart(asItIs, offer, branch));
+    saving.replaceChildren(saveItem(asItIs, actions));
   };
   const offer = ({ title, below, change }: Choice): HTMLElement => item(title, below, () => branch(change));
 
   element.addEventListener("toggle", () => {
-    if (!element.open) return void setText(problem, "");
+    if (!element.open) return showProblem(problem, "", foot);
     session.playing = false;
     void fill();
     update();
@@ -78,6 +92,12 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
     list.replaceChildren(...choicesNow(view, offer));
   }
   return { element, update };
+}
+
+function showProblem(problem: HTMLElement, text: string, place: HTMLElement): void {
+  problem.replaceChildren(...h("p", {}, ...withCode(text)).childNodes);
+  place.append(problem);
+  if (text !== "") problem.scrollIntoView({ block: "nearest" });
 }
 
 function menuOf(parts: readonly HTMLElement[], { closed }: View): HTMLDetailsElement {
@@ -98,6 +118,8 @@ const saveItem = (scenario: ScenarioText, actions: WhatIfActions): HTMLElement =
 
 /** The changes that take effect at the current time. */
 function choicesNow({ run, session }: View, offer: (choice: Choice) => HTMLElement): HTMLElement[] {
+  if (isTooLate(run, session)) return [h("p", { class: "menu-note" }, HAS_ENDED)];
+
   const troubles = troublesOfNode(run, session);
   const choices = [otherLuck(session), ...healings(run, session), ...troubles, lossOfMessage(run, session)];
   const note = h("p", { class: "menu-note" }, "Select a node to crash or isolate it");
@@ -108,7 +130,7 @@ function choicesNow({ run, session }: View, offer: (choice: Choice) => HTMLEleme
 function choicesAtStart(
   { mutant, mutants = [], options = [], isForCommandLine }: Runnable,
   offer: (choice: Choice) => HTMLElement,
-  branch: (change: Change) => void,
+  branch: Branch,
 ): HTMLElement[] {
   return [
     ...(isForCommandLine === true ? [offer(WITHOUT_FAULTS)] : []),
@@ -119,7 +141,7 @@ function choicesAtStart(
 }
 
 /** A form for choosing one of the protocol's options, and a new value for it. */
-function optionForm(options: readonly OptionShown[], branch: (change: Change) => void): HTMLElement {
+function optionForm(options: readonly OptionShown[], branch: Branch): HTMLElement {
   const which = h("select", { "aria-label": "Option" }, ...options.map(({ path }) => h("option", {}, path)));
   const summary = h("p", { class: "hint" });
   const place = h("span");
@@ -138,7 +160,10 @@ function optionForm(options: readonly OptionShown[], branch: (change: Change) =>
   choose();
   const submit = (event: Event): void => {
     event.preventDefault();
-    branch(otherOption(options[which.selectedIndex]?.path ?? "", value.value.trim()));
+    branch(
+      otherOption(options[which.selectedIndex]?.path ?? "", value.value.trim()),
+      event.currentTarget as HTMLElement,
+    );
   };
   return h(
     "form",

@@ -16,7 +16,9 @@ import { storedLayout, storeLayout, type PaneName } from "./layout.ts";
 import { addSplitters, type Splitter } from "./splitter.ts";
 import { Tabs } from "./tabs.ts";
 
-type SelectionTab = "state" | "event" | "source" | "operations";
+const SELECTION_TABS = ["state", "event", "source", "operations"] as const;
+
+type SelectionTab = (typeof SELECTION_TABS)[number];
 
 /** The parts of the view whose changes switch panes. */
 interface ViewState {
@@ -43,6 +45,7 @@ export class Panes {
   #showsSequence: boolean;
   /** The tab to return to when a node or an operation is deselected. */
   #chosenTab: SelectionTab;
+  #hasReaderChosenTab = false;
   #atLastUpdate: ViewState;
 
   constructor(view: View, onResize: () => void) {
@@ -54,8 +57,7 @@ export class Panes {
 
     this.#chosenTab = prefersEvents ? "event" : "state";
     this.selection = new Tabs<SelectionTab>("Selection", this.#chosenTab, (tab) => {
-      this.#chosenTab = tab;
-      if (tab === "operations") this.wantsVerdict = true;
+      this.#chooseTab(tab);
       this.#rearrange();
     });
 
@@ -119,8 +121,21 @@ export class Panes {
     this.#rearrange();
   }
 
+  /** The open tab, if the reader chose it. Any other follows from the rest of the link. */
+  get linkedTab(): SelectionTab | undefined {
+    const { current } = this.selection;
+    return this.#hasReaderChosenTab && current === this.#chosenTab ? current : undefined;
+  }
+
+  #chooseTab(tab: SelectionTab): void {
+    this.#hasReaderChosenTab = true;
+    this.#chosenTab = tab;
+    this.selection.current = tab;
+    if (tab === "operations") this.wantsVerdict = true;
+  }
+
   /** Opens what a link refers to. */
-  visit({ window, axis, step, filter, neighbours, bookmarks, tab, selected, operation }: Address): void {
+  visit({ window, axis, step, filter, neighbours, bookmarks, tab, pane, selected, operation }: Address): void {
     if (isAnySet(window, axis, step)) this.reveal("timeline");
     if (isAnySet(filter, neighbours, bookmarks, axis)) this.reveal("events");
 
@@ -129,6 +144,12 @@ export class Panes {
       this.#chosenTab = "state";
       this.selection.current = "state";
     }
+
+    const linkedTab = SELECTION_TABS.find((name) => name === pane);
+    if (linkedTab === undefined || !this.selection.has(linkedTab)) return;
+    // The link's selection opens its own tab first.
+    this.update();
+    this.#chooseTab(linkedTab);
   }
 
   resize(): void {

@@ -26,6 +26,10 @@ export class Tabs<Name extends string> {
     this.pages.append(page);
   }
 
+  has(name: Name): boolean {
+    return this.#tabs.has(name);
+  }
+
   update(): void {
     for (const [name, { button, page }] of this.#tabs) {
       setAttribute(button, "aria-selected", String(name === this.current));

@@ -5,6 +5,7 @@ import type { MarkdownEnv, MarkdownRenderer } from "vitepress";
 import { addressOf, type Wanted } from "../model/navigation/origin.ts";
 import type { Token } from "./markdown.ts";
 import { linkFrom, PLAYGROUND } from "./paths.ts";
+import { withNameLine } from "../../sim/text/name-line.ts";
 
 interface Offer {
   readonly wanted: Wanted;
@@ -74,6 +75,6 @@ function scenarioOffer(source: string): Offer[] {
   const isComplete = /^version: /m.test(source) && /^protocol: [\w-]+\s*(#|$)/m.test(source);
   if (!isComplete || FILE_NAME.test(source.replace(/(^|\s)#.*/g, ""))) return [];
   const name = /^name: (.*)/m.exec(source)?.[1] ?? "An example from the manual";
-  const packed = deflateRawSync(`# ${name}\n${toLink(source)}`).toString("base64url");
+  const packed = deflateRawSync(withNameLine(name, toLink(source))).toString("base64url");
   return [{ wanted: { type: "scenario", packed, seed: undefined }, label: "Run this scenario in the playground" }];
 }

@@ -18,13 +18,15 @@ export function searchTerm(token: string): string | null {
   const fillers =
     "a about an and are as at be by can could did do does for from get have how i if in into is it its me my of on " +
     "or our should that the their there this to use want was we what where which who why will with would you your";
-  const stems = (token.toLowerCase().match(/[^= ]+/g) ?? [])
+  const words = token.toLowerCase().match(/[^= ]+/g) ?? [];
+  const stems = words
     .filter((word) => !fillers.split(" ").includes(word))
     // As a prefix, "mac" would find every "machine".
     .map((word) => word.replace(/^(macs?|macbook|osx)$/, "macos"))
     .map((word) => word.replace(/(?<=\w{2})ies$/, "y").replace(/(?<=\w{2}[^siu])s$/, ""))
     .map((word) => word.replace(/(?<=\w{4})(ing|ed|er|e)$/, "").replace(/(?<=\w{2})([bgnpt])\1$/, "$1"));
-  if (stems.length === 0) return null;
+  // A heading may consist of such words alone: "What if".
+  if (stems.length === 0) return token.startsWith("=") && words.length > 0 ? `=${words.join(" ")}=` : null;
   // The closing mark keeps a whole heading from matching as a prefix of a longer one.
   return token.startsWith("=") ? `=${stems.join(" ")}=` : stems.join(" ");
 }

@@ -31,7 +31,10 @@ export function mutantOffer({ link, run }: View, branch: (scenario: ScenarioText
 }
 
 /** For the menu "What if". */
-export function mutantForm(mutants: readonly MutantShown[], branch: (change: Change) => void): HTMLElement {
+export function mutantForm(
+  mutants: readonly MutantShown[],
+  branch: (change: Change, form: HTMLElement) => void,
+): HTMLElement {
   const options = mutants.map(({ name, isNamed }) => h("option", { selected: isNamed }, name));
   const summary = h("p", { class: "hint" });
   const change = (): void => summary.replaceChildren(mutants[which.selectedIndex]!.summary);
@@ -39,14 +42,15 @@ export function mutantForm(mutants: readonly MutantShown[], branch: (change: Cha
   change();
   const button = h(
     "button",
-    { type: "button", class: "story-button", click: () => branch(withMutant(which.value)) },
+    { type: "button", class: "story-button", click: () => branch(withMutant(which.value), form) },
     "Inject",
   );
-  return h(
+  const form: HTMLElement = h(
     "div",
     { class: "what-if-mutant" },
     h("strong", {}, "Inject a known bug"),
     h("div", {}, which, button),
     summary,
   );
+  return form;
 }

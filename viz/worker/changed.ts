@@ -5,6 +5,7 @@
  */
 import { isMap, parseDocument } from "yaml";
 import { remediesOf } from "../../sim/campaign/assess/remedies.ts";
+import { withoutNameLine } from "../../sim/text/name-line.ts";
 import { formatTime } from "../../sim/text/units.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { withLuck } from "../../sim/scenario/cluster/luck.ts";
@@ -27,8 +28,7 @@ export function changedScenario(
   change: Change | undefined,
 ): Changed {
   const { protocol, scenario: name, seed } = header;
-  // A scenario that was loaded from a URL has its name in the first line.
-  const source = header.source.replace(`# ${name}\n`, "");
+  const source = withoutNameLine(name, header.source);
   if (source.trim() === "") return { problem: "This trace does not include its scenario, so it cannot be rerun." };
   if (protocol === SERVICES) return changedServices({ scenario: name, seed, source }, change);
   if (!isKnown(protocol)) {

@@ -6,6 +6,7 @@ import { explicitTransport } from "../../scenario/cluster/transport.ts";
 import { withSettings } from "../../scenario/versions/explicit.ts";
 import { UsageError } from "../exit.ts";
 import type { LoadedScenario } from "../../app/load/loaded.ts";
+import { withNameLine } from "../../text/name-line.ts";
 
 /** Where the viewer is; empty: nobody has said. Throws a UsageError where it is no address of a page. */
 export function baseOf(text: string | undefined): string {
@@ -31,6 +32,6 @@ export function linkTo({ scenario }: LoadedScenario, { scenario: name, modules, 
     scenario.random?.undrawn ?? scenario.written ?? scenario.source,
     explicitTransport(scenario),
   );
-  const packed = deflateRawSync(`# ${name}\n${text}`, { level: 9 }).toString("base64url");
+  const packed = deflateRawSync(withNameLine(name, text), { level: 9 }).toString("base64url");
   return `${addressOf({ type: "scenario", packed, seed })}${moment === "" ? "" : `&${moment}`}`;
 }

@@ -73,7 +73,7 @@ browserTest(
     await page.locator(".step", { hasText: "elected leader in term 2" }).click();
     expect(await textsOf(page, ".folded text")).toEqual(rounds);
     // With its own vote, the candidate has three of five.
-    expect(await page.locator(".causes .grant-mark").count()).toBe(2);
+    expect(await page.locator(".causes .grant-mark:not(.is-in-flight)").count()).toBe(2);
     await settled(page);
     await page.reload();
     await replayDrawn(page);

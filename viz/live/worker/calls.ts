@@ -26,6 +26,8 @@ export interface Call {
   /** Whether the latest attempt has a reply, and whether the one before it had none. */
   hasReply?: boolean;
   isRetried?: boolean;
+  /** The node that the latest reply told the client to try. */
+  redirectedTo?: string | undefined;
 }
 
 export class Calls implements TraceSink {
@@ -49,12 +51,13 @@ export class Calls implements TraceSink {
       if (this.#world().topology.hasPrograms) call.whenSent = obstacleNow(call, this.#world());
     } else if (kind === "send" && event.node === client && !this.#world().topology.hasPrograms) {
       call.contacted.push(event.peer);
-      call.role = String(this.#world().node(event.peer).standing().role);
+      call.role = String(this.#world().node(event.peer).standing().role ?? "");
       call.whenSent = obstacleNow(call, this.#world());
       call.isRetried = !call.hasReply;
       call.isDropped = call.hasReply = false;
     } else if (kind === "deliver" && event.node === client) {
       call.hasReply = true;
+      call.redirectedTo = Object(event.data).to ?? undefined;
     } else if (kind === "drop" && event.reason === "loss" && [event.node, event.peer].includes(client)) {
       call.isDropped = !this.#world().topology.hasPrograms;
     } else if (kind === "ok" || kind === "fail" || kind === "info") {
@@ -80,6 +83,13 @@ function reasonOf(call: Call, world: World): string | undefined {
 
 const sentences = (...all: readonly (string | false | undefined)[]): string => all.filter(Boolean).join(" ");
 
+/** Why a redirect ended the operation. */
+function declineText({ redirectedTo, role }: Call, node: string, world: World): string {
+  const decliner = role ? `${node} (${roleName(role, world.protocol)})` : node;
+  if (redirectedTo === undefined) return `${decliner} cannot serve the request, and knows no node that can.`;
+  return `${decliner} redirected the request to ${redirectedTo}, but the client had no attempts left.`;
+}
+
 export function outcomeOf(call: Call, world: World): Outcome {
   const { invocation, completion, contacted, role = "" } = call;
   const [first, last] = [contacted[0], contacted.at(-1)].map((node) => world.nameOf(node ?? invocation.node));
@@ -101,7 +111,7 @@ export function outcomeOf(call: Call, world: World): Outcome {
   if (kind === "fail")
     return { state: "failed", text: `failed: ${reason}`, why: sentences(route, obstacle ?? refusal) };
   if (reason === "redirected")
-    return { state: "unknown", text: "not served", why: sentences(why, `${last} declined the request.`) };
+    return { state: "unknown", text: "not served", why: sentences(why, declineText(call, last!, world)) };
   return {
     state: "unknown",
     text: reason === "timeout" ? "timed out" : `unknown: ${reason}`,

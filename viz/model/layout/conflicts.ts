@@ -36,6 +36,23 @@ export interface LogRows {
   readonly parting: number | undefined;
 }
 
+/**
+ * By node: whether its entry differs from the one that was committed first, which has the lowest term. Undefined if no
+ * node considers its entry here committed. `commits` has each node's commit index.
+ */
+export function conflictsWithCommitted(
+  position: number,
+  entries: readonly unknown[],
+  commits: readonly unknown[],
+): boolean[] | undefined {
+  const committers = [...entries.keys()].filter((node) => entries[node] != null && Number(commits[node]) > position);
+  const [first] = committers.sort((a, b) => termOf(entries[a]) - termOf(entries[b]));
+  if (first === undefined) return undefined;
+
+  const variant = variants(entries.map((entry) => entry ?? undefined));
+  return entries.map((entry, node) => entry != null && variant[node] !== variant[first]);
+}
+
 /** By node. Without a leader's entry to compare with, no entry is preferred, and all that disagree are marked. */
 export function conflictsAt(position: number, { of, top, parting }: LogRows, leader: Leader | undefined): boolean[] {
   const entries = of.map((log) => (log.type === "log" ? (log.entries[position - top] ?? undefined) : undefined));

@@ -18,6 +18,10 @@ export interface Address {
   readonly axis?: AxisKind | undefined;
   /** The open tab of the state panel. */
   readonly tab?: string | undefined;
+  /** The tab below the heading, if the reader chose one: `state`, `event`, `source` or `operations`. */
+  readonly pane?: string | undefined;
+  /** The key that the reader chose to see on each replica. */
+  readonly key?: string | undefined;
   /** The words by which events are filtered. */
   readonly filter?: string | undefined;
   /** How many events around each match are kept. */
@@ -38,6 +42,8 @@ export function addressText(address: Address): string {
   if (address.axis !== undefined && address.axis !== "time") parts.set("axis", address.axis);
   if (address.window !== undefined) parts.set("w", address.window.map(position).join("-"));
   if (address.tab !== undefined) parts.set("tab", address.tab);
+  if (address.pane !== undefined) parts.set("pane", address.pane);
+  if (address.key !== undefined) parts.set("key", address.key);
   if (address.clients === true) parts.set("clients", "1");
   if (address.filter !== undefined) parts.set("find", address.filter);
   if (address.neighbours !== undefined) parts.set("near", String(address.neighbours));
@@ -60,6 +66,8 @@ export function parseAddress(hash: string): Address {
     window: to > from ? [from, to] : undefined,
     axis,
     tab: parts.get("tab") || undefined,
+    pane: parts.get("pane") || undefined,
+    key: parts.get("key") || undefined,
     filter: parts.get("find") || undefined,
     neighbours: wholeNumber(parts.get("near")),
     bookmarks: parts.has("mark") ? parts.getAll("mark").flatMap(bookmarkOf) : undefined,

@@ -113,9 +113,15 @@ export const WITHOUT_FAULTS: Choice = {
   change: { type: "faultless", name: "without faults" },
 };
 
+/** A change at the run's last instant would never take effect. */
+export const isTooLate = (run: Run, { timeNs }: Session): boolean =>
+  scenarioTimeNs(run, after(timeNs)) >= run.story.header.durationNs;
+
 /** A late `setup` of services postpones every fault. */
-const faultTime = ({ story }: Run, timeNs: number): string =>
-  formatTime(Math.max(0, timeNs - (story.result?.services?.delayNs ?? 0)));
+const scenarioTimeNs = ({ story }: Run, timeNs: number): number =>
+  Math.max(0, timeNs - (story.result?.services?.delayNs ?? 0));
+
+const faultTime = (run: Run, timeNs: number): string => formatTime(scenarioTimeNs(run, timeNs));
 
 /** A change takes effect just after the moment that is shown. */
 const after = (timeNs: number): number => Math.floor(timeNs) + 1;
