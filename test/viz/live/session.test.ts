@@ -66,6 +66,12 @@ test.each([
   expect(steps.findLast((step) => step.outcomes)!.outcomes![0]!.why).toContain(why);
 });
 
+test("a read that is declined before the first election says why", () => {
+  const { steps } = played([{ ...raft, options: { electionTimeout: "20s..30s" } }], call("read", 0)).frame();
+  const { why } = steps.findLast((step) => step.outcomes)!.outcomes![0]!;
+  expect(why).toContain("n1 (follower) cannot serve the request, and knows no node that can.");
+});
+
 test("a comparison across regions names the sides that were not tuned for them", () => {
   const regions = { nodes: { us: 2, eu: 1 }, network: { zones: { "us-eu": "90ms" } } };
   const tuned = { ...regions, ...raft, options: { electionTimeout: "1s..2s" } };
