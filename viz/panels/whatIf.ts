@@ -37,14 +37,7 @@ type Branch = (change: Change, form?: HTMLElement) => void;
 
 export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
   const { run, session, link } = view;
-  const settings = h("div", { class: "what-if-settings" });
-  const list = h("div");
-  const live = h("div");
-  const fromBeginning = h("div", { class: "what-if-beginning" });
-  const problem = h("p", { class: "menu-note", role: "status" });
-  const saving = h("div");
-  // It stays in view while the choices scroll.
-  const foot = h("div", { class: "what-if-foot" }, saving, problem);
+  const { settings, list, live, fromBeginning, problem, saving, foot } = emptyParts();
   const element = menuOf([settings, list, live, fromBeginning, foot], view);
   let shown = "";
 
@@ -92,6 +85,21 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
     list.replaceChildren(...choicesNow(view, offer));
   }
   return { element, update };
+}
+
+function emptyParts() {
+  const problem = h("p", { class: "menu-note", role: "status" });
+  const saving = h("div");
+  return {
+    settings: h("div", { class: "what-if-settings" }),
+    list: h("div"),
+    live: h("div"),
+    fromBeginning: h("div", { class: "what-if-beginning" }),
+    problem,
+    saving,
+    /** It stays in view while the choices scroll. */
+    foot: h("div", { class: "what-if-foot" }, saving, problem),
+  };
 }
 
 function showProblem(problem: HTMLElement, text: string, place: HTMLElement): void {
