@@ -43,3 +43,25 @@ test("with slow attempts, a failure that needs 40 of 48 calls is not proved mini
   expect([thorough, slow].map(({ data }) => callsOf(data).length)).toEqual([40, 40]);
   expect(slow.attempts).toBeLessThan(0.6 * thorough.attempts);
 });
+
+function searchEndingAt(virtualNs: number, data: ScenarioData): Search {
+  const attempt = (): Outcome => ({ ...withoutResult({ index: 0, seed: 0 }, { kind: "endless" }), virtualNs });
+  return new Search(data, { attempt, target, mostAttempts: 99, mostEvents: 99 });
+}
+
+test("a candidate that runs out of events is not tried with other seeds", async () => {
+  const search = searchEndingAt(5, { seed: 0, duration: "3d", faults: [{ pause: "all" }] });
+  const unpaused = { seed: 0, duration: "3d" };
+  await search.accepts(unpaused, 3);
+  await search.accepts(unpaused, 3);
+  expect(search.attempts).toBe(1);
+
+  await search.acceptsOneAlike([1, 2, 3].map((seed) => ({ ...unpaused, seed })));
+  expect(search.attempts).toBe(2);
+});
+
+test("a candidate that only passes the time of the failure is tried with other seeds", async () => {
+  const search = searchEndingAt(5, { seed: 0 });
+  await search.accepts({ seed: 0, nodes: 1 }, 3, 4);
+  expect(search.attempts).toBeGreaterThan(1);
+});

@@ -69,8 +69,8 @@ export type Limit = "stopped" | "attempts" | "events";
 /** A failure may come a little later once something is removed. */
 const LATER = { factor: 1.25, plusNs: 200_000_000 };
 
-/** How a candidate ended: by the same failure, otherwise, or it could not be run. */
-type Attempted = "same" | "otherwise" | "no run";
+/** How a candidate ended: by the same failure, otherwise, at its limit of events, or it could not be run. */
+type Attempted = "same" | "otherwise" | "too long" | "no run";
 
 /** For everything but the pins and the script. */
 const OTHER_VALUES = 3_000;
@@ -114,6 +114,8 @@ export class Search {
   readonly #options: SearchOptions;
   /** Candidates that do not fail the same way. */
   readonly #refuted = new Set<string>();
+  /** Those of them that ran out of events. */
+  readonly #tooLong = new Set<string>();
   /** Those of them that only `allows` refused. */
   readonly #refused: string[] = [];
   /** Attempts that were started before the search needed them. */
@@ -156,7 +158,7 @@ export class Search {
 
     // Other seeds run without the pins, and a failure that needs pins is too rare for many to be worth their cost.
     const lastSeed = pinsOf(candidate).length > 0 ? Math.min(seeds, 1) : seeds;
-    // Another seed does not help a candidate that is invalid, or in which a handler hangs.
+    // Another seed does not help a candidate that is invalid or too long, or in which a handler hangs.
     for (let seed = 1; seed <= lastSeed && verdict === "otherwise"; seed += 1) {
       verdict = await this.#tries({ ...without(candidate, "timing"), seed });
     }
@@ -193,6 +195,17 @@ export class Search {
     for (const [position, candidate] of listed.entries()) {
       this.prefetch(() => listed.slice(position));
       if (await this.accepts(candidate, seeds)) return true;
+    }
+    return false;
+  }
+
+  /** Keeps the first that fails the same way. They are about equally long, so one that is too long ends the list. */
+  async acceptsOneAlike(candidates: readonly ScenarioData[]): Promise<boolean> {
+    for (const [position, candidate] of candidates.entries()) {
+      this.prefetch(() => candidates.slice(position));
+      const verdict = await this.#tries(candidate);
+      if (verdict === "same") return true;
+      if (verdict === "too long") return false;
     }
     return false;
   }
@@ -272,7 +285,7 @@ export class Search {
     const key = keyOf(candidate);
     const isUnchanged = key === this.#key;
     if (isUnchanged) return "no run";
-    if (this.#refuted.has(key)) return "otherwise";
+    if (this.#refuted.has(key)) return this.#tooLong.has(key) ? "too long" : "otherwise";
 
     this.attempts += 1;
     const outcome = await (this.#started.get(key) ?? this.#start(key, candidate, untilNs));
@@ -284,7 +297,11 @@ export class Search {
     this.#options.onAttempt?.(this.attempts, isSame);
     if (!isSame) {
       this.#refuted.add(key);
-      return outcome.kind === "error" ? "no run" : "otherwise";
+      if (outcome.kind === "error") return "no run";
+
+      const isOutOfEvents = outcome.kind === "endless" && outcome.virtualNs <= (untilNs ?? Infinity);
+      if (isOutOfEvents) this.#tooLong.add(key);
+      return isOutOfEvents ? "too long" : "otherwise";
     }
     if ((await isWanted?.()) === false) return "otherwise";
 
