@@ -95,6 +95,11 @@ test("one cell of a sweep does not vouch for another", async () => {
   expect(await output("sweep")).toContain("but in 1 of 2 cells, `progress` was never checked");
 });
 
+test("the note for `guarantees: off` does not blame `expect`", async () => {
+  const output = commandsFor(LINEARIZABLE, "guarantees: off");
+  expect(await output("run")).toContain("this run skipped linearizable, because the scenario leaves it out");
+});
+
 test("a deadline in `expect` that is later than the guarantee is reported", async () => {
   const output = commandsFor(
     "{ ...wrong, promises: { progress: { within: '10ms' } } }",

@@ -63,7 +63,7 @@ async function probeRemarks({ plan, loaded, firstSeed }: PlannedHunt, { report, 
   return report.outcomes.pass === 0 ? [] : probeModules(loaded, scenarioAt, report.runs);
 }
 
-const keepWhole: Shrink = async ({ source }) => ({ text: source });
+const keepWhole: Shrink = async ({ source }) => ({ text: source, attempts: 0 });
 
 /** Runs with fewer operations take well under a second, so their size is not why none finished. */
 const MANY_OPERATIONS = 2_000;
@@ -152,7 +152,7 @@ export async function writeFailures({ report, ended, hasForeignRuns }: HuntCampa
       const own = { ...planned, plan: planFor(planned.plan, failure.job) };
       const staysWhole = failure.job.isAsWritten === true && needsWholeScenario(planned.plan, failure);
       const written = hasForeignRuns === true && !failsAgain(planned, failure) ? recordedFailure(failure)
-        : await writeFailure(failure, own, writing, staysWhole ? keepWhole : shrink,
+        : await writeFailure(failure, own, { ...writing, staysWhole }, staysWhole ? keepWhole : shrink,
           warnings.has(failure) ? advisoryFile(planned, failure) : undefined);
       results.set(failure, written.unconfirmed ? { ...written, details: early.get(failure) } : written);
     }

@@ -43,6 +43,10 @@ test("a broken limit on time is not shrunk", async () => {
   const { result } = await huntJson(["s.yaml", "--runs", "2"], cwd);
   const saved = parse(readFileSync(join(cwd, result.failures[0]!.scenario), "utf8"));
   expect(saved).toMatchObject({ duration: "3s", network: { latency: "1ms" }, workload: { think: "50ms" } });
+
+  const { stdout, stderr } = await splitbrain(["hunt", "s.yaml", "--runs", "2"], { cwd });
+  expect(stdout).toContain("The scenario was not shrunk.");
+  expect(stderr).not.toContain("shrinking");
 });
 
 test("an expected violation that does not occur fails the hunt", async () => {
