@@ -25,7 +25,7 @@ const watched = (hooks) => ({ ...wrong, invariants: [{ name: "guard", summary: "
 export default ${body};`;
 
 const LINEARIZABLE = "{ ...wrong, promises: { linearizable: true } }";
-const ONLY_INVARIANTS = "expect: { invariants: true }";
+const ONLY_INVARIANTS = "expect: { invariants: true, linearizable: off }";
 const systemOf = (part: string): string => `defineSystem({ ...wrong, name: "system", parts: { store: ${part} } })`;
 
 /** The check, whether it belongs in the verdict line, the module, and the scenario's settings. */
@@ -109,15 +109,21 @@ test("a deadline in `expect` that is later than the guarantee is reported", asyn
   expect(await output("sweep")).toContain("Not tested: the declared deadline of progress (extended to as much as 1s");
 });
 
-test.each([
-  ["onEnd: breach", {}, "guard (it needs 2s"],
-  ["onChange() {}, onEvent: { won: breach }", { runs: 2, workers: 1 }, "skipped onEvent.won of guard"],
-])("verify prints that it left out a hook of { %s }", async (hooks, options, gap) => {
+test("verify continues a run that is too short for `onEnd`, and fails it", async () => {
   const scenario = "version: 1\nprotocol: ./p.js\nduration: 2s\nworkload: { rate: 20/s }\n";
-  const out = folderWith({ "p.js": moduleOf(`watched({ ${hooks} })`), "s.yaml": scenario });
-  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  const { warnings } = await verify(`${out}/s.yaml`, { ...options, out });
-  expect(warn.mock.calls.join()).toContain(`Not tested: ${gap}`);
-  expect(warnings.join()).not.toContain("guard");
+  const out = folderWith({ "p.js": moduleOf("watched({ onEnd: breach })"), "s.yaml": scenario });
+  await expect(verify(`${out}/s.yaml`, { out })).rejects.toThrow("“guard” was violated");
 });
+
+test.each([["onChange() {}, onEvent: { won: breach }", { runs: 2, workers: 1 }, "skipped onEvent.won of guard"]])(
+  "verify prints that it left out a hook of { %s }",
+  async (hooks, options, gap) => {
+    const scenario = "version: 1\nprotocol: ./p.js\nduration: 2s\nworkload: { rate: 20/s }\n";
+    const out = folderWith({ "p.js": moduleOf(`watched({ ${hooks} })`), "s.yaml": scenario });
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    const { warnings } = await verify(`${out}/s.yaml`, { ...options, out });
+    expect(warn.mock.calls.join()).toContain(`Not tested: ${gap}`);
+    expect(warnings.join()).not.toContain("guard");
+  },
+);
