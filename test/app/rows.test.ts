@@ -164,7 +164,7 @@ test.each(["3s", "15s"])("a stall in a run of %s is told from its start, with th
   expect(rows.slice(loss)).toContain("n1 gets c1's write k1 = 1 | no change | read isLocked true");
   expect(rows.filter((text) => text.includes("gets n1's Beat"))).toHaveLength(1);
   expect(rows.join()).not.toContain("expire");
-  expect(rows.at(-1)).toBe("still stalled; since 200ms, the nodes sent Beat");
+  expect(rows.at(-1)).toBe("since 200ms, the nodes sent only Beat");
 });
 
 test("a read shows the diverged key first, and a stamp has one unit in every field", () => {

@@ -63,7 +63,7 @@ const ageText = ({ ageNs, isLowerBound }: StaleReads): string => staleAgeText(ag
 
 const atLeast = ({ isLowerBound }: StaleReads): string => (isLowerBound ? "at least " : "");
 
-/** Where reads are stale without faults too, a lower bound or a smaller count says nothing. Their age is the finding. */
+/** Where reads are stale without faults too, a lower bound or a smaller count says nothing. */
 function statesOnlyAge({ count, isLowerBound, withoutFaults }: StaleReads): boolean {
   return withoutFaults !== undefined && (isLowerBound === true || count < withoutFaults.count);
 }

@@ -30,10 +30,12 @@ export const kindOf = ({ peer, name }: TraceEvent): string => `${peer} ${name}`;
  * Of a run with more kinds, only those of which a receiver missed a single message. A fault's own row implies that it
  * drops a steady stream, such as heartbeats.
  */
-export function lostMessagesOf({ calls, events }: Failure, slice: Slice, lastEvent: number): LostMessages[] {
+export function lostMessagesOf({ calls, events, isAtEnd }: Failure, slice: Slice, lastEvent: number): LostMessages[] {
+  // A loss that begins in a stall may go on after its limit.
+  const end = isAtEnd ? events.count : Math.min(lastEvent + 1, events.count);
   const drops: TraceEvent[] = [];
   const deliveries = new Map<string, TraceEvent[]>();
-  for (let id = calls[0]?.event ?? 0; id <= Math.min(lastEvent, events.count - 1); id += 1) {
+  for (let id = calls[0]?.event ?? 0; id < end; id += 1) {
     const event = events.at(id)!;
     if (event.kind === "drop") drops.push(event);
     if (event.kind === "deliver") addTo(deliveries, kindOf(event), event);
@@ -50,6 +52,8 @@ export function lostMessagesOf({ calls, events }: Failure, slice: Slice, lastEve
 
   const kinds: LostMessages[] = [];
   for (const alike of groupBy(drops, kindOf).values()) {
+    if (alike[0]!.id > lastEvent) continue;
+
     const sender = senderOf(alike[0]!, slice);
     const isImplied = alike.every((drop) => !isWithoutFault(drop) && arrivedLater(drop));
     if (sender !== undefined && !isImplied) kinds.push({ drops: alike, sender });

@@ -64,7 +64,7 @@ function packed(open: string, items: readonly string[], close: string, room: num
   return [...lines, line + close];
 }
 
-/** The values from before the call. First comes a key that the check names, then what decided the call, then short values. */
+/** The values from before the call: first a key that the check names, then what decided the call, then short ones. */
 function stateRead(call: Call, findings: Findings, room: number): string[] {
   if (isRestart(call)) return [];
 
