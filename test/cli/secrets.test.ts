@@ -1,8 +1,10 @@
 /** Plants made-up tokens in a service, and unpacks everything that is made for sharing. */
-import { readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { inflateRawSync } from "node:zlib";
 import { beforeAll, expect, test } from "vitest";
+import { nodeHost } from "../../sim/app/host.node.ts";
+import { readJournalFile } from "../../sim/campaign/workers/journal-file.ts";
 import { formats } from "../../sim/cli/export/formats.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { folders } from "../guests/async/support.ts";
@@ -125,4 +127,56 @@ test("--show-secrets shows them", { timeout: 120_000 }, async () => {
 test("services get no link", async () => {
   const { code, stdout, stderr } = await command("export", "s.yaml", "--to", "link");
   expect([code, stdout, stderr]).toEqual([2, "", expect.stringContaining("a link cannot run services")]);
+});
+
+const crashing = folders()({
+  "a.env": `TOKEN=${FROM_FILE}\n`,
+  "b.env": `TOKEN=${PASSWORD}\n`,
+  "api.mjs": `import { createServer } from "node:http";
+    createServer(() => { throw new Error("bad token " + process.env.TOKEN); }).listen(80);`,
+  "test.mjs": `export const client = () => fetch("http://api/");`,
+  "s.yaml": `version: 2
+services: { api: { run: ./api.mjs, envFile: ./a.env } }
+test: ./test.mjs
+duration: 2s
+workload: { clients: 1, rate: 5/s }
+`,
+});
+
+test("a sweep's page has no token of any cell, and git ignores its journal", { timeout: 120_000 }, async () => {
+  const vary = "experiment.vary.services.api.envFile=[./a.env, ./b.env]";
+  mkdirSync(join(crashing, ".git"));
+  await splitbrain(["sweep", "s.yaml", "--set", vary, "--runs", "1", "--workers", "1", "--out", "swept"], {
+    cwd: crashing,
+  });
+
+  const read = (name: string) => readFileSync(join(crashing, "swept", name), "utf8");
+  for (const token of [FROM_FILE, PASSWORD]) expect(read("s-seed1.sweep.jsonl")).toContain(token);
+  expect(read("s-seed1.sweep.html")).toContain("bad token ****");
+  expect(read("s-seed1.sweep.html")).not.toMatch(MARKER);
+  expect(read(".gitignore")).toContain("*");
+});
+
+test("merge masks the report of a hunt whose commands it may not run", { timeout: 120_000 }, async () => {
+  // A hunt of a real program needs a C compiler, so this is the recorded hunt with a command in its scenario.
+  const { header, outcomes } = readJournalFile(join(cwd, "hunt/s-seed1.hunt.jsonl"))!;
+  const plan = { ...header.plan, text: header.plan.text.replace("run: ./payments.mjs", "command: sleep 9") };
+  const journal = nodeHost.files.openJournal(join(cwd, "commands-seed1.hunt.jsonl"), { ...header, plan }, undefined);
+  for (const outcome of outcomes.values()) journal.write({ outcome, atMs: 0 });
+  journal.close();
+
+  const { stdout } = await command("merge", "commands-seed1.hunt.jsonl", "--out", "refused");
+
+  expect(stdout).toContain("--allow-commands");
+  expect(stdout).toContain(`echoed ${"*".repeat(FROM_FILE.length)}`);
+  expect(unpacked("refused/commands-seed1.hunt.html")).not.toContain(FROM_FILE);
+});
+
+test("merge warns if it cannot load the scenario that names the secrets", { timeout: 120_000 }, async () => {
+  const elsewhere = join(cwd, "elsewhere");
+  mkdirSync(elsewhere);
+
+  const { stderr } = await splitbrain(["merge", "../hunt/s-seed1.hunt.jsonl"], { cwd: elsewhere });
+
+  expect(stderr).toContain("may show the values of its environment files");
 });

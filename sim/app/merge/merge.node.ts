@@ -1,5 +1,7 @@
 /** `merge`: the result of a hunt from its journal, or from those of its shards. */
 import { withoutSecrets } from "../secrets/hunt.ts";
+import { Secrets } from "../secrets/secrets.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
 import type { FoundShard, MergedShards } from "../../campaign/journal/merge.ts";
 import type { HuntCampaign } from "../hunt/campaign.node.ts";
 import type { FailureSettings } from "../hunt/failures.node.ts";
@@ -32,7 +34,14 @@ export async function merge(
   const whole = wholeJournal(found);
   const stored = await (whole ? openWholeHunt(whole, allowsCommands) : openShards(found, folder, allowsCommands));
   const result = await resultOf(stored, settings, caller);
-  return stored.planned === undefined ? result : withoutSecrets(result, stored.planned.scenario, settings);
+  if (stored.scenario !== undefined) return withoutSecrets(result, stored.scenario, settings);
+  if (result.protocol !== SERVICES || settings.showsSecrets === true) return result;
+
+  caller.warn(
+    "warning: the scenario cannot be loaded, so the report and the page may show the values of its environment " +
+      "files. To mask them, run `merge` in the folder in which the hunt ran.",
+  );
+  return new Secrets([result.files.journal]).maskData(result);
 }
 
 async function resultOf(stored: StoredHunt, settings: MergeSettings, caller: Caller): Promise<HuntResult> {

@@ -8,6 +8,7 @@ import { JournalError, type Journal, type JournalHeader } from "../../campaign/j
 import { mergeShards, type FoundShard, type MergedShards } from "../../campaign/journal/merge.ts";
 import { stemOf, subjectOf } from "../../campaign/journal/subject.ts";
 import { remark } from "../../explain/remarks/remark.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { loadSource } from "../load/load-scenario.node.ts";
 import { refuseStoredCommands } from "../load/stored-commands.ts";
@@ -23,6 +24,8 @@ import { recordedResult, type HuntResult } from "../hunt/result.ts";
 interface Rerun {
   /** Undefined if the scenario cannot be loaded. */
   readonly planned?: PlannedHunt;
+  /** Also set if the scenario loads but its commands may not run, because it names the secrets to mask. */
+  readonly scenario?: Scenario | undefined;
   /** Why this build does not repeat the recorded runs; undefined if it does. */
   readonly obstacle?: string | undefined;
 }
@@ -88,16 +91,16 @@ async function tryRerun(
   journals: readonly Journal[],
   allowsCommands: boolean,
 ): Promise<Rerun> {
-  let planned: PlannedHunt;
+  let planned: PlannedHunt | undefined;
   try {
     planned = await plan();
     refuseStoredCommands(planned.scenario, header.plan.file, allowsCommands);
   } catch (error) {
     const [reason] = (error instanceof Error ? error.message : String(error)).split("\n");
-    return { obstacle: `its scenario cannot be loaded: ${reason}` };
+    return { scenario: planned?.scenario, obstacle: `its scenario cannot be loaded: ${reason}` };
   }
   const obstacle = journals.map((journal) => differenceOnRerun(planned, journal)).find((one) => one !== undefined);
-  return { planned, obstacle };
+  return { planned, scenario: planned.scenario, obstacle };
 }
 
 /** Unlike a shard, a whole journal only names the user's modules, so they are loaded from their files. */

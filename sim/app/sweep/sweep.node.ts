@@ -40,7 +40,8 @@ export interface Swept {
 export async function sweep(name: string, target: SweepTarget, settings: CampaignSettings,
   caller: Caller): Promise<Swept> {
   const planned = resumedSweep(await planSweep(name, target), settings);
-  const removeFolder = prepareFolder(settings.folder, { isShared: true });
+  // The journal and the JSON quote the services' output, which may have secrets.
+  const removeFolder = prepareFolder(settings.folder, { isShared: planned.scenario.deployment === undefined });
   try {
     return written(planned, await runSweep(planned, settings, caller), settings);
   } catch (error) {

@@ -1,7 +1,7 @@
 /** From the flags of `sweep` to its page, its report and its exit code. */
 import { sweep } from "../../app/sweep/sweep.node.ts";
 import { pageData, runCommand } from "../../campaign/sweep/page.ts";
-import { secretsOf } from "../../app/secrets/scenario.ts";
+import { maskedSweepPage } from "../../app/secrets/sweep.ts";
 import { pageOf, withReplay } from "./page.ts";
 import { writeWhole } from "../../app/files/output.node.ts";
 import { limitFlags } from "../../app/hunt/undecided.ts";
@@ -22,12 +22,8 @@ export async function sweepScenario(name: string, args: Args, terminal: Terminal
   const swept = await sweep(name, target, settings, runCallerOf(args, terminal));
   const { planned, campaign, json, base } = swept;
   const command = { program: programName(), scenario: name, mutant: args.text("mutant"), set: args.texts("set") };
-  const maskedReport = secretsOf(planned.scenario).maskData(campaign.report.campaign);
-  const page = withReplay(
-    pageData(planned, { ...campaign.report, campaign: maskedReport }, command),
-    planned,
-    `${base}.replay.html`,
-  );
+  const masked = maskedSweepPage(pageData(planned, campaign.report, command), planned);
+  const page = withReplay(masked, planned, `${base}.replay.html`);
   writeWhole(`${base}.html`, pageOf(page), "the page");
   const style = { paint: terminal.paint, columns: terminal.columns, isQuiet: args.flag("quiet") };
   const rerun: SweepReportInput["rerun"] = (cell, seed, kind, more) =>

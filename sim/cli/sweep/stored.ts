@@ -10,6 +10,7 @@ import { CellSamples } from "../../campaign/sweep/samples.ts";
 import { metricOf, resultName } from "../../campaign/sweep/names.ts";
 import { measuredIn, raceReport, sweptCells, type SweepPlan, type SweepReport } from "../../campaign/sweep/sweep.ts";
 import { tableOf } from "../../campaign/sweep/table.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
 import { UsageError } from "../exit.ts";
 import type { HuntSettings } from "../hunt/options.ts";
 import { prepareFolder, writeWhole } from "../../app/files/output.node.ts";
@@ -32,7 +33,7 @@ export function reportStoredSweep({ name, journal }: FoundShard, settings: Setti
   const campaign = { report: reportOf(journal, planned.sweep), isInterrupted, elapsedMs: journal.elapsedMs };
   // The sweep's own files also have its comparison with a reference, so they are not overwritten.
   const base = join(folder, `${stemOf(name)}-seed${journal.header.firstSeed}.recorded`);
-  prepareFolder(folder, { isShared: true });
+  prepareFolder(folder, { isShared: planned.protocol !== SERVICES });
   const files = { table: `${base}.csv`, result: `${base}.json`, ...writeFigure(planned, campaign.report, base) };
   const complete = jsonOf(planned, campaign, [], [], files);
   const json = isInterrupted && complete.verdict === "pass" ? { ...complete, verdict: "unknown" as const } : complete;
