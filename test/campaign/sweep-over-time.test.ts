@@ -7,6 +7,7 @@ import type { Outcome } from "../../sim/campaign/jobs/job.ts";
 import { overTimeFigure } from "../../sim/campaign/sweep/over-time.ts";
 import { planOf } from "../../sim/campaign/sweep/plan.ts";
 import { sweep } from "../../sim/campaign/sweep/sweep.ts";
+import { fitted, textWidth } from "../../sim/explain/figure/canvas.ts";
 import { placeLabels } from "../../sim/explain/over-time/labels.ts";
 import { overTimeSvg } from "../../sim/explain/over-time/svg.ts";
 import { run } from "../../sim/index.ts";
@@ -127,6 +128,30 @@ test("a resumed sweep whose first runs have no bins says how many runs the figur
 
   expect((await swept(withSeeds(2), older)).figure).toBeUndefined();
   expect((await swept(withSeeds(3), older)).text).toContain("From 1 of 3 runs");
+});
+
+test("cells whose names differ only after a label's end are numbered, and named in full", async () => {
+  const prefix = "three replicas in one data centre with";
+  const cells = `cells: { ${prefix} loss: { network.loss: 1% }, ${prefix} none: {} }`;
+  const { text } = await swept(`${STORE}faults: [{ at: 1s, for: 1s, crash: n1 }]\nexperiment: { repeat: 1, ${cells} }`);
+
+  expect(text).toMatch(/\(1\) three replicas[^:]*…: [^]*\(2\) three replicas[^:]*…: /);
+  expect(text).toContain(`(1) ${prefix} loss`);
+  expect(text).toContain(`(2) ${prefix} none`);
+});
+
+test("a Japanese letter takes the room of two Latin ones", () => {
+  expect(textWidth("一貫性")).toBe(textWidth("quorum"));
+  expect(fitted("強い一貫性", textWidth("quorums"))).toBe("強い一…");
+});
+
+test("the figure explains the gap in which a closed loop sends nothing", async () => {
+  const outage = "faults: [{ at: 1s, for: 2s, crash: all }]\nexperiment: { repeat: 1 }";
+  const closed = await swept(STORE.replace("rate: 60/s", "think: 20ms").replace("300ms", "1s") + outage);
+  const open = await swept(STORE + outage);
+
+  expect(closed.text).toContain("A gap in the first panel");
+  expect(open.text).not.toContain("A gap in the first panel");
 });
 
 test("six labels with one target stay in the panel, and do not overlap", () => {

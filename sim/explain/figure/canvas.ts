@@ -48,11 +48,23 @@ const LETTER = 0.56;
 /** How much wider bold text is. */
 export const BOLD = 1.12;
 
-export const textWidth = (text: string, size = TEXT_SIZE): number => text.length * size * LETTER;
+/** These are about twice as wide as a Latin letter. */
+const WIDE_LETTERS = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}]/gu;
+
+const columnsOf = (text: string): number => text.length + (text.match(WIDE_LETTERS)?.length ?? 0);
+
+export const textWidth = (text: string, size = TEXT_SIZE): number => columnsOf(text) * size * LETTER;
 
 export function fitted(text: string, width: number, size = TEXT_SIZE): string {
   const most = Math.floor(width / (size * LETTER) + 0.01);
-  return text.length <= most ? text : `${text.slice(0, Math.max(0, most - 1)).trimEnd()}…`;
+  if (columnsOf(text) <= most) return text;
+
+  let kept = "";
+  for (const letter of text) {
+    if (columnsOf(kept + letter) >= most) break;
+    kept += letter;
+  }
+  return `${kept.trimEnd()}…`;
 }
 
 /** Breaks a text at spaces, and within a word that is longer than a line. */

@@ -45,6 +45,9 @@ const CURVE_SPACING = 1.5;
 /** A label gives the value before the fault too, if the two differ by more than this share. */
 const NOTABLE_CHANGE = 0.15;
 
+/** As much of a cell's name as a label has room for. */
+export const labelName = (name: string): string => fitted(name, MAX_NAME_WIDTH, LABEL_SIZE);
+
 export function drawPanel(canvas: Canvas, panel: Panel, frame: PanelFrame, series: readonly Series[]): void {
   const yOf = (value: number): number => frame.bottom - panel.scale.shareOf(value) * (frame.bottom - frame.top);
   const positionOf = (point: CurvePoint, value: number): Point => ({ x: frame.xOf(point.timeNs), y: yOf(value) });
@@ -100,7 +103,7 @@ function drawLabels(
 ): void {
   const style = { size: LABEL_SIZE, isBold: true };
   const labels = series.map((cell) => {
-    const text = `${fitted(cell.name, MAX_NAME_WIDTH, LABEL_SIZE)}: ${valueText(cell, panel)}`;
+    const text = `${labelName(cell.name)}: ${valueText(cell, panel)}`;
     const value = cell.during[panel.level] ?? cell.before[panel.level];
     const target = { x: frame.faultX, y: value === null ? frame.bottom : yOf(value) };
     return { text, target, width: MARK_WIDTH + canvas.widthOf(text, style) + 6 };

@@ -6,8 +6,8 @@ import { listOf } from "../value.ts";
 import { figure as figureText } from "../estimates.ts";
 import { BOLD, box, Canvas, fitted } from "../figure/canvas.ts";
 import { documentOf, WIDTH } from "../figure/document.ts";
-import type { OverTimeFigure, SeriesGroup } from "./model.ts";
-import { drawPanel, valueText, type Panel } from "./panel.ts";
+import type { Curve, OverTimeFigure, Series, SeriesGroup } from "./model.ts";
+import { drawPanel, labelName, valueText, type Panel } from "./panel.ts";
 import { latencyScale, SHARE_SCALE, timeScale, type Scale } from "./scales.ts";
 
 const MARGIN = 14;
@@ -76,6 +76,10 @@ function drawGroup(canvas: Canvas, group: SeriesGroup, panels: readonly Panel[],
   const faultX = drawFaults(canvas, group, xOf, height);
   canvas.y += 14;
 
+  // Truncated names may be equal, as those of a matrix with two settings are. Numbers then refer to the full names.
+  const needsKey = group.series.some(({ name }) => labelName(name) !== name);
+  const series = needsKey ? group.series.map(numbered) : group.series;
+
   for (const panel of panels) {
     const titleStyle = { size: 13, isBold: true };
     canvas.text(panel.title, MARGIN, canvas.y + 20, titleStyle);
@@ -83,7 +87,7 @@ function drawGroup(canvas: Canvas, group: SeriesGroup, panels: readonly Panel[],
 
     const top = canvas.y + PANEL_GAP;
     canvas.y = top + panel.height;
-    drawPanel(canvas, panel, { left: LEFT, right: RIGHT, top, bottom: canvas.y, xOf, faultX }, group.series);
+    drawPanel(canvas, panel, { left: LEFT, right: RIGHT, top, bottom: canvas.y, xOf, faultX }, series);
   }
 
   canvas.y += 6;
@@ -94,7 +98,12 @@ function drawGroup(canvas: Canvas, group: SeriesGroup, panels: readonly Panel[],
   const axisName = "When the operation was sent, in seconds after the first fault began";
   canvas.text(axisName, (LEFT + RIGHT) / 2, canvas.y + 31, { size: 12, anchor: "middle" });
   canvas.y += 46;
+
+  if (!needsKey) return;
+  for (const { name } of series) canvas.paragraph(shorten(name, MAX_TEXT_LENGTH), MARGIN, TEXT_WIDTH, {});
 }
+
+const numbered = (cell: Series, index: number): Series => ({ ...cell, name: `(${index + 1}) ${cell.name}` });
 
 /** A period is as dark as the share of the runs that have a fault in it. Returns the x of the faults' name. */
 function drawFaults(canvas: Canvas, group: SeriesGroup, xOf: (timeNs: number) => number, height: number): number {
@@ -130,9 +139,11 @@ function notesOn({ groups, omitted, widthsNs, runs }: OverTimeFigure): string[] 
   const basis = `${isPartial ? `${formatCount(runs.drawn)} of ` : ""}${countOf(runs.total, "run")}`;
   const widths = listOf(widthsNs.map((ns) => formatDuration(ns)));
   const isShadeGraded = groups.some(({ faults }) => faults.some(({ share }) => share < 1));
+  const hasGap = groups.some(({ series }) => series.some(({ curves }) => hasInnerGap(curves.success)));
   const method = [
     "Labels give the mean during the faults (shaded).",
     ...(isShadeGraded ? ["The shade is lighter where fewer runs have a fault."] : []),
+    ...(hasGap ? ["A gap in the first panel means that no operation was sent, as when all clients wait."] : []),
     `From ${basis}, in bins of ${widths}. A line is the mean of a cell's seeds, and its band has the middle 80%.`,
   ];
   notes.push(method.join(" "));
@@ -142,6 +153,9 @@ function notesOn({ groups, omitted, widthsNs, runs }: OverTimeFigure): string[] 
   }
   return notes;
 }
+
+/** Before a curve's first point, the workload has not begun. That needs no explanation. */
+const hasInnerGap = (curve: Curve): boolean => curve.some((point, bin) => point === null && Boolean(curve[bin - 1]));
 
 function textAlternative({ groups }: OverTimeFigure, panels: readonly Panel[]): string[] {
   return groups.flatMap(({ heading, series }) =>
