@@ -10,14 +10,14 @@ const argv = process.argv.slice(2);
 const isForPrograms = argv.some((word) => /^--(json|reporter|format)(=|$)/.test(word)) && !argv.includes("--help") && !argv.includes("-h");
 const terminal = openTerminal(argv.includes("--no-color"), isForPrograms);
 
-async function fail(error: unknown): Promise<number> {
+async function fail(error: unknown, isUncaught = false): Promise<number> {
   const { reportFailure } = await import("./output/failure.ts");
-  return reportFailure(error, { argv, isJson: argv.includes("--json"), terminal });
+  return reportFailure(error, { argv, isJson: argv.includes("--json"), terminal, isUncaught });
 }
 
-// Whatever escapes a promise is our mistake; it must not look like a crash of Node.
+// Whatever escapes a promise must not look like a crash of Node.
 process.on("uncaughtException", (error) => {
-  fail(error).then(
+  fail(error, true).then(
     (code) => process.exit(code),
     () => process.exit(exitCodes.internal),
   );

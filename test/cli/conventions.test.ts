@@ -71,6 +71,20 @@ test("export writes the file that --out names, and refuses a name of another for
   expect([refused.code, refused.stderr]).toEqual([2, expect.stringContaining("Use --to svg")]);
 });
 
+test("a rejected promise in the user's module is not reported as our bug", async () => {
+  const invariants = `import { defineInvariant } from "splitbrain";
+Promise.reject(new Error("forgotten"));
+export default [defineInvariant("any", () => true)];`;
+  const cwd = folderWith({ "s.yaml": SCENARIO, "mine.mjs": invariants });
+
+  const { code, stderr } = await splitbrain(["run", "s.yaml", "--set", "invariants=./mine.mjs"], {
+    cwd,
+    isApart: true,
+  });
+
+  expect([code, stderr]).toEqual([2, expect.stringContaining("Error: forgotten (mine.mjs:2)")]);
+});
+
 test("scenarios of one name keep their own traces, and each has the same name in a later run", async () => {
   const cwd = folderWith({ "s.yaml": SCENARIO, "a/t.yaml": SCENARIO, "b/t.yaml": SCENARIO, "a/s.yaml": SCENARIO });
   const traces: string[] = [];

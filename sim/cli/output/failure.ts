@@ -3,6 +3,7 @@ import { arch, platform } from "node:os";
 import { resolve, sep } from "node:path";
 import { InputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { paintedDiagnostics } from "./diagnostics.ts";
+import { placeOfThrow, thrownInWords } from "../../runtime/thrown.ts";
 import { VERSION } from "../../version.ts";
 import { AbortedError, exitCodes, UsageError } from "../exit.ts";
 import { foreignPackagesError } from "./foreign-packages.ts";
@@ -15,15 +16,20 @@ export interface FailureContext {
   readonly argv: readonly string[];
   readonly isJson: boolean;
   readonly terminal: Terminal;
+  /** No caller of ours was waiting for it, as with a rejected promise. */
+  readonly isUncaught?: boolean;
 }
 
 /** Reports an error and returns its exit code: 2 where the input or the usage was wrong, 70 where we were. */
-export function reportFailure(error: unknown, { argv, isJson, terminal }: FailureContext): number {
+export function reportFailure(error: unknown, { argv, isJson, terminal, isUncaught }: FailureContext): number {
   if (error instanceof InputError) return reportInput(error.diagnostics, isJson, terminal);
   if (isUsersMistake(error)) return reportUsage(error, isJson, terminal);
   if (error instanceof AbortedError) {
     reportUsage(error, isJson, terminal);
     return exitCodes.unknown;
+  }
+  if (isUncaught === true && placeOfThrow(error) !== undefined) {
+    return reportUsage(new UsageError(`your module has an uncaught error: ${thrownInWords(error)}`), isJson, terminal);
   }
   const unusablePath = pathError(error);
   if (unusablePath !== undefined) return reportUsage(unusablePath, isJson, terminal);
