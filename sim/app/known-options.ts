@@ -15,7 +15,7 @@ export function requireKnownOptions(
   hintFor?: (name: string) => string | undefined,
 ): void {
   if (typeof options !== "object" || options === null || Array.isArray(options)) {
-    throw new TypeError(`the second argument of ${functionName} must be an object of options`);
+    throw new TypeError(`the last argument of ${functionName} must be an object of options`);
   }
 
   const unknownName = Object.keys(options).find((name) => !Object.hasOwn(names, name));

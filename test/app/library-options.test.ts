@@ -40,6 +40,14 @@ test.each([
   await expect(call([termStaysZero])).rejects.toThrow("must be an object");
 });
 
+test("parseScenario, defineInvariant and a budget of walks refuse a misspelt option", async () => {
+  const context = { file: "-", protocols: () => library.protocols.raft, protocolNames: ["raft"] };
+  expect(functions.parseScenario("protocol: raft", { ...context, seed: 7 }).world.seed).toBe(7);
+  expect(() => functions.parseScenario("protocol: raft", { ...context, seeds: 7 })).toThrow("no option `seeds`");
+  expect(() => functions.defineInvariant("a", () => true, { mayNeverFails: true })).toThrow("`mayNeverFail`?");
+  await expect(functions.assertProperty("raft", { walks: { steps: 5, depth: 2 } })).rejects.toThrow("`depth`");
+});
+
 test("scenarios says where an option belongs", () => {
   expect(() => scenarios("raft", { runs: 5 } as object)).toThrow("only assertProperty has it");
   expect(() => scenarios("raft", { preVote: true } as object)).toThrow("options: { preVote: … }");
