@@ -125,7 +125,10 @@ export function valueText({ before, during, isMedianBound, hasFaults }: Series, 
   const usual = before[level];
   const value = during[level];
   if (value === null && usual === null) return "not measured";
-  if (value === null) return `${scale.format(usual!)} ${hasFaults ? "before, no value during" : "without a fault"}`;
+  if (!hasFaults) return `${scale.format(usual!)} without a fault`;
+  // A fault without a duration, such as a clock's jump, may meet no operation.
+  if (during.success === null) return `${scale.format(usual!)} before the fault`;
+  if (value === null) return `${scale.format(usual!)} before, no value during`;
 
   const text = `${level === "p50Us" && isMedianBound ? "≥" : ""}${scale.format(value)}`;
   if (usual === null || scale.format(usual) === text) return text;

@@ -141,7 +141,7 @@ function notesOn({ groups, omitted, widthsNs, runs }: OverTimeFigure): string[] 
   const isShadeGraded = groups.some(({ faults }) => faults.some(({ share }) => share < 1));
   const hasGap = groups.some(({ series }) => series.some(({ curves }) => hasInnerGap(curves.success)));
   const method = [
-    "Labels give the mean during the faults (shaded).",
+    "Labels give the mean during the faults (shaded), and before them if that differs.",
     ...(isShadeGraded ? ["The shade is lighter where fewer runs have a fault."] : []),
     ...(hasGap ? ["A gap in the first panel means that no operation was sent, as when all clients wait."] : []),
     `From ${basis}, in bins of ${widths}. A line is the mean of a cell's seeds, and its band has the middle 80%.`,
