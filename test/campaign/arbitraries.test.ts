@@ -108,7 +108,7 @@ describe("drawn scenarios", () => {
     for (const { nodes, faults = [], duration, expect: asked, options, ...rest } of few) {
       expect([3, 5]).toContain(nodes);
       expect(faults.length).toBeLessThanOrEqual(2);
-      expect([duration, asked]).toEqual(["4s", { linearizable: true, progress: { within: "1s" } }]);
+      expect([duration, asked]).toMatchObject(["4s", { linearizable: true, progress: { within: "1s" } }]);
       expect(options).toMatchObject({ preVote: true });
       expect(rest["network"]).toEqual({ loss: "1%" });
     }

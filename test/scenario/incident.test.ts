@@ -46,7 +46,9 @@ describe("a scenario that stands for a public outage", () => {
       incident: { ...incident, cure: { "options.compareWhenWriting": false }, cured: { invariants: true } },
     });
     const { verdict, expectations, cured } = result;
-    expect(verdictSentence(complete(result))).toBe("FAIL: with the fix, 1 of 1 expectation did not hold (invariants)");
+    expect(verdictSentence(complete(result))).toBe(
+      "FAIL: with the fix, 2 of 2 expectations did not hold (invariants, progress)",
+    );
     expect([verdict, expectations[0]?.verdict, cured?.verdict]).toEqual(["fail", "pass", "fail"]);
   });
 

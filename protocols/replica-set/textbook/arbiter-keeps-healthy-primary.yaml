@@ -10,4 +10,5 @@ faults:
   - { at: 5s, bridge: [n1, arbiter, n2] }
   - { at: 35s, crash: n1 }
 slices: { bridged: { between: [5s, 34s] }, after: { between: [60s, 63s] } }
-expect: { leader.changes: "== 2", availability@bridged: "== 100%", availability@after: "== 100%" }
+# With `w: 1`, the crash loses the writes that n2 could not fetch.
+expect: { writes.lost: off, leader.changes: "== 2", availability@bridged: "== 100%", availability@after: "== 100%" }

@@ -10,4 +10,5 @@ workload:
   from: 500ms
   rate: [{ for: 1s, rate: 60/s }, { for: 1s, rate: 600/s }, { for: 11s, rate: 60/s }]
 slices: { late: { between: [10s, 12s] } }
-expect: { availability@late: ">= 90%" }
+# The backlog of the burst takes longer to drain than `progress` allows.
+expect: { progress: off, availability@late: ">= 90%" }
