@@ -84,6 +84,8 @@ const workspace = new Workspace({
 let started = "";
 /** While files are being opened over a live cluster: the address that has its session. */
 let liveAddress: string | undefined;
+/** The files that a worker is still identifying or checking. */
+let pendingFiles: readonly File[] = [];
 
 const tour = new Tour((id) => go({ type: "bundled", id, seed: undefined }));
 
@@ -277,12 +279,17 @@ function againOf(header: TraceHeader, wanted: Wanted): ((seed: number) => void) 
 const packed = (name: string, source: string): Promise<string> => packScenario(withNameLine(name, source));
 
 /** Opens files of every kind, the last one in front; and says what cannot be opened. */
-async function openFiles(files: readonly File[]): Promise<void> {
+async function openFiles(chosen: readonly File[]): Promise<void> {
+  // This call replaces one that is still reading, so it takes over that call's files.
+  const files = [...pendingFiles, ...chosen];
+  pendingFiles = files;
   tour.leave();
   const loading = loadingPage(files.length === 1 ? `Reading ${files[0]!.name}` : `Reading ${files.length} files`);
   // A live cluster goes on until a file takes its place.
   const left = isLive(location.hash) ? page.signal : turnTo(() => loading.element);
   const brought = await bring(files, carried.run?.modules ?? [], startWorker(), left);
+  if (pendingFiles !== files) return;
+  pendingFiles = [];
   if (brought === undefined) return;
   liveAddress = isLive(location.hash) ? location.href : undefined;
   const problems: Notice[] = [];

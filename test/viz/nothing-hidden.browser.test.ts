@@ -67,6 +67,12 @@ browserTest(
     const settings = await linkedSettings(page);
     expect([settings.get("find"), settings.get("t")]).toEqual([null, "1300000000"]);
 
+    await page.keyboard.press("/");
+    await page.keyboard.type(".5s");
+    await page.keyboard.press("Enter");
+    const earlier = await linkedSettings(page);
+    expect([earlier.get("find"), earlier.get("t")]).toEqual([null, "500000000"]);
+
     await page.selectOption(".cluster .key-choice", "k2");
     await page.getByRole("tab", { name: "Source" }).click();
     await settled(page);
@@ -123,6 +129,26 @@ browserTest("a history does not replace another of the same name, and a wrong fi
   ]);
 });
 
+browserTest("a history that is still being checked stays when another file is opened", async (page) => {
+  await openStartPage(page);
+  // Both are dropped in one task, so no worker can answer in between.
+  await page.evaluate(
+    (histories) => {
+      for (const history of histories) {
+        const dataTransfer = new DataTransfer();
+        dataTransfer.items.add(new File([history], "history.edn"));
+        window.dispatchEvent(new DragEvent("drop", { dataTransfer }));
+      }
+    },
+    [lostAppend, passingHistory],
+  );
+  await page.waitForSelector(".run-tab");
+  expect(await page.locator(".run-tab > button:first-child").allTextContents()).toEqual([
+    expect.stringMatching(/^history\.ednfail/),
+    expect.stringMatching(/^history\.edn \(2\)pass/),
+  ]);
+});
+
 browserTest("the start page refuses a fractional seed, and passes a whole one to the editor", async (page) => {
   await openStartPage(page);
   await page.getByLabel("Edit before running").check();
@@ -142,6 +168,7 @@ browserTest("the start page refuses a fractional seed, and passes a whole one to
   await page.keyboard.type("\nnodez: 3");
   await expect.poll(() => page.locator(".bench-mistakes span code").allTextContents()).toContain("nodez");
   expect(await page.textContent(".bench-mistakes")).not.toContain("`");
+  expect(await page.locator(".editor-told code").allTextContents()).toContain("nodez");
 });
 
 browserTest("a wrong file leaves a live cluster open", async (page) => {

@@ -1,6 +1,6 @@
 /** A text field for a scenario, with line numbers, syntax colours and error marks. */
 import type { Diagnostic } from "../../sim/scenario/reading/diagnostics.ts";
-import { h } from "../dom.ts";
+import { h, withCode } from "../dom.ts";
 import { Completion } from "./completion.ts";
 import type { Completions } from "./tasks.ts";
 import { piecesOf } from "./yaml.ts";
@@ -162,7 +162,7 @@ function drawnLine(line: string, mistakes: readonly Diagnostic[]): HTMLElement {
     h("i", { class: "editor-wrong", style: `left:${column - 1}ch;width:${Math.max(1, length)}ch` }),
   );
   const [first] = mistakes;
-  const errorLabel = first !== undefined && h("span", { class: "editor-told" }, first.message);
+  const errorLabel = first !== undefined && h("span", { class: "editor-told" }, ...withCode(first.message));
   return h(
     "div",
     { class: "editor-line" },

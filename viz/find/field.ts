@@ -184,7 +184,7 @@ export class FindField {
   }
 }
 
-const beginsLikeTarget = (text: string): boolean => /^\s*[#@\d]/.test(text);
+const beginsLikeTarget = (text: string): boolean => /^\s*[#@.\d]/.test(text);
 
 const isJump = (text: string): boolean => targetOf(text) !== undefined || text.startsWith("#");
 

@@ -18,8 +18,8 @@ export function targetOf(text: string): Target | undefined {
   const event = /^#\s*(\d[\d,]*)$/.exec(text.trim())?.[1];
   if (event !== undefined) return { event: Number(event.replaceAll(",", "")) };
   const time = text.trim().replace(/^@\s*/, "");
-  if (!/^(\d+(\.\d+)?\s*(ns|[uµμ]s|ms|s|m|h)\s*)+$/.test(time)) return undefined;
-  const parts = [...time.matchAll(/(\d+(?:\.\d+)?)\s*(ns|[uµμ]s|ms|s|m|h)/g)];
+  if (!/^((\d+(\.\d+)?|\.\d+)\s*(ns|[uµμ]s|ms|s|m|h)\s*)+$/.test(time)) return undefined;
+  const parts = [...time.matchAll(/(\d+(?:\.\d+)?|\.\d+)\s*(ns|[uµμ]s|ms|s|m|h)/g)];
   return {
     timeNs: Math.round(
       parts.reduce((sum, [, value, unit]) => sum + Number(value) * (units[unit as string] as number), 0),
