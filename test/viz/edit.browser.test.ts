@@ -4,7 +4,7 @@ import { beforeAll, expect } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { run } from "../../sim/run/run.ts";
-import { pack } from "../../viz/model/navigation/origin.ts";
+import { packScenario } from "../../viz/model/navigation/origin.ts";
 import { browserTest, serveViewer } from "./browser.ts";
 import { replayDrawn, settled } from "./idle.ts";
 import { smallStore } from "./small-store.ts";
@@ -35,13 +35,13 @@ async function choose(page: Page, item: string): Promise<void> {
 browserTest(
   "a scenario is edited, with the command line's words at each mistake, and tried with other seeds",
   async (page) => {
-    await page.goto(`${base}?run#run=${await pack(`# A small store\n${text}`)}&seed=7`);
+    await page.goto(`${base}?run#run=${await packScenario(`# A small store\n${text}`)}&seed=7`);
     await choose(page, "Edit this scenario");
     await expect.poll(() => page.inputValue(".editor-field")).toBe(text.replace("seed: 5", "seed: 7"));
     await page.fill(".editor-field", text.replace("duration:", "duraton:"));
     await expect
       .poll(() => page.textContent(".bench-mistakes li"))
-      .toMatch(/^7:1unknown key `duraton`, did you mean `duration`\?Change to duration$/);
+      .toMatch(/^7:1unknown key duraton, did you mean duration\?Change to duration$/);
     await settled(page);
     await page.click('.bench-mistakes button:has-text("Change to duration")');
     await expect.poll(() => page.inputValue(".editor-field")).toBe(text);
