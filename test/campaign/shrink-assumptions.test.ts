@@ -123,6 +123,34 @@ test("a stall keeps a client that still tries when a correct protocol has failed
   expect(shrunk.operations).toBeLessThan(4);
 });
 
+/** Refuses writes for a second after a restart, and the faulty form for ever. */
+const recovering: AnyProtocol = {
+  name: "recovering",
+  options: { fixed },
+  boot: () => ({ isBusy: false }),
+  onStart(state, ctx) {
+    state.isBusy = ctx.now > ms(100);
+    ctx.setTimer("recovered", ms(1_000));
+  },
+  onMessage: {},
+  onTimer: { recovered: (state, ctx) => void (state.isBusy &&= !ctx.options.fixed) },
+  onRequest: {
+    write: ({ isBusy }, request, ctx) => ctx.reply(request, isBusy ? { type: "fail", error: "busy" } : { type: "ok" }),
+  },
+  promises: { progress: { within: "5s" } },
+};
+
+test.each([
+  ["a guarantee", "1s", {}],
+  ["an expectation with a long timeout", "5s", { expect: { progress: { within: "5s" } } }],
+])("a stall that violates %s is not shrunk to one early refusal", async (_, timeout, checks) => {
+  const workload = { clients: 1, rate: "4/s", timeout };
+  const faults = [{ at: "1s", for: "100ms", crash: "n1" }];
+  const shrunk = await shrunkWith(recovering, { nodes: 1, duration: "12s", workload, faults, ...checks });
+  expect([shrunk.outcome.kind, shrunk.fixed.kind], shrunk.text).toEqual(["fail", "pass"]);
+  expect(shrunk.operations).toBeLessThan(4);
+});
+
 const witnessOf = (paper: string): ScenarioData =>
   readData(readFileSync(join(root, "test/bench/papers", paper, "witness.yaml"), "utf8"));
 

@@ -1,6 +1,5 @@
 /** What the protocol may assume of the run that was found. A smaller run without it could fail the correct protocol too. */
 import { median } from "../../kernel/distribution.ts";
-import { ms } from "../../kernel/time.ts";
 import type { AnyProtocol, Shape } from "../../protocol.ts";
 import { baseChecksOf, bundledProtocols } from "../../protocol/invariants/bundled.ts";
 import { settlingTimeOf } from "../../protocol/invariants/settling.ts";
@@ -8,7 +7,6 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import type { Failure } from "../jobs/job.ts";
 import { readOptions } from "../swarm/written-options.ts";
 import { durationsOf } from "../swarm/timescale.ts";
-import { withinMs } from "../swarm/timeline.ts";
 import { sectionOf, timeOf, type Fields, type ScenarioData } from "./data.ts";
 import { NEEDS_RECOVERY } from "./fair.ts";
 import type { FoundRun } from "./gate/gate.ts";
@@ -40,6 +38,15 @@ export function keepsShortDelays({ original, scenario, target, observation }: Fo
   return (candidate) => delaysOf(candidate).every((delayNs, position) => delayNs <= longest[position]!);
 }
 
+/** A scenario also checks `progress` if its `expect` lacks it and the protocol guarantees it. */
+function progressDeadlineOf({ expect, promised = [] }: Scenario): number | undefined {
+  const checks = [...expect, ...promised.map(({ expectation }) => expectation)];
+  for (const check of checks) {
+    if (check.type === "progress") return check.within;
+  }
+  return undefined;
+}
+
 /**
  * Any protocol stalls a client that gives up before it can recover. So the clients keep their patience, and one that
  * still tried shortly before the deadline of `progress` goes on doing so. A mutant is compared with its protocol instead.
@@ -47,19 +54,22 @@ export function keepsShortDelays({ original, scenario, target, observation }: Fo
 export function keepsClientsTrying(
   { name }: Failure,
   original: ScenarioData,
-  { world, mutant }: Scenario,
+  scenario: Scenario,
   look: (data: ScenarioData) => Observation | undefined,
 ): Check {
-  const withinNs = ms(withinMs((original["expect"] ?? {}) as Fields, "progress"));
-  if (name !== "progress" || mutant !== undefined || withinNs === 0) return () => true;
-  const { timeout } = world.workload;
+  const withinNs = progressDeadlineOf(scenario);
+  if (name !== "progress" || scenario.mutant !== undefined || withinNs === undefined) return () => true;
+  const { timeout } = scenario.world.workload;
+  const marginNs = Math.min(timeout, withinNs / 4);
   const patienceOf = ({ workload = {} }: ScenarioData): string =>
     JSON.stringify(["timeout", "retry", "target"].map((key) => workload[key]));
   const clientsOf = ({ faults, operations }: Observation) => {
     const deadlineNs = withinNs + Math.max(0, ...faults.flat().map(({ fromNs, untilNs }) => untilNs ?? fromNs));
-    const isLateTry = ({ atNs }: ObservedOperation): boolean =>
-      atNs + timeout >= deadlineNs - Math.min(timeout, withinNs / 4) &&
-      atNs <= deadlineNs - Math.min(timeout, withinNs) / 2;
+    const isLateTry = ({ atNs, endedNs = Infinity }: ObservedOperation): boolean => {
+      // An operation that is refused at once does not try until its timeout, however long that is.
+      const triesForNs = endedNs - atNs < marginNs ? marginNs : timeout;
+      return atNs + triesForNs >= deadlineNs - marginNs && atNs <= deadlineNs - Math.min(triesForNs, withinNs) / 2;
+    };
     const countOf = (invoked: readonly ObservedOperation[]): number =>
       new Set(invoked.map(({ client }) => client)).size;
     const trying = countOf(operations.filter(isLateTry));

@@ -53,6 +53,8 @@ export interface ObservedOperation {
   readonly id?: number;
   readonly isOk?: boolean;
   readonly atNs: number;
+  /** Undefined if it never ended. */
+  readonly endedNs?: number;
   readonly client: string;
   readonly f: string;
   readonly key: string;
@@ -125,7 +127,7 @@ class Observer implements TraceSink {
     else if (kind === "deliver") this.#latenciesNs.push(time - (this.#sentNs.get(event.message) ?? time));
     else if (kind === "drop") this.#lost += 1;
     else if (kind === "invoke") this.#onInvoke(event);
-    else if (kind === "ok") this.succeeded.add(event.operation);
+    else if (kind === "ok" || kind === "fail" || kind === "info") this.#onEnd(event);
     else if (kind === "fault") this.#onFault(event);
     else if (kind === "faultEnd") this.#onFaultEnd(event);
     else if (kind === "emit") this.#onEmit(event);
@@ -150,6 +152,12 @@ class Observer implements TraceSink {
       steps: stepsIn(event),
       to: "",
     });
+  }
+
+  #onEnd({ kind, time, operation: id }: TraceEvent): void {
+    if (kind === "ok") this.succeeded.add(id);
+    const operation = this.operations.get(id);
+    if (operation !== undefined) this.operations.set(id, { ...operation, endedNs: time });
   }
 
   #onSend(event: TraceEvent): void {
