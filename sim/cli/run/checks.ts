@@ -40,15 +40,22 @@ export function checkLines(input: ReportInput, style: ReportStyle): string[] {
   // A skipped check may be why the verdict is unknown, so its reason is then printed, unless `promises` lists it.
   const hasReasonsBelow = result.expectations.some(({ name, verdict }) => name === "promises" && verdict === "unknown");
   const isBrief = !isVerbose && result.facts !== undefined && (result.verdict !== "unknown" || hasReasonsBelow);
+  const explained = isBrief ? skipped.filter((check) => missesOutage(check, result)) : skipped;
   if (isBrief) {
-    for (const { name } of skipped) marks.push(paint.dim(`  – ${name} (skipped)`));
+    const unexplained = skipped.filter((check) => !explained.includes(check));
+    for (const { name } of unexplained) marks.push(paint.dim(`  – ${name} (skipped)`));
     if (isStalenessUnknown(result)) marks.push(paint.dim("  – stale reads (not measured)"));
   }
 
   return [
     ...packIntoLines(marks, columns),
-    ...expectationLines({ notAsked: isBrief ? [] : skipped, expectations: detailed }, style),
+    ...expectationLines({ notAsked: explained, expectations: detailed }, style),
   ];
+}
+
+/** Whether the run passes with an outage that never ended, which the skipped check is meant to catch. */
+function missesOutage({ name }: NotAsked, { verdict, outages = [] }: RunResult): boolean {
+  return name === "progress" && verdict === "pass" && outages.some(({ isOpen }) => isOpen);
 }
 
 function needsOnlyMark(

@@ -144,10 +144,18 @@ function endingLines(input: ReportInput, style: ReportStyle): string[] {
     ...warningLines(input, style),
     ...labelled([
       ["replay", shown && paint.bold(`${program} view ${shellQuoted(shown)}`)],
+      ["explain", explainCommand(result, program)],
       ["evidence", evidenceCommand(input, program)],
       ...debug,
     ]),
   ];
+}
+
+/** The report has no handler calls, so a protocol's failure points to the command that shows them. */
+function explainCommand({ verdict, facts, host, files }: RunResult, program: string): string | undefined {
+  const isSimulatedProtocol = facts !== undefined && host !== "real";
+  if (verdict !== "fail" || !isSimulatedProtocol || files.trace === undefined) return undefined;
+  return `${program} explain ${shellQuoted(files.trace)}`;
 }
 
 /** For a check that failed after the end of the run, and so of the trace: a longer run, which includes the failure. */

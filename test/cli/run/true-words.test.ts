@@ -76,3 +76,20 @@ test("a busy consumer's receive is not sent, and a skipped check's reason is pri
   expect(text).toMatch(/of which \d+ not sent \(consumer busy\)/);
   expect(text.match(/had not been delivered/g)).toHaveLength(1);
 });
+
+test("a pass with an outage that never ends says why `progress` was skipped", async () => {
+  const faults = [{ at: "2s", crash: ["n1", "n2"] }];
+  const text = await report({ protocol: "raft", nodes: 3, duration: "6s", faults });
+  expect(text).toContain("– progress Skipped: a fault is still active at the end of the run: crash");
+});
+
+test("a failed run points to `explain`, and a passed one does not", async () => {
+  const cwd = emptyFolder();
+  const scenario = { version: 2, protocol: "raft", duration: "2s", expect: { "operations.ok": ">= 1" } };
+  writeFileSync(join(cwd, "s.yaml"), JSON.stringify(scenario));
+  const passed = await splitbrain(["run", "s.yaml"], { cwd });
+  const failed = await splitbrain(["run", "s.yaml", "--set", "expect.linearizable=false"], { cwd });
+  expect([passed.code, failed.code]).toEqual([0, 1]);
+  expect(passed.stdout).not.toContain("splitbrain explain");
+  expect(failed.stdout).toMatch(/explain +splitbrain explain \S+\.trace\n/);
+});
