@@ -20,7 +20,9 @@ const intros = scenarios.filter(({ id }) => id.startsWith("intro/"));
 
 /** Whether each property holds. A scenario that expects a violation passes if it does not. */
 function verdictsOfRun(source: string): { [check: string]: string } {
-  const scenario = scenarioFrom(source, { name: "intro", seed: undefined });
+  // A session has no chip for the guarantees that are decided at the end of a run.
+  const overrides = /^expect:/m.test(source) ? [{ path: "guarantees", value: "off" }] : [];
+  const scenario = scenarioFrom(source, { name: "intro", seed: undefined, overrides });
   const { result } = run(scenario);
   expect(result.verdict, source).toBe("pass");
   const checks = result.expectations.filter(({ name }) => name !== "returns" && !(name in result.metrics));
