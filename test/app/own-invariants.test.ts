@@ -15,6 +15,7 @@ const small = {
   duration: "1s",
   workload: { clients: 1, rate: "10/s" },
   expect: { invariants: true },
+  guarantees: "off",
 };
 const restart = { ...small, nodes: 1, faults: [{ at: "700ms", for: "50ms", crash: "n1" }] };
 const noLeader = defineInvariant<RaftShown>("mine", (node) => node.role !== "leader");
