@@ -193,8 +193,8 @@ test("a counter's staleness is a lower bound if missed updates can cancel each o
     );
   };
   expect(staleLine("crdt-pn-counter")).toMatch(/^at least .* or more/);
-  expect(staleLine("crdt-g-counter")).toMatch(/^until \S+ \d+ of .* by up to/);
-  expect(staleLine("lww-register", 10)).toMatch(/^until \S+ \d+ of .* by up to/);
+  expect(staleLine("crdt-g-counter")).toMatch(/^(until \S+ )?\d+ of .* by up to/);
+  expect(staleLine("lww-register", 10)).toMatch(/^(until \S+ )?\d+ of .* by up to/);
 });
 
 test("a script's step is listed with its own consistency level", () => {

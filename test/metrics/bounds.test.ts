@@ -8,7 +8,7 @@ const S = 1e9;
 const runOf = (scenario: object, seed?: number) =>
   runScenario(JSON.stringify({ version: 1, protocol: "lww-register", duration: "6s", ...scenario }), seed);
 const verdictsOf = (scenario: object) =>
-  runOf(scenario)
+  runOf({ ...scenario, guarantees: "off" })
     .expectations.slice(1)
     .map(({ verdict }) => verdict);
 

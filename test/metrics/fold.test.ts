@@ -15,6 +15,7 @@ import { slow } from "../cases.ts";
 const parse = (text: string): Scenario => parseScenario(text, { file: "x.yaml", protocols: (name) => protocols[name], protocolNames: Object.keys(protocols) });
 
 const troubled = `version: 1
+guarantees: off
 protocol: raft
 nodes: 5
 duration: 3s

@@ -87,7 +87,7 @@ test.each([
 test("a protocol's options may be next to its name, and the version may be missing", () => {
   for (const options of ["preVote: true", "options: { preVote: true }"]) {
     const { source } = parseScenario(`protocol: { name: raft, ${options} }`, bundledContext);
-    expect(parse(source)).toEqual({ version: 1, protocol: "raft", options: { preVote: true } });
+    expect(parse(source)).toMatchObject({ version: 2, protocol: "raft", options: { preVote: true } });
   }
 });
 

@@ -21,7 +21,8 @@ test("a sweep says what it simulated, gives its cells one length, and keeps its 
   const report = oneLine(stdout);
   expect(report).toContain("nodes 3 nodes (2 in us, 1 in eu) network round trips of 2ms between zones");
   expect(report).toContain(
-    "with a deadline of 1s for each operation workload 5/s on 5 keys duration 43s, with operations measured from 1s to 43s",
+    "with a deadline of 1s for each operation requests go where the client program sends them " +
+      "workload 5/s on 5 keys duration 43s, with operations measured from 1s to 43s",
   );
   expect(report).toContain("at 10s for 20s: us-1, us-2, c1 and c2 are partitioned from eu-1 and c3 (`20s`)");
   expect(report).toContain("The zones have no distances");

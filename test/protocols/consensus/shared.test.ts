@@ -80,15 +80,13 @@ it("EPaxos reports a command that declares no write", () => {
   expect(violations[0]!.message).toContain("accesses() returned [] for add");
 });
 
-it("a Raft machine's own option named preferredLeader keeps its meaning", () => {
-  const seen = new Set<unknown>();
-  const mine = raftWith<{}, { preferredLeader: number }>({
+it("a Raft machine may not name an option like one of Raft's", () => {
+  const machine = {
     options: { preferredLeader: { type: "integer", default: 0 } },
     boot: () => ({}),
-    apply: { write: (_state, _command, { options }) => void seen.add(options.preferredLeader) },
-  });
-  simulate(mine, { preferredLeader: 7 }, { duration: "500ms", workload: writes });
-  expect([...seen]).toEqual([7]);
+    apply: {},
+  } as const;
+  expect(() => raftWith(machine)).toThrow("'preferredLeader' is one of Raft's options; choose another name");
 });
 
 it.each(ALL)("%s logs a command once, however often it is retried meanwhile", (name) => {

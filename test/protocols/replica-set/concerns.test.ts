@@ -26,6 +26,7 @@ describe("causal sessions with two primaries", () => {
       { path: "options.readConcern", value: readConcern },
       { path: "options.w", value: w },
       { path: "expect", value: `{ ${OWN_WRITES}: true, ${READS}: true, ${WRITES}: "== 0", ${FOLLOW}: true }` },
+      { path: "guarantees", value: "off" },
     ];
     const violated = new Set<string>();
     for (let seed = 1; seed <= sampled(2, 200) || (violated.size < lost.length && seed <= 30); seed += 1)
