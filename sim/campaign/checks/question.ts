@@ -45,5 +45,9 @@ export function judgeQuestionRun({ cells, violation }: QuestionChecks, job: Job,
   const remarks = [...new Set(unexpected.map(({ invariant }) => invariant))].map((name) =>
     remark("sweep.violation", name),
   );
-  return { ...outcome, result: withRemarks({ ...result, expectations, verdict: verdictOf(expectations) }, remarks) };
+  const judged = withRemarks({ ...result, expectations, verdict: verdictOf(expectations) }, remarks);
+
+  // These are not enumerable, so a spread leaves them out.
+  const { sampleOf, overTime } = outcome;
+  return { ...outcome, sampleOf, overTime, result: judged };
 }
