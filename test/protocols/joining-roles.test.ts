@@ -9,6 +9,6 @@ const cases = Object.entries(protocols).flatMap(([protocol, { roles = {} }]) =>
 
 test.each(cases)("$join joins $protocol without violating an invariant", ({ protocol, join }) => {
   const scenario = { version: 1, protocol, duration: "3s", workload: { rate: "5/s" }, faults: [{ at: "1s", join }] };
-  const { expectations } = run({ ...scenario, expect: { invariants: true } } as never);
+  const { expectations } = run({ ...scenario, expect: { invariants: true }, guarantees: "off" } as never);
   expect(expectations.filter(({ verdict }) => verdict === "fail").map(({ detail }) => detail)).toEqual([]);
 });

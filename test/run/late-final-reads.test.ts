@@ -35,6 +35,7 @@ test("a run that stops early has none, so its verdict is unknown", () => {
     protocol: "raft",
     stop: { event: "election.won", after: "300ms" },
     expect: { eventual: true },
+    guarantees: "off",
   });
   expect(eventualOf(result)).toMatchObject({ verdict: "unknown", detail: expect.stringContaining("no final reads") });
 });

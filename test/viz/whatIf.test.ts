@@ -196,7 +196,7 @@ test("an option has another value from the beginning, and the mutant can be left
 test("a fault that leaves no time to settle takes that expectation away, and what cannot be run says why", () => {
   const late = before.events.findLast(({ time }) => time < 1.9e9)!;
   const { run } = changed(troublesOfNode(before.run, at(late.id, 0))[0]!);
-  expect((run.data.story.result?.expectations ?? []).map(({ name }) => name)).toEqual(["invariants"]);
+  expect((run.data.story.result?.expectations ?? []).map(({ name }) => name)).toEqual(["invariants", "linearizable"]);
   expect(changedScenario({ ...header, source: "" }, undefined)).toEqual({
     problem: "This trace does not include its scenario, so it cannot be rerun.",
   });
