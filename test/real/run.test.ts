@@ -73,7 +73,7 @@ nodes: 3
 duration: 9s
 workload: { clients: 2, think: 100ms, keys: { count: 2 }, operations: { write: 1 }, until: 2s, timeout: 5s, final: { after: 4s } }
 faults: [{ at: 2500ms, for: 100ms, crash: all, lose: ${lose} }]
-expect: { linearizable: true, invariants: true }`;
+expect: { linearizable: true, invariants: true, progress: off }`;
 
 const chain = `chain
 roles: { controller: 3, server: 2 }
@@ -94,7 +94,7 @@ faults:
   - { at: 3s, for: 700ms, isolate: n1 }
   - { at: 4s, for: 600ms, pause: n2 }
   - { at: 5s, for: 500ms, flaky: { link: [n1, n3], loss: 30% } }
-expect: { linearizable: true, invariants: true }`,
+expect: { linearizable: true, invariants: true, progress: off }`,
     );
     expect(verdicts).toEqual({ linearizable: "pass", invariants: "pass" });
     expect(result.host).toBe("real");
@@ -136,7 +136,7 @@ nodes: 3
 duration: 6s
 workload: { clients: 5, rate: 40/s, keys: { count: 1 }, operations: { read: 70, write: 30 }, target: any, timeout: 1s }
 faults: [{ when: election.won, after: 700ms, isolate: leader }]
-expect: { linearizable: true, invariants: true }`,
+expect: { linearizable: true, invariants: true, progress: off }`,
     );
     expect(verdicts).toEqual({ linearizable: "fail", invariants: "pass" });
   });
