@@ -44,7 +44,7 @@ test("parseScenario, defineInvariant and a budget of walks refuse a misspelt opt
   const context = { file: "-", protocols: () => library.protocols.raft, protocolNames: ["raft"] };
   expect(functions.parseScenario("protocol: raft", { ...context, seed: 7 }).world.seed).toBe(7);
   expect(() => functions.parseScenario("protocol: raft", { ...context, seeds: 7 })).toThrow("no option `seeds`");
-  expect(() => functions.defineInvariant("a", () => true, { mayNeverFails: true })).toThrow("`mayNeverFail`?");
+  expect(() => functions.defineInvariant("a", () => true, { mayNeverFails: true })).toThrow("are mayNeverFail");
   await expect(functions.assertProperty("raft", { walks: { steps: 5, depth: 2 } })).rejects.toThrow("`depth`");
 });
 

@@ -22,7 +22,7 @@ async function swept(text: string, done?: Map<number, Outcome>) {
   const options = { isOver: () => false, done, onOutcome: (outcome: Outcome) => void outcomes.push(outcome) };
   const { cells } = await sweep(serialExecutor(planned.plan, { protocols }), planned.sweep, options);
   const figure = overTimeFigure(planned, cells);
-  return { cells, outcomes, figure, text: figure && parseXml(overTimeSvg(figure)).text };
+  return { cells, outcomes, figure, text: figure && parseXml(overTimeSvg(figure)).text.replace(/\s+/g, " ") };
 }
 
 const STORE = `protocol: lww-register
