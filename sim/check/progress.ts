@@ -189,6 +189,12 @@ export class Progress implements TraceSink {
     const isShort = this.#sinceNs + withinNs > endNs;
     const late = asked.filter((_, index) => fates[index] === "late");
     const sentence = { withinNs, endNs, format };
+    if (this.#isBriefRefusal(late.map(([, client]) => client), withinNs)) {
+      const [endpoint, { errorNs }] = late[0]!;
+      const refusal = `its operation failed at ${format(errorNs)}, and the script ends soon after`;
+      const detail = `${clientOf(endpoint)} may have recovered: ${refusal} (to decide it, add a later operation)`;
+      return { ...base, verdict: "unknown", detail };
+    }
     if (late.length > 0) return { ...base, verdict: "fail", ...this.#failure(late, sentence, clientOf) };
     const stalled = this.#kinds.stalled(withinNs, endNs);
     if (stalled !== undefined && this.#countedFrom(stalled.firstNs) + withinNs <= endNs)
@@ -309,6 +315,14 @@ export class Progress implements TraceSink {
   #hasTriedOnce({ errorNs, tries }: Waiting): boolean {
     if (errorNs < 0 || tries > 1 || this.#isScripted) return false;
     return [...this.#clients.values()].some(({ lastNs }) => lastNs > errorNs);
+  }
+
+  /** A script that ends right after a prompt error shows no stall: a correct system also refuses during a handover. */
+  #isBriefRefusal(late: readonly Waiting[], withinNs: number): boolean {
+    const briefNs = Math.min(LONG_WAIT_NS, withinNs);
+    const isRefusedAtEnd = ({ errorNs, answeredNs, open, firstNs }: Waiting): boolean =>
+      errorNs >= 0 && answeredNs < 0 && open === 0 && this.#lastOperationNs - firstNs < briefNs;
+    return this.#isScripted && late.length > 0 && late.every(isRefusedAtEnd);
   }
 
   #fate(client: Waiting, withinNs: number, endNs: number): Fate {

@@ -63,6 +63,23 @@ describe("progress after the last fault", () => {
     expect(judged([faultEnd(500), invoke(510, C2, 0), info(515, C2, 0), ...served])[0]).toBe("fail");
   });
 
+  it("a script that ends right after a refusal decides nothing, but one that is refused past the limit fails", () => {
+    const refused = (time: number, operation: number): Happening[] => [
+      invoke(time, C1, operation),
+      { kind: "fail", time: time + 5, node: C1, operation, reason: "busy" },
+    ];
+    const verdictOf = (events: readonly Happening[]): string => {
+      const progress = new Progress({ isScripted: true });
+      events.forEach((event, id) => progress.event(Object.assign(new TraceEvent(), { id }, event)));
+      return progress.verdict(100, 1000, clientOf).verdict;
+    };
+
+    expect(verdictOf([faultEnd(500), ...refused(510, 0)])).toBe("unknown");
+    expect(verdictOf([faultEnd(500), ...refused(510, 0), ...refused(520, 1)])).toBe("unknown");
+    expect(verdictOf([faultEnd(500), ...refused(510, 0), ...refused(620, 1)])).toBe("fail");
+    expect(verdictOf([faultEnd(500), invoke(510, C1, 0), info(520, C1, 0)])).toBe("fail");
+  });
+
   it("one client of two that gets nothing is enough to fail", () => {
     expect(judged([faultEnd(500), invoke(510, C1, 0), ok(520, C1, 0), invoke(510, C2, 1)])).toEqual(["fail", null]);
   });
