@@ -44,9 +44,11 @@ export function formatTimeColumn(times: readonly number[]): string[] {
   return parts.map(([whole = "", fraction = ""]) => `${whole.padStart(left)}.${fraction.padEnd(right)}`);
 }
 
-/** Times for a list of steps. Days into a run, a duration reads better than a count of seconds. */
+/** Times for a list of steps. Hours into a run, they are rounded like durations, unless two would then look equal. */
 export function formatStepTimes(times: readonly number[]): string[] {
-  return times.map((ns) => (ns >= 1_000 * NS_PER_S ? formatDuration(ns) : formatInstant(ns)));
+  const lateTimes = new Set(times.filter((ns) => ns >= 1_000 * NS_PER_S));
+  const areDistinct = new Set([...lateTimes].map(formatDuration)).size === lateTimes.size;
+  return times.map((ns) => (areDistinct && lateTimes.has(ns) ? formatDuration(ns) : formatInstant(ns)));
 }
 
 /** `1h30m2.500s`. If the `exact` time is a whole second or minute, the zeros are left out. */

@@ -7,6 +7,7 @@ import { rowLines } from "../../sim/explain/steps/rows.ts";
 import { defineInvariant, ms } from "../../sim/index.ts";
 import { Log, type AnyProtocol } from "../../sim/protocol.ts";
 import { run } from "../../sim/run/run.ts";
+import { formatStepTimes } from "../../sim/text/times.ts";
 
 /** Each row as `input | changes | …`. */
 function rowsOf(code: Partial<AnyProtocol>, file: object = {}): string[] {
@@ -370,4 +371,83 @@ test("an answer that lowers a value on the way to the failure has its row", () =
     },
   });
   expect(rows.join("\n")).toContain("n1 gets n3's Offer {rank: 3} | best 3 (was 7)");
+});
+
+test("a restart's row tells what the crash lost from what `onStart` took back, and shows what that read", () => {
+  const rows = rowsOf(
+    {
+      boot: () => ({ term: 0, confirmed: 0 }),
+      durable: ["term", "confirmed"],
+      onStart(state, ctx) {
+        state.term = state.confirmed;
+        ctx.setTimer("tick", ms(100));
+      },
+      onTimer: {
+        tick(state, ctx) {
+          state.term = 7;
+          ctx.persist();
+        },
+      },
+      invariants: [neverFalls],
+    },
+    { nodes: 1, faults: [{ at: "500ms", for: "10ms", crash: "n1" }] },
+  );
+  expect(rows.at(-1)).toMatch(/^n1 restarts \| term 0 \(was 7, by onStart\) \| read .*confirmed 0/);
+});
+
+test("a stall that refuses requests has the change that blocks them, although a later one also decided it", () => {
+  const serve = (state: any, request: any, ctx: any): void => {
+    if (!state.isReady) return ctx.reply(request, { type: "fail", error: "starting" });
+    ctx.reply(request, state.isFrozen ? { type: "fail", error: "busy" } : { type: "ok" });
+  };
+  const rows = rowsOf(
+    {
+      boot: () => ({ isFrozen: false, isReady: false }),
+      onStart(_, ctx) {
+        ctx.setTimer("freeze", ms(1));
+        ctx.setTimer("ready", ms(2));
+      },
+      onTimer: { freeze: (state) => void (state.isFrozen = true), ready: (state) => void (state.isReady = true) },
+      onRequest: { read: serve, write: serve },
+    },
+    {
+      nodes: 1,
+      workload: { clients: 1, rate: "10/s" },
+      faults: [{ at: "100ms", for: "10ms", pause: "n1" }],
+      expect: { progress: { within: "1s" } },
+    },
+  );
+  expect(rows).toContain("n1's freeze timer fires | isFrozen true");
+  expect(rows.filter((row) => row.includes("answers failure (busy)"))).toEqual([
+    expect.stringMatching(/read .*isFrozen true/),
+  ]);
+});
+
+test.each([1, 2, 3, 4, 5, 6])("the second arrival of a message is `again`, whichever copy it is (seed %i)", (seed) => {
+  const rows = rowsOf(
+    {
+      boot: () => ({ votes: 0 }),
+      onStart: (_, ctx) => void (ctx.self === "n1" && ctx.send("n2", { type: "Vote" })),
+      onMessage: { Vote: (state) => void (state.votes += 1) },
+      invariants: [defineInvariant("one vote", (node) => node.votes < 2)],
+    },
+    { seed, network: { latency: "uniform(1ms, 9ms)", duplicate: "100%" } },
+  );
+  const arrivals = rows.filter((row) => row.startsWith("n2 gets n1's Vote"));
+  expect(arrivals.map((row) => row.includes(" again"))).toEqual([false, true]);
+});
+
+test("hours into a run, rows have distinct times, and a stored clock reading is a time", () => {
+  const hours75 = 75 * 3_600_000;
+  const rows = rowsOf(
+    {
+      boot: () => ({ seen: 0 }),
+      onStart: (_, ctx) => ctx.setTimer("look", ms(hours75 + 5)),
+      onTimer: { look: (state, ctx) => void (state.seen = ctx.now) },
+      invariants: [defineInvariant("unseen", (node) => node.seen === 0)],
+    },
+    { nodes: 1, duration: "76h" },
+  );
+  expect(rows.at(-1)).toContain("seen 270000.005s");
+  expect(formatStepTimes([ms(hours75), ms(hours75 + 5)])).toEqual(["75h", "75h0m0.005s"]);
 });

@@ -77,7 +77,7 @@ export class Messages {
     return {
       sentNs: send.time,
       isLate: event.time - send.time > this.lateNs,
-      isDuplicate: this.#events.at(event.cause)?.kind === "duplicate",
+      isDuplicate: this.#isRepeat(event, send),
       overtakes: this.#typeIfOrderMatters(this.#overtakes.get(send.id), call),
       overtakenBy: this.#typeIfOrderMatters(this.#overtakenBy.get(send.id), call),
     };
@@ -101,6 +101,12 @@ export class Messages {
     const persists = call.effects.some(({ method, args }) => method === "persist" && !args[0]?.background);
     const waitsForDisk = persists || this.#eventsDuringSync.has(call.event);
     return waitsForDisk && this.fateOf(call, effect).send === undefined;
+  }
+
+  /** Whether the message had already arrived. The network's copy may overtake the original. */
+  #isRepeat(delivery: TraceEvent, send: TraceEvent): boolean {
+    const first = this.#ends.get(send.id);
+    return first !== undefined && first.id < delivery.id;
   }
 
   #followSyncs(id: number, event: TraceEvent): void {

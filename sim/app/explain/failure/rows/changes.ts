@@ -1,5 +1,7 @@
 /** Which of a call's changes its row shows: the most important first, under the names that an invariant reads. */
-import { codeOf, effectsOf, isLost, type Call } from "../handlers/calls.ts";
+import { equal } from "../../../../protocol.ts";
+import { codeOf, effectsOf, isLost, isRestart, type Call } from "../handlers/calls.ts";
+import { entryAt } from "../handlers/entries.ts";
 import { shownWrites, withPart } from "../handlers/shown.ts";
 import type { Write } from "../handlers/writes.ts";
 import type { Findings, Focus } from "./focus.ts";
@@ -30,6 +32,9 @@ export const FEW_CHANGES = 2;
 export const isDurable = ({ failure }: Findings, call: Call, { field }: Write): boolean =>
   codeOf(failure.protocol, call).durable?.includes(field) === true;
 
+/** A value that a call stores says more than a slot that it frees. */
+const isEmptied = ({ after }: Write): boolean => after === undefined || after === null;
+
 export function changesOf(call: Call, findings: Findings, focus: Focus): RowChange[] {
   // A client's note of an operation says less than its start or its result does.
   const isStartOrEnd = call.hook === "onOperation" || effectsOf(call, "complete").length > 0;
@@ -42,7 +47,7 @@ export function changesOf(call: Call, findings: Findings, focus: Focus): RowChan
       if (reason === undefined) return [];
       return (visible.length > 0 ? visible : [write]).map((shown) => ({ write, shown, rank: REASONS.indexOf(reason) }));
     })
-    .sort((a, b) => a.rank - b.rank || Number(a.shown.after === undefined) - Number(b.shown.after === undefined));
+    .sort((a, b) => a.rank - b.rank || Number(isEmptied(a.shown)) - Number(isEmptied(b.shown)));
 
   const worthShowing = ranked.filter(({ rank, shown }, position) => {
     if (REASONS[rank] === "scalar") return ranked[0]!.rank === rank && position < FEW_CHANGES;
@@ -52,12 +57,16 @@ export function changesOf(call: Call, findings: Findings, focus: Focus): RowChan
 
   return worthShowing.map(({ write, shown }) => {
     const named = { ...shown, field: withPart(call, shown.field) };
-    const lossReason = isDurable(findings, call, write) ? "not on disk" : "not durable";
-    return {
-      write,
-      text: (room) => changeText(named, room, findings.times, isLost(write, call) ? lossReason : undefined),
-    };
+    return { write, text: (room) => changeText(named, room, findings.times, lossReasonOf(write, call, findings)) };
   });
+}
+
+/** A restart's row has both what the crash took and what `onStart` took back, and a reader must tell them apart. */
+function lossReasonOf(write: Write, call: Call, findings: Findings): string | undefined {
+  if (isLost(write, call)) return isDurable(findings, call, write) ? "not on disk" : "not durable";
+
+  const wasRecovered = isRestart(call) && equal(entryAt(call.booted, write), write.before);
+  return wasRecovered && isSetback(write) ? "by onStart" : undefined;
 }
 
 function reasonFor(write: Write, isVisible: boolean, call: Call, findings: Findings, focus: Focus): Reason | undefined {

@@ -3,7 +3,7 @@ import { groupBy } from "../../../../data/group-by.ts";
 import { equal, type AnyProtocol } from "../../../../protocol.ts";
 import { outside } from "../../../../protocol/parts.ts";
 import { shownBy, type State } from "../../../../runtime/snapshot.ts";
-import { answeredBy, type Failure, type Start } from "../handlers/start.ts";
+import { answeredBy, refusedBy, type Failure, type Start } from "../handlers/start.ts";
 import { codeOf, outputsOf, type Call } from "../handlers/calls.ts";
 import { carries, type Decider } from "../handlers/deciding.ts";
 import type { LostMessages } from "../handlers/losses.ts";
@@ -32,7 +32,9 @@ export interface Findings {
 export interface Focus {
   /** The calls that decided the check, or one round of a stall, and the suspect. */
   readonly central: ReadonlySet<Call>;
-  /** The calls one step behind those. */
+  /** The calls of that round that refuse a request. */
+  readonly refusals: readonly Call[];
+  /** The calls one step behind the central ones. */
   readonly causes: ReadonlySet<Call>;
   /** The calls whose inputs may show the bug. */
   readonly detailed: ReadonlySet<Call>;
@@ -55,12 +57,15 @@ const SAMPLES = 6;
 
 export const isDivergence = ({ subject: { name } }: Failure): boolean => name === "converged" || name === "eventual";
 
+const isRequest = ({ hook }: Call): boolean => hook === "onRequest";
+
 export function focusOf(findings: Findings, messages: Messages): Focus {
   const { failure, slice, start, deciders, suspect } = findings;
   const { calls, operations } = failure;
   const checked = checkedWrites(findings);
   const central = centralCalls(findings, checked);
-  const behind = writesBehind(central, findings);
+  const refusals = findings.stall ? [...central].filter((call) => refusedBy(call).length > 0) : [];
+  const behind = writesBehind(central, refusals, findings);
   const stalled = stalledCalls(findings);
   const isOperation = (call: Call): boolean => {
     const own = call.hook === "onOperation" ? [call.input[0].operation] : answeredBy(call);
@@ -68,7 +73,10 @@ export function focusOf(findings: Findings, messages: Messages): Focus {
   };
   const isChecked = ({ writes }: Call): boolean => writes.some((write) => checked.has(write));
   const isCommand = (call: Call): boolean => call.hook === "onCommand" && isChecked(call);
-  const causes = new Set([...behind.keys(), ...stalled, ...calls.filter((one) => isOperation(one) || isCommand(one))]);
+  const ofClients = calls.filter((call) => isOperation(call) || isCommand(call));
+  // An answer may come from the exchange of another request, which the reader would otherwise never see.
+  const answeredRequests = (start.answers ?? []).map((call) => rootOf(call, slice)).filter(isRequest);
+  const causes = new Set([...behind.keys(), ...stalled, ...ofClients, ...answeredRequests]);
 
   const decisive = new Set(deciders.flatMap(({ writes }) => writes));
   const shown = new Set([...checked, ...decisive]);
@@ -87,7 +95,8 @@ export function focusOf(findings: Findings, messages: Messages): Focus {
     (call) => call.writes.some(({ direction }) => direction === "lowers") && roots.has(rootOf(call, slice)),
   );
   // In a stall, the reason why a call changes nothing is in the state that it read.
-  const idle = findings.stall && !suspect ? [...central].filter(({ writes }) => writes.length === 0).reverse() : [];
+  const hasIdleCause = findings.stall !== undefined && suspect === undefined && refusals.length === 0;
+  const idle = hasIdleCause ? [...central].filter(({ writes }) => writes.length === 0).reverse() : [];
   const detailed = new Set([
     ...lastHops,
     ...stalled,
@@ -98,7 +107,7 @@ export function focusOf(findings: Findings, messages: Messages): Focus {
   for (const call of suspect ? [] : [...detailed].flatMap((one) => overtakenBy(one, calls, messages)))
     detailed.add(call);
   const deciding = new Set([...slice.needs.values()].flatMap((need) => need.deciding));
-  return { central, causes, detailed, decisive, checked, shown, deciding };
+  return { central, refusals, causes, detailed, decisive, checked, shown, deciding };
 }
 
 /** The last writes of diverged replicas are usually correct, so one of them is enough, and a suspect needs none. */
@@ -113,11 +122,15 @@ function centralCalls(findings: Findings, checked: ReadonlySet<Write>): Set<Call
   return new Set([...found, ...(suspect ? [suspect.call] : [])]);
 }
 
-/** The first node stands for the others on which a handler changes the same fields, and sends the same messages. */
+/**
+ * The first node stands for the others on which a handler changes the same fields, and sends the same messages. So does
+ * one kind of request for the others, such as a read and a write that are refused alike.
+ */
 function distinctTurns(turns: readonly Call[]): Call[] {
   const alike = groupBy(turns, (call) => {
     const outputs = outputsOf(call).map(({ method, args }) => `${method} ${args[1]?.type}`);
-    return [call.name, ...new Set(call.writes.map(({ field }) => field)), ...new Set(outputs)].join();
+    const handler = isRequest(call) ? `${call.part} request` : call.name;
+    return [handler, ...new Set(call.writes.map(({ field }) => field)), ...new Set(outputs)].join();
   });
   return [...alike.values()].map((calls) => calls[0]!).slice(0, MOST_TURNS);
 }
@@ -156,19 +169,28 @@ function chainOf(call: Call, slice: Slice): Call[] {
   return chain;
 }
 
-/** For each call on the way to a central one, the latest write that decided it, unless that is on such a way too. */
-function writesBehind(central: ReadonlySet<Call>, { slice, stall, turns }: Findings): Map<Call, Write[]> {
+/**
+ * For each call on the way to a central one, the latest write that decided it, unless that is on such a way too.
+ *
+ * A stall that refuses requests is decided by those `refusals`, and the rest of its round may be healthy. So only they
+ * are followed, to all their writes: what blocks a request may be much older than the stall.
+ */
+function writesBehind(central: ReadonlySet<Call>, refusals: readonly Call[], findings: Findings): Map<Call, Write[]> {
+  const { slice, stall, turns } = findings;
+  const followed = refusals.length > 0 ? refusals : [...central];
   // A field that changes in each round of a stall, such as a counter, is shown by that round.
   const fieldsOfRound = new Set((stall ? turns : []).flatMap(({ writes }) => writes.map(({ field }) => field)));
   const found = new Map<Call, Write[]>();
   const roots = new Set([...central].map((call) => rootOf(call, slice)));
-  for (const call of new Set([...central].flatMap((one) => chainOf(one, slice)))) {
+  for (const call of new Set(followed.flatMap((one) => chainOf(one, slice)))) {
     const { deciding = [], causes = [] } = slice.needs.get(call) ?? {};
     const decides = (write: Write): boolean =>
       deciding.some((one) => one === write) && !onlyTracksRequest(write) && !fieldsOfRound.has(write.field);
-    const [cause] = [...causes].filter((one) => one.writes.some(decides)).sort((a, b) => b.index - a.index);
-    if (cause === undefined || roots.has(rootOf(cause, slice))) continue;
-    for (const write of cause.writes.filter(decides)) addTo(found, cause, write);
+    const latestFirst = [...causes].filter((one) => one.writes.some(decides)).sort((a, b) => b.index - a.index);
+    for (const cause of refusals.includes(call) ? latestFirst : latestFirst.slice(0, 1)) {
+      if (roots.has(rootOf(cause, slice))) continue;
+      for (const write of cause.writes.filter(decides)) addTo(found, cause, write);
+    }
   }
   return found;
 }

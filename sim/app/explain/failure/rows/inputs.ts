@@ -5,7 +5,7 @@
  */
 import { Log, SortedMap } from "../../../../protocol.ts";
 import { shorten } from "../../../../text/shorten.ts";
-import { isRestart, type Call } from "../handlers/calls.ts";
+import type { Call } from "../handlers/calls.ts";
 import { contains, entryAt, isTable, type Entry } from "../handlers/entries.ts";
 import { shownName, shownState, withPart } from "../handlers/shown.ts";
 import type { Failure } from "../handlers/start.ts";
@@ -64,23 +64,21 @@ function packed(open: string, items: readonly string[], close: string, room: num
   return [...lines, line + close];
 }
 
-/** The values from before the call: first a key that the check names, then what decided the call, then short ones. */
+/** The values that the handler got: first a key that the check names, then what decided the call, then short ones. */
 function stateRead(call: Call, findings: Findings, room: number): string[] {
-  if (isRestart(call)) return [];
-
   const { failure, slice, times } = findings;
   const { protocol } = failure;
   const checkedKeys = keysNamedBy(failure);
   const deciding = slice.needs.get(call)?.deciding ?? [];
-  const shown = shownState(protocol, call, call.before) ?? {};
+  const shown = shownState(protocol, call, call.booted) ?? {};
   const tokens = tokensOf(call);
   const entries = [...call.reads]
-    .filter((field) => field in call.before)
+    .filter((field) => field in call.booted)
     .flatMap((field) => {
       const whole: Entry = { field, segments: [] };
-      const fits = assignmentText(whole, call.before[field], Infinity, times).length <= room;
-      const checked = fits ? [] : entriesWithKeys(call.before, field, checkedKeys);
-      const others = narrowed(call.before, whole, tokens);
+      const fits = assignmentText(whole, call.booted[field], Infinity, times).length <= room;
+      const checked = fits ? [] : entriesWithKeys(call.booted, field, checkedKeys);
+      const others = narrowed(call.booted, whole, tokens);
       return [...checked, ...others.filter((other) => !checked.some((entry) => contains(other, entry)))];
     });
 
@@ -90,7 +88,7 @@ function stateRead(call: Call, findings: Findings, room: number): string[] {
     if (name === undefined && hasLargeState(call) && !hasDecided) return [];
 
     const value =
-      name !== undefined && name in shown ? entryAt(shown, { ...entry, field: name }) : entryAt(call.before, entry);
+      name !== undefined && name in shown ? entryAt(shown, { ...entry, field: name }) : entryAt(call.booted, entry);
     const isChecked = entry.segments.some((segment) => checkedKeys.includes(segment.name));
     return {
       isChecked,

@@ -16,7 +16,7 @@ const isFieldName = (key: string): boolean => !/\d/.test(key);
 
 const isTimeIn = (field: string, value: number): boolean => withReadableTimes(value, field) !== value;
 
-/** The numbers that the calls wrote or received in a field of times, or in a field that shares a value with one. */
+/** The numbers that the calls wrote or received in a field of times, or in one that shares a value with that or a clock. */
 export function timesIn(calls: readonly Call[]): Times {
   const numbersByField = new Map<string, number[]>();
   const collect = (value: unknown, field: string): void => {
@@ -37,5 +37,6 @@ export function timesIn(calls: readonly Call[]): Times {
   }
 
   const named = new Set([...numbersByField].flatMap(([field, numbers]) => numbers.filter((ns) => isTimeIn(field, ns))));
+  for (const { readsClock, now } of calls) if (readsClock) named.add(now);
   return new Set([...numbersByField.values()].filter((numbers) => numbers.some((ns) => named.has(ns))).flat());
 }
