@@ -57,6 +57,8 @@ describe("a hunt's exit code", () => {
 describe("a hunt's report", () => {
   it("ends with a line whose keys stay", () => {
     expect(summaryLine(clean)).toBe("hunt: verdict=pass runs=1000 failures=0 failed-runs=0 without-verdict=0 events=184023 first-seed=1 ended=runs");
+    const asWritten = { ...clean, failures: failing.failures.map((one) => ({ ...one, isAsWritten: true as const })) };
+    expect(summaryLine(asWritten)).toMatch(/ failures=1 failed-runs=0 .* as-written=fail$/);
     expect(formatHunt(failing, style).split("\n").at(-1)).toBe("hunt: verdict=fail runs=411 failures=1 failed-runs=1 without-verdict=1 events=184023 first-seed=1 ended=failure");
   });
 

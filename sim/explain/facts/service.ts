@@ -16,7 +16,7 @@ export interface Outages {
   readonly lengthNs: number;
   /** None succeeded after it. */
   readonly isOpen?: true;
-  /** That in which it began. */
+  /** That of its first moments. It starts at the last success, which may be just before a fault. */
   readonly state?: ClusterState;
 }
 
@@ -26,7 +26,7 @@ export const outageClause = ({ scope, lengthNs, isOpen }: Outages): string =>
 export const outagesText = (fact: Outages): string =>
   outageClause(fact) +
   (fact.count > 1 ? ` (the longest of ${fact.count} ${fact.scope === "all" ? "outages" : "such periods"})` : "") +
-  stateText(fact.state, "beginning");
+  stateText(fact.state, "at first");
 
 export interface Operations extends Share {
   /** Their name, if they have only one. `of` then counts only that name. */
