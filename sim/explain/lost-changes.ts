@@ -10,10 +10,11 @@ export interface LostChange {
   readonly fields: readonly string[];
 }
 
-/** One sentence, without a full stop. */
+/** One sentence, without a full stop. A protocol may leave a change unsaved on purpose, so it names both fixes. */
 export function lostChangeText({ node, timeNs, fields }: LostChange): string {
   const names = listOf(fields.map((field) => `\`${field}\``));
-  return `${node} crashed at ${formatInstant(timeNs)} and lost a change to ${names}, because no persist() had followed it`;
+  const loss = `${node} crashed at ${formatInstant(timeNs)} and lost a change to ${names}`;
+  return `${loss}: either a persist() is missing, or the protocol mishandles that loss`;
 }
 
 /** A story as it is found. Traces and results store it without `neededLosses`. */

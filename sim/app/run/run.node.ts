@@ -21,6 +21,7 @@ import { isCutOff } from "../../campaign/jobs/verdict.ts";
 import { RunSteps, type StepList } from "../../explain/list/run-steps.ts";
 import { withRemarks } from "../../explain/remarks/fields.ts";
 import { remark } from "../../explain/remarks/remark.ts";
+import type { FailureStory } from "../../explain/steps/index.ts";
 import { startCpuClock } from "../../platform/cpu-time.node.ts";
 import { completeAsync } from "../../platform/generators.ts";
 import type { RunOptions } from "../../run/options.ts";
@@ -54,6 +55,8 @@ export interface ScenarioRun extends StepList {
   readonly webSocketLines?: readonly string[];
   readonly scenario: Scenario;
   readonly result: RunResult;
+  /** The handlers' calls that led to the failure of a user's own protocol. */
+  readonly story?: FailureStory | undefined;
   /** The second run of a question, with its changed settings. */
   readonly changed?: RunResult | undefined;
 }
@@ -81,10 +84,10 @@ export async function run(given: LoadedScenario, settings: RunSettings, caller: 
 async function runToFiles(loaded: LoadedScenario, settings: RunSettings, caller: Caller): Promise<ScenarioRun> {
   const { folder, budget, hasTrace, isReal, programs } = settings;
   const files = new RunFiles(folder, `${fileName(loaded)}${isReal ? "-real" : ""}`, hasTrace);
-  const findStory = finderFor(loaded, { effort: "quick" });
-  // Without a trace to store it, a story is needed only to tell whether a lost change matters.
-  const explainFailure: RunOptions["story"] = (run, result) =>
-    hasTrace || result.lostChanges !== undefined ? findStory(run, result) : undefined;
+  // The report prints the story of a user's own protocol. Any other is only stored in the trace.
+  const printsStory = loaded.module !== undefined;
+  const findStory = finderFor(loaded, { effort: printsStory ? "short" : "quick" });
+  const explainFailure = printsStory || hasTrace ? findStory : undefined;
 
   const inSimulator: Execute = (options) =>
     simulate(loaded, { ...options, programs, story: explainFailure, runsControls: true }, budget, caller);
@@ -99,7 +102,7 @@ async function runToFiles(loaded: LoadedScenario, settings: RunSettings, caller:
     const texts = scenarioTexts(loaded, folder, hasTrace || isReal);
     const sinks = settings.sinksFor(loaded.scenario);
     const finished = await runWith(files, loaded.scenario, texts, execute, sinks, settings.isVerbose);
-    if (finished.result.services === undefined) return finished;
+    if (finished.result.services === undefined) return printsStory ? finished : { ...finished, story: undefined };
 
     const { withStory } = await import("./story.ts");
     const rerunWithTrace = (write: RunOptions["write"]) => simulate(loaded, { write, explains: true }, budget, caller);
@@ -134,12 +137,16 @@ export async function runWith(
 
   const cpuClock = hasRealPrograms(scenario) ? startCpuClock() : undefined;
   const startedAtMs = performance.now();
-  const { result, events } = await execute({ write: files.write, sinks: [stepList, ...sinks, ...webSocketLogs] });
+  const { result, events, story } = await execute({
+    write: files.write,
+    sinks: [stepList, ...sinks, ...webSocketLogs],
+  });
   const writtenFiles = files.finish(events, texts);
   const wallTimeMs = Math.round((performance.now() - startedAtMs) * 10) / 10;
 
   return {
     scenario,
+    story,
     webSocketLines: result.verdict === "pass" ? [] : webSocketLogs.flatMap((log) => log.lines()),
     result: { ...result, wallTimeMs, ...(cpuClock && { cpuTimeMs: cpuClock() }), files: writtenFiles },
     ...stepList.finish(result),

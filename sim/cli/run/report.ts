@@ -5,6 +5,7 @@ import { summaryOfFacts } from "../../explain/facts/summary.ts";
 import { remarksOf } from "../../explain/remarks/fields.ts";
 import { rowOf } from "../../explain/remarks/remark.ts";
 import { linesBelowVerdict, reservationOf, shortened } from "../../explain/remarks/words.ts";
+import { shortAnswerLines } from "../../explain/steps/text.ts";
 import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Experiment, RandomSchedule, Scenario } from "../../scenario/scenario.ts";
 import { failedCallLines, servicesSections } from "../../scenario/services/describe.ts";
@@ -22,7 +23,7 @@ import { settingsFacts, settingsLines } from "./settings.ts";
 import { sliceLines, slicesTitle } from "./slices.ts";
 import { expectationLines, keysLines, marksOf, paintVerdict, verdictSentence } from "./verdict.ts";
 import { shellQuoted } from "../../platform/program.ts";
-import { alignRows, fitRows, paragraph, type Paint } from "../output/terminal.ts";
+import { alignRows, fitRows, paragraph, rowColumns, type Paint } from "../output/terminal.ts";
 import { overrideLines } from "../output/overrides.ts";
 import { debugCommands } from "../debug/offer.ts";
 import { cpuText } from "../../platform/cpu-time.node.ts";
@@ -77,6 +78,7 @@ export function formatReport(input: ReportInput, style: ReportStyle): string {
     opening.filter((text) => text !== "").join(isVerbose ? "\n\n" : "\n"),
     hasInputError ? "" : headline.map((fact) => paintedFigures(`${fact}.`, columns, style.paint.bold)).join("\n"),
     hasInputError && !isVerbose ? "" : plain("Timeline", timelineLines(input, style, isVerbose)),
+    hasInputError ? "" : section("What happened (key steps only)", storyLines(input, style)),
     section("WebSocket messages", input.webSocketLines ?? []),
     verbose("Clients", () => fitRows(clientRows(result), columns)),
     section(slicesTitle(result), isVerbose || namesSlices(scenario) ? sliceLines(result, style) : []),
@@ -101,6 +103,12 @@ export function formatReport(input: ReportInput, style: ReportStyle): string {
     ending,
   ];
   return sections.filter((text) => text !== "").join("\n\n");
+}
+
+/** The same rows as a hunt prints. The timeline has what clients saw, and these have what the handlers did. */
+function storyLines({ story }: ReportInput, { columns }: ReportStyle): string[] {
+  if (!story?.rows?.length) return [];
+  return shortAnswerLines(story, columns, "  ", rowColumns(columns));
 }
 
 /**
@@ -151,7 +159,7 @@ function endingLines(input: ReportInput, style: ReportStyle): string[] {
   ];
 }
 
-/** The report has no handler calls, so a protocol's failure points to the command that shows them. */
+/** The report has at most the key calls, so a protocol's failure points to the command that shows them all. */
 function explainCommand({ verdict, facts, host, files }: RunResult, program: string): string | undefined {
   const isSimulatedProtocol = facts !== undefined && host !== "real";
   if (verdict !== "fail" || !isSimulatedProtocol || files.trace === undefined) return undefined;

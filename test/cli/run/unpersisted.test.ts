@@ -39,7 +39,7 @@ async function report(when: string, ...flags: string[]): Promise<[number | null,
 }
 
 it("a failing run names the field that a crash lost for want of a persist()", async () => {
-  const hint = "n1 crashed at 101ms and lost a change to `values`, because no persist() had followed it";
+  const hint = "n1 crashed at 101ms and lost a change to `values`: either a persist() is missing, or";
   expect(await report("unpersisted")).toEqual([1, expect.stringContaining(hint)]);
 });
 
@@ -69,6 +69,25 @@ it.each([[[]], [["--no-trace"]]])(
       .replace("= request.value;", "= request.value; state.writes += 1;");
     const cwd = folderWith({ "forgetful.ts": counting, "s.yaml": scenario("unpersisted") });
     const { stdout } = await splitbrain(["run", "s.yaml", ...flags], { cwd });
-    expect(stdout.replaceAll(/\s+/g, " ")).toContain("lost a change to `values`, because");
+    expect(stdout.replaceAll(/\s+/g, " ")).toContain("lost a change to `values`: either");
   },
 );
+
+it.each([[[]], [["--no-trace"]]])("a failing run of a module prints its handlers' rows, with %j", async (flags) => {
+  const [, text] = await report("unpersisted", ...flags);
+  expect(text).toMatch(/What happened .* n1 gets c1's write k1 = 1 → values\[k1\] = 1.* forgetful\.ts:10 /);
+  expect(text).toContain("n1 restarts → removes values[k1] (was 1, not on disk)");
+});
+
+it("a hunt of a module that accepts only one node runs on one", async () => {
+  const single = forgetful.replace(
+    'model: "kv",',
+    `model: "kv",
+    swarm: { nodes: [1] },
+    promises: { linearizable: true },
+    validate: (_, { nodes }) => (nodes.length > 1 ? [{ option: "", severity: "error", message: "one node" }] : []),`,
+  );
+  const cwd = folderWith({ "single.ts": single });
+  const { code, stdout } = await splitbrain(["hunt", "./single.ts", "--runs", "20", "--workers", "1"], { cwd });
+  expect([code, stdout]).toEqual([1, expect.stringContaining("✗ linearizable")]);
+});

@@ -23,12 +23,15 @@ export interface FindOptions extends SourceFinders {
   readonly registry?: Registry;
   /** The remedies that many seeds have confirmed. */
   readonly confirmed?: readonly string[];
-  /** `quick` is for `run`, which prints no steps. `patient` also explains a violation that the scenario expects. */
+  /**
+   * `quick` is for a `run` that only stores the steps, and `short` for one that prints their rows. `patient` also
+   * explains a violation that the scenario expects.
+   */
   readonly effort?: keyof typeof MOST_EVENTS;
 }
 
 /** A later failure is not rerun. The rerun costs about as much as the run did, and its trace is kept in memory. */
-const MOST_EVENTS = { quick: 2_000, usual: 50_000, patient: 2_000_000 };
+const MOST_EVENTS = { quick: 2_000, short: 20_000, usual: 50_000, patient: 2_000_000 };
 
 /** The replay would take too long to repeat a run of more events. */
 const LONGEST_DEFERRED = 200_000;
@@ -52,7 +55,7 @@ export function failureStory(run: Run, result: RunResult, host: FindOptions = {}
   if (followed !== undefined) return { finder: "change", ...followed };
   // Only the story can tell whether a lost change matters.
   const isNeededNow = result.events > LONGEST_DEFERRED || result.lostChanges !== undefined;
-  const most = MOST_EVENTS[effort === "quick" && isNeededNow ? "usual" : effort];
+  const most = Math.max(MOST_EVENTS[effort], isNeededNow ? MOST_EVENTS.usual : 0);
   const position = reportedIn(result, reported);
   if (position > most) {
     const advice = effort === "patient" ? "Shrink the scenario" : "Run `splitbrain explain`";
