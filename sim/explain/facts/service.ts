@@ -26,7 +26,7 @@ export const outageClause = ({ scope, lengthNs, isOpen }: Outages): string =>
 export const outagesText = (fact: Outages): string =>
   outageClause(fact) +
   (fact.count > 1 ? ` (the longest of ${fact.count} ${fact.scope === "all" ? "outages" : "such periods"})` : "") +
-  stateText(fact.state, "at first");
+  stateText(fact.state, "initially");
 
 export interface Operations extends Share {
   /** Their name, if they have only one. `of` then counts only that name. */
