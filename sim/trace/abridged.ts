@@ -7,6 +7,7 @@
  * continues with how far back its event is, the node, the field's name, and the change.
  */
 import { readFieldChange, writeFieldChange } from "./annotations.ts";
+import { type ArrayChange, changeInPlace } from "./change.ts";
 import type { FieldChange, Violation } from "./event.ts";
 import { PrintReader } from "./prints.ts";
 import { type ChangeVisitor, isTurn, skimChanges, skimFieldChange, type SkimmedChange } from "./skim-changes.ts";
@@ -106,6 +107,7 @@ function shorten(items: readonly FieldItem[]): void {
 function merged(first: SkimmedChange, next: SkimmedChange): SkimmedChange | undefined {
   if (first.type === "set" && next.type === "set")
     return isRecord(first.value) === isRecord(next.value) ? next : undefined;
+  if (first.type === "array" && next.type === "array") return mergedArrays(first, next);
   if (first.type !== "record" || next.type !== "record") return undefined;
   const set = first.set as { [key: string]: unknown };
   for (const key of next.gone) {
@@ -113,6 +115,12 @@ function merged(first: SkimmedChange, next: SkimmedChange): SkimmedChange | unde
     (first.gone as string[]).push(key);
   }
   for (const key in next.set) setField(set, key, next.set[key]);
+  return first;
+}
+
+function mergedArrays(first: ArrayChange, next: ArrayChange): ArrayChange {
+  if (next.from <= first.from) return next;
+  changeInPlace(first.entries as unknown[], { from: next.from - first.from, entries: next.entries });
   return first;
 }
 
@@ -188,6 +196,7 @@ function readMerged(from: ByteReader, names: NameReader): SkimmedChange {
   const standsFor = from.varint();
   const change = readFieldChange(from, names);
   if (change.type === "log") throw new MalformedError("a merged change contains a log");
+  if (change.type === "array") return { ...change, standsFor };
   return change.type === "set"
     ? { type: "set", value: change.value, standsFor }
     : { type: "record", set: change.set, gone: change.gone, standsFor };

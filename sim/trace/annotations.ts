@@ -16,6 +16,7 @@ const FIELD_RECORD = 2;
 export const FIELD_LOG = 3;
 /** A log with a base, which comes first. */
 export const FIELD_COMPACTED_LOG = 4;
+const FIELD_ARRAY = 5;
 
 export class AnnotationWriter {
   readonly out = new ByteWriter();
@@ -78,6 +79,10 @@ export function writeFieldChange(how: FieldChange, out: ByteWriter, names: Names
     writeValue(how.set, out, names);
     out.varint(how.gone.length);
     for (const key of how.gone) names.write(key, out);
+  } else if (how.type === "array") {
+    out.byte(FIELD_ARRAY);
+    out.varint(how.from);
+    writeValue(how.entries, out, names);
   } else {
     out.byte(how.base === undefined ? FIELD_LOG : FIELD_COMPACTED_LOG);
     if (how.base !== undefined) out.varint(how.base);
@@ -139,6 +144,7 @@ export function readFieldChange(from: ByteReader, names: NameReader): FieldChang
       const set = readValue(from, names) as { [key: string]: unknown };
       return { type: "record", set, gone: readGone(from, names) };
     }
+    case FIELD_ARRAY: return { type: "array", from: from.varint(), entries: readValue(from, names) as unknown[] };
     case FIELD_LOG: return { type: "log", from: from.varint(), entries: readValue(from, names) as unknown[] };
     case FIELD_COMPACTED_LOG: return { type: "log", base: from.varint(), from: from.varint(), entries: readValue(from, names) as unknown[] };
     default: throw new MalformedError("unknown type of field change");

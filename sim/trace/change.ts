@@ -3,6 +3,7 @@
  * frozen or scalar), logs and sorted maps (immutable values). The protocol changes arrays and records in place between two looks, so
  * what was shown before is kept as a snapshot, one level deep; a snapshot is never changed.
  */
+import { ArrayVersion } from "../data/array-version.ts";
 import { copyOfRecord } from "../data/copy.ts";
 import { listingOf } from "../data/listing.ts";
 import { Log } from "../data/log.ts";
@@ -90,8 +91,10 @@ export function diffField(before: unknown, after: unknown): FieldChange | undefi
   if (typeof after !== "object" || after === null) return Object.is(before, after) ? undefined : { type: "set", value: after };
   if (after instanceof Log) return diffLog(before, after);
   if (Array.isArray(after)) {
-    return Array.isArray(before) && sameArray(before, after) ? undefined : { type: "set", value: after.slice() };
+    const old = before instanceof ArrayVersion ? before.toJSON() : before;
+    return Array.isArray(old) && sameArray(old, after) ? undefined : { type: "set", value: after.slice() };
   }
+  if (after instanceof ArrayVersion) return arrayChange(after);
   if (isRecord(after)) {
     const old = before instanceof RecordVersion ? before.toJSON() : before;
     if (!isPlainRecord(old)) return { type: "set", value: copyRecord(after) };
@@ -99,6 +102,12 @@ export function diffField(before: unknown, after: unknown): FieldChange | undefi
   }
   if (after instanceof SortedMap || after instanceof RecordVersion) return diffMap(before, after);
   return isLog(after) ? diffLog(before, after) : { type: "set", value: after };
+}
+
+/** The change from the version that `after` was made from. */
+function arrayChange(after: ArrayVersion): FieldChange {
+  if (after.kept === 0) return { type: "set", value: after.toJSON() };
+  return { type: "array", from: after.kept, entries: after.added() };
 }
 
 function diffRecord(before: PlainRecord, after: PlainRecord): FieldChange | undefined {
@@ -207,7 +216,7 @@ export function same(before: unknown, after: unknown): boolean {
 
 /**
  * What a node shows after a change: a new record that shares what did not change. Logs become {@link ShownLog}s. `own`: by
- * field, records that may change in place; those that are made here join them.
+ * field, records and arrays that may change in place; those that are made here join them.
  */
 export function applyChange(shown: Shown | undefined, change: Change, own?: Map<string, unknown>): Shown {
   const after: { [field: string]: unknown } = { ...shown };
@@ -215,6 +224,7 @@ export function applyChange(shown: Shown | undefined, change: Change, own?: Map<
     const how = change[field] as FieldChange;
     if (how.type === "log") setField(after, field, asShownLog(held(after, field)).changed(how.from, how.entries, how.base));
     else if (how.type === "record") setField(after, field, applyRecord(field, held(after, field), how, own));
+    else if (how.type === "array") setField(after, field, applyArray(field, held(after, field), how, own));
     else if (how.value === undefined) delete after[field];
     else setField(after, field, how.value);
   }
@@ -224,6 +234,21 @@ export function applyChange(shown: Shown | undefined, change: Change, own?: Map<
 function asShownLog(value: unknown): ShownLog {
   if (value instanceof ShownLog) return value;
   return isLog(value) ? ShownLog.of(value.slice(), value.base) : ShownLog.empty;
+}
+
+export type ArrayChange = Extract<FieldChange, { type: "array" }>;
+
+function applyArray(field: string, old: unknown, change: ArrayChange, own?: Map<string, unknown>): unknown[] {
+  const before: unknown[] = Array.isArray(old) ? old : [];
+  const array = own?.get(field) === before ? before : before.slice();
+  changeInPlace(array, change);
+  own?.set(field, array);
+  return array;
+}
+
+export function changeInPlace(array: unknown[], { from, entries }: Omit<ArrayChange, "type">): void {
+  if (from < array.length) array.length = from;
+  for (const entry of entries) array.push(entry);
 }
 
 function applyRecord(field: string, old: unknown, { set, gone }: Extract<FieldChange, { type: "record" }>, own?: Map<string, unknown>): PlainRecord {

@@ -62,6 +62,8 @@ export class Trace {
     const section = readSection(source, VERSION_END);
     if (typeof section === "string" || section.kind !== "header") throw damaged(source, "its header");
     const header = parseJson(section.content) as TraceHeader;
+    // No checksum covers the version at the start of the file. A custom table's versions were never written.
+    if (upgrades === undefined && header.version !== version) throw damaged(source, "its header");
     this.#source = source;
     this.#steps = steps;
     this.#plans = readingPlans(header.kinds);

@@ -11,7 +11,7 @@
 import type { ArchitectureLayout, FollowedChanges } from "./architecture.ts";
 import type { Fingerprint } from "./fingerprints.ts";
 
-export const TRACE_VERSION = 1;
+export const TRACE_VERSION = 2;
 
 /** Every kind of event, in the order of its code in a trace file. New kinds go to the end. */
 export const eventKinds = [
@@ -160,6 +160,8 @@ export type FieldChange =
   | { readonly type: "set"; readonly value: unknown }
   /** A plain record: these keys have new values, those are gone. */
   | { readonly type: "record"; readonly set: { readonly [key: string]: unknown }; readonly gone: readonly string[] }
+  /** A long plain array: it is cut to `from` elements, and then these are appended. */
+  | { readonly type: "array"; readonly from: number; readonly entries: readonly unknown[] }
   /** A log: it is cut to `from` entries, and then these are appended. `base`: how many entries compaction has dropped from its front, if any. */
   | { readonly type: "log"; readonly from: number; readonly entries: readonly unknown[]; readonly base?: number };
 

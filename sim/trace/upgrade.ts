@@ -18,8 +18,8 @@ export interface Upgrade {
 /** By the version that it starts from. */
 export type UpgradeTable = { readonly [version: number]: Upgrade };
 
-/** Version 1 is the first: there is nothing to upgrade yet. */
-export const upgrades: UpgradeTable = {};
+/** Version 2 adds changes of the type `array`, so a trace of version 1 reads as it is. */
+export const upgrades: UpgradeTable = { 1: {} };
 
 /** The steps from a version to this program's, in order; undefined where one is missing, as no such version was released. */
 export function upgradesFrom(version: number, table: UpgradeTable = upgrades): readonly Upgrade[] | undefined {
@@ -27,7 +27,8 @@ export function upgradesFrom(version: number, table: UpgradeTable = upgrades): r
   for (let from = version; from < TRACE_VERSION; from += 1) {
     const step = table[from];
     if (step === undefined) return undefined;
-    steps.push(step);
+    // A trace that needs no step is skimmed from its bytes and its outlines, which is much faster.
+    if (Object.keys(step).length > 0) steps.push(step);
   }
   return steps;
 }

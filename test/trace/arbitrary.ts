@@ -105,7 +105,7 @@ export function anyAnnotation(lastEvent: number): fc.Arbitrary<Annotation> {
 }
 
 export const header: TraceHeader = {
-  version: 1,
+  version: 2,
   program: "0.1.0",
   protocol: "raft",
   seed: 7,

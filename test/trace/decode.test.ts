@@ -7,6 +7,7 @@ import {
 } from "../../sim/trace/layout.ts";
 import { memorySource } from "../../sim/trace/source.ts";
 import { TraceState } from "../../sim/trace/state.ts";
+import { upgrades } from "../../sim/trace/upgrade.ts";
 import { ByteWriter, concatBytes } from "../../sim/trace/value.ts";
 import { cases } from "../cases.ts";
 import { header } from "./arbitrary.ts";
@@ -168,7 +169,7 @@ describe("a broken trace", () => {
 
   test("that is newer is refused by its version", () => {
     const bytes = concatBytes([makeBeginning(TRACE_VERSION + 1), small.bytes.slice(VERSION_END)]);
-    const message = "the trace was written by a newer Splitbrain (trace version 2); this one reads trace versions up to 1.";
+    const message = "the trace was written by a newer Splitbrain (trace version 3); this one reads trace versions up to 2.";
     expect(errorOf(bytes)).toMatchObject({ kind: "newer", message });
   });
 
@@ -218,6 +219,7 @@ describe("a trace of another program", () => {
   test("of an older version is upgraded step by step as it is read", () => {
     const old = concatBytes([makeBeginning(0), small.bytes.slice(VERSION_END)]);
     const table = {
+      ...upgrades,
       0: {
         header: (before: typeof header) => ({ ...before, protocol: "renamed" }),
         event: (event: TraceEvent) => { event.name = event.name === "heartbeat" ? "beat" : event.name; },
@@ -243,7 +245,7 @@ function footerOf(bytes: Uint8Array): Uint8Array {
 
 /** A trace file whose blocks hold these bytes. */
 function handMade(head: unknown, blocks: readonly { events: Uint8Array; annotations: Uint8Array; count: number }[]): Uint8Array {
-  const pieces = [makeBeginning(1), makeJsonSection("header", head)];
+  const pieces = [makeBeginning(TRACE_VERSION), makeJsonSection("header", head)];
   const lines: TraceFooter["blocks"][number][] = [];
   let firstEvent = 0;
   for (const { events, annotations, count } of blocks) {

@@ -5,6 +5,7 @@ import { makeBeginning, VERSION_END } from "../../sim/trace/layout.ts";
 import { exactly } from "../../sim/trace/skim-changes.ts";
 import { EventColumns } from "../../sim/trace/skim.ts";
 import { memorySource } from "../../sim/trace/source.ts";
+import { upgrades } from "../../sim/trace/upgrade.ts";
 import { concatBytes } from "../../sim/trace/value.ts";
 import { Recording, writeBusyTrace } from "./recording.ts";
 
@@ -77,6 +78,7 @@ test("to skim a trace gives the numbers and names of every event, and every chan
 test("a trace of an older version is upgraded when it is skimmed, too", () => {
   const old = concatBytes([makeBeginning(0), busy.bytes.slice(VERSION_END)]);
   const trace = new Trace(memorySource(old), {
+    ...upgrades,
     0: {
       event: (event) => void (event.name = `old ${event.name}`),
       annotation: (annotation) => ({ ...annotation, event: 7 }),

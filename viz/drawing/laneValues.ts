@@ -56,12 +56,23 @@ function followHints(
 ): boolean {
   if (change === undefined || change.type === "log") return false;
   const before = Object.entries(fields.get(field) ?? {});
-  const kept = change.type === "set" ? [] : before.filter(([name]) => !change.gone.includes(name));
-  const added = Object.entries(Object(change.type === "set" ? change.value : change.set)).filter(
-    ([, hint]) => inner(hint, "key") === key,
-  );
+  const kept = before.filter(([name]) => !removesEntry(change, name));
+  const added = entriesSetBy(change).filter(([, hint]) => inner(hint, "key") === key);
   fields.set(field, Object.fromEntries([...kept, ...added]));
   return added.length > 0 || kept.length < before.length;
+}
+
+type EntriesChange = Exclude<FieldChange, { type: "log" }>;
+
+/** An array's entries are named by their indexes. */
+function removesEntry(change: EntriesChange, name: string): boolean {
+  if (change.type === "array") return Number(name) >= change.from;
+  return change.type === "set" || change.gone.includes(name);
+}
+
+function entriesSetBy(change: EntriesChange): [string, unknown][] {
+  if (change.type === "array") return change.entries.map((entry, offset) => [String(change.from + offset), entry]);
+  return Object.entries(Object(change.type === "set" ? change.value : change.set));
 }
 
 /** `isSharded`: a node without the key may not be one of its replicas. */
@@ -92,7 +103,7 @@ export function laneValuesOf(trace: Trace, key: string, isSharded: boolean): Val
         compare(one.event);
       for (const field of [drawn.field].flat()) {
         const change = one.change[field];
-        if (change === undefined || change.type === "log") continue;
+        if (change === undefined || change.type === "log" || change.type === "array") continue;
         const record = change.type === "set" ? change.value : change.set;
         const isGone = change.type === "set" || change.gone.includes(key);
         if (isRecord(record) && Object.hasOwn(record, key)) nodes[one.node]!.set(field, { [key]: record[key] });

@@ -167,7 +167,7 @@ export function leaderLabel(role: string, term: number | undefined, names: Names
 
 /** Updates the partitions that a node leads, after a change to its views of them. */
 export function followLed(led: Set<string>, node: string, change: FieldChange | { readonly type: "log" }): void {
-  if (change.type === "log") return;
+  if (change.type === "log" || change.type === "array") return;
 
   // A change either replaces all views, or removes some and sets others.
   if (change.type === "set") led.clear();

@@ -56,7 +56,7 @@ export class Overwrites implements TraceSink {
     if (annotation.type !== "change" || this.#writes.length === 0) return;
     const { event, node, change } = annotation;
     for (const [field, one] of Object.entries(change)) {
-      if (!this.#fields.includes(field) || one.type === "log") continue;
+      if (!this.#fields.includes(field) || one.type === "log" || one.type === "array") continue;
       const entries = Object(one.type === "record" ? one.set : one.value);
       for (const key of new Set(this.#writes.map((write) => write.key)))
         if (Object.hasOwn(entries, key)) this.#store(event, node, field, key, entries[key]);

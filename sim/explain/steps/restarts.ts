@@ -107,7 +107,7 @@ export class Restarts {
         if (losses !== undefined) noteRecordLosses(field, before.entries, fieldChange, losses);
         applyRecordChange(before.entries, fieldChange);
       } else {
-        const after = summarize(fieldChange);
+        const after = summarize(fieldChange, before);
         fields.set(field, after);
         if (losses !== undefined && before !== undefined) noteFieldLoss(field, before, after, losses);
       }
@@ -130,7 +130,11 @@ export function describeUnsynced({ files }: Crash): string | undefined {
   return files.length === 0 ? undefined : `loses ${describeLostFiles(files)}`;
 }
 
-function summarize(change: Exclude<FieldChange, RecordChange>): FieldSummary {
+function summarize(change: Exclude<FieldChange, RecordChange>, before: FieldSummary | undefined): FieldSummary {
+  if (change.type === "array") {
+    const old: unknown[] = before?.type === "value" && Array.isArray(before.value) ? before.value : [];
+    return { type: "value", value: old.slice(0, change.from).concat(change.entries) };
+  }
   if (change.type === "log") return { type: "log", length: change.from + change.entries.length };
   if (isRecord(change.value)) return { type: "record", entries: new Map(Object.entries(change.value)) };
   return { type: "value", value: change.value };

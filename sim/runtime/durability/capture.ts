@@ -1,3 +1,4 @@
+import { firstDifference } from "../../data/array-version.ts";
 import { copyOfRecord } from "../../data/copy.ts";
 import { freeze } from "../../data/freeze.ts";
 import { Immutable } from "../../data/immutable.ts";
@@ -63,6 +64,7 @@ export function mustHold(state: object, durable: readonly string[]): void {
 
 /** Freezes what a record or an array holds; what was saved in its place before is frozen already. */
 function freezeWithin(now: object, saved: unknown): void {
+  if (Array.isArray(now)) return freezeElements(now, Array.isArray(saved) ? saved : []);
   let count = 0;
   for (const key in now) {
     const item = (now as Capture)[key];
@@ -70,6 +72,23 @@ function freezeWithin(now: object, saved: unknown): void {
     count += 1;
   }
   walked(now, count);
+}
+
+/** By index, because `for…in` makes a string of each. */
+function freezeElements(now: readonly unknown[], saved: readonly unknown[]): void {
+  const common = firstDifference(saved, now, 0, Math.min(saved.length, now.length));
+  for (let index = common; index < now.length; index += 1) {
+    const item = now[index];
+    if (typeof item === "object" && item !== saved[index]) freeze(item, String(index));
+  }
+}
+
+function hasSameElements(saved: readonly unknown[], now: readonly unknown[]): boolean {
+  if (saved.length !== now.length) return false;
+  for (let index = firstDifference(saved, now, 0, now.length); index < now.length; index += 1) {
+    if (!Object.is(saved[index], now[index])) return false;
+  }
+  return true;
 }
 
 /** Whether a durable field is as it was saved: equal scalars and logs, and records and arrays with the same contents. */
@@ -80,6 +99,7 @@ function isSame(saved: unknown, now: unknown): boolean {
   if (now instanceof RecordVersion) return isSame(saved, now.toJSON());
   if (typeof saved !== "object" || typeof now !== "object" || saved === null || now === null) return false;
   if (saved instanceof Immutable || now instanceof Immutable || Array.isArray(saved) !== Array.isArray(now)) return false;
+  if (Array.isArray(saved) && Array.isArray(now)) return hasSameElements(saved, now);
   const before = saved as Capture;
   const after = now as Capture;
   let count = 0;

@@ -1,3 +1,4 @@
+import { firstDifference, isLongArray } from "../../data/array-version.ts";
 import { Log } from "../../data/log.ts";
 import { diffShown } from "../../trace/change.ts";
 import { lengthSize, numberSize, sizeOf } from "../../trace/value.ts";
@@ -16,9 +17,35 @@ export class SavedBytes {
   /** The cached entries and their sizes, by position in the log modulo {@link RECENT}. */
   readonly #entries: unknown[] = [];
   readonly #sizes: number[] = [];
+  /** For each long array that was measured, the total size of its elements. */
+  readonly #elementBytes = new WeakMap<readonly unknown[], number>();
 
   between(before: Capture, after: Capture): number {
-    return this.#ofOneLog(before, after) ?? sizeOf(diffShown(before, after) ?? null);
+    return this.#ofOneLog(before, after) ?? this.#ofAnyChange(before, after);
+  }
+
+  /** A changed array counts whole, but of a long one only the elements after the common prefix are measured. */
+  #ofAnyChange(before: Capture, after: Capture): number {
+    let change = diffShown(before, after);
+    let arrayBytes = 0;
+    for (const field in change) {
+      const now = after[field];
+      if (!isLongArray(now)) continue;
+      arrayBytes += this.#ofElements(before[field], now) + lengthSize(now.length) - lengthSize(0);
+      change = { ...change, [field]: { type: "set", value: [] } };
+    }
+    return arrayBytes + sizeOf(change ?? null);
+  }
+
+  #ofElements(old: unknown, now: readonly unknown[]): number {
+    const measured: readonly unknown[] = Array.isArray(old) && this.#elementBytes.has(old) ? old : [];
+    const common = firstDifference(measured, now, 0, Math.min(measured.length, now.length));
+
+    let bytes = this.#elementBytes.get(measured) ?? 0;
+    for (let index = common; index < measured.length; index += 1) bytes -= sizeOf(measured[index]);
+    for (let index = common; index < now.length; index += 1) bytes += sizeOf(now[index]);
+    this.#elementBytes.set(now, bytes);
+    return bytes;
   }
 
   /** The size of the change if only one log has grown. Otherwise undefined. */

@@ -5,6 +5,7 @@
  */
 import { FEW_CHANGES } from "../../../sim/trace/abridged.ts";
 import type { Change, FieldChange } from "../../../sim/trace/event.ts";
+import { ShownLog } from "../../../sim/trace/log.ts";
 import { exactly, type SkimmedChange } from "../../../sim/trace/skim-changes.ts";
 import { setField } from "../../../sim/trace/value.ts";
 import { firstAbove } from "./columns.ts";
@@ -46,11 +47,17 @@ class FieldTrack {
   /** Of a record: its latest contents, changed in place while the run is read. */
   #working: Map<string, unknown> | undefined;
   #changes = 0;
+  /** What a long array held before the changes of a block, by its place in `blocks`. These share their elements. */
+  readonly arraysBefore = new Map<number, Elements>();
+  /** Of an array: its latest elements, and those before the block that is being read. */
+  #elements: Elements = NO_ELEMENTS;
+  #elementsBefore: Elements = NO_ELEMENTS;
 
   /** `mayKeep`: whether there is room for what changes seldom. Returns how many changes more are kept than before. */
   push(block: number, event: number, change: SkimmedChange, mayKeep: boolean): number {
     if (this.blocks.at(-1) !== block) {
       this.#copyWhenDue();
+      this.#elementsBefore = this.#elements;
       this.blocks.push(block);
       this.steps.push(mayKeep ? [] : undefined);
     }
@@ -69,12 +76,19 @@ class FieldTrack {
   #note(event: number, change: SkimmedChange): void {
     if (change.type === "log") (this.log ??= new LogTrack()).push(event, this.blocks.length - 1, change.from, change.prints.length, change.base);
     else if (change.type === "record") this.#changeRecord(change, change.standsFor ?? 1);
+    else if (change.type === "array") this.#changeArray(change);
     else this.#begin(change.value);
   }
 
   #begin(value: unknown): void {
     this.log?.clear();
     this.#working = isPlainRecord(value) ? new Map(Object.entries(value)) : undefined;
+    this.#elements = Array.isArray(value) ? value : NO_ELEMENTS;
+  }
+
+  #changeArray(change: FieldChange): void {
+    this.arraysBefore.set(this.blocks.length - 1, this.#elementsBefore);
+    this.#elements = elementsAfter(this.#elements, change);
   }
 
   #changeRecord({ gone, set }: RecordChange, changes: number): void {
@@ -92,6 +106,23 @@ class FieldTrack {
     this.copied.push(place);
     this.#changes = 0;
   }
+}
+
+type Elements = readonly unknown[] | ShownLog;
+const NO_ELEMENTS: Elements = [];
+
+function elementsAfter(before: Elements, change: FieldChange): Elements {
+  if (change.type === "set" && Array.isArray(change.value)) return change.value;
+  if (change.type !== "array") return NO_ELEMENTS;
+  const shared = before instanceof ShownLog ? before : ShownLog.of(before);
+  return shared.changed(change.from, change.entries);
+}
+
+/** `steps`: what changed it in the block at `place`, up to the moment. */
+function arrayAt(track: FieldTrack, place: number, steps: readonly Step[]): unknown[] {
+  let elements: Elements = track.arraysBefore.get(place) ?? NO_ELEMENTS;
+  for (const { change } of steps) elements = elementsAfter(elements, change);
+  return elements.slice();
 }
 
 function isPlainRecord(value: unknown): value is PlainRecord {
@@ -177,6 +208,7 @@ export class FieldHistory {
     if (last === undefined) return undefined;
     const { change, event: since } = last;
     if (change.type === "set") return { field, value: change.value, since };
+    if (change.type === "array") return { field, value: arrayAt(track, place + 1, steps), since };
     return { field, value: change.type === "log" ? this.#logAt(track, event, node, field) : this.#recordAt(track, place + 1, steps, node, field), since };
   }
 

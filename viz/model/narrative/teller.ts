@@ -167,6 +167,7 @@ function ofNewcomer(spans: readonly Span[]): Span[] {
 function shapeOf(change: SkimmedChange, before: "scalar" | "record" | "log" | undefined): "scalar" | "record" | "log" {
   if (change.type === "log" || before === "log") return "log";
   if (change.type === "record" || before === "record") return "record";
+  if (change.type === "array") return "scalar";
   const value = change.value;
   return typeof value === "object" && value !== null && !Array.isArray(value) ? "record" : "scalar";
 }

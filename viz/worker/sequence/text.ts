@@ -50,7 +50,7 @@ export function describeChange(header: TraceHeader, change: Change = {}): string
       `${name} = ${formatValue(Object(withReadableTimes({ [field]: value }))[field], 24)}`;
     if (one.type === "record")
       return Object.entries(one.set).map(([key, value]) => shown(`${field}[${key}]`, versionedValue(value)));
-    if (one.type === "log") return [`${field} length = ${one.from + one.entries.length}`];
+    if (one.type === "log" || one.type === "array") return [`${field} length = ${one.from + one.entries.length}`];
     return one.value === undefined ? [] : [shown(fieldLabel(field, header), one.value)];
   });
   const first = ["role", fieldLabel("term", header), "currentTerm", "voted"];
