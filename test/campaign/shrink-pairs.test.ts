@@ -3,11 +3,12 @@
  *
  * Each folder in `pairs` has `s.yaml`, which fails, and `fix`, with one `path=value` a line that makes it pass.
  */
-import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readData, sectionOf, without } from "../../sim/campaign/shrink/data.ts";
+import { readData, sectionOf, timeOf, without, writeData } from "../../sim/campaign/shrink/data.ts";
 import { shrink } from "../../sim/campaign/shrink/shrink.ts";
+import { seconds } from "../../sim/kernel/time.ts";
 import { isNightly } from "../cases.ts";
 import { emptyFolder, root, splitbrain } from "../cli/cli.ts";
 import { coreMutants, hunts, seedThatCatches } from "../protocols/hunts.ts";
@@ -24,19 +25,63 @@ function copyOf(pair: string): string {
   return folder;
 }
 
+const read = (cwd: string, file: string): string => readFileSync(join(cwd, file), "utf8");
+
+async function json(cwd: string, ...args: string[]) {
+  return JSON.parse((await splitbrain([...args, "--json"], { cwd })).stdout);
+}
+
+/** Shrinks `s.yaml`, and returns the name of the result. */
+async function shrunkFile(cwd: string): Promise<string> {
+  const { scenario, reproduced } = await json(cwd, "shrink", "s.yaml", "--workers", "1", "--out", ".");
+  expect(reproduced).toBe(true);
+  return scenario;
+}
+
+async function expectFixToPass(cwd: string, file: string): Promise<void> {
+  const fix = read(cwd, "fix").trim().split(/\r?\n/);
+  for (const settings of [fix, [...fix, `duration=${readData(read(cwd, "s.yaml"))["duration"]}`]]) {
+    const { verdict } = await json(cwd, "run", file, "--no-trace", ...settings.flatMap((line) => ["--set", line]));
+    expect(verdict, read(cwd, file)).toBe("pass");
+  }
+}
+
+const durationNsOf = (cwd: string, file: string): number => timeOf(readData(read(cwd, file))["duration"])!;
+
 test.each(readdirSync(PAIRS))("the fix of %s passes its shrunk file, also if the run goes on", async (pair) => {
   const cwd = copyOf(pair);
-  const read = (file: string): string => readFileSync(join(cwd, file), "utf8");
-  const json = async (...args: string[]) => JSON.parse((await splitbrain([...args, "--json"], { cwd })).stdout);
+  await expectFixToPass(cwd, await shrunkFile(cwd));
+});
 
-  const { scenario, reproduced } = await json("shrink", "s.yaml", "--workers", "1", "--out", ".");
-  expect(reproduced).toBe(true);
+/** These violate safety within 4 s. The others fail a check that needs the end of the run. */
+const SAFETY_PAIRS = [
+  "lww-roaming-clients",
+  "lww-skew-sticky",
+  "own-memory-store",
+  "own-wall-clock-stamps",
+  "quorum-monotonic-reads-flaky",
+  "quorum-one-one-slow",
+  "raft-lease-drift",
+  "replica-set-secondary-reads",
+];
 
-  const fix = read("fix").trim().split(/\r?\n/);
-  for (const settings of [fix, [...fix, `duration=${readData(read("s.yaml"))["duration"]}`]]) {
-    const { verdict } = await json("run", scenario, "--no-trace", ...settings.flatMap((line) => ["--set", line]));
-    expect(verdict, read(scenario)).toBe("pass");
-  }
+test.each(isNightly ? readdirSync(PAIRS) : SAFETY_PAIRS)("the fix of %s passes what 20 s shrink to", async (pair) => {
+  const cwd = copyOf(pair);
+  writeFileSync(join(cwd, "s.yaml"), writeData({ ...readData(read(cwd, "s.yaml")), duration: "20s" }));
+
+  const file = await shrunkFile(cwd);
+  await expectFixToPass(cwd, file);
+  if (SAFETY_PAIRS.includes(pair)) expect(durationNsOf(cwd, file)).toBeLessThan(seconds(10));
+});
+
+test("a change that only postpones the violation by a timeout fails the file that was cut", async () => {
+  const cwd = copyOf("../postponed");
+  const file = await shrunkFile(cwd);
+  expect(durationNsOf(cwd, file)).toBeLessThan(seconds(15));
+
+  // The standby waits 2.5 s, so twice that is further than the 2 s that any cut run keeps.
+  const { verdict, violations } = await json(cwd, "run", file, "--no-trace", "--set", "options.takeoverMs=5000");
+  expect([verdict, violations[0].invariant]).toEqual(["fail", "one primary"]);
 });
 
 test("the seed beside a failure is that of its file, and the JSON keeps the first one", async () => {
