@@ -5,7 +5,8 @@
 import { cameAgain, type Remains } from "../../campaign/hunt/trouble.ts";
 import { countOf } from "../../explain/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { tryWith, type Effect, type Trials } from "./trial.ts";
+import { tryUnchanged, tryWithSeed } from "./reseeded.ts";
+import type { Effect, Trials } from "./trial.ts";
 
 const LEAST_SEEDS = 20;
 /** If a change made no difference, so many failures would all fall to the unchanged scenario less than once in 100 times. */
@@ -77,10 +78,10 @@ export async function confirm(
   for (let seed = 1, left = runs; open.length > 0 && left > open.length; seed += 1) {
     if (seed === original.world.seed) continue;
     left -= open.length + 1;
-    const unchanged = await tryWith(reseeded(original, seed), trials);
+    const unchanged = await tryUnchanged(seed, trials);
     if (unchanged === "interrupted") return unchanged;
     for (const candidate of open) {
-      const remains = await tryWith(reseeded(candidate.scenario, seed), trials);
+      const remains = await tryWithSeed(candidate.scenario, seed, trials);
       if (remains === "interrupted") return remains;
       remedies.set(
         candidate,
@@ -90,11 +91,6 @@ export async function confirm(
     open = open.filter((one) => remedies.get(one)?.outcome === "gone" && !isConfirmed(remedies.get(one) as Remedy));
   }
   return [...remedies.values()].map((one) => concluded(one, trials));
-}
-
-/** Without pinned timing, which any change that shifts the run would evade. */
-function reseeded(scenario: Scenario, seed: number): Scenario {
-  return { ...scenario, world: { ...scenario.world, seed, timing: undefined } };
 }
 
 const clause = (sentence: string): string => sentence.replace(/\.$/, "");

@@ -9,7 +9,7 @@ import { cannotRerun, CODE_CHANGED } from "../load/subject.node.ts";
 import { isTraceFile } from "../load/trace-file.node.ts";
 import { findChances } from "./chances.ts";
 import { evidenceOf, type Evidence } from "./evidence.node.ts";
-import { postMortemOf, type PostMortem } from "./postmortem.ts";
+import { openingOf, postMortemOf, type PostMortem } from "./postmortem.ts";
 import { remediesFor, type Remedies } from "./remedies.ts";
 import { Rerun } from "./rerun.ts";
 import { troubleOf, type Trouble } from "../../campaign/hunt/trouble.ts";
@@ -42,6 +42,8 @@ export interface ExplainSettings extends Effort {
   readonly budget: Budget;
   /** Called with the number of each run that tries a change, and with undefined after the last. */
   readonly onTrial?: (count: number | undefined) => void;
+  /** Called with what went wrong as soon as that is known, before the reruns that find out why. */
+  readonly onFound?: (finding: string) => void;
 }
 
 interface Tried {
@@ -68,11 +70,15 @@ async function explainOnce(
     faults ??= outcome.listedFaults;
     return outcome;
   };
-  const read = await evidenceOf(what, load, settings, run);
+  const announce = announcer(settings.onFound);
+  const onJudged = (result: Evidence["result"], scenario: LoadedScenario): void =>
+    announce(troubleOf(result, NO_WAITS), { result, scenario });
+  const read = await evidenceOf(what, load, { ...settings, onJudged }, run);
   if (read === "interrupted") return read;
   try {
     const { result, waits } = read;
     const trouble = troubleOf(result, waits);
+    announce(trouble, read);
     const loaded =
       typeof read.scenario === "string" || !isTraceFile(what)
         ? read.scenario
@@ -91,6 +97,19 @@ async function explainOnce(
   } finally {
     read.close();
   }
+}
+
+/** Outages are known only once the trace has been read. They are the problem only if there is no other. */
+const NO_WAITS = { first: undefined, outages: [] };
+
+/** Reports the first problem that it is given. */
+function announcer(onFound: ExplainSettings["onFound"]) {
+  let isAnnounced = false;
+  return (trouble: Trouble | undefined, evidence: Pick<Evidence, "result" | "scenario">): void => {
+    if (isAnnounced || trouble === undefined) return;
+    isAnnounced = true;
+    onFound?.(openingOf(trouble, evidence));
+  };
 }
 
 /** The scenario if it still gives the recorded run, or else why not. Undefined if interrupted. */

@@ -71,8 +71,9 @@ function reductionIn(after: RunResult, { trouble, before }: Trials, detail: stri
 const outageNs = ({ metrics }: RunResult): number =>
   Math.max(metrics["unavailable.longestNs"] ?? 0, metrics["unavailable.totalNs"] ?? 0);
 
-function outcomeOf(scenario: Scenario, { trouble, loaded, simulate, onRun }: Trials): Promise<RunOutcome> {
+export function outcomeOf(scenario: Scenario, trials: Trials, options: RunOptions = {}): Promise<RunOutcome> {
+  const { trouble, loaded, simulate, onRun } = trials;
   onRun?.();
   const asked = askingFor(trouble, scenario);
-  return simulate({ ...loaded, scenario: asked.scenario }, asked.options);
+  return simulate({ ...loaded, scenario: asked.scenario }, { ...asked.options, ...options });
 }

@@ -23,7 +23,10 @@ export interface Trouble {
 }
 
 /** The run's problem, or undefined if it had none. */
-export function troubleOf(result: RunResult, { first: wait, outages }: Waits): Trouble | undefined {
+export function troubleOf(
+  result: RunResult,
+  { first: wait, outages }: Pick<Waits, "first" | "outages">,
+): Trouble | undefined {
   const [violation] = result.violations;
   const isExpected = result.expectations.every(({ name, verdict }) => name !== "invariants" || verdict === "pass");
   if (violation !== undefined)
