@@ -15,6 +15,7 @@ import { printCrdt } from "./crdt.ts";
 import { printDesign } from "./design.ts";
 import { printExplore } from "./explore.ts";
 import { growRows, largeClusterRow, printGrowRow } from "./grow.ts";
+import { printCommandGrowth } from "./growth-of-commands.ts";
 import { printGrowthRow, printGrowthTable } from "./growth.ts";
 import { printHunts } from "./hunts.ts";
 import { printLive } from "./live.ts";
@@ -124,6 +125,15 @@ function measureMemory(mode: Mode, scenario = steadyScenario(40)): void {
   console.log(JSON.stringify({ peak: process.resourceUsage().maxRSS, bytes }));
 }
 
+/** `chosen`: protocols, or `commands` for the second table. Without any, everything is measured. */
+function printGrowthTables(chosen: readonly string[]): void {
+  const protocols = chosen.filter((word) => word !== "commands");
+  if (chosen.length === 0 || protocols.length > 0) printGrowthTable(fileURLToPath(import.meta.url), protocols);
+  if (chosen.length === 0 || chosen.includes("commands")) {
+    printCommandGrowth(fileURLToPath(new URL("../..", import.meta.url)));
+  }
+}
+
 const memoryMode = process.argv[2] === "--memory" ? (process.argv[3] as Mode) : undefined;
 if (memoryMode !== undefined) measureMemory(memoryMode, process.argv[4] === undefined ? undefined : longScenario(Number(process.argv[4])));
 else if (process.argv[2] === "long") printLong(Number(process.argv[3] ?? 1_000_000));
@@ -149,7 +159,7 @@ else if (process.argv[2] === "design")
 else if (process.argv[2] === "crdt") printCrdt(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "explore") printExplore();
 else if (process.argv[2] === "grow") printGrow();
-else if (process.argv[2] === "growth") printGrowthTable(fileURLToPath(import.meta.url), process.argv.slice(3));
+else if (process.argv[2] === "growth") printGrowthTables(process.argv.slice(3));
 else if (process.argv[2] === "--growth-row") printGrowthRow(process.argv[3]!);
 else if (process.argv[2] === "nodes") printGrow([largeClusterRow()]);
 else if (process.argv[2] === "watch") await printWatch(fileURLToPath(new URL("../..", import.meta.url)), process.argv[3]);
