@@ -31,7 +31,7 @@ export interface CatchUpFacts {
 type ListedFault = CatchUpFacts["faults"][number];
 
 /** Replicas, and the end of the last fault that hit them. */
-export interface Recovery {
+export interface RecoveringSide {
   readonly replicas: readonly string[];
   readonly sinceNs: number;
 }
@@ -71,7 +71,7 @@ export function catchUpsOf({ impact, faults, catchUps: timed }: CatchUpFacts): S
 }
 
 /** The replicas whose faults ended before the last of their group. */
-export function earlyRecoveriesOf({ impact, faults }: CatchUpFacts): Recovery[] {
+export function earlyRecoveriesOf({ impact, faults }: CatchUpFacts): RecoveringSide[] {
   const measured = (impact?.groups ?? []).filter(({ lostWrites }) => !lostWrites);
   return measured.flatMap((group) => {
     const replicas = (group.catchUp ?? []).map(({ replica }) => replica);

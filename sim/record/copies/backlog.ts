@@ -1,23 +1,15 @@
 /**
  * Folds the periods in which a node lacked an acknowledged write into its lag and its catch-up times. A period is added
  * when it ends, so a write that turns out to be lost never counts for the nodes that did not get it.
- *
- * This is the definition of a catch-up: a node has caught up when it holds every write that was acknowledged by the
- * fault's end, or one that beats it. The periods come from the record's stores, or from a rerun's history.
+ * A node has a write if it holds that write, or one that beats it. catch-up.ts has the rule that times a catch-up.
  */
+import { CatchUpTimer, type CatchUp } from "./catch-up.ts";
 import type { CopyChange, Version, Write } from "./writes.ts";
 
 export type Holds = (version: Version) => boolean;
 
 /** The later of `sinceNs` and the time from which the node was a replica of the key. */
 export type ReplicaSince = (node: number, key: string, sinceNs: number) => number;
-
-interface FaultEnd {
-  readonly atNs: number;
-  /** By node. */
-  readonly behind: Uint32Array;
-  readonly caughtUpNs: Float64Array;
-}
 
 export interface Sampling {
   readonly stepNs: number;
@@ -31,7 +23,8 @@ export class Backlog {
   readonly #steps: number[][];
   /** By node and a write's position: when the node last lost that write, or 0. Most nodes lose none. */
   readonly #dropped: (number[] | undefined)[] = [];
-  readonly #ends: FaultEnd[] = [];
+  /** One for each end of a fault, in order. */
+  readonly #timers: CatchUpTimer[] = [];
   readonly #deferred: (readonly [node: number, write: Write, fromNs: number, untilNs: number])[] = [];
 
   constructor(sampling: Sampling) {
@@ -40,9 +33,7 @@ export class Backlog {
   }
 
   endFault(atNs: number): void {
-    const { nodes } = this.#sampling;
-    if (this.#ends.at(-1)?.atNs === atNs) return;
-    this.#ends.push({ atNs, behind: new Uint32Array(nodes), caughtUpNs: new Float64Array(nodes).fill(atNs) });
+    if (this.#timers.at(-1)?.sinceNs !== atNs) this.#timers.push(new CatchUpTimer(atNs));
   }
 
   drop({ position }: Write, { node, timeNs }: Pick<CopyChange, "node" | "timeNs">): void {
@@ -72,8 +63,7 @@ export class Backlog {
 
   /** A node that is down has not caught up, even if its disk has every write. */
   addDowntime(node: number, fromNs: number, untilNs: number): void {
-    for (const { caughtUpNs } of this.#ends)
-      if (fromNs <= caughtUpNs[node]!) caughtUpNs[node] = Math.max(caughtUpNs[node]!, untilNs);
+    for (const timer of this.#timers) timer.add(node, { fromNs, untilNs, writes: 0 });
   }
 
   settle(isKept: (write: Write) => boolean): void {
@@ -84,10 +74,11 @@ export class Backlog {
     if (fromNs > untilNs) return;
     this.#step(node, fromNs, 1);
     if (untilNs < Infinity) this.#step(node, untilNs, -1);
-    for (let at = this.#ends.length - 1; at >= 0 && this.#ends[at]!.atNs >= ackNs; at -= 1) {
-      const { atNs, behind, caughtUpNs } = this.#ends[at]!;
-      if (fromNs <= atNs && atNs <= untilNs) behind[node]! += 1;
-      if (fromNs <= caughtUpNs[node]!) caughtUpNs[node] = Math.max(caughtUpNs[node]!, untilNs);
+
+    for (let at = this.#timers.length - 1; at >= 0; at -= 1) {
+      const timer = this.#timers[at]!;
+      if (timer.sinceNs < ackNs) break;
+      timer.add(node, { fromNs, untilNs, writes: 1 });
     }
   }
 
@@ -104,9 +95,7 @@ export class Backlog {
     return Array.from({ length: samples }, (_, sample) => (behind += this.#steps[node]![sample] ?? 0));
   }
 
-  /** `afterNs` is Infinity if the node did not catch up. */
-  after(endNs: number, node: number): { readonly behind: number; readonly afterNs: number } {
-    const { behind, caughtUpNs } = this.#ends.find(({ atNs }) => atNs === endNs)!;
-    return { behind: behind[node]!, afterNs: caughtUpNs[node]! - endNs };
+  catchUp(endNs: number, node: number): CatchUp {
+    return this.#timers.find(({ sinceNs }) => sinceNs === endNs)!.catchUpOf(node);
   }
 }

@@ -8,6 +8,8 @@ export interface Write {
   acknowledged: number;
   /** When it was acknowledged, or until then, when a replica was first seen with it. */
   applied?: number;
+  /** For a register whose protocol shows versions: its version, or an upper bound. */
+  version?: number | undefined;
   /** For a counter, the sum of the increments that were acknowledged up to this one. */
   total?: number;
 }
@@ -17,8 +19,11 @@ export type Reflects = (write: Write) => boolean;
 export interface KeyWrites {
   invoke(write: Write): void;
   acknowledge?(write: Write): void;
-  /** Undefined if no writes explain the value. `oldest`: the earliest invocation that the caller will ask about. */
-  read(value: unknown, now: number, oldest: number): Reflects | undefined;
+  /**
+   * Undefined if no writes explain the value. `oldest` is the earliest invocation that the caller will ask about, and
+   * `version` is the value's.
+   */
+  read(value: unknown, now: number, oldest: number, version?: number): Reflects | undefined;
 }
 
 /** A write replaces all that it is not known to precede. */
@@ -27,8 +32,12 @@ const replacedBy = (source: Write | undefined, now: number): Reflects => {
   return ({ invoked }) => invoked <= applied;
 };
 
-const valueOf = ({ name, argument }: Write): unknown =>
-  name === "delete" ? null : identityOf(name !== "write" && Array.isArray(argument) ? argument[1] : argument);
+export function writtenValue({ name, argument }: Write): unknown {
+  if (name === "delete") return null;
+  return name !== "write" && Array.isArray(argument) ? argument[1] : argument;
+}
+
+const valueOf = (write: Write): unknown => identityOf(writtenValue(write));
 
 class Register implements KeyWrites {
   readonly #sources = new Map<unknown, Write>();
@@ -37,9 +46,16 @@ class Register implements KeyWrites {
     this.#sources.set(valueOf(write), write);
   }
 
-  read(value: unknown, now: number): Reflects | undefined {
+  read(value: unknown, now: number, _oldest: number, version = Infinity): Reflects | undefined {
     const source = this.#sources.get(identityOf(value));
-    return source === undefined && value !== null ? undefined : replacedBy(source, now);
+    if (source === undefined) return value === null ? replacedBy(undefined, now) : undefined;
+
+    const mayReplace = replacedBy(source, now);
+    return (write) => {
+      const isConcurrent = write !== source && source.invoked < write.acknowledged;
+      const beatsSource = isConcurrent && (write.version ?? -Infinity) > version;
+      return mayReplace(write) && !beatsSource;
+    };
   }
 }
 

@@ -15,8 +15,8 @@ export interface ReplicaReader {
   event?(event: TraceEvent): void;
   /** Reads a replica's state. False if it has no copy of the data, and undefined if it is down. */
   refresh(replica: number): boolean | undefined;
-  /** Makes the next `refresh` look for the writes that a replica has had before, too. */
-  forget?(): void;
+  /** Makes the replica's next `refresh` look for the writes that it has had before, too. */
+  forget?(replica: number): void;
   /** Marks the writes that are acknowledged by now. Undefined if there are none. */
   mark(): Mark | undefined;
 }

@@ -4,7 +4,7 @@
  * data type.
  *
  * Each replica has a backlog of missing writes. Every acknowledged write enters it, and leaves it once the replica's
- * value reflects it. It is not looked for again until the replica restarts, so a sample costs only the backlog.
+ * value reflects it. It is not looked for again until a restart or `forget`, so a sample costs only the backlog.
  * Times are event ids.
  */
 import { Log } from "../../data/log.ts";
@@ -13,8 +13,9 @@ import { SortedMap } from "../../data/sorted-map.ts";
 import { isReadOnly } from "../../metrics/operations.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import type { Run } from "../run.ts";
-import type { DataType, KeyWrites, Reflects, Write } from "./key-writes.ts";
+import { writtenValue, type DataType, type KeyWrites, type Reflects, type Write } from "./key-writes.ts";
 import type { Mark, ReplicaReader } from "./reader.ts";
+import { versionedValuesOf, versionOfValue } from "./versions.ts";
 
 interface KeyedWrite extends Write {
   readonly key: string;
@@ -42,6 +43,8 @@ export class ValueReader implements ReplicaReader {
   readonly #pending = new PassingMap<KeyedWrite>();
   /** In the order of their acknowledgement. */
   readonly #acknowledged: KeyedWrite[] = [];
+  /** How many of them have had their versions looked up. */
+  #versionsRead = 0;
   #lastEvent = 0;
   /** Some replica has shown a value that the clients' writes explain. */
   #hasRecognizedValue = false;
@@ -73,8 +76,8 @@ export class ValueReader implements ReplicaReader {
     else this.#onWriteEnded(event);
   }
 
-  forget(): void {
-    for (const replica of this.#replicas) replica.needsReset = true;
+  forget(node: number): void {
+    this.#replicas[node]!.needsReset = true;
   }
 
   /** Updates a node's backlog. Returns whether it has a copy of the data, or undefined if it is down. */
@@ -92,14 +95,17 @@ export class ValueReader implements ReplicaReader {
       replica.holds = (key) => protocol.holds!(state, key);
     }
 
+    this.#readNewVersions();
     this.#addNewWrites(replica);
     if (acting === undefined) return undefined;
 
     const data: unknown = isByzantine ? undefined : acting.replicated();
     if (data === undefined) return false;
 
+    const versioned = replica.missing.size > 0 ? versionedValuesOf(this.#run, node) : undefined;
     for (const [key, writes] of replica.missing) {
-      const reflects = this.#interpret(key, entryOf(data, key, acting.protocol), writes);
+      const version = versioned?.(key)?.version;
+      const reflects = this.#interpret(key, entryOf(data, key, acting.protocol), writes, version);
       const stillMissing = replica.holds?.(key) === false ? [] : writes.filter((write) => !reflects?.(write));
       if (stillMissing.length > 0) replica.missing.set(key, stillMissing);
       else replica.missing.delete(key);
@@ -139,6 +145,16 @@ export class ValueReader implements ReplicaReader {
     this.#acknowledged.push(write);
   }
 
+  #readNewVersions(): void {
+    if (this.#versionsRead === this.#acknowledged.length) return;
+
+    const nodes = this.names.flatMap((_, node) => versionedValuesOf(this.#run, node) ?? []);
+    for (const write of this.#acknowledged.slice(this.#versionsRead)) {
+      write.version = versionOfValue(nodes, write.key, writtenValue(write));
+    }
+    this.#versionsRead = this.#acknowledged.length;
+  }
+
   #addNewWrites(replica: Replica): void {
     while (replica.writesAdded < this.#acknowledged.length) {
       const write = this.#acknowledged[replica.writesAdded]!;
@@ -150,15 +166,15 @@ export class ValueReader implements ReplicaReader {
   }
 
   /** Returns a test of whether an entry reflects a write of the backlog. Undefined if no writes explain the entry. */
-  #interpret(key: string, entry: unknown, backlog: readonly Write[]): Reflects | undefined {
+  #interpret(key: string, entry: unknown, backlog: readonly Write[], version?: number): Reflects | undefined {
     const writes = this.#writesByKey.get(key)!;
     const oldest = backlog.reduce((earliest, { invoked }) => Math.min(earliest, invoked), Infinity);
 
     // An entry is a record with the value and its version, or else the value itself.
     const valueField = this.#run.scenario.protocol.drawn?.replicas?.value ?? "value";
     const innerValue: unknown = Object(entry)[valueField];
-    let reflects = innerValue === undefined ? undefined : writes.read(innerValue, this.#lastEvent, oldest);
-    reflects ??= writes.read(entry, this.#lastEvent, oldest);
+    let reflects = innerValue === undefined ? undefined : writes.read(innerValue, this.#lastEvent, oldest, version);
+    reflects ??= writes.read(entry, this.#lastEvent, oldest, version);
 
     if (entry !== null && reflects !== undefined) this.#hasRecognizedValue = true;
     return reflects;
