@@ -42,6 +42,7 @@ import { detached } from "../sim/scenario/versions/release.ts";
 import { ExperimentPage } from "./experiment/page.ts";
 import { Workbench } from "./edit/workbench.ts";
 import type { HistoryData } from "./history/data.ts";
+import { verdictText } from "./history/verdict-text.ts";
 import { historyPage } from "./history/whole.ts";
 import { handleKey } from "./keys.ts";
 import { isLive } from "./live/address.ts";
@@ -244,7 +245,7 @@ function unusedName(name: string): string {
 function showHistoryOf(history: HistoryData, address: string): void {
   const closed = new AbortController();
   const shown = historyPage(history, closed.signal);
-  workspace.addPaper({ address, title: history.title, facts: `${history.verdict}, ${history.facts[0]}`, element: h("div", { class: "paper" }, h("div", { class: "welcome-bar" }, brand(actions.home), themeButton(closed.signal)), shown.element), close: () => closed.abort() });
+  workspace.addPaper({ address, title: history.title, facts: verdictText(history), element: h("div", { class: "paper" }, h("div", { class: "welcome-bar" }, brand(actions.home), themeButton(closed.signal)), shown.element), close: () => closed.abort() });
   shown.start();
 }
 

@@ -287,8 +287,9 @@ describe("formats", () => {
       expect(problems(`\n${comment}\n{"process":0,"type":"invoke","f":"read"}`)).toEqual([
         expect.stringMatching(/^2:1 line 2 looks like a comment/),
       ]);
-    expect(problems("a,b,c\n1,2,3")).toEqual([`1:1 unrecognised history format; expected one of ${names}`]);
-    expect(problems('{\n  "verdicts": {}\n}')).toEqual([`1:1 unrecognised history format; expected one of ${names}`]);
+    const unrecognised = "1:1 unrecognised history format; `splitbrain list formats` describes the supported ones";
+    expect(problems("a,b,c\n1,2,3")).toEqual([unrecognised]);
+    expect(problems('{\n  "verdicts": {}\n}')).toEqual([unrecognised]);
     expect(problems(" \n\n")).toEqual(["1:1 the history is empty: expected operation events"]);
   });
 });

@@ -92,8 +92,8 @@ slowBrowserTest("what cannot be opened is named, with what would open it, and wh
   );
   await expect.poll(() => page.textContent(".callout strong")).toBe("mine.yaml cannot be run");
   await expect
-    .poll(() => page.textContent(".callout pre"))
-    .toMatch(/^mine\.yaml:3:11: unknown protocol `rafft`, did you mean `raft`/);
+    .poll(() => page.textContent(".callout p"))
+    .toMatch(/^mine\.yaml:3:11: unknown protocol rafft, did you mean raft/);
   await page.click("text=Fix it in the editor");
   await expect.poll(() => page.inputValue("dialog.bench textarea")).toContain("protocol: rafft");
   await page.keyboard.press("Escape");

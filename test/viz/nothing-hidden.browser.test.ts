@@ -113,10 +113,13 @@ browserTest("a history does not replace another of the same name, and a wrong fi
     ["run.trace.gz", gzipSync(syntheticTrace(200)).subarray(0, 300), "truncated or damaged"],
     ["README.md", "# Shop\n\n```ts\nimport { run } from 'splitbrain';\n```\n", "is a Markdown document"],
     ["package.json", JSON.stringify({ name: "shop", type: "module" }, null, 2), "this is not a history"],
+    ["latencies.csv", "a,b,c\n1,2,3\n", "unrecognised history format; splitbrain list formats describes"],
   ] as const;
   for (const [name, content, message] of wrongFiles) {
     await openFile(page, name, content);
-    expect(await page.locator(".callout", { hasText: name }).textContent()).toContain(message);
+    const sentence = page.locator(".callout", { hasText: name }).locator("p");
+    expect(await sentence.textContent()).toContain(message);
+    expect(await sentence.evaluate(({ scrollWidth, clientWidth }) => scrollWidth <= clientWidth)).toBe(true);
   }
 
   await openFile(page, "history.edn", lostAppend);
@@ -124,8 +127,8 @@ browserTest("a history does not replace another of the same name, and a wrong fi
   await openFile(page, "history.edn", passingHistory);
   await page.waitForSelector(".run-tab");
   expect(await page.locator(".run-tab > button:first-child").allTextContents()).toEqual([
-    expect.stringMatching(/^history\.ednfail/),
-    expect.stringMatching(/^history\.edn \(2\)pass/),
+    expect.stringMatching(/^history\.ednfail: (not|violates) \w+$/),
+    expect.stringMatching(/^history\.edn \(2\)pass: linearizable$/),
   ]);
 });
 

@@ -73,8 +73,10 @@ export function welcomePage(actions: StartActions, scenarios: readonly BundledSc
 
 /** What went wrong; a scenario can be mended at once. */
 export function callout({ title, message, scenario }: Notice, { edit }: Pick<PageActions, "edit">): HTMLElement {
-  const text = message.includes("\n") ? h("pre", { tabindex: 0 }, message) : h("p", {}, ...withCode(message));
-  return h("div", { class: "callout is-bad", role: "alert" }, h("strong", {}, title), text, scenario !== undefined && h("button", { type: "button", class: "text-button", click: () => edit(scenario) }, "Fix it in the editor"));
+  // The first line is a sentence, which wraps. The excerpt below it must keep its columns.
+  const [sentence = "", ...excerpt] = message.split("\n");
+  const text = [h("p", {}, ...withCode(sentence)), excerpt.length > 0 && h("pre", { tabindex: 0 }, excerpt.join("\n"))];
+  return h("div", { class: "callout is-bad", role: "alert" }, h("strong", {}, title), ...text, scenario !== undefined && h("button", { type: "button", class: "text-button", click: () => edit(scenario) }, "Fix it in the editor"));
 }
 
 /** The same over a page that has something open. */

@@ -88,8 +88,15 @@ function causesText(mechanism: Mechanism, hasOutcome: boolean, handlerSentence: 
   return cause !== undefined || operations.length > 0 ? text : `${handlerSentence(handler)} ${text}`.trim();
 }
 
+/** Whether the selected step is the start of an outage. */
+function isOutageStep({ session, run }: View): boolean {
+  const step = run.story.summary?.steps[session.currentStep];
+  return step?.kind === "harm" && figureIn(run)?.outages.some(({ fromNs }) => fromNs === step.timeNs) === true;
+}
+
 /** `words` is the text of the step, or else of the event. */
-function headingOf({ session, run }: View, words: string, handlerSentence: HandlerSentence): Heading {
+function headingOf(view: View, words: string, handlerSentence: HandlerSentence): Heading {
+  const { session, run } = view;
   const { nodes } = run;
   const { mechanism, playing, event, caption } = session;
   const isCurrent = mechanism !== undefined && (playing || mechanism.event === event || mechanism.example === event);
@@ -101,6 +108,13 @@ function headingOf({ session, run }: View, words: string, handlerSentence: Handl
   const title = capital(clause, nodes);
   const own = rest && `${capital(rest.slice(2), nodes)}.`;
   if (!isCurrent) return [title, own];
+
+  // The headline and the list of steps have an outage's length, so its title is the operation that the diagram shows.
+  const example = mechanism.example === undefined ? undefined : operationText(mechanism);
+  if (caption !== undefined && example !== undefined && isOutageStep(view)) {
+    return [`During the outage, ${example}`, `${own} ${causesText(mechanism, false, handlerSentence)}`.trim()];
+  }
+
   // An operation's outcome says more than its last event.
   const outcome = caption === undefined ? operationText(mechanism) : undefined;
   const causes = causesText(mechanism, outcome === undefined && !isOutcomeInStep(mechanism), handlerSentence);

@@ -81,7 +81,7 @@ function recognise(head: string, file: string): Format {
   const line = head.slice(0, head.indexOf(first)).split("\n").length;
   if (/^\s*(#|\/\/|\/\*|--|;)/.test(first))
     throw refusal(`line ${line} looks like a comment, which hides the history's format; remove it`, file, line);
-  throw refusal(`unrecognised history format; expected one of ${Object.keys(formats).join(", ")}`, file, line);
+  throw refusal("unrecognised history format; `splitbrain list formats` describes the supported ones", file, line);
 }
 
 function named(name: string, file: string): Format {

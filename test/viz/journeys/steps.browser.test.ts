@@ -69,6 +69,9 @@ browserTest(
   async (page) => {
     await open(page, "failover");
     const regions = await regionsOf(page);
+    // The headline and the selected step have the outage's length, and the heading has what the diagram shows.
+    expect(await page.textContent(".now h2")).toMatch(/^During the outage, c\d's (read|write) .* took \d+ms$/);
+
     const rounds = expect.arrayContaining(["PreVote", "RequestVote", "election timer", "isolated"]);
     await page.locator(".step", { hasText: "elected leader in term 2" }).click();
     expect(await textsOf(page, ".folded text")).toEqual(rounds);
