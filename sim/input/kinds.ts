@@ -83,11 +83,17 @@ export function notAHistory(error: unknown, text: string, file: string): unknown
   return insteadOf(error, text, file, HISTORY);
 }
 
+const OPERATION_FIELD = '"(f|process|value|input|output|history|operations|events)"\\s*:';
+
 /** One object over many lines, such as a `package.json`, with nothing that belongs to an operation. */
 function isOtherJson(beginning: string): boolean {
-  const isOneObject = /^\s*\{\s*\n\s*"/.test(beginning);
-  const hasOperationField = /"(f|process|value|input|output|history|operations|events)"\s*:/i.test(beginning);
-  return isOneObject && !hasOperationField && kindOf(beginning) === undefined;
+  const indentation = /^\s*\{\s*\n([ \t]*)"/.exec(beginning)?.[1];
+  if (indentation === undefined) return false;
+
+  // An operation is at the top or in a list. Elsewhere, `events` or `process` may be the name of a dependency.
+  const hasFieldAtTop = new RegExp(`^${indentation}${OPERATION_FIELD}`, "im").test(beginning);
+  const hasFieldInList = new RegExp(`\\[\\s*\\{[^\\]]*${OPERATION_FIELD}`, "i").test(beginning);
+  return !hasFieldAtTop && !hasFieldInList && kindOf(beginning) === undefined;
 }
 
 function insteadOf(error: unknown, text: string, file: string, expected: Kind): unknown {

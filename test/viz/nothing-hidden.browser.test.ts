@@ -109,10 +109,11 @@ browserTest(
 
 browserTest("a history does not replace another of the same name, and a wrong file is named", async (page) => {
   await openStartPage(page);
+  const manifest = { name: "shop", type: "module", dependencies: { events: "^3.3.0", process: "^0.11.0" } };
   const wrongFiles = [
     ["run.trace.gz", gzipSync(syntheticTrace(200)).subarray(0, 300), "truncated or damaged"],
     ["README.md", "# Shop\n\n```ts\nimport { run } from 'splitbrain';\n```\n", "is a Markdown document"],
-    ["package.json", JSON.stringify({ name: "shop", type: "module" }, null, 2), "this is not a history"],
+    ["package.json", JSON.stringify(manifest, null, 2), "this is not a history"],
     ["latencies.csv", "a,b,c\n1,2,3\n", "unrecognised history format; splitbrain list formats describes"],
   ] as const;
   for (const [name, content, message] of wrongFiles) {
