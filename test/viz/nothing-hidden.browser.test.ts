@@ -118,8 +118,10 @@ browserTest("a history does not replace another of the same name, and a wrong fi
   ] as const;
   for (const [name, content, message] of wrongFiles) {
     await openFile(page, name, content);
-    const sentence = page.locator(".callout", { hasText: name }).locator("p");
-    expect(await sentence.textContent()).toContain(message);
+    const callout = page.locator(".callout", { hasText: name });
+    expect(await callout.textContent()).toContain(message);
+
+    const sentence = callout.locator("p");
     expect(await sentence.evaluate(({ scrollWidth, clientWidth }) => scrollWidth <= clientWidth)).toBe(true);
   }
 

@@ -65,6 +65,22 @@ for (const name of ["big", "cart", "kafka", "oneway", "partial", "quorum"])
   slowBrowserTest(`every step of ${name} is legible`, (page) => checkEveryStep(page, name), LAPTOP);
 
 browserTest(
+  "a replica's lane and the table of faults give the same lag",
+  async (page) => {
+    await open(page, "failover");
+    const inTable = /\d+ writes behind/.exec((await page.locator(".impact-notes").allTextContents()).join())![0];
+    await page.keyboard.press("0");
+
+    const onCanvas = (): Promise<string[]> =>
+      page.$$eval("canvas", (canvases) =>
+        canvases.flatMap((canvas) => Object(canvas).texts ?? []).map(({ text }) => text),
+      );
+    await expect.poll(async () => (await onCanvas()).filter((text) => text.endsWith("behind"))).toEqual([inTable]);
+  },
+  LAPTOP,
+);
+
+browserTest(
   "an election draws its votes, also from a link, in a saved figure and in play",
   async (page) => {
     await open(page, "failover");
@@ -77,6 +93,8 @@ browserTest(
     expect(await textsOf(page, ".folded text")).toEqual(rounds);
     // With its own vote, the candidate has three of five.
     expect(await page.locator(".causes .grant-mark:not(.is-in-flight)").count()).toBe(2);
+    // A vote that arrives after the majority has a tick too.
+    expect(await page.locator(".causes .grant-mark.is-in-flight").count()).toBeGreaterThan(0);
     await settled(page);
     await page.reload();
     await replayDrawn(page);
