@@ -14,6 +14,7 @@ import { sourceLinesOf } from "./worker/sources.ts";
 import { failureStory } from "../sim/app/explain/failure/find.ts";
 import type { RunResult } from "../sim/scenario/outcome/result.ts";
 import { isSameRun } from "../sim/scenario/outcome/same-run.ts";
+import type { RunOptions } from "../sim/run/options.ts";
 
 /** Those that the run may name: a worker has one run. */
 let known: { readonly [name: string]: AnyProtocol } = protocols;
@@ -74,7 +75,7 @@ export function chunksOf(
   const chunks: Uint8Array<ArrayBuffer>[] = [];
   const scenario = scenarioFrom(source, { name, seed });
   const write = (bytes: Uint8Array): void => void chunks.push(bytes as Uint8Array<ArrayBuffer>);
-  const options = { write, story: citedStory, runsControls: true };
+  const options: RunOptions = { purpose: "report", write, story: citedStory, runsControls: true };
   runAlone(scenario, options, { onProgress: (run) => onProgress(run.events, run.virtualTimeNs / run.durationNs) });
   return chunks;
 }
@@ -85,7 +86,7 @@ const citedStory: typeof failureStory = (run, result) => failureStory(run, resul
 export function deferredStory(scenario: Scenario, recorded: RunResult) {
   try {
     const limits = { mostEvents: 2 * recorded.events };
-    const { result, story } = runAlone(scenario, { history: false, story: citedStory }, limits);
+    const { result, story } = runAlone(scenario, { purpose: "control", story: citedStory }, limits);
     return isSameRun(recorded, result) ? story : undefined;
   } catch {
     return undefined;

@@ -6,7 +6,8 @@
  * services.
  */
 import type { Remark } from "../explain/remarks/remark.ts";
-import { SUBJECT, type Running } from "../run/subject.ts";
+import { SUBJECT } from "../run/subject.ts";
+import type { Running } from "../run/judge.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Override } from "../scenario/reading/overrides.ts";
 import type { Scenario } from "../scenario/scenario.ts";
@@ -15,6 +16,7 @@ import type { Shrinking } from "./shrink/shrink.ts";
 import type { Run } from "../run/run.ts";
 import type { TraceSink } from "../trace/event.ts";
 import type { SearchRow } from "./search/search.ts";
+import type { Hosting } from "../run/subject.ts";
 
 /** Watches a run of a hunt, and adds to its outcome what the subject's `searches` need. */
 export interface RunProfiler extends TraceSink {
@@ -46,7 +48,11 @@ export interface Hunting {
   remarksOf?(result: RunResult, scenario: Scenario, plan?: CampaignPlan): Remark[];
 }
 
-export type Subject = { readonly running: Running; readonly hunting: Hunting; readonly shrinking: Shrinking };
+export interface Subject {
+  readonly running: Running & Hosting;
+  readonly hunting: Hunting;
+  readonly shrinking: Shrinking;
+}
 
 export const subjectOf = (protocol: object = {}): Subject | undefined => Reflect.get(protocol, SUBJECT);
 export const huntingOf = (protocol?: object): Hunting =>

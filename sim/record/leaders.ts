@@ -12,6 +12,9 @@ export const partOf = (name: string): string => (name.includes("/") ? name.slice
 /** The name that the part itself uses: `election.won` for `config/election.won`. */
 export const withinPart = (name: string): string => name.slice(name.lastIndexOf("/") + 1);
 
+/** Takes the field `role` of a node's state. */
+export const isLeading = (role: string): boolean => role === "leader" || role === "primary";
+
 export interface LeaderChange {
   readonly event: number;
   readonly timeNs: number;

@@ -1,5 +1,5 @@
 /** The JSON Schema of a result's `configuration`. */
-import type { Configuration } from "../scenario/presets/configuration.ts";
+import type { Configuration } from "../result/configuration.ts";
 import type { FieldsOf } from "./schema-fields.ts";
 
 const text = { type: "string" } as const;

@@ -1,5 +1,5 @@
 /** Ordinary words that name no entry of the reference, each with where to start. */
-import { normalized } from "../scenario/protocol/aliases.ts";
+import { normalized } from "../text/normalized.ts";
 
 export interface Topic {
   readonly words: readonly string[];

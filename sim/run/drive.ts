@@ -19,6 +19,7 @@ import { WallClockLimit } from "./driving/patience.ts";
 import { Whereabouts } from "./driving/whereabouts.ts";
 import { review, Run, type RunOptions, type RunOutcome } from "./run.ts";
 import { wallLimitMs } from "./subject.ts";
+import type { ObserverList } from "./observers/observer.ts";
 
 /** Calls `work` under a limit of wall time, because a handler may never return. The rest is for its error message. */
 export type Guard = <Result>(
@@ -74,9 +75,14 @@ const INTERRUPT_AFTER_MS = 100;
 const EVENTS_PER_CLOCK_READ = 16;
 
 /** Yields the run between two slices, so that the caller can show progress or serve its event loop. */
-export function* drive(scenario: Scenario, options: RunOptions, driving: Driving = {}): Generator<Run, Driven, void> {
+export function* drive(
+  scenario: Scenario,
+  observers: ObserverList,
+  options: RunOptions,
+  driving: Driving = {},
+): Generator<Run, Driven, void> {
   const { guard = (work) => work(), abortReason, isAbandoned = () => false } = driving;
-  const slicer = new Slicer(scenario, options, driving);
+  const slicer = new Slicer(scenario, observers, options, driving);
   const { whereabouts } = slicer;
   const runSlice = () => slicer.runSlice();
   const describeHandler = () => String(whereabouts);
@@ -107,14 +113,15 @@ export function* drive(scenario: Scenario, options: RunOptions, driving: Driving
 /** `drive` without a pause. */
 export const driveNow = (
   scenario: Scenario,
+  observers: ObserverList,
   options: RunOptions,
   driving: Driving = {},
   onProgress?: (run: Run) => void,
-): Driven => complete(drive(scenario, options, driving), (run) => onProgress?.(run));
+): Driven => complete(drive(scenario, observers, options, driving), (run) => onProgress?.(run));
 
 /** A reviewed run without limits, for a scenario that is known to end. */
-export const driveToEnd = (scenario: Scenario, options: RunOptions = {}): RunOutcome =>
-  review(driveNow(scenario, options).run);
+export const driveToEnd = (scenario: Scenario, observers: ObserverList, options: RunOptions): RunOutcome =>
+  review(driveNow(scenario, observers, options).run);
 
 /** Creates a run, and advances it one slice at a time. */
 class Slicer {
@@ -122,6 +129,7 @@ class Slicer {
   /** The run has no more steps, or has reached a deterministic limit. */
   hasEnded = false;
   readonly #scenario: Scenario;
+  readonly #observers: ObserverList;
   readonly #options: RunOptions;
   readonly #driving: Driving;
   /** Adapts the size of a batch to the protocol's speed. */
@@ -129,9 +137,10 @@ class Slicer {
   readonly #wallClockLimit: WallClockLimit;
   #run: Run | undefined;
 
-  constructor(scenario: Scenario, options: RunOptions, driving: Driving) {
+  constructor(scenario: Scenario, observers: ObserverList, options: RunOptions, driving: Driving) {
     this.whereabouts = Whereabouts.of(scenario);
     this.#scenario = scenario;
+    this.#observers = observers;
     this.#options = { ...options, sinks: [...(options.sinks ?? []), this.whereabouts] };
     this.#driving = driving;
 
@@ -141,7 +150,7 @@ class Slicer {
 
   /** Creates the run on the first call, which boots its nodes. */
   start(): Run {
-    this.#run ??= new Run(this.#scenario, this.#options);
+    this.#run ??= new Run(this.#scenario, this.#observers, this.#options);
     return this.#run;
   }
 

@@ -22,7 +22,8 @@ import { outsiders } from "../world/endpoints.ts";
 import { hasEffect } from "../faults/kinds.ts";
 import { stays } from "../world/faults/index.ts";
 import { withoutFaults } from "./rerun.ts";
-import type { rerun, Run } from "./run.ts";
+import type { Run } from "./run.ts";
+import type { Repeat } from "./observers/observer.ts";
 
 const MS = 1_000_000;
 /** Bounds the baseline, in case only a fault ended a livelock. */
@@ -113,7 +114,7 @@ export class Monitor {
   }
 
   /** The same run without faults shows what is normal, and which alerts fire anyway. */
-  baseline(run: Run, repeat: typeof rerun): Baseline {
+  baseline(run: Run, repeat: Repeat): Baseline {
     if (!this.#config.rules?.length) return undefined;
     const { stop: _, ...scenario } = this.#scenario;
     const recording = this.#newRecording();

@@ -12,16 +12,27 @@ export interface RunHost {
   readonly warnings: readonly string[];
 }
 
+/**
+ * Why a run is made. That decides which observers watch it (`observe/index.ts`), and never what happens in it.
+ *
+ * - report: a user reads its result, so it also finds the reasons for what happened;
+ * - search: only its verdict matters, so it is lean (`lean.ts`);
+ * - measurement: it is one of many runs, whose metrics and digests are collected;
+ * - control: it repeats another run, often with one change, so that the two can be compared.
+ */
+export type Purpose = "report" | "search" | "measurement" | "control";
+
 export interface RunOptions {
+  readonly purpose: Purpose;
   /** Receives the trace's bytes as they are produced. Without it, no trace is written, but the digest is the same. */
   readonly write?: ((bytes: Uint8Array) => void) | undefined;
   /** Additional observers of the events. */
   readonly sinks?: readonly TraceSink[] | undefined;
   /**
-   * If false, the clients' history is kept only if an expectation needs it, and the outcome's history is empty. The
-   * run's memory then grows only with the protocol's own state and the updates that staleness needs.
+   * Whether the outcome has the clients' history. Default: only for a report. Without it, the history is kept only if
+   * a check needs it, and the run's memory grows only with the protocol's state and the updates that staleness needs.
    */
-  readonly history?: boolean | undefined;
+  readonly returnsHistory?: boolean | undefined;
   /** The number of configurations that each consistency check may explore. */
   readonly budget?: number | undefined;
   /** Levels of consistency to judge, whether or not the scenario expects them. */
@@ -36,11 +47,6 @@ export interface RunOptions {
   readonly testsSurvival?: boolean | undefined;
   /** True: the outcome says whether a backlog grew. */
   readonly measuresBacklog?: boolean | undefined;
-  /**
-   * If true, and the verdict reads no metrics, the run counts only operations and writes no trace. Its digest is then a
-   * checksum, except with `services`.
-   */
-  readonly lean?: boolean | undefined;
   /** If true, the digest is a checksum, and neither the sizes of messages nor the replicas' lag are measured. */
   readonly isClientsOnly?: boolean | undefined;
   /** True: even in a lean run, a cluster's failure gets its `account`, and an architecture's its story. */
@@ -75,7 +81,3 @@ export interface RunOptions {
   /** If true, calls always follow the workload, and then the run ends. The reruns that decide `recovers` use this. */
   readonly addsCalls?: boolean | undefined;
 }
-
-/** The runs of hunts and sweeps have no report, so they skip what only a report shows. */
-export const hasReport = ({ history, write, measure, lean }: RunOptions): boolean =>
-  lean !== true && (write !== undefined || (history !== false && measure === undefined));

@@ -2,6 +2,7 @@
 import type { AnyProtocol } from "../protocol.ts";
 import { driveToEnd } from "./drive.ts";
 import type { Scenario } from "../scenario/scenario.ts";
+import { OBSERVERS } from "./observers/index.ts";
 
 /** The most runs of one protocol that are repeated, because a property test makes thousands. */
 const MAX_REPEATS = 10;
@@ -13,7 +14,7 @@ export function unrepeatable(scenario: Scenario, protocol: AnyProtocol, digest: 
   const count = repeats.get(protocol) ?? 0;
   if (count >= MAX_REPEATS) return undefined;
   repeats.set(protocol, count + 1);
-  if (driveToEnd(scenario, { history: false }).result.digest === digest) return undefined;
+  if (driveToEnd(scenario, OBSERVERS, { purpose: "control" }).result.digest === digest) return undefined;
   repeats.set(protocol, MAX_REPEATS);
   return `the protocol ${protocol.name} is not deterministic: repeating the run gave a different digest. It probably keeps state in a module-level variable. Move that state into the object that \`boot\` returns, and list it in \`durable\` if it must survive a crash.`;
 }

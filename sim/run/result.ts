@@ -5,7 +5,7 @@ import { appliesTo } from "../explain/remarks/remark.ts";
 import { verdictOf } from "../scenario/outcome/expectations.ts";
 import { RESULT_REVISION, type RunResult } from "../scenario/outcome/result.ts";
 import type { Run } from "./run.ts";
-import type { Judgement } from "./subject.ts";
+import type { Judgement } from "./observers/observer.ts";
 
 export function resultOf(run: Run, { expectations, notAsked }: Judgement): RunResult {
   const { scenario, world, options, observers, givenUp } = run;

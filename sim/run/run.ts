@@ -1,6 +1,6 @@
 import type { RunOverTime } from "../metrics/over-time.ts";
 import type { HistoryEvent } from "../check/history.ts";
-import type { BegunFault } from "./observers/setup/faults.ts";
+import type { BegunFault } from "../result/sweep-facts.ts";
 import type { VerdictKind } from "../check/verdict.ts";
 import type { FailureStory } from "../explain/steps/index.ts";
 import type { Sample } from "../metrics/bounds.ts";
@@ -12,23 +12,23 @@ import type { Luck } from "../scenario/cluster/luck.ts";
 import type { RunResult } from "../scenario/outcome/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { World, type WorldOptions } from "../world/world.ts";
-import { lastOperationNs, type Ending } from "./checks/calm.ts";
+import { lastOperationNs, type Ending } from "./ending.ts";
 import { withoutMachine } from "../platform/guard.ts";
 import { readsMetrics } from "./lean.ts";
 import { FaultLog } from "./fault-log.ts";
-import type { Backlog } from "./observers/clients/backlog.ts";
-import { OBSERVERS } from "./observers/index.ts";
-import type { Observe, Observer } from "./observers/observer.ts";
+import type { Backlog } from "../result/sweep-facts.ts";
+import type { Observe, Observer, ObserverList, Repeat } from "./observers/observer.ts";
 import type { RunOptions } from "./options.ts";
 import "./places.ts";
-import { withTracedLosses } from "./observers/checks/lost-changes.ts";
 import { resultOf } from "./result.ts";
 import { repeatIfDiverged } from "./snapshots.ts";
 import { StopWatch } from "./stop.ts";
-import { runningOf, type Judgement } from "./subject.ts";
+import type { Judgement } from "./observers/observer.ts";
+import { hostingOf } from "./subject.ts";
 import { isClockJump } from "../world/faults/skew.ts";
 import { listFaults, type ListedFault } from "../scenario/cluster/fault-list.ts";
 import { groupBy } from "../data/group-by.ts";
+import type { LostChange } from "../explain/lost-changes.ts";
 
 export type { RunOptions } from "./options.ts";
 
@@ -56,7 +56,10 @@ export class Run {
   readonly scenario: Scenario;
   readonly options: RunOptions;
   readonly world: World;
+  /** The list that the caller passed, and those of it that watch this run. */
+  readonly observerList: ObserverList;
   readonly observers: readonly Observer[];
+  readonly returnsHistory: boolean;
   /** Takes a fault's number in this run. */
   readonly isClockJump = (fault: number): boolean =>
     isClockJump(this.scenario.world.faults[this.world.schedules.positions[fault] ?? -1]);
@@ -77,17 +80,20 @@ export class Run {
   #lucks: readonly Luck[];
 
   /** Throws a ForbiddenError where the protocol reaches for the machine at its boot, and an InputError where it is to be drawn by what no node shows. */
-  constructor(scenario: Scenario, options: RunOptions = {}) {
+  constructor(scenario: Scenario, observerList: ObserverList, options: RunOptions) {
     const { world: config, protocol, stop } = scenario;
     this.scenario = scenario;
     this.options = options;
+    this.observerList = observerList;
+    this.returnsHistory = options.returnsHistory ?? options.purpose === "report";
     this.#lucks = scenario.luck ?? [];
-    this.skipsRoutine = options.lean === true && !readsMetrics(scenario);
-    this.isLean = this.skipsRoutine && !runningOf(protocol).keepsDigest;
+    this.skipsRoutine = options.purpose === "search" && !readsMetrics(scenario);
+    this.isLean = this.skipsRoutine && !hostingOf(protocol).keepsDigest;
     this.seesHarm = !this.isLean || options.findsHarm === true;
     // What a protocol says at its boot is heard before there is a world to interrupt.
     this.#stop = stop && new StopWatch(stop, () => (this.world as World | undefined)?.interrupt());
-    this.#observers = new Map(OBSERVERS.map((observe) => [observe, observe(this)]));
+    const serving = observerList.filter(({ purposes }) => purposes.includes(options.purpose));
+    this.#observers = new Map(serving.map(({ observe }) => [observe, observe(this)]));
     this.observers = [...this.#observers.values()].filter((one) => one !== undefined);
     const sinks = [this.#stop, ...this.observers.flatMap((one) => one.sinks), this.faults, ...(options.sinks ?? [])];
     const worldOptions: WorldOptions = {
@@ -103,7 +109,7 @@ export class Run {
     for (const observer of this.observers) observer.start?.();
   }
 
-  /** What an entry of `OBSERVERS` returned for this run. */
+  /** What an entry of the list returned for this run. Undefined if it does not serve the run's purpose. */
   observer<Own extends Observer | undefined>(observe: Observe<Own>): Own {
     return this.#observers.get(observe) as Own;
   }
@@ -257,9 +263,14 @@ export class Run {
 }
 
 /** Runs a changed scenario, for a control or a cause. `seen` is what `advance` returns. It gets no review of its own. */
-export function rerun<Seen>(scenario: Scenario, options: RunOptions, advance: (run: Run) => Seen) {
+export function rerun<Seen>(
+  scenario: Scenario,
+  observerList: ObserverList,
+  options: Partial<RunOptions>,
+  advance: (run: Run) => Seen,
+) {
   return repeatIfDiverged(() => {
-    const other = new Run(scenario, { history: false, ...options });
+    const other = new Run(scenario, observerList, { purpose: "control", ...options });
     return { seen: advance(other), result: other.finish().result };
   });
 }
@@ -268,19 +279,17 @@ export function rerun<Seen>(scenario: Scenario, options: RunOptions, advance: (r
 export function review(run: Run): RunOutcome {
   const { observers } = run;
   run.end();
-  for (const observer of observers) observer.baseline?.(rerun);
+  const repeat: Repeat = (scenario, options, advance) => rerun(scenario, run.observerList, options, advance);
+  for (const observer of observers) observer.baseline?.(repeat);
   const judgement = observers.reduce((given, observer) => observer.control?.(given) ?? given, run.judge());
   const result = observers.reduce((given, observer) => observer.explain?.(given) ?? given, resultOf(run, judgement));
-  const found = run.options.story?.(run, result);
-  if (found === undefined) return run.close(run.options.story ? withTracedLosses(run, result, []) : result);
+  if (run.options.story === undefined) return run.close(result);
+
+  const withLosses = (losses: readonly LostChange[]): RunResult =>
+    observers.reduce((given, observer) => observer.afterStory?.(given, losses) ?? given, result);
+  const found = run.options.story(run, result);
+  if (found === undefined) return run.close(withLosses([]));
 
   const { neededLosses = [], ...story } = found;
-  return run.close(withTracedLosses(run, result, neededLosses), story);
-}
-
-/** One run from its beginning to its end, for tests and benchmarks. The product uses `drive`. */
-export function run(scenario: Scenario, options: RunOptions = {}): RunOutcome {
-  const whole = new Run(scenario, options);
-  while (whole.advance(Infinity));
-  return review(whole);
+  return run.close(withLosses(neededLosses), story);
 }

@@ -1,88 +1,21 @@
-/** What a run asks of the system under test: a protocol, or services. */
-import type { Operation } from "../check/history.ts";
-import type { Verdict } from "../check/verdict.ts";
-import type { Remark } from "../explain/remarks/remark.ts";
-import type { Measured } from "../metrics/brokered.ts";
-import type { Metrics } from "../metrics/index.ts";
-import type { RunEnd } from "../metrics/kinds/gaps.ts";
-import type { Facts } from "../scenario/outcome/expectations.ts";
-import type { ExpectationResult, FaultResult, NotAsked, RunResult, UncheckedHarm } from "../scenario/outcome/result.ts";
+/** What the driver needs to know about the system under test, which is a protocol or services. */
+import { commandOf } from "../runtime/process.ts";
 import type { Scenario } from "../scenario/scenario.ts";
-import type { TraceSink } from "../trace/event.ts";
-import type { Ending } from "./checks/calm.ts";
-import type { FaultLog } from "./fault-log.ts";
-import { protocolRunning } from "./checks/protocol-judge.ts";
-import type { Run, RunOptions } from "./run.ts";
-import type { EndState } from "./warnings/unchecked.ts";
-import type { WorkDone } from "./work.ts";
 
-/** What a run has shown when it ends. */
-export interface RunFacts {
-  /** The results of the scenario's `expect`. */
-  readonly own: readonly ExpectationResult[];
-  readonly facts: Facts;
-  readonly work: WorkDone;
-  readonly ending: Ending;
-  readonly end: RunEnd;
-  readonly tallies: Metrics["tallies"];
-  readonly stoppedBy: string | undefined;
-  operations(): readonly Operation[];
-}
-
-export type Judgement = { readonly expectations: readonly ExpectationResult[]; readonly notAsked: readonly NotAsked[] };
-
-export interface Verdicts {
-  readonly expectations: readonly ExpectationResult[];
-  /** The events that invoked the operations of a violated level's counterexample. */
-  readonly counterexample: (level: string) => readonly number[];
-  readonly endNs: number;
-}
-
-/** Watches one run. Only `control` and `explain` start other runs, and only `review` calls them. */
-export interface Judge {
-  readonly sinks: readonly TraceSink[];
-  readonly tracer?: RunOptions["tracer"];
-  /** The nodes that elect a leader, in place of the protocol's quorums. */
-  readonly voters?: readonly string[] | undefined;
-  /** Faults can postpone the end, so the times of two runs cannot be compared. */
-  readonly shiftsTimes?: boolean;
-  start?(): void;
-  /** Called before all that follows. Returns its own metrics. */
-  finish?(isComplete: boolean): Measured;
-  convergence?(): Verdict | undefined;
-  judge(facts: RunFacts): Judgement;
-  /** Decides what needs a second run, such as whether a failure also occurs without faults. */
-  control?(judgement: Judgement): Judgement;
-  remarks(): Remark[];
-  harm(endState: EndState): UncheckedHarm[];
-  report?(verdicts: Verdicts): Partial<RunResult>;
-  explain?(result: RunResult): RunResult;
-}
-
-/** What a report's facts can rest on: the replicas' states and the clients' history, only the history, or neither. */
-export type FactBasis = "states" | "history" | "none";
-
-export interface Running {
-  /** A run without `workload.final` is repeated with final reads, to check `eventual`. */
-  readonly addsFinalReads?: boolean;
+export interface Hosting {
   /** A lean run keeps its digest, by which the repeat of a failure shows that real programs are deterministic. */
   readonly keepsDigest?: boolean;
   /** Whether its nodes are processes of this machine. */
   isNative(scenario: Scenario): boolean;
-  factBasis(scenario: Scenario): FactBasis;
-  /** Why a listed fault affected no node, if that is known. */
-  whyMissed?(fault: FaultResult, scenario: Scenario): string | undefined;
-  /** The values that no export may show. A trace gets their fingerprints. */
-  readonly secretsOf?: (scenario: Scenario) => readonly string[];
-  /** `run` has no world yet. */
-  judge(run: Run, options: RunOptions, faults: FaultLog): Judge;
 }
 
 /** The key under which a protocol brings its own `Subject`, which `campaign/subject.ts` defines. */
 export const SUBJECT = Symbol.for("splitbrain.subject");
 
-export const runningOf = (protocol: object): Running => Reflect.get(protocol, SUBJECT)?.running ?? protocolRunning;
+const protocolHosting: Hosting = { isNative: ({ protocol }) => commandOf(protocol) !== undefined };
+
+export const hostingOf = (protocol: object): Hosting => Reflect.get(protocol, SUBJECT)?.running ?? protocolHosting;
 
 /** Processes have a limit on their CPU time. One on wall time would trip on a busy machine, so it is a last resort. */
 export const wallLimitMs = (limitMs: number, scenario?: Scenario): number =>
-  scenario && runningOf(scenario.protocol).isNative(scenario) ? Math.min(2 ** 31 - 1, 20 * limitMs) : limitMs;
+  scenario && hostingOf(scenario.protocol).isNative(scenario) ? Math.min(2 ** 31 - 1, 20 * limitMs) : limitMs;

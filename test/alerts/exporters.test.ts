@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { recorded, scenarioOf } from "./scenario.ts";
 
 /** `sum("up", 3, 'job="etcd"')` adds up the matching series at 3 s. It is undefined if there are none. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { scenarioOf } from "./scenario.ts";
 
 const ISOLATION = "{ at: 8s, for: 5s, isolate: all }";

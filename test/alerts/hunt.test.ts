@@ -7,7 +7,7 @@ import { failuresOf } from "../../sim/campaign/hunt/failures.ts";
 import { putUnderRandomFaults } from "../../sim/campaign/hunt/storm.ts";
 import type { CampaignPlan } from "../../sim/campaign/jobs/job.ts";
 import { attempter, shrink } from "../../sim/campaign/shrink/shrink.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { ScenarioDocument } from "../../sim/scenario/reading/document.ts";
 import { parseDuration } from "../../sim/scenario/values/quantities.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";

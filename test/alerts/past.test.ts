@@ -6,7 +6,7 @@ import { parsePromQL } from "../../sim/metrics/alerts/promql/parse.ts";
 import { rangeFunctions } from "../../sim/metrics/alerts/promql/ranges.ts";
 import { labelsOf } from "../../sim/metrics/series/labels.ts";
 import { SeriesStore } from "../../sim/metrics/series/store.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { programTest } from "../programs.ts";
 import { promtoolAnswers } from "./promtool.ts";
 import { scenarioOf } from "./scenario.ts";

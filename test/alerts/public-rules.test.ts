@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { read } from "../house/source.ts";
 import { NO_RULE_FILES, ruleFiles } from "./public-rules.ts";
 import { scenarioOf } from "./scenario.ts";

@@ -1,7 +1,7 @@
 /** The bundled questions, counted again from the clients' history, without series, PromQL or grading. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import { slow } from "../cases.ts";
 import { scenarioOf } from "./scenario.ts";

@@ -1,7 +1,7 @@
 // @module-tag programs
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import type { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { programTest } from "../programs.ts";
 import { testRules } from "./promtool.ts";

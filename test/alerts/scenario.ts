@@ -1,5 +1,5 @@
 import { protocols } from "../../protocols/index.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { seriesSourceOf } from "../../sim/run/monitor.ts";
 import { seriesKey } from "../../sim/metrics/series/labels.ts";
 import { Scraper } from "../../sim/metrics/series/scraper.ts";

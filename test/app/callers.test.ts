@@ -99,7 +99,11 @@ test("no caller passes a run that was cut off, or gives it a second run", async 
   expect([swept.verdict, swept.outcomes.endless]).toEqual(["unknown", 1]);
 
   const scenario = { name: "s", source };
-  const { result } = runAlone(scenarioFrom(source, { name: "s", seed: undefined }), {}, { mostEvents: 30 });
+  const { result } = runAlone(
+    scenarioFrom(source, { name: "s", seed: undefined }),
+    { purpose: "report" },
+    { mostEvents: 30 },
+  );
   expect([result.verdict, result.digest]).toEqual([ran.verdict, ran.digest]);
   expect(ask({ type: "fix", scenario, result, verify: false })).toMatch(/^Not run/);
 

@@ -7,7 +7,7 @@ import { loadText, registryWith } from "../../sim/app/load/loaded.ts";
 import { explanationLines } from "../../sim/explain/steps/text.ts";
 import { ms } from "../../sim/index.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 
 function storyOf(code: Partial<AnyProtocol>, file: object = {}) {
   const own = { name: "own", model: "kv", onMessage: {}, onRequest: {}, ...code } as AnyProtocol;

@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import { loadText } from "../../sim/app/load/loaded.ts";
 import { failureStory } from "../../sim/app/explain/failure/find.ts";
 import { defineProtocol, type AnyProtocol } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { summaryOf } from "../../sim/app/explain/failure/summary.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { explanationLines } from "../../sim/explain/steps/text.ts";

@@ -5,7 +5,7 @@ import { reseededRuns } from "../../sim/campaign/hunt/fault-free.ts";
 import { scenarioFrom } from "../../sim/campaign/shrink/candidate.ts";
 import { localTrials } from "../../sim/campaign/shrink/trial.ts";
 import { faultFreeIn } from "../../sim/app/hunt/reruns.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 
 test.each([
   ["1250ms", { seed: 1 }],

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { failureStory } from "../../sim/app/explain/failure/find.ts";
 import { ms } from "../../sim/index.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { loadFor } from "../../sim/scenario/load.ts";
 
 /** n1 announces its value after a second, and again after a pause only with `retries`. All nodes ping each other. */

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { failureStory } from "../../sim/app/explain/failure/find.ts";
 import { rowLines } from "../../sim/explain/steps/rows.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { isNightly } from "../cases.ts";
 import { hunts, seedsOf } from "../protocols/hunts.ts";
 import { isCaught, load } from "../protocols/running.ts";

@@ -6,7 +6,7 @@ import type { RowLine, StoryRow } from "../../sim/explain/steps/index.ts";
 import { rowLines } from "../../sim/explain/steps/rows.ts";
 import { defineInvariant, ms } from "../../sim/index.ts";
 import { Log, type AnyProtocol } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { formatStepTimes } from "../../sim/text/times.ts";
 
 /** Each row as `input | changes | …`. */

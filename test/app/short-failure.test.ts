@@ -8,7 +8,7 @@ import { RepeatedRequests } from "../../sim/explain/repeated-requests.ts";
 import { shortExplanationLines } from "../../sim/explain/steps/text.ts";
 import { assertProperty, defineInvariant } from "../../sim/index.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { emptyFolder } from "../cli/cli.ts";
 
 const fixed = { type: "boolean", default: false, weakens: true, summary: "Fixes the bug." } as const;

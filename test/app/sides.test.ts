@@ -6,7 +6,7 @@ import type { Step } from "../../sim/explain/steps/index.ts";
 import { explanationLines } from "../../sim/explain/steps/text.ts";
 import { defineInvariant, defineSystem, ms } from "../../sim/index.ts";
 import type { AnyProtocol, Invariant } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 
 /** With a fixed latency, leaving out a call moves no other. */
 function runOf(protocol: AnyProtocol, added?: Invariant[], rest: object = {}) {

@@ -11,7 +11,7 @@ import { hunt } from "../../sim/campaign/hunt/hunt.ts";
 import type { CampaignPlan } from "../../sim/campaign/jobs/job.ts";
 import { runJob, scenarioOf } from "../../sim/campaign/jobs/run-job.ts";
 import { poolExecutor } from "../../sim/campaign/workers/pool.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { median } from "./median.ts";
 import { runOnce, steadyScenario } from "./steady.ts";
 
@@ -67,7 +67,7 @@ async function twoCores(plan: CampaignPlan, rounds: number): Promise<number> {
 
 /** A hunt's time over that of the same runs with nothing around them but their verdicts. */
 async function overhead(plan: CampaignPlan, rounds: number): Promise<number> {
-  const bare = (): void => seeds.forEach((seed) => run(scenarioOf(plan, { index: 0, seed }, protocols), { history: false }));
+  const bare = (): void => seeds.forEach((seed) => run(scenarioOf(plan, { index: 0, seed }, protocols), { purpose: "measurement" }));
   const hunted = (): Promise<unknown> => hunt(serialExecutor(plan, { protocols }), { firstSeed: 1, runs: seeds.length, keepGoing: true, isOver: () => false });
   bare();
   await hunted();

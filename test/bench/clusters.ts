@@ -4,7 +4,7 @@ import { expectShortRuns } from "../../sim/app/run/engine.node.ts";
 import { cpuMs } from "../../sim/platform/cpu-time.node.ts";
 import { Loader } from "../../sim/services/host/loader.ts";
 import { servicesProtocol } from "../../sim/services/host/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { median } from "./median.ts";
 
@@ -33,7 +33,7 @@ export function printClusters(root: string): void {
     const measure = (seed: number): { rate: number; share: number; oursMs: number } => {
       const [before, supervisorsBefore] = [cpuMs(), supervisorsMs()];
       const context = { file: "-", protocols: () => protocol, protocolNames: [], seed, overrides };
-      const { result } = run(parseScenario(text, context), { lean: true, findsHarm: true });
+      const { result } = run(parseScenario(text, context), { purpose: "search", findsHarm: true });
       if ((result.metrics["operations.ok"] ?? 0) < 200) throw new Error(`most operations of ${name} failed`);
       const [simulator = 0, servers = 0] = cpuMs().map((ms, at) => ms - (before[at] as number));
       const [totalMs, oursMs] = [simulator + servers, simulator + supervisorsMs() - supervisorsBefore];

@@ -7,8 +7,8 @@ import { execFileSync } from "node:child_process";
 import { protocols } from "../../protocols/index.ts";
 import { defineProtocol, Log, type AnyProtocol, type Value } from "../../sim/protocol.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { Run } from "../../sim/run/run.ts";
 import { median } from "./median.ts";
+import { startRun } from "../runs.ts";
 
 const WARM_UP = 2;
 
@@ -72,7 +72,7 @@ function costOf(text: string, protocol?: AnyProtocol): number {
     protocolNames: Object.keys(all),
   });
   const before = process.cpuUsage().user;
-  const run = new Run(scenario, { write: () => {} });
+  const run = startRun(scenario, { write: () => {} });
   while (run.advance(Infinity));
   run.finish();
   return (process.cpuUsage().user - before) / run.events;

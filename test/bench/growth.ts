@@ -62,7 +62,7 @@ function costOfOneRun(scenario: Scenario): Cost {
   let peakMiB = 0;
   const onProgress = () => void (peakMiB = Math.max(peakMiB, process.memoryUsage().heapUsed / 2 ** 20));
   const before = process.cpuUsage();
-  const { events, metrics } = runAlone(scenario, { write: () => {} }, { onProgress }).result;
+  const { events, metrics } = runAlone(scenario, { purpose: "report", write: () => {} }, { onProgress }).result;
   const { user, system } = process.cpuUsage(before);
   onProgress();
   const micros = user + system;

@@ -8,9 +8,9 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { EventQueue } from "../../sim/kernel/queue.ts";
 import { defineProtocol, type Value } from "../../sim/protocol.ts";
-import { Run } from "../../sim/run/run.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 import { steadyScenario } from "./steady.ts";
+import { startRun } from "../runs.ts";
 
 export interface PendingRow {
   readonly pending: number;
@@ -93,7 +93,7 @@ function scenarioOf(protocol: string): Scenario {
 
 /** Prints the peak of this process, which does nothing but this run, as JSON. */
 export function printGrowth(protocol: string, events: number): void {
-  const run = new Run(scenarioOf(protocol), { history: false });
+  const run = startRun(scenarioOf(protocol), { purpose: "measurement" });
   while (run.events < events) run.advance(10_000);
   const liveMiB = memoryInUse() / 2 ** 20;
   run.interrupt();

@@ -4,7 +4,7 @@
  */
 import { defineProtocol, Log, ms, type NodeId, type Request, type Value } from "../../sim/protocol.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { Run } from "../../sim/run/run.ts";
+import { startRun } from "../runs.ts";
 
 interface State {
   values: Record<string, Value>;
@@ -71,7 +71,7 @@ const text =
 /** The cost of one round. The fastest of several counts, because other load on the machine only adds to it. */
 function roundCost(): number {
   const before = process.cpuUsage().user;
-  const run = new Run(parseScenario(text, { file: "bench", protocols: () => ledger, protocolNames: ["ledger"] }), {
+  const run = startRun(parseScenario(text, { file: "bench", protocols: () => ledger, protocolNames: ["ledger"] }), {
     write: () => {},
   });
   while (run.advance(Infinity));

@@ -8,7 +8,7 @@ import { setTimeout } from "node:timers/promises";
 import { cpuMs } from "../../sim/platform/cpu-time.node.ts";
 import { Loader } from "../../sim/services/host/loader.ts";
 import { servicesProtocol } from "../../sim/services/host/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 
 const [REQUESTS, WARM_UP, PAIRS] = [100, 2, 5];

@@ -3,7 +3,7 @@ import { copyFileSync, readFileSync } from "node:fs";
 import { cpuMs } from "../../sim/platform/cpu-time.node.ts";
 import { Loader } from "../../sim/services/host/loader.ts";
 import { servicesProtocol } from "../../sim/services/host/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 
 const [WARM_UP, RUNS, BATCHES] = [5, 25, 3];
@@ -32,7 +32,7 @@ export function printServers(root: string): void {
   const [text, protocol] = [readFileSync(`${folder}/scenario.yaml`, "utf8"), servicesProtocol(new Loader(folder))];
   const transactionsIn = (seed: number): number => {
     const scenario = parseScenario(text, { file: "-", protocols: () => protocol, protocolNames: [], seed, overrides });
-    return run(scenario, { history: false }).result.metrics["operations.ok"] ?? 0;
+    return run(scenario, { purpose: "measurement" }).result.metrics["operations.ok"] ?? 0;
   };
   for (let seed = 1; seed <= WARM_UP; seed += 1) transactionsIn(seed);
   for (let batch = 0; batch < BATCHES; batch += 1) printBatch(WARM_UP + 1 + batch * RUNS, transactionsIn);

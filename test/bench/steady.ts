@@ -5,10 +5,10 @@
  */
 import { protocols } from "../../protocols/index.ts";
 import { ms, seconds } from "../../sim/kernel/time.ts";
-import { Run } from "../../sim/run/run.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 import { World } from "../../sim/world/world.ts";
 import { median } from "./median.ts";
+import { startRun } from "../runs.ts";
 
 export const modes = ["bare", "digest", "trace"] as const;
 export type Mode = (typeof modes)[number];
@@ -91,7 +91,7 @@ export function runOnce(scenario: Scenario, mode: Mode, write: (bytes: Uint8Arra
     world.finish("duration");
     return { events: world.events, commits, milliseconds: performance.now() - began };
   }
-  const run = new Run(scenario, mode === "trace" ? { write } : {});
+  const run = startRun(scenario, mode === "trace" ? { write } : {});
   while (run.advance(Infinity));
   const leader = run.world.nodes.find((node) => node.standing().role === "leader");
   commits = Number(leader?.show()["commitIndex"] ?? 0);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { runJob } from "../../sim/campaign/jobs/run-job.ts";
 import { swarmPlan, swarmScenario } from "../../sim/campaign/swarm/plan.ts";
 import { asRecorded } from "../../sim/campaign/search/own.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { loadFor } from "../../sim/scenario/load.ts";
 import { electorOf } from "../walk/elector.ts";
 import { taggerOf } from "../walk/tagger.ts";

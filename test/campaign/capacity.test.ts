@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { shardsFor } from "../../sim/campaign/capacity/shards.ts";
 import { runJob, scenarioOf } from "../../sim/campaign/jobs/run-job.ts";
 import { defineProtocol, ms } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { slowCases } from "../cases.ts";
 
 /** A read costs one message, a write also one disk write, and a cas sends 10 kB to the other node. */

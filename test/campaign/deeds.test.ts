@@ -3,7 +3,7 @@ import { protocols } from "../../protocols/index.ts";
 import { watchMutant } from "../../sim/campaign/audit/deeds.ts";
 import { runJob, scenarioOf } from "../../sim/campaign/jobs/run-job.ts";
 import { defineProtocol, Log, withMutant, type AnyProtocol, type Mutant } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 
 interface Counter {
   total: number;

@@ -21,11 +21,11 @@ import { remarkKinds, type RemarkKind } from "../../sim/explain/remarks/kinds.ts
 import { remark, rowOf, type Remark } from "../../sim/explain/remarks/remark.ts";
 import { remarkLines } from "../../sim/explain/remarks/words.ts";
 import { OBSERVERS } from "../../sim/run/observers/index.ts";
-import type { Observe } from "../../sim/run/observers/observer.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { passed } from "../../sim/verify.ts";
 import { runSummary, shownHeadline } from "../../viz/worker/summary.ts";
+import { DIAGNOSING_OBSERVERS } from "../../sim/diagnose/observers.ts";
 
 const text = `version: 1
 protocol: lww-register
@@ -41,9 +41,11 @@ const paint = new Proxy({}, { get: () => String }) as Paint;
 const style = { paint, columns: 1_000, program: "splitbrain" };
 
 function observe(...remarks: Remark[]): void {
-  const observers = OBSERVERS as Observe[];
-  observers.push(() => ({ remarks: () => remarks }));
-  onTestFinished(() => void observers.pop());
+  const observer = { observe: () => ({ remarks: () => remarks }), purposes: ["report", "search", "measurement"] };
+  for (const list of [OBSERVERS, DIAGNOSING_OBSERVERS] as unknown as object[][]) {
+    list.push(observer);
+    onTestFinished(() => void list.pop());
+  }
 }
 
 function outputsOfRun(): Record<string, string> {

@@ -5,7 +5,7 @@ import { hunt } from "../../sim/campaign/hunt/hunt.ts";
 import type { CampaignPlan, Outcome } from "../../sim/campaign/jobs/job.ts";
 import { runJob, scenarioOf } from "../../sim/campaign/jobs/run-job.ts";
 import { defineProtocol, type AnyProtocol, type Invariant } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 
 const text = `version: 1
 name: Small

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { anyModelOf, levelsFor, models, transactionModels } from "../../sim/check/index.ts";
 import { protocols } from "../../protocols/index.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { sampled } from "../cases.ts";
 import { toyStore } from "./toy-stores.ts";
@@ -48,7 +48,7 @@ function verdictsOf(protocol: AnyProtocol | string, level: string, more: object)
   const data = { version: 1, protocol: tested.name, nodes: 3, duration: "3s", ...more, expect: { [level]: true } };
   const scenario = parseScenario(JSON.stringify(data), { file: "-", protocols: () => tested, protocolNames: [] });
   const verdicts = SEEDS.map((seed) => {
-    const { result } = run({ ...scenario, world: { ...scenario.world, seed } }, { lean: true, budget: 30_000 });
+    const { result } = run({ ...scenario, world: { ...scenario.world, seed } }, { purpose: "search", budget: 30_000 });
     expect(result.violations).toEqual([]);
     return result.expectations.find(({ name }) => name === level)!.verdict;
   });

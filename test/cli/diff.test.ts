@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { Run } from "../../sim/run/run.ts";
 import { TraceEncoder } from "../../sim/trace/encode.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
 import { readTraceFile } from "../../sim/trace/file.node.ts";
@@ -11,6 +10,7 @@ import { concatBytes } from "../../sim/trace/value.ts";
 import { emptyFolder, outcomeOf, printed, splitbrain, start } from "./cli.ts";
 import { slow } from "../cases.ts";
 import { hasSignals } from "../platform.ts";
+import { startRun } from "../runs.ts";
 
 const small = `version: 1
 name: Small and quick
@@ -67,7 +67,7 @@ function eventsOf(path: string): TraceEvent[] {
 /** The trace of a scenario, as it is made here. */
 function traceOf(text: string, { interruptAfter = Infinity, program = undefined as string | undefined, change = (_: TraceEvent): void => {} } = {}): Uint8Array {
   const pieces: Uint8Array[] = [];
-  const run = new Run(parseScenario(text, { file: "small.yaml", protocols: (name) => protocols[name], protocolNames: Object.keys(protocols) }), { write: (bytes) => void pieces.push(bytes) });
+  const run = startRun(parseScenario(text, { file: "small.yaml", protocols: (name) => protocols[name], protocolNames: Object.keys(protocols) }), { write: (bytes) => void pieces.push(bytes) });
   if (interruptAfter === Infinity) while (run.advance(1000));
   else run.advance(interruptAfter), run.interrupt();
   run.finish();

@@ -21,7 +21,7 @@ it("a run whose protocol does not come back ends with the handler's name, and th
     },
   });
   const scenario = parseScenario("{ version: 1, protocol: waiting, nodes: 1, duration: 1s, workload: { operations: { read: 1 } } }", { file: "-", protocols: () => waiting, protocolNames: ["waiting"] });
-  await expect(simulate({ scenario }, {}, { mostEvents: Infinity, memoryMiB: Infinity, stallMs: 200 * scale }, caller)).rejects.toThrow(new RegExp(`^a handler did not return within ${0.2 * scale}s: n1's onRequest\\.read, after \\d+ events, at `));
+  await expect(simulate({ scenario }, { purpose: "report" }, { mostEvents: Infinity, memoryMiB: Infinity, stallMs: 200 * scale }, caller)).rejects.toThrow(new RegExp(`^a handler did not return within ${0.2 * scale}s: n1's onRequest\\.read, after \\d+ events, at `));
   expect(Date.now()).toBeGreaterThan(0);
 }));
 
@@ -38,7 +38,7 @@ it("the limit is on one handler, so a run of many slow ones ends", () => withLon
     },
   });
   const scenario = parseScenario("{ version: 1, protocol: slow, nodes: 1, duration: 100ms, workload: { rate: 1000/s, operations: { read: 1 } } }", { file: "-", protocols: () => slow, protocolNames: ["slow"] });
-  await expect(simulate({ scenario }, {}, { mostEvents: Infinity, memoryMiB: Infinity, stallMs: 400 * scale }, caller)).resolves.toMatchObject({ result: { virtualTimeNs: 100e6 } });
+  await expect(simulate({ scenario }, { purpose: "report" }, { mostEvents: Infinity, memoryMiB: Infinity, stallMs: 400 * scale }, caller)).resolves.toMatchObject({ result: { virtualTimeNs: 100e6 } });
 }));
 
 it("memory that nobody holds any more is not counted against a run", slow, () => {

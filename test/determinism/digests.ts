@@ -1,5 +1,5 @@
 /** What a worker or a page runs: digests of scenario texts, in their order. */
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parse } from "./scenarios.ts";
 
 /** `records`: the whole trace is written as well, and thrown away. */

@@ -1,6 +1,7 @@
 // @module-tag core
 import { beforeAll, expect, test } from "vitest";
-import { run, Run, type RunOutcome } from "../../sim/run/run.ts";
+import { type RunOutcome } from "../../sim/run/run.ts";
+import { run, startRun } from "../runs.ts";
 import { compareRuns } from "../../sim/trace/compare.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { TraceEncoder } from "../../sim/trace/encode.ts";
@@ -39,7 +40,7 @@ test("run again, in the opposite order and after all the others, each has the sa
 /** Runs a part of it, ends it there, and gives its trace. */
 function interrupted(text: string): Uint8Array {
   const pieces: Uint8Array[] = [];
-  const stopped = new Run(parse(text), { write: (chunk) => void pieces.push(chunk) });
+  const stopped = startRun(parse(text), { write: (chunk) => void pieces.push(chunk) });
   stopped.advance(1 + numberFor(text, 1500));
   stopped.interrupt();
   stopped.finish();
@@ -51,7 +52,7 @@ test("interrupted anywhere, then run again, recorded, watched and in slices of a
     const stopped = new EventLookup(readTrace(interrupted(text)));
     const pieces: Uint8Array[] = [];
     const watched = { event: () => {}, annotation: () => {} };
-    const sliced = new Run(parse(text), { write: (chunk) => void pieces.push(chunk), sinks: [watched, watched] });
+    const sliced = startRun(parse(text), { write: (chunk) => void pieces.push(chunk), sinks: [watched, watched] });
     while (sliced.advance(1 + numberFor(text, 997)));
     const { digest } = sliced.finish().result;
     const comparison = compareRuns(stopped, new EventLookup(readTrace(concatBytes(pieces))));
@@ -103,7 +104,7 @@ function renamed(text: string): string {
 test("with other names and expectations, without invariants, and taking turns with three others, each has the same digest", () => {
   const found: string[] = [];
   for (let from = 0; from < texts.length; from += 4) {
-    const together = texts.slice(from, from + 4).map((text) => new Run(parse(renamed(text))));
+    const together = texts.slice(from, from + 4).map((text) => startRun(parse(renamed(text))));
     while (together.map((one, index) => one.advance(20 + 30 * index)).includes(true));
     found.push(...together.map((one) => one.finish().result.digest));
   }

@@ -13,7 +13,7 @@ function simulate(fields: object, runsControls = true) {
   const scenario = parseScenario(JSON.stringify({ ...defaults, ...fields }), bundledContext);
   const names = { nodes: scenario.world.nodes, clients: ["c1", "c2", "c3"] };
   const list = new RunSteps(names);
-  const { result, history } = runAlone(scenario, { runsControls, sinks: [list] });
+  const { result, history } = runAlone(scenario, { purpose: "report", runsControls, sinks: [list] });
   const unserved = result.disruptions!.filter((one) => one.type === "unserved");
   const moments = list.soFar();
   return { result, history, unserved, moments, steps: moments.filter(({ effect }) => effect === "operation") };

@@ -14,7 +14,7 @@ import { differencesOf, harmSentence, tradeSentences } from "../../sim/explain/f
 import { comparisonDrawing, figureSvg } from "../../sim/explain/figure/svg.ts";
 import { explainOperation } from "../../sim/explain/figure/why.ts";
 import { lateEndsOf } from "../../sim/explain/figure/work.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import type { TraceHeader } from "../../sim/trace/event.ts";
 import { figureOf } from "../../viz/worker/figure.ts";

@@ -6,10 +6,10 @@ import { FIRST_PROCESS, HISTORY } from "../../sim/explore/cluster/layout.ts";
 import { ClusterSpace, type Move } from "../../sim/explore/cluster/space.ts";
 import { counterexampleText, scheduleOf } from "../../sim/explore/counterexample.ts";
 import { setupOf } from "../../sim/explore/setup.ts";
-import { Run } from "../../sim/run/run.ts";
 import { isNightly, sampled } from "../cases.ts";
 import { parse } from "./support.ts";
 import { testedProtocols } from "../registry.ts";
+import { startRun } from "../runs.ts";
 
 const bounds = { operations: 4, timeouts: 12, crashes: 2, drops: 2, duplicates: 2, retries: 2 };
 
@@ -45,7 +45,7 @@ test.each(names)("%s reaches the same state in both", (name) => {
     const cluster = clusterOf(setup, false, seed % 2 === 1 && setup.topology.protocol.parts === undefined);
     const { moves, state } = walk(cluster, new Stream(`${name} ${seed}`));
     expect(moves.length).toBeGreaterThan(1);
-    const run = new Run(parse(counterexampleText(setup, scheduleOf(setup, moves))));
+    const run = startRun(parse(counterexampleText(setup, scheduleOf(setup, moves))));
     while (run.advance(Infinity));
 
     expect(run.world.stepper?.skipped).toEqual([]);

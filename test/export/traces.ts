@@ -1,9 +1,10 @@
 /** Small runs as traces in memory, and the text of their exports. */
 import { protocols } from "../../protocols/index.ts";
-import { review, Run } from "../../sim/run/run.ts";
+import { review } from "../../sim/run/run.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
+import { startRun } from "../runs.ts";
 
 export const options = { startMs: Date.UTC(2030, 4, 6) };
 
@@ -14,7 +15,7 @@ export function record(yaml: string, known = protocols) {
     protocolNames: Object.keys(known),
   });
   const chunks: Uint8Array[] = [];
-  const run = new Run(scenario, { write: (bytes) => void chunks.push(bytes.slice()) });
+  const run = startRun(scenario, { write: (bytes) => void chunks.push(bytes.slice()) });
   while (run.advance(10_000));
   const { events: history } = review(run);
   const trace = readTrace(Buffer.concat(chunks));

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { Transcript } from "../../sim/explain/index.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parse } from "../determinism/scenarios.ts";
 
 /**

@@ -3,7 +3,8 @@ import { runAlone } from "../../sim/app/run/run.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import { loaded, type Written } from "./scenarios.ts";
 
-export const simulate = (written: Written, runsControls = false) => runAlone(loaded(written), { runsControls });
+export const simulate = (written: Written, runsControls = false) =>
+  runAlone(loaded(written), { purpose: "report", runsControls });
 
 type Simulated = ReturnType<typeof simulate>;
 

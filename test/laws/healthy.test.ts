@@ -1,6 +1,6 @@
 /** Without faults, at a constant latency and a load that the protocol can serve, no operation times out. */
 import { expect, test } from "vitest";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { dated } from "../cases.ts";
 import { testedProtocols } from "../registry.ts";

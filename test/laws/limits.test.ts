@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { expectationsOf } from "../../sim/run/lean.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { dated, slow } from "../cases.ts";
 import { testedProtocols } from "../registry.ts";

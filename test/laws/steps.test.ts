@@ -18,7 +18,11 @@ function simulate(name: string, text: string) {
   const declarations = declarationsOf(scenario.protocol);
   const lists = [true, false].map((hasDetails) => new RunSteps(headerOf(scenario), declarations, { hasDetails }));
   const chunks: Uint8Array[] = [];
-  const { result } = runAlone(scenario, { sinks: lists, write: (bytes) => void chunks.push(bytes.slice()) });
+  const { result } = runAlone(scenario, {
+    purpose: "report",
+    sinks: lists,
+    write: (bytes) => void chunks.push(bytes.slice()),
+  });
   const [whole, ofReport] = lists.map((list) => list.finish(result));
   const trace = readTrace(Buffer.concat(chunks));
   const stored = trace.footer.result as RunResult;

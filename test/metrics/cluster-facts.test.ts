@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { scenarioOf } from "../alerts/scenario.ts";
 import { traced } from "./traced.ts";
 

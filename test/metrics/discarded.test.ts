@@ -1,6 +1,6 @@
 /** `writes.discarded` against a count from the replicas' values in the trace, which uses no timestamp. */
 import { expect, test } from "vitest";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { applyChange } from "../../sim/trace/change.ts";
 import type { Annotation, TraceEvent } from "../../sim/trace/event.ts";
 import { scenarioOf } from "../alerts/scenario.ts";

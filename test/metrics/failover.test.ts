@@ -1,7 +1,7 @@
 /** `failover.time`, against the events of the run, and the election metrics that miss a failover. */
 import { expect, test } from "vitest";
 import { seconds } from "../../sim/kernel/time.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
 import { bundledContext } from "../scenario/bundled.ts";

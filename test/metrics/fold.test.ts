@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { Metrics, metrics, metricsJson } from "../../sim/metrics/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
@@ -51,7 +51,7 @@ describe("the fold", () => {
 
   test("says the same of a run whose history nobody keeps, which has none then; an expectation of it is judged all the same", () => {
     const kept = run(parse(troubled));
-    const bare = run(parse(troubled), { history: false });
+    const bare = run(parse(troubled), { purpose: "measurement" });
     // Without a history nobody knows what was acknowledged.
     expect(kept.result.metrics["writes.lost"]).toBe(0);
     const metrics = { ...kept.result.metrics, "writes.lost": null, "catchUp.timeNs": null };
@@ -60,7 +60,7 @@ describe("the fold", () => {
     const omitted = Object.fromEntries(ofReport.map((field) => [field, undefined]));
     expect(bare.result).toEqual({ ...kept.result, ...omitted, outages, metrics });
     expect([kept.history.length > 0, bare.history]).toEqual([true, []]);
-    const judged = run(parse(troubled.replace("availability", "linearizable: true, availability")), { history: false });
+    const judged = run(parse(troubled.replace("availability", "linearizable: true, availability")), { purpose: "measurement" });
     expect(judged.result.expectations.find(({ name }) => name === "linearizable")).toMatchObject({ verdict: "pass" });
     expect(judged.history).toEqual([]);
   });

@@ -5,7 +5,8 @@ import { paintFor } from "../../sim/cli/output/terminal.ts";
 import { formatReport } from "../../sim/cli/run/report.ts";
 import { impactText } from "../../sim/explain/impact.ts";
 import { defineProtocol, ms, seconds, type AnyProtocol } from "../../sim/protocol.ts";
-import { run, type RunOptions } from "../../sim/run/run.ts";
+import type { RunOptions } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { applyChange } from "../../sim/trace/change.ts";
 import type { TraceSink } from "../../sim/trace/event.ts";
@@ -41,7 +42,7 @@ const known: { readonly [name: string]: AnyProtocol } = {
   opaque: { ...periodic, replicated: ({ values }) => Object.keys(values).length },
 };
 
-function simulate(fields: object, options?: RunOptions) {
+function simulate(fields: object, options?: Partial<RunOptions>) {
   const text = JSON.stringify({ version: 1, duration: "4s", expect: { invariants: true }, ...fields });
   const scenario = parseScenario(text, { file: "-", protocols: (name) => known[name], protocolNames: [] });
   const { result, history } = run(scenario, options);
@@ -175,7 +176,7 @@ describe("a custom protocol", () => {
   };
 
   test("catches up with its next push, also in a lean run that expects it", () => {
-    for (const options of [{}, { lean: true, history: false }]) {
+    for (const options of [{}, { purpose: "search" } as const]) {
       const { result } = simulate({ ...fields, protocol: "periodic" }, options);
       expect(result.verdict).toBe("pass");
       expect(result.metrics["catchUp.timeNs"]).toBeGreaterThanOrEqual(ms(710));
@@ -304,7 +305,7 @@ test("overlapping and repeated faults are grouped, and --verbose shows every gro
 test("a follower's crash harms none of Raft's operations, and a hunt does not measure that", () => {
   const fields = { version: 1, protocol: "raft", nodes: 5, faults: [{ at: "2s", for: "1s", crash: "follower" }] };
   expect(simulate(fields).report()).toMatch(/clients +(\d+) of \1 operations succeeded, the slowest in [\d.]+ms/);
-  expect(simulate(fields, { history: false }).result.impact).toBeUndefined();
+  expect(simulate(fields, { purpose: "measurement" }).result.impact).toBeUndefined();
 });
 
 test("a warm-up is suggested only if it makes the limit hold", () => {

@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { shownUnitOf } from "../../sim/campaign/sweep/names.ts";
 import { defineProtocol, ms, type AnyProtocol } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { withAnswer } from "../../sim/scenario/outcome/question.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { checkParts } from "../../sim/scenario/protocol/protocol-parts.ts";

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { Run } from "../../sim/run/run.ts";
 import { isNightly } from "../cases.ts";
+import { startRun } from "../runs.ts";
 
 function metricsOf(text: string, seed = 1): { readonly [name: string]: number | null } {
   const scenario = parseScenario(`version: 1\nprotocol: raft\n${text}`, { file: "x.yaml", protocols: (name) => protocols[name], protocolNames: Object.keys(protocols), seed });
-  const run = new Run(scenario, { history: false });
+  const run = startRun(scenario, { purpose: "measurement" });
   while (run.advance(Infinity));
   return run.finish().result.metrics;
 }

@@ -1,4 +1,4 @@
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
 import { scenarioOf } from "../alerts/scenario.ts";
 

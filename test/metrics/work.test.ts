@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { verdictSentence } from "../../sim/cli/run/verdict.ts";
 import { balanceText } from "../../sim/explain/work.ts";
 import { defineProtocol, ms, seconds, type AnyProtocol, type Work } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { checkParts } from "../../sim/scenario/protocol/protocol-parts.ts";
 import { bundledContext } from "../scenario/bundled.ts";

@@ -4,7 +4,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { concatBytes } from "../../sim/trace/value.ts";
 import { digestsOf } from "../determinism/digests.ts";
 import { parse } from "../determinism/scenarios.ts";

@@ -1,7 +1,7 @@
 /** Runs a scenario, and returns its result beside facts that come from the history alone. */
 import { protocols } from "../../protocols/index.ts";
 import { fatesOf } from "../../sim/explain/fates.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { buildFigure } from "../../sim/explain/figure/build.ts";

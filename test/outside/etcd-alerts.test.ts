@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished } from "vitest";
 import { stringify } from "yaml";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { etcdRules } from "../alerts/public-rules.ts";
 import { scenarioOf } from "../alerts/scenario.ts";
 import { freePort } from "../campaign/redis.ts";

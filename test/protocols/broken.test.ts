@@ -8,7 +8,7 @@ import { protocols } from "../../protocols/index.ts";
 import { ms, seconds } from "../../sim/kernel/time.ts";
 import { declaredInfos, metrics, metricsFor, partInfos } from "../../sim/metrics/index.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { isProgram } from "../../sim/runtime/program.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";

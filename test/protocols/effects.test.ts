@@ -1,6 +1,6 @@
 /** A crash between an effect and its acknowledgement, and what clients and workers do when they are cut off. */
 import { describe, expect, test } from "vitest";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parse } from "./wire.ts";
 
 const resultOf = (text: string) => run(parse(`version: 2\n${text}`)).result;

@@ -13,5 +13,5 @@ test("every family has a mutant here", () => {
 test.each(coreMutants)("%s is caught, and the correct protocol passes the same run", (mutant) => {
   const seed = seedThatCatches(mutant, { lean: true });
   expect(seed).toBeDefined();
-  expect(runFile(hunts[mutant]!.scenario, { seed }, { lean: true }).verdict).toBe("pass");
+  expect(runFile(hunts[mutant]!.scenario, { seed }, { purpose: "search" }).verdict).toBe("pass");
 });

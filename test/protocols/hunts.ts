@@ -239,5 +239,7 @@ export function seedThatCatches(mutant: string, options: { readonly lean: boolea
   const { scenario, by } = hunts[mutant]!;
   const seeds = Array.from({ length: seedsOf(scenario) }, (_, index) => index + 1);
   const inOrder = [...new Set([likelySeeds[mutant] ?? 1, ...seeds])];
-  return inOrder.find((seed) => isCaught(scenario, { seed, mutant }, by, options));
+  return inOrder.find((seed) =>
+    isCaught(scenario, { seed, mutant }, by, { purpose: options.lean ? "search" : "report" }),
+  );
 }

@@ -12,7 +12,7 @@ const quorum = "scenarios/raft/random-quorum.yaml";
 /** The first seed at which it is caught by one of these; undefined within `seeds`. */
 function caughtAt(mutant: string, by: readonly string[], seeds: number, kinds?: readonly string[]): number | undefined {
   for (let seed = 1; seed <= seeds; seed += 1) {
-    if (isCaught(storm, { seed, mutant, kinds }, by, { lean: true })) return seed;
+    if (isCaught(storm, { seed, mutant, kinds }, by, { purpose: "search" })) return seed;
   }
   return undefined;
 }

@@ -3,7 +3,8 @@ import { fileURLToPath } from "node:url";
 import { readdirSync, readFileSync } from "node:fs";
 import { protocols } from "../../protocols/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { Run, run, type RunOptions } from "../../sim/run/run.ts";
+import { type RunOptions } from "../../sim/run/run.ts";
+import { run, startRun } from "../runs.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 
@@ -27,7 +28,7 @@ export function load(file: string, { kinds, ...how }: How = {}): Scenario {
   return parseScenario(text, { file, protocols: (name) => protocols[name], protocolNames: Object.keys(protocols), ...how });
 }
 
-export function runFile(file: string, how: How = {}, options: RunOptions = {}): RunResult {
+export function runFile(file: string, how: How = {}, options: Partial<RunOptions> = {}): RunResult {
   return run(load(file, how), options).result;
 }
 
@@ -38,8 +39,8 @@ export function faultsFound(result: RunResult): string[] {
 }
 
 /** Whether one of the invariants or expectations in `by` fails. The run ends as soon as such an invariant is violated. */
-export function isCaught(file: string, how: How, by: readonly string[], options: RunOptions = {}): boolean {
-  const running = new Run(load(file, how), options);
+export function isCaught(file: string, how: How, by: readonly string[], options: Partial<RunOptions> = {}): boolean {
+  const running = startRun(load(file, how), options);
   while (running.advance(1000)) {
     if (running.world.watch.violations.some(({ invariant }) => by.includes(invariant))) return true;
   }

@@ -62,7 +62,7 @@ describe("a scenario that tells what happens otherwise is right", () => {
     ["raft/transactions", "follower-reads", "strictSerializable"],
     ["raft/transactions", "latest-sequence-only", "strictSerializable"],
   ])("%s fails with the mutant %s: %s", (name, mutant, expectation) => {
-    const { expectations } = runFile(`scenarios/${name}.yaml`, { mutant }, { lean: true });
+    const { expectations } = runFile(`scenarios/${name}.yaml`, { mutant }, { purpose: "search" });
     expect(expectations.find((one) => one.name === expectation)?.verdict).toBe("fail");
   });
 
@@ -80,7 +80,7 @@ describe("a scenario that tells what happens otherwise is right", () => {
   });
 
   it.each([2, 3, 4, 5, 6])("Figure 8 happens under seed %i too", (seed) => {
-    const { violations } = runFile("scenarios/raft/figure-8.yaml", { seed, mutant: "commit-old-term" }, { lean: true });
+    const { violations } = runFile("scenarios/raft/figure-8.yaml", { seed, mutant: "commit-old-term" }, { purpose: "search" });
     expect(violations[1]?.nodes).toEqual(["n5"]);
   });
 });

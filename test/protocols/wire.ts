@@ -1,7 +1,8 @@
 /** Runs a scenario and records its messages, so that tests can count without the protocol's own events and metrics. */
 import { protocols } from "../../protocols/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { run, type RunOutcome } from "../../sim/run/run.ts";
+import type { RunOutcome } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
 

@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { protocols } from "../../protocols/index.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { load } from "../../sim/scenario/load.ts";
 import { stamped } from "../../sim/scenario/versions/release.ts";
 import { VERSION } from "../../sim/version.ts";

@@ -8,7 +8,8 @@ import { describe, expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { SortedMap } from "../../sim/data/sorted-map.ts";
 import { defineProtocol, ms } from "../../sim/protocol.ts";
-import { review, run, Run } from "../../sim/run/run.ts";
+import { review, type Run } from "../../sim/run/run.ts";
+import { run, startRun } from "../runs.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 import type { TraceSink } from "../../sim/trace/event.ts";
 import { dated, isNightly } from "../cases.ts";
@@ -136,7 +137,7 @@ function simulate(scenario: Scenario, reading: Pick<Reading, "dataOf">) {
       previous = { node, time };
     },
   };
-  const running = new Run(scenario, { sinks: [sink] });
+  const running = startRun(scenario, { sinks: [sink] });
   nodes = running.world.nodes;
   while (running.advance(Infinity));
 

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { seconds } from "../../sim/kernel/time.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { bundledContext } from "../scenario/bundled.ts";
 import { mistakesIn } from "../scenario/support.ts";

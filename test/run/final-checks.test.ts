@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { ms, seconds } from "../../sim/kernel/time.ts";
 import { defineProtocol, type AnyProtocol } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { loadFor } from "../../sim/scenario/load.ts";
 
 /** It queues each write, and empties the queue `drainsAfterNs` after the last. `tickNs` only creates events. */

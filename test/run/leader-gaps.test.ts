@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { gapText } from "../../sim/explain/leader-gaps.ts";
 import type { LeaderGap } from "../../sim/metrics/leader-gap.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parse } from "../determinism/scenarios.ts";
 
 const SECOND = 1e9;

@@ -5,7 +5,7 @@ import { fatesOf } from "../../sim/explain/fates.ts";
 import { catchUpsOf } from "../../sim/explain/list/catch-ups.ts";
 import { arrivalOf, firstCopyOf, valueAt, type Spread } from "../../sim/explain/spread/model.ts";
 import { followedText, missText, spreadDetail, spreadTitle, subjectLane } from "../../sim/explain/spread/words.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { findersFor, historyOfTrace, spreadOf } from "../../sim/run/spread/index.ts";
 import { formatInstant } from "../../sim/text/times.ts";
 import { formatDuration } from "../../sim/text/units.ts";

@@ -2,7 +2,7 @@
 import { protocols } from "../../protocols/index.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { Run } from "../../sim/run/run.ts";
+import { startRun } from "../runs.ts";
 
 export interface Attempt {
   readonly wasRejected: boolean;
@@ -13,7 +13,7 @@ export interface Attempt {
 export function attempt(scenario: object, steps: number): Attempt {
   try {
     const text = JSON.stringify({ version: 1, ...scenario });
-    const run = new Run(
+    const run = startRun(
       parseScenario(text, {
         file: "-",
         protocols: (name) => protocols[name],

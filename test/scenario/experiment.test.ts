@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { cellsOf } from "../../sim/campaign/sweep/matrix.ts";
 import { parseScenario, protocolOf, protocolsOf, type ParseContext } from "../../sim/scenario/parse.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
-import { review, run, Run } from "../../sim/run/run.ts";
+import { review } from "../../sim/run/run.ts";
+import { run, startRun } from "../runs.ts";
 import { bundledContext } from "./bundled.ts";
 import { mistakes, scenarioOf } from "./support.ts";
 
@@ -237,7 +238,7 @@ describe("stop", () => {
 
   it.each(["", ", after: 30ms"])("does not depend on the pieces in which a run is run: { nth: 2%s }", (after) => {
     const stop = `stop: { event: election.won, nth: 2${after} }`;
-    const slow = new Run(scenarioOf(losesItsLeader + stop, bundledContext, "raft"));
+    const slow = startRun(scenarioOf(losesItsLeader + stop, bundledContext, "raft"));
     while (slow.advance(3));
     expect(review(slow).result).toEqual(raft(stop));
   });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { lastingKinds, withoutFaults } from "../../sim/scenario/cluster/fault-list.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { bundledContext } from "./bundled.ts";

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { withLuck, type Luck } from "../../sim/scenario/cluster/luck.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { Run } from "../../sim/run/run.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
+import { startRun } from "../runs.ts";
 
 const text = `version: 1
 protocol: raft
@@ -27,7 +27,7 @@ function runWith(
     protocols: (name) => protocols[name],
     protocolNames: Object.keys(protocols),
   });
-  const run = new Run(again === undefined ? scenario : withLuck(scenario, again), { sinks: [{ event }] });
+  const run = startRun(again === undefined ? scenario : withLuck(scenario, again), { sinks: [{ event }] });
   while (run.advance(steps));
   return { lines, digest: run.finish().result.digest };
 }

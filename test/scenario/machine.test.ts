@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ms, us } from "../../sim/kernel/time.ts";
 import { protocols } from "../../protocols/index.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { bundledContext } from "./bundled.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { mistakes, scenarioOf } from "./support.ts";

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { scenarios } from "../../sim/index.ts";
 import type { DrawnFault } from "../../sim/scenario/random/schedule.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parse } from "./drawn.ts";
 import { mistakes } from "./support.ts";
 

@@ -4,7 +4,7 @@ import { parseDocument } from "yaml";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import type { DrawnFault } from "../../sim/scenario/random/schedule.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 import { dated, sampled } from "../cases.ts";
 import { bundledContext } from "./bundled.ts";

@@ -6,7 +6,7 @@ import { Dice } from "../../sim/scenario/random/dice.ts";
 import { drawable } from "../../sim/scenario/random/kinds.ts";
 import { drawSchedule, type DrawnFault, type RandomSettings } from "../../sim/scenario/random/schedule.ts";
 import type { Scene } from "../../sim/scenario/random/victims.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parse, SECOND, spanOf } from "./drawn.ts";
 import { sampled } from "../cases.ts";
 

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { median } from "../../sim/kernel/distribution.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { readRoundTrips } from "../../sim/scenario/regions/read.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { HistoryLog } from "../../sim/run/logs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import type { HistoryEvent } from "../../sim/check/history.ts";

@@ -1,7 +1,7 @@
 /** Runs of scenario texts with the bundled protocols. */
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { bundledContext } from "./bundled.ts";
 
 export function runScenario(text: string, seed?: number): RunResult {

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { ms, seconds } from "../../sim/kernel/time.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { sampled } from "../cases.ts";
 import { bundledContext } from "./bundled.ts";
 import { isValid } from "./schema.ts";

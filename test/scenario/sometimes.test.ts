@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { defineProtocol, ms, type AnyProtocol } from "../../sim/protocol.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { context, mistakes, scenarioOf } from "./support.ts";
 
 /** Says every ten milliseconds that it has ticked, and marks the third time. */

@@ -1,7 +1,7 @@
 /** A scenario's transport is resolved once, and the report says why it is not the protocol's own. */
 import { describe, expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { experimentText } from "../../sim/scenario/experiment/write.ts";
 import { load, type Changes } from "../../sim/scenario/load.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";

@@ -4,7 +4,7 @@ import { readData } from "../../sim/campaign/shrink/data.ts";
 import { seconds } from "../../sim/kernel/time.ts";
 import { defineProtocol } from "../../sim/protocol.ts";
 import { headerOf } from "../../sim/run/header.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { loadFor } from "../../sim/scenario/load.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { textOfRun } from "../../viz/edit/textOf.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { run as runScenario } from "../../sim/run/run.ts";
+import { run as runScenario } from "../runs.ts";
 import { bundledScenarios } from "../../sim/scenario/bundled.ts";
 import { readTrace, type Trace } from "../../sim/trace/decode.ts";
 import { commonGround } from "../../viz/worker/sameChecks.ts";

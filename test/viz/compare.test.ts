@@ -1,7 +1,7 @@
 // @module-tag core
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { run as runScenario } from "../../sim/run/run.ts";
+import { run as runScenario } from "../runs.ts";
 import { readTrace, type Trace } from "../../sim/trace/decode.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
 import { addressBeside, besideIn, partsOf } from "../../viz/compare/address.ts";

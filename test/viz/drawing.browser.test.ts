@@ -1,6 +1,6 @@
 // @module-tag browser
 import { expect } from "vitest";
-import { run as runScenario } from "../../sim/run/run.ts";
+import { run as runScenario } from "../runs.ts";
 import { parse } from "../determinism/scenarios.ts";
 import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";
 import { drawn } from "./idle.ts";

@@ -3,7 +3,7 @@ import type { Page } from "playwright-core";
 import { beforeAll, expect } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { packScenario } from "../../viz/model/navigation/origin.ts";
 import { browserTest, serveViewer } from "./browser.ts";
 import { replayDrawn, settled } from "./idle.ts";

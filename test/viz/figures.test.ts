@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { defineProtocol } from "../../sim/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { figuresOf, partText, valueAt } from "../../viz/model/narrative/figures.ts";
 import { openTrace } from "./open.ts";

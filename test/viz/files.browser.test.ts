@@ -2,7 +2,7 @@
 import { gzipSync } from "node:zlib";
 import type { Page, Route } from "playwright-core";
 import { beforeAll, expect } from "vitest";
-import { run as runScenario } from "../../sim/run/run.ts";
+import { run as runScenario } from "../runs.ts";
 import { parse } from "../determinism/scenarios.ts";
 import { lostAppend } from "../check/lost-append.ts";
 import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";

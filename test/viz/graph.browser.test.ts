@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { barriersOn } from "./access.ts";
 import { browserTest, serveViewer } from "./browser.ts";
 import { drawn } from "./idle.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { load } from "../protocols/running.ts";
 
 browserTest("the replay of a fork opens on the blocks, with one row for each branch", async (page) => {

@@ -1,7 +1,7 @@
 /** Roles, membership, times and the search: what the replay derives for display. */
 import { expect, test } from "vitest";
 import { withReadableTimes } from "../../sim/explain/time-fields.ts";
-import { run as runScenario } from "../../sim/run/run.ts";
+import { run as runScenario } from "../runs.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { discNames } from "../../viz/cluster/names.ts";
 import { sectionsOf } from "../../viz/drawing/sections.ts";

@@ -1,5 +1,5 @@
 /** A Raft run that is long enough to have outlines. All that goes wrong in it does so after the blocks that have none. */
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parse } from "../determinism/scenarios.ts";
 
 const SCENARIO = `

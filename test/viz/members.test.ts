@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { run as runScenario } from "../../sim/run/run.ts";
+import { run as runScenario } from "../runs.ts";
 import { readTrace, type Trace } from "../../sim/trace/decode.ts";
 import { Indexer } from "../../viz/model/indexing/indexer.ts";
 import { statusWords, type Story } from "../../viz/model/narrative/story.ts";

@@ -2,7 +2,7 @@
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { withAnswer } from "../../sim/scenario/outcome/question.ts";
-import { run as runScenario } from "../../sim/run/run.ts";
+import { run as runScenario } from "../runs.ts";
 import { parse } from "../determinism/scenarios.ts";
 import { barriersOn } from "./access.ts";
 import { browserTest, serveViewer } from "./browser.ts";

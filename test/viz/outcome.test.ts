@@ -1,7 +1,7 @@
 // @module-tag core
 import { expect, test } from "vitest";
 import type { RunResult } from "../../sim/scenario/outcome/result.ts";
-import { run as runScenario } from "../../sim/run/run.ts";
+import { run as runScenario } from "../runs.ts";
 import { effectOf } from "../../viz/compare/effect.ts";
 import type { Check, RunOutcome, Status } from "../../viz/model/narrative/outcome.ts";
 import { outcomeOfTrace } from "../../viz/worker/outcome.ts";

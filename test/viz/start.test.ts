@@ -3,13 +3,14 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { bundledScenarios } from "../../sim/scenario/bundled.ts";
-import { review, Run } from "../../sim/run/run.ts";
+import { review } from "../../sim/run/run.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { Indexer } from "../../viz/model/indexing/indexer.ts";
 import { COLUMNS, glimpseOf, type Glimpse } from "../../viz/start/glimpse.ts";
 import { glimpses } from "../../viz/start/glimpses.ts";
 import { parse } from "../determinism/scenarios.ts";
 import { ROOT } from "../house/source.ts";
+import { startRun } from "../runs.ts";
 
 const KEPT = "viz/start/glimpses.json";
 /** A longer run has no picture. */
@@ -18,7 +19,7 @@ const STEPS = 20_000;
 
 function glimpseOfRun(text: string): Glimpse | undefined {
   const chunks: Uint8Array[] = [];
-  const run = new Run(parse(text), { write: (bytes) => void chunks.push(bytes) });
+  const run = startRun(parse(text), { write: (bytes) => void chunks.push(bytes) });
   while (run.advance(STEPS)) if (run.events > MOST_EVENTS) return undefined;
   review(run);
   const trace = readTrace(Buffer.concat(chunks));

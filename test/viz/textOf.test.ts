@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { Run } from "../../sim/run/run.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { textOfRun } from "../../viz/edit/textOf.ts";
+import { startRun } from "../runs.ts";
 
 const text = `version: 1
 protocol: lww-register   # who writes last
@@ -16,7 +16,7 @@ expect: { invariants: true }
 
 function traceOf(source: string, seed?: number) {
   const chunks: Uint8Array[] = [];
-  const run = new Run(
+  const run = startRun(
     parseScenario(source, {
       file: "drawn.yaml",
       protocols: (name) => protocols[name],

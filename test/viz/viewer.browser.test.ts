@@ -5,7 +5,7 @@ import { beforeAll, expect, test } from "vitest";
 import { parse } from "../determinism/scenarios.ts";
 import { protocols } from "../../protocols/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { run as runScenario } from "../../sim/run/run.ts";
+import { run as runScenario } from "../runs.ts";
 import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";
 import { drawn, replayDrawn, settled } from "./idle.ts";
 import { openSynthetic, syntheticTrace } from "./open.ts";

@@ -5,7 +5,7 @@ import { expect } from "vitest";
 import type { WatchStatus } from "../../sim/cli/view/reload.ts";
 import { serve } from "../../sim/cli/view/serve.ts";
 import { viewerFolder } from "../../sim/platform/package.node.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { emptyFolder } from "../cli/cli.ts";
 import { parse } from "../determinism/scenarios.ts";
 import { browserTest } from "./browser.ts";

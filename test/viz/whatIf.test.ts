@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import { run as runScenario } from "../../sim/run/run.ts";
+import { run as runScenario } from "../runs.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
 import { Session } from "../../viz/model/navigation/session.ts";

@@ -34,7 +34,8 @@ function meansOf(protocol: AnyProtocol, fixed: object = {}) {
     guard: undefined,
     complete: (data: any) => data,
     load: (text: string) => loadFor(protocol, text),
-    run: (scenario: any) => outcomeOf(plan, { index: 0, seed: 1 }, scenario, { protocols: {} }, {}),
+    run: (scenario: any) =>
+      outcomeOf(plan, { index: 0, seed: 1 }, scenario, { protocols: {} }, { purpose: "measurement" }),
   };
 }
 

@@ -2,7 +2,7 @@
 import { readTrace } from "../../sim/trace/decode.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
 import { readData } from "../../sim/campaign/shrink/data.ts";
-import { review, Run as Simulation } from "../../sim/run/run.ts";
+import { review } from "../../sim/run/run.ts";
 import { upgradedResult } from "../../sim/scenario/outcome/stored-result.ts";
 import { Desk } from "../../viz/model/indexing/desk.ts";
 import { Indexer } from "../../viz/model/indexing/indexer.ts";
@@ -19,12 +19,13 @@ import { runSummary } from "../../viz/worker/summary.ts";
 import { lockWait } from "../viz/lock-wait.ts";
 import { failing, shrunk } from "../campaign/shrink-support.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
+import { startRun } from "../runs.ts";
 
 const KEYS = ["k1", "k2", "k3", "cart"];
 
 export function traceOf(source: string, seed?: number): Uint8Array {
   const chunks: Uint8Array[] = [];
-  const run = new Simulation(scenarioFrom(source, { name: "test", seed }), { write: (bytes) => chunks.push(bytes) });
+  const run = startRun(scenarioFrom(source, { name: "test", seed }), { write: (bytes) => chunks.push(bytes) });
   while (run.advance(100_000));
   review(run);
   return Buffer.concat(chunks);

@@ -1,7 +1,7 @@
 /** Kinds of client, their own operations and state, labelled metrics, and the selectors that go with them. */
 import { describe, expect, it } from "vitest";
 import { defineClientKinds, defineProtocol, ms, type AnyProtocol, type Observer } from "../../sim/protocol.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 
 const writer = {

@@ -4,8 +4,8 @@ import { toleratesTwins } from "../../sim/campaign/shrink/fair.ts";
 import { swarmPlan, swarmScenario } from "../../sim/campaign/swarm/plan.ts";
 import { setupOf } from "../../sim/explore/setup.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
-import { Run } from "../../sim/run/run.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
+import { startRun } from "../runs.ts";
 
 /** A node broadcasts each value that a client writes to it, and records the broadcasts that it receives. */
 const broadcast: AnyProtocol = {
@@ -35,7 +35,7 @@ function parse(settings: object, protocol = broadcast) {
 }
 
 function play(settings: object, protocol = broadcast) {
-  const running = new Run(parse(settings, protocol));
+  const running = startRun(parse(settings, protocol));
   while (running.advance(Infinity));
   return { ...running.finish().result, states: running.world.nodes.map((node) => node.show()) };
 }

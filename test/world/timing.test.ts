@@ -3,7 +3,7 @@ import { protocols } from "../../protocols/index.ts";
 import { scenarioFrom } from "../../sim/campaign/shrink/candidate.ts";
 import { withPins, writeData } from "../../sim/campaign/shrink/data.ts";
 import { record } from "../../sim/campaign/shrink/observe.ts";
-import { run } from "../../sim/run/run.ts";
+import { run } from "../runs.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
 
 const MS = 1_000_000;

@@ -6,7 +6,7 @@ import { protocols } from "../../protocols/index.ts";
 import { failureStory } from "../../sim/app/explain/failure/find.ts";
 import { loadText } from "../../sim/app/load/loaded.ts";
 import { run } from "../../sim/index.ts";
-import { run as runScenario } from "../../sim/run/run.ts";
+import { run as runScenario } from "../runs.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 import { textsOf } from "../readme/pages.ts";
 

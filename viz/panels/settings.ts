@@ -1,5 +1,5 @@
 /** The settings of a real system that the run simulated: those that were given, and then the defaults. */
-import type { SimulatedSetting } from "../../sim/scenario/presets/configuration.ts";
+import type { SimulatedSetting } from "../../sim/result/configuration.ts";
 import { countOf } from "../../sim/text/units.ts";
 import { h } from "../dom.ts";
 import type { View } from "../view.ts";

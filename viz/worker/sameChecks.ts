@@ -15,6 +15,7 @@ import { scenarioFrom } from "../workerRun.ts";
 import type { CommonGround } from "../compare/data.ts";
 import type { SettingDifference } from "../compare/settings.ts";
 import { keysDroppedBy } from "../../sim/scenario/derived.ts";
+import { OBSERVERS } from "../../sim/run/observers/index.ts";
 
 /** A longer run gets no further checks, because the comparison waits for them. */
 const MOST_EVENTS = 1_000_000;
@@ -80,6 +81,8 @@ function rerunWith(name: string, own: TraceHeader, other: TraceHeader, { digest 
     const overrides = [{ path: "expect", value: `{ ${name}: { within: ${wanted.within}ns } }` }];
     const { result } = driveToEnd(
       scenarioFrom(own.source, { name, seed: own.seed, overrides, writtenBy: own.program }),
+      OBSERVERS,
+      { purpose: "report" },
     );
     return result.digest === digest ? result.expectations.find((one) => one.name === name) : undefined;
   } catch {

@@ -119,11 +119,11 @@ function withFix(scenario: Scenario, { result, verify }: Extract<Task, { type: "
   const { incident, question } = scenario;
   const fixed = incident?.cured ?? question?.changed;
   if (fixed === undefined) return "";
-  if (verify && runToEnd({ ...scenario, expect: [] }, { history: false }).result.digest !== result.digest)
+  if (verify && runToEnd({ ...scenario, expect: [] }, { purpose: "control" }).result.digest !== result.digest)
     return "Not run, because this version of Splitbrain does not reproduce the trace.";
   // A trace holds only the scenario's own run.
   const { result: whole, changed } = complete(runScenario(scenario), (needed) =>
-    needed.role === "own" ? { result } : runToEnd(needed.scenario, {}),
+    needed.role === "own" ? { result } : runToEnd(needed.scenario, { purpose: "report" }),
   );
   const second = whole.cured ?? changed;
   if (second === undefined) return "Not run, because the scenario's own run did not end.";
@@ -140,7 +140,7 @@ function searchTexts(registry: typeof protocols): Done["protocols"] {
 
 function failedRun(scenario: Scenario): Failed | string {
   const chunks: Uint8Array[] = [];
-  const { result } = runToEnd(scenario, { write: (bytes) => void chunks.push(bytes) });
+  const { result } = runToEnd(scenario, { purpose: "report", write: (bytes) => void chunks.push(bytes) });
   const reading = readThrough(readTrace(joined(chunks)), scenario.protocol);
   const trouble = troubleOf(result, reading.waits);
   return trouble === undefined

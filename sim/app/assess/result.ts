@@ -3,7 +3,7 @@ import type { RowChange } from "../../campaign/assess/compare.ts";
 import type { AssessedRow } from "../../campaign/assess/rows.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { Severity } from "../../explain/remarks/kinds.ts";
-import type { Configuration } from "../../scenario/presets/configuration.ts";
+import type { Configuration } from "../../result/configuration.ts";
 
 /** The medians without a fault. */
 export interface Latencies {

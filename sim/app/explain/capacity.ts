@@ -4,12 +4,10 @@ import { formatTime } from "../../explain/index.ts";
 import type { Shape } from "../../protocol.ts";
 import { architectureOf } from "../../runtime/architecture.ts";
 import { kindOf, kindsOf } from "../../runtime/program.ts";
-import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { loadSource } from "../load/load-scenario.node.ts";
 import type { Scaling } from "./scaling.ts";
-import type { LoadedScenario } from "../load/loaded.ts";
+import type { Rerunnable } from "../../diagnose/rerunnable.ts";
 
 /** The settings that multiply one kind of capacity by a factor. */
 type Resource = (factor: number) => readonly (Override & { readonly label?: string })[];
@@ -18,11 +16,11 @@ type Resource = (factor: number) => readonly (Override & { readonly label?: stri
 const IS_PARALLELISM = /partitions|workers|relays|consumers|concurrency|parallel|threads|pool|connections|slots/i;
 const IS_SERVICE_TIME = /^work$|(work|process|processing|service|handling|job|task)(time|duration)/i;
 
-export function capacityScalings(loaded: LoadedScenario): Scaling[] {
+export function capacityScalings(loaded: Rerunnable): Scaling[] {
   return resourcesOf(loaded.scenario).map((resource) => ({
     async by(factor) {
       const settings = resource(factor);
-      const scenario = await withSettings(loaded, settings);
+      const scenario = await loaded.withSettings(settings);
       const labels = settings.map(({ path, value, label = `${path}=${value}` }) => label.replace(/^options\./, ""));
       return scenario && { what: `with ${labels.join(" and ")}`, scenario };
     },
@@ -130,19 +128,4 @@ function consumers({ protocol, world: { workload } }: Scenario): Resource[] {
         label: `workload.clients.${kind}=${count * factor}`,
       },
     ]);
-}
-
-/** Undefined if the scenario is not valid with them. */
-async function withSettings(
-  { scenario, folder, slug, cpuLimitMs }: LoadedScenario,
-  overrides: readonly Override[],
-): Promise<Scenario | undefined> {
-  try {
-    const source = { text: scenario.source, file: scenario.file, folder, slug };
-    const options = { seed: scenario.world.seed, mutant: scenario.mutant, overrides, cpuLimitMs, say: () => {} };
-    return (await loadSource(source, options)).scenario;
-  } catch (error) {
-    if (error instanceof InputError) return undefined;
-    throw error;
-  }
 }

@@ -13,7 +13,8 @@ import { openingOf, postMortemOf, type PostMortem } from "./postmortem.ts";
 import { remediesFor, type Remedies } from "./remedies.ts";
 import { Rerun } from "./rerun.ts";
 import { troubleOf, type Trouble } from "../../campaign/hunt/trouble.ts";
-import type { Trials, Simulate } from "./trial.ts";
+import type { Trials } from "./trial.ts";
+import { rerunnable, type Simulate } from "./rerunnable.node.ts";
 import type { Caller } from "../caller.ts";
 import type { Files } from "../host.ts";
 import type { LoadedScenario } from "../load/loaded.ts";
@@ -90,7 +91,7 @@ async function explainOnce(
         ? { remedies: { tried: [] }, chances: [] }
         : await tryOthers(trouble, evidence, settings, run, faults ?? []);
     if (tried === "interrupted") return tried;
-    const rerun = typeof loaded !== "string" ? new Rerun(loaded, run, faults!) : undefined;
+    const rerun = typeof loaded !== "string" ? new Rerun(rerunnable(loaded, run), faults!) : undefined;
     const postMortem = await postMortemOf(evidence, trouble, tried.remedies, tried.chances, rerun);
     const debug = debugOfferOf(typeof loaded === "string" ? undefined : loaded.scenario.deployment, result);
     return rerun?.isInterrupted === true ? "interrupted" : { postMortem, verdict: result.verdict, debug };
@@ -119,7 +120,7 @@ async function ifRepeated(
   run: Simulate,
 ): Promise<Evidence["scenario"] | undefined> {
   try {
-    const again = (await run(loaded, { history: false })).result;
+    const again = (await run(loaded, { purpose: "control" })).result;
     if (again.interrupted === true) return undefined;
     requireWithinBudget(again);
     return isSameRun(result, again) ? loaded : `${CODE_CHANGED}, so this is the recorded run`;
@@ -141,7 +142,8 @@ async function tryOthers(
   let count = 0;
   const onRun = (): void => onTrial?.((count += 1));
   try {
-    return await tryChanges({ trouble, before, faults, loaded, simulate: run, onRun }, evidence, { runs, chances });
+    const trials = { trouble, before, faults, loaded: rerunnable(loaded, run), onRun };
+    return await tryChanges(trials, evidence, { runs, chances });
   } finally {
     if (count > 0) onTrial?.(undefined);
   }

@@ -4,7 +4,7 @@ import type { Trouble } from "../../campaign/hunt/trouble.ts";
 import { endpointName, formatCount } from "../../explain/index.ts";
 import { describeStep, type Told } from "../../explain/way.ts";
 import type { TraceEvent } from "../../trace/event.ts";
-import { displayPath } from "../load/scenario-source.node.ts";
+import { displayPath } from "../../platform/display-path.node.ts";
 import type { Evidence } from "./evidence.node.ts";
 import { GuestProbe, type Undone } from "./guest-probe.ts";
 import type { Rerun } from "./rerun.ts";

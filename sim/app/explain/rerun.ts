@@ -11,8 +11,7 @@ import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
 import type { TraceSink } from "../../trace/event.ts";
 import type { FaultConfig } from "../../world/config.ts";
-import type { Simulate } from "./trial.ts";
-import type { LoadedScenario } from "../load/loaded.ts";
+import type { Rerunnable } from "../../diagnose/rerunnable.ts";
 import { finderFor } from "./failure/find.node.ts";
 import { withoutFaults, type ListedFault } from "../../scenario/cluster/fault-list.ts";
 
@@ -22,14 +21,12 @@ export class Rerun {
   readonly faults: readonly ListedFault[];
   /** Set once a run was interrupted. Later ones are skipped. */
   isInterrupted = false;
-  readonly #loaded: LoadedScenario;
-  readonly #simulate: Simulate;
+  readonly #loaded: Rerunnable;
 
-  constructor(loaded: LoadedScenario, simulate: Simulate, faults: readonly ListedFault[]) {
+  constructor(loaded: Rerunnable, faults: readonly ListedFault[]) {
     this.faults = faults;
     this.scenario = loaded.scenario;
     this.#loaded = loaded;
-    this.#simulate = simulate;
   }
 
   faultsWithout(removed: readonly FaultResult[], { faults, services }: RunResult): FaultConfig[] {
@@ -39,21 +36,22 @@ export class Rerun {
 
   /** The explanation again, now that these remedies are evidence for a suspect. */
   async explained(confirmed: readonly string[]): Promise<RunOutcome["story"]> {
-    return (await this.#run(this.scenario, { story: finderFor(this.#loaded, { confirmed }) }))?.story;
+    return (await this.#run(this.scenario, { purpose: "report", story: finderFor(this.#loaded, { confirmed }) }))
+      ?.story;
   }
 
   async traced(tracer: CodeTracer & TraceSink, untilNs: number): Promise<void> {
-    await this.#run(endingAt(this.scenario, untilNs, []), { sinks: [tracer], tracer, history: false });
+    await this.#run(endingAt(this.scenario, untilNs, []), { sinks: [tracer], tracer, purpose: "control" });
   }
 
   /** Runs just past `untilNs`, and checks no expectation. */
   async watched(scenario: Scenario, sinks: readonly TraceSink[], untilNs: number): Promise<void> {
-    await this.#run(endingAt(scenario, untilNs, []), { sinks, history: false });
+    await this.#run(endingAt(scenario, untilNs, []), { sinks, purpose: "control" });
   }
 
   /** The expectation's result if the run ends just past `untilNs`. */
   async judgedAt(expectation: Expectation, untilNs: number): Promise<ExpectationResult | undefined> {
-    const outcome = await this.#run(endingAt(this.scenario, untilNs, [expectation]), { history: false });
+    const outcome = await this.#run(endingAt(this.scenario, untilNs, [expectation]), { purpose: "control" });
     return outcome?.result.expectations[0];
   }
 
@@ -98,8 +96,7 @@ export class Rerun {
 
   async #run(scenario: Scenario, options: RunOptions): Promise<RunOutcome | undefined> {
     if (this.isInterrupted) return undefined;
-    const loaded = { ...this.#loaded, scenario };
-    const outcome = await this.#simulate(loaded, options);
+    const outcome = await this.#loaded.simulate(scenario, options);
     this.isInterrupted = outcome.result.interrupted === true;
     return outcome;
   }

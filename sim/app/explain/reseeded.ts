@@ -40,10 +40,9 @@ function violatesSafety({ trouble, loaded }: Trials): boolean {
 }
 
 /** A verdict on safety needs no metrics and no digest. Only a user's code needs frozen objects, as in a hunt. */
-function leanOptions(trials: Trials): RunOptions {
+function leanOptions(trials: Trials): Partial<RunOptions> {
   if (!violatesSafety(trials)) return {};
 
-  const { module, invariants } = trials.loaded;
-  const hasUserCode = module !== undefined || invariants !== undefined;
-  return { lean: true, strict: hasUserCode || trials.trouble.name === "handlers return" };
+  const { hasUserCode } = trials.loaded;
+  return { purpose: "search", strict: hasUserCode || trials.trouble.name === "handlers return" };
 }

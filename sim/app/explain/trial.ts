@@ -6,12 +6,9 @@ import type { RunResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { askingFor, remainsIn, type Remains, type Trouble } from "../../campaign/hunt/trouble.ts";
 import { shiftOf, shiftText } from "./shifted.ts";
-import type { LoadedScenario } from "../load/loaded.ts";
+import type { Rerunnable } from "../../diagnose/rerunnable.ts";
 import type { RunOptions } from "../../run/options.ts";
 import type { ListedFault } from "../../scenario/cluster/fault-list.ts";
-
-/** One run within the budget of a post-mortem. */
-export type Simulate = (loaded: LoadedScenario, options: RunOptions) => Promise<RunOutcome>;
 
 /** What all trials of a post-mortem share. */
 export interface Trials {
@@ -19,8 +16,7 @@ export interface Trials {
   /** The run that is explained. */
   readonly before: RunResult;
   readonly faults: readonly ListedFault[];
-  readonly loaded: LoadedScenario;
-  readonly simulate: Simulate;
+  readonly loaded: Rerunnable;
   /** Called before each trial. */
   readonly onRun?: () => void;
 }
@@ -71,9 +67,9 @@ function reductionIn(after: RunResult, { trouble, before }: Trials, detail: stri
 const outageNs = ({ metrics }: RunResult): number =>
   Math.max(metrics["unavailable.longestNs"] ?? 0, metrics["unavailable.totalNs"] ?? 0);
 
-export function outcomeOf(scenario: Scenario, trials: Trials, options: RunOptions = {}): Promise<RunOutcome> {
-  const { trouble, loaded, simulate, onRun } = trials;
+export function outcomeOf(scenario: Scenario, trials: Trials, options: Partial<RunOptions> = {}): Promise<RunOutcome> {
+  const { trouble, loaded, onRun } = trials;
   onRun?.();
   const asked = askingFor(trouble, scenario);
-  return simulate({ ...loaded, scenario: asked.scenario }, { ...asked.options, ...options });
+  return loaded.simulate(asked.scenario, { ...asked.options, ...options });
 }

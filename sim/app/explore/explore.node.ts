@@ -82,7 +82,7 @@ async function withFiles(
   );
   const files = new RunFiles(folder, name);
   try {
-    const outcome = runAlone(loaded.scenario, { write: files.write, story: finderFor(loaded) });
+    const outcome = runAlone(loaded.scenario, { purpose: "report", write: files.write, story: finderFor(loaded) });
     files.finish(outcome.events);
     const checked = confirmed(result, { ...counterexample, scenario: text }, outcome.result);
     if (checked.counterexample === undefined) {

@@ -48,7 +48,7 @@ async function judgeFix(
   const abortReason = (steps: number) => spending.exceeded(steps);
   try {
     const driving = { mostSteps: mostEvents, guard, abortReason, isAbandoned };
-    const outcome = await inTurns(runOnce(fix, { history: false, budget }, driving));
+    const outcome = await inTurns(runOnce(fix, { purpose: "control", budget }, driving));
     if (outcome === undefined) return {};
     const { givenUp, expectations } = outcome.result;
     if (givenUp !== undefined) return { remarks: [remark("fix.aborted", "", { reason: givenUp })] };

@@ -10,6 +10,7 @@ import { nextTurn } from "../../platform/next-turn.ts";
 import { drive } from "../../run/drive.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import { inTurns } from "../run/simulate.node.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 /** Repeats a failure of real programs from nothing. Undefined for any other, and if it is abandoned. */
 export async function confirm(
@@ -21,7 +22,7 @@ export async function confirm(
   await nextTurn();
   if (!hasRealPrograms(found) || isAbandoned()) return undefined;
   const { options, finish } = startRerun(found, failure);
-  const driven = await inTurns(drive(found, options, { isAbandoned }));
+  const driven = await inTurns(drive(found, OBSERVERS, options, { isAbandoned }));
   return driven.isAbandoned ? undefined : finish(driven.run);
 }
 
@@ -32,7 +33,7 @@ export async function versionsOnly(found: Scenario, failure: FoundFailure, isAba
   const { options, versions } = startRerun(found, failure);
   let hasStarted = false;
   const sinks = [...options.sinks, { event: ({ kind }: TraceEvent) => void (hasStarted ||= kind === "ok") }];
-  await inTurns(drive(found, { ...options, sinks }, { isAbandoned: () => hasStarted || isAbandoned() }));
+  await inTurns(drive(found, OBSERVERS, { ...options, sinks }, { isAbandoned: () => hasStarted || isAbandoned() }));
   return { versions: [...versions], mismatch: undefined } satisfies Rerun;
 }
 

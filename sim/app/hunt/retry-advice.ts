@@ -8,6 +8,7 @@ import { drive } from "../../run/drive.ts";
 import { review } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { inTurns } from "../run/simulate.node.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 /**
  * Sentences to append, or nothing. Turning retries off changes the whole run, so a pass without them is not enough: an
@@ -26,7 +27,7 @@ export async function retryAdvice(
   const update = repeated.findLast(({ name }) => !isReadOnly(name));
   if (update === undefined) return "";
   const world = { ...scenario.world, workload: { ...workload, retry: { ...workload.retry, enabled: false } } };
-  const { run } = await inTurns(drive({ ...scenario, world }, {}, { mostSteps }));
+  const { run } = await inTurns(drive({ ...scenario, world }, OBSERVERS, { purpose: "control" }, { mostSteps }));
   if (judgeRun(review(run).result, scenario.protocol).failures.some(({ name }) => name === failure.name)) return "";
   const request = `${run.world.nameOf(update.client)}'s ${update.name}${update.key === "" ? "" : ` of ${update.key}`}`;
   return ` ${request} was delivered more than once, and the run passes without retries. Deduplicate requests by \`client\` and \`sequence\`, or set \`workload.retry: false\`.`;

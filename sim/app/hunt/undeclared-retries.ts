@@ -5,6 +5,7 @@ import type { RepeatedRequests } from "../../explain/repeated-requests.ts";
 import { rerun, type Run } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { neverRetries } from "../../scenario/workload/workload.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 /** Sentences to append, or nothing. Turning retries off shifts the run, so a request must also have arrived twice. */
 export function undeclaredRetryAdvice(
@@ -21,7 +22,12 @@ export function undeclaredRetryAdvice(
     while (run.world.steps() < mostSteps) if (!run.advance(mostSteps - run.world.steps())) return true;
     return false;
   };
-  const { seen: isComplete, result } = rerun({ ...scenario, world: { ...world, workload, schedule } }, {}, advance);
+  const { seen: isComplete, result } = rerun(
+    { ...scenario, world: { ...world, workload, schedule } },
+    OBSERVERS,
+    {},
+    advance,
+  );
   if (!isComplete || judgeRun(result, protocol).failures.some(({ name }) => name === failure.name)) return "";
   return (
     " A request arrived twice, and this run does not fail without retries. Hunts retry despite " +

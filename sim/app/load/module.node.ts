@@ -24,7 +24,8 @@ import { looksLikeProtocol, prepared, protocolExports } from "./exported.ts";
 import { isDeployment, loaderFrom } from "../../services/host/module.ts";
 import { openServices } from "./services.ts";
 import type { SourceFile } from "./outside-state.ts";
-import { displayPath, modulePath } from "./scenario-source.node.ts";
+import { modulePath } from "./scenario-source.node.ts";
+import { displayPath } from "../../platform/display-path.node.ts";
 import { isCollectingInputs, noteInput } from "./inputs.node.ts";
 
 /** Where the scenario names the module, for a mistake that is the scenario's. */

@@ -14,6 +14,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { rerun } from "../../run/run.ts";
 import { load } from "../../scenario/load.ts";
 import { NO_GUARANTEES } from "../../scenario/protocol/added-guarantees.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 /** A file of the module, as its author wrote it. */
 export interface SourceFile {
@@ -101,7 +102,7 @@ function underFaults(scenario: Scenario, protocol: AnyProtocol): Scenario {
 function digestOf(scenario: Scenario): string {
   // Only the digest matters, so nothing is checked.
   const unchecked = { ...scenario, expect: [], promised: undefined, invariants: "off" } as const;
-  return rerun(unchecked, {}, (run) => {
+  return rerun(unchecked, OBSERVERS, {}, (run) => {
     run.advance(STEPS);
     run.interrupt();
   }).result.digest;

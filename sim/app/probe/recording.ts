@@ -4,6 +4,7 @@ import { rerun, type Run } from "../../run/run.ts";
 import { hooksCalling, type Occasion } from "../../runtime/invariants/dispatch.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Shown } from "../../trace/change.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 export interface RecordedCall {
   readonly node: string;
@@ -55,5 +56,6 @@ export function rerunWith(scenario: Scenario, invariant: Invariant, maxSteps: nu
     onStart?.(run);
     while (run.world.steps() < maxSteps && run.advance(maxSteps - run.world.steps()));
   };
-  return rerun({ ...scenario, protocol, expect: [], promised: undefined }, { lean: true }, advance).result;
+  return rerun({ ...scenario, protocol, expect: [], promised: undefined }, OBSERVERS, { purpose: "search" }, advance)
+    .result;
 }

@@ -13,6 +13,7 @@ import type { PlannedModule } from "../../campaign/jobs/job.ts";
 import type { RunHost } from "../../run/options.ts";
 import { openRun } from "../../run/probe.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 /** A bundled protocol's name, or the user's module as the driver bundled it. */
 export interface NodeCode {
@@ -43,7 +44,7 @@ export async function runOnProcesses(
       folder,
     });
     await driver.start();
-    return await runOnHost(driver, scenario, { write, sinks }, budget, caller);
+    return await runOnHost(driver, scenario, { purpose: "report", write, sinks }, budget, caller);
   } catch (error) {
     await driver?.stop();
     throw error instanceof RealHostError ? new UsageError(error.message, error.hint) : error;
@@ -59,7 +60,7 @@ export async function runOnHost(
   caller: Caller,
   onTurn?: (run: Run) => void,
 ): Promise<RunOutcome> {
-  const run = openRun(scenario, { ...options, host: driver });
+  const run = openRun(scenario, OBSERVERS, { ...options, host: driver });
   const progress = new Progress(run, caller);
   const spending = new Spending(budget);
   const release = caller.onInterrupt(() => run.interrupt());

@@ -90,7 +90,12 @@ async function runToFiles(loaded: LoadedScenario, settings: RunSettings, caller:
   const explainFailure = printsStory || hasTrace ? findStory : undefined;
 
   const inSimulator: Execute = (options) =>
-    simulate(loaded, { ...options, programs, story: explainFailure, runsControls: true }, budget, caller);
+    simulate(
+      loaded,
+      { ...options, purpose: "report", programs, story: explainFailure, runsControls: true },
+      budget,
+      caller,
+    );
   const onProcesses: Execute = async (options) => {
     const { runOnProcesses } = await import("./real.ts");
     return runOnProcesses(loaded, { ...options, folder, budget }, caller);
@@ -105,7 +110,8 @@ async function runToFiles(loaded: LoadedScenario, settings: RunSettings, caller:
     if (finished.result.services === undefined) return printsStory ? finished : { ...finished, story: undefined };
 
     const { withStory } = await import("./story.ts");
-    const rerunWithTrace = (write: RunOptions["write"]) => simulate(loaded, { write, explains: true }, budget, caller);
+    const rerunWithTrace = (write: RunOptions["write"]) =>
+      simulate(loaded, { purpose: "report", write, explains: true }, budget, caller);
     return { ...finished, result: await withStory(finished.result, rerunWithTrace) };
   } catch (error) {
     files.abort();

@@ -31,6 +31,7 @@ import { review, type Run, type RunOutcome } from "../../run/run.ts";
 import { isAsyncNode } from "../../runtime/async-node.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { addSecondRuns, type CombinedResult, type FinishedRun, type NeededRun } from "./second-runs.ts";
+import { DIAGNOSING_OBSERVERS } from "../../diagnose/observers.ts";
 
 export interface Completed<Ran> extends CombinedResult {
   /** The run of the scenario as it is written. */
@@ -59,7 +60,7 @@ export function* runOnce(
   const fullOptions = options.runsControls ? { ...options, control: controlRunner(limits) } : options;
   let driven: Driven;
   try {
-    driven = yield* drive(scenario, fullOptions, limits);
+    driven = yield* drive(scenario, DIAGNOSING_OBSERVERS, fullOptions, limits);
   } finally {
     onEnd?.();
   }
@@ -77,7 +78,12 @@ export function* runOnce(
 function controlRunner({ guard }: Driving): RunOptions["control"] {
   return (scenario, mostSteps, measure) => {
     try {
-      const { run } = driveNow(scenario, { history: false, ...(measure && { measure }) }, { guard, mostSteps });
+      const { run } = driveNow(
+        scenario,
+        DIAGNOSING_OBSERVERS,
+        { purpose: "control", ...(measure && { measure }) },
+        { guard, mostSteps },
+      );
       run.end();
       // Some metrics are derived only when a run is judged.
       if (run.isOver && measure !== undefined) run.judge();
@@ -96,7 +102,11 @@ export interface RunLimits {
 }
 
 /** `runOnce` without a pause, for the library and the browser. */
-export function runAlone(scenario: Scenario, options: RunOptions = {}, limits: RunLimits = {}): RunOutcome {
+export function runAlone(
+  scenario: Scenario,
+  options: RunOptions = { purpose: "report" },
+  limits: RunLimits = {},
+): RunOutcome {
   const slices = runOnce(scenario, options, embeddedLimits(scenario, limits.mostEvents));
   // These limits have no `isAbandoned`, so there is always an outcome.
   return complete(slices, (run) => limits.onProgress?.(run))!;

@@ -11,7 +11,7 @@ import { UsageError } from "../../input/usage-error.ts";
 import { loadSource, type LoadOptions } from "../load/load-scenario.node.ts";
 import { packagePath } from "../../platform/package.node.ts";
 import { findScenario } from "../load/namesake.node.ts";
-import { displayPath } from "../load/scenario-source.node.ts";
+import { displayPath } from "../../platform/display-path.node.ts";
 import { readText } from "../load/text-file.node.ts";
 import { plannedModules, type LoadedScenario } from "../load/loaded.ts";
 import { slugOf } from "../../text/slug.ts";

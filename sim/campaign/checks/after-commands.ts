@@ -19,6 +19,7 @@ import { withinMs } from "../swarm/timeline.ts";
 import { isLiveness } from "./generated.ts";
 import { isReadOnly } from "../../metrics/operations.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 type RunOutcome = Omit<Outcome, "index" | "seed">;
 
@@ -83,7 +84,7 @@ function keepsAllMembers(scenario: PlannedScenario, { guard }: Means): boolean {
     if (kind === "send" && node !== peer && Math.max(node, peer) < world.nodes.length)
       contacts.add(node, peer, isFromTimer);
   };
-  const { run } = driveNow(scenario, { sinks: [{ event }] }, { guard });
+  const { run } = driveNow(scenario, OBSERVERS, { purpose: "measurement", sinks: [{ event }] }, { guard });
   const writes = run.finish().history.filter(({ f }) => !isReadOnly(f));
   const last = writes.findLast(({ type }) => type === "invoke");
   const acceptsWrites = (): boolean =>

@@ -5,7 +5,7 @@
 import { Stream } from "../../kernel/stream.ts";
 import { ms, NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { lastOperationNs } from "../../run/checks/calm.ts";
+import { lastOperationNs } from "../../run/ending.ts";
 import { architectureOf } from "../../runtime/architecture.ts";
 import { load, type Registry } from "../../scenario/load.ts";
 import { Dice } from "../../scenario/random/dice.ts";

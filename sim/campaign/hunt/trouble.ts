@@ -99,7 +99,7 @@ export function askingFor(
   const levels = trouble.kind === "level" && isLevel(trouble.name) ? [trouble.name] : [];
   return {
     scenario: { ...scenario, expect, promised: undefined },
-    options: { levels, history: trouble.kind === "loss" },
+    options: { purpose: trouble.kind === "loss" ? "report" : "control", levels },
   };
 }
 

@@ -10,6 +10,8 @@ import { rolesIn, targetsAmong } from "../swarm/profile.ts";
 import { ifValid, setupOf, type WatchedJob } from "./scenarios.ts";
 import { LONG_TIMER, TimerWatch } from "./timers.ts";
 import { NO_GUARANTEES } from "../../scenario/protocol/added-guarantees.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
+import type { RunOptions } from "../../run/options.ts";
 
 /** The probe lasts so many times the longest timer. */
 const PROBE_LENGTH = 10;
@@ -63,8 +65,8 @@ function probe(
   const watch = new TimerWatch(own.plan, scenario);
   const traffic = new Traffic();
   const cutoff = { everySteps: STEPS_PER_LOOK, isReached: () => watch.hasServed };
-  const options = { lean: true, sinks: [watch, traffic] };
-  const { run } = driveNow(scenario, options, { mostSteps: MAX_STEPS, guard, cutoff });
+  const options: RunOptions = { purpose: "search", sinks: [watch, traffic] };
+  const { run } = driveNow(scenario, OBSERVERS, options, { mostSteps: MAX_STEPS, guard, cutoff });
   const seen = { ...targetsAmong(protocol, rolesIn(run)), routes: traffic.routes(run.world) };
   run.world.supervisor.finish();
   const scaledToMs = Math.ceil(watch.watched().startupNs / NS_PER_MS);

@@ -24,6 +24,7 @@ import { PRODUCERS } from "../swarm/workload/workload.ts";
 import { attempt } from "./attempt.ts";
 import { fold } from "./fold.ts";
 import type { Search, Searched, SeedRuns } from "./search.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 const LOAD = { rate: "500/s", keys: { count: 1_000 } };
 const LOAD_MS = 2_000;
@@ -148,7 +149,7 @@ function lastChangeNs(scenario: Scenario, stillNs: number): number | undefined {
   const parts = comparedParts(scenario.protocol).map(([part]) => part);
   const unchecked = { ...scenario, expect: [], promised: undefined, invariants: "off" } as const;
 
-  return probe(unchecked, { history: false, lean: true }, (run) => {
+  return probe(unchecked, OBSERVERS, { purpose: "search" }, (run) => {
     const { world } = run;
     const replicas = (): string =>
       (parts.length > 0 ? parts : [undefined])

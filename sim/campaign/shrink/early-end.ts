@@ -13,6 +13,7 @@ import { spyOnContext, timerDelayNs } from "../swarm/spy-context.ts";
 import { durationsOf } from "../swarm/timescale.ts";
 import { truncated, withOnlyExpectation } from "./cut.ts";
 import { faultsOf, readData, sectionOf, timeOf, timeText, withFaults, writeData, type Fields } from "./data.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 /** A round duration is a multiple of this. */
 const STEP_NS = ms(100);
@@ -70,7 +71,7 @@ function runUntil(scenario: Scenario, event: number): { timeNs: number; timerDel
   });
 
   const unchecked = { ...scenario, protocol, expect: [], promised: undefined };
-  return probe(unchecked, { history: false, lean: true }, (run) => {
+  return probe(unchecked, OBSERVERS, { purpose: "search" }, (run) => {
     let isRunning = true;
     while (isRunning && run.events <= event) {
       isRunning = run.advance(Math.ceil((event + 1 - run.events) * STEPS_PER_EVENT));

@@ -20,6 +20,7 @@ import { faultsOf, readData, scriptOf, sectionOf, startOf, timeOf, timeText, wit
 import type { Fields, ScenarioData } from "./data.ts";
 import { isSameFailure } from "./search.ts";
 import type { ShrinkOptions, Shrunk } from "./shrink.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 const DEFAULT_STEPS = 5_000_000;
 /** A round duration is a multiple of this. */
@@ -122,7 +123,7 @@ function checksOf(candidate: ScenarioData, { protocols, limits = {} }: ShrinkOpt
   }
 
   const driving = { mostSteps: limits.mostEvents ?? DEFAULT_STEPS };
-  const { run } = driveNow(scenario, { budget: limits.budget, history: false }, driving);
+  const { run } = driveNow(scenario, OBSERVERS, { budget: limits.budget, purpose: "control" }, driving);
   const { result } = review(run);
   const held = result.expectations.flatMap(({ name, verdict }) => (verdict === "pass" ? name : []));
   return { held, failures: judgeRun(result, scenario.protocol).failures };

@@ -22,6 +22,7 @@ import { outlineOf, type StoryOutline } from "./story.ts";
 import { judgeRun } from "../jobs/verdict.ts";
 import { driveNow, type Driving } from "../../run/drive.ts";
 import { probe } from "../../run/probe.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 export interface Observation {
   /** When the run failed, or its end if the failure has no time. */
@@ -213,7 +214,7 @@ export function observedRun(
   const subject = subjectOf(scenario.protocol)?.shrinking.observer?.(scenario);
 
   const sinks = [observer, ...(subject?.sinks ?? [])];
-  const { run } = driveNow(scenario, { ...options, sinks, history: false, lean: true, keepsAccount: true }, driving);
+  const { run } = driveNow(scenario, OBSERVERS, { ...options, sinks, purpose: "search", keepsAccount: true }, driving);
   return { run, observer, subject };
 }
 
@@ -282,7 +283,7 @@ const MAX_RECORDED_STEPS = 5_000_000;
 export function record(data: ScenarioData, protocols: Registry): Recording {
   const recording = new Recording();
   const scenario = { ...scenarioFrom(data, protocols), expect: [], promised: undefined, invariants: "off" } as const;
-  const options = { history: false, lean: true, onSample: recording.listener };
-  probe(scenario, options, (run) => advanceToEnd(run, MAX_RECORDED_STEPS));
+  const options: RunOptions = { purpose: "search", onSample: recording.listener };
+  probe(scenario, OBSERVERS, options, (run) => advanceToEnd(run, MAX_RECORDED_STEPS));
   return recording;
 }

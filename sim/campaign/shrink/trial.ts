@@ -13,6 +13,7 @@ import type { RunOptions } from "../../run/options.ts";
 import { review } from "../../run/run.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { driveNow, type Driving } from "../../run/drive.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 export interface Trial {
   readonly data: ScenarioData;
@@ -78,9 +79,11 @@ export const attempter =
   ({ mostEvents, budget, module }: CampaignPlan, { protocols, guard }: Means) =>
   (candidate: string | ScenarioData, cutoff?: Cutoff): Outcome => {
     // Only a modified message or state needs frozen objects to fail, and bundled protocols have none.
-    const search = cutoff && { lean: true, strict: module !== undefined || cutoff.invariant === "handlers return" };
+    const strict = module !== undefined || cutoff?.invariant === "handlers return";
+    const search: RunOptions = { purpose: "search", strict, budget };
+    const options: RunOptions = cutoff ? search : { purpose: "control", budget };
     const driving = { mostSteps: mostEvents, guard, cutoff: cutoff && stopAt(cutoff) };
-    return runAttempt(candidate, protocols, { options: { budget, ...search }, driving });
+    return runAttempt(candidate, protocols, { options, driving });
   };
 
 /** A protocol's attempt that also looks at the run. The observation is undefined if it does not fail in this way. */
@@ -91,7 +94,11 @@ export function observe(
   limits: Limits = {},
 ): Observed {
   const driving = { mostSteps: limits.mostEvents ?? DEFAULT_STEPS };
-  return runAttempt(candidate, means.protocols, { options: { budget: limits.budget }, driving, target });
+  return runAttempt(candidate, means.protocols, {
+    options: { purpose: "control", budget: limits.budget },
+    driving,
+    target,
+  });
 }
 
 export function runTrial({ mostEvents = DEFAULT_STEPS, budget }: Limits, job: Job, means: Means): Observed {
@@ -99,7 +106,7 @@ export function runTrial({ mostEvents = DEFAULT_STEPS, budget }: Limits, job: Jo
   const { data, target, isSearching, isControl } = trial;
   // An attempt that may decide what the user gets boots from nothing.
   const programs = isSearching ? { snapshots: { keepsBranches: true } } : {};
-  const options = { budget, programs, isSearching, lean: true };
+  const options: RunOptions = { budget, programs, isSearching, purpose: "search" };
   const outcome = repeatIfDiverged(() => {
     const driving = { mostSteps: mostEvents, guard: means.guard, cutoff: concludingAt(trial) };
     return runAttempt(data, means.protocols, { options, driving, ...(isControl ? { isControl } : { target }) });
@@ -120,7 +127,7 @@ function runAttempt(candidate: string | ScenarioData, protocols: Means["protocol
   const { options, driving, target, isControl } = how;
   try {
     const observed = target && observedRun(readData(candidate), protocols, options, driving);
-    const { run } = observed ?? driveNow(scenarioFrom(candidate, protocols), { ...options, history: false }, driving);
+    const { run } = observed ?? driveNow(scenarioFrom(candidate, protocols), OBSERVERS, options, driving);
     const { result } = isControl ? run.finish() : review(run);
     const { kind, failures } = judgeRun(result, run.scenario.protocol);
     const { seed, digest, events, virtualTimeNs: virtualNs } = result;

@@ -3,7 +3,7 @@
  * faults through one period, and show whether a figure depends on that.
  */
 import { formatMeasured } from "../../metrics/index.ts";
-import type { TimerPhase } from "../../run/observers/cluster/timer-phases.ts";
+import type { TimerPhase } from "../../result/sweep-facts.ts";
 import { formatDuration } from "../../scenario/values/quantities.ts";
 import type { Workers } from "../jobs/loop.ts";
 import type { Difference } from "./difference.ts";

@@ -5,7 +5,7 @@ import { GapTally } from "../tally/gaps.ts";
 import { RunTally } from "../tally/tally.ts";
 import { metricOf } from "./names.ts";
 import { addNote, isAborted, notesOf, remarkNotes, type Notes } from "./notes.ts";
-import type { TimerPhase } from "../../run/observers/cluster/timer-phases.ts";
+import type { TimerPhase } from "../../result/sweep-facts.ts";
 import { isSamePhase } from "./phases.ts";
 
 /** One metric in one cell, in the order of the seeds. */

@@ -1,7 +1,7 @@
 /** Says what a sweep simulated. A fact that differs between cells is given for each of its values. */
 import { describeFault } from "../../explain/fault.ts";
 import { countOf, formatDuration, listOf } from "../../explain/index.ts";
-import type { BegunFault } from "../../run/observers/setup/faults.ts";
+import type { BegunFault } from "../../result/sweep-facts.ts";
 import type { CellSetup } from "./setup.ts";
 import type { SweepPlan, SweptCell } from "./sweep.ts";
 

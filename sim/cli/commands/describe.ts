@@ -8,7 +8,7 @@ import { findEntries, likelyName, mentioning, type Found } from "../../reference
 import { namesIn, sections, selectTopic } from "../../reference/protocol-sections.ts";
 import { findTopic, type Topic } from "../../reference/topics.ts";
 import { paragraph, type Terminal } from "../output/terminal.ts";
-import { normalized } from "../../scenario/protocol/aliases.ts";
+import { normalized } from "../../text/normalized.ts";
 import { readCatalogue } from "../../reference/listing.node.ts";
 
 /** More matches than this are listed instead of printed in full. */

@@ -94,7 +94,7 @@ export async function findStop(
   if (!needsCompleteRun(options, args)) return { moment, why: "asked" };
   const log = new RunLog();
   const programs = programSettingsOf(options, args);
-  const { result } = await runOnce(loaded, args, terminal, { programs, sinks: [log], history: false });
+  const { result } = await runOnce(loaded, args, terminal, { programs, sinks: [log], purpose: "control" });
   requireWithinBudget(result);
   if (result.interrupted === true) return "interrupted";
   mustBeRunOf(args.text("what") as string, result.digest);

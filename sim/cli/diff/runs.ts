@@ -147,7 +147,7 @@ function freeName(folder: string, side: "a" | "b", loaded: LoadedScenario, taken
 async function runTo(path: string, loaded: LoadedScenario, args: Args, terminal: Terminal): Promise<boolean> {
   const file = new TraceFile(path);
   try {
-    const { result } = await runOnce(loaded, args, terminal, { write: file.write });
+    const { result } = await runOnce(loaded, args, terminal, { purpose: "report", write: file.write });
     requireWithinBudget(result);
     const isInterrupted = result.interrupted === true;
     if (isInterrupted) file.abort();

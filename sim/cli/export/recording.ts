@@ -81,7 +81,7 @@ async function withNewRecording<Result>(args: Args, terminal: Terminal, use: Use
   const folder = mkdtempSync(join(tmpdir(), "splitbrain-"));
   const file = new TraceFile(join(folder, "run.trace"));
   try {
-    const { result } = await runOnce(loaded, args, terminal, { write: file.write });
+    const { result } = await runOnce(loaded, args, terminal, { purpose: "report", write: file.write });
     if (result.interrupted === true) return "interrupted";
     requireWithinBudget(result);
     file.finish();
@@ -89,7 +89,9 @@ async function withNewRecording<Result>(args: Args, terminal: Terminal, use: Use
     if (given !== undefined) {
       const { withStory } = await import("../../app/run/story.ts");
       const written = { ...result, files: { trace: file.path } };
-      await withStory(written, (write) => runOnce(loaded, args, terminal, { write, explains: true }));
+      await withStory(written, (write) =>
+        runOnce(loaded, args, terminal, { purpose: "report", write, explains: true }),
+      );
     }
     return await withFile(file.path, { name: fileName(loaded), scenario: loaded.scenario }, use);
   } finally {

@@ -35,5 +35,5 @@ export const runOnce = (
   loaded: LoadedScenario,
   args: Args,
   terminal: Terminal,
-  options: RunOptions = {},
+  options: RunOptions = { purpose: "report" },
 ): Promise<RunOutcome> => simulate(loaded, options, budgetOf(args), runCallerOf(args, terminal));

@@ -59,7 +59,8 @@ export async function testExecutables(
   const driver = new ExecutableDriver({ ...settings, program, initTimeoutMs, logFolder, onStderr });
   const statistics = new Statistics(scenario);
   const execute: Execute = ({ write, sinks = [] }) => {
-    const options = { write, sinks: [...sinks, statistics, ...messagePrinters(scenario, args, terminal)] };
+    const allSinks = [...sinks, statistics, ...messagePrinters(scenario, args, terminal)];
+    const options = { purpose: "report", write, sinks: allSinks } as const;
     return runOnHost(driver, scenario, options, budgetOf(args), runCallerOf(args, terminal), (run) => {
       if (driver.hasFailed || isFinished(run, statistics)) run.conclude();
     });

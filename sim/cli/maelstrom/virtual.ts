@@ -111,7 +111,7 @@ export async function testVirtually(
   const [statistics, tails] = [new Statistics(loaded.scenario), new StderrTails()];
   const watchers = [statistics, tails, ...messagePrinters(loaded.scenario, args, terminal)];
   const execute: Execute = ({ write, sinks = [] }) =>
-    runOnce(loaded, args, terminal, { write, sinks: [...sinks, ...watchers] });
+    runOnce(loaded, args, terminal, { purpose: "report", write, sinks: [...sinks, ...watchers] });
   const logging = new Args({ "log-level": args.flag("log-stderr") ? "debug" : undefined });
   const files = new RunFiles(args.text("out") ?? DEFAULT_FOLDER, fileName(loaded));
   try {

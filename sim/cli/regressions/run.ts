@@ -52,7 +52,7 @@ async function runKept(file: string, nearby: number, args: Args, terminal: Termi
   const [source, options, budget] = [await findScenario(file), loadOptionsOf(args), budgetOf(args)];
   const settings = { ...huntSettings(args), mostEvents: budget.mostEvents };
   const loaded = await loadSource(source, options);
-  const { result } = await simulate(loaded, {}, budget, callerOf(terminal, false));
+  const { result } = await simulate(loaded, { purpose: "report" }, budget, callerOf(terminal, false));
   if (result.interrupted === true) return undefined;
   const isDone = result.verdict === "fail" || nearby === 0;
   const others = isDone ? [] : await runVariations(loaded, nearby, settings, (text) => terminal.progress(text));

@@ -14,7 +14,7 @@ import { withBounds } from "../../metrics/bounds.ts";
 import { floorsFor } from "../../metrics/outages/outage.ts";
 import { formatCompared } from "../../scenario/outcome/expectations.ts";
 import { shellQuoted } from "../../platform/program.ts";
-import { lastOperationNs } from "../../run/checks/calm.ts";
+import { lastOperationNs } from "../../run/ending.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import type { ExpectationResult, NotAsked, RunResult } from "../../scenario/outcome/result.ts";
 import { width } from "../output/terminal.ts";

@@ -11,6 +11,7 @@
 import { LEAVES, type Annotation, type FieldChange, type TraceEvent, type TraceSink } from "../../trace/event.ts";
 import { endpointName, roleName, termName, type Names } from "../names.ts";
 import type { RoleSpan } from "./model.ts";
+import { isLeading } from "../../record/leaders.ts";
 
 /** With more partitions, a label has only their number. */
 const MAX_NAMED_PARTITIONS = 2;
@@ -151,8 +152,6 @@ function spanTypeOf({ status, role }: EndpointState): RoleSpan["type"] {
   // A follower has a span only while it leads partitions.
   return roleType(role) === "candidate" ? "candidate" : "leads";
 }
-
-export const isLeading = (role: string): boolean => role === "leader" || role === "primary";
 
 export function roleType(role: string): "leads" | "candidate" | "follows" {
   if (isLeading(role)) return "leads";

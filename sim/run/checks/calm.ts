@@ -4,8 +4,8 @@ import { formatTime } from "../../text/units.ts";
 import { seconds } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { settlingTimeOf } from "../../protocol/invariants/settling.ts";
-import type { WorkloadConfig } from "../../world/config.ts";
 import type { NotAsked } from "../../scenario/outcome/result.ts";
+import type { Ending } from "../ending.ts";
 
 /** So long the workload and the faults must have been over. */
 export const CALM = seconds(2);
@@ -13,22 +13,6 @@ export const CALM = seconds(2);
 /** Whether an invariant looks at the end. */
 export const looksAtEnd = ({ invariants = [] }: AnyProtocol): boolean =>
   invariants.some(({ onEnd }) => onEnd !== undefined);
-
-/** When the last operation may begin: of a script that is known, and without clients there is none. */
-export function lastOperationNs({ clients, script, until }: WorkloadConfig): number {
-  if (clients === 0) return 0;
-  return script === undefined ? until : script.reduce((last, { at }) => Math.max(last, at), 0);
-}
-
-export interface Ending {
-  /** Faults that had not ended, by kind. */
-  readonly lasting: readonly string[];
-  /** When the workload and the last temporary fault had ended, and when the run had. Nanoseconds. */
-  readonly settledNs: number;
-  readonly endNs: number;
-  /** Ended by hand, or at an event. */
-  readonly isCutShort: boolean;
-}
 
 /** How long a run must have been without operations and faults before `onEnd` is called. */
 export const quietTimeOf = (protocol: AnyProtocol, options: unknown): number =>

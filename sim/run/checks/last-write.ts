@@ -3,7 +3,7 @@ import { seconds } from "../../kernel/time.ts";
 import { isReadOnly } from "../../metrics/operations.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import type { WorkloadConfig, WorldConfig } from "../../world/config.ts";
-import { lastOperationNs } from "./calm.ts";
+import { lastOperationNs } from "../ending.ts";
 import { listFaults } from "../../scenario/cluster/fault-list.ts";
 
 /** Follows the workload's writes, that is, all operations that are not read-only. */

@@ -19,8 +19,9 @@ import { expectationsOf } from "../lean.ts";
 import { HistoryLog } from "../logs.ts";
 import { routesFor } from "./request-routes.ts";
 import { advanceToEnd } from "../rerun.ts";
-import type { rerun, Run } from "../run.ts";
-import { runningOf } from "../subject.ts";
+import type { Run } from "../run.ts";
+import { runningOf } from "../judge.ts";
+import type { Repeat } from "../observers/observer.ts";
 
 /** Beyond ten times the run's own events: an exchange of messages may never end. */
 const SPARE_STEPS = 1_000_000;
@@ -36,7 +37,7 @@ export class LateFinalReads {
   readonly #run: Run;
   readonly #own: () => readonly Operation[];
   /** Set during a review. A run that is itself a rerun adds no reads. */
-  repeat: typeof rerun | undefined;
+  repeat: Repeat | undefined;
   #added: AddedReads | undefined;
 
   constructor(run: Run, own: () => readonly Operation[]) {
@@ -164,7 +165,7 @@ function latestEndOf({ start, lasts }: FaultConfig): number {
 }
 
 /** Undefined if the longer run does not end. */
-function historyOf(run: Run, config: WorldConfig, repeat: typeof rerun): Operation[] | undefined {
+function historyOf(run: Run, config: WorldConfig, repeat: Repeat): Operation[] | undefined {
   const { scenario } = run;
   const log = new HistoryLog(config.nodes.length, outsiders(config), routesFor(scenario.model, config.nodes));
   const unchecked = {
@@ -176,7 +177,7 @@ function historyOf(run: Run, config: WorldConfig, repeat: typeof rerun): Operati
   } as const;
   const { seen: isCutOff } = repeat(
     { ...scenario, ...unchecked, world: config },
-    { sinks: [log], lean: true, history: false, strict: run.world.isStrict },
+    { sinks: [log], purpose: "search", strict: run.world.isStrict },
     (longer) => advanceToEnd(longer, 10 * run.events + SPARE_STEPS),
   );
   if (isCutOff) return undefined;

@@ -9,12 +9,11 @@
  * The calls of any other test are the user's own code. It has no facts, and its judge gives the account of them.
  */
 import type { Scenario } from "../../scenario/scenario.ts";
-import { hasReport } from "../options.ts";
 import type { Run } from "../run.ts";
-import { runningOf, type FactBasis } from "../subject.ts";
+import { runningOf, type FactBasis } from "../judge.ts";
 
 const basisOf = (scenario: Scenario): FactBasis => runningOf(scenario.protocol).factBasis(scenario);
 
 export const hasOnlyHistory = (scenario: Scenario): boolean => basisOf(scenario) === "history";
 
-export const hasFacts = ({ scenario, options }: Run): boolean => hasReport(options) && basisOf(scenario) !== "none";
+export const hasFacts = ({ scenario }: Run): boolean => basisOf(scenario) !== "none";

@@ -3,8 +3,8 @@
  *
  *     world ──events──▶ observers ──checks, figures, remarks──▶ result ──▶ tally ──▶ text, JSON, JUnit, pages
  *
- * 1. `Run` drives the world, and calls the hooks of each `Observer` listed here. An observer reads another's facts with
- *    `run.observer`.
+ * 1. `Run` drives the world, and calls the hooks of each `Observer` that is listed here for the run's purpose. An
+ *    observer that the scenario does not need leaves itself out. It reads another's facts with `run.observer`.
  * 2. `resultOf` collects their fields and remarks. `explain/remarks/kinds.ts` gives each kind of remark its severity
  *    and wording, and says whether it applies under random faults. `remarkFields` derives `unchecked`, `warnings` and
  *    `notes`. `observeFacts` comes last: `run/facts` finds the facts of the headline, and `explain/facts/kinds.ts`
@@ -38,7 +38,7 @@ import { observeLimits } from "./setup/limits.ts";
 import { observeLostChanges } from "./checks/lost-changes.ts";
 import { observeMetrics } from "./metrics.ts";
 import { observeMonitoring } from "./monitoring.ts";
-import type { Observe } from "./observer.ts";
+import type { ObserverList } from "./observer.ts";
 import { observeOutcomes } from "./clients/outcomes.ts";
 import { observePending } from "./clients/pending.ts";
 import { observeProgress } from "./checks/progress.ts";
@@ -47,7 +47,6 @@ import { observeRules } from "./checks/rules.ts";
 import { observePins, observeSchedule } from "./checks/schedule.ts";
 import { observeScript } from "./checks/script.ts";
 import { observeSettings } from "./setup/settings.ts";
-import { observeSpread } from "./replication/spread.ts";
 import { observeStartup } from "./cluster/startup.ts";
 import { observeSubject } from "./checks/subject.ts";
 import { observeOutput, observeTrace } from "./trace.ts";
@@ -57,49 +56,52 @@ import { observeUntestedChecks } from "./checks/untested-checks.ts";
 import { observeUtilization } from "./cluster/utilization.ts";
 import { observeWork } from "./checks/work.ts";
 
-export const OBSERVERS: readonly Observe[] = [
+const ALL = ["report", "search", "measurement", "control"] as const;
+const ALL_BUT_SEARCH = ["report", "measurement", "control"] as const;
+const REPORT = ["report"] as const;
+
+export const OBSERVERS: ObserverList = [
   // The recorder takes the sizes of messages from its first sink, and inlines the calls of the first two.
-  observeTrace,
-  observeMetrics,
-  observeOutput,
-  observeExpectations,
-  observeScript,
-  observeInput,
-  observeSchedule,
-  observePins,
-  observeSettings,
-  observeNamesake,
-  observeGeography,
-  observeSubject,
-  observeCopies,
-  observeHistory,
-  observeConflicts,
-  observeProgress,
-  observeReplicas,
-  observeSpread,
-  observeFates,
-  observeImpact,
-  observeFailover,
-  observeLeaderGaps,
-  observeConditions,
-  observeMonitoring,
-  observePending,
-  observeWork,
-  observeDisruptions,
-  observeUtilization,
-  observeBacklog,
-  observeLostChanges,
-  observeTwins,
-  observeFaults,
-  observeDrawing,
-  observeInvariants,
-  observeUntestedChecks,
-  observeArchitecture,
-  observeRules,
-  observeHarm,
-  observeLimits,
-  observeTransport,
-  observeStartup,
-  observeOutcomes,
-  observeFacts,
+  { observe: observeTrace, purposes: ALL },
+  { observe: observeMetrics, purposes: ALL },
+  { observe: observeOutput, purposes: ALL },
+  { observe: observeExpectations, purposes: ALL },
+  { observe: observeScript, purposes: ALL },
+  { observe: observeInput, purposes: ALL },
+  { observe: observeSchedule, purposes: ALL },
+  { observe: observePins, purposes: ALL },
+  { observe: observeSettings, purposes: ALL },
+  { observe: observeNamesake, purposes: ALL },
+  { observe: observeGeography, purposes: ALL_BUT_SEARCH },
+  { observe: observeSubject, purposes: ALL },
+  { observe: observeCopies, purposes: ALL },
+  { observe: observeHistory, purposes: ALL },
+  { observe: observeConflicts, purposes: ALL },
+  { observe: observeProgress, purposes: ALL },
+  { observe: observeReplicas, purposes: ALL },
+  { observe: observeFates, purposes: REPORT },
+  { observe: observeImpact, purposes: ALL },
+  { observe: observeFailover, purposes: ALL },
+  { observe: observeLeaderGaps, purposes: REPORT },
+  { observe: observeConditions, purposes: REPORT },
+  { observe: observeMonitoring, purposes: ALL },
+  { observe: observePending, purposes: ALL },
+  { observe: observeWork, purposes: ALL },
+  { observe: observeDisruptions, purposes: REPORT },
+  { observe: observeUtilization, purposes: ALL },
+  { observe: observeBacklog, purposes: ALL },
+  { observe: observeLostChanges, purposes: ALL },
+  { observe: observeTwins, purposes: ALL },
+  { observe: observeFaults, purposes: ALL },
+  { observe: observeDrawing, purposes: ALL },
+  { observe: observeInvariants, purposes: ALL },
+  { observe: observeUntestedChecks, purposes: ALL },
+  { observe: observeArchitecture, purposes: ALL },
+  { observe: observeRules, purposes: ALL },
+  { observe: observeHarm, purposes: ALL },
+  { observe: observeLimits, purposes: ALL },
+  { observe: observeTransport, purposes: ALL },
+  { observe: observeStartup, purposes: ALL },
+  { observe: observeOutcomes, purposes: REPORT },
+  { observe: observeFacts, purposes: REPORT },
 ];

@@ -5,8 +5,9 @@ import { headerOf } from "../header.ts";
 import { Checksum } from "../lean.ts";
 import { OutputDigest } from "../output-digest.ts";
 import type { Run } from "../run.ts";
-import { runningOf } from "../subject.ts";
+import { runningOf } from "../judge.ts";
 import type { Observer } from "./observer.ts";
+import { hostingOf } from "../subject.ts";
 
 export function observeTrace(run: Run): Observer {
   const { host, write } = run.options;
@@ -24,7 +25,7 @@ export function observeTrace(run: Run): Observer {
 }
 
 export function observeOutput({ scenario, options, isLean }: Run): Observer | undefined {
-  if (isLean || options.host !== undefined || !runningOf(scenario.protocol).isNative(scenario)) return undefined;
+  if (isLean || options.host !== undefined || !hostingOf(scenario.protocol).isNative(scenario)) return undefined;
   const output = new OutputDigest();
   return { sinks: [output], report: () => ({ outputDigest: output.hex() }) };
 }

@@ -1,5 +1,5 @@
 /** What a run leaves, as `run --json` prints it (version 1; fields are only ever added). */
-import type { Configuration } from "../presets/configuration.ts";
+import type { Configuration } from "../../result/configuration.ts";
 import type { ChangeStory } from "../../explain/changes.ts";
 import type { Fact } from "../../explain/facts/kinds.ts";
 import type { LostChange } from "../../explain/lost-changes.ts";

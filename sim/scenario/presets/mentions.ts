@@ -1,5 +1,5 @@
 /** Finds modelled names in a file's text, whatever its format, so that no reader can drop a setting silently. */
-import { normalized } from "../protocol/aliases.ts";
+import { normalized } from "../../text/normalized.ts";
 import { withoutComments } from "./formats/text.ts";
 
 export interface Mention {

@@ -1,6 +1,6 @@
 /** Finds the option for a real setting, and converts the real system's spelling of its value. */
 import type { Shape } from "../../protocol.ts";
-import { normalized } from "../protocol/aliases.ts";
+import { normalized } from "../../text/normalized.ts";
 import type { FileShape } from "../reading/shape.ts";
 
 export interface Target {

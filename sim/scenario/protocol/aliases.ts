@@ -2,11 +2,9 @@
 import type { AnyProtocol } from "../../protocol.ts";
 import { declaredParts } from "../../protocol/parts.ts";
 import { closest } from "../reading/diagnostics.ts";
+import { normalized } from "../../text/normalized.ts";
 
 type Aliases = { readonly [setting: string]: string };
-
-/** `visibility_timeout`, `VisibilityTimeout` and `visibility-timeout` are the same name. */
-export const normalized = (name: string): string => name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
 
 /** A protocol's aliases, followed by those of its parts with paths such as `config.electionTimeout`. */
 export function aliasesOf(protocol: AnyProtocol): Aliases {

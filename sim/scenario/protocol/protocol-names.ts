@@ -2,7 +2,7 @@
 import type { AnyProtocol } from "../../protocol.ts";
 import { NEAREST_PROTOCOLS } from "../presets/names.ts";
 import { closest } from "../reading/diagnostics.ts";
-import { normalized } from "./aliases.ts";
+import { normalized } from "../../text/normalized.ts";
 import { protocolsResembling } from "./resembling.ts";
 
 const FAMILY = /^(crdt|gossip)-/;

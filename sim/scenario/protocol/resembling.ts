@@ -1,6 +1,6 @@
 /** The protocols that model a real system, as `describe` finds them. */
 import type { AnyProtocol } from "../../protocol.ts";
-import { normalized } from "./aliases.ts";
+import { normalized } from "../../text/normalized.ts";
 
 /** `Amazon SQS` is also found by either word. */
 export const namesOfSystem = (system: string): string[] => [system, ...system.split(" ")];

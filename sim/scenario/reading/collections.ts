@@ -1,6 +1,7 @@
 /** Readers of maps: known keys, required ones, those that exclude each other; and the items of `faults`. */
 import { isMap, isScalar, isSeq, Scalar } from "yaml";
-import { keyForSetting, normalized } from "../protocol/aliases.ts";
+import { keyForSetting } from "../protocol/aliases.ts";
+import { normalized } from "../../text/normalized.ts";
 import { closest, oneOf, suggesting } from "./diagnostics.ts";
 import { numbered } from "./leaves.ts";
 import { faultHint, kindCalled, nearestFaults, rewrittenFault } from "./nearest-faults.ts";

@@ -1,7 +1,7 @@
 /** Where to go from an unknown key that is no misspelling: another word for a key, or a key of another section. */
 import { isMap } from "yaml";
 import { fullMetricName } from "../../metrics/short-names.ts";
-import { normalized } from "../protocol/aliases.ts";
+import { normalized } from "../../text/normalized.ts";
 import { MOST_LISTED, oneOf, someOf } from "./diagnostics.ts";
 import { exampleOf, faultExample } from "./examples.ts";
 import { wordsOf } from "./nearest-faults.ts";

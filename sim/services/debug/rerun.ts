@@ -13,6 +13,7 @@ import { UsageError } from "../../input/usage-error.ts";
 import { nextTurn } from "../../platform/next-turn.ts";
 import type { Moment } from "../../trace/moment.ts";
 import { openRun } from "../../run/probe.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 /** Between two slices, signals and input are heard. */
 export const SLICE_STEPS = 200;
@@ -57,7 +58,7 @@ export class Rerun {
 
   constructor(scenario: Scenario, programs?: RunOptions["programs"]) {
     const sinks = [this.checksums, { event: (one: TraceEvent) => this.#onEvent(one) }];
-    this.run = openRun(scenario, { history: false, programs, sinks });
+    this.run = openRun(scenario, OBSERVERS, { purpose: "control", programs, sinks });
     this.world = this.run.world;
   }
 

@@ -22,6 +22,7 @@ import type { JobSetUp } from "./jobs.ts";
 import type { Member, RunningServices } from "./run.ts";
 import { probe } from "../../run/probe.ts";
 import { loadFor } from "../../scenario/load.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 const LIMIT_NS = seconds(600);
 /** A server listens shortly before it is ready. */
@@ -76,7 +77,7 @@ export function resultOfFirstBoot(
   const boot = (): JobResult => {
     const setUp: JobSetUp = { inputs: new Set(), hosts: new Set() };
     const alone = { ...service, after: [], conditions: {}, healthcheck: false } as const;
-    return probe(scenarioOf(alone, deployment, protocolFor(setUp)), { history: false, lean: true }, (run) => {
+    return probe(scenarioOf(alone, deployment, protocolFor(setUp)), OBSERVERS, { purpose: "search" }, (run) => {
       const services = setUp.run as RunningServices;
       const hasStopped = interruptibly(() => startAndStop(run, services, name));
       const isUsable = hasStopped && !others.some((host) => setUp.hosts.has(host.toLowerCase()));

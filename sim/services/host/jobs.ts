@@ -17,6 +17,7 @@ import type { Loader } from "./loader.ts";
 import type { RunningServices } from "./run.ts";
 import { probe } from "../../run/probe.ts";
 import { loadFor } from "../../scenario/load.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 /** What the simulation of the jobs reports back. */
 export interface JobSetUp {
@@ -79,7 +80,7 @@ function runJobs(
     if (one.type === "log" && one.level !== "debug")
       (output[scenario.world.nodes[one.node] as string] ??= []).push(one.text);
   };
-  return probe(scenario, { history: false, sinks: [{ event() {}, annotation }] }, (run) => {
+  return probe(scenario, OBSERVERS, { purpose: "control", sinks: [{ event() {}, annotation }] }, (run) => {
     const services = setUp.run as RunningServices;
     const jobs = [...services.members].filter(([, { service }]) => service.isJob);
     const isOver = (): boolean =>

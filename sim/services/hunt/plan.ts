@@ -7,6 +7,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import { realKinds } from "../../scenario/services/kinds.ts";
 import { formatDuration } from "../../scenario/values/quantities.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
 const SLICE = 100;
 const OF_CALLS = /^(availability|unavailable|operations|latency)\b/;
@@ -30,7 +31,7 @@ export interface Startup {
 
 /** Runs the scenario up to the start of its workload. */
 export function observeStartup(scenario: Scenario): Startup {
-  return probe(scenario, { history: false }, (run) => {
+  return probe(scenario, OBSERVERS, { purpose: "control" }, (run) => {
     const { world } = run;
     const hasNote = (wanted: string): boolean => world.supervisor.notes.some(({ type }) => type === wanted);
     while (!world.supervisor.hasStarted && !hasNote("noFirstWrite") && run.advance(SLICE));

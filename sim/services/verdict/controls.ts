@@ -1,7 +1,7 @@
 /** A test can also stop succeeding by itself, for example once its tickets are sold out. Only another run shows that. */
 import { advanceToEnd, withoutFaults } from "../../run/rerun.ts";
 import { rerun, type Run, type RunOptions } from "../../run/run.ts";
-import type { Judgement } from "../../run/subject.ts";
+import type { Judgement } from "../../run/observers/observer.ts";
 import { verdictOf } from "../../scenario/outcome/expectations.ts";
 import type { ExpectationResult } from "../../scenario/outcome/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -10,11 +10,12 @@ import { ABOUT_STATE } from "../../scenario/services/state.ts";
 import type { ServicesFacts } from "./facts.ts";
 import { WRONG_REPLIES, lacksLaterCall } from "./recovery/verdict.ts";
 import { isSuite, REPEAT } from "./test-commands.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
 
-export function controlRun(original: Run, scenario: Scenario, options: RunOptions) {
+export function controlRun(original: Run, scenario: Scenario, options: Partial<RunOptions>) {
   const { snapshots, onSavedBoot } = original.world.supervisor.programs ?? {};
   const programs = { snapshots, onSavedBoot };
-  const { result, seen: notes } = rerun(scenario, { isSearching: true, ...options, programs }, (run) => {
+  const { result, seen: notes } = rerun(scenario, OBSERVERS, { isSearching: true, ...options, programs }, (run) => {
     advanceToEnd(run, Infinity);
     return run.world.supervisor.notes;
   });
@@ -22,14 +23,14 @@ export function controlRun(original: Run, scenario: Scenario, options: RunOption
 }
 
 /** The result of one expectation in another run. */
-const resultIn = (original: Run, scenario: Scenario, options: RunOptions, wanted: string) =>
+const resultIn = (original: Run, scenario: Scenario, options: Partial<RunOptions>, wanted: string) =>
   controlRun(original, scenario, options).expectations.find(({ name }) => name === wanted);
 
 /** `recovers` in a run that makes further calls after its workload, and checks nothing else. */
 function withFurtherCalls(original: Run, scenario: Scenario): ExpectationResult | undefined {
   const world = { ...scenario.world, workload: { ...scenario.world.workload, final: undefined } };
   const unchecked = { ...scenario, world, expect: [], sometimes: undefined, monitoring: undefined, stop: undefined };
-  return resultIn(original, unchecked, { lean: true, addsCalls: true }, RECOVERS);
+  return resultIn(original, unchecked, { purpose: "search", addsCalls: true }, RECOVERS);
 }
 
 function succeedsWithoutFaults(original: Run): boolean {

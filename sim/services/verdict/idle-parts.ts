@@ -13,6 +13,8 @@ import type { ServicesJudge } from "./judge.ts";
 import { MIN_FAILURES } from "./test-calls.ts";
 import type { Link } from "./traffic.ts";
 import { WAIT } from "./waits.ts";
+import { OBSERVERS } from "../../run/observers/index.ts";
+import type { RunOptions } from "../../run/options.ts";
 
 /** Segments within this time are one use of a link. */
 const TICK_NS = ms(200);
@@ -20,14 +22,15 @@ const TICK_NS = ms(200);
 const MAX_INSTANCES = 3;
 
 function watchRerun<Seen>(original: Run, scenario: Scenario, watch: (run: Run, facts: ServicesFacts) => Seen): Seen {
-  const options = {
-    lean: true,
+  const options: RunOptions = {
+    purpose: "search",
     isSearching: true,
     programs: { snapshots: original.world.supervisor.programs?.snapshots },
   };
   const unchecked = { ...scenario, expect: [], sometimes: undefined, monitoring: undefined, stop: undefined };
-  return rerun(unchecked, options, (run) => watch(run, (run.observer(observeSubject).judge as ServicesJudge).facts))
-    .seen;
+  return rerun(unchecked, OBSERVERS, options, (run) =>
+    watch(run, (run.observer(observeSubject).judge as ServicesJudge).facts),
+  ).seen;
 }
 
 /** A worker, or all instances of another service, and a service that they connect to. */

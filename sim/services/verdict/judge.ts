@@ -6,7 +6,8 @@ import { measureBrokered, type Measured } from "../../metrics/brokered.ts";
 import { judgeAnswers } from "../../run/checks/answers.ts";
 import type { FaultLog } from "../../run/fault-log.ts";
 import type { Run, RunOptions } from "../../run/run.ts";
-import type { Judge, Judgement, RunFacts, Verdicts } from "../../run/subject.ts";
+import type { Judgement } from "../../run/observers/observer.ts";
+import type { Judge, RunFacts, Verdicts } from "../../run/judge.ts";
 import type { EndState } from "../../run/warnings/unchecked.ts";
 import { verdictOf } from "../../scenario/outcome/expectations.ts";
 import type { ExpectationResult, RunResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
@@ -91,11 +92,11 @@ export class ServicesJudge implements Judge, TraceSink {
     const names = { nodes: scenario.world.nodes, clients: outsiders(scenario.world) };
     [this.#run, this.#faults, this.facts] = [run, faults, new ServicesFacts(scenario, explains)];
     this.#isSearching = options.isSearching === true && checksOnlyTest(scenario);
-    this.#endsAfterReads = options.isSearching === true && options.lean === true && checksOnlyHistory(scenario);
+    this.#endsAfterReads = options.isSearching === true && options.purpose === "search" && checksOnlyHistory(scenario);
     this.#options = options;
     this.voters = scenario.deployment?.cluster?.instances;
     if (explains) this.tracer = new DataRecorder(names, stockInstances(scenario.deployment));
-    if ((!options.lean || options.keepsAccount) && mayHaveAccount(scenario))
+    if ((options.purpose !== "search" || options.keepsAccount) && mayHaveAccount(scenario))
       this.#cluster = new ClusterRecorder(names, scenario.world.workload.clients);
     if (this.facts.hasOperations) this.#finalReads = new FinalReads(scenario);
     if (this.facts.waitsForRecovery) this.#overtime = new RecoveryOvertime(this.facts, faults, options.addsCalls);
@@ -162,13 +163,14 @@ export class ServicesJudge implements Judge, TraceSink {
   }
 
   control(given: Judgement): Judgement {
-    const [run, { facts }, { lean, findsHarm }] = [this.#run, this, this.#options];
+    const [run, { facts }, { purpose, findsHarm }] = [this.#run, this, this.#options];
+    const isSearch = purpose === "search";
     const own = this.#judged && excuseOptionalActions(run, facts) ? this.judge(this.#judged) : given;
     const judgement = withAdviceOnFakes(withControls(withLaterEnding(own, run, facts), run, facts), facts);
     if (verdictOf(judgement.expectations) !== "pass" || !facts.isComplete || facts.isCluster) return judgement;
-    if (!lean || findsHarm) this.#idle.push(...abandonedServices(run, facts));
+    if (!isSearch || findsHarm) this.#idle.push(...abandonedServices(run, facts));
     // Most runs leave some instance unused, and a hunt reaches it with other seeds.
-    if (!lean && run.scenario.experiment === undefined) this.#idle.push(...brokenSpares(run, facts));
+    if (!isSearch && run.scenario.experiment === undefined) this.#idle.push(...brokenSpares(run, facts));
     return judgement;
   }
 

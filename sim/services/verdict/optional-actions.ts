@@ -15,7 +15,7 @@ function throwsAlone({ action, atNs }: Failed, original: Run): boolean {
   const value: Selector = { type: "node", node: action.node };
   const faultFree = withoutFaults(scenario);
   const world = { ...faultFree.world, faults: [{ ...fault, start, params: { ...fault.params, value } }] };
-  const { notes } = controlRun(original, { ...faultFree, world }, { lean: true, isSearching: false });
+  const { notes } = controlRun(original, { ...faultFree, world }, { purpose: "search", isSearching: false });
   return notesOf(notes, "failed").some((one) => one.action !== undefined);
 }
 

@@ -8,9 +8,9 @@ import { paintFor, width } from "../../../sim/cli/output/terminal.ts";
 import { RunSteps } from "../../../sim/explain/list/run-steps.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import type { ExpectationResult, RunResult } from "../../../sim/scenario/outcome/result.ts";
-import { Run } from "../../../sim/run/run.ts";
 import { outsiders } from "../../../sim/world/endpoints.ts";
 import { emptyFolder, splitbrain } from "../cli.ts";
+import { startRun } from "../../runs.ts";
 
 const failover = `version: 1
 name: A failover with a title that is longer than a narrow terminal is wide
@@ -31,7 +31,7 @@ function run(text: string): ReportInput {
     protocolNames: Object.keys(protocols),
   });
   const list = new RunSteps({ nodes: scenario.world.nodes, clients: outsiders(scenario.world) });
-  const running = new Run(scenario, { sinks: [list] });
+  const running = startRun(scenario, { sinks: [list] });
   while (running.advance(Infinity));
   const { result } = running.finish();
   return { scenario, result, ...list.finish(result) };

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { verdictSentence } from "../../../sim/cli/run/verdict.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { parse } from "../../determinism/scenarios.ts";
 
 // Two of three nodes are down for 1.5 s, so Raft is unavailable for at least that long.

@@ -6,7 +6,7 @@ import { bundleNode } from "../../../sim/guests/async/bundle.ts";
 import { computationsFor } from "../../../sim/guests/async/computations.ts";
 import { openNode } from "../../../sim/guests/async/define.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { textOfObject } from "../../../sim/scenario/object.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 

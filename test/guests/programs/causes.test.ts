@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { storyCode, storyLines } from "../../../sim/explain/data/report.ts";
 import { outcomeOf } from "../../../sim/services/host/commands/outcome.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { project as parser } from "../../services/host/support.ts";
 import { projects } from "../../services/servers/support.ts";
 import { programTest, PYTHON } from "./support.ts";

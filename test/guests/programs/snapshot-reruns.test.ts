@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, vi } from "vitest";
 import { encodeRequest } from "../../../sim/guests/programs/messages.ts";
 import { cpuLimitMs, START } from "../../../sim/guests/programs/supervisor.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { rerunWithServers } from "../../../sim/services/cause/reruns/servers.ts";
 import { snapshotCounts } from "../../../sim/run/snapshots.ts";
 import { splitbrain } from "../../cli/cli.ts";

@@ -8,7 +8,6 @@ import { ProgramProcess } from "../../../sim/guests/programs/process.ts";
 import type { SnapshotUse } from "../../../sim/runtime/program-settings.ts";
 import { Loader } from "../../../sim/services/host/loader.ts";
 import { servicesProtocol } from "../../../sim/services/host/protocol.ts";
-import { Run } from "../../../sim/run/run.ts";
 import { EXPLAINING } from "../../../sim/run/snapshots.ts";
 import type { Mark, MarkTracer, Stack } from "../../../sim/runtime/marks.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
@@ -16,6 +15,7 @@ import { isNightly } from "../../cases.ts";
 import { ROOT } from "../../house/source.ts";
 import { projects } from "../../services/servers/support.ts";
 import { programTest, PYTHON } from "./support.ts";
+import { startRun } from "../../runs.ts";
 
 const project = projects();
 const PEER = `require("node:http").createServer((_, response) => response.end("ok")).listen(80);`;
@@ -46,7 +46,7 @@ function simulate(folder: string, command: string, tracer?: MarkTracer, snapshot
   const scenario = parseScenario(text, { file: "test", protocols: () => protocol, protocolNames: [] });
   const boot = vi.spyOn(ProgramProcess.prototype, "boot");
   onTestFinished(() => boot.mockRestore());
-  const run = new Run(scenario, { programs: { snapshots }, tracer: tracer && { onOutput() {}, ...tracer } });
+  const run = startRun(scenario, { programs: { snapshots }, tracer: tracer && { onOutput() {}, ...tracer } });
   run.advance(Infinity, 2.5e9);
   const threads = tracer === undefined ? [] : (boot.mock.contexts.at(-1) as ProgramProcess).stacks();
   run.advance(Infinity);

@@ -38,7 +38,7 @@ export function compileC(source: string, folder: string, name: string, ...flags:
 }
 
 /** Runs one command to its end. `output` has only what it printed. */
-export function runCommand(folder: string, command: string | string[], scenario = {}, options?: RunOptions) {
+export function runCommand(folder: string, command: string | string[], scenario = {}, options?: Partial<RunOptions>) {
   const result = simulator(folder)({ services: { one: { command, restart: "no" } }, ...scenario }, options);
   return {
     ...result,

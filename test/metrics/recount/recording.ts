@@ -3,7 +3,8 @@ import { fileURLToPath } from "node:url";
 import { protocols } from "../../../protocols/index.ts";
 import { loadSource } from "../../../sim/app/load/load-scenario.node.ts";
 import { defineProtocol, ms, type AnyProtocol } from "../../../sim/protocol.ts";
-import { run, type RunOptions } from "../../../sim/run/run.ts";
+import type { RunOptions } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import type { Scenario } from "../../../sim/scenario/scenario.ts";
 import { World } from "../../../sim/world/world.ts";
@@ -78,8 +79,8 @@ async function scenarioOf(given: Case) {
   return (await loadSource(source, { seed: undefined, mutant: undefined, overrides: [] })).scenario;
 }
 
-function reportedBy(scenario: Scenario, sinks?: RunOptions["sinks"]): Figures {
-  const { result } = run(scenario, { sinks, history: true, measuresConvergence: true });
+function reportedBy(scenario: Scenario, sinks?: Partial<RunOptions>["sinks"]): Figures {
+  const { result } = run(scenario, { sinks, measuresConvergence: true });
   const reported = Object.entries({ ...result.metrics, ...result.atLeast }).map(([key, value]) => {
     const name = key.replace(/Ns$/, "");
     return [name, value === null || result.lowerBounds?.[name] === undefined ? value : { atLeast: value }];

@@ -1,7 +1,7 @@
 /** A run's trace as plain lists. The recounts see only this, and import nothing that finds a fact. */
 import { protocols } from "../../../protocols/index.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import type { RunResult } from "../../../sim/scenario/outcome/result.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { applyChange } from "../../../sim/trace/change.ts";

@@ -7,7 +7,7 @@ import { expect } from "vitest";
 import { parse } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import { clusterExamples } from "../../../sim/scaffold/cluster-examples.node.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import type { TraceSink } from "../../../sim/trace/event.ts";
 import { median } from "../../bench/median.ts";

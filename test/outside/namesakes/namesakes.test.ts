@@ -15,7 +15,7 @@ import { findProgram } from "../../../sim/services/servers/programs.ts";
 import { Loader } from "../../../sim/services/host/loader.ts";
 import { servicesProtocol } from "../../../sim/services/host/protocol.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import type { TraceSink } from "../../../sim/trace/event.ts";
 import { median } from "../../bench/median.ts";

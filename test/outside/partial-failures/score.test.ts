@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { load } from "../../../sim/scenario/load.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
 import { slow } from "../../cases.ts";

@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import { packagePath } from "../../../sim/platform/package.node.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { loadFor } from "../../../sim/scenario/load.ts";
 import { Loader } from "../../../sim/services/host/loader.ts";
 import { servicesProtocol } from "../../../sim/services/host/protocol.ts";

@@ -1,6 +1,6 @@
 /** What the paper says of its simulation (§5.1), by the bundled experiments. */
 import { expect, test } from "vitest";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { load } from "../running.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { protocols } from "../../../protocols/index.ts";

@@ -1,7 +1,7 @@
 /** Retransmission and recovery: a node that is behind catches up, and the repair does not overload the cluster. */
 import { describe, expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
 

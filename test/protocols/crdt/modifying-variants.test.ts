@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 
 function resultOfOneAddition(base: string, rules: object) {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { listingOf } from "../../../sim/data/listing.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { dated } from "../../cases.ts";
 

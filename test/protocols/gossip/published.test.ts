@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { readPublished } from "../../../sim/campaign/sweep/published.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { bundledContext } from "../../scenario/bundled.ts";
 import { sampled, slow } from "../../cases.ts";
 

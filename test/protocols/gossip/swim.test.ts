@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { mustRefute, overrides } from "../../../protocols/gossip/swim/members.ts";
 import { FORGOTTEN, type State } from "../../../protocols/gossip/swim/state.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { bundledContext } from "../../scenario/bundled.ts";
 import { faultsFound } from "../running.ts";
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { hotStuff } from "../../../protocols/hotstuff/index.ts";
 import { ms, type AnyProtocol } from "../../../sim/protocol.ts";
-import { Run } from "../../../sim/run/run.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
 import { faultsFound } from "../running.ts";
+import { startRun } from "../../runs.ts";
 
 const write = (client: string, at = "10ms") => ({ at, client, write: "k1" });
 
@@ -23,7 +23,7 @@ function play(settings: object, protocol: AnyProtocol = hotStuff) {
   const scenario = parseScenario(text, { file: "-", protocols: () => protocol, protocolNames: [] });
   const sends: { name: string; time: number }[] = [];
   const event = ({ kind, name, time }: TraceEvent) => void (kind === "send" && sends.push({ name, time }));
-  const running = new Run(scenario, { sinks: [{ event }] });
+  const running = startRun(scenario, { sinks: [{ event }] });
   while (running.advance(Infinity));
   const { world } = running;
   return {

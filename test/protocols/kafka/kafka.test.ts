@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { assignRanges, assignSticky, withholdMoving } from "../../../protocols/kafka/broker/assignors.ts";
 import { protocols } from "../../../protocols/index.ts";
 import { swarmPlan, swarmScenario } from "../../../sim/campaign/swarm/plan.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
 import { sampled } from "../../cases.ts";
 import { faultsFound } from "../running.ts";
@@ -241,7 +241,7 @@ describe("a hunt", () => {
   it.each(unsafe.slice(0, sampled(3, unsafe.length)))("finds what %s=%s gives up: %s", (option, value, by) => {
     const plan = { ...swarmPlan("kafka", protocols), overrides: [{ path: `options.${option}`, value }] };
     const isCaught = (seed: number) =>
-      faultsFound(run(swarmScenario(plan, { index: 0, seed }, protocols), { lean: true }).result).includes(by);
+      faultsFound(run(swarmScenario(plan, { index: 0, seed }, protocols), { purpose: "search" }).result).includes(by);
     expect(Array.from({ length: 200 }, (_, at) => at + 1).some(isCaught)).toBe(true);
   });
 });

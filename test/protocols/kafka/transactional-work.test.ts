@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { decide, onCommit, type Undecided } from "../../../protocols/kafka/invariants/committed.ts";
 import { RESULTS } from "../../../protocols/kafka/topics.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { load } from "../../../sim/scenario/load.ts";
 
 function runWithReader(fault: string) {

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { cellsOf } from "../../../sim/campaign/sweep/matrix.ts";
 import { verdictSentence } from "../../../sim/cli/run/verdict.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { load } from "../../../sim/scenario/load.ts";
 import { entriesOf } from "../../../sim/scenario/presets/files.ts";
 import { FileProblem } from "../../../sim/scenario/presets/formats/text.ts";

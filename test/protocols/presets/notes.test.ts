@@ -1,6 +1,6 @@
 /** A note on a model's limit appears only in the runs that it can affect. */
 import { expect, test } from "vitest";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { loadPreset } from "./support.ts";
 
 const IDLE = "workload: { rate: 1/s }";

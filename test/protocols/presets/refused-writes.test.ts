@@ -1,6 +1,6 @@
 /** A server that refuses a write has not run it. Only another copy of the request could still take effect. */
 import { expect, test } from "vitest";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { loadPreset } from "./support.ts";
 
 function outcomesOfRefusals(network: string): Set<string> {

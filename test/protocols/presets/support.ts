@@ -1,5 +1,5 @@
 import { protocols } from "../../../protocols/index.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { load } from "../../../sim/scenario/load.ts";
 
 export const loadPreset = (

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { preferenceList, ringOf } from "../../../protocols/quorum-store/ring/ring.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
 import { bundledContext } from "../../scenario/bundled.ts";
 

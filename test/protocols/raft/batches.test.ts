@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { RunResult } from "../../../sim/scenario/outcome/result.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { parse } from "../../determinism/scenarios.ts";
 
 /** A write each millisecond, and 10 ms from the leader to a follower and back. */

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { Log, protocols, raftWith, run, SortedMap } from "../../../sim/library.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
-import { run as runWithSinks } from "../../../sim/run/run.ts";
+import { run as runWithSinks } from "../../runs.ts";
 import { readTrace } from "../../../sim/trace/decode.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
 import { TraceState } from "../../../sim/trace/state.ts";

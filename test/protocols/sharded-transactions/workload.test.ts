@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { run } from "../../../sim/index.ts";
-import { run as runWithHistory } from "../../../sim/run/run.ts";
+import { run as runWithHistory } from "../../runs.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { slowCases } from "../../cases.ts";
 

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { outageMoments } from "../../../sim/explain/list/run-steps.ts";
 import { Waits } from "../../../sim/explain/wait.ts";
 import { ms, seconds } from "../../../sim/protocol.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { parse } from "../wire.ts";
 
 /** c1 polls an empty queue from 1 s, for up to 3 s. Each message takes 1 ms, and operations time out after 5 s. */

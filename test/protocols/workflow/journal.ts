@@ -1,7 +1,7 @@
 /** Runs a workflow scenario, and returns the server's journal and the calls that services received. */
 import type { Entry } from "../../../protocols/workflow/history.ts";
 import type { ServerShown } from "../../../protocols/workflow/shown.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import type { Scenario } from "../../../sim/scenario/scenario.ts";
 import { parse, record } from "../wire.ts";
 

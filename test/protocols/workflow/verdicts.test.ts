@@ -1,6 +1,6 @@
 /** Clients succeed as long as the server is up, so a broken workflow has to show elsewhere. */
 import { describe, expect, it } from "vitest";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { parse } from "../wire.ts";
 
 const SCENARIO = `

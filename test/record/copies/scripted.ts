@@ -2,7 +2,8 @@
 import { protocols } from "../../../protocols/index.ts";
 import { fatesOf } from "../../../sim/explain/fates.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
-import { run, type RunOptions } from "../../../sim/run/run.ts";
+import type { RunOptions } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { readTrace } from "../../../sim/trace/decode.ts";
 
@@ -36,7 +37,7 @@ export function scenarioWith(protocol: string | AnyProtocol, fields: object) {
   return parseScenario(text, { file: "-", protocols: () => own, protocolNames: [] });
 }
 
-export function simulate(protocol: string | AnyProtocol, fields: object, options: RunOptions = {}) {
+export function simulate(protocol: string | AnyProtocol, fields: object, options: Partial<RunOptions> = {}) {
   const chunks: Uint8Array[] = [];
   const { result } = run(scenarioWith(protocol, fields), {
     write: (chunk) => void chunks.push(chunk.slice()),

@@ -1,7 +1,7 @@
 /** A consumer's bugs are named, and the same faults pass once the bug is fixed. */
 import { expect, test } from "vitest";
 import { storyLines } from "../../../sim/explain/data/report.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { folders } from "../../guests/async/support.ts";
 import { project } from "./support.ts";
 

@@ -1,7 +1,7 @@
 /** A test's dequeue removes the message itself, so one that times out or throws may have consumed it. */
 import { expect, test } from "vitest";
 import { check, formatHistory, readHistory } from "../../../sim/check/index.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { folders } from "../../guests/async/support.ts";
 import { project } from "./support.ts";
 

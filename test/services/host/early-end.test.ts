@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { folders } from "../../guests/async/support.ts";
 import { project } from "./support.ts";
 
@@ -21,7 +21,10 @@ const { parse } = project(
 function search(more: object) {
   const workload = { until: "2s", keys: { count: 1 }, operations: { read: 50, write: 50 } };
   const common = { services: { kv: { run: "kv.mjs" } }, test: "test.mjs", expect: { linearizable: true } };
-  const { result } = run(parse({ ...common, duration: "20s", workload, ...more }), { lean: true, isSearching: true });
+  const { result } = run(parse({ ...common, duration: "20s", workload, ...more }), {
+    purpose: "search",
+    isSearching: true,
+  });
   return [result.verdict, Math.floor(result.virtualTimeNs / 1e9)];
 }
 

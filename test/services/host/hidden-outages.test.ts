@@ -1,6 +1,6 @@
 /** Systems that are partly out of service while calls succeed, each beside its correct version. */
 import { expect, test } from "vitest";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { folders } from "../../guests/async/support.ts";
 import { project } from "./support.ts";
 

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { crashFor } from "../../../sim/guests/common/guest.ts";
 import { parseJson } from "../../../sim/guests/contract/records.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { detailLines } from "../../../sim/scenario/outcome/thrown.ts";
 import { Answers } from "../../../sim/services/host/answers.ts";
 import { outcomeOf } from "../../../sim/services/host/commands/outcome.ts";

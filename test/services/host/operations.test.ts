@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { clusterFaults, clusterPlan, type ClusterPlan } from "../../../sim/services/hunt/cluster.ts";
 import { accountLines } from "../../../sim/explain/cluster/words.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { outsiders } from "../../../sim/world/endpoints.ts";
 import { Requests } from "../../../viz/overviews/requests.ts";
 import { slow } from "../../cases.ts";

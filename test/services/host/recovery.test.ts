@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { detailLines } from "../../../sim/scenario/outcome/thrown.ts";
 import { servicesSections } from "../../../sim/scenario/services/describe.ts";
 import { splitbrain } from "../../cli/cli.ts";

@@ -9,7 +9,7 @@ import { message } from "../../../sim/services/servers/postgres/messages.ts";
 import { command } from "../../../sim/services/servers/redis/commands.ts";
 import { PostgresDecoder } from "../../../sim/wire/postgres/decoder.ts";
 import { RedisDecoder } from "../../../sim/wire/redis/decoder.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { folders } from "../../guests/async/support.ts";
 import { project } from "./support.ts";
 

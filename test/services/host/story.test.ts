@@ -4,7 +4,7 @@ import { parse as parseYaml } from "yaml";
 import { involvedIn } from "../../../sim/services/cause/data/involved.ts";
 import { DataRecorder } from "../../../sim/services/cause/data/recorder.ts";
 import { storyLines } from "../../../sim/explain/data/report.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { changedServices } from "../../../viz/worker/changedServices.ts";
 import { dataSequenceOf } from "../../../viz/worker/sequence/of-data.ts";
 import { folders } from "../../guests/async/support.ts";

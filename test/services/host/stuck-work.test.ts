@@ -1,7 +1,7 @@
 /** A queue over HTTP whose jobs get stuck in several ways. The scenario's fault is the known cause. */
 import { expect, test } from "vitest";
 import { attempter, shrink } from "../../../sim/campaign/shrink/shrink.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { detailLines } from "../../../sim/scenario/outcome/thrown.ts";
 import { folders } from "../../guests/async/support.ts";
 import { project } from "./support.ts";

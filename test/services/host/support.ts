@@ -1,6 +1,6 @@
 import { Loader } from "../../../sim/services/host/loader.ts";
 import { servicesProtocol } from "../../../sim/services/host/protocol.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { InputError } from "../../../sim/scenario/reading/diagnostics.ts";
 import type { Annotation } from "../../../sim/trace/event.ts";

@@ -1,7 +1,7 @@
 /** One reset repeats job-5 and loses job-40. Each test tolerates one of the two, so the other is the known cause. */
 import { expect, test } from "vitest";
 import { storyLines } from "../../../sim/explain/data/report.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { folders } from "../../guests/async/support.ts";
 import { project } from "./support.ts";
 

@@ -6,7 +6,8 @@ import { describeEvent } from "../../../sim/explain/event.ts";
 import { findProgram } from "../../../sim/services/servers/programs.ts";
 import { Loader } from "../../../sim/services/host/loader.ts";
 import { servicesProtocol } from "../../../sim/services/host/protocol.ts";
-import { run, type RunOptions } from "../../../sim/run/run.ts";
+import type { RunOptions } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
 import { outsiders } from "../../../sim/world/endpoints.ts";
@@ -46,7 +47,7 @@ export function installPackages(folder: string): void {
 /** Returns a function that runs a scenario in a folder. `events` has one line for each message and emitted event. */
 export function simulator(folder: string) {
   const protocol = servicesProtocol(new Loader(folder));
-  return (scenario: object, options: RunOptions = {}) => {
+  return (scenario: object, options: Partial<RunOptions> = {}) => {
     const text = JSON.stringify({ version: 1, name: "test", duration: "10s", ...scenario });
     const parsed = parseScenario(text, { file: "test", protocols: () => protocol, protocolNames: [] });
     const names = { nodes: parsed.world.nodes, clients: outsiders(parsed.world) };

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
-import { Run, run } from "../../../sim/run/run.ts";
+import { run, startRun } from "../../runs.ts";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
 import type { World } from "../../../sim/world/world.ts";
 import { setupOfScenario } from "../../../viz/live/scenario.ts";
@@ -23,7 +23,7 @@ function expectSameAsReplay(source: string, steps: number): void {
   const scenario = parse(source);
   if (scenario.world.nodes.length > 15)
     return expect(() => continued(scenario.source, 1e6)).toThrow("at most 15 nodes");
-  const replay = new Run(scenario);
+  const replay = startRun(scenario);
   for (let taken = 0; taken < steps; taken += 100) replay.advance(100, Math.round(0.7 * scenario.world.duration));
   const { now } = replay.world;
   // `stop` may end a run in the middle of an instant.

@@ -2,7 +2,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { kindOf } from "../../../sim/metrics/kinds/kind.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { introOf } from "../../../viz/live/intro.ts";
 import { scenarios } from "../../../viz/scenarios.ts";
 import { scenarioFrom } from "../../../viz/workerRun.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { clientOffers, nodeOffers, type Offer } from "../../../viz/live/offers.ts";
 import type { Action, Frame } from "../../../viz/live/wire.ts";
 import { LiveSession } from "../../../viz/live/worker/session.ts";

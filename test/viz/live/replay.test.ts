@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import type { Setup } from "../../../viz/live/wire.ts";
 import { LiveSession } from "../../../viz/live/worker/session.ts";
 import { scenarioFrom } from "../../../viz/workerRun.ts";

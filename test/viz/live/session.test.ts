@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { boxesAt, DISC, overlap } from "../../../viz/live/boxes.ts";
 import { placeLatencies } from "../../../viz/live/latencies.ts";
 import { isOn, layOut } from "../../../viz/live/layout.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
-import { run as runScenario } from "../../../sim/run/run.ts";
+import { run as runScenario } from "../../runs.ts";
 import { readTrace } from "../../../sim/trace/decode.ts";
 import { displayOf, displays } from "../../../viz/displays/index.ts";
 import type { LiveState } from "../../../viz/live/stateWire.ts";

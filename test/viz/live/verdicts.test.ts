@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { defineArchitecture } from "../../../sim/architecture/define.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
 import { challengeOf } from "../../../viz/live/challenges.ts";
 import { setupOfScenario } from "../../../viz/live/scenario.ts";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { Log, SortedMap } from "../../../sim/protocol.ts";
 import { stateChanges } from "../../../sim/run/handlers/changes.ts";
 import { headerOf } from "../../../sim/run/header.ts";
-import { run } from "../../../sim/run/run.ts";
+import { run } from "../../runs.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
 import type { Command } from "../../../viz/live/wire.ts";
 import { answerLive } from "../../../viz/live/worker/answer.ts";

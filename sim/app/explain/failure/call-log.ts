@@ -50,7 +50,7 @@ export function callLogOf(
   // A first rerun records nothing. It confirms the digest, and measures the states.
   const rerun = (options: Partial<Parameters<typeof record>[1]>) =>
     withoutConsole(() => record(scenario, { maxSteps: STEPS_PER_EVENT * (events.count + 1_000), guard, ...options }));
-  const { result, world } = rerun({ from: Infinity, run: { write() {} } });
+  const { result, world } = rerun({ from: Infinity, run: { purpose: "report", returnsHistory: false, write() {} } });
   if (result.digest !== trace.footer.digest) return undefined;
   const until = Math.min(end, from + windowOf(world));
   // A restart is compared with the node's last call, which may be earlier.

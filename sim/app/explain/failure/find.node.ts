@@ -3,10 +3,17 @@ import { restoreMachine } from "../../../platform/guard.ts";
 import { withTimeLimit } from "../../../platform/machine.ts";
 import type { RunOptions } from "../../../run/options.ts";
 import { SourceLines } from "./source-lines.node.ts";
-import type { LoadedScenario } from "../../load/loaded.ts";
+import type { PlannedModule } from "../../../campaign/jobs/job.ts";
+import type { Registry } from "../../../scenario/load.ts";
 import { failureStory, type FindOptions } from "./find.ts";
 import type { Guard } from "./handlers/calls.ts";
 import type { SourceFinders } from "./handlers/index.ts";
+
+/** Where a run's protocol came from. `module` is undefined for a bundled protocol. */
+export interface ProtocolSource {
+  readonly module: { readonly bundled: PlannedModule } | undefined;
+  readonly registry: Registry;
+}
 
 const STALL_MS = 30_000;
 
@@ -17,7 +24,7 @@ export const guard: Guard = (act) =>
   });
 
 export function finderFor(
-  { module, registry }: LoadedScenario,
+  { module, registry }: ProtocolSource,
   options: FindOptions = {},
 ): NonNullable<RunOptions["story"]> {
   let lines: SourceLines | undefined;

@@ -7,6 +7,8 @@ import { probe } from "../../../run/probe.ts";
 import { advanceToEnd } from "../../../run/rerun.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import type { Pin } from "../../../world/timing.ts";
+import { OBSERVERS } from "../../../run/observers/index.ts";
+import type { RunOptions } from "../../../run/options.ts";
 
 /** A delay is a stall if it exceeds the median time of a message and a sync by this factor. */
 const STALL = 100;
@@ -38,8 +40,8 @@ function timeoutsOf(scenario: Scenario): number[] {
   const delays = new Map<string, number>();
   const timerSet = (name: string, delayNs: number) => void delays.set(name, Math.max(delayNs, delays.get(name) ?? 0));
   const unchecked = { ...scenario, expect: [], promised: undefined, invariants: "off" } as const;
-  const options = { history: false, lean: true, sinks: [{ event() {}, timerSet }] };
-  withoutConsole(() => probe(unchecked, options, (run) => advanceToEnd(run, MOST_STEPS)));
+  const options: RunOptions = { purpose: "search", sinks: [{ event() {}, timerSet }] };
+  withoutConsole(() => probe(unchecked, OBSERVERS, options, (run) => advanceToEnd(run, MOST_STEPS)));
   const durations = durationsOf(scenario.protocol, (scenario.world.options ?? {}) as Fields);
   return [...delays.values(), ...durations.map(({ delayNs }) => delayNs)];
 }

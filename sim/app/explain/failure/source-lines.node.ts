@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import type { PlannedModule } from "../../../campaign/jobs/job.ts";
 import { sourceOf } from "../../../protocol/variants/function-source.ts";
-import { displayPath } from "../../load/scenario-source.node.ts";
+import { displayPath } from "../../../platform/display-path.node.ts";
 import type { SourceFrame, SourceLine } from "../../../explain/steps/index.ts";
 
 const FRAME = /^\s+at (?:.*? \()?(.+?):(\d+):(\d+)\)?$/gm;

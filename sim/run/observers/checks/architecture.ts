@@ -25,8 +25,8 @@ export function observeArchitecture(run: Run): (Observer & { readonly follows: A
   if (facts === undefined) return undefined;
   const follows = new ArchitectureChecks(run.scenario);
   const hasChecks = follows.evidence().length > 0 || run.scenario.expect.some(({ type }) => type === "consistency");
-  const { lean, keepsAccount } = run.options;
-  const journal = hasChecks && (lean !== true || keepsAccount === true) ? new ChangeJournal(facts) : undefined;
+  const { purpose, keepsAccount } = run.options;
+  const journal = hasChecks && (purpose !== "search" || keepsAccount === true) ? new ChangeJournal(facts) : undefined;
   const errors = new Map<string, HandlerErrors>();
   const sleeps = new Map<string, HandlerDoubt>();
   const scans = new FullScans();

@@ -16,7 +16,7 @@ import { judgeGivenUp } from "../../checks/given-up.ts";
 import { expectationsOf } from "../../lean.ts";
 import { alertMoment } from "../../monitor.ts";
 import type { Run } from "../../run.ts";
-import type { Judgement } from "../../subject.ts";
+import type { Judgement } from "../observer.ts";
 import { missedFaultsGap } from "../../warnings/unfired.ts";
 import { observeHistory } from "./history.ts";
 import { observeInvariants } from "./invariants.ts";

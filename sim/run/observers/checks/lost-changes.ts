@@ -21,11 +21,12 @@ export function observeLostChanges(run: Run): Observer | undefined {
       const lostChanges = verdict === "fail" ? lostChangesIn(run.world).slice(0, MOST_NAMED) : [];
       return lostChanges.length === 0 ? {} : { lostChanges };
     },
+    afterStory: (result, neededLosses) => withTracedLosses(run, result, neededLosses),
   };
 }
 
 /** Keeps the lost changes that are among a story's `neededLosses`, and adds a remark for each. */
-export function withTracedLosses(run: Run, result: RunResult, neededLosses: readonly LostChange[]): RunResult {
+function withTracedLosses(run: Run, result: RunResult, neededLosses: readonly LostChange[]): RunResult {
   const { lostChanges: suspected, ...withoutLosses } = result;
   if (suspected === undefined) return result;
 

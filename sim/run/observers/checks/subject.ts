@@ -1,7 +1,7 @@
 /** Connects the judge of a protocol, or of services, to its run. */
 import { watchLeaders } from "../../cluster-view.ts";
 import type { Run } from "../../run.ts";
-import { runningOf, type Judge } from "../../subject.ts";
+import { runningOf, type Judge } from "../../judge.ts";
 import { observeHistory } from "./history.ts";
 import { observeMetrics } from "../metrics.ts";
 import type { Observer } from "../observer.ts";

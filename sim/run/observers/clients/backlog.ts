@@ -4,15 +4,6 @@ import type { Run } from "../../run.ts";
 import type { Observer } from "../observer.ts";
 import { observeWork } from "../checks/work.ts";
 
-export interface Backlog {
-  /** `operations`, or the name of the protocol's work. Undefined if no backlog grows. */
-  readonly growing: string | undefined;
-  /** The same for a backlog that grows too slowly to tell from noise in one run. */
-  readonly rising?: string | undefined;
-  /** How many operations were invoked after the warm-up. */
-  readonly invoked: number;
-}
-
 interface Level {
   readonly accepted: number;
   readonly open: number;

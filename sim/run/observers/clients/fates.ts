@@ -20,7 +20,6 @@ import type { RunResult } from "../../../scenario/outcome/result.ts";
 import { hasOnlyHistory } from "../../facts/basis.ts";
 import { copyNotesOf } from "../../lost-writes/lost-writes.ts";
 import { partitionOf } from "../../obstacles.ts";
-import { hasReport } from "../../options.ts";
 import { Reasons } from "../../reasons.ts";
 import type { Run } from "../../run.ts";
 import { observeConflicts } from "../replication/conflicts.ts";
@@ -31,8 +30,6 @@ import type { Observer } from "../observer.ts";
 import { describeReason } from "../../../explain/reasons.ts";
 
 export function observeFates(run: Run): (Observer & { readonly reasons: Reasons }) | undefined {
-  if (!hasReport(run.options)) return undefined;
-
   const reasons = new Reasons(() => run.world, floorsFor(run.scenario.world.workload.timeout));
   return {
     reasons,

@@ -19,7 +19,6 @@ import type { ReplicaReader } from "../../catch-up/reader.ts";
 import { LagTracker } from "../../catch-up/tracker.ts";
 import { impactOnClients } from "../../client-impact.ts";
 import { checksMetric } from "../../measured.ts";
-import { hasReport } from "../../options.ts";
 import type { Run } from "../../run.ts";
 import { warmupRemarks } from "../../warnings/first-election.ts";
 import { observeCopies } from "../replication/copies.ts";
@@ -30,7 +29,7 @@ import type { Observer } from "../observer.ts";
 /** The runs of hunts and sweeps have no report, so they need it only if they ask for its metric. */
 export function observeImpact(run: Run): Observer | undefined {
   const isMetricRequested = run.options.measure?.includes(CATCH_UP) || checksMetric(run.scenario, CATCH_UP);
-  const isNeeded = hasReport(run.options) || (isMetricRequested && !run.skipsRoutine);
+  const isNeeded = run.options.purpose === "report" || (isMetricRequested && !run.skipsRoutine);
   return isNeeded ? new ImpactObserver(run) : undefined;
 }
 

@@ -9,14 +9,11 @@ import { isLevel } from "../../../scenario/format/index.ts";
 import { promisesUnder } from "../../../scenario/protocol/promises.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { typedReason } from "../../obstacles.ts";
-import { hasReport } from "../../options.ts";
 import type { Run } from "../../run.ts";
 import { observeMetrics } from "../metrics.ts";
 import type { Observer } from "../observer.ts";
 
-export function observeOutcomes(run: Run): Observer | undefined {
-  if (!hasReport(run.options)) return undefined;
-
+export function observeOutcomes(run: Run): Observer {
   return {
     report() {
       const { scenario } = run;

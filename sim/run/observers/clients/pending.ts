@@ -11,7 +11,7 @@ import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
 import { World } from "../../../world/world.ts";
 import { withoutMachine } from "../../../platform/guard.ts";
 import { protocolRunning } from "../../checks/protocol-judge.ts";
-import { runningOf } from "../../subject.ts";
+import { runningOf } from "../../judge.ts";
 import type { Run } from "../../run.ts";
 import { observeMetrics } from "../metrics.ts";
 import { observeMonitoring } from "../monitoring.ts";

@@ -11,7 +11,6 @@ import { formerReplicas, heldDeadIn, membersOf } from "../../conditions/members.
 import { SplitVoteWatch } from "../../conditions/split-votes.ts";
 import { UnusedSideWatch } from "../../conditions/unused-sides.ts";
 import { replicaNames } from "../../node-views.ts";
-import { hasReport } from "../../options.ts";
 import type { Run } from "../../run.ts";
 import { observeMetrics } from "../metrics.ts";
 import type { Observer } from "../observer.ts";
@@ -19,7 +18,7 @@ import type { Observer } from "../observer.ts";
 export function observeConditions(run: Run): Observer | undefined {
   const { options, scenario } = run;
   // Real processes and services do not show their state.
-  if (!hasReport(options) || options.host !== undefined || scenario.protocol.instances !== undefined) return undefined;
+  if (options.host !== undefined || scenario.protocol.instances !== undefined) return undefined;
   let watches: readonly [InSyncWatch, SplitVoteWatch, UnusedSideWatch] | undefined;
   let founders: readonly string[] = [];
   let conditions: Conditions = {};

@@ -5,7 +5,7 @@
  * This file finds out whose leader each fault hit. From that, `metrics/failover.ts` matches faults with new leaders.
  */
 import { groupBy } from "../../../data/group-by.ts";
-import { isLeading } from "../../../explain/figure/roles.ts";
+import { isLeading } from "../../../record/leaders.ts";
 import { remark, type Remark } from "../../../explain/remarks/remark.ts";
 import { hasEffect } from "../../../faults/kinds.ts";
 import { electionMetrics } from "../../../metrics/elections.ts";

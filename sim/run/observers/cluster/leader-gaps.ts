@@ -1,7 +1,6 @@
 /** Records why no leader was elected, for the report, the figure and the replay. */
 import type { LeaderGap } from "../../../metrics/leader-gap.ts";
 import { LeaderGapWatch } from "../../leader-gaps/watch.ts";
-import { hasReport } from "../../options.ts";
 import type { Run } from "../../run.ts";
 import type { Observer } from "../observer.ts";
 
@@ -9,7 +8,7 @@ export function observeLeaderGaps(run: Run): (Observer & { gaps(): LeaderGap[] }
   const { options, scenario } = run;
   // Real processes and services do not show their state, and a schedule has no time.
   const isOpaque = options.host !== undefined || scenario.protocol.instances !== undefined;
-  if (!hasReport(options) || isOpaque || scenario.world.schedule !== undefined) return undefined;
+  if (isOpaque || scenario.world.schedule !== undefined) return undefined;
   const watch = new LeaderGapWatch();
   let leaderGaps: LeaderGap[] = [];
   return {

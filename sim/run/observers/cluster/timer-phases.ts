@@ -3,12 +3,7 @@ import { median } from "../../../kernel/distribution.ts";
 import { seconds } from "../../../kernel/time.ts";
 import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
 import type { Run } from "../../run.ts";
-
-export interface TimerPhase {
-  readonly name: string;
-  readonly periodNs: number;
-  readonly elapsedNs: number;
-}
+import type { TimerPhase } from "../../../result/sweep-facts.ts";
 
 /** A timer is slow from a second on, or from this many network delays if that is less. */
 const SLOW_DELAYS = 500;

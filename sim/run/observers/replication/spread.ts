@@ -1,13 +1,12 @@
 /** Says which write a replica missed, if `converged` is violated. That takes another run, so only a report asks. */
 import { divergenceQuery } from "../../../explain/spread/model.ts";
 import { spreadSentence } from "../../../explain/spread/words.ts";
-import { hasReport } from "../../options.ts";
 import type { Run } from "../../run.ts";
 import { spreadOf, WriteHistory } from "../../spread/index.ts";
 import type { Observer } from "../observer.ts";
 
 export function observeSpread(run: Run): Observer | undefined {
-  if (!hasReport(run.options) || run.options.host !== undefined) return undefined;
+  if (run.options.host !== undefined) return undefined;
   return {
     explain(result) {
       const query = run.isOver ? divergenceQuery(result.expectations) : undefined;

@@ -4,25 +4,14 @@ import type { TraceEvent } from "../../../trace/event.ts";
 import { ignoredFaults } from "../../warnings/ignored.ts";
 import { oppositeBlocks } from "../../warnings/opposite-blocks.ts";
 import type { Run } from "../../run.ts";
-import { runningOf } from "../../subject.ts";
+import { runningOf } from "../../judge.ts";
 import { missedFaults, unfiredFaults } from "../../warnings/unfired.ts";
 import type { Observer } from "../observer.ts";
-import { TimerPhases, type TimerPhase } from "../cluster/timer-phases.ts";
+import { TimerPhases } from "../cluster/timer-phases.ts";
+import type { BegunFault } from "../../../result/sweep-facts.ts";
 
 /** The most faults of a run that a sweep's report lists. */
 const MOST_LISTED = 3;
-
-/** A fault that the scenario lists, as it happened. `data` is that of its event. */
-export interface BegunFault {
-  readonly kind: string;
-  readonly data: unknown;
-  /** The cluster's nodes, if the fault has groups. */
-  readonly nodes: readonly string[];
-  readonly fromNs: number;
-  readonly untilNs: number | null;
-  /** The phases of the timers when the fault began. Only the first fault in the list has them. */
-  readonly timers?: readonly TimerPhase[];
-}
 
 function listFaults(run: Run): Pick<Observer, "sinks" | "close"> {
   const begun: (Pick<BegunFault, "kind" | "data" | "nodes"> & { index: number })[] = [];

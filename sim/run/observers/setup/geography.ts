@@ -19,9 +19,9 @@ const MOST_ZONES = 30;
 /** `us-east-1` or `europe-west4`, with or without a zone after it. */
 const CLOUD_REGION = /^[a-z]+-(gov-)?(north|south|east|west|central)+-?\d+/;
 
-export function observeGeography({ scenario: { world }, options }: Run): Observer | undefined {
+export function observeGeography({ scenario: { world } }: Run): Observer | undefined {
   const { regions } = world.network;
-  if (options.lean === true || (regions === undefined && world.zones.length === 0)) return undefined;
+  if (regions === undefined && world.zones.length === 0) return undefined;
   return { remarks: () => (regions === undefined ? zoneRemarks(world) : tableRemarks(world, regions)) };
 }
 

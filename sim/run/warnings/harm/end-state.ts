@@ -5,7 +5,7 @@ import { readLabelled } from "../../../metrics/labels.ts";
 import type { Facts } from "../../../scenario/outcome/expectations.ts";
 import type { ExpectationResult, FaultResult } from "../../../scenario/outcome/result.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
-import type { Ending } from "../../checks/calm.ts";
+import type { Ending } from "../../ending.ts";
 import type { WorkDone } from "../../work.ts";
 
 export interface EndState {

@@ -9,6 +9,7 @@ import type { WaitingThreads } from "../../../scenario/services/result.ts";
 import type { ServicesFacts } from "../../verdict/facts.ts";
 import { NO_RESTART } from "../../verdict/recovery/verdict.ts";
 import { callOf, placeOf } from "./stuck-threads.ts";
+import { OBSERVERS } from "../../../run/observers/index.ts";
 
 const SLICE = 200;
 const MAX_GROUPS = 4;
@@ -29,7 +30,7 @@ function waitingThreads(original: Run, instances: readonly string[], atNs: numbe
   const tracer: CodeTracer = { onOutput() {}, onMark() {}, onBoot: (node, stacks) => void readers.set(node, stacks) };
   const threadsOf = (node: string): ThreadFrames[] =>
     (readers.get(node)?.() ?? []).filter((one) => placeOf(one) !== "");
-  return rerun(original.scenario, { tracer, programs: EXPLAINING }, (run) => {
+  return rerun(original.scenario, OBSERVERS, { tracer, programs: EXPLAINING }, (run) => {
     const advanceUntil = (isThere: () => boolean, steps: number): void => {
       while (!isThere() && run.world.now < atNs - 1) if (!run.advance(steps, atNs - 1)) return;
     };

@@ -4,6 +4,7 @@ import type { Annotation } from "../../../trace/event.ts";
 import { outsiders } from "../../../world/endpoints.ts";
 import type { TracedCall } from "../../../runtime/program-settings.ts";
 import { driveToEnd } from "../../../run/drive.ts";
+import { OBSERVERS } from "../../../run/observers/index.ts";
 
 export type Step = { readonly instance: string } & ({ readonly call: TracedCall } | { readonly line: string });
 
@@ -24,7 +25,11 @@ function record(scenario: Scenario, onStep: (step: Step) => void): void {
     if (one.type === "log") onStep({ instance: names[one.node] ?? "", line: one.text });
   };
   const programs = { traceCalls: (instance: string) => (call: TracedCall) => onStep({ instance, call }) };
-  driveToEnd(scenario, { history: false, programs, sinks: [{ event() {}, annotation, takesAnnotations: "lines" }] });
+  driveToEnd(scenario, OBSERVERS, {
+    purpose: "control",
+    programs,
+    sinks: [{ event() {}, annotation, takesAnnotations: "lines" }],
+  });
 }
 
 /** A queue of lines. It joins them into long strings, which take less memory. */

@@ -10,6 +10,7 @@ import type { TestFailure } from "../../../scenario/services/result.ts";
 import type { FaultConfig } from "../../../world/config.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
 import { advanceToEnd, withoutFaults } from "../../../run/rerun.ts";
+import { OBSERVERS } from "../../../run/observers/index.ts";
 
 /** A rerun that takes this many steps more than four times the original's events is given up. */
 const EXTRA_STEPS = 100_000;
@@ -59,7 +60,7 @@ export function rerunOf(failure: Pick<TestFailure, "name" | "message">, original
     let recorder: DataRecorder | undefined;
     const sinks = change.onRecorded && [{ takesAnnotations: false, event: (one: TraceEvent) => recorder?.event(one) }];
     const options = { isSearching: true, programs: EXPLAINING, ...(sinks && { sinks }) };
-    const { result, seen } = rerun(changed(original, change, extraNs), options, (other) => {
+    const { result, seen } = rerun(changed(original, change, extraNs), OBSERVERS, options, (other) => {
       // A run that diverges from its snapshot starts again.
       recorder = sinks && new DataRecorder({ nodes: world.nodes, clients: outsiders(world) });
       return advanceToEnd(other, EXTRA_STEPS + 4 * original.events) ? undefined : other.world.schedules.positions;

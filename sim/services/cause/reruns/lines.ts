@@ -12,6 +12,7 @@ import { placesIn } from "../../verdict/error-summary.ts";
 import { Excerpts, MAX_FRAMES } from "./excerpts.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
 import { withStuckThreads } from "./stuck-threads.ts";
+import { OBSERVERS } from "../../../run/observers/index.ts";
 
 /** A rerun checks after this many events whether it can stop. */
 const EVENTS_PER_CHECK = 50;
@@ -38,7 +39,7 @@ function capture(original: Run, tracerOptions: MarkTracer, isDone: (seen: Captur
     onMark: (mark) => void seen.marks.set(keyOf(mark), mark),
     onStack: (mark, stack) => void seen.stacks.set(keyOf(mark), stack),
   };
-  rerun(original.scenario, { tracer, programs: EXPLAINING }, (run) => {
+  rerun(original.scenario, OBSERVERS, { tracer, programs: EXPLAINING }, (run) => {
     while (!isDone(seen) && run.events <= 2 * original.events && run.advance(EVENTS_PER_CHECK));
   });
   return seen;

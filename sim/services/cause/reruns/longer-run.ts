@@ -7,6 +7,7 @@ import { FINAL } from "../../../runtime/program.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { lengthenedBy, type DeploymentOptions } from "../../../scenario/services/config.ts";
 import type { TimedNote } from "../../../world/node/supervisor.ts";
+import { OBSERVERS } from "../../../run/observers/index.ts";
 
 const MAX_EXTRA_NS = seconds(1_200);
 /** Busy services are costly, so the rerun also ends once it has added this much time and this many events. */
@@ -44,7 +45,7 @@ export function longerRunOf(
   isStuck: boolean,
 ): LongerRun | undefined {
   const enough = isStuck ? ENOUGH.stuck : ENOUGH.other;
-  return rerun(prolonged(original.scenario, name), { isSearching: true, programs: EXPLAINING }, (run) => {
+  return rerun(prolonged(original.scenario, name), OBSERVERS, { isSearching: true, programs: EXPLAINING }, (run) => {
     const { notes } = run.world.supervisor;
     let failedNs = lastNs;
     let seen = 0;

@@ -7,6 +7,7 @@ import type { TraceEvent } from "../../../trace/event.ts";
 import { findDivergence, type Divergence } from "./divergence.ts";
 import type { Run } from "../../../run/run.ts";
 import { driveNow } from "../../../run/drive.ts";
+import { OBSERVERS } from "../../../run/observers/index.ts";
 
 export interface Mismatch {
   readonly digest: string;
@@ -35,12 +36,12 @@ export function startRerun(scenario: Scenario, { digest, outputDigest }: Digests
     const mismatch = isSame ? undefined : { digest, again: again.digest, divergence: findDivergence(scenario) };
     return { versions: [...versions], mismatch };
   };
-  return { options: { history: false, sinks: [{ event }] }, finish, versions };
+  return { options: { purpose: "control" as const, sinks: [{ event }] }, finish, versions };
 }
 
 /** Undefined if the scenario has no server and no command. */
 export function rerunWithServers(scenario: Scenario, first: Digests): Rerun | undefined {
   if (!hasRealPrograms(scenario)) return undefined;
   const { options, finish } = startRerun(scenario, first);
-  return finish(driveNow(scenario, options).run);
+  return finish(driveNow(scenario, OBSERVERS, options).run);
 }

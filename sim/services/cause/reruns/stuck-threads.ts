@@ -4,6 +4,7 @@ import { rerun, type Run } from "../../../run/run.ts";
 import type { ThreadFrames } from "../../../runtime/marks.ts";
 import type { CodeTracer } from "../../../runtime/process.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
+import { OBSERVERS } from "../../../run/observers/index.ts";
 
 type StuckStep = DataStep & { type: "stuck" };
 type Hang = NonNullable<DataStory["hang"]>;
@@ -29,7 +30,7 @@ function movedThreads(original: Run, { node, idleNs }: Hang, atNs: number): Thre
     return takeStacks().filter((one) => placeOf(one) !== "");
   };
   const keyOf = (one: ThreadFrames): string => `${one.process} ${one.thread} ${placeOf(one)}`;
-  return rerun(original.scenario, { tracer, programs: EXPLAINING }, (run) => {
+  return rerun(original.scenario, OBSERVERS, { tracer, programs: EXPLAINING }, (run) => {
     const idle = new Set(idleNs === undefined ? [] : before(run, idleNs).map(keyOf));
     return before(run, atNs).filter((one) => !idle.has(keyOf(one)));
   }).seen;

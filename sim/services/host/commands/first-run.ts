@@ -14,6 +14,8 @@ import { formatDuration } from "../../../scenario/values/quantities.ts";
 import type { Annotation, TraceSink } from "../../../trace/event.ts";
 import { realTimeOf } from "./calls.ts";
 import { probe } from "../../../run/probe.ts";
+import { OBSERVERS } from "../../../run/observers/index.ts";
+import type { RunOptions } from "../../../run/options.ts";
 
 const LIMIT_NS = seconds(600);
 const STEPS = 20;
@@ -42,8 +44,8 @@ function outputSink({ world }: Scenario, lines: string[]): TraceSink {
 /** 0 if the services never became ready, which the run itself then reports. */
 function timeOfFirstCall(scenario: Scenario): { callNs: number; realNs: number } {
   const lines: string[] = [];
-  const options = { history: false, lean: true, sinks: [outputSink(scenario, lines)] };
-  return probe(withoutFaults(scenario), options, (run) => {
+  const options: RunOptions = { purpose: "search", sinks: [outputSink(scenario, lines)] };
+  return probe(withoutFaults(scenario), OBSERVERS, options, (run) => {
     const { supervisor } = run.world;
     interruptibly(() => {
       while (!supervisor.notes.some(isDecisive) && run.advance(STEPS));

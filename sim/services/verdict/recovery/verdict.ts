@@ -1,7 +1,7 @@
 /** The expectation `recovers`: whether calls succeeded again after the last fault, and if not, what is stuck. */
 import { countOf, formatDuration, formatInstant, listOf } from "../../../explain/index.ts";
 import { faultNoun } from "../../../explain/links.ts";
-import type { Judgement } from "../../../run/subject.ts";
+import type { Judgement } from "../../../run/observers/observer.ts";
 import type { ExpectationResult, FaultResult } from "../../../scenario/outcome/result.ts";
 import { RECOVERS } from "../../../scenario/services/config.ts";
 import { stays } from "../../../world/faults/index.ts";

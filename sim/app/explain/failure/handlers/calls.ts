@@ -13,6 +13,7 @@ import type { State } from "../../../../runtime/snapshot.ts";
 import type { RunResult } from "../../../../scenario/outcome/result.ts";
 import type { Scenario } from "../../../../scenario/scenario.ts";
 import { writesBetween, type Write } from "./writes.ts";
+import { OBSERVERS } from "../../../../run/observers/index.ts";
 
 /** A restart is one call of `onStart`. Its `before` is the state at the crash, so its writes show what the crash lost. */
 export interface Call extends HandlerCall {
@@ -65,7 +66,7 @@ export function record(scenario: Scenario, options: RecordingOptions): Recording
     return { calls, world, isComplete: advancer.hasReached(until) };
   };
 
-  const { seen, result } = rerun({ ...scenario, protocol: recorder.protocol }, options.run ?? {}, recordRun);
+  const { seen, result } = rerun({ ...scenario, protocol: recorder.protocol }, OBSERVERS, options.run ?? {}, recordRun);
   return { calls: withWrites(seen.calls, scenario), result, world: seen.world, isComplete: seen.isComplete };
 }
 
