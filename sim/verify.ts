@@ -5,7 +5,7 @@ import { gapTexts, lesserGaps, notTestedText } from "./campaign/checks/report.ts
 import type { CountedRemark } from "./explain/remarks/remark.ts";
 import { remarkLines } from "./explain/remarks/words.ts";
 import { builtin } from "./platform/machine.ts";
-import type { RunResult } from "./scenario/outcome/result.ts";
+import type { RunResult } from "./result/result.ts";
 import { describeFailure, describeUndecided, type Described } from "./scenario/outcome/thrown.ts";
 import { shellQuoted } from "./text/shell.ts";
 import { warn } from "./text/warn.ts";

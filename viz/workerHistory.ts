@@ -5,13 +5,13 @@ import { recognise } from "../sim/check/models/recognise.ts";
 import { transactionModels } from "../sim/check/transactional.ts";
 import { ScenarioDocument } from "../sim/scenario/reading/document.ts";
 import { isLevel } from "../sim/scenario/format/index.ts";
-import { counterexampleInvocations, lacksFinalReads } from "../sim/run/checks/counterexample.ts";
+import { counterexampleInvocations, lacksFinalReads } from "../sim/observe/checks/rules/counterexample.ts";
 import { HistoryLog } from "../sim/run/logs.ts";
-import type { RunResult } from "../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../sim/result/result.ts";
 import type { Trace } from "../sim/trace/decode.ts";
 import type { HistoryData } from "./history/data.ts";
 import { historyData } from "./history/history-data.ts";
-import { RequestRoutes, routesFor } from "../sim/run/checks/request-routes.ts";
+import { RequestRoutes, routesFor } from "../sim/run/request-routes.ts";
 
 /** Configurations: what a person waits for. */
 const BUDGET = 500_000;

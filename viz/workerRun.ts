@@ -11,9 +11,9 @@ import { registryWith } from "./worker/modules.ts";
 import { loadText } from "../sim/app/load/loaded.ts";
 import { runAlone } from "../sim/app/run/run.ts";
 import { sourceLinesOf } from "./worker/sources.ts";
-import { failureStory } from "../sim/app/explain/failure/find.ts";
-import type { RunResult } from "../sim/scenario/outcome/result.ts";
-import { isSameRun } from "../sim/scenario/outcome/same-run.ts";
+import { failureStory } from "../sim/diagnose/failure/find.ts";
+import type { RunResult } from "../sim/result/result.ts";
+import { isSameRun } from "../sim/result/same-run.ts";
 import type { RunOptions } from "../sim/run/options.ts";
 
 /** Those that the run may name: a worker has one run. */

@@ -1,5 +1,5 @@
 /** Detects runs in which the scenario's fixed faults took effect but none of its random faults did. */
-import type { FaultResult } from "../scenario/outcome/result.ts";
+import type { FaultResult } from "../result/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 
 /** A result does not name its item in `faults`, so it is matched by kind and start time. In doubt it counts as random. */

@@ -7,8 +7,8 @@
  */
 import type { Remark } from "../explain/remarks/remark.ts";
 import { SUBJECT } from "../run/subject.ts";
-import type { Running } from "../run/judge.ts";
-import type { RunResult } from "../scenario/outcome/result.ts";
+import type { Running } from "../observe/judge.ts";
+import type { RunResult } from "../result/result.ts";
 import type { Override } from "../scenario/reading/overrides.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { CampaignPlan, Failure, Outcome } from "./jobs/job.ts";

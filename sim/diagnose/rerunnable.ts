@@ -3,7 +3,7 @@ import type { RunOptions } from "../run/options.ts";
 import type { RunOutcome } from "../run/run.ts";
 import type { Override } from "../scenario/reading/overrides.ts";
 import type { Scenario } from "../scenario/scenario.ts";
-import type { ProtocolSource } from "../app/explain/failure/find.node.ts";
+import type { ProtocolSource } from "./failure/find.node.ts";
 
 export interface Rerunnable extends ProtocolSource {
   /** The scenario of the finished run. */

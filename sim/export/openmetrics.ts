@@ -4,8 +4,8 @@ import type { Family } from "../metrics/series/families.ts";
 import { labelsOf, seriesKey } from "../metrics/series/labels.ts";
 import { Scraper, type ScrapeListener, type SeriesSource } from "../metrics/series/scraper.ts";
 import { Instrument } from "../metrics/series/target.ts";
-import { seriesSourceOf } from "../run/monitor.ts";
-import type { RunResult } from "../scenario/outcome/result.ts";
+import { seriesSourceOf } from "../observe/monitoring/monitor.ts";
+import type { RunResult } from "../result/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Trace } from "../trace/decode.ts";
 

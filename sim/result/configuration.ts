@@ -1,5 +1,5 @@
 /** The settings that a run of a preset simulated, and where each came from. */
-import type { FilePlace, SettingsFinding, UnknownFile } from "../scenario/presets/findings.ts";
+import type { FilePlace, SettingsFinding, UnknownFile } from "../configuration/findings.ts";
 
 export type SettingValue = string | number | boolean;
 

@@ -19,7 +19,7 @@ import { WallClockLimit } from "./driving/patience.ts";
 import { Whereabouts } from "./driving/whereabouts.ts";
 import { review, Run, type RunOptions, type RunOutcome } from "./run.ts";
 import { wallLimitMs } from "./subject.ts";
-import type { ObserverList } from "./observers/observer.ts";
+import type { ObserverList } from "./observer.ts";
 
 /** Calls `work` under a limit of wall time, because a handler may never return. The rest is for its error message. */
 export type Guard = <Result>(

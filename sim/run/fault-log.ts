@@ -2,7 +2,7 @@
 import { isCutLink } from "../explain/links.ts";
 import { NO_COST, type FaultCost } from "../metrics/faults.ts";
 import { FaultSpans, hasNoEnd } from "../record/faults.ts";
-import type { FaultResult } from "../scenario/outcome/result.ts";
+import type { FaultResult } from "../result/result.ts";
 import { stays } from "../world/faults/index.ts";
 
 export class FaultLog extends FaultSpans {

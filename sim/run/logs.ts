@@ -4,7 +4,7 @@ import { type Annotation, type TraceEvent, type TraceSink, VERSION } from "../tr
 import { sessionName } from "../runtime/program.ts";
 import { COMMAND_CALL, DEQUEUED, TEST_MACHINE } from "../trace/service-names.ts";
 import { HistoryColumns } from "./history-columns.ts";
-import type { RequestRoutes } from "./checks/request-routes.ts";
+import type { RequestRoutes } from "./request-routes.ts";
 
 /** Collects what the clients saw, with the versions that their protocol reports. */
 export class HistoryLog implements TraceSink, Iterable<HistoryEvent> {

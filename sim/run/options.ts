@@ -1,5 +1,5 @@
 import type { TracedStory } from "../explain/lost-changes.ts";
-import type { RunResult } from "../scenario/outcome/result.ts";
+import type { RunResult } from "../result/result.ts";
 import type { TraceSink } from "../trace/event.ts";
 import type { WorldOptions } from "../world/world.ts";
 import type { Run } from "./run.ts";

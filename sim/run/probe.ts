@@ -1,7 +1,7 @@
 /** Runs that their caller advances, because it waits for something other than the end. All others use `drive`. */
 import type { Scenario } from "../scenario/scenario.ts";
 import { Run, type RunOptions } from "./run.ts";
-import type { ObserverList } from "./observers/observer.ts";
+import type { ObserverList } from "./observer.ts";
 
 /** A run that is only looked at, and gets no verdict. Its real programs end when `look` returns or throws. */
 export function probe<Seen>(

@@ -3,9 +3,9 @@ import { formatTime } from "../explain/index.ts";
 import { remarkFields } from "../explain/remarks/fields.ts";
 import { appliesTo } from "../explain/remarks/remark.ts";
 import { verdictOf } from "../scenario/outcome/expectations.ts";
-import { RESULT_REVISION, type RunResult } from "../scenario/outcome/result.ts";
+import { RESULT_REVISION, type RunResult } from "../result/result.ts";
 import type { Run } from "./run.ts";
-import type { Judgement } from "./observers/observer.ts";
+import type { Judgement } from "./observer.ts";
 
 export function resultOf(run: Run, { expectations, notAsked }: Judgement): RunResult {
   const { scenario, world, options, observers, givenUp } = run;

@@ -1,6 +1,6 @@
 /** What the library's `run` returns. */
 import type { HistoryEvent } from "../check/history.ts";
-import type { RunResult } from "../scenario/outcome/result.ts";
+import type { RunResult } from "../result/result.ts";
 
 /** One run: its result, as `splitbrain run --json` prints it, and what the clients saw. `Name` is a metric's name. */
 export interface MeasuredRun<Name = string> extends Omit<RunResult, "files" | "wallTimeMs"> {

@@ -9,7 +9,7 @@ import type { Outcome, CampaignPlan } from "../campaign/jobs/job.ts";
 import type { Subject } from "../campaign/subject.ts";
 import { wordsOfMessage } from "../explain/free-text.ts";
 import { appliesTo, remark, type Remark } from "../explain/remarks/remark.ts";
-import type { RunResult } from "../scenario/outcome/result.ts";
+import type { RunResult } from "../result/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { DEFECTS } from "../scenario/services/config.ts";
 import { secretValuesOf } from "../scenario/services/secrets.ts";

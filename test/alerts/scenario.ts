@@ -1,6 +1,6 @@
 import { protocols } from "../../protocols/index.ts";
 import { run } from "../runs.ts";
-import { seriesSourceOf } from "../../sim/run/monitor.ts";
+import { seriesSourceOf } from "../../sim/observe/monitoring/monitor.ts";
 import { seriesKey } from "../../sim/metrics/series/labels.ts";
 import { Scraper } from "../../sim/metrics/series/scraper.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";

@@ -10,7 +10,7 @@ import type { PostMortem } from "../../sim/app/explain/postmortem.ts";
 import { formatJunit } from "../../sim/cli/hunt/junit.ts";
 import { escapeHtml } from "../../sim/explain/html.ts";
 import { remarkKey } from "../../sim/explain/remarks/remark.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { runSummary } from "../../viz/worker/summary.ts";
 import { sampled } from "../cases.ts";

@@ -1,8 +1,8 @@
 /** A field has one name: the rows and the replay call it what an invariant reads, on every protocol. */
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { record } from "../../sim/app/explain/failure/handlers/calls.ts";
-import { renamed, shownState, shownWrites, withPart } from "../../sim/app/explain/failure/handlers/shown.ts";
+import { record } from "../../sim/diagnose/failure/handlers/calls.ts";
+import { renamed, shownState, shownWrites, withPart } from "../../sim/diagnose/failure/handlers/shown.ts";
 import { stateOf } from "../../sim/reference/state.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { namesField } from "../../sim/scenario/protocol/state-type.ts";

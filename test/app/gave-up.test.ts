@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { failureStory } from "../../sim/app/explain/failure/find.ts";
+import { failureStory } from "../../sim/diagnose/failure/find.ts";
 import { ms } from "../../sim/index.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
 import { run } from "../runs.ts";

@@ -9,7 +9,7 @@ import {
   scenarios,
   type RaftShown,
 } from "../../sim/index.ts";
-import { SuspectRules, withSuspectRules } from "../../sim/run/warnings/suspect-rules.ts";
+import { SuspectRules, withSuspectRules } from "../../sim/observe/warnings/suspect-rules.ts";
 import { readTraceFile } from "../../sim/trace/file.node.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";

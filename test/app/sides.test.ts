@@ -1,6 +1,6 @@
 /** A violation has the same steps in either form and from every origin, and those steps alone cause it. */
 import { expect, test } from "vitest";
-import { failureStory } from "../../sim/app/explain/failure/find.ts";
+import { failureStory } from "../../sim/diagnose/failure/find.ts";
 import { loadText, registryWith } from "../../sim/app/load/loaded.ts";
 import type { Step } from "../../sim/explain/steps/index.ts";
 import { explanationLines } from "../../sim/explain/steps/text.ts";

@@ -1,7 +1,7 @@
 // @module-tag core
 import { describe, expect, it } from "vitest";
 import { failuresOf } from "../../sim/campaign/hunt/failures.ts";
-import type { ExpectationResult, RunResult, ViolationResult } from "../../sim/scenario/outcome/result.ts";
+import type { ExpectationResult, RunResult, ViolationResult } from "../../sim/result/result.ts";
 
 const violation = (invariant: string, message: string, event: number): ViolationResult => ({ invariant, message, event, at: "1s", atNs: 1e9, nodes: [] });
 const failing = (name: string, verdict: ExpectationResult["verdict"] = "fail"): ExpectationResult => ({ name, verdict, detail: `${name}: why` });

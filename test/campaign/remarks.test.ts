@@ -20,7 +20,7 @@ import { formatVerdictLine } from "../../sim/cli/run/report.ts";
 import { remarkKinds, type RemarkKind } from "../../sim/explain/remarks/kinds.ts";
 import { remark, rowOf, type Remark } from "../../sim/explain/remarks/remark.ts";
 import { remarkLines } from "../../sim/explain/remarks/words.ts";
-import { OBSERVERS } from "../../sim/run/observers/index.ts";
+import { OBSERVERS } from "../../sim/observe/index.ts";
 import { run } from "../runs.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { passed } from "../../sim/verify.ts";

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";
 import { viewHere } from "./viewing.ts";
 

@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import type { HuntResult } from "../../sim/app/hunt/result.ts";
 import { formatHunt } from "../../sim/cli/hunt/report.ts";
 import { paintFor } from "../../sim/cli/output/terminal.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { withLongerLimits } from "../time-limits.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";
 import { hasFirstRuns, startHeld } from "./held.ts";

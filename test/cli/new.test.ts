@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { scenarios, type AnyProtocol } from "../../sim/index.ts";
 import { commands } from "../../sim/cli/commands/index.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";
 import { huntJson } from "./hunting.ts";
 import { slow } from "../cases.ts";

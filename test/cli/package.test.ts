@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { isNightly, slow } from "../cases.ts";
 import { textsOf } from "../readme/pages.ts";
 import { plainEnvironment, printed, root, startProgram } from "./cli.ts";

@@ -4,7 +4,7 @@ import Ajv from "ajv";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { readTraceFile } from "../../sim/trace/file.node.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { emptyFolder, root, splitbrain } from "./cli.ts";
 
 const storm = `version: 1

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { billLines } from "../../sim/cli/run/costs.ts";
 import { paintFor } from "../../sim/cli/output/terminal.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 
 const style = { paint: paintFor(false, {}, true), columns: 80, program: "splitbrain" };
 const MS = 1_000_000;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import Ajv from "ajv";
 import { describe, expect, it } from "vitest";
 import { readTraceFile } from "../../sim/trace/file.node.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { emptyFolder, outcomeOf, root, splitbrain, start } from "./cli.ts";
 import { hasFullDevice, hasSignals } from "../platform.ts";
 

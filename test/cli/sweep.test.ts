@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
 import type { SweepJson } from "../../sim/campaign/sweep/json.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { browserTest, slowBrowserTest } from "../viz/browser.ts";
 import { splitbrain } from "./cli.ts";
 import { hasFirstRuns, hasLines, startHeld } from "./held.ts";

@@ -1,7 +1,7 @@
 /** Follows the advice of a run to change a setting, and sees the promised effect. */
 import { expect, test } from "vitest";
 import { ms, seconds } from "../../sim/protocol.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { runScenario } from "../scenario/running.ts";
 
 interface Advice {

@@ -6,7 +6,7 @@ import { mechanismSvg } from "../../sim/explain/figure/mechanism/draw.ts";
 import { FoldedAxis } from "../../sim/explain/figure/mechanism/folds.ts";
 import { mechanismText, outcomeText, roundsOf } from "../../sim/explain/figure/mechanism/words.ts";
 import { ELECTED } from "../../sim/record/leaders.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { queryOfOperation } from "../../viz/model/navigation/mechanisms.ts";
 import { withAllLanes } from "../../viz/panels/plot/outline.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { summaryOf } from "../../sim/app/explain/failure/summary.ts";
+import { summaryOf } from "../../sim/diagnose/failure/summary.ts";
 import { buildFigure } from "../../sim/explain/figure/build.ts";
 import type {
   DescribedOperation,

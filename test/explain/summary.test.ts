@@ -9,7 +9,7 @@ import { staleText } from "../../sim/explain/facts/data.ts";
 import type { Fact } from "../../sim/explain/facts/kinds.ts";
 import { summaryOfFacts } from "../../sim/explain/facts/summary.ts";
 import { harmRemark } from "../../sim/explain/remarks/remark.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { wrap } from "../../sim/text/layout.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { runSummary } from "../../viz/worker/summary.ts";

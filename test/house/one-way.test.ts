@@ -25,10 +25,10 @@ test("only sim/run constructs a run", () => {
 
 test("a world without a run only continues one, or belongs to the live cluster", () => {
   expect(using(/\bnew World\(/).filter(outside("viz/live/"))).toEqual([
-    "sim/run/handlers/rerun.ts",
-    "sim/run/observers/clients/pending.ts",
+    "sim/diagnose/calls/rerun.ts",
+    "sim/observe/clients/pending.ts",
     "sim/run/run.ts",
-    "sim/run/spread/history.ts",
+    "sim/diagnose/spread/history.ts",
     "sim/world/world.ts",
   ]);
 });
@@ -84,6 +84,6 @@ test("the command line's folders form no cycle, not even through types", () => {
 });
 
 test("outputs render an explanation, and import no part of its finder", () => {
-  const imports = files.filter(outside("sim/app/explain/failure/")).flatMap(importsOf);
-  expect(imports.filter(({ to }) => to.startsWith("sim/app/explain/failure/handlers/"))).toEqual([]);
+  const imports = files.filter(outside("sim/diagnose/failure/")).flatMap(importsOf);
+  expect(imports.filter(({ to }) => to.startsWith("sim/diagnose/failure/handlers/"))).toEqual([]);
 });

@@ -4,7 +4,7 @@ import config from "../vitest.config.ts";
 
 const CLOCK = "test/world/clock.test.ts";
 const COMMAND = "test/cli/arguments.test.ts";
-const BROWSER = "test/viz/layout.browser.test.ts";
+const BROWSER = "test/viz/layout/layout.browser.test.ts";
 const LINKS = "test/readme/links.test.ts";
 
 test.each([

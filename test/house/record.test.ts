@@ -19,8 +19,8 @@ test("only the listed files read the event faultEnd", () => {
       sim/cli/export/print-logs sim/explain/cluster/account sim/explain/cluster/recorder sim/explain/cluster/words
       sim/explain/difference sim/explain/event sim/explain/matter
       sim/explain/list/nodes sim/export/jepsen sim/export/logs/lines sim/export/perfetto
-      sim/record/faults sim/run/architecture/change-journal sim/run/checks/interim sim/run/leader-gaps/watch
-      sim/run/lost-writes/missed-write sim/run/observers/clients/impact sim/services/cause/data/recorder sim/services/debug/rerun
+      sim/record/faults sim/observe/architecture/change-journal sim/observe/checks/rules/interim sim/observe/cluster/leader-gaps/watch
+      sim/observe/replicas/lost-writes/missed-write sim/observe/clients/impact sim/services/cause/data/recorder sim/services/debug/rerun
       sim/trace/event sim/trace/gist sim/trace/state sim/world/event sim/world/faults/schedule sim/world/world
       viz/live/worker/explainer viz/overviews/requests viz/panels/eventContents
       viz/worker/sequence/of-trace
@@ -32,8 +32,8 @@ test("only the listed files name the event election.won", () => {
   expect(filesWith(/"\/?election\.won"/)).toEqual(
     listed(`
       sim/campaign/swarm/profile sim/explain/steps/survey
-      sim/export/logs/messages sim/metrics/series/consensus sim/record/leaders sim/run/leader-gaps/watch
-      sim/run/warnings/unfired sim/scenario/protocol/suggested-metrics sim/scenario/random/turns sim/scenario/versions/times
+      sim/export/logs/messages sim/metrics/series/consensus sim/record/leaders sim/observe/cluster/leader-gaps/watch
+      sim/observe/warnings/unfired sim/scenario/protocol/suggested-metrics sim/scenario/random/turns sim/scenario/versions/times
       sim/trace/service-names
   `),
   );

@@ -1,6 +1,6 @@
 /** How two runs differ in their verdicts, figures and kinds of line. Wording is not compared. */
 import { runAlone } from "../../sim/app/run/run.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { loaded, type Written } from "./scenarios.ts";
 
 export const simulate = (written: Written, runsControls = false) =>

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { askingForPromises } from "../../sim/campaign/checks/asking.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { dated, isNightly } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";

@@ -1,13 +1,13 @@
 /** The list of steps depends on a run's events alone: not on its title, and not on who reads them. */
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { summaryOf } from "../../sim/app/explain/failure/summary.ts";
+import { summaryOf } from "../../sim/diagnose/failure/summary.ts";
 import { runAlone } from "../../sim/app/run/run.ts";
 import type { Moment } from "../../sim/explain/list/moment.ts";
 import { RunSteps } from "../../sim/explain/list/run-steps.ts";
 import { declarationsOf } from "../../sim/run/declarations.ts";
 import { headerOf } from "../../sim/run/header.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { ordinaryScenario, testedProtocols } from "../registry.ts";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { clientRows } from "../../sim/app/run/figures.ts";
 import { run, scenarioText } from "../../sim/index.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";
 import { testedProtocols } from "../registry.ts";

@@ -9,7 +9,7 @@ import type { Scenario } from "../../sim/scenario/scenario.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
 import { electionTimeAt, isElectionTime } from "../../sim/metrics/leaderless.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { slow } from "../cases.ts";
 
 const parse = (text: string): Scenario => parseScenario(text, { file: "x.yaml", protocols: (name) => protocols[name], protocolNames: Object.keys(protocols) });

@@ -10,7 +10,7 @@ import { declaredInfos, metrics, metricsFor, partInfos } from "../../sim/metrics
 import type { AnyProtocol } from "../../sim/protocol.ts";
 import { run } from "../runs.ts";
 import { isProgram } from "../../sim/runtime/program.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import type { Expectation, Scenario } from "../../sim/scenario/scenario.ts";
 import { outsiders } from "../../sim/world/endpoints.ts";

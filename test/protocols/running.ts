@@ -5,7 +5,7 @@ import { protocols } from "../../protocols/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { type RunOptions } from "../../sim/run/run.ts";
 import { run, startRun } from "../runs.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { faults as kinds } from "../../sim/world/faults/index.ts";
 import { bundled, load, runFile } from "./running.ts";
 import { slow } from "../cases.ts";

@@ -3,7 +3,7 @@ import { protocols } from "../../protocols/index.ts";
 import { driveNow } from "../../sim/run/drive.ts";
 import { review } from "../../sim/run/run.ts";
 import { load } from "../../sim/scenario/load.ts";
-import { OBSERVERS } from "../../sim/run/observers/index.ts";
+import { OBSERVERS } from "../../sim/observe/index.ts";
 
 it("checks a run's limits within 1,000 steps, however little wall time they take", () => {
   const text = "{ version: 1, protocol: lww-register, nodes: 2, duration: 10s, workload: { rate: 100/s } }";

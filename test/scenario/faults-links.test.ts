@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { ms } from "../../sim/kernel/time.ts";
-import { isValid } from "./schema.ts";
+import { isValid } from "./input/schema.ts";
 import { mistakes, scenarioOf } from "./support.ts";
 
 const item = (fault: string): string => `nodes: 5\nfaults: [{ at: 5s, ${fault} }]`;

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { cases } from "../cases.ts";
 import { bundled, bundledContext, contractExample } from "./bundled.ts";
-import { isValid, schema } from "./schema.ts";
+import { isValid, schema } from "./input/schema.ts";
 import { mistakesIn } from "./support.ts";
 
 /** What the schema says of a text that begins after its `version` and `protocol`. */

@@ -1,6 +1,6 @@
 /** Runs of scenario texts with the bundled protocols. */
 import { parseScenario } from "../../sim/scenario/parse.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { run } from "../runs.ts";
 import { bundledContext } from "./bundled.ts";
 

@@ -6,7 +6,7 @@ import { parseScenario } from "../../sim/scenario/parse.ts";
 import { run } from "../runs.ts";
 import { sampled } from "../cases.ts";
 import { bundledContext } from "./bundled.ts";
-import { isValid } from "./schema.ts";
+import { isValid } from "./input/schema.ts";
 import { mistakes, scenarioOf } from "./support.ts";
 
 const wrong = (text: string): string[] => mistakes(`workload: { ${text} }`);

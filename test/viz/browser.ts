@@ -12,7 +12,7 @@ import { afterAll, test } from "vitest";
 import { findChromium } from "../../sim/cli/view/chromium.ts";
 import { slow } from "../cases.ts";
 import { lagMs, trackWork } from "./idle.ts";
-import { openPanes } from "./panes.ts";
+import { openPanes } from "./layout/panes.ts";
 
 const VIEWER = fileURLToPath(new URL("../../.dist/viewer", import.meta.url));
 

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { failureStory } from "../../sim/app/explain/failure/find.ts";
+import { failureStory } from "../../sim/diagnose/failure/find.ts";
 import { loadText } from "../../sim/app/load/loaded.ts";
 import { run } from "../../sim/index.ts";
 import { run as runScenario } from "../runs.ts";

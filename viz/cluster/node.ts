@@ -4,7 +4,7 @@ import type { Line, Shape } from "../drawing/figure.ts";
 import type { Point } from "../model/layout/cluster.ts";
 import { termToken } from "../model/layout/palette.ts";
 import { statusWords, type Span } from "../model/narrative/story.ts";
-import { NAME_SIZE, ROLE_SIZE, roleTexts, roleWords, statusSentence } from "../panels/clusterWords.ts";
+import { NAME_SIZE, ROLE_SIZE, roleTexts, roleWords, statusSentence } from "../panels/cluster/clusterWords.ts";
 import { NodeDisc } from "./disc.ts";
 import { rectangleAt, type Rectangle } from "../../sim/explain/figure/shapes.ts";
 import { labelBox } from "./ring.ts";

@@ -1,6 +1,6 @@
 /** Draws a node's data as lines below its disc. Each line is made of simple shapes, centred on the disc. */
 import { countOf, formatDuration } from "../../sim/text/units.ts";
-import { shortened } from "../panels/clusterWords.ts";
+import { shortened } from "../panels/cluster/clusterWords.ts";
 import { textWidth } from "../theme.ts";
 import type { Copy, LeaseDrawn, LogExtent, NodeDrawn, QueueDrawn } from "./data.ts";
 import { termClass } from "../model/layout/palette.ts";

@@ -5,7 +5,7 @@ import { countOf, formatCount, formatRatio } from "../../sim/text/units.ts";
 import type { Outcome } from "../../sim/campaign/jobs/job.ts";
 import { h, setText } from "../dom.ts";
 import type { ScenarioText } from "../model/wire.ts";
-import { remarkElements } from "../panels/remarks.ts";
+import { remarkElements } from "../panels/verdict/remarks.ts";
 import { Found } from "./found.ts";
 import { Hunt } from "./hunt.ts";
 import type { Workshop } from "./pool.ts";

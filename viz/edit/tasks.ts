@@ -3,7 +3,7 @@ import type { Outcome } from "../../sim/campaign/jobs/job.ts";
 import type { Trouble } from "../../sim/campaign/hunt/trouble.ts";
 import type { Told } from "../../sim/explain/way.ts";
 import type { Diagnostic } from "../../sim/scenario/reading/diagnostics.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import type { ExperimentDone, ExperimentTask } from "../experiment/wire.ts";
 import type { CarriedModule } from "../model/navigation/carried.ts";
 import type { FixedOutcome } from "../model/narrative/outcome.ts";

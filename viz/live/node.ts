@@ -11,7 +11,7 @@ import type { StateHeader } from "../view.ts";
 import type { LiveState } from "./stateWire.ts";
 import { NodeMark } from "../cluster/node.ts";
 import { textLine, type Line } from "../drawing/figure.ts";
-import { NAME_SIZE, shortened } from "../panels/clusterWords.ts";
+import { NAME_SIZE, shortened } from "../panels/cluster/clusterWords.ts";
 import { fitted, linesOf } from "../../sim/explain/figure/canvas.ts";
 
 /** How far above a node its client is, at zoom 1. */

@@ -16,7 +16,7 @@ import type { Run } from "../model/run.ts";
 import { color } from "../theme.ts";
 import type { Panel, View } from "../view.ts";
 import { panAndZoom } from "./drag.ts";
-import { HistoryVerdict } from "./historyVerdict.ts";
+import { HistoryVerdict } from "./verdict/historyVerdict.ts";
 
 // Sizes are in pixels.
 /** Kept small, so that all clients fit. */

@@ -14,10 +14,10 @@ import { cutLinks, groupsReached, groupsUnder, type Point } from "../model/layou
 import type { Run } from "../model/run.ts";
 import type { FaultSpan } from "../model/narrative/story.ts";
 import type { Panel, View } from "../view.ts";
-import { ClusterClients, type ClientRow } from "./clusterClients.ts";
-import { ClusterGround, visibleFaults } from "./clusterGround.ts";
+import { ClusterClients, type ClientRow } from "./cluster/clusterClients.ts";
+import { ClusterGround, visibleFaults } from "./cluster/clusterGround.ts";
 import { MessageDots, showsMechanism } from "./clusterMessages.ts";
-import { ClusterNodes } from "./clusterNodes.ts";
+import { ClusterNodes } from "./cluster/clusterNodes.ts";
 import { clusterLegend, legendButton } from "./legend.ts";
 import { LabelSpace, type Rectangle } from "../../sim/explain/figure/shapes.ts";
 import { mechanismMarks } from "../cluster/mechanism.ts";

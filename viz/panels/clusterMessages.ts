@@ -5,7 +5,7 @@ import type { Flight } from "../model/run.ts";
 import { bundlesOf } from "../model/layout/bundles.ts";
 import type { View } from "../view.ts";
 import type { Places } from "./cluster.ts";
-import { BundleLines } from "./clusterBundles.ts";
+import { BundleLines } from "./cluster/clusterBundles.ts";
 import { Grants } from "../step/grants.ts";
 import { openStep } from "../step/replay.ts";
 import { xy, type LabelSpace } from "../../sim/explain/figure/shapes.ts";

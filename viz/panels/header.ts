@@ -10,8 +10,8 @@ import { textOfRun } from "../edit/textOf.ts";
 import { manualLink } from "../start/manualLink.ts";
 import { newScenario } from "../start/newScenario.ts";
 import { menu } from "./menu.ts";
-import { verdicts } from "./verdicts.ts";
-import type { WhatIfActions } from "./whatIf.ts";
+import { verdicts } from "./verdict/verdicts.ts";
+import type { WhatIfActions } from "./what-if/whatIf.ts";
 
 /** What the header can ask of the page. */
 export interface PageActions extends WhatIfActions, EditActions {

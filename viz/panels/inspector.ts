@@ -14,7 +14,7 @@ import type { Panel, View } from "../view.ts";
 import { byKey, contentsOf } from "./eventContents.ts";
 import { hideCutLine } from "./fitting.ts";
 import { tree } from "./tree.ts";
-import { BROKEN_AS_EXPECTED } from "./verdicts.ts";
+import { BROKEN_AS_EXPECTED } from "./verdict/verdicts.ts";
 import { plainText } from "../model/layout/plainText.ts";
 import { nodeParts } from "./nodeInspector.ts";
 import { StepSection } from "../step/replay.ts";

@@ -12,7 +12,7 @@ import { termClass } from "../model/layout/palette.ts";
 import type { OpenField } from "../model/wire.ts";
 import { textWidth } from "../theme.ts";
 import type { StateView } from "../view.ts";
-import { sharedColumns } from "./logColumns.ts";
+import { sharedColumns } from "./tables/logColumns.ts";
 import { NodeHeads, type StateTable } from "./stateTable.ts";
 import { displayed, displayOf } from "../displays/index.ts";
 

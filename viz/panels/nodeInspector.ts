@@ -8,7 +8,7 @@ import { plainText, sizeText } from "../model/layout/plainText.ts";
 import type { Span } from "../model/narrative/story.ts";
 import type { FieldShown } from "../model/wire.ts";
 import type { StateHeader, StateView } from "../view.ts";
-import { statusSentence } from "./clusterWords.ts";
+import { statusSentence } from "./cluster/clusterWords.ts";
 import { tree } from "./tree.ts";
 import { withLabel } from "../labels.ts";
 

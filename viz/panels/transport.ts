@@ -3,7 +3,7 @@ import { formatCount } from "../../sim/text/units.ts";
 import { h, icon, iconButton, setAttribute, setText } from "../dom.ts";
 import { moment } from "../model/layout/clocktext.ts";
 import type { Panel, View } from "../view.ts";
-import { whatIfMenu, type WhatIfActions } from "./whatIf.ts";
+import { whatIfMenu, type WhatIfActions } from "./what-if/whatIf.ts";
 import { menu } from "./menu.ts";
 
 /** `viewControls`: the contents of the menu View. */

@@ -1,4 +1,4 @@
-/** The thumbnail data of each bundled scenario, by name. test/viz/start.test.ts generates glimpses.json. */
+/** The thumbnail data of each bundled scenario, by name. test/viz/site/start.test.ts generates glimpses.json. */
 import type { Glimpse } from "./glimpse.ts";
 import text from "./glimpses.json?raw";
 

@@ -5,7 +5,7 @@ import type { RunFigure } from "../../sim/explain/figure/model.ts";
 import { readFacts } from "../../sim/explain/figure/read.ts";
 import type { Summary } from "../../sim/explain/steps/index.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { TraceError, type Trace } from "../../sim/trace/decode.ts";
 import { eventsOf, modelOfRun } from "../workerHistory.ts";
 import { floorsFor } from "../../sim/metrics/outages/outage.ts";

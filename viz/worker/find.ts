@@ -5,7 +5,7 @@ import type { Words } from "../../sim/explain/event.ts";
 import { CausalTraces } from "../../sim/explain/causes/traces.ts";
 import { recordedOutages, Waits } from "../../sim/explain/wait.ts";
 import type { Broken } from "../../sim/explain/way.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import type { Trace } from "../../sim/trace/decode.ts";
 import { EventLookup } from "../../sim/trace/lookup.ts";
 import { Reading } from "../find/reading.ts";

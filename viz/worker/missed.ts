@@ -5,7 +5,7 @@
  */
 import { operationsOf } from "../../sim/check/index.ts";
 import { briefText } from "../../sim/explain/refutation.ts";
-import { missedWrite } from "../../sim/run/lost-writes/missed-write.ts";
+import { missedWrite } from "../../sim/observe/replicas/lost-writes/missed-write.ts";
 import type { Trace } from "../../sim/trace/decode.ts";
 import type { Desk } from "../model/indexing/desk.ts";
 import type { Story, Trouble } from "../model/narrative/story.ts";

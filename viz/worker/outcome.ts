@@ -11,7 +11,7 @@ import { declareMetrics, formatMeasured, metricInfo, shownUnit } from "../../sim
 import { showsProblem } from "../../sim/scenario/outcome/harm.ts";
 import type { Override } from "../../sim/scenario/reading/overrides.ts";
 import { withAnswer } from "../../sim/scenario/outcome/question.ts";
-import type { ExpectationResult, RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { ExpectationResult, RunResult } from "../../sim/result/result.ts";
 import type { Incident, Scenario } from "../../sim/scenario/scenario.ts";
 import { flowText } from "../../sim/scenario/reading/written.ts";
 import type { TraceHeader } from "../../sim/trace/event.ts";

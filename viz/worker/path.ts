@@ -3,7 +3,7 @@ import { describePath } from "../../sim/explain/causal-path.ts";
 import type { Reading } from "../../sim/explain/reading.ts";
 import { wayTo, type Broken, type Told } from "../../sim/explain/way.ts";
 import { isLevel } from "../../sim/scenario/format/index.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import type { Trace } from "../../sim/trace/decode.ts";
 import { counterexampleIn } from "../workerHistory.ts";
 import type { FailureStory } from "../../sim/explain/steps/index.ts";

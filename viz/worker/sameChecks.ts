@@ -4,7 +4,7 @@ import { driveToEnd } from "../../sim/run/drive.ts";
 import { expectationsOf } from "../../sim/run/lean.ts";
 import { upgradedResult } from "../../sim/scenario/outcome/stored-result.ts";
 import { isLevel } from "../../sim/scenario/format/index.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import { flowText } from "../../sim/scenario/reading/written.ts";
 import type { Trace } from "../../sim/trace/decode.ts";
 import type { TraceHeader } from "../../sim/trace/event.ts";
@@ -15,7 +15,7 @@ import { scenarioFrom } from "../workerRun.ts";
 import type { CommonGround } from "../compare/data.ts";
 import type { SettingDifference } from "../compare/settings.ts";
 import { keysDroppedBy } from "../../sim/scenario/derived.ts";
-import { OBSERVERS } from "../../sim/run/observers/index.ts";
+import { OBSERVERS } from "../../sim/observe/index.ts";
 
 /** A longer run gets no further checks, because the comparison waits for them. */
 const MOST_EVENTS = 1_000_000;

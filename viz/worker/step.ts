@@ -6,11 +6,17 @@
 import { protocols } from "../../protocols/index.ts";
 import type { FailureStory, Step } from "../../sim/explain/steps/index.ts";
 import { equal, type AnyProtocol } from "../../sim/protocol.ts";
-import { plain, stateChanges, type StateChange } from "../../sim/run/handlers/changes.ts";
-import type { HandlerCall } from "../../sim/run/handlers/recorder.ts";
-import { HandlerRerun } from "../../sim/run/handlers/rerun.ts";
-import { effectTexts, grantOf, handledOf, hasSentences, sentenceOf } from "../../sim/run/handlers/wording.ts";
-import { catchUpsIn, conflictIn, historyOfTrace, spreadOf, type WriteHistory } from "../../sim/run/spread/index.ts";
+import { plain, stateChanges, type StateChange } from "../../sim/diagnose/calls/changes.ts";
+import type { HandlerCall } from "../../sim/diagnose/calls/recorder.ts";
+import { HandlerRerun } from "../../sim/diagnose/calls/rerun.ts";
+import { effectTexts, grantOf, handledOf, hasSentences, sentenceOf } from "../../sim/diagnose/calls/wording.ts";
+import {
+  catchUpsIn,
+  conflictIn,
+  historyOfTrace,
+  spreadOf,
+  type WriteHistory,
+} from "../../sim/diagnose/spread/index.ts";
 import type { CatchUpFacts, SideCatchUp } from "../../sim/explain/list/catch-ups.ts";
 import type { RunConflict, Spread, SpreadQuery } from "../../sim/explain/spread/model.ts";
 import type { TraceEvent, TraceFooter, TraceHeader } from "../../sim/trace/event.ts";
@@ -21,7 +27,7 @@ import { registryWith } from "./modules.ts";
 import { deferredStory, protocolOf } from "../workerRun.ts";
 import { sourceOf } from "./sources.ts";
 import { loadText } from "../../sim/app/load/loaded.ts";
-import type { RunResult } from "../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../sim/result/result.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 
 /** Of changes, and of effects, in one step. */

@@ -1,6 +1,6 @@
 /** The containers of Compose files and of Kubernetes workloads. */
 import type { DeployedContainer } from "../../protocol.ts";
-import type { FilePlace } from "../../scenario/presets/findings.ts";
+import type { FilePlace } from "../../configuration/findings.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { Source } from "../../scenario/reading/document.ts";
 import { documentsOf, type ComposeDocument } from "../../services/compose/document.ts";

@@ -1,6 +1,6 @@
 /** Bitnami's values for Kafka, as the containers and the properties that the chart makes of them. */
 import type { FileEntry } from "../../protocol.ts";
-import { normalizedText, readableEntries } from "../../scenario/presets/files.ts";
+import { normalizedText, readableEntries } from "../../configuration/files.ts";
 import type { Manifest } from "../../scenario/presets/manifests.ts";
 import type { LocatedContainer } from "./containers.ts";
 

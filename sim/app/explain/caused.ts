@@ -1,8 +1,8 @@
 /** Whether a fault caused an event, decided by running the scenario again without that fault. */
-import type { FaultResult } from "../../scenario/outcome/result.ts";
+import type { FaultResult } from "../../result/result.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import type { Evidence } from "./evidence.node.ts";
-import type { Rerun } from "./rerun.ts";
+import type { Rerun } from "../../diagnose/rerun.ts";
 
 /**
  * True if fewer events of its kind occur without the fault. Any fault shifts later events a little, so the other run gets

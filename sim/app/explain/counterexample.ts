@@ -1,8 +1,8 @@
 /** The operations that a violated consistency level is about. */
 import type { Trouble } from "../../campaign/hunt/trouble.ts";
-import { counterexampleInvocations } from "../../run/checks/counterexample.ts";
+import { counterexampleInvocations } from "../../observe/checks/rules/counterexample.ts";
 import { HistoryLog } from "../../run/logs.ts";
-import { routesFor } from "../../run/checks/request-routes.ts";
+import { routesFor } from "../../run/request-routes.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import type { Evidence } from "./evidence.node.ts";
 

@@ -1,9 +1,9 @@
 /** When a metric passed its limit. An expectation reports the worst moment, which can be much later. */
 import type { Trouble } from "../../campaign/hunt/trouble.ts";
-import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult } from "../../result/result.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import type { Evidence } from "./evidence.node.ts";
-import type { Rerun } from "./rerun.ts";
+import type { Rerun } from "../../diagnose/rerun.ts";
 
 /** The events that carry a measurement, so that a path can lead to them. */
 const MEASURING = new Set(["emit", "ok", "fail", "info"]);

@@ -7,13 +7,13 @@ import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { repeatIfDivergedAsync } from "../load/snapshots.ts";
 import { cannotRerun, CODE_CHANGED } from "../load/subject.node.ts";
 import { isTraceFile } from "../load/trace-file.node.ts";
-import { findChances } from "./chances.ts";
+import { findChances } from "../../diagnose/remedies/chances.ts";
 import { evidenceOf, type Evidence } from "./evidence.node.ts";
 import { openingOf, postMortemOf, type PostMortem } from "./postmortem.ts";
-import { remediesFor, type Remedies } from "./remedies.ts";
-import { Rerun } from "./rerun.ts";
+import { remediesFor, type Remedies } from "../../diagnose/remedies/remedies.ts";
+import { Rerun } from "../../diagnose/rerun.ts";
 import { troubleOf, type Trouble } from "../../campaign/hunt/trouble.ts";
-import type { Trials } from "./trial.ts";
+import type { Trials } from "../../diagnose/remedies/trial.ts";
 import { rerunnable, type Simulate } from "./rerunnable.node.ts";
 import type { Caller } from "../caller.ts";
 import type { Files } from "../host.ts";
@@ -22,7 +22,7 @@ import { requireWithinBudget } from "../run/aborted.ts";
 import type { Budget } from "../run/budget.node.ts";
 import { simulate } from "../run/simulate.node.ts";
 import { debugOfferOf, type DebugOffer } from "../../services/debug/offer.ts";
-import { isSameRun } from "../../scenario/outcome/same-run.ts";
+import { isSameRun } from "../../result/same-run.ts";
 
 export interface Explained {
   readonly postMortem: PostMortem;

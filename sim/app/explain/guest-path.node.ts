@@ -7,7 +7,7 @@ import type { TraceEvent } from "../../trace/event.ts";
 import { displayPath } from "../../platform/display-path.node.ts";
 import type { Evidence } from "./evidence.node.ts";
 import { GuestProbe, type Undone } from "./guest-probe.ts";
-import type { Rerun } from "./rerun.ts";
+import type { Rerun } from "../../diagnose/rerun.ts";
 import type { SourceLine } from "../../explain/steps/index.ts";
 import type { LoadedScenario } from "../load/loaded.ts";
 

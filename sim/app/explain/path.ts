@@ -7,7 +7,7 @@ import { isAsyncNode } from "../../guests/common/guest.ts";
 import { counterexampleOf } from "./counterexample.ts";
 import type { Evidence } from "./evidence.node.ts";
 import { guestPath } from "./guest-path.node.ts";
-import type { Rerun } from "./rerun.ts";
+import type { Rerun } from "../../diagnose/rerun.ts";
 
 export interface PathStep extends Told {
   /** Absent for what no handler did, such as a fault or a plain client's invocation. */

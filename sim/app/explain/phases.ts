@@ -1,10 +1,10 @@
 /** The timeline of a post-mortem: fault, first symptom, detection, reaction, recovery. */
 import { describeEvent, describeFault, formatDuration } from "../../explain/index.ts";
-import type { FaultResult } from "../../scenario/outcome/result.ts";
+import type { FaultResult } from "../../result/result.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import type { EventLookup } from "../../trace/lookup.ts";
 import { isCausedBy } from "./caused.ts";
-import type { Rerun } from "./rerun.ts";
+import type { Rerun } from "../../diagnose/rerun.ts";
 import { isDetection } from "../../metrics/detection.ts";
 import type { Evidence } from "./evidence.node.ts";
 import type { Trouble } from "../../campaign/hunt/trouble.ts";

@@ -19,7 +19,7 @@ import { runAlone } from "../run/run.ts";
 import { slugOf } from "../../text/slug.ts";
 import { UsageError } from "../../input/usage-error.ts";
 import type { Caller } from "../caller.ts";
-import { finderFor } from "../explain/failure/find.node.ts";
+import { finderFor } from "../../diagnose/failure/find.node.ts";
 import type { FailureStory } from "../../explain/steps/index.ts";
 
 export interface ExploreReport extends ExploreResult {

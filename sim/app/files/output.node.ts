@@ -3,7 +3,7 @@ import { accessSync, closeSync, constants, existsSync, lstatSync, mkdirSync, ope
 import { basename, dirname, join, resolve } from "node:path";
 import { getSystemErrorMap } from "node:util";
 import type { HistoryEvent } from "../../check/history.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { TraceFile } from "../../trace/file.node.ts";
 import { UsageError } from "../../input/usage-error.ts";
 import { claimPartFile } from "../../trace/part-file.node.ts";

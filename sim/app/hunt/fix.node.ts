@@ -10,7 +10,7 @@ import { withoutResult } from "../../campaign/jobs/run-job.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { remark } from "../../explain/remarks/remark.ts";
 import { restoreMachine } from "../../platform/guard.ts";
-import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 
 /** `asWritten` is the run of the scenario as written, if that has anything to report. */

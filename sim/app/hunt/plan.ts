@@ -11,7 +11,7 @@
  * 4. `Tally` folds the outcomes, and `huntVerdict` decides.
  * 5. `shrinker` (`app/hunt/shrinker.ts`) shrinks a failure, within the assumptions in `campaign/shrink/assumptions.ts`.
  * 6. `writeSmallest` (`app/hunt/replay.ts`) writes the scenario, and runs that file into a trace with its explanation.
- *    `app/explain/failure` reruns it, slices its calls (`handlers`), and groups those into `rows`.
+ *    `diagnose/failure` reruns it, slices its calls (`handlers`), and groups those into `rows`.
  * 7. `splitbrain view` serves the trace to `viz/worker.ts`, which indexes it for the replay.
  *
  * `shrink` (`app/hunt/shrink.node.ts`) uses steps 3, 5 and 6. `assertProperty` is in `property.ts` and `app/property`.

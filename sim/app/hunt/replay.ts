@@ -13,7 +13,7 @@ import { completeAsync } from "../../platform/generators.ts";
 import type { Driving } from "../../run/drive.ts";
 import type { RunOptions } from "../../run/options.ts";
 import type { RunOutcome } from "../../run/run.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Files, TraceOutput } from "../host.ts";
 import { runOnce } from "../run/run.ts";

@@ -10,7 +10,7 @@ import { nextTurn } from "../../platform/next-turn.ts";
 import { drive } from "../../run/drive.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import { inTurns } from "../run/simulate.node.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 /** Repeats a failure of real programs from nothing. Undefined for any other, and if it is abandoned. */
 export async function confirm(

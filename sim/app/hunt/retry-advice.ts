@@ -8,7 +8,7 @@ import { drive } from "../../run/drive.ts";
 import { review } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { inTurns } from "../run/simulate.node.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 /**
  * Sentences to append, or nothing. Turning retries off changes the whole run, so a pass without them is not enough: an

@@ -15,7 +15,7 @@ import type { Mutant } from "../../protocol.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
-import type { NotAsked } from "../../scenario/outcome/result.ts";
+import type { NotAsked } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { acceptProperties, embedProperties } from "../../scenario/protocol/properties.ts";
 import { pinDate } from "../../scenario/services/date.ts";

@@ -6,7 +6,7 @@ import { runJob } from "../../campaign/jobs/run-job.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { UsageError } from "../../input/usage-error.ts";
-import { pinnedFaults } from "../explain/failure/pinned-faults.ts";
+import { pinnedFaults } from "../../diagnose/failure/pinned-faults.ts";
 import { DEFAULT_FOLDER } from "../files/output.node.ts";
 import { expectShortRuns } from "../run/engine.node.ts";
 import { ShrinkWorkers } from "./executor.ts";

@@ -5,7 +5,7 @@ import type { RepeatedRequests } from "../../explain/repeated-requests.ts";
 import { rerun, type Run } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { neverRetries } from "../../scenario/workload/workload.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 /** Sentences to append, or nothing. Turning retries off shifts the run, so a request must also have arrived twice. */
 export function undeclaredRetryAdvice(

@@ -1,7 +1,7 @@
 /** Which of a user's module's exports is its protocol, in Node.js and in the browser. */
 import { protocols } from "../../../protocols/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { withSuspectRules } from "../../run/warnings/suspect-rules.ts";
+import { withSuspectRules } from "../../observe/warnings/suspect-rules.ts";
 import { PROTOCOL_FIELDS } from "../../scenario/protocol/protocol-fields.ts";
 
 export const looksLikeProtocol = (value: unknown): boolean =>

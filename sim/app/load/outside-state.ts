@@ -14,7 +14,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { rerun } from "../../run/run.ts";
 import { load } from "../../scenario/load.ts";
 import { NO_GUARANTEES } from "../../scenario/protocol/added-guarantees.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 /** A file of the module, as its author wrote it. */
 export interface SourceFile {

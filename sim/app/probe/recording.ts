@@ -4,7 +4,7 @@ import { rerun, type Run } from "../../run/run.ts";
 import { hooksCalling, type Occasion } from "../../runtime/invariants/dispatch.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Shown } from "../../trace/change.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 export interface RecordedCall {
   readonly node: string;

@@ -1,7 +1,7 @@
 /** Runs that exceeded their budget. */
 import { formatInstant } from "../../explain/index.ts";
 import { AbortedError } from "../../platform/aborted-error.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 
 /** `aborted at 3.390s: it exceeded …`; undefined for a run that stayed within its budget. */
 export function abortedText({ givenUp, virtualTimeNs }: RunResult): string | undefined {

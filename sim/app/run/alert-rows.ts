@@ -2,7 +2,7 @@
 import { alertMoments, describeDetection, type AlertMoment } from "../../explain/alerts.ts";
 import { countOf, formatCount, formatDuration, formatMetric, formatRatio } from "../../explain/index.ts";
 import { isMissed, type AlertGrades } from "../../metrics/alerts/grade.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 
 const MOST_ROWS = 16;
 /** When rows are left out, the first kinds are kept. */

@@ -6,7 +6,7 @@ import { formatMeasured, metricInfo } from "../../metrics/index.ts";
 import { isReadOnly } from "../../metrics/operations.ts";
 import { lengthOf, type Outage } from "../../metrics/outages/outage.ts";
 import type { Span } from "../../metrics/window.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { withBounds } from "../../metrics/bounds.ts";
 import { ratio } from "../../metrics/metric.ts";
 import { metricValue } from "../../metrics/result-key.ts";

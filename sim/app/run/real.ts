@@ -13,7 +13,7 @@ import type { PlannedModule } from "../../campaign/jobs/job.ts";
 import type { RunHost } from "../../run/options.ts";
 import { openRun } from "../../run/probe.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 /** A bundled protocol's name, or the user's module as the driver bundled it. */
 export interface NodeCode {

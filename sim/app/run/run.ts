@@ -72,7 +72,7 @@ export function* runOnce(
 }
 
 /**
- * Returns the function that does a control run: the scenario without one of its faults (see `run/controls.ts`). That
+ * Returns the function that does a control run: the scenario without one of its faults (see `observe/clients/controls.ts`). That
  * function returns undefined if the control run does not finish.
  */
 function controlRunner({ guard }: Driving): RunOptions["control"] {

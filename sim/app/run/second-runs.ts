@@ -13,7 +13,7 @@ import { withRemarks } from "../../explain/remarks/fields.ts";
 import { remark } from "../../explain/remarks/remark.ts";
 import { withCure } from "../../scenario/outcome/incident.ts";
 import { withAnswer } from "../../scenario/outcome/question.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 
 export interface NeededRun {

@@ -1,7 +1,7 @@
 /** Tracing the code of services is slow, so `run` does it only in a second run, once their test has failed or hung. */
 import type { RunOptions, RunOutcome } from "../../run/run.ts";
 import { stalledIn } from "../../services/cause/causes.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { TraceFile } from "../../trace/file.node.ts";
 
 /** A longer run is left to `explain`. */

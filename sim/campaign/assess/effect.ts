@@ -7,11 +7,11 @@ import { isUnserved } from "../../metrics/fates/record.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import { kindOf } from "../../metrics/operations.ts";
 import { lengthOf, MIN_PARTIAL_NS, type Outage } from "../../metrics/outages/outage.ts";
-import { replicaNames } from "../../run/node-views.ts";
-import { observeHistory } from "../../run/observers/checks/history.ts";
-import { observeMetrics } from "../../run/observers/metrics.ts";
+import { replicaNames } from "../../observe/replicas/node-views.ts";
+import { observeHistory } from "../../observe/checks/history.ts";
+import { observeMetrics } from "../../observe/metrics.ts";
 import type { Run } from "../../run/run.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { MIN_AFFECTED } from "../../trace/outage.ts";
 import { ConsumerWaits } from "./consumers.ts";
 

@@ -1,5 +1,5 @@
 /** What a capacity search requires of a cell. */
-import { limitedResources } from "../../run/observers/cluster/utilization.ts";
+import { limitedResources } from "../../observe/cluster/utilization.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { WorkloadConfig } from "../../world/config.ts";
 

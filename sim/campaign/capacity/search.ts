@@ -1,7 +1,7 @@
 /** Finds the highest rate that one seed sustains. The whole search is one job, so journals and workers need nothing more. */
 import { metricInfo } from "../../metrics/index.ts";
 import type { Utilization } from "../../metrics/utilization.ts";
-import { GROWTH } from "../../run/observers/clients/backlog.ts";
+import { GROWTH } from "../../observe/clients/backlog.ts";
 import type { Backlog } from "../../result/sweep-facts.ts";
 import { CAPACITY } from "../../scenario/experiment/capacity.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";

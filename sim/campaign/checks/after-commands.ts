@@ -19,7 +19,7 @@ import { withinMs } from "../swarm/timeline.ts";
 import { isLiveness } from "./generated.ts";
 import { isReadOnly } from "../../metrics/operations.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 type RunOutcome = Omit<Outcome, "index" | "seed">;
 

@@ -1,10 +1,10 @@
 /** Accounts for each invariant, by the hooks that the run called. */
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import { isUsersCheck, recordOf } from "../../protocol/invariants/check-record.ts";
-import { quietTimeOf } from "../../run/checks/calm.ts";
+import { quietTimeOf } from "../../observe/checks/rules/calm.ts";
 import type { Run } from "../../run/run.ts";
 import { eventHook, unknownHooksOf, type HookUse } from "../../runtime/invariants/hooks.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { formatTime } from "../../text/units.ts";
 import { isCutOff } from "../jobs/verdict.ts";
 import { isOwnProtocol } from "./ownership.ts";

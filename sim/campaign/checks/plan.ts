@@ -8,7 +8,7 @@
  *    hooks that it called. The plan only supplies the reasons, so no declared check is missing without a gap.
  * 3. `GapTally` counts the gaps of a hunt, a property or one cell of a sweep. A check that no run made becomes a remark
  *    in the verdict line, unless `isLesser` says otherwise.
- * 4. `run/observers/checks/untested-checks.ts` reports what a protocol no longer declares or compares: the invariants of a
+ * 4. `observe/checks/untested-checks.ts` reports what a protocol no longer declares or compares: the invariants of a
  *    variant's base, and a constant `replicated`.
  * 5. After a pass, `probeChecks` (`app/probe`) records some runs again, and tries each user's invariant on damaged
  *    states.

@@ -1,5 +1,5 @@
 import { exceptionTemplateOf, gistOf, templateOf, wordsOfMessage } from "../../explain/free-text.ts";
-import type { ExpectationResult, RunResult, ViolationResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult, RunResult, ViolationResult } from "../../result/result.ts";
 import { unknownFieldMessage } from "../../scenario/outcome/invariant-gaps.ts";
 import type { Failure } from "../jobs/job.ts";
 import { huntingOf } from "../subject.ts";

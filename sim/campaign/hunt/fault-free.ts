@@ -1,5 +1,5 @@
 /** Whether a failure needs its faults, or they only make it more likely. */
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Failure } from "../jobs/job.ts";
 import { readData, scriptOf, timeOf, timeText, without, withScript, type ScenarioData } from "../shrink/data.ts";

@@ -4,7 +4,7 @@ import { outageText, withStatedLength } from "../../explain/outages.ts";
 import type { Waits } from "../../explain/wait.ts";
 import { lengthOf, MIN_OUTAGE_NS } from "../../metrics/outages/outage.ts";
 import { isLevel } from "../../scenario/format/index.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { RunOptions, RunOutcome } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 

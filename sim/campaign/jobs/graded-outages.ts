@@ -2,7 +2,7 @@
 import type { VerdictKind } from "../../check/verdict.ts";
 import { gradesOutages } from "../../metrics/alerts/metrics.ts";
 import { verdictOf } from "../../scenario/outcome/expectations.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 
 export interface GradedOutages {
   readonly caught: number;

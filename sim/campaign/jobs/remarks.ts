@@ -1,7 +1,7 @@
 /** Which of a run's remarks a campaign counts. */
 import type { RemarkScope } from "../../explain/remarks/kinds.ts";
 import { appliesTo, type Remark } from "../../explain/remarks/remark.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { brokenZeroLimits } from "../hunt/as-written.ts";
 import { aimsBetweenCalls } from "../hunt/between-calls.ts";

@@ -1,5 +1,5 @@
 /** How one run counts in a hunt, a sweep, a property test or shrinking. */
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { failuresOf } from "../hunt/failures.ts";
 import { huntingOf } from "../subject.ts";
 import { verdictInCampaign } from "./graded-outages.ts";

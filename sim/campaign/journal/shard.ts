@@ -2,7 +2,7 @@
  * A campaign in parts, for machines that know nothing of each other: of N shards, the third does every N-th run from the
  * third on. So each has its share of every stretch of seeds, and until one fails all of them come about as far.
  */
-import type { NotAsked } from "../../scenario/outcome/result.ts";
+import type { NotAsked } from "../../result/result.ts";
 import type { Outcome, PlannedModule } from "../jobs/job.ts";
 import { plainly, seedAt, type Steering } from "../guidance/steering.ts";
 

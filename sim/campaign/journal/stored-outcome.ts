@@ -2,7 +2,7 @@
 import { templateOf } from "../../explain/free-text.ts";
 import { harmRemark, remark, remarkKey, type Remark } from "../../explain/remarks/remark.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
-import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
+import type { UncheckedHarm } from "../../result/result.ts";
 import type { Finding, Outcome, Qualifiers } from "../jobs/job.ts";
 
 /** Raise it when a release changes how a metric is defined. Digests do not show such a change. */

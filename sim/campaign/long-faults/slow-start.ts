@@ -10,7 +10,7 @@ import { rolesIn, targetsAmong } from "../swarm/profile.ts";
 import { ifValid, setupOf, type WatchedJob } from "./scenarios.ts";
 import { LONG_TIMER, TimerWatch } from "./timers.ts";
 import { NO_GUARANTEES } from "../../scenario/protocol/added-guarantees.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 import type { RunOptions } from "../../run/options.ts";
 
 /** The probe lasts so many times the longest timer. */

@@ -1,6 +1,6 @@
 /** A test rarely reads a result's warnings, so the library prints those that mean that it may test nothing. */
 import { appliesTo, rowOf } from "../../explain/remarks/remark.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { EvidenceTally } from "../tally/evidence.ts";
 import { RunTally } from "../tally/tally.ts";
 import { unfakedTurn } from "../../platform/next-turn.ts";

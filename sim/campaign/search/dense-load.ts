@@ -24,7 +24,7 @@ import { PRODUCERS } from "../swarm/workload/workload.ts";
 import { attempt } from "./attempt.ts";
 import { fold } from "./fold.ts";
 import type { Search, Searched, SeedRuns } from "./search.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 const LOAD = { rate: "500/s", keys: { count: 1_000 } };
 const LOAD_MS = 2_000;

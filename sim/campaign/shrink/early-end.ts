@@ -13,7 +13,7 @@ import { spyOnContext, timerDelayNs } from "../swarm/spy-context.ts";
 import { durationsOf } from "../swarm/timescale.ts";
 import { truncated, withOnlyExpectation } from "./cut.ts";
 import { faultsOf, readData, sectionOf, timeOf, timeText, withFaults, writeData, type Fields } from "./data.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 /** A round duration is a multiple of this. */
 const STEP_NS = ms(100);

@@ -20,7 +20,7 @@ import { faultsOf, readData, scriptOf, sectionOf, startOf, timeOf, timeText, wit
 import type { Fields, ScenarioData } from "./data.ts";
 import { isSameFailure } from "./search.ts";
 import type { ShrinkOptions, Shrunk } from "./shrink.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 const DEFAULT_STEPS = 5_000_000;
 /** A round duration is a multiple of this. */

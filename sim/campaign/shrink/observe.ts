@@ -1,7 +1,7 @@
 /** Observes one run for the passes: when it failed, which operations it had, and which nodes its faults targeted. */
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Run, RunOptions } from "../../run/run.ts";
 import { advanceToEnd } from "../../run/rerun.ts";
@@ -22,7 +22,7 @@ import { outlineOf, type StoryOutline } from "./story.ts";
 import { judgeRun } from "../jobs/verdict.ts";
 import { driveNow, type Driving } from "../../run/drive.ts";
 import { probe } from "../../run/probe.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 export interface Observation {
   /** When the run failed, or its end if the failure has no time. */

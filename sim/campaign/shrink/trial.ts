@@ -13,7 +13,7 @@ import type { RunOptions } from "../../run/options.ts";
 import { review } from "../../run/run.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { driveNow, type Driving } from "../../run/drive.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 export interface Trial {
   readonly data: ScenarioData;

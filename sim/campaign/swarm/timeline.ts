@@ -10,7 +10,7 @@
  */
 import { EVENTUAL_LEVELS } from "../../check/eventual.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
-import { looksAtEnd, quietTimeOf } from "../../run/checks/calm.ts";
+import { looksAtEnd, quietTimeOf } from "../../observe/checks/rules/calm.ts";
 import { finalKindOf } from "../../runtime/program.ts";
 import { CONVERGED_WITHIN, isLevel, PROGRESS_WITHIN } from "../../scenario/format/index.ts";
 import { supportsFinalReads } from "../../scenario/workload/final.ts";

@@ -1,7 +1,7 @@
 /** What a sweep keeps of one run: its figures, what limits them, and the operations that are to be pooled. */
 import type { Histogram } from "../../metrics/histogram.ts";
 import type { RunOutcome } from "../../run/run.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { CampaignPlan, Job, Outcome, Qualifiers } from "../jobs/job.ts";
 import { combined, type Frequencies, type RunSample } from "../statistics/pooled.ts";
 import { metricOf, percentileOf, THROUGHPUT } from "./names.ts";

@@ -1,6 +1,6 @@
 /** What the runs of a hunt examined together. One run can fill a gap that all others leave. */
 import type { Remark } from "../../explain/remarks/remark.ts";
-import { doubtRemarks, pooledEvidence } from "../../run/checks/invariant-evidence.ts";
+import { doubtRemarks, pooledEvidence } from "../../observe/checks/rules/invariant-evidence.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
 import { invariantGaps } from "../../scenario/outcome/invariant-gaps.ts";
 import type { Outcome } from "../jobs/job.ts";

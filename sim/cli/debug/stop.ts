@@ -1,7 +1,7 @@
 /** Chooses where `debug` stops a run, and says so. */
 import { formatInstant } from "../../explain/index.ts";
 import { exitText } from "../../services/verdict/findings.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import type { Args } from "../command.ts";

@@ -1,5 +1,5 @@
 /** The rows of "What would have helped". */
-import { effectOf, type Remedy } from "../../app/explain/confirm.ts";
+import { effectOf, type Remedy } from "../../diagnose/remedies/confirm.ts";
 
 const LABELS = {
   gone: "✓ prevents it",

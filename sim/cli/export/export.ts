@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
 import { isAsyncNode } from "../../guests/common/guest.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { exportTarget } from "./target.ts";
 import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";

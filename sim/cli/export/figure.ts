@@ -1,18 +1,18 @@
 /** `export --to svg`: the figure that the replay shows, without a browser. */
 import { counterexampleIn } from "../../../viz/workerHistory.ts";
 import { figureOf } from "../../../viz/worker/figure.ts";
-import { summaryOf } from "../../app/explain/failure/summary.ts";
+import { summaryOf } from "../../diagnose/failure/summary.ts";
 import { figureSvg } from "../../explain/figure/svg.ts";
 import { appendSpread } from "../../explain/spread/draw.ts";
 import { spreadMechanism } from "../../explain/spread/mechanism.ts";
 import { divergenceQuery } from "../../explain/spread/model.ts";
 import type { Mechanism } from "../../explain/figure/mechanism/model.ts";
 import type { RunFigure } from "../../explain/figure/model.ts";
-import { findersFor, historyOfTrace, spreadOf } from "../../run/spread/index.ts";
+import { findersFor, historyOfTrace, spreadOf } from "../../diagnose/spread/index.ts";
 import { EventLookup } from "../../trace/lookup.ts";
 import type { Chunks } from "../../export/stream.ts";
 import { upgradedResult } from "../../scenario/outcome/stored-result.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { Trace } from "../../trace/decode.ts";
 import { diagramOf } from "../../../viz/worker/sequence/index.ts";
 import { sequenceSvg } from "../../../viz/worker/sequence/svg.ts";

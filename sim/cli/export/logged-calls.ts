@@ -1,6 +1,6 @@
 /** Adds the handlers' calls and a schedule's steps to a debug log. */
-import { callLogOf, hasHandlers, type CallLog, type LoggedCall } from "../../app/explain/failure/call-log.ts";
-import { guard } from "../../app/explain/failure/find.node.ts";
+import { callLogOf, hasHandlers, type CallLog, type LoggedCall } from "../../diagnose/failure/call-log.ts";
+import { guard } from "../../diagnose/failure/find.node.ts";
 import { cannotRerun } from "../../app/load/subject.node.ts";
 import { SIMULATOR, type LogLine, type LogReader } from "../../export/logs/lines.ts";
 import { SERVICES } from "../../scenario/services/config.ts";

@@ -2,7 +2,7 @@
 import { formatTime } from "../../explain/index.ts";
 import { parseDuration, QuantityError } from "../../scenario/values/quantities.ts";
 import { openTraceFile } from "../../trace/file.node.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { Moment } from "../../trace/moment.ts";
 import { UsageError } from "../exit.ts";
 

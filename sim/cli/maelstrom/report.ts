@@ -1,7 +1,7 @@
 /** The report of a Maelstrom test: a run's report, with Maelstrom's figures and the stderr of nodes that failed. */
 import { formatCount, formatDuration } from "../../explain/index.ts";
 import type { NodeFailure } from "../../real/maelstrom/driver.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { fitRows, type Terminal } from "../output/terminal.ts";
 import { programName } from "../../platform/program.ts";
 import { formatReport, formatVerdictLine } from "../run/report.ts";

@@ -5,7 +5,7 @@ import type { NodeFailure } from "../../real/maelstrom/driver.ts";
 import type { Annotation, TraceSink } from "../../trace/event.ts";
 import { INIT_SECONDS } from "../../guests/maelstrom/guest.ts";
 import { excerpt } from "../../guests/maelstrom/messages.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { loadScenario } from "../../app/load/load-scenario.node.ts";

@@ -6,7 +6,7 @@ import { countOf, formatDuration } from "../../explain/index.ts";
 import { remarkFields } from "../../explain/remarks/fields.ts";
 import { remarkKey, type Remark } from "../../explain/remarks/remark.ts";
 import { isInVerdictLine, linesBelowVerdict, reservationOf, shortened } from "../../explain/remarks/words.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 import { paragraph, type Terminal } from "../output/terminal.ts";
 import { programName, shellQuoted } from "../../platform/program.ts";

@@ -2,7 +2,7 @@
 import { describeBlind } from "../../explain/alerts.ts";
 import { countOf, formatCount, formatDuration, formatTimeColumn } from "../../explain/index.ts";
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { fitRows, paragraph } from "../output/terminal.ts";
 import type { ReportStyle } from "./report.ts";
 import { alertRows, alertSummary, mostImportant, sloRows } from "../../app/run/alert-rows.ts";

@@ -4,7 +4,7 @@ import { changeStepLine, type ChangeStory } from "../../explain/changes.ts";
 import { countOf, formatTimeColumn } from "../../explain/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { architectureOf } from "../../runtime/architecture.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { fitRows } from "../output/terminal.ts";
 
 export function endToEndLines(result: RunResult, protocol: AnyProtocol, columns: number): string[] {

@@ -16,7 +16,7 @@ import { formatCompared } from "../../scenario/outcome/expectations.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import { lastOperationNs } from "../../run/ending.ts";
 import { isLevel } from "../../scenario/format/index.ts";
-import type { ExpectationResult, NotAsked, RunResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult, NotAsked, RunResult } from "../../result/result.ts";
 import { width } from "../output/terminal.ts";
 import type { ReportInput, ReportStyle } from "./report.ts";
 import { expectationLines, marksOf } from "./verdict.ts";

@@ -1,7 +1,7 @@
 /** The bill in a run's report, by the scenario's prices. */
 import { formatDuration, formatMoney, NOTHING } from "../../explain/index.ts";
 import type { CostLine } from "../../metrics/index.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { windowText } from "../../app/run/figures.ts";
 import type { ReportStyle } from "./report.ts";
 import { fitRows, type Paint } from "../output/terminal.ts";

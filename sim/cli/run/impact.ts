@@ -1,6 +1,6 @@
 /** The table of what each fault did, for --verbose. */
 import { impactText, type ImpactText } from "../../explain/impact.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { alignRows, fitRows, paragraph, width } from "../output/terminal.ts";
 import type { ReportStyle } from "./report.ts";
 

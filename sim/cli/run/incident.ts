@@ -1,7 +1,7 @@
 /** The report's section on a real outage: the reported figures, this run, and the run with the fix. */
 import { NOTHING } from "../../explain/index.ts";
 import { formatMeasured, metricInfo } from "../../metrics/index.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { Incident } from "../../scenario/scenario.ts";
 import { alignRows, paragraph, width } from "../output/terminal.ts";
 import { figuresOf } from "../../app/run/figures.ts";

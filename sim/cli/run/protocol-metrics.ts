@@ -9,7 +9,7 @@
  */
 import { countOf, formatInstant } from "../../explain/index.ts";
 import { metricInfo } from "../../metrics/index.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { alignRows, paragraph, width, type Paint } from "../output/terminal.ts";
 import { figuresOf, type Figures } from "../../app/run/figures.ts";

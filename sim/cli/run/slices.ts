@@ -1,7 +1,7 @@
 /** The table of a run's regions and slices. */
 import { formatDuration, NOTHING } from "../../explain/index.ts";
 import type { SliceResult } from "../../metrics/slices.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { alignRows, paragraph, width } from "../output/terminal.ts";
 import { figuresOf } from "../../app/run/figures.ts";
 import type { ReportStyle } from "./report.ts";

@@ -11,7 +11,7 @@ import { formatDuration, formatInstant, countOf, formatCount } from "../../expla
 import { staleReadsText } from "../../explain/facts/data.ts";
 import { balanceText } from "../../explain/work.ts";
 import { metricInfo } from "../../metrics/index.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import { fitRows, paragraph, width } from "../output/terminal.ts";
 import { floorsFor, lengthOf, totalOf, type Outage } from "../../metrics/outages/outage.ts";
 import { checkLines, huntLines } from "./checks.ts";

@@ -14,7 +14,7 @@ import { remarksOf } from "../../explain/remarks/fields.ts";
 import { keysText } from "../../explain/unchecked.ts";
 import { possibleCauses, reservationOf } from "../../explain/remarks/words.ts";
 import { metricInfo } from "../../metrics/index.ts";
-import type { ExpectationResult, RunResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult, RunResult } from "../../result/result.ts";
 import { fitRows, paragraph, type Paint } from "../output/terminal.ts";
 import { figuresOf } from "../../app/run/figures.ts";
 import { abortedText } from "../../app/run/aborted.ts";

@@ -1,5 +1,5 @@
 /**
- * Every kind of fact that a report can state, in the order in which they take its headline. `sim/run/facts` finds them.
+ * Every kind of fact that a report can state, in the order in which they take its headline. `sim/observe/facts` finds them.
  * A failed check, or an expected violation, precedes them all.
  */
 import { MIN_PARTIAL_NS } from "../../metrics/outages/outage.ts";

@@ -6,8 +6,8 @@
  * lacks one write from 4 s to 5.1 s and another from 5.05 s to 5.2 s, it was 1 write behind and took 200 ms. A write that
  * it loses at 6 s does not count.
  *
- * The sources are the record of copies (backlog.ts), samples of the replicas (sim/run/catch-up/samples.ts), and the
- * history of a rerun (sim/run/spread/catch-up-times.ts).
+ * The sources are the record of copies (backlog.ts), samples of the replicas (sim/observe/replicas/catch-up/samples.ts), and the
+ * history of a rerun (sim/diagnose/spread/catch-up-times.ts).
  */
 
 /** A period in which a replica lacked writes. `untilNs` is Infinity if it still did at the end of the run. */

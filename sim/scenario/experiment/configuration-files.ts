@@ -3,7 +3,7 @@
  * passwords, so each such cell gets the options that its files set.
  */
 import { isMap } from "yaml";
-import type { SettingsFinding } from "../presets/findings.ts";
+import type { SettingsFinding } from "../../configuration/findings.ts";
 import { PROPERTIES } from "../protocol/properties.ts";
 import { ScenarioDocument } from "../reading/document.ts";
 import { applyOverrides, type Override } from "../reading/overrides.ts";

@@ -1,9 +1,9 @@
 /** What the figures in a question's answer leave out. An answer needs the same evidence as an expectation. */
 import { metricInfo } from "../../metrics/index.ts";
 import type { Scenario } from "../scenario.ts";
-import { metricsIn } from "./answer-template.ts";
+import { metricsIn } from "../../result/answer-template.ts";
 import type { Facts } from "./expectations.ts";
-import type { RunResult } from "./result.ts";
+import type { RunResult } from "../../result/result.ts";
 
 export function caveatsOf(
   { question, quoted }: Scenario,

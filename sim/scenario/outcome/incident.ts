@@ -4,7 +4,7 @@ import type { ScenarioFile } from "../file.ts";
 import { readOtherwise, type Parse } from "./otherwise.ts";
 import { quote } from "../values/quantities.ts";
 import type { Reader } from "../reading/reader.ts";
-import type { RunResult } from "./result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { Incident } from "../scenario.ts";
 
 /** Reads the incident, and loads the scenario again with its `cure`. The file must be valid. */

@@ -5,7 +5,7 @@
 import { bundledProtocols } from "../../protocol/invariants/bundled.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
 import { closest } from "../reading/diagnostics.ts";
-import type { RunResult } from "./result.ts";
+import type { RunResult } from "../../result/result.ts";
 
 /** `config/lastApplied` has the words `config`, `last` and `applied`. */
 const wordsOf = (field: string): string[] => field.split(/[/_-]|(?=[A-Z])/).map((word) => word.toLowerCase());

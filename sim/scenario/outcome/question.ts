@@ -2,12 +2,12 @@
 import { labelledInfo, metricInfo, metricsFor } from "../../metrics/index.ts";
 import { splitSlice } from "../../metrics/slices.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { fill, formatted, isWellFormed, metricsIn, placeholdersIn, valueOf } from "./answer-template.ts";
+import { fill, formatted, isWellFormed, metricsIn, placeholdersIn, valueOf } from "../../result/answer-template.ts";
 import { misspelt } from "../reading/diagnostics.ts";
 import type { ScenarioFile } from "../file.ts";
 import { readOtherwise, type Parse } from "./otherwise.ts";
 import type { Reader } from "../reading/reader.ts";
-import type { ExpectationResult, RunResult } from "./result.ts";
+import type { ExpectationResult, RunResult } from "../../result/result.ts";
 import type { Question } from "../scenario.ts";
 import { withBounds } from "../../metrics/bounds.ts";
 import { withStatistic } from "../../metrics/percentiles.ts";

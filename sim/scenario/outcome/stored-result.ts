@@ -1,8 +1,8 @@
 /** A trace's result with the fields that this version gives it. */
 import { endingIn, factsInDetail } from "../../explain/free-text.ts";
 import { metricInfo } from "../../metrics/index.ts";
-import { RESULT_REVISION, type ExpectationResult, type RunResult } from "./result.ts";
-import type { ProcessExitResult } from "../services/result.ts";
+import { RESULT_REVISION, type ExpectationResult, type RunResult } from "../../result/result.ts";
+import type { ProcessExitResult } from "../../result/services.ts";
 import { parseDuration, parseNumber, parseRatio, parseSize } from "../values/quantities.ts";
 import { withoutPrefixes } from "../versions/prefixed-names.ts";
 

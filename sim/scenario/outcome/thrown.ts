@@ -17,7 +17,7 @@ import {
   DOWN,
   downLines,
 } from "../services/describe.ts";
-import { targetsOf, type FaultResult, type RunResult } from "./result.ts";
+import { targetsOf, type FaultResult, type RunResult } from "../../result/result.ts";
 
 export interface Described {
   readonly message: string;

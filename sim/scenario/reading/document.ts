@@ -1,7 +1,7 @@
 /** A scenario's YAML as a tree whose every node knows the place in the text that it came from. */
 import type { Alias, Node, YAMLError } from "yaml";
 import { Document, isAlias, isMap, isNode, isScalar, isSeq, parseDocument } from "yaml";
-import { SettingsRecord } from "../presets/findings.ts";
+import { SettingsRecord } from "../../configuration/findings.ts";
 import { compactJsonTree } from "./compact-json.ts";
 import { messageAbout, type Diagnostic, type Message } from "./diagnostics.ts";
 import { InputError } from "./diagnostics.ts";

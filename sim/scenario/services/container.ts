@@ -3,7 +3,7 @@ import { containerFields } from "../format/container.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
 import { quote } from "../values/quantities.ts";
-import { splitWords } from "../values/words.ts";
+import { splitWords } from "../../configuration/formats/words.ts";
 import type { Build, Command, Container, HealthCheck, Mount } from "./config.ts";
 import { imageNameProblem, isImagePath, signalNumber } from "./image-names.ts";
 import { serviceKinds } from "./kinds.ts";

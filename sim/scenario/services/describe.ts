@@ -7,7 +7,7 @@ import { longerRunText } from "../../explain/data/stuck-words.ts";
 import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
 import { errorText } from "../../runtime/program-error.ts";
 import { RECOVERS } from "./config.ts";
-import type { LogLine, ProcessExitResult, ServicesResult, TestFailure } from "./result.ts";
+import type { LogLine, ProcessExitResult, ServicesResult, TestFailure } from "../../result/services.ts";
 
 const MAX_FRAMES = 6;
 const MAX_EXITS = 10;

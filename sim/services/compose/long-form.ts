@@ -1,5 +1,5 @@
 /** A service with its short syntax spelled out and its paths absolute, so that two files can be merged. */
-import { splitWords } from "../../scenario/values/words.ts";
+import { splitWords } from "../../configuration/formats/words.ts";
 import { builtin } from "../../platform/machine.ts";
 import { hostPath } from "./files.ts";
 import { commandOf, fieldsOf, isFalse, isMap, isTrue, listOf, mapValues, pairsOf, textOf } from "./values.ts";

@@ -1,5 +1,5 @@
 /** The loose values of Compose files and Dockerfiles. */
-import { splitWords } from "../../scenario/values/words.ts";
+import { splitWords } from "../../configuration/formats/words.ts";
 
 export type Fields = { readonly [key: string]: unknown };
 export type Variables = { readonly [name: string]: string };

@@ -1,9 +1,9 @@
 /** What `debug` could show of a failed run. */
 import { heaviest } from "../../explain/data/story.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { Deployment } from "../../scenario/services/config.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
-import type { ServicesResult } from "../../scenario/services/result.ts";
+import type { ServicesResult } from "../../result/services.ts";
 
 export interface DebugOffer {
   /** The instance for a shell. */

@@ -4,7 +4,7 @@ import { runningServicesOf } from "../host/protocol.ts";
 import { ms } from "../../protocol.ts";
 import { withoutMachine } from "../../platform/guard.ts";
 import { review, type Run, type RunOptions } from "../../run/run.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import type { WorldEvent } from "../../world/event.ts";
@@ -13,7 +13,7 @@ import { UsageError } from "../../input/usage-error.ts";
 import { nextTurn } from "../../platform/next-turn.ts";
 import type { Moment } from "../../trace/moment.ts";
 import { openRun } from "../../run/probe.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 /** Between two slices, signals and input are heard. */
 export const SLICE_STEPS = 200;

@@ -22,7 +22,7 @@ import type { JobSetUp } from "./jobs.ts";
 import type { Member, RunningServices } from "./run.ts";
 import { probe } from "../../run/probe.ts";
 import { loadFor } from "../../scenario/load.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 const LIMIT_NS = seconds(600);
 /** A server listens shortly before it is ready. */

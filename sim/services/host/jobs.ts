@@ -17,7 +17,7 @@ import type { Loader } from "./loader.ts";
 import type { RunningServices } from "./run.ts";
 import { probe } from "../../run/probe.ts";
 import { loadFor } from "../../scenario/load.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 /** What the simulation of the jobs reports back. */
 export interface JobSetUp {

@@ -7,7 +7,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import { realKinds } from "../../scenario/services/kinds.ts";
 import { formatDuration } from "../../scenario/values/quantities.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 const SLICE = 100;
 const OF_CALLS = /^(availability|unavailable|operations|latency)\b/;

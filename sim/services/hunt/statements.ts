@@ -1,6 +1,6 @@
 /** Counts, over a hunt, the runs in which each statement of the services was sent and interrupted. */
 import { coveredFacts, coveredKey, runsWith, type CoveredRuns } from "../../campaign/guidance/covered.ts";
-import type { StatementResult } from "../../scenario/services/result.ts";
+import type { StatementResult } from "../../result/services.ts";
 
 export interface StatementCoverage {
   readonly service: string;

@@ -1,6 +1,6 @@
 /** Counts, over a hunt, the runs in which each kind of fault named each service. */
 import { coveredFacts, coveredKey, type CoveredRuns } from "../../campaign/guidance/covered.ts";
-import type { FaultResult } from "../../scenario/outcome/result.ts";
+import type { FaultResult } from "../../result/result.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
 
 export interface TargetCoverage {

@@ -1,6 +1,6 @@
 /** An image's first process: its settings, overridden by the service's as Compose overrides them. */
 import type { Command, Container } from "../../scenario/services/config.ts";
-import { splitWords } from "../../scenario/values/words.ts";
+import { splitWords } from "../../configuration/formats/words.ts";
 import { builtin } from "../../platform/machine.ts";
 import type { Launch } from "../../guests/programs/boot.ts";
 import { ProgramError } from "../../guests/programs/errors.ts";

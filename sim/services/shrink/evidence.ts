@@ -6,7 +6,7 @@ import { DataRecorder, type Recording } from "../cause/data/recorder.ts";
 import { stuckOutline, type StuckOutline } from "../cause/stuck/involved.ts";
 import type { Run } from "../../run/run.ts";
 import type { RequestRecord } from "../../runtime/process.ts";
-import type { RunResult } from "../../scenario/outcome/result.ts";
+import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { outsiders } from "../../world/endpoints.ts";

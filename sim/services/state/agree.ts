@@ -1,7 +1,7 @@
 /** The record `agree`: all instances must give one value for each name and key. */
 import { countOf, formatInstant, listOf } from "../../explain/index.ts";
 import { shorten } from "../../text/shorten.ts";
-import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult } from "../../result/result.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 import type { NoteOf } from "../verdict/facts.ts";
 

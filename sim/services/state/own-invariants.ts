@@ -2,10 +2,10 @@
 import { countOf, formatInstant, listOf } from "../../explain/index.ts";
 import type { Invariant } from "../../protocol.ts";
 import { asAdded } from "../../protocol/invariants/check-record.ts";
-import { doubtRemarks } from "../../run/checks/invariant-evidence.ts";
+import { doubtRemarks } from "../../observe/checks/rules/invariant-evidence.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
 import { Invariants } from "../../runtime/invariants/invariants.ts";
-import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult } from "../../result/result.ts";
 import type { NoteOf, ServicesFacts } from "../verdict/facts.ts";
 
 function gapIn({ name, evaluations, missingFields }: InvariantEvidence): string[] {

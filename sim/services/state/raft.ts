@@ -4,7 +4,7 @@
  * new role, would seem to have led that term.
  */
 import { countOf, listOf } from "../../explain/index.ts";
-import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult } from "../../result/result.ts";
 import { RAFT } from "../../scenario/services/state.ts";
 import { canonical, quoted } from "./agree.ts";
 import { leaderCompleteness } from "./completeness.ts";

@@ -1,7 +1,7 @@
 /** A cluster that keeps electing or has no leader, or an instance that keeps installing snapshots, after the faults. */
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
 import { seconds } from "../../kernel/time.ts";
-import type { ExpectationResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult, UncheckedHarm } from "../../result/result.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
 import { SETTLES } from "../../scenario/services/state.ts";
 import type { ServicesFacts } from "../verdict/facts.ts";

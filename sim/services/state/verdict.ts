@@ -1,6 +1,6 @@
 /** What the state that instances reported adds to a run's verdict. */
 import type { Worded } from "../../explain/remarks/remark.ts";
-import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult } from "../../result/result.ts";
 import { attachedTo } from "../../scenario/protocol/own-invariants.ts";
 import { RAFT } from "../../scenario/services/state.ts";
 import type { ServicesFacts } from "../verdict/facts.ts";

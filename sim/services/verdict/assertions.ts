@@ -1,9 +1,9 @@
 /** What the channel for assertions adds to a run's result. */
 import { countOf, formatInstant } from "../../explain/index.ts";
 import type { AssertionCount } from "../../runtime/assertions.ts";
-import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult } from "../../result/result.ts";
 import { plainText } from "../../scenario/services/describe.ts";
-import type { ServicesResult } from "../../scenario/services/result.ts";
+import type { ServicesResult } from "../../result/services.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 
 function unreadableText(notes: readonly TimedNote[], isInterrupted: boolean): string | undefined {

@@ -2,7 +2,7 @@
 import { faultText } from "../../explain/data/stuck-words.ts";
 import { formatDuration, formatInstant } from "../../explain/index.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
-import type { FaultResult } from "../../scenario/outcome/result.ts";
+import type { FaultResult } from "../../result/result.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 import { countOf } from "../../text/units.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";

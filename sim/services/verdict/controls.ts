@@ -1,16 +1,16 @@
 /** A test can also stop succeeding by itself, for example once its tickets are sold out. Only another run shows that. */
 import { advanceToEnd, withoutFaults } from "../../run/rerun.ts";
 import { rerun, type Run, type RunOptions } from "../../run/run.ts";
-import type { Judgement } from "../../run/observers/observer.ts";
+import type { Judgement } from "../../run/observer.ts";
 import { verdictOf } from "../../scenario/outcome/expectations.ts";
-import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import { ABOUT_STATE } from "../../scenario/services/state.ts";
 import type { ServicesFacts } from "./facts.ts";
 import { WRONG_REPLIES, lacksLaterCall } from "./recovery/verdict.ts";
 import { isSuite, REPEAT } from "./test-commands.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 
 export function controlRun(original: Run, scenario: Scenario, options: Partial<RunOptions>) {
   const { snapshots, onSavedBoot } = original.world.supervisor.programs ?? {};

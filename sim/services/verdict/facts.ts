@@ -1,10 +1,10 @@
 /** What a run of services has shown. Every part of its verdict reads this record, and none starts another run. */
 import type { RequestRecord, UserError } from "../../runtime/process.ts";
 import { FINAL } from "../../runtime/program.ts";
-import type { FaultResult } from "../../scenario/outcome/result.ts";
+import type { FaultResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
-import type { ProcessExitResult, ProgramErrorResult } from "../../scenario/services/result.ts";
+import type { ProcessExitResult, ProgramErrorResult } from "../../result/services.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 import { LogLines } from "../cause/reruns/log-lines.ts";
 import { Lifetimes } from "./lifetimes.ts";

@@ -1,7 +1,7 @@
 /** Requests that keep failing while the test's calls succeed, behind a retry, a fallback or an ignored error. */
 import { countOf, formatInstant } from "../../explain/index.ts";
 import type { RequestRecord } from "../../runtime/process.ts";
-import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
+import type { UncheckedHarm } from "../../result/result.ts";
 import { summaryOf } from "./error-summary.ts";
 import type { ServicesFacts } from "./facts.ts";
 import { MIN_FAILURES } from "./test-calls.ts";

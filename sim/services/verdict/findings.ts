@@ -1,6 +1,6 @@
 /** What a hunt counts across its runs of services, although it fails none of them. */
 import type { Finding } from "../../campaign/jobs/job.ts";
-import type { ProcessExitResult, ServicesResult } from "../../scenario/services/result.ts";
+import type { ProcessExitResult, ServicesResult } from "../../result/services.ts";
 import { summaryOf } from "./error-summary.ts";
 import { errorKey, programErrorText } from "./program-errors.ts";
 import { withoutIds } from "./test-calls.ts";

@@ -1,5 +1,5 @@
 /** Finds a moment at which a run of services is stuck, so that `debug --stacks` can show where its threads wait. */
-import type { Verdicts } from "../../run/judge.ts";
+import type { Verdicts } from "../../observe/judge.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 import type { ServicesFacts } from "./facts.ts";

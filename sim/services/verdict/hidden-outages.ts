@@ -1,6 +1,6 @@
 /** Parts of a system that are out of service while the test's calls succeed. Each of these qualifies a pass. */
 import { countOf, formatDuration, formatInstant, listOf } from "../../explain/index.ts";
-import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
+import type { UncheckedHarm } from "../../result/result.ts";
 import type { ServicesFacts } from "./facts.ts";
 import type { Link } from "./traffic.ts";
 import { hangsAfterNs, WAIT } from "./waits.ts";

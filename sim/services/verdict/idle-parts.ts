@@ -1,10 +1,10 @@
 /** A part that does nothing may be broken, or only have nothing to do. A rerun tells which. */
 import { formatInstant } from "../../explain/index.ts";
 import { ms } from "../../kernel/time.ts";
-import { observeSubject } from "../../run/observers/checks/subject.ts";
+import { observeSubject } from "../../observe/checks/subject.ts";
 import { advanceToEnd, withoutFaults } from "../../run/rerun.ts";
 import { rerun, type Run } from "../../run/run.ts";
-import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
+import type { UncheckedHarm } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
 import type { ServicesFacts } from "./facts.ts";
@@ -13,7 +13,7 @@ import type { ServicesJudge } from "./judge.ts";
 import { MIN_FAILURES } from "./test-calls.ts";
 import type { Link } from "./traffic.ts";
 import { WAIT } from "./waits.ts";
-import { OBSERVERS } from "../../run/observers/index.ts";
+import { OBSERVERS } from "../../observe/index.ts";
 import type { RunOptions } from "../../run/options.ts";
 
 /** Segments within this time are one use of a link. */

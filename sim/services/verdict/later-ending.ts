@@ -4,7 +4,7 @@
  */
 import { formatInstant } from "../../explain/index.ts";
 import type { Run } from "../../run/run.ts";
-import type { Judgement } from "../../run/observers/observer.ts";
+import type { Judgement } from "../../run/observer.ts";
 import { controlRun } from "./controls.ts";
 import { summaryOf } from "./error-summary.ts";
 import type { ServicesFacts } from "./facts.ts";

@@ -6,7 +6,7 @@ import type { Operation } from "../../check/history.ts";
 import { lostFromBag } from "../../check/messages/bag.ts";
 import { byCount, countOf, formatCount } from "../../explain/index.ts";
 import { isLevel } from "../../scenario/format/index.ts";
-import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult } from "../../result/result.ts";
 
 export interface DataAtEnd {
   readonly model: unknown;

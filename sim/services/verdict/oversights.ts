@@ -2,8 +2,8 @@
 import { listOf } from "../../explain/index.ts";
 import { formatInstant } from "../../text/times.ts";
 import { countOf, formatCount } from "../../text/units.ts";
-import { expects, type EndState } from "../../run/warnings/unchecked.ts";
-import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
+import { expects, type EndState } from "../../observe/warnings/unchecked.ts";
+import type { UncheckedHarm } from "../../result/result.ts";
 import { DEFECTS } from "../../scenario/services/config.ts";
 import { unsettledClusters } from "../state/settling.ts";
 import { doubtfulSuccesses } from "./doubts.ts";

@@ -2,9 +2,9 @@
 import { countOf, formatInstant } from "../../explain/index.ts";
 import { seconds } from "../../kernel/time.ts";
 import { errorText, type ProgramErrorKind } from "../../runtime/program-error.ts";
-import type { ExpectationResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult, UncheckedHarm } from "../../result/result.ts";
 import { DEFECTS } from "../../scenario/services/config.ts";
-import type { ProgramErrorResult } from "../../scenario/services/result.ts";
+import type { ProgramErrorResult } from "../../result/services.ts";
 import type { NoteOf, ServicesFacts } from "./facts.ts";
 import { withoutIds } from "./test-calls.ts";
 

@@ -1,6 +1,6 @@
 /** What a report says about jobs, the ports of real programs, and the settings of servers. */
 import { formatInstant, listOf } from "../../explain/index.ts";
-import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult } from "../../result/result.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 import { summaryOf } from "./error-summary.ts";
 

@@ -1,7 +1,7 @@
 /** Services that exited with 0 by themselves, and do not restart. Celery does so after a fatal error. */
 import type { Worded } from "../../explain/remarks/remark.ts";
 import { formatInstant } from "../../explain/index.ts";
-import type { UncheckedHarm } from "../../scenario/outcome/result.ts";
+import type { UncheckedHarm } from "../../result/result.ts";
 import { serviceName, type ServicesFacts } from "./facts.ts";
 
 function quietExits(run: ServicesFacts): { node: string; text: string; isEarly: boolean; advice: string }[] {

@@ -1,6 +1,6 @@
 /** Hunts open silent connections to every real program, including a single-threaded fake that they block for ever. */
 import { listOf } from "../../explain/index.ts";
-import type { Judgement } from "../../run/observers/observer.ts";
+import type { Judgement } from "../../run/observer.ts";
 import type { ServicesFacts } from "./facts.ts";
 
 export function withAdviceOnFakes(judgement: Judgement, facts: ServicesFacts): Judgement {

@@ -2,7 +2,7 @@
 import type { RequestRecord } from "../../runtime/process.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { DeploymentOptions } from "../../scenario/services/config.ts";
-import type { StatementResult } from "../../scenario/services/result.ts";
+import type { StatementResult } from "../../result/services.ts";
 
 /** Keys that are built from names, such as `user:alice`, can make any number of statements. */
 const MAX_STATEMENTS = 100;

@@ -1,6 +1,6 @@
 /** What the verdict on a replicated store says about its test: no first write, unread replies, no known leader. */
 import { countOf, formatDuration, formatInstant, listOf } from "../../explain/index.ts";
-import type { ExpectationResult, FaultResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult, FaultResult, UncheckedHarm } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
 import type { ServicesFacts } from "./facts.ts";

@@ -2,7 +2,7 @@
 import { seconds } from "../../kernel/time.ts";
 import type { Doubt } from "../../runtime/assertions.ts";
 import type { CallOutcome, UserError } from "../../runtime/process.ts";
-import type { FaultResult } from "../../scenario/outcome/result.ts";
+import type { FaultResult } from "../../result/result.ts";
 import { stays } from "../../world/faults/index.ts";
 import { hangsAfterNs, WAIT } from "./waits.ts";
 

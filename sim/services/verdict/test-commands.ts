@@ -1,7 +1,7 @@
 /** What differs in the verdict on a test that is made of commands. It refines the results of `client` and `check`. */
 import type { Worded } from "../../explain/remarks/remark.ts";
 import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
-import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult } from "../../result/result.ts";
 import { commandsOf } from "../../scenario/services/test-commands.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 import { summaryOf } from "./error-summary.ts";

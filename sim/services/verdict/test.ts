@@ -4,7 +4,7 @@ import { gistOf } from "../../explain/free-text.ts";
 import { countOf, formatCount, formatInstant, listOf } from "../../explain/index.ts";
 import type { MetricValues } from "../../metrics/index.ts";
 import type { TestStage } from "../../runtime/process.ts";
-import type { ExpectationResult } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult } from "../../result/result.ts";
 import { judgeState } from "../state/verdict.ts";
 import { judgeRecords } from "./assertions.ts";
 import { placeIn, summaryOf } from "./error-summary.ts";

@@ -1,6 +1,6 @@
 /** Finds, from a run's traffic, what a test of services did not exercise. Each finding qualifies a pass. */
 import { byCount, countOf, listOf } from "../../explain/index.ts";
-import type { ExpectationResult, UncheckedHarm } from "../../scenario/outcome/result.ts";
+import type { ExpectationResult, UncheckedHarm } from "../../result/result.ts";
 import { notesOf, type ServicesFacts } from "./facts.ts";
 import { loneReplica, unreadReplies } from "./store.ts";
 import type { Segment } from "./traffic.ts";

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { RunResult } from "../../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../../sim/result/result.ts";
 import { emptyFolder, splitbrain, type Outcome } from "../cli.ts";
 
 /** An election whose timeout and whose vote are said by the caller; what a vote is kept in as well. */

@@ -7,7 +7,7 @@ import { verdictSentence } from "../../../sim/cli/run/verdict.ts";
 import { paintFor, width } from "../../../sim/cli/output/terminal.ts";
 import { RunSteps } from "../../../sim/explain/list/run-steps.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
-import type { ExpectationResult, RunResult } from "../../../sim/scenario/outcome/result.ts";
+import type { ExpectationResult, RunResult } from "../../../sim/result/result.ts";
 import { outsiders } from "../../../sim/world/endpoints.ts";
 import { emptyFolder, splitbrain } from "../cli.ts";
 import { startRun } from "../../runs.ts";

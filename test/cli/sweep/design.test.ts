@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import type { SweepJson } from "../../../sim/campaign/sweep/json.ts";
-import { barriersOn } from "../../viz/access.ts";
+import { barriersOn } from "../../viz/layout/access.ts";
 import { browserTest, serveViewer } from "../../viz/browser.ts";
 import { splitbrain } from "../cli.ts";
 import { hasLines, startHeld } from "../held.ts";

@@ -2,7 +2,7 @@
 import { protocols } from "../../../protocols/index.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
 import { run } from "../../runs.ts";
-import type { RunResult } from "../../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../../sim/result/result.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { applyChange } from "../../../sim/trace/change.ts";
 import { readTrace } from "../../../sim/trace/decode.ts";

@@ -2,7 +2,7 @@
 import { protocols } from "../../../protocols/index.ts";
 import { operationsOf, type Operation } from "../../../sim/check/history.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
-import type { RunResult } from "../../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../../sim/result/result.ts";
 import { run } from "../../runs.ts";
 
 export interface Observed {

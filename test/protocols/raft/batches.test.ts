@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { RunResult } from "../../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../../sim/result/result.ts";
 import { run } from "../../runs.ts";
 import { parse } from "../../determinism/scenarios.ts";
 

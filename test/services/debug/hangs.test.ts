@@ -7,7 +7,7 @@ import { ms, seconds } from "../../../sim/protocol.ts";
 import { hangOf, type HangFacts } from "../../../sim/services/verdict/hang.ts";
 import { Waits } from "../../../sim/services/verdict/waits.ts";
 import { TestCalls, type Call } from "../../../sim/services/verdict/test-calls.ts";
-import type { FaultResult } from "../../../sim/scenario/outcome/result.ts";
+import type { FaultResult } from "../../../sim/result/result.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
 import { PYTHON, programTest } from "../../guests/programs/support.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { userOf } from "../../../sim/services/images/users.ts";
 import { parseImageName, signalNumber } from "../../../sim/scenario/services/image-names.ts";
-import { splitWords } from "../../../sim/scenario/values/words.ts";
+import { splitWords } from "../../../sim/configuration/formats/words.ts";
 import { cases } from "../../cases.ts";
 import { programTest } from "../../programs.ts";
 import { projects, simulator } from "../servers/support.ts";

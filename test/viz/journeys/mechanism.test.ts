@@ -9,7 +9,7 @@ import { readTrace } from "../../../sim/trace/decode.ts";
 import { setDifferences } from "../../../viz/drawing/sets.ts";
 import { Tale } from "../../../viz/model/narrative/tale.ts";
 import { queryOfOperation } from "../../../viz/model/navigation/mechanisms.ts";
-import { sharedColumns } from "../../../viz/panels/logColumns.ts";
+import { sharedColumns } from "../../../viz/panels/tables/logColumns.ts";
 import { withAllLanes } from "../../../viz/panels/plot/outline.ts";
 import { slow } from "../../cases.ts";
 import { openTrace } from "../open.ts";

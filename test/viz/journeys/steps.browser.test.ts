@@ -5,10 +5,10 @@ import { fileURLToPath } from "node:url";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { readTrace } from "../../../sim/trace/decode.ts";
-import { barriersOn } from "../access.ts";
+import { barriersOn } from "../layout/access.ts";
 import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn, replayDrawn, settled } from "../idle.ts";
-import { FIRST_VISIT } from "../panes.ts";
+import { FIRST_VISIT } from "../layout/panes.ts";
 import { illegibleTexts, nodesInLanes, recordCanvasTexts } from "./legibility.ts";
 import { journeyTrace } from "./runs.ts";
 

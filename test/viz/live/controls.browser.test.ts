@@ -1,6 +1,6 @@
 // @module-tag browser
 import { beforeAll, expect } from "vitest";
-import { barriersOn } from "../access.ts";
+import { barriersOn } from "../layout/access.ts";
 import { browserTest, serveViewer } from "../browser.ts";
 import { drawn } from "../idle.ts";
 import { at, LAPTOP, node, open, PHONE, press, results, skip } from "./hands.ts";

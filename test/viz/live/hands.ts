@@ -1,7 +1,7 @@
 /** Operates the live page as a user does. */
 import type { Locator, Page } from "playwright-core";
 import { drawn } from "../idle.ts";
-import { FIRST_VISIT } from "../panes.ts";
+import { FIRST_VISIT } from "../layout/panes.ts";
 
 /** With reduced motion a session starts paused, so time passes only when a test skips ahead. */
 export const LAPTOP = { ...FIRST_VISIT, reducedMotion: "reduce" } as const;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { beforeAll, expect } from "vitest";
 import { emptyFolder, outcomeOf, printed, root, splitbrain, start } from "../../cli/cli.ts";
-import { barriersOn } from "../access.ts";
+import { barriersOn } from "../layout/access.ts";
 import { browserTest, serveViewer } from "../browser.ts";
 import { drawn, settled } from "../idle.ts";
 import { at, drag, LAPTOP, node, open, PHONE, press, ready, results, skip, withRole } from "./hands.ts";

@@ -1,6 +1,6 @@
 // @module-tag browser
 import { expect } from "vitest";
-import { barriersOn } from "../access.ts";
+import { barriersOn } from "../layout/access.ts";
 import { browserTest, serveViewer } from "../browser.ts";
 import { at, LAPTOP, open, press, skip } from "./hands.ts";
 

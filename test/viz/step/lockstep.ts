@@ -2,7 +2,7 @@
 import { protocols } from "../../../protocols/index.ts";
 import { addTo } from "../../../sim/check/lists.ts";
 import { copyState } from "../../../sim/protocol.ts";
-import { HandlerRecorder, type HandlerCall } from "../../../sim/run/handlers/recorder.ts";
+import { HandlerRecorder, type HandlerCall } from "../../../sim/diagnose/calls/recorder.ts";
 import { headerOf } from "../../../sim/run/header.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import type { Scenario } from "../../../sim/scenario/scenario.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
-import { handledOf, ownSentence, sentenceOf } from "../../../sim/run/handlers/wording.ts";
+import { handledOf, ownSentence, sentenceOf } from "../../../sim/diagnose/calls/wording.ts";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
 import type { Scenario } from "../../../sim/scenario/scenario.ts";
 import { isNightly, sampled } from "../../cases.ts";

@@ -7,7 +7,7 @@ import { expect } from "vitest";
 import { readTrace } from "../../../sim/trace/decode.ts";
 import { traceOf } from "../../../viz/workerRun.ts";
 import { emptyFolder, outcomeOf, printed, root, splitbrain, start } from "../../cli/cli.ts";
-import { barriersOn } from "../access.ts";
+import { barriersOn } from "../layout/access.ts";
 import { browserTest, serveViewer } from "../browser.ts";
 import { drawn, replayDrawn } from "../idle.ts";
 import { at, LAPTOP, open, press, results, skip, withRole } from "../live/hands.ts";

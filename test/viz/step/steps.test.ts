@@ -1,7 +1,7 @@
 // @module-tag core
 import { expect, test } from "vitest";
 import { Log, SortedMap } from "../../../sim/protocol.ts";
-import { stateChanges } from "../../../sim/run/handlers/changes.ts";
+import { stateChanges } from "../../../sim/diagnose/calls/changes.ts";
 import { headerOf } from "../../../sim/run/header.ts";
 import { run } from "../../runs.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";

@@ -6,7 +6,7 @@ import type { TraceEvent, TraceSink } from "../../../sim/trace/event.ts";
 import type { World } from "../../../sim/world/world.ts";
 import { isLeading } from "../../model/layout/roles.ts";
 import type { Outcome } from "../wire.ts";
-import { obstacleOf } from "../../../sim/run/obstacles.ts";
+import { obstacleOf } from "../../../sim/observe/clients/obstacles.ts";
 import { briefText } from "../../model/layout/plainText.ts";
 
 /** Until then a pending operation needs no explanation: a store may respond despite a partition. */

@@ -2,7 +2,7 @@
 import { byCount, countOf, formatDuration } from "../../../sim/text/units.ts";
 import { balanceText, completedText } from "../../../sim/explain/work.ts";
 import { endedAs, workMetric } from "../../../sim/metrics/work/balance.ts";
-import { workVerdict, type InterimChecks } from "../../../sim/run/checks/interim.ts";
+import { workVerdict, type InterimChecks } from "../../../sim/observe/checks/rules/interim.ts";
 import type { Scenario } from "../../../sim/scenario/scenario.ts";
 import type { CheckView, Step } from "../wire.ts";
 import { STORES } from "./consistency.ts";

@@ -4,7 +4,7 @@ import { operationsOf, type HistoryEvent, type Operation } from "../../../sim/ch
 import { knownLevel } from "../../../sim/check/known-levels.ts";
 import { implies } from "../../../sim/check/lattice.ts";
 import type { Verdict } from "../../../sim/check/verdict.ts";
-import type { InterimChecks } from "../../../sim/run/checks/interim.ts";
+import type { InterimChecks } from "../../../sim/observe/checks/rules/interim.ts";
 import { judgeVerdict } from "../../../sim/scenario/outcome/expectations.ts";
 import { guaranteedChecks } from "../../../sim/scenario/protocol/promises.ts";
 import { InputError } from "../../../sim/scenario/reading/diagnostics.ts";

@@ -10,7 +10,7 @@ import type { RemarkLine } from "../../../sim/explain/remarks/words.ts";
 import type { Summary } from "../../../sim/explain/steps/index.ts";
 import type { RunOutcome } from "./outcome.ts";
 import type { TraceFooter, TraceHeader } from "../../../sim/trace/event.ts";
-import type { RunResult } from "../../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../../sim/result/result.ts";
 import type { FaultData } from "../../../sim/record/faults.ts";
 
 export type NodeStatus = "up" | "down" | "paused";

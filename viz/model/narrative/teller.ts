@@ -3,7 +3,7 @@ import { FaultSpans } from "../../../sim/record/faults.ts";
 import { mentionsIn, withoutTimes } from "../../../sim/explain/free-text.ts";
 import { roleName, termName } from "../../../sim/explain/names.ts";
 import { briefText } from "../../../sim/explain/refutation.ts";
-import type { RunResult } from "../../../sim/scenario/outcome/result.ts";
+import type { RunResult } from "../../../sim/result/result.ts";
 import type { Change, TraceEvent, TraceHeader, Violation } from "../../../sim/trace/event.ts";
 import { isTurn, type SkimmedChange } from "../../../sim/trace/skim-changes.ts";
 import { Divergence } from "./divergence.ts";

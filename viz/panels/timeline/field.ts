@@ -14,7 +14,7 @@ import { h, setAttribute, setText } from "../../dom.ts";
 import { termToken } from "../../model/layout/palette.ts";
 import type { Session } from "../../model/navigation/session.ts";
 import type { View } from "../../view.ts";
-import { laneWords } from "../clusterWords.ts";
+import { laneWords } from "../cluster/clusterWords.ts";
 import { panAndZoom } from "../drag.ts";
 import { Picture } from "./brush.ts";
 import { eventAt } from "./hit.ts";

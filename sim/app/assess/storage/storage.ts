@@ -1,6 +1,6 @@
 /** Finds the volume that holds the servers' data, in their containers or in a chart's or an operator's values. */
 import type { FileEntry } from "../../../protocol.ts";
-import type { FilePlace } from "../../../scenario/presets/findings.ts";
+import type { FilePlace } from "../../../configuration/findings.ts";
 import type { Manifest } from "../../../scenario/presets/manifests.ts";
 import type { DataVolume } from "../../../world/config.ts";
 import type { LocatedContainer } from "../containers.ts";

@@ -1,7 +1,7 @@
 /** Decides whether a failed run of services gets the account of a cluster, in place of that of its statements. */
 import { accountOf, type ClusterAccount } from "../../../explain/cluster/account.ts";
 import type { ClusterRecorder } from "../../../explain/cluster/recorder.ts";
-import type { Verdicts } from "../../../run/judge.ts";
+import type { Verdicts } from "../../../observe/judge.ts";
 import { isLevel } from "../../../scenario/format/index.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { reportsState } from "../../../scenario/services/config.ts";

@@ -3,13 +3,13 @@ import { rerun, type Run } from "../../../run/run.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
 import type { ThreadFrames } from "../../../runtime/marks.ts";
 import type { CodeTracer } from "../../../runtime/process.ts";
-import type { RunResult } from "../../../scenario/outcome/result.ts";
+import type { RunResult } from "../../../result/result.ts";
 import { RECOVERS } from "../../../scenario/services/config.ts";
-import type { WaitingThreads } from "../../../scenario/services/result.ts";
+import type { WaitingThreads } from "../../../result/services.ts";
 import type { ServicesFacts } from "../../verdict/facts.ts";
 import { NO_RESTART } from "../../verdict/recovery/verdict.ts";
 import { callOf, placeOf } from "./stuck-threads.ts";
-import { OBSERVERS } from "../../../run/observers/index.ts";
+import { OBSERVERS } from "../../../observe/index.ts";
 
 const SLICE = 200;
 const MAX_GROUPS = 4;

@@ -4,7 +4,7 @@ import type { Annotation } from "../../../trace/event.ts";
 import { outsiders } from "../../../world/endpoints.ts";
 import type { TracedCall } from "../../../runtime/program-settings.ts";
 import { driveToEnd } from "../../../run/drive.ts";
-import { OBSERVERS } from "../../../run/observers/index.ts";
+import { OBSERVERS } from "../../../observe/index.ts";
 
 export type Step = { readonly instance: string } & ({ readonly call: TracedCall } | { readonly line: string });
 

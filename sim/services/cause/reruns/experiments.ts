@@ -6,11 +6,11 @@ import type { TraceEvent } from "../../../trace/event.ts";
 import { outsiders } from "../../../world/endpoints.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { lengthenedBy, type DeploymentOptions } from "../../../scenario/services/config.ts";
-import type { TestFailure } from "../../../scenario/services/result.ts";
+import type { TestFailure } from "../../../result/services.ts";
 import type { FaultConfig } from "../../../world/config.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
 import { advanceToEnd, withoutFaults } from "../../../run/rerun.ts";
-import { OBSERVERS } from "../../../run/observers/index.ts";
+import { OBSERVERS } from "../../../observe/index.ts";
 
 /** A rerun that takes this many steps more than four times the original's events is given up. */
 const EXTRA_STEPS = 100_000;

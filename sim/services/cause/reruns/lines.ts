@@ -12,7 +12,7 @@ import { placesIn } from "../../verdict/error-summary.ts";
 import { Excerpts, MAX_FRAMES } from "./excerpts.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
 import { withStuckThreads } from "./stuck-threads.ts";
-import { OBSERVERS } from "../../../run/observers/index.ts";
+import { OBSERVERS } from "../../../observe/index.ts";
 
 /** A rerun checks after this many events whether it can stop. */
 const EVENTS_PER_CHECK = 50;

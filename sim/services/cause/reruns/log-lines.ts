@@ -2,7 +2,7 @@
 import type { DataStory } from "../../../explain/data/story.ts";
 import type { StuckJob } from "../../../explain/data/stuck.ts";
 import { LOG_DELAY_NS } from "../data/suspects.ts";
-import type { LogLine, ProgramErrorResult } from "../../../scenario/services/result.ts";
+import type { LogLine, ProgramErrorResult } from "../../../result/services.ts";
 import type { TimedNote } from "../../../world/node/supervisor.ts";
 
 const LAST_LINES = 10;

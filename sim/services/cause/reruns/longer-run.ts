@@ -7,7 +7,7 @@ import { FINAL } from "../../../runtime/program.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { lengthenedBy, type DeploymentOptions } from "../../../scenario/services/config.ts";
 import type { TimedNote } from "../../../world/node/supervisor.ts";
-import { OBSERVERS } from "../../../run/observers/index.ts";
+import { OBSERVERS } from "../../../observe/index.ts";
 
 const MAX_EXTRA_NS = seconds(1_200);
 /** Busy services are costly, so the rerun also ends once it has added this much time and this many events. */

@@ -1,5 +1,5 @@
 /** A real program is not our code, so a failure that involves one is repeated before it is reported. */
-import type { RunResult } from "../../../scenario/outcome/result.ts";
+import type { RunResult } from "../../../result/result.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { SERVER_STARTED } from "../../../scenario/services/servers.ts";
 import { hasRealPrograms } from "../../../scenario/services/real-programs.ts";
@@ -7,7 +7,7 @@ import type { TraceEvent } from "../../../trace/event.ts";
 import { findDivergence, type Divergence } from "./divergence.ts";
 import type { Run } from "../../../run/run.ts";
 import { driveNow } from "../../../run/drive.ts";
-import { OBSERVERS } from "../../../run/observers/index.ts";
+import { OBSERVERS } from "../../../observe/index.ts";
 
 export interface Mismatch {
   readonly digest: string;

@@ -4,7 +4,7 @@ import { rerun, type Run } from "../../../run/run.ts";
 import type { ThreadFrames } from "../../../runtime/marks.ts";
 import type { CodeTracer } from "../../../runtime/process.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
-import { OBSERVERS } from "../../../run/observers/index.ts";
+import { OBSERVERS } from "../../../observe/index.ts";
 
 type StuckStep = DataStep & { type: "stuck" };
 type Hang = NonNullable<DataStory["hang"]>;

@@ -14,7 +14,7 @@ import { formatDuration } from "../../../scenario/values/quantities.ts";
 import type { Annotation, TraceSink } from "../../../trace/event.ts";
 import { realTimeOf } from "./calls.ts";
 import { probe } from "../../../run/probe.ts";
-import { OBSERVERS } from "../../../run/observers/index.ts";
+import { OBSERVERS } from "../../../observe/index.ts";
 import type { RunOptions } from "../../../run/options.ts";
 
 const LIMIT_NS = seconds(600);

@@ -7,7 +7,7 @@ import { ms, seconds } from "../../../kernel/time.ts";
 import type { Run } from "../../../run/run.ts";
 import type { RequestRecord } from "../../../runtime/process.ts";
 import type { LoggedTimer } from "../../../runtime/timer-log.ts";
-import type { RunResult } from "../../../scenario/outcome/result.ts";
+import type { RunResult } from "../../../result/result.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import type { ServiceConfig } from "../../../scenario/services/config.ts";
 import { isServer } from "../../../scenario/services/kinds.ts";

@@ -1,6 +1,6 @@
 /** Keeps calling services whose calls still fail after the last fault, until one succeeds or the limit has passed. */
 import { ms, seconds } from "../../../kernel/time.ts";
-import type { FaultResult } from "../../../scenario/outcome/result.ts";
+import type { FaultResult } from "../../../result/result.ts";
 import type { Overtime } from "../../../world/node/supervisor.ts";
 import type { World } from "../../../world/world.ts";
 import type { FaultLog } from "../../../run/fault-log.ts";

@@ -1,8 +1,8 @@
 /** The expectation `recovers`: whether calls succeeded again after the last fault, and if not, what is stuck. */
 import { countOf, formatDuration, formatInstant, listOf } from "../../../explain/index.ts";
 import { faultNoun } from "../../../explain/links.ts";
-import type { Judgement } from "../../../run/observers/observer.ts";
-import type { ExpectationResult, FaultResult } from "../../../scenario/outcome/result.ts";
+import type { Judgement } from "../../../run/observer.ts";
+import type { ExpectationResult, FaultResult } from "../../../result/result.ts";
 import { RECOVERS } from "../../../scenario/services/config.ts";
 import { stays } from "../../../world/faults/index.ts";
 import { doubtOf, doubtText } from "../doubts.ts";

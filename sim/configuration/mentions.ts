@@ -1,0 +1,50 @@
+/** Finds modelled names in a file's text, whatever its format, so that no reader can drop a setting silently. */
+import { normalized } from "../text/normalized.ts";
+import { withoutComments } from "./formats/text.ts";
+
+export interface Mention {
+  readonly name: string;
+  readonly line: number;
+}
+
+export interface Vocabulary {
+  readonly names: readonly string[];
+  /** Words that may precede a name in a template's variable, as in `patroni_ttl`. */
+  readonly prefixes: readonly string[];
+  /** The current name for an older or a prefixed one. */
+  readonly renamed?: (word: string) => string;
+  /** Whether a dot is part of a name, as in Kafka's properties. Otherwise it joins keys. */
+  readonly hasDots?: boolean;
+}
+
+/** `A_B_C` may be the setting `B_C` or `C`, with a prefix. */
+function endingsOf(word: string, { prefixes }: Vocabulary): string[] {
+  const parts = word.split("_");
+  const hasPrefix = word === word.toUpperCase() || prefixes.includes(parts[0]!);
+  return hasPrefix ? parts.map((_, at) => parts.slice(at).join("_")) : [word];
+}
+
+export function mentionsIn(text: string, vocabulary: Vocabulary): Mention[] {
+  const names = new Map(vocabulary.names.map((name) => [normalized(name), name]));
+  const { renamed = (word) => word, hasDots } = vocabulary;
+  return withoutComments(text)
+    .split("\n")
+    .flatMap((line, index) => {
+      const indent = line.search(/\S/);
+      return [...line.matchAll(hasDots ? /\w[\w.-]*/g : /\w[\w-]*/g)].flatMap(({ 0: whole, index: at }) => {
+        const word = line[at - 1] === "-" ? whole.replace(/^D(?=[a-z])/, "") : whole;
+        const endings = word.length > 100 ? [] : endingsOf(word, vocabulary);
+        const name = endings.map((one) => names.get(normalized(renamed(one)))).find(Boolean);
+        // An ordinary word, such as `save`, counts only where a key would be.
+        const isKey =
+          at === indent ||
+          word.includes("_") ||
+          line.startsWith("--", at - 2) ||
+          /^["']? ?([:=]|\d|yes\b|no\b)/.test(line.slice(at + whole.length, at + whole.length + 6));
+        const isFlagOfOther = name?.length === 1 && line[at - 1] === "-";
+        return name === undefined || isFlagOfOther || (/^[a-z]+$/.test(name) && !isKey)
+          ? []
+          : { name, line: index + 1 };
+      });
+    });
+}

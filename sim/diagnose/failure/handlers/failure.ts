@@ -1,0 +1,88 @@
+/** Reruns a failing run, and records the calls before its failure. The limits count events, so they hold on any machine. */
+import type { Subject } from "../../../explain/steps/index.ts";
+import type { Run } from "../../../run/run.ts";
+import type { RunResult } from "../../../result/result.ts";
+import { readTrace, type Trace } from "../../../trace/decode.ts";
+import { EventLookup } from "../../../trace/lookup.ts";
+import { record, type Call, type Guard } from "./calls.ts";
+import { stallStartOf } from "./stall.ts";
+import { answeredBy, operationsOf, type Failure } from "./start.ts";
+import { ViolationReads } from "./violation-reads.ts";
+import { isTable } from "./entries.ts";
+
+/** The calls of so many events before the failure are recorded. The rerun ends as many after it. */
+const WINDOW = 20_000;
+/** Recording a call copies its node's state, so a large state shortens the window: to this many values in all. */
+const MOST_COPIED = 8_000_000;
+
+const isAtEndOf = (result: RunResult, { kind, name }: Subject): boolean =>
+  kind === "violation" ? result.violations[0]!.atNs === result.virtualTimeNs : kind !== "level" && name !== "schedule";
+
+/** The event at which a check failed, or the end of the run. */
+export const reportedIn = (result: RunResult, subject: Subject): number =>
+  isAtEndOf(result, subject) ? result.events : subject.event!;
+
+/** Undefined if the rerun goes differently. */
+export function recordFailure(run: Run, result: RunResult, subject: Subject, guard?: Guard): Failure | undefined {
+  const { scenario, world } = run;
+  const { protocol } = scenario;
+  const window = windowOf(world);
+  const stallStart = stallStartOf(subject);
+  // A stall gets the calls on both sides of its start.
+  const reported = Math.min(reportedIn(result, subject), (stallStart ?? Infinity) + Math.ceil(window / 2));
+  const invariant = new ViolationReads(subject);
+  const chunks: Uint8Array[] = [];
+  // A later operation of the counterexample may complete after the reported one.
+  const last = subject.kind === "level" ? reported + window / 10 : reported;
+  const again = record(
+    { ...scenario, protocol: invariant.instrument(protocol), expect: [], promised: undefined },
+    {
+      from: Math.floor(reported - window),
+      until: reported + WINDOW,
+      maxSteps: world.steps() + 1,
+      guard,
+      wants: (event) => event <= last,
+      run: {
+        purpose: "report",
+        returnsHistory: false,
+        write: (bytes) => void chunks.push(bytes.slice()),
+        sinks: [invariant],
+      },
+    },
+  );
+  const events = new EventLookup(traceOf(chunks), 16);
+  const { atNs } = result.violations[0] ?? result.expectations.find(({ name }) => name === subject.name) ?? {};
+  const isWhole = again.result.events < reported + WINDOW;
+  if (isWhole ? again.result.digest !== result.digest : events.at(stallStart ?? reported)?.time !== atNs)
+    return undefined;
+  const operations = subject.kind === "violation" ? [] : operationsOf(subject, again.calls, events);
+  const isPart = (call: Call): boolean =>
+    call.event <= reported || answeredBy(call).some((one) => operations.includes(one));
+  const calls = again.calls.slice(0, again.calls.findLastIndex(isPart) + 1);
+  const isAtEnd = isAtEndOf(result, subject);
+  const rerun = { scenario, steps: world.steps(), isPartial: reported > window, guard };
+  const assertion = world.stepper?.failedAssertions[0];
+  return { subject, protocol, calls, events, invariant, operations, isAtEnd, assertion, ...rerun };
+}
+
+/** For how many events the calls are recorded. */
+export function windowOf(world: Run["world"]): number {
+  const size = Math.max(...world.nodes.map((_, at) => sizeOf(world.processOf(at)?.acting?.state)));
+  return Math.min(WINDOW, Math.ceil(MOST_COPIED / size));
+}
+
+/** How many values a copy has. A `Log` or a `SortedMap` is shared. */
+function sizeOf(value: unknown): number {
+  if (!Array.isArray(value) && !isTable(value)) return 1;
+  return Object.values(value).reduce<number>((sum, inner) => sum + sizeOf(inner), 1);
+}
+
+function traceOf(chunks: readonly Uint8Array[]): Trace {
+  const bytes = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
+  let offset = 0;
+  for (const chunk of chunks) {
+    bytes.set(chunk, offset);
+    offset += chunk.length;
+  }
+  return readTrace(bytes);
+}

@@ -1,0 +1,114 @@
+/** Watches an invariant's memory: which event wrote each entry, and which entries an evaluation reads. */
+import { Immutable } from "../../../data/immutable.ts";
+import { isObject } from "../../../data/readable/original.ts";
+
+export interface MemoryRead {
+  /** The event whose check wrote the entry. */
+  readonly writer: number;
+  readonly key: unknown;
+}
+
+type Collection = Map<unknown, unknown> | Set<unknown>;
+
+const ITERATORS = new Set<unknown>([Symbol.iterator, "keys", "values", "entries"]);
+
+export class MemoryReads {
+  /** Those of the running evaluation, in order. */
+  reads: MemoryRead[] = [];
+  #event = -1;
+  /** By container and key. */
+  readonly #writers = new WeakMap<object, Map<unknown, number>>();
+  readonly #proxies = new WeakMap<object, object>();
+  readonly #targets = new WeakMap<object, object>();
+
+  /** Starts the evaluation of an event, and returns the memory to pass to it. */
+  watch(memory: unknown, event: number): unknown {
+    this.#event = event;
+    this.reads = [];
+    return this.#proxy(memory);
+  }
+
+  #proxy(value: unknown): unknown {
+    if (!isObject(value) || value instanceof Immutable || Object.isFrozen(value) || this.#targets.has(value))
+      return value;
+    const known = this.#proxies.get(value);
+    if (known !== undefined) return known;
+    const isCollection = value instanceof Map || value instanceof Set;
+    const proxy = new Proxy(value, isCollection ? { get: (_, name) => this.#member(value, name) } : this.#ofRecord);
+    this.#proxies.set(value, proxy);
+    this.#targets.set(proxy, value);
+    return proxy;
+  }
+
+  readonly #ofRecord: ProxyHandler<object> = {
+    get: (target, key) => {
+      this.#read(target, key);
+      return this.#proxy(Reflect.get(target, key));
+    },
+    has: (target, key) => {
+      this.#read(target, key);
+      return Reflect.has(target, key);
+    },
+    ownKeys: (target) => {
+      for (const key of Object.keys(target)) this.#read(target, key);
+      return Reflect.ownKeys(target);
+    },
+    set: (target, key, entry) => {
+      if (Reflect.get(target, key) !== this.#unwrap(entry)) this.#write(target, key);
+      return Reflect.set(target, key, this.#unwrap(entry));
+    },
+    deleteProperty: (target, key) => {
+      if (key in target) this.#write(target, key);
+      return Reflect.deleteProperty(target, key);
+    },
+  };
+
+  /** The methods of a Map or Set need the collection itself as their receiver. */
+  #member(collection: Collection, name: string | symbol): unknown {
+    const member: unknown = Reflect.get(collection, name);
+    if (name === "size") this.#readAll(collection);
+    if (typeof member !== "function" || name === "constructor") return member;
+    return (...given: unknown[]): unknown => {
+      const args = given.map((arg) => this.#unwrap(arg));
+      if (isChange(collection, name, args)) this.#write(collection, args[0]);
+      if (name === "get" || name === "has") this.#read(collection, args[0]);
+      if (name === "forEach") this.#readAll(collection);
+      const result = member.apply(collection, args);
+      if (ITERATORS.has(name)) return this.#iterate(collection, result);
+      return name === "get" || result === collection ? this.#proxy(result) : result;
+    };
+  }
+
+  /** A loop that stops at a conflict has read the conflicting entry last. */
+  *#iterate(collection: Collection, items: Iterable<unknown>): Generator<unknown> {
+    const keys = collection.keys();
+    for (const item of items) {
+      this.#read(collection, keys.next().value);
+      yield item;
+    }
+  }
+
+  #readAll(collection: Collection): void {
+    for (const key of collection.keys()) this.#read(collection, key);
+  }
+
+  #read(container: object, key: unknown): void {
+    const writer = this.#writers.get(container)?.get(key);
+    if (writer !== undefined && writer !== this.#event) this.reads.push({ writer, key });
+  }
+
+  #write(container: object, key: unknown): void {
+    this.#writers.set(container, (this.#writers.get(container) ?? new Map<unknown, number>()).set(key, this.#event));
+  }
+
+  #unwrap(value: unknown): unknown {
+    return (isObject(value) && this.#targets.get(value)) || value;
+  }
+}
+
+/** A check that adds the same entry at every change has learnt it at the first. */
+function isChange(collection: Collection, method: string | symbol, [key, value]: readonly unknown[]): boolean {
+  if (method === "delete") return collection.has(key);
+  if (method !== "add" && method !== "set") return false;
+  return !collection.has(key) || (collection instanceof Map && collection.get(key) !== value);
+}

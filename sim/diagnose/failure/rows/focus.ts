@@ -1,0 +1,263 @@
+/** Which calls and which changes the rows show. No declared event, name or fixed version is needed to choose them. */
+import { groupBy } from "../../../data/group-by.ts";
+import { equal, type AnyProtocol } from "../../../protocol.ts";
+import { outside } from "../../../protocol/parts.ts";
+import { shownBy, type State } from "../../../runtime/snapshot.ts";
+import { answeredBy, refusedBy, type Failure, type Start } from "../handlers/start.ts";
+import { codeOf, outputsOf, type Call } from "../handlers/calls.ts";
+import { carries, type Decider } from "../handlers/deciding.ts";
+import type { LostMessages } from "../handlers/losses.ts";
+import type { Stall } from "../handlers/stall.ts";
+import type { Messages } from "../handlers/messages.ts";
+import { addTo, rootOf, type Slice } from "../handlers/slice.ts";
+import { deltaOf, writesBetween, type Write } from "../handlers/writes.ts";
+import { contains, pathOf, withEntry } from "../handlers/entries.ts";
+import type { Times } from "./times.ts";
+import { isSetback, onlyTracksRequest } from "./values.ts";
+
+/** What the search for the failure's causes found. */
+export interface Findings {
+  readonly failure: Failure;
+  readonly slice: Slice;
+  readonly start: Start;
+  readonly deciders: readonly Decider[];
+  readonly suspect: { readonly call: Call } | undefined;
+  /** For a check at the end of the run: one turn of each loop that was running, the first in a stall. */
+  readonly turns: readonly Call[];
+  readonly stall: Stall | undefined;
+  readonly losses: readonly LostMessages[];
+  readonly times: Times;
+}
+
+export interface Focus {
+  /** The calls that decided the check, or one round of a stall, and the suspect. */
+  readonly central: ReadonlySet<Call>;
+  /** The calls of that round that refuse a request. */
+  readonly refusals: readonly Call[];
+  /** The calls one step behind the central ones. */
+  readonly causes: ReadonlySet<Call>;
+  /** The calls whose inputs may show the bug. */
+  readonly detailed: ReadonlySet<Call>;
+  /** The changes without which the check would pass. */
+  readonly decisive: ReadonlySet<Write>;
+  /** The changes that the check can see. */
+  readonly checked: ReadonlySet<Write>;
+  /** Those, and the changes that decided the central calls. */
+  readonly shown: ReadonlySet<Write>;
+  /** The changes that decided any needed call. */
+  readonly deciding: ReadonlySet<Write>;
+}
+
+/** How many messages are followed back from a central call. */
+const MOST_HOPS = 6;
+/** A longer round of a stall is left to the steps of `explain`. */
+const MOST_TURNS = 10;
+/** So many of the first and of the last changes of an entry are undone, to learn whether the check sees it. */
+const SAMPLES = 6;
+
+export const isDivergence = ({ subject: { name } }: Failure): boolean => name === "converged" || name === "eventual";
+
+const isRequest = ({ hook }: Call): boolean => hook === "onRequest";
+
+export function focusOf(findings: Findings, messages: Messages): Focus {
+  const { failure, slice, start, deciders, suspect } = findings;
+  const { calls, operations } = failure;
+  const checked = checkedWrites(findings);
+  const central = centralCalls(findings, checked);
+  const refusals = findings.stall ? [...central].filter((call) => refusedBy(call).length > 0) : [];
+  const behind = writesBehind(central, refusals, findings);
+  const stalled = stalledCalls(findings);
+  const isOperation = (call: Call): boolean => {
+    const own = call.hook === "onOperation" ? [call.input[0].operation] : answeredBy(call);
+    return !isDivergence(failure) && own.some((one) => operations.includes(one));
+  };
+  const isChecked = ({ writes }: Call): boolean => writes.some((write) => checked.has(write));
+  const isCommand = (call: Call): boolean => call.hook === "onCommand" && isChecked(call);
+  const ofClients = calls.filter((call) => isOperation(call) || isCommand(call));
+  // An answer may come from the exchange of another request, which the reader would otherwise never see.
+  const answeredRequests = (start.answers ?? []).map((call) => rootOf(call, slice)).filter(isRequest);
+  const causes = new Set([...behind.keys(), ...stalled, ...ofClients, ...answeredRequests]);
+
+  const decisive = new Set(deciders.flatMap(({ writes }) => writes));
+  const shown = new Set([...checked, ...decisive]);
+  // An entry is shown throughout, or the reader would take an old value for the current one.
+  for (const [cause, entries] of [...behind].filter(([call]) => !isChecked(call)))
+    for (const { writes } of calls.filter(({ owner }) => owner === cause.owner))
+      for (const write of writes) if (entries.some((entry) => contains(entry, write))) shown.add(write);
+
+  // The two calls that conflict, each with the call that sent its message. A suspect says more than those.
+  const sides = failure.isAtEnd ? [] : (start.answers?.slice(-1) ?? start.sides);
+  const lastHops = suspect ? [suspect.call] : sides.flatMap((call) => hopsTo(call, slice));
+  const takesBack = ({ writes }: Call): boolean => writes.some((write) => shown.has(write) && isSetback(write));
+  // Of the answers that a side collected, one that lowers a value may have replaced a better one.
+  const roots = new Set(suspect ? [] : sides.map((call) => rootOf(call, slice)));
+  const lowering = [...slice.needs.keys()].filter(
+    (call) => call.writes.some(({ direction }) => direction === "lowers") && roots.has(rootOf(call, slice)),
+  );
+  // In a stall, the reason why a call changes nothing is in the state that it read.
+  const hasIdleCause = findings.stall !== undefined && suspect === undefined && refusals.length === 0;
+  const idle = hasIdleCause ? [...central].filter(({ writes }) => writes.length === 0).reverse() : [];
+  const detailed = new Set([
+    ...lastHops,
+    ...stalled,
+    ...idle,
+    ...lowering,
+    ...[...central, ...causes].filter(takesBack),
+  ]);
+  for (const call of suspect ? [] : [...detailed].flatMap((one) => overtakenBy(one, calls, messages)))
+    detailed.add(call);
+  const deciding = new Set([...slice.needs.values()].flatMap((need) => need.deciding));
+  return { central, refusals, causes, detailed, decisive, checked, shown, deciding };
+}
+
+/** The last writes of diverged replicas are usually correct, so one of them is enough, and a suspect needs none. */
+function centralCalls(findings: Findings, checked: ReadonlySet<Write>): Set<Call> {
+  const { failure, start, deciders, suspect, stall, turns } = findings;
+  if (stall !== undefined) return new Set([...distinctTurns(turns), ...(suspect ? [suspect.call] : [])]);
+
+  const deciding = deciders.map(({ call }) => call).sort((a, b) => a.index - b.index);
+  const found = isDivergence(failure)
+    ? [...startOfDisagreement(failure, checked), ...deciding.slice(-1)].filter(() => suspect === undefined)
+    : [...deciding, ...start.sides, ...(start.remembered?.slice(0, 1) ?? [])];
+  return new Set([...found, ...(suspect ? [suspect.call] : [])]);
+}
+
+/**
+ * The first node stands for the others on which a handler changes the same fields, and sends the same messages. So does
+ * one kind of request for the others, such as a read and a write that are refused alike.
+ */
+function distinctTurns(turns: readonly Call[]): Call[] {
+  const alike = groupBy(turns, (call) => {
+    const outputs = outputsOf(call).map(({ method, args }) => `${method} ${args[1]?.type}`);
+    const handler = isRequest(call) ? `${call.part} request` : call.name;
+    return [handler, ...new Set(call.writes.map(({ field }) => field)), ...new Set(outputs)].join();
+  });
+  return [...alike.values()].map((calls) => calls[0]!).slice(0, MOST_TURNS);
+}
+
+/** When something never happens, the cause is in what the nodes do instead. Of replicas, what they do with their data. */
+function stalledCalls({ failure, start, deciders, suspect, turns, stall }: Findings): Call[] {
+  const readsData = ({ hook, reads }: Call): boolean =>
+    hook === "onMessage" && start.read.some(({ field }) => reads.has(field));
+  if (suspect !== undefined || stall !== undefined) return [];
+  if (!isDivergence(failure)) return deciders.some(({ writes }) => writes.length > 0) ? [] : [...turns];
+  const ofData = turns.filter(deciders.length > 0 ? readsData : ({ hook }) => hook === "onMessage");
+  return [...new Map(ofData.map((call) => [call.name, call])).values()].slice(0, 2);
+}
+
+/** The slice may lack that call, if it only restores a value. Yet its lateness is often the bug. */
+function overtakenBy(call: Call, calls: readonly Call[], messages: Messages): Call[] {
+  if (messages.arrivalOf(call).overtakes === undefined) return [];
+  const isOvertaken = (one: Call): boolean =>
+    one.node === call.node && one.input[1] === call.input[1] && messages.arrivalOf(one).overtakenBy !== undefined;
+  const late = calls.slice(call.index + 1).find(isOvertaken);
+  return late !== undefined && late.writes.length > 0 ? [late] : [];
+}
+
+/** A timer that sent the message is named by its row. */
+const hopsTo = (call: Call, slice: Slice): Call[] =>
+  chainOf(call, slice).filter(({ hook }, at) => at === 0 || (at === 1 && hook !== "onTimer"));
+
+/** A call, the call that sent its message, and so on. */
+function chainOf(call: Call, slice: Slice): Call[] {
+  const chain = [call];
+  while (chain.length <= MOST_HOPS && chain.at(-1)!.hook === "onMessage") {
+    const origin = slice.originOf(chain.at(-1)!);
+    if (origin === undefined) break;
+    chain.push(origin.call);
+  }
+  return chain;
+}
+
+/**
+ * For each call on the way to a central one, the latest write that decided it, unless that is on such a way too.
+ *
+ * A stall that refuses requests is decided by those `refusals`, and the rest of its round may be healthy. So only they
+ * are followed, to all their writes: what blocks a request may be much older than the stall.
+ */
+function writesBehind(central: ReadonlySet<Call>, refusals: readonly Call[], findings: Findings): Map<Call, Write[]> {
+  const { slice, stall, turns } = findings;
+  const followed = refusals.length > 0 ? refusals : [...central];
+  // A field that changes in each round of a stall, such as a counter, is shown by that round.
+  const fieldsOfRound = new Set((stall ? turns : []).flatMap(({ writes }) => writes.map(({ field }) => field)));
+  const found = new Map<Call, Write[]>();
+  const roots = new Set([...central].map((call) => rootOf(call, slice)));
+  for (const call of new Set(followed.flatMap((one) => chainOf(one, slice)))) {
+    const { deciding = [], causes = [] } = slice.needs.get(call) ?? {};
+    const decides = (write: Write): boolean =>
+      deciding.some((one) => one === write) && !onlyTracksRequest(write) && !fieldsOfRound.has(write.field);
+    const latestFirst = [...causes].filter((one) => one.writes.some(decides)).sort((a, b) => b.index - a.index);
+    for (const cause of refusals.includes(call) ? latestFirst : latestFirst.slice(0, 1)) {
+      if (roots.has(rootOf(cause, slice))) continue;
+      for (const write of cause.writes.filter(decides)) addTo(found, cause, write);
+    }
+  }
+  return found;
+}
+
+/** A check of the history or of events reads no state. It gets the fields that store the value, or that decided it. */
+function checkedWrites({ failure, start, deciders }: Findings): Set<Write> {
+  const { calls, operations, protocol } = failure;
+  const kinds = new Map<string, { readonly call: Call; readonly write: Write }[]>();
+  for (const call of calls.filter(({ isClient }) => !isClient))
+    for (const write of call.writes) addTo(kinds, `${call.part} ${pathOf(write, "")}`, { call, write });
+  const updates = calls
+    .flatMap(({ hook, input }) => (hook === "onRequest" || hook === "onOperation" ? input[0] : []))
+    .filter(({ operation, value }) => operations.includes(operation) && value != null);
+  const stores = (write: Write): boolean => {
+    const hasKey = (key: string): boolean => write.segments.some(({ name }) => name === key);
+    return updates.some((one) => carries(deltaOf(write).added, one, hasKey(one.key))) && !onlyTracksRequest(write);
+  };
+  const deciding = new Set(deciders.flatMap(({ writes }) => writes));
+  const viewOf = (call: Call, state: State): unknown =>
+    isDivergence(failure) ? codeOf(protocol, call).replicated?.(state) : fieldsRead(start, protocol, call, state);
+  const isSeen = (call: Call, write: Write): boolean => {
+    try {
+      return !equal(viewOf(call, call.after), viewOf(call, withEntry(call.after, write, write.before)));
+    } catch {
+      return true; // The entry belongs with another one, such as an index with its log.
+    }
+  };
+  const isChecked = [...kinds.values()].filter((all) =>
+    start.read.length > 0 || isDivergence(failure)
+      ? [...all.slice(0, SAMPLES), ...all.slice(SAMPLES).slice(-SAMPLES)].some((one) => isSeen(one.call, one.write))
+      : all.some(({ write }) => deciding.has(write) || stores(write)),
+  );
+  return new Set(isChecked.flat().map(({ write }) => write));
+}
+
+function fieldsRead({ read }: Start, protocol: AnyProtocol, call: Call, state: State): unknown {
+  const isRead = (name: string): boolean =>
+    read.some(({ field }) => field === (call.part === undefined ? name : outside(call.part, name)));
+  return Object.entries(shownBy(codeOf(protocol, call), state)).filter(([name]) => isRead(name));
+}
+
+/** The call after which the replicas disagreed on an entry for longest. */
+function startOfDisagreement({ calls, protocol, events }: Failure, checked: ReadonlySet<Write>): Call[] {
+  const replicas = new Map<string, { readonly part: string | undefined; readonly state: State }>();
+  const since = new Map<string, Call>();
+  const spans: { readonly call: Call; readonly lengthNs: number }[] = [];
+  const end = (entry: string, event: number): void => {
+    const call = since.get(entry)!;
+    spans.push({ call, lengthNs: events.at(event)!.time - events.at(call.event)!.time });
+    since.delete(entry);
+  };
+  for (const call of calls.filter(({ isClient }) => !isClient)) {
+    const hasChanged = call.writes.some((write) => checked.has(write));
+    if (!hasChanged && replicas.has(call.owner)) continue;
+    replicas.set(call.owner, { part: call.part, state: { data: codeOf(protocol, call).replicated?.(call.after) } });
+    if (!hasChanged) continue;
+    const [one, ...others] = [...replicas.values()].filter(
+      ({ part, state }) => part === call.part && state["data"] !== undefined,
+    );
+    const differences = others.flatMap((other) => writesBetween(one!.state, other.state, new Set()));
+    const entries = new Set(differences.map(({ segments }) => `${call.part} ${segments[0]?.name}`));
+    for (const entry of entries) if (!since.has(entry)) since.set(entry, call);
+    for (const [entry, { part }] of since) if (part === call.part && !entries.has(entry)) end(entry, call.event);
+  }
+  for (const entry of since.keys()) end(entry, events.count - 1);
+  return spans
+    .sort((a, b) => b.lengthNs - a.lengthNs)
+    .slice(0, 1)
+    .map(({ call }) => call);
+}

@@ -1,0 +1,21 @@
+/** Says which write a replica missed, if `converged` is violated. That takes another run, so only a report asks. */
+import { divergenceQuery } from "../../explain/spread/model.ts";
+import { spreadSentence } from "../../explain/spread/words.ts";
+import type { Run } from "../../run/run.ts";
+import { spreadOf, WriteHistory } from "./index.ts";
+import type { Observer } from "../../run/observer.ts";
+
+export function observeSpread(run: Run): Observer | undefined {
+  if (run.options.host !== undefined) return undefined;
+  return {
+    explain(result) {
+      const query = run.isOver ? divergenceQuery(result.expectations) : undefined;
+      const history = query && WriteHistory.of(run.scenario, result.events);
+      const spread = history && spreadOf(history, query);
+      if (spread === undefined) return result;
+      const missedWrite = `${spreadSentence(spread)}.`;
+      const expectations = result.expectations.map((one) => (one.name === "converged" ? { ...one, missedWrite } : one));
+      return { ...result, expectations };
+    },
+  };
+}

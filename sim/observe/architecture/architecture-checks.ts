@@ -1,0 +1,114 @@
+/** What an architecture's `follows`, rules and assertions examined, and whether a handler could still mend a violation. */
+import { architectureOf, type ArchitectureFacts, type EndCheck } from "../../runtime/architecture.ts";
+import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
+import type { NotAsked } from "../../result/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { formatInstant } from "../../text/times.ts";
+import type { CallStarted, HandlerEnded, HandlerReceived } from "../../trace/architecture.ts";
+import type { TraceEvent, TraceSink } from "../../trace/event.ts";
+import type { World } from "../../world/world.ts";
+
+interface OpenHandler {
+  readonly input: HandlerReceived;
+  readonly node: number;
+  readonly sinceNs: number;
+}
+
+/** An input that has failed so often since the last fault is taken for poison, which no further attempt mends. */
+const POISON_FAILURES = 3;
+
+export const handlerOf = ({ service, handler }: HandlerReceived): string => `${service}.${handler}`;
+const inputOf = (input: HandlerReceived): string => `${handlerOf(input)} ${input.id}`;
+
+export class ArchitectureChecks implements TraceSink {
+  readonly takesRoutine = false;
+  readonly takesAnnotations = false;
+  /** The invariant of `assert`, if a handler uses it. */
+  readonly assertions: string | undefined;
+  /** The handlers that are running or queued, by task. */
+  readonly open = new Map<number, OpenHandler>();
+  readonly #facts: ArchitectureFacts | undefined;
+  readonly #guarantees: readonly (readonly [name: string, check: EndCheck])[];
+  /** By a source's event `call.written`, and by rule. */
+  readonly #writes: Map<string, number>;
+  readonly #checks = new Map<string, number>();
+  /** When each tick started, and when the last failed attempts of each input did. */
+  readonly #ticks = new Map<number, number>();
+  readonly #failures = new Map<string, number[]>();
+  /** By job: of the ticks that have ended, the one that started last. */
+  readonly #lastTicks = new Map<string, OpenHandler>();
+  #asserted = 0;
+
+  constructor({ protocol, invariants }: Scenario) {
+    this.#facts = invariants === "on" ? architectureOf(protocol) : undefined;
+    this.#guarantees = Object.entries(this.#facts?.guarantees ?? {});
+    this.assertions = this.#facts?.assertions;
+    this.#writes = new Map(
+      this.#guarantees.flatMap(([, { source }]) => (source ? [[`${source}/call.written`, 0]] : [])),
+    );
+  }
+
+  get names(): string[] {
+    return this.#guarantees.map(([name]) => name);
+  }
+
+  /** The key of the definition that names them in a message. */
+  get key(): "follows" | "eventually" {
+    return this.#guarantees.every(([, { source }]) => source !== undefined) ? "follows" : "eventually";
+  }
+
+  event({ kind, name, data, node, time }: TraceEvent): void {
+    if (kind === "crash") for (const [task, one] of this.open) if (one.node === node) this.#onEnded({ task });
+    if (kind !== "emit" || this.#facts === undefined) return;
+    if (this.#writes.has(name)) this.#writes.set(name, this.#writes.get(name)! + 1);
+    if (name === "call.started" && (data as CallStarted).target === "assert") this.#asserted += 1;
+    if (name === "handler.returned" || name === "handler.failed") this.#onEnded(data as HandlerEnded);
+    if (name !== "handler.received") return;
+    const input = data as HandlerReceived;
+    this.open.set(input.task, { input, node, sinceNs: time });
+    if (input.isTick) this.#ticks.set(input.cause, time);
+  }
+
+  #onEnded({ task, error }: HandlerEnded): void {
+    const ended = this.open.get(task);
+    this.open.delete(task);
+    if (ended?.input.isTick && ended.sinceNs >= (this.#lastTicks.get(handlerOf(ended.input))?.sinceNs ?? 0))
+      this.#lastTicks.set(handlerOf(ended.input), ended);
+    if (ended === undefined || error === undefined) return;
+    const earlier = this.#failures.get(inputOf(ended.input)) ?? [];
+    this.#failures.set(inputOf(ended.input), [...earlier, ended.sinceNs].slice(-POISON_FAILURES));
+  }
+
+  /** Evaluates the checks of the end. Returns those that do not hold yet, but that an open handler may still mend. */
+  examine(world: World, settledNs: number, quietNs: number): NotAsked[] {
+    const menders = [...this.open.values()].filter(
+      ({ input }) =>
+        (this.#ticks.get(input.cause) ?? 0) < settledNs + quietNs &&
+        (this.#failures.get(inputOf(input))?.at(-POISON_FAILURES) ?? -1) < settledNs,
+    );
+    // One slow tick can outlast the settling time, and its job has then not seen the last rows.
+    const overdue = [...this.#lastTicks.values()].filter(({ sinceNs }) => sinceNs < settledNs);
+    const oldest = new Map([...overdue, ...menders.toReversed()].map((one) => [handlerOf(one.input), one]));
+    return this.#guarantees.flatMap(([name, { examine }]) => {
+      const { checks = 0, stores = [] } = world.watch.examine(name, examine) ?? {};
+      this.#checks.set(name, checks);
+      const mender = [...oldest].find(([, { input }]) => stores.some((one) => this.#facts!.reachOf(input).has(one)));
+      const violation = mender && world.watch.previewEnd([name], world.events - 1, world.now)[0];
+      if (mender === undefined || violation === undefined) return [];
+      const [handler, { sinceNs, input }] = mender;
+      const running = this.open.has(input.task)
+        ? `${handler} has been running since ${formatInstant(sinceNs)}`
+        : `${handler} has not finished a tick that started after ${formatInstant(settledNs)}`;
+      return { name, reason: `${running}, and may still fix this: ${violation.message}. Raise \`duration\`` };
+    });
+  }
+
+  evidence(): InvariantEvidence[] {
+    const counts = this.#guarantees.map(
+      ([name, { source }]) =>
+        [name, (source ? this.#writes.get(`${source}/call.written`) : this.#checks.get(name)) ?? 0] as const,
+    );
+    if (this.assertions !== undefined) counts.push([this.assertions, this.#asserted]);
+    return counts.map(([name, evaluations]) => ({ name, evaluations, fields: [], missingFields: [] }));
+  }
+}

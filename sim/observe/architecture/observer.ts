@@ -1,0 +1,101 @@
+/**
+ * Observes an architecture: the changes that `follows` examined, its handlers' errors, and the story of a violation.
+ */
+import type { ChangeStory } from "../../explain/changes.ts";
+import { remark } from "../../explain/remarks/remark.ts";
+import { withoutMachine } from "../../platform/guard.ts";
+import { architectureOf, isShortSleep } from "../../runtime/architecture.ts";
+import type { ExpectationResult, HandlerErrors } from "../../result/result.ts";
+import type { CallStarted, HandlerDoubt } from "../../trace/architecture.ts";
+import type { TraceEvent } from "../../trace/event.ts";
+import { ChangeJournal } from "./change-journal.ts";
+import { ArchitectureChecks } from "./architecture-checks.ts";
+import { FullScans } from "./full-scans.ts";
+import type { Run } from "../../run/run.ts";
+import { observeHistory } from "../checks/history.ts";
+import type { Observer } from "../../run/observer.ts";
+
+/** An error's text may contain a key. */
+const MAX_ERRORS = 20;
+/** The requests that a story adds because they may be related. */
+const MAX_RELATED = 3;
+
+export function observeArchitecture(run: Run): (Observer & { readonly follows: ArchitectureChecks }) | undefined {
+  const facts = architectureOf(run.scenario.protocol);
+  if (facts === undefined) return undefined;
+  const follows = new ArchitectureChecks(run.scenario);
+  const hasChecks = follows.evidence().length > 0 || run.scenario.expect.some(({ type }) => type === "consistency");
+  const { purpose, keepsAccount } = run.options;
+  const journal = hasChecks && (purpose !== "search" || keepsAccount === true) ? new ChangeJournal(facts) : undefined;
+  const errors = new Map<string, HandlerErrors>();
+  const sleeps = new Map<string, HandlerDoubt>();
+  const scans = new FullScans();
+  function noteSleep(call: CallStarted): void {
+    const input = isShortSleep(call) ? follows.open.get(call.task)?.input : undefined;
+    const handler = input && `${input.service}.${input.handler}`;
+    if (handler === undefined || sleeps.has(handler)) return;
+    sleeps.set(handler, {
+      type: "shortSleep",
+      handler,
+      name: String(call.value),
+      place: facts!.placeOfShortSleep(handler),
+    });
+  }
+  function event(one: TraceEvent): void {
+    journal?.event(one);
+    follows.event(one);
+    if (one.kind !== "emit") return;
+    scans.event(one, follows);
+    if (one.name === "call.started") noteSleep(one.data as CallStarted);
+    if (one.name !== "handler.failed") return;
+    const { service, handler, error } = one.data as HandlerErrors;
+    const name = `${service}.${handler} ${error}`;
+    const count = (errors.get(name)?.count ?? 0) + 1;
+    if (count > 1 || errors.size < MAX_ERRORS) errors.set(name, { service, handler, error, count });
+  }
+  return {
+    sinks: [{ event, takesAnnotations: false, takesRoutine: false }],
+    follows,
+    remarks: () => [
+      ...facts.doubts().map((one) => remark("handler.doubt", `${one.handler} ${one.name}`, one)),
+      ...[...sleeps, ...scans.doubts].map(([handler, one]) => remark("handler.doubt", handler, one)),
+    ],
+    report({ expectations }) {
+      const changeStory = journal && storyOf(run, journal, expectations);
+      const handlerErrors = [...errors.values()].sort((a, b) => b.count - a.count);
+      return { ...(changeStory && { changeStory }), ...(errors.size > 0 && { handlerErrors }) };
+    },
+  };
+}
+
+/** The story of the first violation of `follows`, a rule or an assertion, or else of a consistency level. */
+function storyOf(run: Run, journal: ChangeJournal, results: readonly ExpectationResult[]): ChangeStory | undefined {
+  function story(
+    check: string,
+    keys: readonly string[],
+    causes: readonly number[],
+    until = Infinity,
+  ): ChangeStory | undefined {
+    const found = withoutMachine(() => journal.storyOf(causes, keys, run.scenario.world.nodes, until));
+    return found && { check, key: keys[0]!, ...found };
+  }
+  const {
+    invariant = "",
+    followed,
+    event,
+  } = run.world.watch.violations.find((one) => one.followed !== undefined) ?? {};
+  if (followed !== undefined) {
+    const { key, keys = [key], causes, isAssertion } = followed;
+    const writers = followed.keys || isAssertion ? journal.writersOf(keys, event!) : [];
+    // An assertion often fails because an earlier request left its work half done.
+    const related = isAssertion ? writers.filter(({ isBroken }) => isBroken).slice(-MAX_RELATED) : writers;
+    const skippers = followed.keys && !isAssertion ? journal.skippersOf(key) : [];
+    return story(invariant, keys, [...new Set([...causes, ...related.map(({ cause }) => cause), ...skippers])], event);
+  }
+  const levels = run.scenario.expect.flatMap((one) => (one.type === "consistency" ? [one.level] : []));
+  const level = results.find(({ name, key }) => key !== undefined && levels.includes(name));
+  if (level === undefined) return undefined;
+  const invocations = run.observer(observeHistory).counterexample(level.name);
+  const causes = invocations.toSorted((a, b) => a - b).flatMap((invocation) => journal.causeOf(invocation) ?? []);
+  return story(level.name, [level.key!], causes.slice(-MAX_RELATED), level.event);
+}

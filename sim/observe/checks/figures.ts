@@ -1,0 +1,37 @@
+/** A run's figures, as its result has them. */
+import { metricsJson, type Metrics } from "../../metrics/index.ts";
+import { isElectionTime } from "../../metrics/leaderless.ts";
+import { caveatsOf } from "../../scenario/outcome/caveats.ts";
+import type { Facts } from "../../scenario/outcome/expectations.ts";
+import type { RunResult } from "../../result/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+
+/** Users' tests read null as "it never happened". A bound in its place would pass their upper limits. */
+function neverFinished(name: string, fold: Metrics): boolean {
+  if (name === "convergence.time" || name === "recovery.time" || name === "catchUp.time") return true;
+  return name.startsWith("latency.") && fold.sampleOf(name)?.finished.count === 0;
+}
+
+export function resultFigures(
+  scenario: Scenario,
+  facts: Facts,
+  fold: Metrics,
+  measure: readonly string[] | undefined,
+): Pick<RunResult, "metrics" | "lowerBounds" | "atLeast" | "leaderless" | "window" | "slices" | "caveats"> {
+  const { lowerBounds = {} } = facts;
+  const metrics = { ...metricsJson(facts.metrics) };
+  const atLeast: Record<string, number> = {};
+  for (const name of Object.keys(lowerBounds).filter((one) => neverFinished(one, fold))) {
+    atLeast[`${name}Ns`] = facts.metrics[name]!;
+    metrics[`${name}Ns`] = null;
+  }
+  const limitsElections = scenario.expect.some((one) => one.type === "metric" && isElectionTime(one.metric));
+  return {
+    metrics,
+    ...(Object.keys(lowerBounds).length > 0 && { lowerBounds }),
+    ...(Object.keys(atLeast).length > 0 && { atLeast }),
+    ...(limitsElections && { leaderless: fold.elections.leaderless() }),
+    ...fold.windows(),
+    ...caveatsOf(scenario, facts, measure),
+  };
+}

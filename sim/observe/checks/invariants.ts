@@ -1,0 +1,120 @@
+/** The invariants that look at a run's end, all violations, and what the scenario's own invariants examined. */
+import { formatTime } from "../../explain/index.ts";
+import { remark, type Remark } from "../../explain/remarks/remark.ts";
+import { invariantGaps, unknownFields } from "../../scenario/outcome/invariant-gaps.ts";
+import type { NotAsked, RunResult, ViolationResult } from "../../result/result.ts";
+import type { Violation } from "../../trace/event.ts";
+import { looksAtEnd, notAskedAtEnd, quietTimeOf } from "./rules/calm.ts";
+import { lastOperationNs } from "../../run/ending.ts";
+import { settingsToShow } from "./rules/continuation.ts";
+import { canCheckEndLate, LateEnd, type LateEndResult } from "./rules/late-end.ts";
+import { withoutMachine } from "../../platform/guard.ts";
+import { doubtRemarks } from "./rules/invariant-evidence.ts";
+import { invariantFacts, type InvariantFacts } from "./rules/invariant-facts.ts";
+import type { Run } from "../../run/run.ts";
+import { observeArchitecture } from "../architecture/observer.ts";
+import type { Observer } from "../../run/observer.ts";
+
+function violationResult({ invariant, time, nodes, message, event, place }: Violation): ViolationResult {
+  return { invariant, at: formatTime(time), atNs: time, nodes, message, event, ...(place && { place }) };
+}
+
+const settledAt = ({ scenario, faults }: Run): number =>
+  Math.max(lastOperationNs(scenario.world.workload), faults.lastEndNs);
+
+const skippedAtEnd = (run: Run): NotAsked[] =>
+  notAskedAtEnd(run.scenario.protocol, run.scenario.world.options, { ...run.ending, settledNs: settledAt(run) });
+
+/** Whether `onEnd` lacks nothing but quiet time, which a copy of the world can give it. */
+function needsContinuation(run: Run): boolean {
+  const { protocol, invariants } = run.scenario;
+  if (invariants !== "on" || !looksAtEnd(protocol) || run.world.watch.violations.length > 0) return false;
+  if (!canCheckEndLate(protocol) || run.options.host !== undefined) return false;
+
+  const { isCutShort, lasting } = run.ending;
+  return !isCutShort && lasting.length === 0 && skippedAtEnd(run).length > 0;
+}
+
+/** Calls `onEnd` in the run's own world. Returns the invariants for which it could not. */
+function checkEnd(run: Run): readonly NotAsked[] {
+  const tooEarly = skippedAtEnd(run);
+  if (tooEarly.length > 0) return tooEarly;
+
+  const { world, scenario } = run;
+  const quietNs = quietTimeOf(scenario.protocol, scenario.world.options);
+  return withoutMachine(() => {
+    const skipped = run.observer(observeArchitecture)?.follows.examine(world, settledAt(run), quietNs) ?? [];
+    const names = skipped.map(({ name }) => name);
+    world.watch.onEnd(world.events - 1, world.now, names);
+    return skipped;
+  });
+}
+
+/** Records what the continuation found. Returns the invariants that it left unchecked. */
+function takeLateEnd(run: Run, late: LateEndResult): readonly NotAsked[] {
+  const after = `${formatTime(late.waitedNs)} after the end of the run, without new operations or faults`;
+  if (late.type === "unfinished") {
+    const reason = `it had not held by ${after}, and the run could not continue; raise \`duration\``;
+    return skippedAtEnd(run).map(({ name }) => ({ name, reason: `${reason} and set \`workload.until\`` }));
+  }
+
+  // The trace ends with the run, so a violation points to its last event.
+  const { watch, events, now } = run.world;
+  const inRun = late.violations.map((violation) => {
+    return { ...violation, message: `${violation.message} (${after})`, event: events - 1, time: now };
+  });
+  watch.takeContinued(late.watch, inRun);
+  return [];
+}
+
+export function observeInvariants(run: Run): Observer & { facts(): InvariantFacts } {
+  const { scenario } = run;
+  let skipped: readonly NotAsked[] = [];
+  let lateEnd: LateEnd | undefined;
+
+  function facts(): InvariantFacts {
+    const known = invariantFacts(run.world, run.observer(observeArchitecture)?.follows, skipped[0]?.reason);
+    if (lateEnd?.result?.type !== "unfinished" || skipped.length === 0) return known;
+    return { ...known, unsettled: { check: skipped[0]!.name, reason: skipped[0]!.reason } };
+  }
+
+  return {
+    facts,
+    worldOptions: { invariants: scenario.invariants === "on" },
+    followUp(maxSteps) {
+      if (lateEnd === undefined && !needsContinuation(run)) return false;
+      lateEnd ??= new LateEnd(run.world, quietTimeOf(scenario.protocol, scenario.world.options));
+      return lateEnd.advance(maxSteps);
+    },
+    beforeEnd() {
+      if (scenario.invariants !== "on") return;
+      skipped = lateEnd?.result === undefined ? checkEnd(run) : takeLateEnd(run, lateEnd.result);
+    },
+    report({ expectations, notAsked }) {
+      const { violations, ownInvariants } = facts();
+      const hasOwn = ownInvariants.length > 0 && expectations.some(({ name }) => name === "invariants");
+      const late = lateEnd?.result;
+      const failedLate = late?.type === "checked" && late.violations.length > 0;
+      return {
+        ...(skipped.length > 0 && { notAsked: [...notAsked, ...skipped] }),
+        violations: violations.map(violationResult),
+        ...(hasOwn && { ownInvariants }),
+        ...(failedLate && { evidenceSettings: settingsToShow(run.world, late.shownAfterNs) }),
+      };
+    },
+    remarks: invariantRemarks,
+  };
+}
+
+function invariantRemarks({ expectations, violations, ownInvariants = [] }: RunResult): Remark[] {
+  const doubts = ownInvariants.flatMap(doubtRemarks);
+  // An unknown verdict on the invariants already states their gaps.
+  const verdict = expectations.find(({ name }) => name === "invariants")?.verdict;
+  if (verdict === "unknown") return doubts;
+
+  // So does a failure, for an invariant that reads an unknown field.
+  const failed = verdict === "fail" ? violations[0]?.invariant : undefined;
+  const unstated = ownInvariants.filter((evidence) => evidence.name !== failed || unknownFields(evidence).length === 0);
+  const gaps = unstated.flatMap(invariantGaps).map((gap) => remark("invariant.gap", gap, gap));
+  return [...gaps, ...doubts];
+}

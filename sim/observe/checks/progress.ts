@@ -1,0 +1,59 @@
+/** Whether clients are served again after the faults. */
+import { Progress } from "../../check/progress.ts";
+import type { Verdict } from "../../check/verdict.ts";
+import { formatInstant } from "../../explain/index.ts";
+import { isReadOnly } from "../../metrics/operations.ts";
+import { ownOperationsOf } from "../../runtime/program.ts";
+import { remark, type Remark } from "../../explain/remarks/remark.ts";
+import { isUnserved } from "../../metrics/fates/record.ts";
+import type { RunResult } from "../../result/result.ts";
+import type { Run } from "../../run/run.ts";
+import { observeMetrics } from "../metrics.ts";
+import type { Observer } from "../../run/observer.ts";
+import { hadToleratedFaults } from "./rules/tolerated.ts";
+
+interface ProgressObserver extends Observer {
+  hasIdleClients(): boolean;
+  verdict(withinNs: number): Verdict;
+}
+
+export function observeProgress(run: Run): ProgressObserver {
+  const { protocol, world: config } = run.scenario;
+  const progress = new Progress({
+    refusals: protocol.refusals,
+    isTimedOutRefusal: (end) => run.observer(observeMetrics).fold.answers.isTimedOutRefusal(end),
+    ownOperations: ownOperationsOf(protocol),
+    outside: config.nodes.length + config.workload.clients,
+    servesEveryKey: () => hadToleratedFaults(run),
+    isRead: isReadOnly,
+    isScripted: config.workload.script !== undefined,
+  });
+  return {
+    sinks: [progress],
+    end() {
+      const recovery = progress.recovery();
+      run.observer(observeMetrics).fold.set("recovery.time", recovery?.ns ?? null, recovery?.unfinished);
+    },
+    remarks: (result) => relapseRemarks(result, run),
+    hasIdleClients: () => progress.clients < config.workload.clients,
+    verdict: (withinNs) =>
+      progress.verdict(withinNs, run.world.now, (endpoint) => run.world.nameOf(endpoint), formatInstant),
+  };
+}
+
+/** One success for each client and kind of operation ends `recovery.time`, although an outage may go on beyond its limit. */
+function relapseRemarks({ expectations, metrics, outages = [] }: RunResult, run: Run): Remark[] {
+  const name = "recovery.time";
+  const { limit } = expectations.find((one) => one.name === name && one.verdict === "pass") ?? {};
+  const recoveryNs = metrics["recovery.timeNs"];
+  if (!limit?.comparison.startsWith("<") || typeof recoveryNs !== "number" || outages.length === 0) return [];
+  const { fates } = run.observer(observeMetrics).fold.downtime;
+  const sinceNs = fates.record.faults.lastChangeNs;
+  const fromNs = sinceNs + recoveryNs;
+  const endNs = outages.reduce((ns, { untilNs }) => Math.max(ns, untilNs), 0);
+  const unserved = fates.log.rowsBetween(fromNs, endNs + 1).filter((row) => isUnserved(fates.of(row)));
+  const untilNs = fates.log.startsNs[unserved.at(-1) ?? -1] ?? 0;
+  if (untilNs <= sinceNs + limit.value) return [];
+  const sent = fates.log.rowsBetween(fromNs, untilNs + 1).length;
+  return [remark("recovery.relapse", name, { unserved: unserved.length, sent, fromNs, untilNs })];
+}

@@ -1,0 +1,72 @@
+/**
+ * Checks that operations completed. A run in which no client was served would pass even if the protocol did nothing.
+ */
+import { weigh } from "../../../check/evidence.ts";
+import { byCount, countOf, formatCount, listOf } from "../../../explain/index.ts";
+import { metricInfo, type MetricValues } from "../../../metrics/index.ts";
+import type { Tally } from "../../../metrics/operations.ts";
+import type { ExpectationResult } from "../../../result/result.ts";
+import type { Expectation } from "../../../scenario/scenario.ts";
+
+/** The kinds of metrics that can show that clients were not served. */
+const OF_SERVICE: readonly unknown[] = ["operations", "availability", "outage"];
+/** Fewer attempts can all fall into one failover. */
+const MIN_ATTEMPTS = 5;
+
+/** An expectation with its result. */
+type Judged = readonly [expectation: Expectation, result: ExpectationResult];
+
+/**
+ * The verdict on a run in which no operation completed, or none of one kind: unknown, unless one of its expectations asks
+ * for just that, or has found the failure that it expected. Undefined if every kind completed.
+ */
+export function judgeAnswers(
+  values: MetricValues,
+  tallies: ReadonlyMap<string, Tally>,
+  judged: readonly Judged[],
+  hasDefaultExpectations: boolean,
+): ExpectationResult | undefined {
+  const count = (name: string): number => values[`operations.${name}`] ?? 0;
+  const completed = count("ok") + count("mismatch") + count("refused");
+  // A scenario that asks only for invariants makes no claim about what clients got.
+  const isAboutClients = hasDefaultExpectations || judged.some(([{ type }]) => type !== "invariants");
+  const [never] = neverCompleted(tallies).filter(([, { invoked }]) => isAboutClients && invoked >= MIN_ATTEMPTS);
+  const { verdict } = weigh(false, { count: completed, noun: "operation", gap: never && neverText(never) });
+  if (verdict === "pass" || judged.some((one) => isTelling(one, completed))) return undefined;
+  const what =
+    never === undefined || completed === 0
+      ? whatClientsGot(count("invoked"), count("fail"), [...tallies.values()])
+      : `N${neverText(never).slice(1)}.`;
+  return { name: "answers", verdict, detail: `${what} The run does not show that the protocol works.` };
+}
+
+const neverCompleted = (tallies: ReadonlyMap<string, Tally>): [string, Tally][] =>
+  [...tallies].filter(([, { completed }]) => completed === 0);
+
+const neverText = ([f, { invoked }]: [string, Tally]): string =>
+  `no \`${f}\` completed, in ${countOf(invoked, "attempt")}`;
+
+function isTelling([expectation, { verdict, harm }]: Judged, completed: number): boolean {
+  if (verdict !== "pass") return false;
+  if (expectation.type !== "metric") return (expectation.type === "progress" && completed === 0) || !expectation.holds;
+  const { metric, comparison } = expectation;
+  const isExactCount = comparison === "==" && /^operations\.(ok|invoked)$/.test(metric);
+  // "Both or neither of two operations succeed" is written as `!= 1`.
+  const allowsNone = comparison === "!=" && metric === "operations.ok" && completed === 0;
+  return OF_SERVICE.includes(metricInfo(metric)?.kind) && (harm === true || isExactCount || allowsNone);
+}
+
+function whatClientsGot(invoked: number, failed: number, tallies: readonly Tally[]): string {
+  if (invoked === 0) return "No client invoked an operation.";
+  const timedOut = tallies.reduce((sum, one) => sum + one.timedOut, 0);
+  const unknown = tallies.reduce((sum, one) => sum + one.unknown, 0);
+  const pending = invoked - failed - timedOut - unknown;
+  const part = (count: number, text: string): string[] => (count > 0 ? [`${formatCount(count)} ${text}`] : []);
+  const parts = [
+    ...part(failed, "failed"),
+    ...part(timedOut, "timed out"),
+    ...part(unknown, "had an unknown outcome"),
+    ...part(pending, `${byCount(pending, "was", "were")} pending at the end`),
+  ];
+  return `No operation completed: of ${countOf(invoked, "operation")}, ${listOf(parts)}.`;
+}

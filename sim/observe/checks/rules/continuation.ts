@@ -1,0 +1,89 @@
+/**
+ * Continues a copy of a finished run's world, without new operations or faults. The final checks get their quiet time
+ * from it, and the trace and the figures still end at `duration`.
+ */
+import { seconds } from "../../../kernel/time.ts";
+import { withoutMachine } from "../../../platform/guard.ts";
+import { isForbidden } from "../../../runtime/forbidden.ts";
+import { formatDuration } from "../../../scenario/values/quantities.ts";
+import type { Violation } from "../../../trace/event.ts";
+import type { World, WorldOptions } from "../../../world/world.ts";
+
+/** A correct cluster that is overloaded, or loses most messages, can need minutes. So a check fails only after this. */
+export const PATIENCE_NS = seconds(600);
+
+/** An exchange of messages may never end, so the copy gets ten steps for each of the run's events, or this many. */
+const LEAST_STEPS = 200_000;
+const STEPS_PER_EVENT = 10;
+/** Before a check fails, the copy gets this many steps more. They cover ten minutes of a small cluster's heartbeats. */
+const STEPS_BEFORE_FAILURE = 1_000_000;
+
+export class Continuation {
+  readonly world: World;
+  readonly #original: World;
+  #stepsLeft: number;
+  #isForbidden = false;
+
+  constructor(original: World, options: WorldOptions) {
+    this.#original = original;
+    this.#stepsLeft = Math.max(LEAST_STEPS, STEPS_PER_EVENT * original.events);
+    this.world = withoutMachine(() => original.copy({ ...options, strict: original.isStrict }));
+    this.world.supervisor.holdsBack = ({ type }) => type === "arrival" || type === "fault" || type === "lastLook";
+  }
+
+  /** The virtual time since the end of the run. */
+  get elapsedNs(): number {
+    return this.world.now - this.#original.now;
+  }
+
+  get isOutOfSteps(): boolean {
+    return this.#stepsLeft <= 0;
+  }
+
+  /** The violations and exceptions since the end of the run. */
+  get violations(): readonly Violation[] {
+    return this.world.watch.violations.slice(this.#original.watch.violations.length);
+  }
+
+  /** A handler called something that a run may not use, such as the wall clock. The run itself never reached it. */
+  get isForbidden(): boolean {
+    return this.#isForbidden;
+  }
+
+  addStepsBeforeFailure(): void {
+    this.#stepsLeft += STEPS_BEFORE_FAILURE;
+  }
+
+  /** Runs until `overtimeNs` after the end of the run, or until `isDone`. True if `maxSteps` were too few for that. */
+  advance(maxSteps: number, overtimeNs: number, isDone: () => boolean): boolean {
+    // Timers beyond the end of virtual time all fire at its last instant, so the copy stops before that.
+    const untilNs = Math.min(this.#original.now + overtimeNs, Number.MAX_SAFE_INTEGER - 1);
+    try {
+      return withoutMachine(() => this.#advance(maxSteps, untilNs, isDone));
+    } catch (error) {
+      if (!isForbidden(error)) throw error;
+      this.#isForbidden = true;
+      return false;
+    }
+  }
+
+  #advance(maxSteps: number, untilNs: number, isDone: () => boolean): boolean {
+    for (let steps = 0; steps < maxSteps; steps += 1) {
+      if (this.#isForbidden || this.isOutOfSteps || this.world.nextEventAt > untilNs || isDone()) return false;
+      if (!this.world.step()) return false;
+      this.#stepsLeft -= 1;
+    }
+    return true;
+  }
+}
+
+/** The `--set` values that put this much of the continuation into the run itself, and so into its trace. */
+export function settingsToShow({ now, config }: World, overtimeNs: number): string[] {
+  const { clients, script, until } = config.workload;
+  const durationNs = Math.ceil((now + overtimeNs) / seconds(1)) * seconds(1);
+  const followsDuration = clients > 0 && script === undefined;
+  return [
+    ...(followsDuration ? [`workload.until=${formatDuration(until)}`] : []),
+    `duration=${formatDuration(durationNs)}`,
+  ];
+}

@@ -1,0 +1,220 @@
+/**
+ * A run's checks, for a world that has no end: they can be read at any time, and they remember harm.
+ *
+ * They take the place of the observers in the live cluster, and share their checks of invariants and histories. The
+ * waits for convergence and lost writes are separate.
+ */
+import type { HistoryEvent } from "../../../check/history.ts";
+import type { Verdict, VerdictKind } from "../../../check/verdict.ts";
+import { ms, seconds } from "../../../kernel/time.ts";
+import { isReadOnly } from "../../../metrics/operations.ts";
+import { endedAs, type WorkBalance } from "../../../metrics/work/balance.ts";
+import { withoutMachine } from "../../../platform/guard.ts";
+import { judgeInvariants } from "../../../scenario/outcome/expectations.ts";
+import type { ExpectationResult } from "../../../result/result.ts";
+import { guaranteedChecks } from "../../../scenario/protocol/promises.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
+import { formatTime } from "../../../text/units.ts";
+import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
+import { outsiders } from "../../../world/endpoints.ts";
+import type { World, WorldOptions } from "../../../world/world.ts";
+import { notAskedAtEnd, quietTimeOf } from "./calm.ts";
+import { convergenceOf, type ConvergenceCheck } from "./convergence.ts";
+import { checkHistory, countLostWrites } from "./history-checks.ts";
+import { InterimHarm } from "./interim-harm.ts";
+import { ArchitectureChecks } from "../../architecture/architecture-checks.ts";
+import { invariantFacts } from "./invariant-facts.ts";
+import { FaultLog } from "../../../run/fault-log.ts";
+import { HistoryLog } from "../../../run/logs.ts";
+import { shownBy } from "../../replicas/node-views.ts";
+import { RunWork } from "./work.ts";
+
+/** Keeps a hard history from freezing the caller. Its verdict is then unknown. */
+const BUDGET = 50_000;
+/** How long after the last fault a missing write counts as lost. Consensus has to replay its log first. */
+const RECOVERY_NS = { consensus: seconds(2), others: ms(300) };
+/** A sample reads the whole history, so the interval grows by `ns` with every so many of its `events`. */
+const SAMPLING = { ns: ms(100), events: 50 };
+const LONG_HISTORY = 400;
+
+/** `converged` follows only a difference that a fault caused, or one that was `overdue`. */
+export type Milestone =
+  | { readonly type: "lost"; readonly atNs: number; readonly count: number }
+  | { readonly type: "overdue" | "converged"; readonly atNs: number };
+
+export const workVerdict = (balance: WorkBalance): VerdictKind =>
+  endedAs(balance, "lost") > 0 ? "fail" : balance.completed === balance.accepted ? "pass" : "unknown";
+
+export class InterimChecks implements TraceSink {
+  readonly takesRoutine = false;
+  readonly sinks: readonly TraceSink[];
+  readonly worldOptions: WorldOptions;
+  readonly harm: InterimHarm;
+  readonly milestones: Milestone[] = [];
+  /** The ids of the `invoke` events at which the replicas had converged. */
+  readonly invokedInAgreement = new Set<number>();
+  /** Undefined unless the protocol guarantees convergence. */
+  readonly convergence: ConvergenceCheck | undefined;
+  readonly convergesWithinNs: number;
+  readonly follows: ArchitectureChecks;
+  /** The caller runs the world to this time, and then calls `sample`. */
+  nextSampleNs = SAMPLING.ns;
+  historyLength = 0;
+  /** Only a completion can violate a level, or acknowledge a write. */
+  completions = 0;
+  readonly #scenario: Scenario;
+  readonly #world: () => World;
+  readonly #log: HistoryLog;
+  readonly #faults = new FaultLog();
+  readonly #work: RunWork;
+  #history: readonly HistoryEvent[] = [];
+  #isFaultActive = false;
+  #faultNs = 0;
+  #updateNs = 0;
+  #invokeNs = 0;
+  #missing = 0;
+  #counted: { readonly atNs: number; readonly missing: number | null } | undefined;
+  #difference: "none" | "fault" | "overdue" = "none";
+
+  constructor(scenario: Scenario, world: () => World) {
+    const { protocol, world: config } = scenario;
+    this.#scenario = scenario;
+    this.#world = world;
+    this.#log = new HistoryLog(config.nodes.length, outsiders(config));
+    this.#work = new RunWork(scenario);
+    this.harm = new InterimHarm(scenario);
+    this.follows = new ArchitectureChecks(scenario);
+    this.sinks = [this.#log, this.#faults, ...this.#work.sinks, this.harm, this.follows, this];
+    const [converged] = guaranteedChecks(scenario).flatMap((one) => (one.type === "converged" && one.holds ? one : []));
+    const wiring = converged ? convergenceOf(protocol, config.nodes.length, Infinity) : undefined;
+    this.convergence = wiring?.convergence;
+    this.convergesWithinNs = converged?.within ?? Infinity;
+    this.worldOptions = wiring === undefined ? {} : { ...wiring.told, replicatedFromNs: 0 };
+  }
+
+  event({ kind, name, time, id }: TraceEvent): void {
+    if (kind === "invoke" || kind === "ok" || kind === "fail" || kind === "info") {
+      this.historyLength += 1;
+      if (kind === "invoke") this.#invokeNs = time;
+      else this.completions += 1;
+      if (!isReadOnly(name)) this.#updateNs = time;
+      if (kind === "invoke" && this.convergence?.isDiverged === false) this.invokedInAgreement.add(id);
+    } else if ((kind === "fault" || kind === "faultEnd") && name !== "skew") {
+      this.#faultNs = time;
+      this.#isFaultActive = this.#faults.lasting.some((fault) => fault !== "skew");
+    }
+  }
+
+  get history(): readonly HistoryEvent[] {
+    if (this.#history.length !== this.historyLength) this.#history = [...this.#log];
+    return this.#history;
+  }
+
+  /** `follows` has the verdict of a run that ended now, so it is unknown during operations and faults. */
+  invariants(): ExpectationResult {
+    const world = this.#world();
+    const { protocol, world: config } = this.#scenario;
+    const settledNs = Math.max(this.#invokeNs, this.#faults.lastEndNs);
+    const ending = { lasting: this.#faults.lasting, settledNs, endNs: world.now, isCutShort: false };
+    const quietNs = quietTimeOf(protocol, config.options);
+    if (notAskedAtEnd(protocol, config.options, ending).length > 0) {
+      const reason = `it needs ${formatTime(quietNs)} without operations or faults`;
+      return judgeInvariants(true, invariantFacts(world, this.follows, reason));
+    }
+    const undecided = withoutMachine(() => this.follows.examine(world, settledNs, quietNs));
+    const facts = invariantFacts(world, this.follows, undecided[0]?.reason);
+    const names = this.follows.names.filter((name) => !undecided.some((one) => one.name === name));
+    const atEnd = withoutMachine(() => world.watch.previewEnd(names, world.events - 1, settledNs + quietNs));
+    return judgeInvariants(true, { ...facts, violations: [...facts.violations, ...atEnd] });
+  }
+
+  level(consistency: string, history = this.history): Verdict {
+    return checkHistory(this.#world(), this.#scenario, history, { consistency, budget: BUDGET });
+  }
+
+  /** What `writes.lost` would be if the run ended now. In a long history, a count of 0 is reused for one interval. */
+  missingWrites(): number | null {
+    const world = this.#world();
+    const isRecent = this.#counted?.missing === 0 && world.now - this.#counted.atNs < SAMPLING.ns;
+    if (isRecent && this.historyLength > LONG_HISTORY) return 0;
+    const missing = countLostWrites(world, this.#scenario, this.history, { settledNs: world.now });
+    this.#counted = { atNs: world.now, missing };
+    return missing;
+  }
+
+  /** `lost` includes earlier losses that the replicas do not show now. A missing write is unknown until recovery. */
+  loss(): { readonly verdict: VerdictKind; readonly lost: number; readonly missing: number | null } {
+    const missing = this.missingWrites();
+    const earlier = this.milestones.reduce((sum, one) => sum + (one.type === "lost" ? one.count : 0), 0);
+    const lost = Math.max(earlier, missing && this.hasRecovered ? missing : 0);
+    return { verdict: lost > 0 ? "fail" : missing === 0 ? "pass" : "unknown", lost, missing };
+  }
+
+  get convergenceVerdict(): VerdictKind {
+    return this.convergence?.isDiverged === false ? "pass" : this.isConvergenceOverdue ? "fail" : "unknown";
+  }
+
+  work(): WorkBalance[] {
+    return this.#work.sinks.flatMap((watch) => watch.balance(this.#world().now, this.#isFaultActive) ?? []);
+  }
+
+  /** False while a write that seems lost may be on a crashed node, or about to be recovered. */
+  get hasRecovered(): boolean {
+    const world = this.#world();
+    const recoveryNs = RECOVERY_NS[world.protocol.promises?.["linearizable"] === true ? "consensus" : "others"];
+    if (this.#isDisturbed || world.now - this.#faultNs < recoveryNs) return false;
+    const voters: readonly { role?: unknown }[] = shownBy(world).filter((shown) => "term" in shown && "role" in shown);
+    return voters.length === 0 || voters.some(({ role }) => role === "leader" || role === "primary");
+  }
+
+  get isConvergenceOverdue(): boolean {
+    const quietNs = this.#world().now - Math.max(this.#faults.lastChangeNs, this.#faultNs, this.#updateNs);
+    return this.convergence?.isDiverged === true && !this.#isDisturbed && quietNs > this.convergesWithinNs;
+  }
+
+  /** Its times depend only on the run, so a repeated run has the same milestones. */
+  sample(): void {
+    const atNs = this.#world().now;
+    // A workflow may sleep for a month, so the interval also grows with every minute.
+    const minutes = Math.floor(atNs / seconds(60));
+    this.nextSampleNs = atNs + SAMPLING.ns * (1 + minutes + Math.floor(this.historyLength / SAMPLING.events));
+    this.#sampleLoss(atNs);
+    this.#sampleConvergence(atNs);
+  }
+
+  /** The next write may overwrite the evidence of a loss. */
+  beforeAction(): void {
+    if (this.historyLength < LONG_HISTORY) this.#sampleLoss(this.#world().now);
+  }
+
+  #sampleLoss(atNs: number): void {
+    if (this.#updateNs === 0 || !this.hasRecovered) return;
+    this.#counted = undefined;
+    const missing = this.missingWrites() ?? this.#missing;
+    if (missing > this.#missing) this.milestones.push({ type: "lost", atNs, count: missing - this.#missing });
+    this.#missing = missing;
+  }
+
+  #sampleConvergence(atNs: number): void {
+    if (this.convergence === undefined) return;
+    const { convergedAt, isDiverged } = this.convergence;
+    if (this.isConvergenceOverdue && this.#difference !== "overdue") {
+      this.#difference = "overdue";
+      this.milestones.push({ type: "overdue", atNs });
+    } else if (isDiverged && this.#isDisturbed && this.#difference === "none") {
+      this.#difference = "fault";
+    } else if (convergedAt !== null && this.#difference !== "none") {
+      this.#difference = "none";
+      if (!this.#isDisturbed) this.milestones.push({ type: "converged", atNs: convergedAt });
+    }
+  }
+
+  get #isDisturbed(): boolean {
+    return this.#isFaultActive || this.hasStoppedNode;
+  }
+
+  get hasStoppedNode(): boolean {
+    const world = this.#world();
+    return world.present.some((node) => !world.node(node).isRunning);
+  }
+}

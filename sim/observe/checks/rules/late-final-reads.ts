@@ -1,0 +1,185 @@
+/**
+ * Final reads for a scenario that has none, or too few. Reads inside the run would change its metrics and its other checks, so the
+ * run is repeated without its checks, and continues past its end.
+ */
+import type { Operation } from "../../../check/history.ts";
+import type { Verdict } from "../../../check/verdict.ts";
+import { countOf, formatInstant } from "../../../explain/index.ts";
+import { seconds } from "../../../kernel/time.ts";
+import { isReadOnly } from "../../../metrics/operations.ts";
+import { withoutMachine } from "../../../platform/guard.ts";
+import { FINAL } from "../../../runtime/program.ts";
+import { expectations } from "../../../scenario/outcome/expect.ts";
+import { readPromises } from "../../../scenario/protocol/promises.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
+import { finalAfter, readOperationOf } from "../../../scenario/workload/final.ts";
+import type { FaultConfig, FinalConfig, WorldConfig } from "../../../world/config.ts";
+import { outsiders } from "../../../world/endpoints.ts";
+import { expectationsOf } from "../../../run/lean.ts";
+import { HistoryLog } from "../../../run/logs.ts";
+import { routesFor } from "../../../run/request-routes.ts";
+import { advanceToEnd } from "../../../run/rerun.ts";
+import type { Run } from "../../../run/run.ts";
+import { runningOf } from "../../judge.ts";
+import type { Repeat } from "../../../run/observer.ts";
+
+/** Beyond ten times the run's own events: an exchange of messages may never end. */
+const SPARE_STEPS = 1_000_000;
+const KEYS_PER_SECOND = 100;
+
+interface AddedReads {
+  /** The history of the longer run. */
+  readonly operations: readonly Operation[];
+  readonly atNs: number;
+}
+
+export class LateFinalReads {
+  readonly #run: Run;
+  readonly #own: () => readonly Operation[];
+  /** Set during a review. A run that is itself a rerun adds no reads. */
+  repeat: Repeat | undefined;
+  #added: AddedReads | undefined;
+
+  constructor(run: Run, own: () => readonly Operation[]) {
+    this.#own = own;
+    this.#run = run;
+  }
+
+  /** Undefined if the run cannot be repeated with reads, or its own final reads cover the written keys. */
+  added(): AddedReads | undefined {
+    const { scenario, options, isOver, isStopped } = this.#run;
+    const f = this.#readOperation;
+    if (this.#added !== undefined || f === undefined || this.repeat === undefined) return this.#added;
+    if (options.host !== undefined || !isOver || isStopped) return undefined;
+    if (scenario.world.workload.final !== undefined && !this.#lacksKeys) return undefined;
+    const config = extended(scenario, f, keysToRead(this.#run, this.#own()));
+    const operations = historyOf(this.#run, config, this.repeat);
+    return (this.#added = operations && { operations, atNs: config.workload.final!.at });
+  }
+
+  /** A script, a test or a protocol without a known read may make final reads of its own. */
+  get #readOperation(): string | undefined {
+    const { protocol, world } = this.#run.scenario;
+    const f = readOperationOf(protocol);
+    const isPossible = world.schedule === undefined && runningOf(protocol).addsFinalReads === true;
+    return isPossible && (world.workload.final?.f ?? f) === f ? f : undefined;
+  }
+
+  /** Whether the run ended before its own final reads had reached every written key. */
+  get #lacksKeys(): boolean {
+    return unreadKeys(this.#own()).length > 0;
+  }
+
+  /** `check` without an argument checks the run's own history. */
+  verdict(check: (operations?: readonly Operation[]) => Verdict): Verdict {
+    const { scenario, options, isOver, isStopped, world, faults } = this.#run;
+    const { workload } = scenario.world;
+    if (this.#readOperation === undefined) return check();
+    const own = workload.final && check();
+    if (own !== undefined && (own.verdict !== "pass" || !this.#lacksKeys)) return own;
+    if (options.host !== undefined || !isOver || isStopped)
+      return own ?? (workload.script === undefined ? withoutFinalReads(check()) : check());
+    const { operations } = this.added() ?? {};
+    if (operations === undefined) return own ?? withoutFinalReads(check());
+    const verdict = withUnreadKeys(check(operations), operations);
+    if (verdict.failure === undefined) return { ...verdict, witness: undefined };
+    const active = faults.lasting.length === 0 ? "" : `, and a fault was active at its end (${faults.lasting[0]})`;
+    const setting = own === undefined ? "set `workload.final` to choose their time and" : "raise `duration` to";
+    const advice = `${setting} see them in the replay`;
+    const detail = `${verdict.detail}. The final reads were added after the run (${formatInstant(world.now)})${active}; ${advice}`;
+    const failure = { ...verdict.failure, operations: [], event: world.events - 1, time: world.now };
+    return { ...verdict, detail, brief: undefined, failure };
+  }
+}
+
+const writtenKeys = (operations: readonly Operation[]): Set<string> =>
+  new Set(operations.flatMap(({ f, key }) => (isReadOnly(f) ? [] : key)));
+
+function unreadKeys(operations: readonly Operation[]): string[] {
+  const read = new Set(
+    operations.flatMap((one) => (one.client.startsWith(FINAL) && one.outcome === "ok" ? one.key : [])),
+  );
+  return [...writtenKeys(operations)].filter((key) => !read.has(key));
+}
+
+function withUnreadKeys(verdict: Verdict, operations: readonly Operation[]): Verdict {
+  const { length } = verdict.verdict === "pass" ? unreadKeys(operations) : [];
+  const unread = `no final read succeeded for ${countOf(length, "written key")}`;
+  return length === 0 ? verdict : { ...verdict, detail: `${verdict.detail}; ${unread}` };
+}
+
+/** The written keys, each at the nodes that hold it. A node that is down now may be back by then, and gets all keys. */
+function keysToRead({ world }: Run, operations: readonly Operation[]): Pick<FinalConfig, "keys" | "keysByNode"> {
+  const written = writtenKeys(operations);
+  const keys = [...(written.size > 0 ? written : new Set(operations.map(({ key }) => key)))];
+  if (world.protocol.holds === undefined) return { keys };
+  try {
+    const held = withoutMachine(() =>
+      world.nodes.map(
+        ({ acting }) => acting && keys.filter((key) => acting.protocol.holds?.(acting.state, key) !== false),
+      ),
+    );
+    const covered = new Set(held.flat());
+    const orphans = keys.filter((key) => !covered.has(key));
+    return { keys, keysByNode: held.map((own) => (own === undefined ? keys : [...own, ...orphans])) };
+  } catch {
+    return { keys };
+  }
+}
+
+function withoutFinalReads({ consistency, model, algorithm, operations }: Verdict): Verdict {
+  const detail = "the run had no final reads; set `workload.final`, and let the run continue until they complete";
+  return { verdict: "unknown", consistency, model, algorithm, operations, explored: 0, detail };
+}
+
+function extended(scenario: Scenario, f: string, toRead: Pick<FinalConfig, "keys" | "keysByNode">): WorldConfig {
+  const { world: config, protocol } = scenario;
+  const { workload, duration, zones, nodes, options } = config;
+  const { file, reader } = readPromises(protocol, options);
+  const deadlines = [...expectationsOf(scenario), ...expectations(file, reader)].map((one) =>
+    one.type === "converged" ? one.within : 0,
+  );
+  const waitNs = Math.max(finalAfter(protocol, options), ...deadlines);
+  const faults = config.faults.map((fault) => untilEnd(fault, duration));
+  const quietNs = Math.max(workload.until + workload.timeout, ...faults.map(latestEndOf));
+  const at = workload.final?.at ?? Math.max(duration, quietNs + waitNs);
+  const readers = workload.final === undefined ? zones.slice(0, nodes.length) : [];
+  return {
+    ...config,
+    faults,
+    duration: Math.max(at, duration) + workload.timeout + seconds(Math.floor(toRead.keys.length / KEYS_PER_SECOND)),
+    zones: zones.toSpliced(nodes.length + workload.clients, 0, ...readers),
+    workload: { ...workload, final: { at, f, ...toRead, drains: false } },
+  };
+}
+
+/** An event after the run's end triggers no fault. */
+function untilEnd(fault: FaultConfig, endNs: number): FaultConfig {
+  const { start } = fault;
+  return start.type === "when" ? { ...fault, start: { ...start, between: start.between ?? [0, endNs] } } : fault;
+}
+
+function latestEndOf({ start, lasts }: FaultConfig): number {
+  const startNs = start.type === "at" ? start.at[1] : start.between![1] + (start.type === "when" ? start.after[1] : 0);
+  return startNs + (lasts?.[1] ?? 0);
+}
+
+/** Undefined if the longer run does not end. */
+function historyOf(run: Run, config: WorldConfig, repeat: Repeat): Operation[] | undefined {
+  const { scenario } = run;
+  const log = new HistoryLog(config.nodes.length, outsiders(config), routesFor(scenario.model, config.nodes));
+  const unchecked = {
+    expect: [],
+    promised: undefined,
+    invariants: "off",
+    stop: undefined,
+    monitoring: undefined,
+  } as const;
+  const { seen: isCutOff } = repeat(
+    { ...scenario, ...unchecked, world: config },
+    { sinks: [log], purpose: "search", strict: run.world.isStrict },
+    (longer) => advanceToEnd(longer, 10 * run.events + SPARE_STEPS),
+  );
+  if (isCutOff) return undefined;
+  return log.operations().map((one) => ({ ...one, notes: { ...one.notes, isFinal: one.client.startsWith(FINAL) } }));
+}

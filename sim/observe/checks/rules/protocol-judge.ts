@@ -1,0 +1,68 @@
+/** The verdict on a run of a protocol. */
+import { byCount, listOf } from "../../../explain/index.ts";
+import { remark, type Remark } from "../../../explain/remarks/remark.ts";
+import type { ExpectationResult } from "../../../result/result.ts";
+import { judgePromises } from "../../../scenario/protocol/judge-promises.ts";
+import { isUpdate } from "../../../world/clients/operation.ts";
+import type { TimedNote } from "../../../world/node/supervisor.ts";
+import { judgeAnswers } from "./answers.ts";
+import { watchRetries } from "../../warnings/early-retries.ts";
+import type { Run } from "../../../run/run.ts";
+import type { Judgement } from "../../../run/observer.ts";
+import type { RunFacts, Running } from "../../judge.ts";
+import { harmToProtocol } from "../../warnings/unchecked.ts";
+import { judgeWork } from "./work.ts";
+import { checksReturns } from "../script.ts";
+import { hasOnlyDefaultChecks } from "../../../scenario/protocol/added-guarantees.ts";
+
+function missingHandlers(notes: readonly TimedNote[]): Remark[] {
+  const unserved = notes.filter((note) => note.type === "unserved");
+  return [...new Set(unserved.map(({ operation }) => operation))].map((operation) => {
+    const nodes = unserved.filter((note) => note.operation === operation).map(({ node }) => node);
+    const have = byCount(nodes.length, "has", "have");
+    const cure = "Clients choose among all nodes; for programs that differ, use `services`";
+    const text = `${listOf(nodes)} ${have} no handler for \`${operation}\`, so its requests there got no reply. ${cure}`;
+    return remark("operation.unhandled", operation, text);
+  });
+}
+
+/** Checks the scenario's expectations and the protocol's guarantees, and that clients were served at all. */
+function judgeProtocol(run: Run, { own, facts, work, ending, end, tallies, stoppedBy }: RunFacts): Judgement {
+  const { scenario, faults, options } = run;
+  const { expect, promised, world } = scenario;
+  const { clients } = world.workload;
+  const quietNs = Math.max(end.workloadEndNs, faults.lastEndNs);
+  const room = {
+    ...ending,
+    quietNs,
+    clients,
+    stoppedBy,
+    hasOwnChecks: scenario.addsToGuarantees,
+    isJudgedByCaller: options.testsSurvival || checksReturns(run),
+    script: world.workload.script && {
+      hasAcknowledgedUpdate: [...tallies].some(([f, { completed }]) => completed > 0 && isUpdate({ f })),
+    },
+  };
+  const { results, notAsked } = judgePromises(promised ?? [], facts, room);
+  const isWhole = world.schedule === undefined && stoppedBy === undefined;
+  const isAsked = isWhole && clients > 0 && ![...own, ...results].some(({ verdict }) => verdict === "fail");
+  const judged = expect.map((one, index) => [one, own[index] as ExpectationResult] as const);
+  const hasOnlyDefaults = hasOnlyDefaultChecks(scenario);
+  const unanswered = isAsked && judgeAnswers(facts.metrics, tallies, judged, hasOnlyDefaults);
+  const undone = isWhole && hasOnlyDefaults ? judgeWork(scenario, work, end) : [];
+  return { expectations: [...own, ...results, ...undone, ...(unanswered ? [unanswered] : [])], notAsked };
+}
+
+export const protocolRunning: Running = {
+  addsFinalReads: true,
+  factBasis: () => "states",
+  judge(run, { purpose, isGenerated }) {
+    const retries = purpose === "search" || isGenerated ? undefined : watchRetries(run.scenario);
+    return {
+      sinks: retries === undefined ? [] : [retries],
+      judge: (facts) => judgeProtocol(run, facts),
+      remarks: () => [...missingHandlers(run.world.supervisor.notes), ...(retries?.remarks() ?? [])],
+      harm: harmToProtocol,
+    };
+  },
+};

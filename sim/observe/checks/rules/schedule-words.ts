@@ -1,0 +1,72 @@
+/** The steps of an explicit schedule that were not possible, and its failed assertions. */
+import { shorten } from "../../../text/shorten.ts";
+import { formatCount } from "../../../text/units.ts";
+import type { FailedAssertion, MessageInFlight, StepObstacle } from "../../../world/schedule/obstacle.ts";
+import { MOST_SUBSTEPS, type ScheduleStep } from "../../../world/schedule/step.ts";
+import { formatFields, formatValue, listOf } from "../../../explain/value.ts";
+
+const MOST_LISTED = 6;
+const LONGEST_VALUE = 160;
+
+/** `line 8, {sync: n1}` */
+export const writtenStep = ({ written, type }: ScheduleStep): string =>
+  `${written?.line === undefined ? "" : `line ${written.line}, `}${written?.text ?? type}`;
+
+export function obstacleText(obstacle: StepObstacle, step: ScheduleStep): string {
+  switch (obstacle.type) {
+    case "down":
+      return `${obstacle.node} is down`;
+    case "up":
+      return `${obstacle.node} is already running; \`crash\` restarts a running node`;
+    case "noSync":
+      return `${obstacle.node} has no sync in progress`;
+    case "noRequest":
+      return `${obstacle.node} has no pending request`;
+    case "noTarget":
+      return `${obstacle.node} does not serve this command, or its value selects no node`;
+    case "noTimer": {
+      const timers = obstacle.timers.map(({ name, key }) => (key === "" ? name : `${name} (key ${key})`));
+      const needsKey =
+        step.type === "timer" && step.key === "" && obstacle.timers.some(({ name }) => name === step.name);
+      return `${needsKey ? "several timers have that name, so the step needs a `key`" : "that timer is not set"}. Timers set on ${obstacle.node}: ${firstOf(timers) || "none"}`;
+    }
+    default: {
+      const { type, inFlight, syncing } = obstacle;
+      const what =
+        type === "noMessage"
+          ? "no message matches"
+          : `it stopped after ${formatCount(MOST_SUBSTEPS)} deliveries and syncs, before the nodes were quiet`;
+      const syncs = syncing.length === 0 ? "" : `. A sync is in progress on ${listOf(syncing)}`;
+      return `${what}. In flight: ${inFlightText(inFlight, step) || "nothing"}${syncs}`;
+    }
+  }
+}
+
+const firstOf = (items: readonly string[]): string =>
+  [...items.slice(0, MOST_LISTED), ...(items.length > MOST_LISTED ? [`${items.length - MOST_LISTED} more`] : [])].join(
+    "; ",
+  );
+
+/** Those on the step's link come first, with their fields. */
+function inFlightText(messages: readonly MessageInFlight[], step: ScheduleStep): string {
+  const onLink = messages.filter(({ from, to }) => "from" in step && from === step.from && to === step.to);
+  const detailed = onLink.map(({ name, from, to, contents }) =>
+    `${name} from ${from} to ${to} ${shorten(formatFields(contents, ["type"]), LONGEST_VALUE)}`.trim(),
+  );
+  const receivers = new Map<string, Set<string>>();
+  for (const { name, from, to } of messages.filter((one) => !onLink.includes(one))) {
+    const sent = `${name} from ${from}`;
+    receivers.set(sent, (receivers.get(sent) ?? new Set<string>()).add(to));
+  }
+  return firstOf([...detailed, ...[...receivers].map(([sent, to]) => `${sent} to ${listOf([...to])}`)]);
+}
+
+export function assertionText({ node, mismatch }: FailedAssertion): string {
+  if (mismatch === undefined) return `${node} is down`;
+  const { path, expected, found, known } = mismatch;
+  const wanted = `expected ${formatValue(expected, LONGEST_VALUE)}`;
+  if (known !== undefined) return `${node} has no ${path}, ${wanted}. Fields there: ${known.join(", ") || "none"}`;
+  if (Array.isArray(expected) && Array.isArray(found))
+    return `${node}'s ${path} has length ${found.length}, expected ${expected.length}: ${formatValue(found, LONGEST_VALUE)}`;
+  return `${node}'s ${path} is ${formatValue(found, LONGEST_VALUE)}, ${wanted}`;
+}

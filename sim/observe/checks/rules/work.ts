@@ -1,0 +1,99 @@
+/** A run's work: what became of it, and what is left undone. */
+import { completedText, openText } from "../../../explain/work.ts";
+import { labelledInfo, metricsJson, type MetricValues } from "../../../metrics/index.ts";
+import type { RunEnd } from "../../../metrics/kinds/gaps.ts";
+import { latencyInfo } from "../../../metrics/latency.ts";
+import { workValues, type WorkBalance } from "../../../metrics/work/balance.ts";
+import { WorkWatch } from "../../../metrics/work/watch.ts";
+import type { ExpectationResult, RunResult } from "../../../result/result.ts";
+import { didYouMean, inputError } from "../../../scenario/reading/diagnostics.ts";
+import type { Scenario } from "../../../scenario/scenario.ts";
+import { outsiders } from "../../../world/endpoints.ts";
+import { floorsFor } from "../../../metrics/outages/outage.ts";
+
+export interface WorkDone {
+  readonly balances: readonly WorkBalance[];
+  /** All of the run's metrics, including those of its work. */
+  readonly values: MetricValues;
+  /** Why the run does not show that its work gets done, as a clause. */
+  readonly undone: string | undefined;
+}
+
+export class RunWork {
+  readonly sinks: readonly WorkWatch[];
+  readonly #scenario: Scenario;
+
+  constructor(scenario: Scenario) {
+    const { protocol, world } = (this.#scenario = scenario);
+    const clients = outsiders(world).slice(0, world.workload.clients);
+    this.sinks = Object.entries(protocol.work ?? {}).map(
+      ([name, work]) => new WorkWatch(name, work, world.options, clients, floorsFor(world.workload.timeout).partialNs),
+    );
+    for (const watch of this.sinks) watch.endpointNames = [...world.nodes, ...clients];
+  }
+
+  finish({ endNs, isFaultActive }: RunEnd, measured: MetricValues): WorkDone {
+    const balances = this.sinks.flatMap((watch) => watch.balance(endNs, isFaultActive) ?? []);
+    const values = { ...measured, ...workValues(this.#scenario.protocol.work, balances) };
+    const own = askProtocol(this.#scenario, values);
+    const problem = this.sinks.map((watch) => watch.problem).find((one) => one !== undefined);
+    const late = balances.find(({ overdue }) => overdue > 0);
+    const idle = balances.find(({ accepted, open }) => open === accepted);
+    const undone = problem ?? (late && openText(late.overdue, "overdue", late)) ?? own ?? (idle && completedText(idle));
+    return { balances, values, undone };
+  }
+}
+
+export function workResult({ balances, undone }: WorkDone): Pick<RunResult, "work" | "unfinished"> {
+  const clause = undone ?? fruitless(balances);
+  return {
+    ...(balances.length > 0 && { work: balances }),
+    ...(clause !== undefined && { unfinished: asSentence(clause) }),
+  };
+}
+
+/** Calls `unfinished`, for which a duration has its name with and without `Ns`. Throws an InputError on a typo. */
+function askProtocol({ protocol, protocolName }: Scenario, values: MetricValues): string | undefined {
+  if (protocol.unfinished === undefined) return undefined;
+  const checked = new Proxy({ ...values, ...metricsJson(values) } as MetricValues, {
+    get(known, name) {
+      if (typeof name === "symbol" || name in known || name === "toJSON") return Reflect.get(known, name);
+      const plain = name.replace(/Ns$/, "");
+      if ((labelledInfo(plain, protocol.metrics) ?? latencyInfo(plain)) !== undefined) return undefined;
+      throw inputError(
+        `the protocol ${protocolName}`,
+        `\`unfinished\` reads the unknown metric \`${name}\`${didYouMean(name, Object.keys(values))}`,
+        "Use a metric's name as in `expect`, such as jobs.done.count.",
+      );
+    },
+  });
+  const sentence = protocol.unfinished(checked);
+  return sentence
+    ? String(sentence)
+        .replace(/\.$/, "")
+        .replace(/^\p{Lu}(?=\p{Ll}+ )/u, (first) => first.toLowerCase())
+    : undefined;
+}
+
+/** The verdict on the work of a run without `expect`. Nothing if the work got done. */
+export function judgeWork(
+  { protocol }: Scenario,
+  { undone, balances }: WorkDone,
+  { servesClients, isFaultActive }: RunEnd,
+): ExpectationResult[] {
+  if (protocol.unfinished === undefined && protocol.work === undefined) return [];
+  // With clients, the skipped `progress` already says so.
+  const mayHaveStopped = isFaultActive && !servesClients;
+  const what = undone ?? fruitless(balances) ?? (mayHaveStopped ? "a fault was still active at the end" : undefined);
+  if (what === undefined) return [];
+  const detail = `${asSentence(what)} The run does not show that the protocol works.`;
+  return [{ name: "work", verdict: "unknown", detail }];
+}
+
+/** Work of which no item completed, as a clause. */
+function fruitless(balances: readonly WorkBalance[]): string | undefined {
+  const balance = balances.find(({ completed }) => completed === 0);
+  return balance && completedText(balance);
+}
+
+const asSentence = (clause: string): string => `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;

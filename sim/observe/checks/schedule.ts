@@ -1,0 +1,122 @@
+/** Whether a run followed its explicit schedule and its pins, and whether the schedule's assertions held. */
+import { remark } from "../../explain/remarks/remark.ts";
+import type { ExpectationResult } from "../../result/result.ts";
+import { countOf } from "../../text/units.ts";
+import { STEP_NS, type ScheduleStep } from "../../world/schedule/step.ts";
+import type { Stepper } from "../../world/schedule/stepper.ts";
+import type { Run } from "../../run/run.ts";
+import { assertionText, obstacleText, writtenStep } from "./rules/schedule-words.ts";
+import type { Observer } from "../../run/observer.ts";
+import { longestTime } from "../../scenario/protocol/promises.ts";
+import { formatDuration } from "../../scenario/values/quantities.ts";
+import type { Repeat } from "../../run/observer.ts";
+
+const isFollowed = ({ obstacles, failedAssertions }: Stepper): boolean =>
+  obstacles.size + failedAssertions.length === 0;
+
+/** The step that lets the schedule be followed, if it precedes each timer: for all clocks, or for the timer's own. */
+function missingAdvance({ scenario }: Run, steps: readonly ScheduleStep[], repeat: Repeat): string | undefined {
+  const { protocol, world } = scenario;
+  const byNs = protocol.preset?.failover(world.options) ?? longestTime(protocol, world.options);
+  for (const isOwn of byNs === 0 ? [] : [false, true]) {
+    const schedule = steps.flatMap((step): ScheduleStep[] =>
+      step.type === "timer"
+        ? [{ type: "advance", byNs, node: isOwn ? step.node : undefined, picks: [], syncs: 0 }, step]
+        : [step],
+    );
+    const duration = world.duration + (schedule.length - steps.length) * STEP_NS;
+    const { seen, result } = repeat({ ...scenario, world: { ...world, schedule, duration } }, {}, (other) => {
+      while (other.advance(Infinity));
+      return isFollowed(other.world.stepper!);
+    });
+    if (seen && result.violations.length === 0)
+      return `{ advance: ${formatDuration(byNs)}${isOwn ? ", node: ITS_NODE" : ""} }`;
+  }
+  return undefined;
+}
+
+/** If it goes differently, a control run with advancing clocks shows whether the stopped ones are the cause. */
+export function observeSchedule(run: Run): Observer | undefined {
+  const steps = run.scenario.world.schedule;
+  if (steps === undefined) return undefined;
+  let advance: string | undefined;
+  return {
+    baseline(repeat) {
+      if (run.options.purpose === "report" && run.isOver && !isFollowed(run.world.stepper!))
+        advance = missingAdvance(run, steps, repeat);
+    },
+    checks: () => ({ expectations: judgeSchedule(run, steps) }),
+    remarks() {
+      const [first, ...later] = run.world.stepper!.obstacles;
+      const clock = advance === undefined ? [] : [remark("meaning.stoppedClock", advance)];
+      if (first === undefined) return clock;
+      const [index, obstacle] = first;
+      const reason = `${writtenStep(steps[index]!)}: ${obstacleText(obstacle, steps[index]!)}`;
+      return [
+        remark("schedule.incomplete", "", { skipped: later.length + 1, steps: steps.length }),
+        remark("schedule.skipped", "", { step: index + 1, later: later.length, reason }),
+        ...clock,
+      ];
+    },
+  };
+}
+
+/** A saved counterexample is meant to go differently after a fix. A user's schedule has then not tested its case. */
+function judgeSchedule({ world, scenario }: Run, steps: readonly ScheduleStep[]): ExpectationResult[] {
+  const stepper = world.stepper!;
+  const assertions = judgeAssertions(stepper, steps);
+  const [first] = stepper.skipped;
+  const hasFailed = stepper.failedAssertions.length > 0;
+  if (first === undefined || hasFailed || scenario.writtenBy !== undefined) return assertions;
+
+  const skipped = `${stepper.skipped.length} of its ${countOf(steps.length, "step")}`;
+  const detail =
+    `The schedule skipped ${skipped}, first step ${first + 1}, so the run is not the one that it describes. ` +
+    "Correct that step, or set `writtenBy` if this is a saved counterexample.";
+  return [{ name: "schedule", verdict: "unknown", detail }];
+}
+
+function judgeAssertions(
+  { failedAssertions, checkedAssertions }: Stepper,
+  steps: readonly ScheduleStep[],
+): ExpectationResult[] {
+  const count = steps.filter(({ type }) => type === "assert").length;
+  if (count === 0) return [];
+  const base = { name: "schedule", examined: { count: checkedAssertions, noun: "assertion" } };
+  const [failed] = failedAssertions;
+  if (failed !== undefined) {
+    const line = steps[failed.index]!.written?.line;
+    const detail = `The assertion of step ${failed.index + 1}${line === undefined ? "" : ` (line ${line})`} failed: ${assertionText(failed)}.`;
+    return [{ ...base, verdict: "fail", detail, event: failed.event, atNs: (failed.index + 1) * STEP_NS }];
+  }
+  if (checkedAssertions === count)
+    return [{ ...base, verdict: "pass", detail: `${countOf(count, "assertion")} held.` }];
+  return [
+    { ...base, verdict: "unknown", detail: `The run ended before ${countOf(count - checkedAssertions, "assertion")}.` },
+  ];
+}
+
+export function observePins(run: Run): Observer | undefined {
+  const pins = run.scenario.world.timing;
+  if (pins === undefined) return undefined;
+  return {
+    remarks() {
+      const { timing, now } = run.world;
+      // A run that stopped early says nothing about a window that was still open.
+      const [first, ...others] = pins.filter(
+        (pin) => timing?.used.has(pin) === false && (!run.isStopped || pin.untilNs < now),
+      );
+      if (first === undefined || !run.isOver) return [];
+      const { subject, fromNs, untilNs } = first;
+      return [
+        remark("timing.unused", "", {
+          item: pins.indexOf(first) + 1,
+          ...subject,
+          fromNs,
+          untilNs,
+          others: others.length,
+        }),
+      ];
+    },
+  };
+}

@@ -1,0 +1,76 @@
+/** Finds the checks that a user's protocol has lost: its base's invariants, and a `converged` that compares a constant. */
+import { remark, type Remark } from "../../explain/remarks/remark.ts";
+import { withoutMachine } from "../../platform/guard.ts";
+import { copyState, equal, type AnyProtocol, type Invariant } from "../../protocol.ts";
+import { baseChecksOf } from "../../protocol/invariants/bundled.ts";
+import { recordOf } from "../../protocol/invariants/check-record.ts";
+import { comparedParts, declaredParts } from "../../protocol/parts.ts";
+import type { Keeper } from "../../world/observe/copies.ts";
+import type { Run } from "../../run/run.ts";
+import type { Observer } from "../../run/observer.ts";
+
+/** A module may have had its own field of that name. */
+const isKnown = ({ knownUntested }: AnyProtocol, name: string): boolean =>
+  Array.isArray(knownUntested) && knownUntested.includes(name);
+
+function replacedInvariants(protocol: AnyProtocol): Remark[] {
+  const ofParts = Object.values(declaredParts(protocol)).flatMap(replacedInvariants);
+  const base = baseChecksOf(protocol);
+  const own = protocol.invariants ?? [];
+  if (base === undefined || base.invariants === own || isKnown(protocol, "inherited")) return ofParts;
+  // A part's invariant has another name in each of the part's instances.
+  const kept = new Set(own.flatMap((one) => [one.name, recordOf(one).declared]));
+  const isKept = (one: Invariant): boolean => kept.has(one.name) || kept.has(recordOf(one).declared);
+  const names = base.invariants.filter((one) => !isKept(one) && !isKnown(protocol, one.name)).map(({ name }) => name);
+  const figures = { names, of: base.invariants.length };
+  return names.length === 0 ? ofParts : [remark("checks.replaced", base.name, figures), ...ofParts];
+}
+
+/** The parts whose `replicated` the user wrote, with "" for the protocol itself. */
+function ownReplicated({ scenario: { protocol, expect }, options }: Run): string[] {
+  const isChecked = protocol.promises?.["converged"] || expect.some(({ type }) => type === "converged");
+  if (!isChecked || options.host !== undefined || isKnown(protocol, "converged")) return [];
+  return [["", protocol] as const, ...comparedParts(protocol)]
+    .filter(([, one]) => one.replicated !== undefined && one.replicated !== baseChecksOf(one)?.replicated)
+    .flatMap(([part, one]) => (isKnown(one, "converged") ? [] : part));
+}
+
+export function observeUntestedChecks(run: Run): Observer | undefined {
+  const { protocol, invariants, world: config } = run.scenario;
+  const replaced = invariants === "on" ? replacedInvariants(protocol) : [];
+  /** By part, until its value changes: the first that any node had. */
+  const constant = new Map<string, unknown>(ownReplicated(run).map((part) => [part, undefined]));
+  if (constant.size === 0) return replaced.length === 0 ? undefined : { remarks: () => replaced };
+  let hasStarted = false;
+  const sample = (node: number): void => {
+    const acting: (Keeper & { part?(part: string): Keeper | undefined }) | undefined =
+      run.world.processOf(node)?.acting;
+    for (const [part, first] of constant) {
+      try {
+        const value = (part === "" ? acting : acting?.part?.(part))?.replicated();
+        if (value === undefined) continue;
+        if (first === undefined) constant.set(part, copyState({ value }).value);
+        else if (!equal(first, value)) constant.delete(part);
+      } catch {
+        constant.delete(part); // `converged` reports the exception.
+      }
+    }
+  };
+  const sampleAll = (): void => withoutMachine(() => config.nodes.forEach((_, node) => sample(node)));
+  const isInput = (kind: string): boolean => kind === "deliver" || kind === "timer";
+  return {
+    sinks: [
+      {
+        event({ kind, node }) {
+          if (constant.size > 0 && hasStarted && isInput(kind) && node < config.nodes.length) sample(node);
+        },
+      },
+    ],
+    start: () => void (hasStarted = true),
+    end: sampleAll,
+    remarks: () => [
+      ...replaced,
+      ...[...constant].flatMap(([part, first]) => (first === undefined ? [] : remark("checks.constant", part))),
+    ],
+  };
+}

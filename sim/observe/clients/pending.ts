@@ -1,0 +1,108 @@
+/**
+ * Finds out how the operations end that are pending when the run is over. A copy of the world goes on, so the trace,
+ * the history and every check of state still end at `duration`.
+ */
+import { Answers } from "../../metrics/answers.ts";
+import type { LateEnding, LateEndings } from "../../metrics/pending.ts";
+import { isAsyncNode } from "../../runtime/async-node.ts";
+import { isForbidden } from "../../runtime/forbidden.ts";
+import { commandOf } from "../../runtime/process.ts";
+import type { TraceEvent, TraceSink } from "../../trace/event.ts";
+import { World } from "../../world/world.ts";
+import { withoutMachine } from "../../platform/guard.ts";
+import { protocolRunning } from "../checks/rules/protocol-judge.ts";
+import { runningOf } from "../judge.ts";
+import type { Run } from "../../run/run.ts";
+import { observeMetrics } from "../metrics.ts";
+import { observeMonitoring } from "../monitoring/observer.ts";
+import type { Observer } from "../../run/observer.ts";
+
+/** A client's timeout may be hours, so the copy gets as many steps as the run had events, or this many. */
+const LEAST_STEPS = 20_000;
+/** Repeating a run doubles its cost, so it takes a backlog: this many operations, and this share of all. */
+const BACKLOG = { count: 10, share: 0.01 };
+
+class Continuation implements TraceSink {
+  readonly takesRoutine = false;
+  readonly omitsSizes = true;
+  readonly #original: World;
+  readonly #endings = new Map<number, LateEnding>();
+  readonly #world: World;
+  readonly #pending: Set<number>;
+  readonly #answers: Answers;
+  #stepsLeft: number;
+  /** Async nodes cannot be copied, so their world starts again and catches up. */
+  #isCatchingUp: boolean;
+  #hasDiverged = false;
+
+  constructor(original: World, operations: readonly number[]) {
+    this.#pending = new Set(operations);
+    this.#stepsLeft = Math.max(LEAST_STEPS, original.events);
+    this.#original = original;
+    this.#answers = new Answers(original.protocol.refusals);
+    this.#isCatchingUp = isAsyncNode(original.protocol);
+    const options = { sinks: [this], watches: false, strict: original.isStrict };
+    this.#world = this.#isCatchingUp ? new World(original.config, original.protocol, options) : original.copy(options);
+  }
+
+  event(event: TraceEvent): void {
+    const { kind, operation, time } = event;
+    this.#answers.note(event);
+    if ((kind !== "ok" && kind !== "fail" && kind !== "info") || !this.#pending.delete(operation)) return;
+    const failure = kind === "info" ? "unanswered" : "failed";
+    const outcome = this.#answers.has(event) ? "completed" : failure;
+    this.#endings.set(operation, { outcome, timeNs: time });
+  }
+
+  /** True while there is more. */
+  advance(maxSteps: number): boolean {
+    if (this.#isCatchingUp) {
+      if (!this.#world.runUntil(this.#original.now, maxSteps)) return true;
+      this.#isCatchingUp = false;
+      this.#hasDiverged = this.#world.events !== this.#original.events;
+    }
+    this.#world.supervisor.holdsBack = ({ type }) => type === "arrival" || type === "fault" || type === "lastLook";
+    for (let steps = 0; this.#pending.size > 0 && this.#stepsLeft > 0; steps += 1) {
+      if (steps >= maxSteps) return true;
+      this.#stepsLeft = this.#world.step() ? this.#stepsLeft - 1 : 0;
+    }
+    for (const operation of this.#pending)
+      this.#endings.set(operation, { outcome: "unanswered", timeNs: this.#world.now });
+    return false;
+  }
+
+  /** Empty if a handler threw. It may keep state that cannot be copied, and then the endings mean nothing. */
+  finish(): LateEndings {
+    this.#world.supervisor.finish();
+    return this.#hasDiverged || this.#world.watch.violations.length > 0 ? new Map() : this.#endings;
+  }
+}
+
+function isFollowed({ scenario: { protocol, luck = [] }, operations }: Run, pending: number): boolean {
+  if (!isAsyncNode(protocol)) return pending > 0;
+  const isRepeatable =
+    runningOf(protocol) === protocolRunning && commandOf(protocol) === undefined && luck.length === 0;
+  return isRepeatable && pending >= Math.max(BACKLOG.count, BACKLOG.share * operations);
+}
+
+export function observePending(run: Run): Observer | undefined {
+  if (run.skipsRoutine || run.options.host !== undefined || run.scenario.world.schedule !== undefined) return undefined;
+  let continuation: Continuation | undefined;
+  return {
+    followUp(maxSteps) {
+      const { fold } = run.observer(observeMetrics);
+      if (continuation === undefined && !isFollowed(run, fold.pendingOperations.length)) return false;
+      const own = (continuation ??= withoutMachine(() => new Continuation(run.world, fold.pendingOperations)));
+      try {
+        if (withoutMachine(() => own.advance(maxSteps))) return true;
+      } catch (error) {
+        // The run itself never reached this handler.
+        if (isForbidden(error)) return false;
+        throw error;
+      }
+      fold.lateEndings = withoutMachine(() => own.finish());
+      run.observer(observeMonitoring)?.useLateEndings(fold.lateEndings);
+      return false;
+    },
+  };
+}

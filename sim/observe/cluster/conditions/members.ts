@@ -1,0 +1,51 @@
+/** Which nodes are members and replicas now. */
+import type { Live, LiveFacts, MemberCondition } from "../../../protocol/live.ts";
+import { withoutMachine } from "../../../platform/guard.ts";
+import type { Conditions, FormerReplica } from "../../../record/conditions.ts";
+import type { World } from "../../../world/world.ts";
+import { replicaNames } from "../../replicas/node-views.ts";
+import { factsOf } from "../../clients/obstacles.ts";
+
+/** Empty if the hook throws: a variant may inherit it, and have another state. */
+export function declaredBy<Item>(
+  world: World,
+  ask: (live: Live, facts: LiveFacts) => readonly Item[] | undefined,
+): Item[] {
+  try {
+    return withoutMachine(() => [...(ask(world.protocol.live ?? {}, factsOf(world)) ?? [])]);
+  } catch {
+    return [];
+  }
+}
+
+export const membersOf = (world: World): MemberCondition[] => declaredBy(world, (live, facts) => live.members?.(facts));
+
+export function heldDeadIn(members: readonly MemberCondition[], world: World): Conditions["heldDead"] {
+  const running = new Set(world.nodes.flatMap(({ id, isRunning }) => (isRunning ? id : [])));
+  const views = members.flatMap((one) =>
+    one.type === "heldDead" && running.has(one.node) && running.has(one.by) ? one : [],
+  );
+  const named = (field: "node" | "by"): string[] => {
+    const names = new Set(views.map((view) => view[field]));
+    return [...running].filter((node) => names.has(node));
+  };
+  return views.length === 0 ? undefined : { nodes: named("node"), by: named("by"), views: views.length };
+}
+
+/** A current replica runs, has replicated state, and has neither left nor been replaced. Lists the other `founders`. */
+export function formerReplicas(
+  world: World,
+  founders: readonly string[],
+  members: readonly MemberCondition[],
+): FormerReplica[] {
+  const withState = new Set(replicaNames(world));
+  const gone = new Map(
+    members.flatMap(({ node, type }) => (type === "left" || type === "replaced" ? [[node, type]] : [])),
+  );
+  return founders.flatMap((node) => {
+    const { isUp, isThere } = world.node(world.endpoint(node));
+    const absence = !isThere ? "left" : isUp ? "dropped" : "down";
+    const why = gone.get(node) ?? (withState.has(node) ? undefined : absence);
+    return why === undefined ? [] : { node, why };
+  });
+}

@@ -1,0 +1,55 @@
+/** Finds a group's current leaders, and the nodes that could win an election. */
+import type { GapCause, LeaderGap } from "../../../metrics/leader-gap.ts";
+import type { World } from "../../../world/world.ts";
+import { declaredQuorums } from "../cluster-view.ts";
+import { factsOf } from "../../clients/obstacles.ts";
+
+type Shortfall = Extract<GapCause, { readonly type: "noQuorum" }>;
+
+export class Electorate {
+  /** The role of each running node that shows one in the group. */
+  readonly roles = new Map<string, string>();
+  readonly #world: World;
+  readonly #part: string;
+
+  constructor(world: World, part: string) {
+    this.#world = world;
+    this.#part = part;
+    for (const index of world.present) {
+      const { id, isRunning, acting } = world.node(index);
+      const role = isRunning && Object(acting?.show())[part === "" ? "role" : `${part}/role`];
+      if (typeof role === "string") this.roles.set(id, role);
+    }
+  }
+
+  get leaders(): string[] {
+    return [...this.roles].flatMap(([node, role]) => (role === "leader" || role === "primary" ? node : []));
+  }
+
+  /** The quorum that a node cannot reach, or undefined if it reaches all that it needs. */
+  shortfallOf(node: string): Shortfall | undefined {
+    const { reachable } = factsOf(this.#world);
+    return declaredQuorums(this.#world, this.#part, this.#world.endpoint(node))
+      .map(({ voters, size = Math.floor(voters.length / 2) + 1 }): Shortfall => {
+        return { type: "noQuorum", largest: reachable(node, voters).length, needed: size, voters: voters.length };
+      })
+      .find(({ largest, needed }) => largest < needed);
+  }
+
+  /** The shortfall of the best-connected node, or undefined if some node reaches its quorums. */
+  get shortfall(): Shortfall | undefined {
+    let best: Shortfall = { type: "noQuorum", largest: 0, needed: 1, voters: 0 };
+    for (const node of this.roles.keys()) {
+      const own = this.shortfallOf(node);
+      if (own === undefined) return undefined;
+      if (own.largest >= best.largest) best = own;
+    }
+    return best;
+  }
+
+  fateOf(node: string): NonNullable<LeaderGap["lost"]> {
+    const { isUp, isRunning } = this.#world.node(this.#world.endpoint(node));
+    if (!isRunning) return { node, how: isUp ? "paused" : "down" };
+    return { node, how: this.leaders.includes(node) ? "partitioned" : "steppedDown" };
+  }
+}

@@ -1,0 +1,43 @@
+/** Where in their periods the slow, repeating timers are when the first fault starts. A sweep compares that over seeds. */
+import { median } from "../../kernel/distribution.ts";
+import { seconds } from "../../kernel/time.ts";
+import type { TraceEvent, TraceSink } from "../../trace/event.ts";
+import type { Run } from "../../run/run.ts";
+import type { TimerPhase } from "../../result/sweep-facts.ts";
+
+/** A timer is slow from a second on, or from this many network delays if that is less. */
+const SLOW_DELAYS = 500;
+
+export class TimerPhases implements TraceSink {
+  readonly takesAnnotations = false;
+  /** One for each name, once a fault has started. */
+  atFault: TimerPhase[] | undefined;
+  readonly #slowNs: number;
+  /** By node and name. */
+  readonly #running = new Map<string, { name: string; periodNs: number; sinceNs: number }>();
+  readonly #input = { node: -1, timeNs: 0, isBoot: false, timer: "" };
+
+  constructor({ scenario }: Run) {
+    this.#slowNs = Math.min(seconds(1), SLOW_DELAYS * median(scenario.world.network.latency));
+  }
+
+  event({ kind, node, name, time }: TraceEvent): void {
+    if (this.atFault !== undefined) return;
+    if (kind === "boot" || kind === "timer" || kind === "deliver" || kind === "invoke")
+      Object.assign(this.#input, { node, timeNs: time, isBoot: kind === "boot", timer: kind === "timer" ? name : "" });
+    if (kind !== "fault" || time === 0) return;
+    const phases = [...this.#running]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([, { sinceNs, ...timer }]) => ({ ...timer, elapsedNs: time - sinceNs }))
+      .filter(({ periodNs, elapsedNs }) => elapsedNs <= periodNs);
+    this.atFault = [...new Map(phases.map((phase) => [phase.name, phase])).values()];
+  }
+
+  /** A timer that a message sets is a timeout, and has no period. */
+  timerSet(name: string, periodNs: number): void {
+    if (this.atFault !== undefined || periodNs < this.#slowNs) return;
+    const { node, timeNs, isBoot, timer } = this.#input;
+    if (isBoot || timer === name) this.#running.set(`${node} ${name}`, { name, periodNs, sinceNs: timeNs });
+    else this.#running.delete(`${node} ${name}`);
+  }
+}

@@ -1,0 +1,67 @@
+/** Attaches meters to the resources that the scenario limits. Other runs have none, and pay nothing. */
+import {
+  RESOURCES,
+  SATURATED_SHARE,
+  SATURATION_STEP_NS,
+  type Resource,
+  type Utilization,
+} from "../../metrics/utilization.ts";
+import type { WorldConfig } from "../../world/config.ts";
+import { takesTime } from "../../world/node/cpu.ts";
+import { BusyTime } from "../../world/observe/busy-time.ts";
+import type { Run } from "../../run/run.ts";
+import { observeMetrics } from "../metrics.ts";
+import type { Observer } from "../../run/observer.ts";
+
+export function limitedResources({ cpu, disk, network, workload }: WorldConfig): Resource[] {
+  const links = [network, workload.network, ...[...network.zones, ...network.links].map(({ link }) => link)];
+  const isLimited = {
+    cpu: takesTime(cpu),
+    disk: takesTime({ perMessage: disk.write }),
+    link: links.some(({ bandwidth }) => bandwidth !== undefined),
+  };
+  return RESOURCES.filter((resource) => isLimited[resource]);
+}
+
+export function observeUtilization(run: Run): Observer | undefined {
+  const { world: config, warmupNs = 0 } = run.scenario;
+  const hasOwnTiming = run.options.host !== undefined || config.schedule !== undefined || config.waitsForSetup === true;
+  const limited = run.skipsRoutine || hasOwnTiming ? [] : limitedResources(config);
+  if (limited.length === 0) return undefined;
+  const meters = {
+    cpu: new Map<string, BusyTime>(),
+    disk: new Map<string, BusyTime>(),
+    link: new Map<string, BusyTime>(),
+  };
+  const meterOf = (resource: Resource, name: string): BusyTime => {
+    const own = meters[resource];
+    const { from, until } = config.workload;
+    return own.get(name) ?? own.set(name, new BusyTime(from + warmupNs, until, SATURATION_STEP_NS)).get(name)!;
+  };
+  let busiest: Utilization[] = [];
+  return {
+    worldOptions: { meterOf: (resource, name) => (limited.includes(resource) ? meterOf(resource, name) : undefined) },
+    end() {
+      const sharesOf = (resource: Resource): Utilization[] =>
+        [...meters[resource]].flatMap(([of, meter]) => {
+          const share = meter.share(run.world.now);
+          const saturated = meter.periodsAbove(SATURATED_SHARE, run.world.now);
+          return share === undefined ? [] : { resource, of, share, ...(saturated.length > 0 && { saturated }) };
+        });
+      busiest = limited.flatMap((resource) => sharesOf(resource).sort(byShare).slice(0, 1)).sort(byShare);
+      for (const { resource, share } of busiest)
+        run.observer(observeMetrics).fold.set(`utilization.${resource}`, share);
+      // After a failover, the saturated node need not be the busiest on average.
+      for (const { resource, saturated } of busiest.slice())
+        if (saturated === undefined)
+          busiest.push(
+            ...sharesOf(resource)
+              .filter((one) => one.saturated)
+              .slice(0, 1),
+          );
+    },
+    report: () => (busiest.length > 0 ? { utilization: busiest } : {}),
+  };
+}
+
+const byShare = (a: Utilization, b: Utilization): number => b.share - a.share;

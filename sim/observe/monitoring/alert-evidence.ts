@@ -1,0 +1,35 @@
+/** What the grades of the alerts rest on. */
+import type { Evidence } from "../../check/evidence.ts";
+import { describeUnknown } from "../../explain/alerts.ts";
+import { formatDuration, formatInstant } from "../../explain/index.ts";
+import type { AlertGrades } from "../../metrics/alerts/grade.ts";
+import { gradesOutages } from "../../metrics/alerts/metrics.ts";
+
+/** These are low if the rules cannot fire. */
+const ABOUT_FIRING = ["alerts.fired", "alerts.falseAlarms"];
+
+/** Undefined for a metric that is not such a grade. */
+export function alertEvidence(metric: string, grades: AlertGrades | undefined): Evidence | undefined {
+  if (grades === undefined) return undefined;
+  const { outages, minOutageNs, canFire = grades.rules.length, blind = [] } = grades;
+  if (ABOUT_FIRING.includes(metric))
+    return {
+      count: canFire,
+      noun: "rule",
+      ...(canFire === 0 && blind.length > 0 && { gap: "no rule can fire in this run" }),
+    };
+  if (!gradesOutages(metric)) return undefined;
+  const first = outages.find(({ unknown }) => unknown !== undefined);
+  const gap =
+    first?.unknown !== undefined
+      ? `the outage at ${formatInstant(first.fromNs)} could not be graded: ${describeUnknown(first.unknown)}; ${ADVICE[first.unknown.reason]}`
+      : outages.length === 0
+        ? `there was no outage of ${formatDuration(minOutageNs)} or more to grade`
+        : undefined;
+  return { count: outages.filter(({ unknown }) => unknown === undefined).length, noun: "outage", gap };
+}
+
+const ADVICE = {
+  "cannot fire": "monitoring.ignore leaves rules out",
+  "still pending": "try a longer duration",
+};

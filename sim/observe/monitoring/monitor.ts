@@ -1,0 +1,185 @@
+/** A run's monitoring: it scrapes while the run goes on, then evaluates the rules and grades the alerts. */
+import { describeOutage } from "../../explain/alerts.ts";
+import { formatInstant } from "../../explain/index.ts";
+import { remark, type Remark } from "../../explain/remarks/remark.ts";
+import { assess, type MonitoredRun } from "../../metrics/alerts/assess.ts";
+import type { MonitoringConfig } from "../../metrics/alerts/config.ts";
+import { isMissed, type AlertGrades, type GradedOutage } from "../../metrics/alerts/grade.ts";
+import { Impact } from "../../metrics/alerts/impact.ts";
+import { alertValues, sloValues, type SloResult } from "../../metrics/alerts/metrics.ts";
+import { selectorsIn } from "../../metrics/alerts/promql/ast.ts";
+import { Recording } from "../../metrics/alerts/recording.ts";
+import type { MetricMoment, MetricValues } from "../../metrics/index.ts";
+import type { Outage } from "../../metrics/outages/outage.ts";
+import type { LateEndings } from "../../metrics/pending.ts";
+import { seriesKey } from "../../metrics/series/labels.ts";
+import type { SeriesSource } from "../../metrics/series/scraper.ts";
+import { ownOperationsOf } from "../../runtime/program.ts";
+import type { FaultResult } from "../../result/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { TraceSink } from "../../trace/event.ts";
+import { outsiders } from "../../world/endpoints.ts";
+import { hasEffect } from "../../faults/kinds.ts";
+import { stays } from "../../world/faults/index.ts";
+import { withoutFaults } from "../../run/rerun.ts";
+import type { Run } from "../../run/run.ts";
+import type { Repeat } from "../../run/observer.ts";
+
+const MS = 1_000_000;
+/** Bounds the baseline, in case only a fault ended a livelock. */
+const MOST_RERUN_STEPS = 10_000_000;
+
+export type Baseline = MonitoredRun["control"];
+
+export function seriesSourceOf({ world, protocol, monitoring }: Scenario): SeriesSource {
+  return {
+    nodes: world.nodes,
+    roles: world.roles,
+    zones: world.zones,
+    clients: outsiders(world),
+    workloadClients: world.workload.clients,
+    declared: protocol.metrics,
+    refusals: protocol.refusals,
+    ownOperations: ownOperationsOf(protocol),
+    options: world.options,
+    exporter: monitoring?.exporter,
+    labels: monitoring?.labels,
+  };
+}
+
+export interface Monitored {
+  readonly result: { readonly alerts?: AlertGrades; readonly slo?: SloResult };
+  readonly values: MetricValues;
+  /** The alerts' metrics with the outages of the warm-up, if it had any. */
+  readonly withWarmup?: MetricValues | undefined;
+  readonly remarks: readonly Remark[];
+}
+
+export class Monitor {
+  readonly sinks: readonly TraceSink[];
+  readonly #scenario: Scenario;
+  readonly #config: MonitoringConfig;
+  readonly #impact: Impact;
+  readonly #warmupEndNs: () => number;
+  readonly #recording: Recording;
+
+  constructor(scenario: Scenario, config: MonitoringConfig, warmupEndNs: () => number) {
+    this.#warmupEndNs = warmupEndNs;
+    this.#scenario = scenario;
+    this.#config = config;
+    this.#impact = new Impact(seriesSourceOf(scenario), config, warmupEndNs);
+    this.#recording = this.#newRecording();
+    this.sinks = (config.rules ?? []).length === 0 ? [this.#impact] : [this.#impact, this.#recording.sink];
+  }
+
+  useLateEndings(endings: LateEndings): void {
+    this.#impact.lateEndings = endings;
+  }
+
+  /** Call it once, when the run has ended. `outages` includes those of the warm-up. */
+  finish(endNs: number, faults: readonly FaultResult[], outages: readonly Outage[], control: Baseline): Monitored {
+    const slo = this.#slo(endNs);
+    if (this.#config.rules === undefined)
+      return { result: { ...(slo && { slo }) }, values: slo ? sloValues(slo) : {}, remarks: [] };
+    const { from, until } = this.#scenario.world.workload;
+    const { grades, errors } = assess({
+      config: this.#config,
+      source: seriesSourceOf(this.#scenario),
+      endNs,
+      workload: { fromNs: from, untilNs: until },
+      faults: spansOf(faults, endNs),
+      outages: this.#impact.outages(outages),
+      recording: this.#recording,
+      control,
+    });
+    // An outage in the warm-up needs no alert, but an alert on it is no false alarm.
+    const earliestEndNs = this.#warmupEndNs() + this.#config.minOutageNs;
+    const isGraded = (outage: GradedOutage): boolean => outage.untilNs >= earliestEndNs;
+    const alerts = { ...grades, outages: grades.outages.filter(isGraded) };
+    const failures = [...errors].map(([{ name }, { timeMs, message }]) =>
+      remark("alerts.rule", name, `the rule ${name} failed, first at ${formatInstant(timeMs * MS)}: ${message}`),
+    );
+    return {
+      result: { alerts, ...(slo && { slo }) },
+      values: { ...alertValues(alerts), ...(slo && sloValues(slo)) },
+      withWarmup: alerts.outages.length < grades.outages.length ? alertValues(grades) : undefined,
+      remarks: [...failures, ...this.#unmatched(alerts)],
+    };
+  }
+
+  #newRecording(): Recording {
+    const { rules = [], scrapeIntervalNs } = this.#config;
+    const selectors = rules.flatMap(({ expr }) => selectorsIn(expr));
+    return new Recording(seriesSourceOf(this.#scenario), scrapeIntervalNs, selectors);
+  }
+
+  /** The same run without faults shows what is normal, and which alerts fire anyway. */
+  baseline(run: Run, repeat: Repeat): Baseline {
+    if (!this.#config.rules?.length) return undefined;
+    const { stop: _, ...scenario } = this.#scenario;
+    const recording = this.#newRecording();
+    const unchecked = { expect: [], promised: [], sometimes: undefined, invariants: "off" } as const;
+    const monitoring = { ...this.#config, rules: [], skipped: [] };
+    const faultFree = { ...withoutFaults(scenario), ...unchecked, monitoring, warmupNs: undefined };
+    const steps = Math.max(MOST_RERUN_STEPS, 4 * run.events);
+    const { result } = repeat(faultFree, { sinks: [recording.sink] }, (other) => other.advance(steps, run.world.now));
+    return { recording, outages: result.alerts?.outages ?? [] };
+  }
+
+  /** A warning for the first selector whose metric exists, but never with its labels. */
+  #unmatched({ blind = [] }: AlertGrades): Remark[] {
+    const warnings = blind.flatMap(({ name, lacks }) =>
+      lacks.flatMap((lack) => {
+        const metric = lack.replace(/\{.*/s, "");
+        const [example] = this.#recording.scraped.get(metric)?.values() ?? [];
+        if (example === undefined) return [];
+        const text = `no series of ${metric} has the labels that the rule ${name} selects; they look like ${seriesKey(example)}, and monitoring.labels can set a target's labels`;
+        return remark("alerts.rule", metric, text);
+      }),
+    );
+    return warnings.slice(0, 1);
+  }
+
+  #slo(endNs: number): SloResult | undefined {
+    if (this.#config.slo === undefined) return undefined;
+    const { objective, windowNs, latencyNs } = this.#config.slo;
+    const { from, until } = this.#scenario.world.workload;
+    const { total: operations, bad } = this.#impact;
+    const measuredNs = Math.max(0, Math.min(endNs, until) - from - (this.#scenario.warmupNs ?? 0));
+    return { objective, windowNs, ...(latencyNs !== undefined && { latencyNs }), measuredNs, operations, bad };
+  }
+}
+
+/** The first outage that a metric counts. */
+export function alertMoment(metric: string, grades: AlertGrades | undefined): MetricMoment | undefined {
+  const wantsMissed = metric.startsWith("alerts.missed");
+  if (!wantsMissed && metric !== "alerts.outages") return undefined;
+  const first = grades?.outages.find((outage) => !wantsMissed || isMissed(outage));
+  if (first === undefined) return undefined;
+  return {
+    event: first.event,
+    timeNs: first.fromNs,
+    note: `At ${formatInstant(first.fromNs)}, an ${describeOutage(first)}.`,
+  };
+}
+
+/** Repairs and operators' commands need no alert. */
+function spansOf(faults: readonly FaultResult[], endNs: number): MonitoredRun["faults"] {
+  return faults.flatMap(({ did, fault: kind, command, fromNs, untilNs }, fault) =>
+    !did ||
+    command !== undefined ||
+    kind === "heal" ||
+    kind === "join" ||
+    (kind === "restart" && (untilNs ?? fromNs) === fromNs)
+      ? []
+      : [
+          {
+            fault,
+            fromNs,
+            // An alert on a clock's offset may fire at any time after its jump.
+            untilNs: stays(kind) && (untilNs ?? fromNs) === fromNs ? endNs : (untilNs ?? fromNs),
+            affectsDisk: kind.startsWith("disk") || hasEffect(kind, "diskFailure", "diskDamage"),
+          },
+        ],
+  );
+}

@@ -1,0 +1,80 @@
+/** Reads the lag of an architecture's copies: the changes of each one's source that it has not applied. */
+import { equal } from "../../../data/equal.ts";
+import { partOf, withinPart } from "../../../record/leaders.ts";
+import type { CallWritten } from "../../../trace/architecture.ts";
+import type { TraceEvent } from "../../../trace/event.ts";
+import type { Mark, ReplicaReader } from "./reader.ts";
+
+interface Change extends CallWritten {
+  readonly event: number;
+}
+
+class Copy {
+  /** By key, in the source's order. */
+  readonly missing = new Map<string, Change[]>();
+  readonly #newest = new Map<string, Change>();
+  /** By key and cause. */
+  readonly #changes = new Map<string, Change>();
+  readonly #early = new Set<string>();
+
+  change(change: Change): void {
+    const { key, cause } = change;
+    if (this.#changes.has(`${cause} ${key}`)) return;
+    this.#changes.set(`${cause} ${key}`, change);
+    this.missing.set(key, [...(this.missing.get(key) ?? []), change]);
+    if (this.#early.delete(`${cause} ${key}`)) this.apply(change, true);
+  }
+
+  /** A value replaces the older ones. Writing an older one afterwards makes the newest missing again. */
+  apply({ key, cause, value }: CallWritten, isWritten: boolean): void {
+    const change = this.#changes.get(`${cause} ${key}`);
+    if (change === undefined) return void this.#early.add(`${cause} ${key}`);
+    const newest = this.#newest.get(key) ?? change;
+    const isKept = (one: Change): boolean => (value === undefined ? one !== change : one.event > change.event);
+    const rest = (this.missing.get(key) ?? []).filter(isKept);
+    const overwrites = isWritten && value != null && equal(value, change.value) && !equal(value, newest.value);
+    if (newest.event <= change.event) this.#newest.set(key, change);
+    else if (overwrites && !rest.includes(newest)) rest.unshift(newest);
+    if (rest.length > 0) this.missing.set(key, rest);
+    else this.missing.delete(key);
+  }
+}
+
+export class CopyReader implements ReplicaReader {
+  readonly unit = "change";
+  readonly names: readonly string[];
+  readonly #sources: readonly string[];
+  readonly #copies: readonly Copy[];
+  #lastChange = -1;
+
+  constructor(pairs: readonly (readonly [copy: string, source: string])[]) {
+    this.names = pairs.map(([copy]) => copy);
+    this.#sources = pairs.map(([, source]) => source);
+    this.#copies = pairs.map(() => new Copy());
+  }
+
+  get isMeasured(): boolean {
+    return this.#lastChange >= 0;
+  }
+
+  event({ id, kind, name, data }: TraceEvent): void {
+    const isWritten = withinPart(name) === "call.written";
+    if (kind !== "emit" || (!isWritten && withinPart(name) !== "call.rejected")) return;
+    this.#copies.forEach((copy, at) => {
+      if (partOf(name) === this.names[at]) copy.apply(data as CallWritten, isWritten);
+      if (partOf(name) !== this.#sources[at] || !isWritten) return;
+      copy.change({ ...(data as CallWritten), event: id });
+      this.#lastChange = id;
+    });
+  }
+
+  refresh(): boolean {
+    return true;
+  }
+
+  mark(): Mark | undefined {
+    const last = this.#lastChange;
+    const mark: Mark = (at) => [...this.#copies[at]!.missing.values()].flat().filter((one) => one.event <= last).length;
+    return this.isMeasured ? mark : undefined;
+  }
+}

@@ -1,0 +1,134 @@
+/** For each data type: which of a key's acknowledged writes a replica's value reflects. Times are event ids. */
+import { identityOf } from "../../../metrics/staleness/history.ts";
+
+export interface Write {
+  readonly name: string;
+  readonly argument: unknown;
+  readonly invoked: number;
+  acknowledged: number;
+  /** When it was acknowledged, or until then, when a replica was first seen with it. */
+  applied?: number;
+  /** For a register whose protocol shows versions: its version, or an upper bound. */
+  version?: number | undefined;
+  /** For a counter, the sum of the increments that were acknowledged up to this one. */
+  total?: number;
+}
+
+export type Reflects = (write: Write) => boolean;
+
+export interface KeyWrites {
+  invoke(write: Write): void;
+  acknowledge?(write: Write): void;
+  /**
+   * Undefined if no writes explain the value. `oldest` is the earliest invocation that the caller will ask about, and
+   * `version` is the value's.
+   */
+  read(value: unknown, now: number, oldest: number, version?: number): Reflects | undefined;
+}
+
+/** A write replaces all that it is not known to precede. */
+const replacedBy = (source: Write | undefined, now: number): Reflects => {
+  const applied = source === undefined ? -1 : (source.applied ??= now);
+  return ({ invoked }) => invoked <= applied;
+};
+
+export function writtenValue({ name, argument }: Write): unknown {
+  if (name === "delete") return null;
+  return name !== "write" && Array.isArray(argument) ? argument[1] : argument;
+}
+
+const valueOf = (write: Write): unknown => identityOf(writtenValue(write));
+
+class Register implements KeyWrites {
+  readonly #sources = new Map<unknown, Write>();
+
+  invoke(write: Write): void {
+    this.#sources.set(valueOf(write), write);
+  }
+
+  read(value: unknown, now: number, _oldest: number, version = Infinity): Reflects | undefined {
+    const source = this.#sources.get(identityOf(value));
+    if (source === undefined) return value === null ? replacedBy(undefined, now) : undefined;
+
+    const mayReplace = replacedBy(source, now);
+    return (write) => {
+      const isConcurrent = write !== source && source.invoked < write.acknowledged;
+      const beatsSource = isConcurrent && (write.version ?? -Infinity) > version;
+      return mayReplace(write) && !beatsSource;
+    };
+  }
+}
+
+/** `replace` has the argument `[seen, new]`, and `write` replaces everything. */
+class Siblings implements KeyWrites {
+  readonly #sources = new Map<unknown, Write>();
+
+  invoke(write: Write): void {
+    this.#sources.set(valueOf(write), write);
+  }
+
+  read(value: unknown, now: number, oldest: number): Reflects | undefined {
+    if (value !== null && !Array.isArray(value)) return undefined;
+    const sourcesOf = (list: unknown): Write[] =>
+      Array.isArray(list) ? list.flatMap((one) => this.#sources.get(identityOf(one)) ?? []) : [];
+    const reflected = new Set(sourcesOf(value));
+    for (const { name, argument, invoked } of reflected)
+      if (name === "replace" && invoked > oldest)
+        for (const seen of sourcesOf(Object(argument)[0])) reflected.add(seen);
+    const resets = [...reflected].filter(({ name }) => name === "write").map((one) => replacedBy(one, now));
+    return (write) => reflected.has(write) || resets.some((replaces) => replaces(write));
+  }
+}
+
+class Elements implements KeyWrites {
+  readonly #adds = new Map<unknown, Write>();
+  readonly #removes = new Map<unknown, Write>();
+
+  invoke(write: Write): void {
+    (write.name === "add" ? this.#adds : this.#removes).set(identityOf(write.argument), write);
+  }
+
+  read(value: unknown, now: number): Reflects | undefined {
+    if (value !== null && !Array.isArray(value)) return undefined;
+    const present = new Set(value?.map(identityOf));
+    return (write) => {
+      const element = identityOf(write.argument);
+      return replacedBy((present.has(element) ? this.#adds : this.#removes).get(element), now)(write);
+    };
+  }
+}
+
+/** A sum does not show which increments it lacks, so it is taken to lack the latest ones. */
+class Counter implements KeyWrites {
+  #total = 0;
+
+  invoke(): void {}
+
+  acknowledge(write: Write): void {
+    write.total = this.#total += typeof write.argument === "number" ? write.argument : 1;
+  }
+
+  read(value: unknown): Reflects | undefined {
+    const sum = value ?? 0;
+    return typeof sum === "number" ? ({ total = 0 }) => total <= sum : undefined;
+  }
+}
+
+export interface DataType {
+  readonly updates: readonly string[];
+  readonly Writes: new () => KeyWrites;
+}
+
+const register = { updates: ["write", "cas", "delete"], Writes: Register };
+const set = { updates: ["add", "remove"], Writes: Elements };
+
+/** By the name of the model. */
+export const dataTypes = new Map<unknown, DataType>([
+  [undefined, register],
+  ["kv", register],
+  ["register", register],
+  ["cas-register", register],
+  ["mv-register", { updates: ["write", "replace"], Writes: Siblings }],
+  ["set", set],
+  ["counter", { updates: ["add", "increment"], Writes: Counter }],
+]);

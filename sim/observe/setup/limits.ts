@@ -1,0 +1,43 @@
+/** The limits of a protocol's model that affect a run. */
+import { remark, type Remark } from "../../explain/remarks/remark.ts";
+import { hasEffect } from "../../faults/kinds.ts";
+import type { FinishedRun } from "../../protocol.ts";
+import type { RunResult } from "../../result/result.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { Run } from "../../run/run.ts";
+import type { Observer } from "../../run/observer.ts";
+
+export const observeLimits = ({ scenario }: Run): Observer | undefined =>
+  scenario.protocol.limits && { remarks: (result) => limitsOf(result, scenario) };
+
+function limitsOf(result: RunResult, { protocol, world, expect }: Scenario): Remark[] {
+  const run: FinishedRun<unknown> = {
+    options: world.options,
+    faults: result.faults.filter(({ did }) => did),
+    metrics: result.metrics,
+    expected: expect.flatMap((one) => (one.type === "metric" ? one.metric : [])),
+    endNs: result.virtualTimeNs,
+    nodes: world.nodes.slice(0, world.nodes.length - (world.newcomers ?? 0)),
+    clients: world.workload.members?.map(({ name }) => name),
+    keys: world.workload.keys.count,
+    target: world.workload.target,
+    hasClientConnections: world.workload.network.fifo || world.workload.network.transport === "tcp",
+    lackedInSyncReplicas: result.conditions?.syncShortfalls !== undefined,
+    partitionsClients: world.faults.some(
+      ({ kind, params }) => hasEffect(kind, "partition") && /"c\d+"|"clients"/.test(JSON.stringify(params)),
+    ),
+  };
+  const texts = (protocol.limits ?? []).map((limit) => {
+    try {
+      return limit(run);
+    } catch (error) {
+      return `one of the \`limits\` of ${protocol.name} threw: ${error instanceof Error ? error.message : String(error)}`;
+    }
+  });
+  const kindOf = (at: number) => {
+    const { isOfChecks, isOnlyAsWritten } = protocol.limits?.[at] ?? {};
+    if (isOnlyAsWritten === true) return "model.caveat";
+    return isOfChecks === true ? "checks.limit" : "model.limit";
+  };
+  return texts.flatMap((text, at) => (text ? remark(kindOf(at), `${protocol.name}.limits[${at}]`, text) : []));
+}

@@ -1,0 +1,74 @@
+/** Reports the real system's configuration that a run simulates, and what its readers have found. */
+import { remark, type Remark } from "../../explain/remarks/remark.ts";
+import type { Configuration } from "../../result/configuration.ts";
+import { distinct, type SettingsFinding } from "../../configuration/findings.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { Run } from "../../run/run.ts";
+import type { Observer } from "../../run/observer.ts";
+import { isBefore } from "../../scenario/versions/release.ts";
+
+function remarkOn(finding: SettingsFinding): Remark | [] {
+  if (finding.type === "ignored") return remark("settings.ignored", finding.name, finding);
+  if (finding.type === "include") return remark("settings.include", finding.name, finding);
+  if (finding.type === "listed") return remark("settings.listed", finding.name, finding);
+  if (finding.type === "services") return remark("settings.services", finding.file);
+  if (finding.type === "chart") return remark("settings.chart", finding.file);
+  if (finding.type === "member") return remark("settings.member", `${finding.node}.${finding.name}`, finding);
+  if (finding.type === "unread" || finding.type === "fixed") return [];
+  const isSurprise = finding.isComplete && !finding.isStated;
+  return remark(isSurprise ? "settings.otherSize" : "settings.size", finding.name, finding);
+}
+
+/** Zones that a user may have meant as racks: nothing else in the scenario treats them as data centres. */
+function zoneRemarks({ racks = [], settings }: Configuration, { world }: Scenario): Remark[] {
+  const isPlain = racks.length > 1 && racks.every(({ dataCentre, rack }) => dataCentre === rack);
+  const hasFactors = settings.some(({ option }) => option.startsWith("replication."));
+  if (!isPlain || hasFactors || world.network.regions !== undefined) return [];
+  return [remark("settings.zones", "", { zones: racks.map(({ rack }) => rack) })];
+}
+
+const CORRECTED = ["etcd", "patroni", "mongodb", "cassandra"];
+
+/** A failure over TCP gets a different note. */
+function correctionRemarks({ protocolName, writtenBy, world }: Scenario): Remark[] {
+  const mayBeOld = world.network.transport === "datagram" && isBefore(writtenBy, 15);
+  return mayBeOld && CORRECTED.includes(protocolName) ? [remark("preset.corrected", protocolName)] : [];
+}
+
+function raisedRemarks({ protocol, world }: Scenario): Remark[] {
+  return Object.entries(protocol.preset?.settings.minimums ?? {}).flatMap(([name, least]) => {
+    const value = Number(Object(world.options)[name]);
+    return value > 0 && value < least ? remark("settings.raised", name, { value, least }) : [];
+  });
+}
+
+export function findingRemarks(given: readonly SettingsFinding[]): Remark[] {
+  const findings = distinct(given);
+  const unread = findings.filter((one) => one.type === "unread");
+  const ofFiles = [...new Set(unread.map(({ file }) => file))].map((file) => {
+    const names = unread.filter((one) => one.file === file).map(({ name, line }) => ({ name, line }));
+    return remark("settings.unread", file, { names });
+  });
+  const fixed = findings.filter((one) => one.type === "fixed");
+  return [
+    ...(fixed.length > 0 ? [remark("settings.fixed", "", { settings: fixed })] : []),
+    ...ofFiles,
+    ...findings.flatMap(remarkOn),
+  ];
+}
+
+/** A campaign's workers get the scenario without its files, so the campaign adds these itself. */
+export const settingsRemarks = (scenario: Scenario): Remark[] => [
+  ...findingRemarks(scenario.configuration?.findings ?? []),
+  ...raisedRemarks(scenario),
+];
+
+export const observeSettings = ({ scenario }: Run): Observer | undefined =>
+  scenario.configuration && {
+    report: () => ({ configuration: scenario.configuration }),
+    remarks: ({ verdict }) => [
+      ...settingsRemarks(scenario),
+      ...zoneRemarks(scenario.configuration!, scenario),
+      ...(verdict === "fail" ? [] : correctionRemarks(scenario)),
+    ],
+  };

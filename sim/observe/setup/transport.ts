@@ -1,0 +1,64 @@
+/** Adds remarks on the transport (TCP or datagrams) to a run's report, and extends deadlines by TCP's backoff. */
+import type { Verdict } from "../../check/verdict.ts";
+import { remark, type Remark } from "../../explain/remarks/remark.ts";
+import { linksOf } from "../../scenario/cluster/transport.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { isBefore } from "../../scenario/versions/release.ts";
+import { formatDuration } from "../../text/units.ts";
+import type { Run } from "../../run/run.ts";
+import type { Observer } from "../../run/observer.ts";
+
+/** The release, 0.15, that corrected the TCP model. */
+const TCP_CORRECTED_IN = 15;
+
+/** The nodes' transport or, if they use datagrams, the clients'. `key` is the scenario key that sets it. */
+function transportInUse({ world: { network, workload } }: Scenario) {
+  const betweenNodes = network.transport ?? "datagram";
+  return betweenNodes === "datagram"
+    ? { key: "workload.network.transport", name: workload.network.transport ?? "datagram" }
+    : { key: "network.transport", name: betweenNodes };
+}
+
+export function observeTransport(run: Run): Observer | undefined {
+  const { scenario } = run;
+  const { network } = scenario.world;
+  const { key, name } = transportInUse(scenario);
+  if (name === "datagram") {
+    // Datagrams need a remark only if they replace a protocol's default of TCP (`tcp`).
+    if (scenario.protocol.tcp === undefined || network.transport === undefined) return undefined;
+    if (scenario.datagrams !== undefined) return { remarks: () => datagramRemarks(scenario) };
+    const stated = remark("network.transport", "network.transport", { name });
+    return { remarks: ({ metrics }) => ((metrics["messages.dropped.loss"] ?? 0) > 0 ? [stated] : []) };
+  }
+  return {
+    remarks: ({ verdict }) => [
+      ...(network.transport === "datagram" ? datagramRemarks(scenario) : []),
+      ...(verdict !== "fail" && isBefore(scenario.writtenBy, TCP_CORRECTED_IN)
+        ? [remark("network.corrected", "")]
+        : []),
+      ...(linksOf(scenario.world).some(({ fifo }) => fifo) ? [remark("network.fifo", "")] : []),
+      ...(run.world.post.transport?.hadShortPartition ? [remark("network.shortPartition", key)] : []),
+      ...(run.world.post.transport?.wasUsed ? [remark("network.transport", key, { name })] : []),
+    ],
+  };
+}
+
+/**
+ * Reports why a scenario uses datagrams in place of TCP. A sweep calls this itself, because its workers get scenarios
+ * with `transport: datagram` already set, which have lost the reason.
+ */
+export const datagramRemarks = ({ datagrams: reason, protocol }: Scenario): Remark[] =>
+  reason === undefined ? [] : [remark("network.datagrams", protocol.tcp?.transport ?? "tcp", reason)];
+
+/** A repaired link carries nothing until TCP retransmits. No protocol can recover sooner, so its deadline starts then. */
+export function afterBackoff({ world, faults }: Run, withinNs: number, check: (withinNs: number) => Verdict): Verdict {
+  const verdict = check(withinNs);
+  const resumesNs = world.post.transport?.resumesNs ?? 0;
+  const backoffNs = resumesNs - faults.lastChangeNs;
+  if (verdict.verdict !== "fail" || backoffNs <= 0) return verdict;
+  const later = check(withinNs + backoffNs);
+  const why = `TCP backed off for ${formatDuration(backoffNs)} after the last fault, which extends the limit`;
+  if (later.verdict !== "fail" || resumesNs + withinNs <= world.now)
+    return { ...later, detail: `${later.detail} (${why})` };
+  return { ...later, failure: undefined, verdict: "unknown", detail: `${why} beyond the end of the run` };
+}

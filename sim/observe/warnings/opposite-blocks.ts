@@ -1,0 +1,31 @@
+/** Two opposite `block` faults look like one cut link, but each resolves its own selectors. */
+import { remark, type Remark } from "../../explain/remarks/remark.ts";
+import type { Run } from "../../run/run.ts";
+
+const textOf = (value: unknown): string => JSON.stringify(value);
+
+export function oppositeBlocks({ faults, world, scenario }: Run): Remark[] {
+  const blocks = faults.all.flatMap(({ id, kind, data, fromNs, untilNs }) => {
+    if (kind !== "block" || data.groups === undefined) return [];
+    const position = world.schedules.positions[id]!;
+    const config = world.config.faults[position];
+    if (config === undefined || scenario.random?.isGenerated[position] === true) return [];
+    const { from, to } = Object(config.params.value);
+    const [senders, receivers] = data.groups.map((group) => group.toSorted().join(", "));
+    return { from: textOf(from), to: textOf(to), senders, receivers, fromNs, untilNs };
+  });
+  for (const one of blocks) {
+    const opposites = blocks.filter(
+      ({ from, to, fromNs, untilNs }) =>
+        from !== to && from === one.to && to === one.from && fromNs < one.untilNs && one.fromNs < untilNs,
+    );
+    const [other] = opposites;
+    if (other === undefined) continue;
+    if (opposites.some(({ senders, receivers }) => senders === one.receivers && receivers === one.senders)) continue;
+    const side = (names = ""): string => (names.includes(",") ? `[${names}]` : names);
+    const cut = `flaky: { link: [${side(one.senders)}, ${side(one.receivers)}], loss: 100% }`;
+    const figures = { first: `${one.senders} to ${one.receivers}`, second: `${other.senders} to ${other.receivers}` };
+    return [remark("meaning.twoLinks", cut, figures)];
+  }
+  return [];
+}

@@ -1,0 +1,62 @@
+/** Which replica served each operation, and how often its request arrived. That decides what an update saw. */
+import type { Notes } from "../check/history.ts";
+import { models, type Model } from "../check/index.ts";
+import type { TraceEvent } from "../trace/event.ts";
+
+interface Route {
+  readonly client: number;
+  readonly notes: { servedBy?: string; timesReceived?: number };
+  /** By node: its name and boot when the request arrived. Undefined if it arrived in two boots. */
+  readonly receivers: Map<number, string | undefined>;
+  readonly f: string;
+  arrivals: number;
+}
+
+/** Undefined for registers and transactions, whose checks do not need routes. */
+export function routesFor(model: string | Model | undefined, nodes: readonly string[]): RequestRoutes | undefined {
+  const known = typeof model === "string" ? models[model] : model;
+  return known === undefined || known.access !== undefined ? undefined : new RequestRoutes(nodes);
+}
+
+export class RequestRoutes {
+  /** By the id of the operation's `invoke` event. */
+  readonly notes = new Map<number, Notes>();
+  readonly #nodes: readonly string[];
+  readonly #routes = new Map<number, Route>();
+  #lastReply = { id: -1, from: -1 };
+
+  constructor(nodes: readonly string[]) {
+    this.#nodes = nodes;
+  }
+
+  event({ id, kind, operation, node, peer, name, incarnation, cause, data }: TraceEvent): void {
+    if (kind === "invoke") {
+      const notes = {};
+      this.#routes.set(operation, { client: node, f: name, notes, receivers: new Map(), arrivals: 0 });
+      return void this.notes.set(id, notes);
+    }
+    const isRedirect = kind === "send" && name === "reply" && Object(data).type === "redirect";
+    const route = isRedirect || kind === "deliver" || kind === "ok" ? this.#routes.get(operation) : undefined;
+    if (route === undefined) return;
+    if (isRedirect) {
+      if (peer === route.client) this.#count(route, -1);
+    } else if (kind === "ok") {
+      if (cause !== this.#lastReply.id || !route.receivers.has(this.#lastReply.from)) return;
+      route.notes.servedBy = route.receivers.get(this.#lastReply.from) ?? `unknown-${operation}`;
+    } else if (node === route.client) {
+      this.#lastReply = { id, from: peer };
+    } else if (peer === route.client && name === route.f) {
+      // A node that restarts may forget what it had received, so it counts as another replica.
+      const replica = `${this.#nodes[node]}${incarnation > 1 ? `#${incarnation}` : ""}`;
+      const isSame = !route.receivers.has(node) || route.receivers.get(node) === replica;
+      route.receivers.set(node, isSame ? replica : undefined);
+      this.#count(route, 1);
+    }
+  }
+
+  #count(route: Route, change: number): void {
+    route.arrivals += change;
+    if (route.arrivals > 1) route.notes.timesReceived = route.arrivals;
+    else delete route.notes.timesReceived;
+  }
+}

@@ -1,0 +1,82 @@
+import { expect, test } from "vitest";
+import { protocols } from "../../../protocols/index.ts";
+import { Tally } from "../../../sim/campaign/hunt/tally.ts";
+import { runJob, scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
+import { swarmProblem } from "../../../sim/campaign/swarm/declaration.ts";
+import { guaranteesOf } from "../../../sim/campaign/checks/plan.ts";
+import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
+import { defineProtocol, type AnyProtocol, type Swarm } from "../../../sim/protocol.ts";
+
+const raft = protocols["raft"]!;
+const cut = (from: unknown, to: unknown, at = "1s") => ({ at, block: { from, to } });
+const options = { preVote: true, checkQuorum: true };
+const hub = [{ at: "1s", crash: "n5" }, cut("n4", ["n1", "n3"]), cut(["n1", "n3"], "n4")];
+const needsProgress = (protocol: AnyProtocol, data: object) =>
+  "progress" in guaranteesOf(protocol, { nodes: 5, options, ...data });
+
+test("Raft guarantees progress with broken links only while three of five nodes are fully connected", () => {
+  expect(needsProgress(raft, { faults: hub })).toBe(true);
+  expect(guaranteesOf(raft, { nodes: 5, options, faults: hub })).not.toHaveProperty("converged");
+  expect(needsProgress(raft, { faults: [...hub, cut("n1", "n2")] })).toBe(false);
+  expect(needsProgress(raft, { faults: hub, nodes: ["n1", "n3", "n4", "n5"] })).toBe(false);
+  expect(needsProgress(raft, { faults: [cut("all", "rest")] })).toBe(false);
+  const leaders = ["1s", "2s", "3s"].map((at) => cut("leader", ["n1", "n2", "n3"], at));
+  expect([2, 3].map((count) => needsProgress(raft, { faults: leaders.slice(0, count) }))).toEqual([true, false]);
+});
+
+test("it needs both options, and a variant must declare it again", () => {
+  expect(needsProgress(raft, { faults: hub, options: { preVote: true } })).toBe(false);
+  const variant = { ...raft, rules: { ...raft.rules } };
+  expect(needsProgress(variant, { faults: hub })).toBe(false);
+  const swarm = { ...raft.swarm, toleratesBrokenLinks: () => true };
+  expect(needsProgress({ ...variant, swarm }, { faults: hub })).toBe(true);
+});
+
+/** Every node answers by itself, until it has answered `capacity` requests. */
+const echo = (capacity: number, swarm: Swarm = {}) =>
+  defineProtocol({
+    name: "echo",
+    model: "echo",
+    promises: { progress: { within: "2s" } },
+    boot: () => ({ answered: 0 }),
+    onMessage: {},
+    onRequest: {
+      echo(state, request, ctx) {
+        if (++state.answered <= capacity) ctx.reply(request, { type: "ok", value: request.value });
+      },
+    },
+    swarm: { nodes: [3], tolerates: () => ({ down: 1 }), ...swarm },
+  });
+
+function hunted(protocol: AnyProtocol, seed: number) {
+  const registry = { echo: protocol };
+  const plan = swarmPlan("echo", registry);
+  const job = { index: seed - 1, seed, lean: true };
+  const outcome = runJob(plan, job, { protocols: registry });
+  return { outcome, job, source: scenarioOf(plan, job, registry).source };
+}
+
+test("a declaration adds a run to a seed, and leaves the seed's own scenario as it was", () => {
+  const plain = hunted(echo(Infinity), 2);
+  const declared = hunted(echo(Infinity, { toleratesBrokenLinks: () => true }), 2);
+  expect(declared.source).toBe(plain.source);
+  const added = declared.outcome.covered.filter((one) => !plain.outcome.covered.includes(one));
+  expect([declared.outcome.kind, declared.outcome.digest, added]).toEqual([
+    "pass",
+    plain.outcome.digest,
+    ["additional brokenLinks"],
+  ]);
+});
+
+test("a sustained load finds a late stall, and the failure leads back to that run", () => {
+  expect(hunted(echo(100, { without: ["sustainedLoad"] }), 12).outcome.kind).toBe("pass");
+  const { outcome, job } = hunted(echo(100), 12);
+  const tally = new Tally();
+  tally.add(outcome, job);
+  expect(tally.report().failures).toMatchObject([{ name: "progress", job: { seed: 12, additional: "sustainedLoad" } }]);
+});
+
+test("broken links need a number of faulty nodes", () => {
+  const protocol = echo(1, { tolerates: undefined, toleratesBrokenLinks: () => true });
+  expect(swarmProblem(protocol)).toContain("needs `swarm.tolerates`");
+});

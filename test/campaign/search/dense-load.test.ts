@@ -1,0 +1,101 @@
+/** A hunt of the user's own protocol also tries a dense load on many keys, in which lateness is no finding. */
+import { expect, test } from "vitest";
+import { prepared } from "../../../sim/app/load/exported.ts";
+import type { CampaignPlan } from "../../../sim/campaign/jobs/job.ts";
+import { seedRuns } from "../../../sim/campaign/jobs/run-job.ts";
+import { denseLoad } from "../../../sim/campaign/search/dense-load.ts";
+import { NOTHING } from "../../../sim/campaign/search/fold.ts";
+import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
+import { ms, type AnyProtocol, type Swarm } from "../../../sim/protocol.ts";
+
+interface Cell {
+  readonly origin: string;
+  readonly key: string;
+  readonly version: number;
+}
+
+/**
+ * Scuttlebutt gossip: a node asks for the cells above the highest version that it has of each origin. If a version is
+ * published after a higher one, a peer that asked in between never gets it (scylladb#2894).
+ */
+function gossip(isRacy: boolean, cellsPerMessage: number, swarm: Swarm = {}): AnyProtocol {
+  const store = (state: any, cell: Cell): void => {
+    const id = `${cell.origin}/${cell.key}`;
+    if ((state.cells[id]?.version ?? 0) < cell.version) state.cells[id] = cell;
+    state.highest[cell.origin] = Math.max(state.highest[cell.origin] ?? 0, cell.version);
+  };
+  return {
+    name: "gossip",
+    boot: () => ({ counter: 0, cells: {}, highest: {}, pending: {} }),
+    onStart: (_, ctx) => ctx.setTimer("gossip", ms(100)),
+    onRequest: {
+      write(state, request, ctx) {
+        state.counter += 1;
+        const cell = { origin: ctx.self, key: request.key, version: state.counter };
+        ctx.reply(request, { type: "ok" });
+        if (!isRacy) return store(state, cell);
+        state.pending[state.counter] = cell;
+        ctx.setTimer("publish", [0, ms(10)], String(state.counter));
+      },
+    },
+    onTimer: {
+      publish: (state, _, version) => store(state, state.pending[version!]),
+      gossip(state, ctx) {
+        ctx.setTimer("gossip", ms(100));
+        ctx.send(ctx.pick(ctx.peers), { type: "Digest", highest: { ...state.highest } });
+      },
+    },
+    onMessage: {
+      Digest(state, { highest }, from, ctx) {
+        const missing = Object.values<Cell>(state.cells).filter((cell) => cell.version > (highest[cell.origin] ?? 0));
+        const cells = missing.sort((a, b) => a.version - b.version).slice(0, cellsPerMessage);
+        if (cells.length > 0) ctx.send(from, { type: "Cells", cells });
+      },
+      Cells: (state, { cells }) => cells.forEach((cell: Cell) => store(state, cell)),
+    },
+    replicated: (state) => state.cells,
+    promises: { converged: { within: "1s" } },
+    swarm: { nodes: [5], ...swarm },
+  };
+}
+
+function runsOf(protocol: AnyProtocol, changes: Partial<CampaignPlan> = {}) {
+  const protocols = { gossip: prepared(protocol) };
+  const module = { name: "gossip" } as CampaignPlan["module"];
+  return seedRuns({ ...swarmPlan("gossip", protocols), module, ...changes }, { index: 24, seed: 25 }, { protocols });
+}
+
+test("it finds a write that gossip skips for good", () => {
+  const { kind, failures } = denseLoad.run(runsOf(gossip(true, Infinity)), NOTHING);
+  expect([kind, failures.map(({ name, symptom }) => [name, symptom])]).toEqual(["fail", [["converged", "diverged"]]]);
+});
+
+test("a correct gossip with 20 cells in a message misses its deadline, and passes", () => {
+  const runs = runsOf(gossip(false, 20));
+  const verdicts: string[] = [];
+  const run: typeof runs.run = (scenario, form) => {
+    const outcome = runs.run(scenario, form);
+    verdicts.push(outcome.kind);
+    return outcome;
+  };
+
+  const { kind, covered } = denseLoad.run({ ...runs, run }, NOTHING);
+  expect([verdicts, kind]).toEqual([["fail", "pass"], "pass"]);
+  expect(covered).toContain("additional denseLoad");
+});
+
+test.each<[string, boolean, Swarm, Partial<CampaignPlan>]>([
+  ["the user's own protocol", true, {}, {}],
+  ["a bundled protocol", false, {}, { module: undefined }],
+  ["a rate from --set", false, {}, { overrides: [{ path: "workload.rate", value: "5/s" }] }],
+  ["keys from --set", false, {}, { overrides: [{ path: "workload.keys.count", value: "2" }] }],
+  ["a declared rate", false, { workload: { rate: ["5/s"] } }, {}],
+  ["no sustained load", false, { without: ["sustainedLoad"] }, {}],
+])("whether it applies to %s is %s", (_, applies, swarm, changes) => {
+  expect(denseLoad.applies(runsOf(gossip(true, Infinity, swarm), changes))).toBe(applies);
+});
+
+test("it does not run if the protocol's plan chooses the keys", () => {
+  const planned = gossip(true, Infinity, { plan: () => ({ workload: { keys: { count: 2 } } }) });
+  expect(denseLoad.run(runsOf(planned), NOTHING)).toBe(NOTHING);
+});

@@ -1,0 +1,217 @@
+/**
+ * The nodes in the cluster's picture: labelled discs if there is room for names, and otherwise small marks with a
+ * count.
+ */
+import { s, setText } from "../../dom.ts";
+import { textLine } from "../../drawing/figure.ts";
+import { Figures } from "../../drawing/figures.ts";
+import type { Point } from "../../model/layout/cluster.ts";
+import { violatedAt } from "../../model/narrative/evidence.ts";
+import { statusWords, type Span } from "../../model/narrative/story.ts";
+import type { View } from "../../view.ts";
+import type { Places } from "../cluster.ts";
+import { Callout } from "./clusterCallout.ts";
+import { Crowd } from "./clusterCrowd.ts";
+import { inWords, NodeMark } from "../../cluster/node.ts";
+import { shortNames } from "../../cluster/names.ts";
+import { NodeWords, roleTexts, roleWords } from "./clusterWords.ts";
+import { rectangleAt, type Rectangle } from "../../../sim/explain/figure/shapes.ts";
+
+/** The distance in pixels within which the pointer hovers over a mark. */
+const REACH = 7;
+
+const copyWords = { newest: "latest", older: "stale", same: "most common", other: "different" } as const;
+
+export class ClusterNodes {
+  readonly element = s("g", { class: "nodes" });
+  /** The tooltip, which is drawn above everything else. */
+  readonly callout = new Callout();
+  readonly counts = s("text", { class: "cluster-counts", x: 10, y: 15 });
+  readonly figures: Figures;
+  readonly words: NodeWords;
+  readonly #view: View;
+  readonly #crowd = new Crowd((node) => this.#select(node));
+  #marks: readonly NodeMark[] = [];
+  #pointed: number | undefined;
+  #places: Places | undefined;
+  #said = -1;
+
+  constructor(view: View) {
+    this.#view = view;
+    this.words = new NodeWords(view.run);
+    this.figures = new Figures(view.run);
+  }
+
+  /** Updates the nodes' figures. It must be called before the layout measures them. */
+  look(): void {
+    const { shown, session } = this.#view;
+    this.figures.update(shown?.drawing, session.timeNs);
+  }
+
+  /** `said` is the index of the set of labels that fits, or -1 if not even the names do. */
+  draw(places: Places, said: number): void {
+    [this.#places, this.#said] = [places, said];
+    const { run, session } = this.#view;
+    if (said < 0) this.#drawCrowd(places);
+    else {
+      const waiting = run.waitingAt(session.event);
+      if (this.#marks.length === 0)
+        this.#marks = run.nodes.map(
+          (name, node) => new NodeMark(name, this.words.inDiscs[node]!, () => this.#select(node)),
+        );
+      if (this.element.firstChild !== this.#marks[0]?.group)
+        this.element.replaceChildren(...this.#marks.map(({ group }) => group));
+      this.#marks.forEach((_, node) => this.#drawNode(node, places, waiting[node] ?? 0));
+    }
+    setText(this.counts, this.words.hidesRoles(said) ? this.#counted() : "");
+    this.#drawCallout();
+  }
+
+  footprints({ of, nodeRadius }: Places): Rectangle[][] {
+    return this.#view.run.nodes.map((_, node) =>
+      this.#said < 0 ? [rectangleAt(of[node]!, 2 * nodeRadius)] : this.#marks[node]!.footprint,
+    );
+  }
+
+  /** Shows the details of the node under the pointer. */
+  point(at: Point | undefined): void {
+    const { of = [], nodeRadius = 0 } = this.#places ?? {};
+    let nearest: number | undefined;
+    let least = nodeRadius + REACH;
+    for (let node = 0; at !== undefined && node < this.#view.run.nodes.length; node += 1) {
+      const { x, y } = of[node] as Point;
+      const far = Math.hypot(x - at.x, y - at.y);
+      if (far < least) [nearest, least] = [node, far];
+    }
+    if (nearest === this.#pointed) return;
+    this.#pointed = nearest;
+    this.#drawCallout();
+  }
+
+  /** Selects the mark under the pointer. Marks have no click handlers of their own. */
+  click(): void {
+    if (this.#said < 0 && this.#pointed !== undefined) this.#select(this.#pointed);
+  }
+
+  spanOf(node: number): Span | undefined {
+    const { run, session } = this.#view;
+    return run.roleAt(node, session.event);
+  }
+
+  inWords(): string {
+    const { nodes } = this.#view.run;
+    return this.#said < 0 ? this.#counted() : nodes.map((name, node) => inWords(name, this.spanOf(node))).join(", ");
+  }
+
+  #select(node: number): void {
+    const { session } = this.#view;
+    session.select(session.selectedNode === node ? undefined : node);
+  }
+
+  /** The faults to list beside a node. Partitions already show in the links, and crashes and pauses in the disc. */
+  #faultsOf(node: number): string {
+    const { run, session } = this.#view;
+    if (this.spanOf(node)?.status !== "up") return "";
+    return run
+      .faultsAt(session.event)
+      .filter(({ cuts, did, nodes }) => did && cuts.length === 0 && nodes.includes(node))
+      .map(({ name }) => name)
+      .join(", ");
+  }
+
+  /** Its disc has the colour of the leader's, whose label names the term. */
+  #followsLeader(span: Span | undefined): boolean {
+    if (span?.status !== "up" || span.role !== "follower" || span.version !== undefined) return false;
+    return this.#view.run.nodes.some((_, node) => {
+      const { status, role, term, part } = this.spanOf(node) ?? {};
+      return status === "up" && role === "leader" && term === span.term && part === span.part;
+    });
+  }
+
+  #drawNode(node: number, { of, nodeRadius: radius, isAbove, shifts }: Places, waiting: number): void {
+    const { run, session, shown } = this.#view;
+    const span = this.spanOf(node);
+    const name = shortNames(run.nodes)[node] ?? "";
+    const { figure, ...words } = this.words.linesOf(this.#said, name, span, shown?.nodes[node]);
+    this.#marks[node]?.draw({
+      ...words,
+      ...(this.#followsLeader(span) && { role: "" }),
+      votes: span?.status === "down" ? [] : (shown?.votes?.[node]?.granted ?? []),
+      place: of[node] as Point,
+      shift: shifts?.[node] ?? 0,
+      isAbove: isAbove?.[node] === true,
+      radius,
+      span,
+      nameSize: this.words.nameSize(radius),
+      figure: figure === "none" ? [] : this.figures.linesOf(node, figure === "short"),
+      waiting,
+      faults: this.#faultsOf(node),
+      isSelected: session.selectedNode === node,
+      isCurrent: !this.#view.isCalm && run.nodeOf(session.event) === node,
+      isViolated: violatedAt(run.story, session.event)?.node === run.nodes[node],
+    });
+  }
+
+  #drawCrowd({ of, nodeRadius }: Places): void {
+    const { run, session, shown } = this.#view;
+    if (this.element.firstChild !== this.#crowd.element) this.element.replaceChildren(this.#crowd.element);
+    const looks = run.nodes.map((_, node) => {
+      const span = this.spanOf(node);
+      return {
+        status: span?.status ?? "down",
+        role: span?.role ?? "",
+        term: span?.term ?? -1,
+        copy: shown?.drawing?.nodes[node]?.copy?.state,
+        isStruck: this.#faultsOf(node) !== "",
+      };
+    });
+    this.#crowd.draw(of, nodeRadius, looks, session.selectedNode, run.nodeOf(session.event));
+  }
+
+  /** Counts the roles, as in `1 leader · 98 follower`, and the versions of the drawn key. */
+  #counted(): string {
+    const { run, shown } = this.#view;
+    const roles = run.nodes.map((_, node) => {
+      const span = this.spanOf(node);
+      return span?.status !== "up" ? statusWords(span) : roleWords(span.roleName ?? span.role) || "up";
+    });
+    const copies = (shown?.drawing?.nodes ?? []).flatMap(({ copy }) =>
+      copy === undefined || copy.state === "foreign" ? [] : [copy.state === "none" ? "missing" : copyWords[copy.state]],
+    );
+    const ofCopies = copies.length === 0 ? [] : [`${shown?.drawing?.key ?? ""}: ${countsOf(copies)}`];
+    // Omit "all up" if there are copies to count.
+    return [
+      ...(ofCopies.length > 0 && roles.every((role) => role === "up") ? [] : [countsOf(roles)]),
+      ...ofCopies,
+    ].join("  –  ");
+  }
+
+  #drawCallout(): void {
+    const { run, session, shown } = this.#view;
+    const isTold = this.words.isAllSaid(this.#said);
+    const node = this.#pointed ?? (this.words.hidesNames(this.#said) ? session.selectedNode : undefined);
+    if (node === undefined || isTold || this.#places === undefined) return this.callout.hide();
+    const span = this.spanOf(node);
+    const status = span?.status ?? "down";
+    const role = roleTexts(span)[0] ?? "";
+    const held = shown?.drawing === undefined || status === "down" ? [] : this.figures.linesOf(node, false);
+    // A selected node's tooltip stays open, so it is kept small. The inspector shows the rest.
+    const rest =
+      this.#pointed === undefined && this.#said >= 0 ? [] : [...(role === "" ? [] : [textLine(role)]), ...held];
+    this.callout.show(
+      [textLine(run.nodes[node] ?? "", "callout-name"), ...rest],
+      this.#places.of[node] as Point,
+      this.#places,
+      span?.term ?? -1,
+    );
+  }
+}
+
+function countsOf(words: readonly string[]): string {
+  const counts = new Map<string, number>();
+  for (const word of words) counts.set(word, (counts.get(word) ?? 0) + 1);
+  return [...counts]
+    .sort((a, b) => a[1] - b[1])
+    .map(([word, count]) => `${count.toLocaleString("en")} ${word}`)
+    .join(" · ");
+}

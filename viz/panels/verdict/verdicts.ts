@@ -1,0 +1,114 @@
+/** The run's verdicts in the header: a chip for every check that did not simply pass, and a summary that opens the details. */
+import { countOf } from "../../../sim/text/units.ts";
+import { h, icon } from "../../dom.ts";
+import {
+  isNeutral,
+  measurementOf,
+  metricText,
+  statuses,
+  worstStatus,
+  type Check,
+  type Status,
+} from "../../model/narrative/outcome.ts";
+import type { View } from "../../view.ts";
+import { menu } from "../menu.ts";
+
+/** The label of a violation that the scenario expects. */
+export const BROKEN_AS_EXPECTED = "violated, as expected";
+
+const classes: { readonly [Kind in Status]: string } = {
+  fail: "is-fail",
+  absent: "is-fail",
+  harm: "is-expected",
+  unknown: "is-unknown",
+  pass: "is-pass",
+};
+
+export function verdicts(view: View): HTMLElement {
+  const { complete, cutShort, result } = view.run.story;
+  const checks = view.run.outcome.checks.toSorted((a, b) => statuses.indexOf(a.status) - statuses.indexOf(b.status));
+  const note = (looks: string, text: string, title: string): HTMLElement =>
+    h("span", { class: `chip is-note ${looks}`, title }, text);
+  return h(
+    "div",
+    { class: "verdicts", role: "group", "aria-label": "Verdicts" },
+    cutShort !== undefined && note("is-unknown", "truncated: no verdict", `${cutShort} The intact part is shown.`),
+    cutShort === undefined && !complete && note("is-unknown", "interrupted", "The run was interrupted before its end."),
+    checks.length > 0 && summary(view, checks),
+    ...checks
+      .filter((check) => check.status !== "pass" || isNeutral(view.run.outcome, check))
+      .map((check) => chip(view, check)),
+    ...(result?.notAsked ?? []).map(({ name, reason }) => note("is-skipped", `${name}: skipped`, reason)),
+  );
+}
+
+/** "3 passed", or "1 failed, 1 expected violation, 2 passed". */
+function summaryText({ run }: View, checks: readonly Check[]): string {
+  const expected = checks.flatMap((check) => (check.status === "harm" ? run.violationsOf(check) : []));
+  const count = (...wanted: Status[]): number => checks.filter(({ status }) => wanted.includes(status)).length;
+  const parts = [
+    `${count("fail", "absent")} failed`,
+    countOf(expected.length, "expected violation"),
+    `${count("unknown")} unknown`,
+    `${count("pass")} passed`,
+  ];
+  return parts.filter((part) => !part.startsWith("0 ")).join(", ");
+}
+
+function summary(view: View, checks: readonly Check[]): HTMLElement {
+  const rows = checks.map((check) => {
+    const target = targetOf(view, check);
+    const looks = `verdict-row ${classes[check.status]}`;
+    const content = [markOf(check), h("strong", {}, check.name), h("span", {}, check.detail)];
+    if (target === undefined) return h("div", { class: looks }, ...content);
+    return h(
+      "button",
+      { type: "button", class: `menu-item ${looks}`, click: () => view.session.showEvent(target) },
+      ...content,
+    );
+  });
+  const hasFailed = checks.some(({ status }) => status === "absent");
+  const looks = classes[hasFailed ? "fail" : worstStatus(view.run.outcome)!];
+  return menu(
+    { class: `verdict-summary ${looks}`, title: "Show each expectation and its result" },
+    [h("span", {}, summaryText(view, checks))],
+    rows,
+    view.closed,
+  );
+}
+
+function chipText({ run }: View, check: Check): string {
+  const [{ outcome }, { name, status }] = [run, check];
+  if (measurementOf(outcome, name) !== undefined)
+    return `${name}: ${metricText(outcome, name)}${status === "harm" || isNeutral(outcome, check) ? ", as expected" : ""}`;
+  if (status === "absent") return `${name}: the expected violation did not occur`;
+  const { length } = run.violationsOf(check);
+  if (length > 1) return `${name}: ${countOf(length, "violation")}${status === "harm" ? ", as expected" : ""}`;
+  return status === "harm" ? `${name}: ${BROKEN_AS_EXPECTED}` : name;
+}
+
+function chip(view: View, check: Check): HTMLElement {
+  const { status, detail } = check;
+  const text = chipText(view, check);
+  const isPlain = isNeutral(view.run.outcome, check);
+  const attributes = {
+    class: `chip ${classes[status]}${isPlain ? " is-neutral" : ""}`,
+    "aria-label": `${status === "harm" || status === "absent" ? text : `${text}: ${status}`}. ${detail}`,
+  };
+  const target = targetOf(view, check);
+  const content = [!isPlain && markOf(check), h("span", {}, text)];
+  if (target === undefined) return h("span", { ...attributes, title: detail, role: "img" }, ...content);
+  const title = `${detail} Click to go to this event.`;
+  return h("button", { ...attributes, type: "button", title, click: () => view.session.showEvent(target) }, ...content);
+}
+
+function markOf({ status }: Check): Node {
+  if (status !== "unknown" && status !== "harm") return icon(status === "pass" ? "check" : "cross");
+  return h("span", { class: "chip-mark", "aria-hidden": "true" }, status === "harm" ? "!" : "?");
+}
+
+/** The event that a check points to. If there are several, the one on which the replay opens. */
+function targetOf({ run }: View, { name, status, event }: Check): number | undefined {
+  if (event === undefined) return status === "fail" && name === "invariants" ? run.story.troubles[0]?.event : undefined;
+  return run.story.troubles.findLast(({ title, type }) => type === "expectation" && title === name)?.event ?? event;
+}
