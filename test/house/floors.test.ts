@@ -26,6 +26,12 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   },
   { floor: "sim/metrics", is: /^sim\/metrics\//, may: ["sim/kernel", "types:sim/check", "sim/data", "sim/trace", "types:sim/protocol.ts"] },
   { floor: "sim/explain", is: /^sim\/explain\//, may: ["sim/trace", "sim/metrics", "types:sim/check"] },
+  { floor: "sim/configuration", is: /^sim\/configuration\//, may: ["types:sim/protocol.ts"] },
+  {
+    floor: "sim/result",
+    is: /^sim\/result\//,
+    may: ["types:sim/check", "types:sim/runtime", "sim/metrics", "types:sim/explain", "types:sim/configuration"],
+  },
   {
     floor: "sim/scenario",
     is: /^sim\/scenario\//,
@@ -42,6 +48,12 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
     floor: "sim/run",
     is: /^sim\/run\//,
     may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/version.ts"],
+  },
+  {
+    floor: "sim/observe",
+    is: /^sim\/observe\//,
+    may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check",
+      "sim/metrics", "sim/explain", "sim/scenario", "sim/run"],
   },
   { floor: "sim/guests/common", is: /^sim\/guests\/common\//, may: ["sim/run", "sim/runtime", "types:sim/protocol.ts", "types:sim/scenario"] },
   { floor: "sim/guests/tcp", is: /^sim\/guests\/tcp\//, may: ["sim/kernel"] },
@@ -82,6 +94,13 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
     is: /^sim\/services\//,
     may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check", "sim/metrics", "sim/explain", "sim/scenario", "sim/run", "sim/campaign"],
   },
+  {
+    floor: "sim/diagnose",
+    is: /^sim\/diagnose\//,
+    may: ["sim/kernel", "sim/data", "sim/protocol.ts", "sim/trace", "sim/runtime", "sim/world", "sim/check",
+      "sim/metrics", "sim/explain", "sim/scenario", "sim/run", "sim/observe", "sim/campaign", "sim/services",
+      "protocols/index.ts"],
+  },
   { floor: "sim/scaffold", is: /^sim\/scaffold\//, may: ["sim", "protocols/index.ts"] },
   { floor: "sim/reference", is: /^sim\/reference\//, may: ["sim", "protocols", "protocols/index.ts"] },
   { floor: "sim/app", is: /^sim\/app\//, may: ["sim", "protocols/index.ts"] },
@@ -106,12 +125,19 @@ function isAllowed({ from, to, typesOnly }: Import): boolean {
   if (own.floor === "protocols" && other.floor === "protocols") return from.split("/")[1] === to.split("/")[1] || /^protocols\/[^/]+\/index\.ts$/.test(to);
   if (own.floor === other.floor) return true;
   if (/^sim\/data\/(is-record|sum|group-by)\.ts$/.test(to) && own.floor !== "protocols") return true;
+  // Whatever may see a scenario may also see its result, and the readers of the files that it names.
+  if (other.floor === "sim/result" || other.floor === "sim/configuration") {
+    const seesScenario = own.floor === "sim/scenario" || own.may.includes("sim/scenario");
+    if (seesScenario || (typesOnly && own.may.includes("types:sim/scenario"))) return true;
+  }
+  // The hosts of real programs, the campaigns and the exports start runs, and so pass the observers.
+  if (other.floor === "sim/observe" && own.may.includes("sim/run")) return true;
   if (other.floor === "sim/faults") return !/^(protocols|sim\/(kernel|data|protocol|trace|runtime))\b/.test(from);
   if (other.floor === "sim/record") return !/^(protocols|sim\/(kernel|data|protocol|trace|runtime|world))\b/.test(from);
   if (other.floor === "sim/text") return !/^(protocols|sim\/(kernel|data|protocol|trace|runtime|world))\b/.test(from);
-  if (other.floor === "sim/platform") return own.floor === "viz/worker.ts" || /^sim\/(?!kernel|data|text|protocol|trace|runtime|faults|world|wire|check|metrics|explain|scenario)/.test(from);
+  if (other.floor === "sim/platform") return own.floor === "viz/worker.ts" || /^sim\/(?!kernel|data|text|protocol|trace|runtime|faults|world|wire|check|metrics|explain|scenario|result|configuration)/.test(from);
   if (other.floor === "sim/usage-error") return /^sim\/(platform|input|app|services|scaffold|reference|cli)\b/.test(from) || own.may.includes("sim");
-  if (other.floor === "sim/wire") return /^(viz|sim\/(explain|scenario|run|guests|services|export|campaign|app|cli))\b/.test(from);
+  if (other.floor === "sim/wire") return /^(viz|sim\/(explain|scenario|run|observe|diagnose|guests|services|export|campaign|app|cli))\b/.test(from);
   if (from.startsWith("viz/") && /^sim\/(campaign\/tally\/tally|scenario\/(derived|bundled|designs))\.ts$/.test(to)) return true;
   // Links name their release. This file only reads YAML, and loads no simulator.
   if (from.startsWith("viz/") && to === "sim/scenario/versions/release.ts") return true;
@@ -145,8 +171,23 @@ test("no floor of the guests may import one that may import it, not even its typ
   }
 });
 
+const topFolderOf = (file: string): string => file.split("/").slice(0, 2).join("/");
+
+test.each(["run", "observe", "diagnose", "result", "configuration"])(
+  "no chain of imports leads from sim/%s back to it, not even of types",
+  (name) => {
+    const links = files.flatMap(importsOf).map(({ from, to }) => [topFolderOf(from), topFolderOf(to)] as const);
+    const importedBy = (folder: string) => links.filter(([from, to]) => from === folder && to !== folder);
+
+    const reached = new Set(importedBy(`sim/${name}`).map(([, to]) => to));
+    for (const folder of reached) for (const [, to] of importedBy(folder)) reached.add(to);
+    expect(reached).toContain("sim/protocol.ts");
+    expect(reached).not.toContain(`sim/${name}`);
+  },
+);
+
 test("runs and campaigns never ask whether their subject is services", () => {
-  const own = sourceFiles("sim/run", "sim/campaign");
+  const own = sourceFiles("sim/run", "sim/observe", "sim/campaign");
   const asks = /deployment|\bSERVICES\b|\w\.services\b|[{,] services[ ,]|\bservices\??:|[a-z]Services\b/;
   expect(own.filter((file) => asks.test(codeOf(file)))).toEqual([]);
   expect(own.flatMap(importsOf).filter(({ to }) => to.includes("/services/"))).toEqual([]);

@@ -8,7 +8,7 @@ interface Ban {
 }
 
 /** Below the command line the same code runs in Node and in the browser, and a run depends on its seed alone. */
-const BELOW = /^(sim\/(text|kernel|data|trace|runtime|world|check|metrics|explain|scenario|run|explore|services\/(verdict|cause))\/|sim\/protocol(\.ts|\/)|protocols\/)(?!.*\.node\.ts$)(?!guard\.ts$)/;
+const BELOW = /^(sim\/(text|kernel|data|trace|runtime|world|check|metrics|explain|scenario|result|configuration|run|observe|diagnose\/(calls|spread)|explore|services\/(verdict|cause))\/|sim\/protocol(\.ts|\/)|protocols\/)(?!.*\.node\.ts$)(?!guard\.ts$)/;
 /** What decides the course of a run, and so reaches its digest. */
 const RUN = /^(sim\/(kernel|data|runtime|world)\/|sim\/protocol(\.ts|\/)|protocols\/)/;
 

@@ -26,9 +26,9 @@ test("only sim/run constructs a run", () => {
 test("a world without a run only continues one, or belongs to the live cluster", () => {
   expect(using(/\bnew World\(/).filter(outside("viz/live/"))).toEqual([
     "sim/diagnose/calls/rerun.ts",
+    "sim/diagnose/spread/history.ts",
     "sim/observe/clients/pending.ts",
     "sim/run/run.ts",
-    "sim/diagnose/spread/history.ts",
     "sim/world/world.ts",
   ]);
 });
