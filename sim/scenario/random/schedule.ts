@@ -17,6 +17,7 @@ import { longPeriods } from "./long-faults.ts";
 import { isForGood } from "./members.ts";
 import { withinReach } from "./reach.ts";
 import { majorityOf, type Scene } from "./victims.ts";
+import { patternPhases } from "./pattern-phases.ts";
 
 /** One fault as an item of a scenario's `faults`, its kind's own key among the others; or a series of short ones; or one that waits for an event. */
 export interface DrawnFault {
@@ -121,7 +122,9 @@ export function drawSchedule(settings: RandomSettings, scene: Scene, streams: Sc
   const frail = settings.isUsual ? frailOf(lasting, scene, new Dice(streams.frail)) : [];
   const bearable = settings.isUsual ? aimed.map((item) => withinMinority(item, frail, plotting)) : aimed;
   const stage = { kinds: settings.kinds, scene, events: settings.moments ? scene.events : [], frail };
-  const played = settings.gambits && settings.phases && !isLong ? withoutRestarts(withGambits(bearable, troubles, stage, plotting), lasting) : bearable;
+  const played = settings.gambits && settings.phases && !isLong
+    ? withoutRestarts(withGambits(bearable, patternPhases(troubles), stage, plotting), lasting)
+    : bearable;
   const sorted = withinReach([...lasting, ...played], scene, plotting).sort((a, b) => a.at - b.at);
   return sorted.map((item) => textOf(item, settings.name));
 }
