@@ -38,11 +38,18 @@ test("the README's wrong invariant fails with the rows that it quotes", async ()
   const invariant = new Function("defineInvariant", `return ${textsOf("README.md", "js")[0]}`)(defineInvariant);
   const options = { invariants: [invariant], runs: 20, out: emptyFolder() } as const;
   const { message } = await assertProperty("raft", options).catch((error) => error);
-  expect(misquoted(textsOf("README.md", "text").at(-1)!, message), message).toEqual([]);
+  expect(misquoted(textsOf("README.md", "text")[1]!, message), message).toEqual([]);
 });
 
-test("the README has at most 1,100 words", () => {
-  expect(read("README.md").trim().split(/\s+/).length).toBeLessThanOrEqual(1_100);
+test("the README's rows with source lines are those of the tutorial's store", async () => {
+  const cwd = emptyFolder();
+  writeFileSync(join(cwd, "store.ts"), textsOf("scenarios/manual/start/first-bug.md", "ts")[0]!);
+  const { stdout } = await splitbrain(["hunt", "./store.ts", "--workers", "1"], { cwd });
+  expect(misquoted(textsOf("README.md", "text")[2]!, stdout), stdout).toEqual([]);
+});
+
+test("the README has at most 850 words", () => {
+  expect(read("README.md").trim().split(/\s+/).length).toBeLessThanOrEqual(850);
 });
 
 const exampleWith = (text: string): string =>

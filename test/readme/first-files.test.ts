@@ -1,4 +1,4 @@
-/** The README's first two scenarios, in every command that a new user tries next. */
+/** The manual's first two examples, in every command that a new user tries next. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -8,8 +8,9 @@ import { folderWith } from "../cli/hunting.ts";
 import { read } from "../house/source.ts";
 import { isNightly, slow } from "../cases.ts";
 
+const EXAMPLES = read("scenarios/manual/start/examples.md");
 const NAMES = ["failover.yaml", "stale.yaml"];
-const textOf = (name: string): string => new RegExp(`^# ${name}\\n[^]*?(?=^\`\`\`)`, "m").exec(read("README.md"))![0];
+const textOf = (name: string): string => new RegExp(`^# ${name}\\n[^]*?(?=^\`\`\`)`, "m").exec(EXAMPLES)![0];
 
 /** Requires the exit code 0. */
 async function outputOf(command: string) {

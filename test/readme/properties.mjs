@@ -26,8 +26,9 @@ for (const [name, page] of Object.entries(PAGES)) {
   writeFileSync(`${name}.false.test.ts`, source.replace(INVARIANT, "node.commitIndex < 1"));
 }
 
-const [, withFastCheck] = readFileSync(new URL("../../README.md", import.meta.url), "utf8").match(BLOCKS) ?? [];
-assert.ok(withFastCheck, "the README has no test with fast-check");
+const reference = readFileSync(new URL("../../scenarios/manual/reference/library.md", import.meta.url), "utf8");
+const withFastCheck = reference.match(BLOCKS)?.find((block) => block.includes("fc.assert"));
+assert.ok(withFastCheck, "the library reference has no test with fast-check");
 writeFileSync("arbitrary.true.test.ts", runs === undefined ? withFastCheck : shortened(withFastCheck));
 
 const vitest = ["node_modules/vitest/vitest.mjs", "run", "--reporter=json", "--outputFile=results.json"];
