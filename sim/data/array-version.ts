@@ -20,13 +20,8 @@ export const isLongArray = (value: unknown): value is readonly unknown[] =>
 /** The first index from `from` on at which the arrays' elements are not identical, or else `end`. */
 export function firstDifference(a: readonly unknown[], b: readonly unknown[], from: number, end: number): number {
   let index = from;
-  while (index < end) {
-    const element = a[index];
-    // `Object.is` takes twice as long, so it only tells 0 from -0, which a trace writes differently.
-    const isIdentical = element === b[index] && (element !== 0 || Object.is(element, b[index]));
-    if (!isIdentical) break;
-    index += 1;
-  }
+  // `===` reads each object, in case it is a boxed NaN, and in a long array that misses the cache. `Object.is` does not.
+  while (index < end && Object.is(a[index], b[index])) index += 1;
   return index;
 }
 

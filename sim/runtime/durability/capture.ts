@@ -84,11 +84,7 @@ function freezeElements(now: readonly unknown[], saved: readonly unknown[]): voi
 }
 
 function hasSameElements(saved: readonly unknown[], now: readonly unknown[]): boolean {
-  if (saved.length !== now.length) return false;
-  for (let index = firstDifference(saved, now, 0, now.length); index < now.length; index += 1) {
-    if (!Object.is(saved[index], now[index])) return false;
-  }
-  return true;
+  return saved.length === now.length && firstDifference(saved, now, 0, now.length) === now.length;
 }
 
 /** Whether a durable field is as it was saved: equal scalars and logs, and records and arrays with the same contents. */
