@@ -1,7 +1,7 @@
 /** Builds the previous release from git. */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { isNightly } from "../cases.ts";
 import { ROOT } from "../house/source.ts";
@@ -13,13 +13,20 @@ export const PREVIOUS_VERSION = "0.17.0";
 /** Returns its folder. It is built once, with today's `node_modules`. */
 export function previousRelease(): string {
   const folder = join(ROOT, ".splitbrain/releases", PREVIOUS);
-  if (existsSync(join(folder, ".dist/types"))) return folder;
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
-  const archive = execFileSync("git", ["archive", PREVIOUS], { cwd: ROOT, maxBuffer: 2 ** 28 });
-  execFileSync("tar", ["-x", "-C", folder], { input: archive });
-  symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
-  execFileSync(process.execPath, ["sim/cli/build.mjs"], { cwd: folder, stdio: "pipe" });
+  if (existsSync(folder)) return folder;
+
+  // Several workers may build it at once, so each builds a draft, and the first to finish renames its own.
+  const draft = `${folder}.${process.pid}`;
+  mkdirSync(draft, { recursive: true });
+  try {
+    const archive = execFileSync("git", ["archive", PREVIOUS], { cwd: ROOT, maxBuffer: 2 ** 28 });
+    execFileSync("tar", ["-x", "-C", draft], { input: archive });
+    symlinkSync(join(ROOT, "node_modules"), join(draft, "node_modules"));
+    execFileSync(process.execPath, ["sim/cli/build.mjs"], { cwd: draft, stdio: "pipe" });
+    if (!existsSync(folder)) renameSync(draft, folder);
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
   return folder;
 }
 
