@@ -40,6 +40,7 @@ interface Round {
   readonly operation: Operation;
   readonly round: 1 | 2;
   readonly stored: Stored;
+  /** The nodes that have responded in this round. */
   readonly heard: readonly NodeId[];
 }
 type Rounds = Record<number, Round>;
@@ -70,8 +71,9 @@ function offer(rounds: Rounds, round: Round, ctx: Client): void {
   } = round;
   if (!ctx.isOpen(round.operation)) return forget(rounds, id, ctx);
   rounds[id] = round;
-  for (const node of ctx.nodes)
+  for (const node of ctx.nodes) {
     if (!heard.includes(node)) ctx.send(node, { type: "Offer", id, round: round.round, key, stored });
+  }
   ctx.setTimer("again", ms(100), String(id)); // Messages may be lost.
 }
 
@@ -81,21 +83,27 @@ function onHeld(
   from: NodeId,
   ctx: Client,
 ): void {
-  const own = rounds[id];
-  if (own?.round !== round || own.heard.includes(from)) return; // The response is late, or a duplicate.
-  const { operation } = own;
-  const heard = [...own.heard, from];
-  const stored = round === 1 && ctx.rules.isNewer(found.stamp, own.stored.stamp) ? found : own.stored;
-  if (heard.length < ctx.rules.quorum(ctx.nodes.length)) return void (rounds[id] = { ...own, heard, stored });
+  const current = rounds[id];
+  if (current?.round !== round || current.heard.includes(from)) return; // The response is late, or a duplicate.
+
+  const { operation } = current;
+  const heard = [...current.heard, from];
+  const stored = round === 1 && ctx.rules.isNewer(found.stamp, current.stored.stamp) ? found : current.stored;
+  if (heard.length < ctx.rules.quorum(ctx.nodes.length)) {
+    rounds[id] = { ...current, heard, stored };
+    return;
+  }
+
   const written =
     operation.f === "write" ? { stamp: [stored.stamp[0] + 1, id] as const, value: operation.value } : undefined;
-  if (round === 1 && (written || ctx.rules.readsStoreToo()))
+  if (round === 1 && (written || ctx.rules.readsStoreToo())) {
     return offer(rounds, { operation, round: 2, stored: written ?? stored, heard: [] }, ctx);
+  }
   forget(rounds, id, ctx);
   ctx.complete(operation, { type: "ok", value: stored.value, version: stored.stamp });
 }
 
-const ask = (rounds: Rounds, operation: Operation, ctx: Client): void =>
+const startQuery = (rounds: Rounds, operation: Operation, ctx: Client): void =>
   offer(rounds, { operation, round: 1, stored: NOTHING, heard: [] }, ctx);
 
 /** Once its round is over, an answer is ignored, and a query that offers nothing leads only to such an answer. */
@@ -121,7 +129,7 @@ export const abd = defineProtocol<Replica, Message, never, {}, typeof rules>({
   onRequest: {},
   client: defineClient<Rounds, Message, "again", {}, typeof rules>({
     boot: () => ({}),
-    onOperation: { read: ask, write: ask },
+    onOperation: { read: startQuery, write: startQuery },
     onMessage: { Held: onHeld },
     onTimer: { again: (rounds, ctx, id) => offer(rounds, rounds[Number(id)]!, ctx) },
   }),

@@ -10,7 +10,9 @@ import { invariants, NO_LEASE } from "./invariants.ts";
 interface Entry {
   /** Null after a delete that had conditions to remember. */
   readonly value: Value;
+  /** The version of the last write with `ifNewer`. */
   readonly newest: number | null;
+  /** The `once` keys of the writes that were applied. */
   readonly applied: readonly string[];
 }
 
@@ -26,11 +28,12 @@ export interface CacheShown {
 
 interface State {
   entries: SortedMap<string, Entry>;
-  /** Counts uses and leases. */
+  /** A logical clock that counts uses. */
   clock: number;
   /** The order of use, in both directions. */
   usedAt: SortedMap<string, number>;
   byUse: SortedMap<number, string>;
+  /** By key: the lease that is valid. */
   leases: SortedMap<string, number>;
   /** The leases that were granted less than `leaseHold` ago. */
   held: SortedMap<string, number>;
@@ -55,7 +58,8 @@ export function ownerOfKey(key: string, nodes: readonly NodeId[]): NodeId {
 }
 
 function touch(state: State, key: string): void {
-  state.byUse = state.byUse.delete(state.usedAt.get(key) ?? 0).set((state.clock += 1), key);
+  state.clock += 1;
+  state.byUse = state.byUse.delete(state.usedAt.get(key) ?? 0).set(state.clock, key);
   state.usedAt = state.usedAt.set(key, state.clock);
 }
 
@@ -66,12 +70,14 @@ function remove(state: State, key: string, ctx: Context): void {
   ctx.cancelTimer("expire", key);
 }
 
+/** With a `ttl` of "kept", the entry keeps its current expiry. With undefined, it does not expire. */
 function put(state: State, key: string, entry: Entry, ttl: number | "kept" | undefined, ctx: Context): void {
   const { capacity = Infinity } = ctx.options;
   state.entries = state.entries.set(key, entry);
   touch(state, key);
   if (ttl === undefined) ctx.cancelTimer("expire", key);
   else if (ttl !== "kept") ctx.setTimer("expire", ttl, key);
+
   if (!ctx.rules.hasRoom(state.entries.size, capacity)) evict(state, ctx);
   if (capacity < Infinity) ctx.emit("entry.stored", { key, size: state.entries.size, capacity });
 }
@@ -92,8 +98,9 @@ function onRead(state: State, request: Request, ctx: Context): void {
 /** The operation's number is unique in the run, so a lease from before a restart stays invalid. */
 function onLease(state: State, request: Request, ctx: Context): void {
   const { key, operation } = request;
-  if (state.held.has(key) && state.held.get(key) === state.leases.get(key))
-    return ctx.reply(request, { type: "ok", value: NO_LEASE });
+  const isHeld = state.held.has(key) && state.held.get(key) === state.leases.get(key);
+  if (isHeld) return ctx.reply(request, { type: "ok", value: NO_LEASE });
+
   state.leases = state.leases.set(key, operation);
   if (ctx.options.leaseHold > 0) {
     state.held = state.held.set(key, operation);
@@ -105,21 +112,26 @@ function onLease(state: State, request: Request, ctx: Context): void {
 function onUpdate(state: State, request: Request, ctx: Context): void {
   const { key } = request;
   const update = request.value as Update;
-  if (update.lease !== undefined && !ctx.rules.holdsLease(state, key, update.lease))
+  if (update.lease !== undefined && !ctx.rules.holdsLease(state, key, update.lease)) {
     return ctx.reply(request, { type: "fail", error: "stale" });
-  const held = state.entries.get(key);
+  }
+
+  const entry = state.entries.get(key);
   const decision = decideUpdate(update, {
-    value: held?.value ?? null,
-    newest: () => held?.newest ?? undefined,
-    hasApplied: (once) => held?.applied.includes(once) === true,
+    value: entry?.value ?? null,
+    newest: () => entry?.newest ?? undefined,
+    hasApplied: (once) => entry?.applied.includes(once) === true,
   });
   if (decision.type === "fail") return ctx.reply(request, decision);
+
   ctx.rules.cancelLease(state, key);
-  const newest = update.ifNewer ?? held?.newest ?? null;
-  const applied = [...(held?.applied ?? []), ...(update.once === undefined ? [] : [update.once])];
+  const newest = update.ifNewer ?? entry?.newest ?? null;
+  const applied = [...(entry?.applied ?? []), ...(update.once === undefined ? [] : [update.once])];
   // As in Redis and Memcached, an increment keeps the expiry.
-  const ttl = update.ttl ?? (update.add !== undefined && held?.value != null ? "kept" : ctx.options.ttl);
-  if (decision.value === null && newest === null && applied.length === 0) remove(state, key, ctx);
+  const isIncrement = update.add !== undefined && entry?.value != null;
+  const ttl = update.ttl ?? (isIncrement ? "kept" : ctx.options.ttl);
+  const isEmpty = decision.value === null && newest === null && applied.length === 0;
+  if (isEmpty) remove(state, key, ctx);
   else put(state, key, { value: decision.value, newest, applied }, ttl, ctx);
   ctx.reply(request, { type: "ok" });
 }

@@ -6,7 +6,7 @@ import type { Update } from "../../sim/protocol/parts/conditional-write.ts";
 export const NO_LEASE = 0;
 
 /** A node forgets everything when it restarts. */
-const bootOf = (node: NodeId, view: View<any>): string => `${node} ${view.incarnation(node)}`;
+const incarnationOf = (node: NodeId, view: View<any>): string => `${node} ${view.incarnation(node)}`;
 
 const validLease: Invariant<any, Map<string, unknown>> = {
   name: "valid lease",
@@ -14,7 +14,7 @@ const validLease: Invariant<any, Map<string, unknown>> = {
   begin: () => new Map(),
   onReply(leases, node, { f, key, value }, reply, view) {
     if (reply.type !== "ok" || f === "read" || (f === "lease" && reply.value === NO_LEASE)) return undefined;
-    const slot = `${bootOf(node, view)} ${key}`;
+    const slot = `${incarnationOf(node, view)} ${key}`;
     const valid = leases.get(slot);
     leases.set(slot, f === "lease" ? reply.value : undefined);
     const lease = f === "update" ? (value as Update).lease : undefined;
@@ -35,13 +35,13 @@ const withinCapacity: Invariant<any, null> = {
   },
 };
 
-/** By boot: keys from the least recently used on. */
+/** By incarnation of a node: its keys, least recently used first. */
 type Uses = Map<string, Set<string>>;
 
 function noteUse(uses: Uses, node: NodeId, { key }: { readonly key: string }, view: View<any>): undefined {
-  const keys = uses.get(bootOf(node, view)) ?? new Set();
+  const keys = uses.get(incarnationOf(node, view)) ?? new Set();
   keys.delete(key);
-  uses.set(bootOf(node, view), keys.add(key));
+  uses.set(incarnationOf(node, view), keys.add(key));
 }
 
 const leastRecentlyUsed: Invariant<any, Uses> = {
@@ -53,8 +53,8 @@ const leastRecentlyUsed: Invariant<any, Uses> = {
     "entry.stored": noteUse,
     "entry.evicted"(uses, node, { key }, view) {
       // Keys that have expired or were deleted are still in the order.
-      const held = view.before(node).entries;
-      const oldest = [...(uses.get(bootOf(node, view)) ?? [])].find((one) => held.has(one));
+      const entries = view.before(node).entries;
+      const oldest = [...(uses.get(incarnationOf(node, view)) ?? [])].find((candidate) => entries.has(candidate));
       if (oldest === undefined || oldest === key) return undefined;
       return { message: `${node} evicted ${key}, although ${oldest} was used less recently`, nodes: [node] };
     },

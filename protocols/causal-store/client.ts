@@ -39,9 +39,13 @@ function begin(session: Session, operation: Operation, ctx: Context): void {
   if (session.site.length > 0) send(session, pending, ctx);
 }
 
-function send(session: Session, { operation: asked, past }: Pending, ctx: Context): void {
-  const { operation, f, key, value } = asked;
-  if (!ctx.isOpen(asked)) return void (session.pending = session.pending.delete(operation));
+function send(session: Session, { operation: request, past }: Pending, ctx: Context): void {
+  const { operation, f, key, value } = request;
+  if (!ctx.isOpen(request)) {
+    session.pending = session.pending.delete(operation);
+    return;
+  }
+
   ctx.setTimer("retry", ctx.options.retryAfter, String(operation));
   const owner = ownerOf(key, session.site);
   if (f === "write") ctx.send(owner, { type: "Put", operation, key, value, past });
@@ -54,8 +58,10 @@ function onOk(session: Session, ok: Of<"Ok">, _: NodeId, ctx: Context): void {
   const { operation } = pending;
   session.pending = session.pending.delete(ok.operation);
   ctx.cancelTimer("retry", String(ok.operation));
-  if (ctx.options.dependencies !== "none" && ctx.rules.dependsOn(operation.f))
+
+  if (ctx.options.dependencies !== "none" && ctx.rules.dependsOn(operation.f)) {
     session.past = extended(session.past, pending, ok, ctx);
+  }
   const version = ok.write && [ok.write.time, ctx.nodes.indexOf(ok.write.origin)];
   ctx.complete(operation, { type: "ok", ...("value" in ok && { value: ok.value }), ...(version && { version }) });
 }
@@ -64,9 +70,10 @@ function onOk(session: Session, ok: Of<"Ok">, _: NodeId, ctx: Context): void {
 function extended(past: Past, pending: Pending, { write, vector }: Of<"Ok">, ctx: Context): Past {
   const time = Math.max(past.time, write?.time ?? 0);
   if (ctx.options.dependencies !== "explicit") return { time, vector: latest(past.vector ?? {}, vector ?? {}) };
+
   if (write === undefined) return past;
   const covered = new Set([write, ...(pending.operation.f === "write" ? (pending.past.after ?? []) : [])].map(idOf));
-  return { time, after: [...(past.after ?? []).filter((one) => !covered.has(idOf(one))), write] };
+  return { time, after: [...(past.after ?? []).filter((dependency) => !covered.has(idOf(dependency))), write] };
 }
 
 export const client = defineClient<Session, Message, Timer, Options, Rules>({

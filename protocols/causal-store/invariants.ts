@@ -7,13 +7,17 @@ import { isNewer } from "./visibility.ts";
 /** By node: each node of its site, with each of that node's replicas. */
 type Streams = { readonly [node: NodeId]: readonly (readonly [receiver: NodeId, sender: NodeId])[] };
 
+/** Finds a remote write that the node's stable time covers, but that has not reached the node's site. */
 function missingBelowStable(streams: Streams, node: NodeId, view: View<Shown>): Breach | undefined {
   const stable = view.shown(node)?.stable;
   if (stable === undefined) return undefined;
+
   for (const [receiver, sender] of streams[node] ?? []) {
     const site = siteOf(sender);
-    const missing = view.shown(sender)?.outbox.get((view.shown(receiver)?.received[site] ?? 0) + 1);
+    const firstMissing = (view.shown(receiver)?.received[site] ?? 0) + 1;
+    const missing = view.shown(sender)?.outbox.get(firstMissing);
     if (missing === undefined || missing.time > (stable[site] ?? stable[ALL_SITES] ?? 0)) continue;
+
     const message = `${node}'s stable time has passed ${sender}'s write to ${missing.key}, which ${receiver} has not received`;
     return { message, nodes: [...new Set([node, receiver, sender])] };
   }
@@ -33,8 +37,8 @@ const stableTimeIsSafe: Invariant<Shown, Streams> = {
   },
   onChange(streams, node, view) {
     const hasWritten = view.shown(node)?.outbox !== view.before(node)?.outbox;
-    for (const one of hasWritten ? view.nodes : [node]) {
-      const breach = missingBelowStable(streams, one, view);
+    for (const affected of hasWritten ? view.nodes : [node]) {
+      const breach = missingBelowStable(streams, affected, view);
       if (breach !== undefined) return breach;
     }
     return undefined;
@@ -52,15 +56,19 @@ const dependenciesFirst: Invariant<Shown, null> = {
   begin: () => null,
   onChange(_, node, view) {
     const site = siteOf(node);
-    for (const { key, after: update } of changedValues(node, view))
+    for (const { key, after: update } of changedValues(node, view)) {
       for (const dependency of update?.after ?? []) {
         const owner = ownerOf(dependency.key, nodesIn(site, view.nodes));
-        const [shown, origin] = [view.shown(owner), siteOf(dependency.origin)];
+        const shown = view.shown(owner);
+        const origin = siteOf(dependency.origin);
         const hasArrived = dependency.sequence <= (shown?.received[origin] ?? 0);
-        if (origin === site || (hasArrived && shown?.waiting.has(idOf(dependency)) === false)) continue;
+        if (origin === site) continue;
+        if (hasArrived && shown?.waiting.has(idOf(dependency)) === false) continue;
+
         const message = `${node} shows a write to ${key} before ${owner} has applied the write to ${dependency.key} that it depends on`;
         return { message, nodes: [...new Set([node, owner])] };
       }
+    }
     return undefined;
   },
 };
@@ -74,9 +82,12 @@ const valuesOnlyAdvance: Invariant<Shown, { [node: NodeId]: number }> = {
     const hasRestarted = incarnations[node] !== view.incarnation(node);
     incarnations[node] = view.incarnation(node);
     if (hasRestarted) return undefined;
-    for (const { key, before, after } of changedValues(node, view))
-      if (after === undefined || !isNewer(after, before))
+
+    for (const { key, before, after } of changedValues(node, view)) {
+      if (after === undefined || !isNewer(after, before)) {
         return { message: `${node} replaced its value of ${key} by an older one`, nodes: [node] };
+      }
+    }
     return undefined;
   },
 };

@@ -44,7 +44,7 @@ export const usesStableTime = ({ dependencies }: Pick<Options, "dependencies">):
 export function validate(_: Options, cluster: Cluster): OptionProblem[] {
   const nodes = cluster.nodes.map(({ name }) => name);
   const misplaced = cluster.nodes.find(({ name, zone = name }) => siteOf(name) !== zone);
-  if (misplaced !== undefined)
+  if (misplaced !== undefined) {
     return [
       {
         option: "nodes",
@@ -53,6 +53,7 @@ export function validate(_: Options, cluster: Cluster): OptionProblem[] {
         hint: "list the sites as zones, each with its number of partitions: `nodes: { east: 1, west: 1 }`",
       },
     ];
+  }
   const sizes = sitesOf(nodes).map((site) => [site, nodesIn(site, nodes).length] as const);
   if (new Set(sizes.map(([, size]) => size)).size <= 1) return [];
   const listed = sizes.map(([site, size]) => `${site} has ${size}`).join(", ");

@@ -1,4 +1,8 @@
-/** Each node streams the writes that it accepts to its replicas in the other sites, in order and without waiting. */
+/**
+ * Each node streams the writes that it accepts to its replicas in the other sites, in order and without waiting.
+ * A batch carries its position in the sender's outbox. The receiver buffers a batch that arrives early, and
+ * acknowledges how many writes it has without a gap. A batch without writes is a heartbeat.
+ */
 import { ms, type NodeId } from "../../sim/protocol.ts";
 import { usesStableTime } from "./options.ts";
 import { idOf, type Context, type Of, type State, type Update } from "./state.ts";
@@ -13,6 +17,7 @@ const CEILING_STEP = ms(500);
 export function onStart(state: State, ctx: Context): void {
   state.clock = Math.max(state.ceiling, state.outbox.get(state.outbox.size)?.time ?? 0);
   if (state.replicas.length === 0) return;
+
   const { retryAfter, heartbeatInterval, stabilizationInterval } = ctx.options;
   ctx.setTimer("retry", [0, retryAfter]);
   if (!usesStableTime(ctx.options)) return;
@@ -20,6 +25,7 @@ export function onStart(state: State, ctx: Context): void {
   if (state.partitions.length > 1) ctx.setTimer("stabilize", [0, stabilizationInterval]);
 }
 
+/** Sends one batch of the writes that follow the first `from`. */
 export function sendFrom({ outbox }: State, replica: NodeId, from: number, ctx: Context): void {
   const length = Math.max(0, Math.min(outbox.size - from, MAX_BATCH));
   const updates = Array.from({ length }, (_, offset) => outbox.get(from + offset + 1) as Update);
@@ -35,8 +41,10 @@ export function onHeartbeat(state: State, ctx: Context): void {
     state.ceiling = state.clock + CEILING_STEP;
     ctx.persist();
   }
-  for (const replica of state.replicas)
+
+  for (const replica of state.replicas) {
     ctx.send(replica, { type: "Replicate", from: state.outbox.size, updates: [], time: state.clock });
+  }
 }
 
 /** Resends what was sent before the last check and is still unacknowledged. */
@@ -47,6 +55,7 @@ export function onRetry(state: State, ctx: Context): void {
     if (acked < state.sentBefore) sendFrom(state, replica, acked, ctx);
   }
   state.sentBefore = state.outbox.size;
+
   if (state.mode === "explicit") checkDependencies(state, state.hidden.values(), ctx);
   if (state.hidden.size > 0) reveal(state, ctx);
 }
@@ -54,34 +63,40 @@ export function onRetry(state: State, ctx: Context): void {
 export function onReplicate(state: State, batch: Of<"Replicate">, replica: NodeId, ctx: Context): void {
   const site = siteOf(replica);
   const count = (): number => state.received[site] ?? 0;
-  const before = count();
-  state.clock = Math.max(state.clock, batch.time);
-  if (batch.from > before && batch.updates.length > 0) state.early = state.early.set(`${site}/${batch.from}`, batch);
-  if (!ctx.rules.isInOrder(batch, before)) return;
+  const countBefore = count();
 
-  const arrived = take(state, site, batch);
-  for (let at = before; at <= count(); at += 1) {
+  state.clock = Math.max(state.clock, batch.time);
+  const isEarly = batch.from > countBefore && batch.updates.length > 0;
+  if (isEarly) state.early = state.early.set(`${site}/${batch.from}`, batch);
+  if (!ctx.rules.isInOrder(batch, countBefore)) return;
+
+  const arrived = acceptBatch(state, site, batch);
+  // This batch may have closed the gap before batches that arrived early.
+  for (let at = countBefore; at <= count(); at += 1) {
     const next = state.early.get(`${site}/${at}`);
     if (next === undefined) continue;
     state.early = state.early.delete(`${site}/${at}`);
-    arrived.push(...take(state, site, next));
+    arrived.push(...acceptBatch(state, site, next));
   }
+
   if (arrived.length > 0) {
     reveal(state, ctx);
     ctx.persist(); // Before the acknowledgement, and before the site learns that these writes are here.
     checkDependencies(state, arrived, ctx);
   }
-  if (batch.updates.length > 0)
+
+  if (batch.updates.length > 0) {
     ctx.send(replica, {
       type: "Received",
       count: count(),
       wantsMore: arrived.length > 0 && batch.updates.length === MAX_BATCH,
     });
+  }
   if (usesStableTime(ctx.options)) updateStable(state, ctx);
 }
 
 /** Returns the writes that are new. */
-function take(state: State, site: string, { from, updates, time }: Of<"Replicate">) {
+function acceptBatch(state: State, site: string, { from, updates, time }: Of<"Replicate">) {
   const count = state.received[site] ?? 0;
   const arrived = updates.slice(Math.max(0, count - from));
   if (arrived.length > 0) {

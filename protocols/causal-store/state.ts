@@ -14,8 +14,8 @@ export type Vector = { readonly [site: string]: number };
 export const ALL_SITES = "*";
 
 /** The entry-wise maximum. */
-export function latest(one: Vector, other: Vector): Vector {
-  const merged = { ...one };
+export function latest(vector: Vector, other: Vector): Vector {
+  const merged = { ...vector };
   for (const [site, time] of Object.entries(other)) merged[site] = Math.max(merged[site] ?? 0, time);
   return merged;
 }

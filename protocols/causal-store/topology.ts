@@ -13,8 +13,9 @@ export const sitesOf = (nodes: readonly NodeId[]): string[] => [...new Set(nodes
 export function ownerOf(key: string, site: readonly NodeId[]): NodeId {
   const number = /^k([1-9]\d{0,8})$/.exec(key)?.[1];
   let hash = 0;
-  if (number === undefined)
+  if (number === undefined) {
     for (let at = 0; at < key.length; at += 1) hash = (hash * 31 + key.charCodeAt(at)) % 1_000_003;
+  }
   return site[(number === undefined ? hash : Number(number) - 1) % site.length] as NodeId;
 }
 

@@ -77,6 +77,7 @@ export interface State {
   /** A controller's latest report from each node, and when it arrived. */
   heard: Record<NodeId, Report & { readonly at: number }>;
   started: number;
+  /** Whether this controller has a request to Raft in flight. */
   isAsking: boolean;
   /** Since when this controller's Raft replica has had a later configuration than `config`. */
   outdatedSince: number | null;
@@ -116,9 +117,13 @@ export function placeOf({ self, config: { chain } }: Pick<State, "self" | "confi
 } {
   const at = chain.findIndex(({ node }) => node === self);
   if (at < 0) return { role: "none" };
-  const [before, after] = [chain[at - 1]?.node, chain[at + 1]?.node];
+  const before = chain[at - 1]?.node;
+  const after = chain[at + 1]?.node;
+  let role = "middle";
+  if (after === undefined) role = "tail";
+  else if (before === undefined) role = "head";
   return {
-    role: after === undefined ? "tail" : before === undefined ? "head" : "middle",
+    role,
     ...(before && { before }),
     ...(after && { after }),
   };
@@ -134,7 +139,7 @@ export const rules = {
   /** How many updates survive a reconfiguration: all, because the tail may have acknowledged those in flight. */
   kept: ({ history }: State): number => history.length,
   /** A server that rejoins discards its history, which may have updates that no other server received. */
-  beginsAnew: (own: Member, { since }: State): boolean => own.since !== since,
+  beginsAnew: (member: Member, { since }: State): boolean => member.since !== since,
   /** Whether the server is the tail in `epoch`, which is the controllers' current configuration. */
   isStillTail: (epoch: number, state: State): boolean => epoch === state.config.epoch && placeOf(state).role === "tail",
   isKnown: ({ places }: State, id: number): boolean => places.has(id),
@@ -145,18 +150,25 @@ export const rules = {
 function onWrite(state: State, { id, key, value }: Of<"Write">, client: ClientId, ctx: Context): void {
   const { role, before } = placeOf(state);
   if (role === "none" || before !== undefined) return ctx.send(client, { type: "Elsewhere", id, config: state.config });
+
   if (!ctx.rules.isKnown(state, id)) {
     apply(state, [{ id, client, key, value }]);
     propagate(state, state.history.length - 1, ctx);
-  } else if ((state.places.get(id) as number) < state.stable) ctx.send(client, { type: "Done", id, value: null });
+  } else if ((state.places.get(id) as number) < state.stable) {
+    // A retry of an update that has reached the tail.
+    ctx.send(client, { type: "Done", id, value: null });
+  }
 }
 
 /** The paper's links are FIFO, so updates that arrive early wait for their turn. */
 function onForward(state: State, forward: Of<"Forward">, sender: NodeId, ctx: Context): void {
   if (forward.epoch !== state.config.epoch || sender !== placeOf(state).before) return; // The sender is outdated.
+
   state.sb_early ??= SortedMap.of();
-  if (forward.updates.length >= (state.sb_early.get(forward.from)?.updates.length ?? 0))
+  if (forward.updates.length >= (state.sb_early.get(forward.from)?.updates.length ?? 0)) {
     state.sb_early = state.sb_early.set(forward.from, forward);
+  }
+
   const { history, isWhole: wasWhole } = state;
   for (const { from, updates, isWhole } of state.sb_early.values()) {
     if (!ctx.rules.isNext(from, state)) break;
@@ -177,10 +189,10 @@ function apply(state: State, updates: readonly Update[]): void {
 
 /** Forwards the history from position `from` to the successor. The tail acknowledges the new updates instead. */
 function propagate(state: State, from: number, ctx: Context): void {
-  const answered = ctx.rules.mayAnswer(state) ? state.history.slice(state.stable) : [];
-  state.stable += answered.length;
+  const acknowledged = ctx.rules.mayAnswer(state) ? state.history.slice(state.stable) : [];
+  state.stable += acknowledged.length;
   ctx.persist(); // The updates must be durable before they are forwarded or acknowledged.
-  for (const { id, client } of answered) ctx.send(client, { type: "Done", id, value: null });
+  for (const { id, client } of acknowledged) ctx.send(client, { type: "Done", id, value: null });
   sendUpdates(state, from, state.history.length, ctx);
 }
 
@@ -196,14 +208,16 @@ function sendUpdates(state: State, from: number, to: number, ctx: Context): void
 /** Handles the successor's report. The successor is behind if it lacks an update sent before its previous report. */
 function onReport(state: State, { epoch, isWhole, length, stable }: Report, from: NodeId, ctx: Context): void {
   if (from !== placeOf(state).after || epoch !== state.config.epoch) return;
-  const own = state.history.length;
+
+  const historyLength = state.history.length;
   const [resending, resend] =
     state.sent < 0
-      ? [firstCopy(length, own), "all"]
-      : afterReport(state.sb_resending ?? NO_RESENDING, length, length < state.sent || !isWhole, own);
+      ? [firstCopy(length, historyLength), "all"]
+      : afterReport(state.sb_resending ?? NO_RESENDING, length, length < state.sent || !isWhole, historyLength);
   state.sb_resending = resending;
-  state.sent = own;
+  state.sent = historyLength;
   state.stable = Math.max(state.stable, stable);
+
   if (resend === "all") propagate(state, length, ctx);
   if (resend === "one update") sendUpdates(state, length, length + 1, ctx);
 }
@@ -213,24 +227,26 @@ function adopt(state: State, config: Config, ctx: Context): void {
   state.config = config;
   state.sent = -1;
   state.sb_early = SortedMap.of();
-  const own = config.chain.find(({ node }) => node === state.self);
-  if (own === undefined) return ctx.persist();
-  if (ctx.rules.beginsAnew(own, state)) Object.assign(state, EMPTY_STORE);
-  state.isWhole &&= own.since === state.since;
-  state.since = own.since;
+
+  const member = config.chain.find(({ node }) => node === state.self);
+  if (member === undefined) return ctx.persist();
+
+  if (ctx.rules.beginsAnew(member, state)) Object.assign(state, EMPTY_STORE);
+  state.isWhole &&= member.since === state.since;
+  state.since = member.since;
   state.history = state.history.truncate(ctx.rules.kept(state));
   propagate(state, state.history.length, ctx); // A new tail acknowledges the updates that were in flight.
 }
 
 function onRead(state: State, { id, key }: Of<"Read">, client: ClientId, ctx: Context): void {
   const { role } = placeOf(state);
-  if (role === "none" || (ctx.options.reads === "tail" && role !== "tail"))
-    return ctx.send(client, { type: "Elsewhere", id, config: state.config });
-  if (ctx.options.reads === "any" || !ctx.options.confirm) return answer(state, { id, key, client }, ctx);
+  const mustRedirect = role === "none" || (ctx.options.reads === "tail" && role !== "tail");
+  if (mustRedirect) return ctx.send(client, { type: "Elsewhere", id, config: state.config });
+  if (ctx.options.reads === "any" || !ctx.options.confirm) return serveRead(state, { id, key, client }, ctx);
   ctx.ask("config", { f: "read", key: "chain" }, { id, key, client });
 }
 
-function answer(state: State, { id, key, client }: Pick<Update, "id" | "key" | "client">, ctx: Context): void {
+function serveRead(state: State, { id, key, client }: Pick<Update, "id" | "key" | "client">, ctx: Context): void {
   if (ctx.rules.mayServe(state)) ctx.send(client, { type: "Done", id, value: state.values.get(key) ?? null });
 }
 
@@ -241,8 +257,10 @@ function onTick(state: State, ctx: Context): void {
   const { since, isWhole, history, stable, config } = state;
   const { before } = placeOf(state);
   const others = ctx.nodesOf("controller").filter((node) => node !== ctx.self);
-  for (const node of before === undefined ? others : [before, ...others])
+  for (const node of before === undefined ? others : [before, ...others]) {
     ctx.send(node, { type: "Alive", report: { epoch: config.epoch, since, isWhole, length: history.length, stable } });
+  }
+
   if (ctx.role !== "controller") return;
   adoptUnannounced(state, ctx);
   if (!state.isAsking) reconfigure(state, ctx);
@@ -266,16 +284,18 @@ function reconfigure(state: State, ctx: Context): void {
   const isAlive = (node: NodeId): boolean =>
     node === ctx.self || ctx.now - (heard[node]?.at ?? started) < ctx.options.deadAfter;
   const isBehind = Object.values(heard).some(({ epoch }) => epoch > config.epoch);
-  const next =
-    !isBehind && ctx.nodesOf("controller").find(isAlive) === ctx.self ? nextChain(state, isAlive) : undefined;
+  const mayPropose = !isBehind && ctx.nodesOf("controller").find(isAlive) === ctx.self;
+  const next = mayPropose ? nextChain(state, isAlive) : undefined;
   if (!isBehind && next === undefined) return;
+
   state.isAsking = true;
   if (next === undefined) return ctx.ask("config", { f: "read", key: "chain" });
-  const known = config.epoch === 1 ? null : config;
+  // The first configuration is not stored in Raft.
+  const expected = config.epoch === 1 ? null : config;
   ctx.ask("config", {
     f: "cas",
     key: "chain",
-    value: [known, { epoch: config.epoch + 1, chain: next }] as unknown as Value,
+    value: [expected, { epoch: config.epoch + 1, chain: next }] as unknown as Value,
   });
 }
 
@@ -284,29 +304,37 @@ function nextChain(
   { config: { epoch, chain }, heard }: State,
   isAlive: (node: NodeId) => boolean,
 ): readonly Member[] | undefined {
-  const isWhole = ({ node, since }: Member): boolean => heard[node]?.since === since && heard[node].isWhole;
-  const left = chain.filter(({ node }) => isAlive(node));
-  if (left.length < chain.length) return left.some(isWhole) ? left : undefined;
+  const hasCaughtUp = ({ node, since }: Member): boolean => heard[node]?.since === since && heard[node].isWhole;
+  const survivors = chain.filter(({ node }) => isAlive(node));
+  if (survivors.length < chain.length) return survivors.some(hasCaughtUp) ? survivors : undefined;
+
   const newcomer = Object.keys(heard).find(
     (node) => heard[node]!.since >= 0 && isAlive(node) && !chain.some((member) => member.node === node),
   );
-  return newcomer === undefined || !chain.every(isWhole) ? undefined : [...chain, { node: newcomer, since: epoch + 1 }];
+  return newcomer === undefined || !chain.every(hasCaughtUp)
+    ? undefined
+    : [...chain, { node: newcomer, since: epoch + 1 }];
 }
 
+/** Handles Raft's reply. `about` is the client's read that a tail is confirming, or null for a controller's request. */
 function onAnswer(state: State, { question, about, reply }: Answer, ctx: Context): void {
-  const found =
-    reply.type === "ok"
-      ? ((question.f === "cas" ? (question.value as Value[])[1] : reply.value) as unknown as Config | null)
-      : null;
+  let found: Config | null = null;
+  if (reply.type === "ok") {
+    const stored = question.f === "cas" ? (question.value as Value[])[1] : reply.value;
+    found = stored as unknown as Config | null;
+  }
+
   if (about !== null) {
     // This confirms a read. The tail adopts the configuration, because its controller may have failed to announce it.
     if (found !== null) adopt(state, found, ctx);
-    if (reply.type === "ok" && ctx.rules.isStillTail(found?.epoch ?? 1, state)) answer(state, about, ctx);
+    if (reply.type === "ok" && ctx.rules.isStillTail(found?.epoch ?? 1, state)) serveRead(state, about, ctx);
     return;
   }
+
   state.isAsking = false;
-  if (question.f === "cas" && reply.type === "ok")
+  if (question.f === "cas" && reply.type === "ok") {
     ctx.emit("chain.changed", { epoch: found!.epoch, chain: found!.chain.map(({ node }) => node) });
+  }
   if (reply.type !== "ok") {
     state.isAsking = true;
     return ctx.ask("config", { f: "read", key: "chain" }); // Another controller was faster.
@@ -324,6 +352,7 @@ function onAlive(state: State, { report }: Of<"Alive">, from: NodeId, ctx: Conte
 
 interface Client {
   config: Config | null;
+  /** The operations in progress, by id. */
   asked: Record<number, Operation>;
 }
 type ClientContext = ClientCtx<Message, "again", Options, typeof rules>;
@@ -332,10 +361,11 @@ type ClientContext = ClientCtx<Message, "again", Options, typeof rules>;
 function serversFor({ f }: Operation, { config }: Client, ctx: ClientContext): readonly NodeId[] {
   if (config === null) return ctx.nodes;
   const servers = config.chain.map(({ node }) => node);
-  return f === "write" ? servers.slice(0, 1) : ctx.options.reads === "any" ? servers : servers.slice(-1);
+  if (f === "write") return servers.slice(0, 1);
+  return ctx.options.reads === "any" ? servers : servers.slice(-1);
 }
 
-function askOneOf(nodes: readonly NodeId[], state: Client, operation: Operation, ctx: ClientContext): void {
+function sendToOneOf(nodes: readonly NodeId[], state: Client, operation: Operation, ctx: ClientContext): void {
   const { operation: id, f, key, value } = operation;
   if (!ctx.isOpen(operation)) return forget(state, id, ctx);
   state.asked[id] = operation;
@@ -344,8 +374,8 @@ function askOneOf(nodes: readonly NodeId[], state: Client, operation: Operation,
   ctx.setTimer("again", ctx.options.patience, String(id));
 }
 
-const ask = (state: Client, operation: Operation, ctx: ClientContext): void =>
-  askOneOf(serversFor(operation, state, ctx), state, operation, ctx);
+const sendOperation = (state: Client, operation: Operation, ctx: ClientContext): void =>
+  sendToOneOf(serversFor(operation, state, ctx), state, operation, ctx);
 
 function forget(state: Client, id: number, ctx: ClientContext): void {
   delete state.asked[id];
@@ -354,7 +384,7 @@ function forget(state: Client, id: number, ctx: ClientContext): void {
 
 const client = defineClient<Client, Message, "again", Options, typeof rules>({
   boot: () => ({ config: null, asked: {} }),
-  onOperation: { read: ask, write: ask },
+  onOperation: { read: sendOperation, write: sendOperation },
   onMessage: {
     Done(state, { id, value }, _from, ctx) {
       const operation = state.asked[id];
@@ -366,12 +396,14 @@ const client = defineClient<Client, Message, "again", Options, typeof rules>({
       if (config.epoch > (state.config?.epoch ?? 0)) state.config = config;
       const operation = state.asked[id];
       // A server that has not yet learned of its new position would only redirect again.
-      if (operation !== undefined && !serversFor(operation, state, ctx).includes(from)) ask(state, operation, ctx);
+      if (operation !== undefined && !serversFor(operation, state, ctx).includes(from)) {
+        sendOperation(state, operation, ctx);
+      }
     },
   },
   onTimer: {
     // Any node may know a later chain. Other operations keep using the known one.
-    again: (state, ctx, id) => askOneOf(ctx.nodes, state, state.asked[Number(id)]!, ctx),
+    again: (state, ctx, id) => sendToOneOf(ctx.nodes, state, state.asked[Number(id)]!, ctx),
   },
 });
 

@@ -1,4 +1,7 @@
-/** The invariants of chain replication (§3). */
+/**
+ * The invariants of chain replication (§3). They run after every change of a node, so most of them compare only the
+ * part of its history that changed.
+ */
 import type { Breach, Invariant, Log, NodeId, View } from "../../sim/protocol.ts";
 import type { Update } from "./index.ts";
 
@@ -23,9 +26,12 @@ const isSame = (a: Log<Update>, b: Log<Update>, from: number, to: number): boole
   return true;
 };
 
+/** The first position of the node's history to check: where it changed, or 0 in a new epoch. */
 const changedFrom = (node: NodeId, { shown, before }: View<Shown>): number => {
-  const [now, was] = [shown(node)!, before(node)];
-  return was === undefined || was.epoch !== now.epoch ? 0 : now.history.commonPrefix(was.history);
+  const current = shown(node)!;
+  const previous = before(node);
+  if (previous === undefined || previous.epoch !== current.epoch) return 0;
+  return current.history.commonPrefix(previous.history);
 };
 
 const updatePropagation: Invariant<Shown> = {
@@ -33,22 +39,26 @@ const updatePropagation: Invariant<Shown> = {
   summary: "Each server's history is a prefix of its predecessor's (§3.1).",
   begin: () => ({}),
   onChange(_memory, node, view) {
-    const own = view.shown(node)!;
-    const at = own.chain.indexOf(node);
+    const current = view.shown(node)!;
+    const at = current.chain.indexOf(node);
     if (at < 0) return undefined;
+
     const from = changedFrom(node, view);
     for (const [before, after] of [
-      [own.chain[at - 1], node],
-      [node, own.chain[at + 1]],
+      [current.chain[at - 1], node],
+      [node, current.chain[at + 1]],
     ]) {
-      const [first, second] = [before && view.shown(before), after && view.shown(after)];
-      if (!first || !second || first.epoch !== second.epoch) continue;
-      const { length } = second.history;
-      if (length > first.history.length || !isSame(first.history, second.history, from, length))
+      const predecessor = before && view.shown(before);
+      const successor = after && view.shown(after);
+      if (!predecessor || !successor || predecessor.epoch !== successor.epoch) continue;
+
+      const { length } = successor.history;
+      if (length > predecessor.history.length || !isSame(predecessor.history, successor.history, from, length)) {
         return {
           message: `${after} has updates that its predecessor ${before} lacks`,
           nodes: [before!, after!],
         };
+      }
     }
     return undefined;
   },
@@ -60,40 +70,49 @@ const nothingLost: Invariant<Shown, { answered: number[]; epoch: number }> = {
   summary: "Every caught-up server in the current chain has every acknowledged update.",
   begin: () => ({ answered: [], epoch: 1 }),
   onChange(memory, node, view) {
-    const own = view.shown(node)!;
-    if (own.role === "controller") return undefined;
+    const current = view.shown(node)!;
+    if (current.role === "controller") return undefined;
+
     // A tail that crashes before it has saved some updates has not acknowledged them.
-    if (own.stable < (view.before(node)?.stable ?? 0))
-      memory.answered.length = Math.min(
-        memory.answered.length,
-        Math.max(...view.nodes.map((one) => view.shown(one)?.stable ?? 0)),
-      );
-    const hasAdvanced = own.stable > memory.answered.length;
-    for (let at = memory.answered.length; at < own.stable; at += 1) memory.answered.push(own.history.at(at)?.id ?? -1);
-    memory.epoch = Math.max(memory.epoch, own.epoch);
+    if (current.stable < (view.before(node)?.stable ?? 0)) {
+      const highestStable = Math.max(...view.nodes.map((server) => view.shown(server)?.stable ?? 0));
+      memory.answered.length = Math.min(memory.answered.length, highestStable);
+    }
+
+    const hasAdvanced = current.stable > memory.answered.length;
+    for (let at = memory.answered.length; at < current.stable; at += 1) {
+      memory.answered.push(current.history.at(at)?.id ?? -1);
+    }
+    memory.epoch = Math.max(memory.epoch, current.epoch);
+
     const from = changedFrom(node, view);
-    const servers = hasAdvanced ? own.chain : [node];
+    const servers = hasAdvanced ? current.chain : [node];
     return servers
-      .map((server) =>
-        lacks(memory, server, view.shown(server), hasAdvanced && server !== node ? memory.answered.length - 1 : from),
-      )
+      .map((server) => {
+        const checkFrom = hasAdvanced && server !== node ? memory.answered.length - 1 : from;
+        return findMissingUpdate(memory, server, view.shown(server), checkFrom);
+      })
       .find((breach) => breach !== undefined);
   },
 };
 
-function lacks(
+function findMissingUpdate(
   { answered, epoch }: { readonly answered: readonly number[]; readonly epoch: number },
   node: NodeId,
   shown: Shown | undefined,
   from: number,
 ): Breach | undefined {
-  if (shown === undefined || shown.epoch < epoch || !shown.isWhole || !shown.chain.includes(node)) return undefined;
-  for (let at = from; at < answered.length; at += 1)
-    if (shown.history.at(at)?.id !== answered[at])
+  const isCaughtUpMember = shown !== undefined && shown.epoch >= epoch && shown.isWhole && shown.chain.includes(node);
+  if (!isCaughtUpMember) return undefined;
+
+  for (let at = from; at < answered.length; at += 1) {
+    if (shown.history.at(at)?.id !== answered[at]) {
       return {
         message: `${node} lacks update ${answered[at]}, which was acknowledged`,
         nodes: [node],
       };
+    }
+  }
   return undefined;
 }
 
@@ -102,10 +121,10 @@ const oneChainPerEpoch: Invariant<Shown, Map<number, { readonly chain: string; r
   summary: "All nodes in the same epoch have the same chain.",
   fields: ["epoch", "chain"],
   begin: () => new Map(),
-  onChange(known, node, { shown }) {
+  onChange(chains, node, { shown }) {
     const { epoch, chain } = shown(node)!;
-    const first = known.get(epoch) ?? { chain: chain.join(", "), node };
-    known.set(epoch, first);
+    const first = chains.get(epoch) ?? { chain: chain.join(", "), node };
+    chains.set(epoch, first);
     if (first.chain === chain.join(", ")) return undefined;
     const message = `the chain of epoch ${epoch} is ${chain.join(", ")} on ${node}, but ${first.chain} on ${first.node}`;
     return { message, nodes: [first.node, node] };
@@ -124,8 +143,9 @@ const appliedOnce: Invariant<Shown, { [node: NodeId]: Map<number, number> }> = {
     for (let at = changedFrom(node, view); at < history.length; at += 1) {
       const { id } = history.at(at)!;
       const earlier = positions.get(id) ?? at;
-      if (earlier < at && history.at(earlier)?.id === id)
+      if (earlier < at && history.at(earlier)?.id === id) {
         return { message: `${node} applied update ${id} twice, at positions ${earlier} and ${at}`, nodes: [node] };
+      }
       positions.set(id, at);
     }
     return undefined;

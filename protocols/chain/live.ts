@@ -8,7 +8,10 @@ export const live: Live<State, { reads: string }> = {
     const chain = config?.chain.map(({ node }) => node) ?? [];
     if (chain.length === 0) return undefined;
     if (f === "read") return options.reads === "tail" ? unreachable(client, chain.at(-1)!, "The tail") : undefined;
-    const titleOf = (at: number) => (at === 0 ? "The head" : at === chain.length - 1 ? "The tail" : "A middle server");
+    const titleOf = (at: number) => {
+      if (at === 0) return "The head";
+      return at === chain.length - 1 ? "The tail" : "A middle server";
+    };
     return chain.map((node, at) => unreachable(chain[at - 1] ?? client, node, titleOf(at))).find(Boolean);
   },
 };

@@ -22,21 +22,29 @@ export const NO_RESENDING: Resending = { length: 0, stalled: 0, wait: 1, copiedT
 
 export type Resend = "nothing" | "one update" | "all";
 
-/** After the first report of a configuration, the successor is sent all that it lacks. `own` is the sender's length. */
-export const firstCopy = (length: number, own: number): Resending =>
-  length < own ? { length, stalled: 0, wait: 2, copiedTo: own } : { ...NO_RESENDING, length };
+/** After the first report of a configuration, the successor is sent all that it lacks. */
+export const firstCopy = (length: number, senderLength: number): Resending =>
+  length < senderLength ? { length, stalled: 0, wait: 2, copiedTo: senderLength } : { ...NO_RESENDING, length };
 
 const isPowerOfTwo = (count: number): boolean => (count & (count - 1)) === 0;
 
-export function afterReport(before: Resending, length: number, isBehind: boolean, own: number): [Resending, Resend] {
+export function afterReport(
+  before: Resending,
+  length: number,
+  isBehind: boolean,
+  senderLength: number,
+): [Resending, Resend] {
   const { wait, copiedTo } = before;
   if (length !== before.length) {
     // If less than the copy has arrived, the link may only be slow, so the longer wait stays.
     const hasCopyArrived = copiedTo !== null && length >= copiedTo;
     return [{ ...NO_RESENDING, length, wait: hasCopyArrived ? 1 : wait }, "nothing"];
   }
+
   const stalled = isBehind ? before.stalled + 1 : 0;
   if (stalled < wait) return [{ ...before, stalled }, "nothing"];
-  if (copiedTo === null) return [{ length, stalled: 0, wait: Math.min(2 * wait, MAX_WAIT), copiedTo: own }, "all"];
+  if (copiedTo === null) {
+    return [{ length, stalled: 0, wait: Math.min(2 * wait, MAX_WAIT), copiedTo: senderLength }, "all"];
+  }
   return [{ ...before, stalled }, isPowerOfTwo(stalled) || stalled % MAX_WAIT === 0 ? "one update" : "nothing"];
 }

@@ -92,15 +92,17 @@ export function checkMachine(machine: StateMachine, owner: Owner): void {
   if (typeof machine?.boot !== "function") fail("boot must be a function that returns the initial state");
   for (const name of ["apply", "queries"] as const) {
     const table: unknown = machine[name] ?? (name === "queries" ? {} : undefined);
-    if (typeof table !== "object" || table === null)
+    if (typeof table !== "object" || table === null) {
       fail(`${name} must have one function for each operation, such as { add(state, { key, value }) { … } }`);
+    }
     for (const [f, handler] of Object.entries(table as object)) {
       if (typeof handler !== "function") fail(`${name}.${f} must be a function`);
     }
   }
   const both = Object.keys(machine.queries ?? {}).find((f) => Object.hasOwn(machine.apply, f));
-  if (both !== undefined && machine.readOnly === undefined)
+  if (both !== undefined && machine.readOnly === undefined) {
     fail(`'${both}' is in both apply and queries; add readOnly(request) to choose between them`);
+  }
   for (const table of ["options", "mutants"] as const) {
     const taken = Object.keys(machine[table] ?? {}).find((name) => owner[table].includes(name));
     if (taken !== undefined) fail(`'${taken}' is one of ${owner.title}'s ${table}; choose another name`);

@@ -36,18 +36,19 @@ export const rules = {
   isCounted: (seen: readonly number[], { sequence }: Request): boolean => seen.includes(sequence),
   /** Converts the counts on disk to this version's format. After a rollback, they are in the format of version 2. */
   load: (saved: Readonly<Record<string, number | Sums>>): Record<string, number> =>
-    each(saved, (count) => (typeof count === "number" ? count : total(count))),
+    mapValues(saved, (count) => (typeof count === "number" ? count : total(count))),
 };
 
-const sendOn = (request: Request, ctx: Context): void => ctx.reply(request, { type: "redirect", to: ctx.nodes[0] });
+const redirect = (request: Request, ctx: Context): void => ctx.reply(request, { type: "redirect", to: ctx.nodes[0] });
 
 function onIncrement(state: State, request: Request, ctx: Context): void {
-  if (ctx.self !== ctx.nodes[0]) return sendOn(request, ctx);
+  if (ctx.self !== ctx.nodes[0]) return redirect(request, ctx);
   const { client, sequence } = request;
   const firstOpen = Math.max(request.firstOpen, state.open[client] ?? 1);
   if (sequence < firstOpen) return; // A late duplicate of a completed request.
+
   state.open[client] = firstOpen;
-  const seen = (state.seen[client] ?? []).filter((one) => one >= firstOpen);
+  const seen = (state.seen[client] ?? []).filter((counted) => counted >= firstOpen);
   if (!ctx.rules.isCounted(seen, request)) ctx.rules.add(state, request);
   state.seen[client] = [...seen, sequence];
   ctx.persist();
@@ -55,15 +56,16 @@ function onIncrement(state: State, request: Request, ctx: Context): void {
 }
 
 function onRead(state: State, request: Request, ctx: Context): void {
-  if (ctx.self !== ctx.nodes[0]) return sendOn(request, ctx);
+  if (ctx.self !== ctx.nodes[0]) return redirect(request, ctx);
   ctx.reply(request, { type: "ok", value: ctx.rules.sums(state)[request.key] ?? 0 });
 }
 
 /** Resends the counts periodically, because messages may be lost, or a replica may have been too old to read them. */
 function tell(state: State, ctx: Context): void {
   ctx.setTimer("tell", ms(100));
-  if (ctx.self === ctx.nodes[0])
-    for (const copy of [...ctx.peers, ...state.joined]) ctx.send(copy, ctx.rules.news(state));
+  if (ctx.self === ctx.nodes[0]) {
+    for (const replica of [...ctx.peers, ...state.joined]) ctx.send(replica, ctx.rules.news(state));
+  }
   // The primary learns of a new node only from this message.
   else if (!ctx.nodes.includes(ctx.self)) ctx.send(ctx.nodes[0]!, { type: "Follow" });
 }
@@ -77,18 +79,18 @@ function onFollow({ joined }: State, _: Follow, from: NodeId): void {
   if (!joined.includes(from)) joined.push(from);
 }
 
-function keep(state: { counts: object }, counts: object, ctx: Context): void {
+function storeCounts(state: { counts: object }, counts: object, ctx: Context): void {
   state.counts = { ...counts };
   ctx.persist();
 }
 
-const each = <From, To>(record: Readonly<Record<string, From>>, change: (value: From) => To): Record<string, To> =>
+const mapValues = <From, To>(record: Readonly<Record<string, From>>, change: (value: From) => To): Record<string, To> =>
   Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value)]));
 
 /** Version 1 did not record clients, so its sums go under the name `before`. */
-const detailed = (counts: Sums): Detailed["counts"] => each(counts, (sum) => ({ before: sum }));
-const total = (byClient: Sums): number => Object.values(byClient).reduce((sum, one) => sum + one, 0);
-const sumsOf = ({ counts }: Detailed): Sums => each(counts, total);
+const detailed = (counts: Sums): Detailed["counts"] => mapValues(counts, (sum) => ({ before: sum }));
+const total = (byClient: Sums): number => Object.values(byClient).reduce((sum, count) => sum + count, 0);
+const sumsOf = ({ counts }: Detailed): Sums => mapValues(counts, total);
 
 export const counter = defineProtocol<State, Counts | Follow, "tell", {}, typeof rules>({
   name: "counter",
@@ -98,7 +100,7 @@ export const counter = defineProtocol<State, Counts | Follow, "tell", {}, typeof
   boot: () => ({ counts: {}, seen: {}, open: {}, joined: [] }),
   onStart: start,
   durable: ["counts", "seen", "open"],
-  onMessage: { Counts: (state, { counts }, _, ctx) => keep(state, counts, ctx), Follow: onFollow },
+  onMessage: { Counts: (state, { counts }, _, ctx) => storeCounts(state, counts, ctx), Follow: onFollow },
   onTimer: { tell },
   onRequest: { increment: onIncrement, read: onRead },
   inspect: ({ counts }) => ({ sums: counts }),
@@ -119,8 +121,8 @@ export const counter = defineProtocol<State, Counts | Follow, "tell", {}, typeof
         news: ({ counts }: Detailed): ByClient => ({ type: "ByClient", counts: { ...counts } }),
       },
       onMessage: {
-        Counts: (state: Detailed, { counts }: Counts, _, ctx) => keep(state, detailed(counts), ctx),
-        ByClient: (state: Detailed, { counts }: ByClient, _, ctx) => keep(state, counts, ctx),
+        Counts: (state: Detailed, { counts }: Counts, _, ctx) => storeCounts(state, detailed(counts), ctx),
+        ByClient: (state: Detailed, { counts }: ByClient, _, ctx) => storeCounts(state, counts, ctx),
       },
       inspect: (state: Detailed) => ({ sums: sumsOf(state) }),
       replicated: sumsOf,

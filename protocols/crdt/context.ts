@@ -64,7 +64,7 @@ export function joinContexts(a: Context, b: Context): Context {
   const apart: Record<Dot, true> = {};
   const dots = Object.keys({ ...a.apart, ...b.apart })
     .map(partsOf)
-    .sort(([, one], [, other]) => one - other);
+    .sort(([, first], [, second]) => first - second);
   for (const [replica, nth] of dots) {
     const last = upTo[replica] ?? 0;
     if (nth === last + 1) upTo[replica] = nth;

@@ -11,8 +11,9 @@ import { mergeIntoState } from "./store.ts";
 import type { Asked, Update } from "./type.ts";
 
 export function onRead(state: State, request: Request, ctx: CrdtCtx): void {
-  if (!ctx.rules.isFreshEnough(state, request, ctx))
+  if (!ctx.rules.isFreshEnough(state, request, ctx)) {
     return ctx.reply(request, { type: "redirect", to: redirectTarget(state, request, ctx.nodes) });
+  }
   const payload = payloadOf(state, ctx.rules.objectOf(request.key), ctx);
   ctx.rules.measure(payload, ctx);
   const value = state.values.get(ctx.rules.objectOf(request.key)) ?? ctx.rules.value(payload);
@@ -21,8 +22,9 @@ export function onRead(state: State, request: Request, ctx: CrdtCtx): void {
 
 /** Applies an update locally. It is persisted before the reply, and before any peer receives it. */
 export function onUpdate(state: State, request: Request, ctx: CrdtCtx): void {
-  if (!ctx.rules.isFreshEnough(state, request, ctx))
+  if (!ctx.rules.isFreshEnough(state, request, ctx)) {
     return ctx.reply(request, { type: "redirect", to: redirectTarget(state, request, ctx.nodes) });
+  }
   const key = ctx.rules.objectOf(request.key);
   const payload = payloadOf(state, key, ctx);
   state.time = Math.max(state.time, timeOf(request));

@@ -8,19 +8,22 @@ type CrdtStep = Handled<State, Message>;
 const MAX_KEYS = 3;
 
 function merge({ self, before, after }: CrdtStep, what: string): string {
-  if (equal(before.context, after.context) && equal(before.objects, after.objects))
+  if (equal(before.context, after.context) && equal(before.objects, after.objects)) {
     return `${self} takes nothing from ${what}.`;
+  }
   return `${self} merges ${what} into its own state${equal(before.values, after.values) ? ", and no value changes" : ""}.`;
 }
 
 function operation({ self, before, after, isIgnored, count }: CrdtStep, m: Operation, from: NodeId): Sentence {
   const subject = `the operation ${m.dot} from ${from}`;
-  if (hasDot(before.context, m.dot))
+  if (hasDot(before.context, m.dot)) {
     return isIgnored && `${self} ignores ${subject}, because it has already applied it.`;
-  if (!hasDot(after.context, m.dot))
+  }
+  if (!hasDot(after.context, m.dot)) {
     return (
       !covers(after.context.upTo, m.after) && `${self} buffers ${subject}, because it lacks a causally earlier one.`
     );
+  }
   const others = after.log.size - before.log.size - 1;
   return `${self} applies ${subject}${others > 0 ? `, and ${count(others, "buffered operation")}` : ""}.`;
 }
@@ -29,17 +32,18 @@ function onRequest({ self, before, after, reply, to }: CrdtStep, { client, f }: 
   const request = `${client}'s ${f}`;
   if (reply?.type === "redirect") return `${self} lacks updates that the session of ${client} depends on.`;
   if (to("Wanted")) return `${self} lacks the rights for ${request}, and sends Wanted to ${to("Wanted")}.`;
-  if (after.latest !== null && !equal(before.latest, after.latest))
+  if (after.latest !== null && !equal(before.latest, after.latest)) {
     return `${self} applies ${request} locally, as the update ${after.latest.dot}${to("Operation") && `, and sends Operation to ${to("Operation")}`}.`;
+  }
   return reply?.type === "ok" && `${self} serves ${request} without contacting another node.`;
 }
 
 function consequences({ before, after, show, count }: CrdtStep): Sentence[] {
-  const changes = after.values.changes(before.values).filter((one) => !equal(one.before, one.after));
+  const changes = after.values.changes(before.values).filter((change) => !equal(change.before, change.after));
   if (changes.length > MAX_KEYS) return [`The values of ${count(changes.length, "key")} change.`];
   return changes.map(
-    (one) =>
-      `It now has ${show(one.after)} for ${one.key}${one.before === undefined ? "" : `, in place of ${show(one.before)}`}.`,
+    (change) =>
+      `It now has ${show(change.after)} for ${change.key}${change.before === undefined ? "" : `, in place of ${show(change.before)}`}.`,
   );
 }
 

@@ -1,4 +1,8 @@
-/** The commit protocol (Figure 3): one round trip if a fast quorum knows of no further conflict, and otherwise two. */
+/**
+ * The commit protocol (Figure 3): one round trip if a fast quorum knows of no further conflict, and otherwise two.
+ * The coordinator proposes a command with its dependencies in a PreAccept, and each node votes by adding the conflicts
+ * that it knows. On the slow path, an Accept round fixes the union of the votes.
+ */
 import { equal } from "../../sim/protocol.ts";
 import type { NodeId, Request } from "../../sim/protocol.ts";
 import { commandsIn, takeBatch } from "../consensus/index.ts";
@@ -24,6 +28,7 @@ export function onRequest(state: State, request: Request, ctx: EPaxosCtx): void 
 function submitCollected(state: State, ctx: EPaxosCtx): void {
   const command = takeBatch(state, state.proposing > 0, ctx.options);
   if (command === undefined) return;
+
   const first = nextId(state, ctx);
   ctx.emit("command.proposed", { command: first });
   submit(state, { command, first }, ctx);
@@ -34,6 +39,7 @@ function submit(state: State, submission: Submission, ctx: EPaxosCtx): void {
   const id = nextId(state, ctx);
   const { command } = submission;
   const deps = union(conflictsIn(state.byKey, command), state.forgotten);
+
   state.proposing += 1;
   state.submissions = state.submissions.set(id, submission);
   update(state, id, { phase: "preaccepted", command, deps, proposal: { command, deps } }, ctx);
@@ -45,6 +51,7 @@ function submit(state: State, submission: Submission, ctx: EPaxosCtx): void {
 export function onPreAccept(state: State, { id, command, deps }: PreAccept, from: NodeId, ctx: EPaxosCtx): void {
   const { ballot, phase } = instanceOf(state, id);
   if (ballot > 0 || phase === "accepted") return;
+
   if (phase === "initial") {
     const vote = withOwnForgotten(state, union(deps, conflictsIn(state.byKey, command)), ctx);
     update(state, id, { phase: "preaccepted", command, deps: vote, proposal: { command, deps } }, ctx);
@@ -60,12 +67,15 @@ export const saveVote = (ctx: EPaxosCtx): void => ctx.persist();
 export function onPreAcceptOK(state: State, { id, deps }: PreAcceptOK, from: NodeId, ctx: EPaxosCtx): void {
   const round = state.rounds.get(id);
   if (round?.step !== "preaccept" || round.replies[from] !== undefined) return;
+
   const replies = { ...round.replies, [from]: deps };
   state.rounds = state.rounds.set(id, { ...round, replies });
   const votes = Object.values(replies);
   const { slow } = quorums(ctx);
   if (votes.length < slow) return;
-  if (!votes.every((vote) => equal(vote, instanceOf(state, id).deps))) takeSlowPath(state, ctx, id);
+
+  const isUnanimous = votes.every((vote) => equal(vote, instanceOf(state, id).deps));
+  if (!isUnanimous) takeSlowPath(state, ctx, id);
   else if (ctx.rules.isFastQuorum(votes.length, ctx)) decide(state, id, "fast", ctx);
   else if (votes.length === slow) ctx.setTimer("fastPath", ctx.options.fastPathTimeout, id);
 }
@@ -92,8 +102,9 @@ export function startAccept(state: State, id: Id, { command, deps }: Decision, c
 export function onAccept(state: State, { id, ballot, command, deps }: Accept, from: NodeId, ctx: EPaxosCtx): void {
   const instance = instanceOf(state, id);
   if (!ctx.rules.mayAccept(instance, ballot)) return;
-  if (instance.phase !== "accepted" || instance.acceptedBallot !== ballot)
-    update(state, id, { phase: "accepted", ballot, acceptedBallot: ballot, command, deps }, ctx);
+
+  const isDuplicate = instance.phase === "accepted" && instance.acceptedBallot === ballot;
+  if (!isDuplicate) update(state, id, { phase: "accepted", ballot, acceptedBallot: ballot, command, deps }, ctx);
   ctx.persist();
   ctx.send(from, { type: "AcceptOK", id, ballot });
 }
@@ -104,6 +115,7 @@ export const mayAccept = (instance: Instance, ballot: number): boolean => ballot
 export function onAcceptOK(state: State, m: AcceptOK, from: NodeId, ctx: EPaxosCtx): void {
   const round = roundOf(state, m);
   if (round?.step !== "accept") return;
+
   const replies = { ...round.replies, [from]: true as const };
   state.rounds = state.rounds.set(m.id, { ...round, replies });
   if (Object.keys(replies).length >= quorums(ctx).slow) decide(state, m.id, m.ballot === 0 ? "slow" : "recovered", ctx);
@@ -113,6 +125,7 @@ function decide(state: State, id: Id, path: Path, ctx: EPaxosCtx): void {
   const { command, deps, ballot } = instanceOf(state, id);
   update(state, id, { phase: "committed" }, ctx);
   showPath(state, id, path);
+
   // Recovery discards a command if its coordinator does not remember a fast commit.
   if (path === "fast") ctx.persist();
   if (path === "recovered") ctx.emit("recovery.completed", { instance: id, ballot, isNoOp: command === null });
@@ -133,15 +146,16 @@ function afterCommit(state: State, id: Id, path: Path, ctx: EPaxosCtx): void {
   if (submission !== undefined) {
     const { command, first } = submission;
     state.proposing -= 1;
-    if (instanceOf(state, id).command !== null)
+    if (instanceOf(state, id).command !== null) {
       ctx.emit("command.committed", { command: first, path: first === id ? path : "recovered" });
-    else if (first === id) submit(state, submission, ctx);
+    } else if (first === id) submit(state, submission, ctx);
     else {
       // Only once: the client retries too, and unlimited proposals would sustain an overload.
       ctx.emit("command.abandoned", { command: first });
       redirect(state, commandsIn(command), ctx);
     }
   }
+
   executeAfter(state, id, ctx);
   submitCollected(state, ctx);
 }

@@ -87,8 +87,9 @@ export function validate(chosen: Options, { nodes: { length: nodes }, joining }:
   ] as const;
   for (const [option, size, least, reason] of ranges) {
     if (size > nodes) return error(option, `\`${option}\` is ${size}, but the cluster size is ${nodes}`);
-    if (size < least)
+    if (size < least) {
       return error(option, `\`${option}\` is ${size}, but ${nodes} nodes need at least ${least} ${reason}`);
+    }
   }
   return [];
 }

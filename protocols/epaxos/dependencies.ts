@@ -1,4 +1,8 @@
-/** Which commands conflict, and dependency sets whose size does not grow with the history. */
+/**
+ * Which commands conflict, and dependency sets whose size does not grow with the history. Two commands conflict if
+ * they access the same key and at least one of them writes it. A dependency set keeps only the highest instance of
+ * each coordinator.
+ */
 import type { NodeId, SortedMap } from "../../sim/protocol.ts";
 import type { Access, Batch } from "../consensus/index.ts";
 
@@ -20,15 +24,17 @@ export const describeDeps = (deps: Deps): string => `{${inOrder(idsOf(deps)).joi
 export const upTo = (id: Id): Deps => ({ [coordinatorOf(id)]: numberOf(id) });
 
 export function union(a: Deps, b: Deps): Deps {
-  let all = a;
-  for (const node in b) if (b[node]! > (a[node] ?? 0)) all = { ...all, [node]: b[node]! };
-  return all;
+  let merged = a;
+  for (const node in b) if (b[node]! > (a[node] ?? 0)) merged = { ...merged, [node]: b[node]! };
+  return merged;
 }
 
+/** The instances that `a` includes and `b` does not. */
 export function difference(a: Deps, b: Deps): Id[] {
   const ids: Id[] = [];
-  for (const node in a)
+  for (const node in a) {
     for (let number = (b[node] ?? 0) + 1; number <= a[node]!; number += 1) ids.push(idOf(node, number));
+  }
   return ids;
 }
 
@@ -43,26 +49,37 @@ export function accessesOf({ f, key, commands, accesses }: Command): readonly Ac
 
 export function conflict(a: Command, b: Command): boolean {
   const others = accessesOf(b);
-  return accessesOf(a).some((one) => others.some(({ key, isWrite }) => key === one.key && (isWrite || one.isWrite)));
+  return accessesOf(a).some((access) =>
+    others.some(({ key, isWrite }) => key === access.key && (isWrite || access.isWrite)),
+  );
 }
 
 /** Whether everything that conflicts with `b` also conflicts with `a`. */
 export function covers(a: Command, b: Command): boolean {
-  const own = accessesOf(a);
-  return accessesOf(b).every((one) => own.some(({ key, isWrite }) => key === one.key && (isWrite || !one.isWrite)));
+  const covering = accessesOf(a);
+  return accessesOf(b).every((access) =>
+    covering.some(({ key, isWrite }) => key === access.key && (isWrite || !access.isWrite)),
+  );
 }
 
 /** By key, the latest instances that use it. One that becomes a no-op stays, because recovery relies on past votes. */
+// oxlint-disable-next-line id-denylist -- a field of the protocol's state
 export type KeyIndex = SortedMap<string, { readonly all: Deps; readonly writes: Deps }>;
 
 export function withCommand(index: KeyIndex, id: Id, command: Command): KeyIndex {
-  return accessesOf(command).reduce((next, { key, isWrite }) => {
-    const { all, writes } = next.get(key) ?? { all: {}, writes: {} };
-    if (includes(isWrite ? writes : all, id)) return next;
-    return next.set(key, { all: union(all, upTo(id)), writes: isWrite ? union(writes, upTo(id)) : writes });
-  }, index);
+  let updated = index;
+  for (const { key, isWrite } of accessesOf(command)) {
+    const entry = updated.get(key);
+    const uses = entry?.all ?? {};
+    const writes = entry?.writes ?? {};
+    if (includes(isWrite ? writes : uses, id)) continue;
+    // oxlint-disable-next-line id-denylist -- a field of the protocol's state
+    updated = updated.set(key, { all: union(uses, upTo(id)), writes: isWrite ? union(writes, upTo(id)) : writes });
+  }
+  return updated;
 }
 
+/** The indexed instances that conflict with a command: for a write all that use the key, for a read its writes. */
 export const conflictsIn = (index: KeyIndex, command: Command): Deps =>
   accessesOf(command)
     .map(({ key, isWrite }) => index.get(key)?.[isWrite ? "all" : "writes"] ?? {})

@@ -1,4 +1,8 @@
-/** Executes a command once all that it reaches in the dependency graph is committed: dependencies first, cycles by id. */
+/**
+ * Executes a command once all that it reaches in the dependency graph is committed: dependencies first, cycles by id.
+ * `state.pending` maps each committed instance that is not executed yet to its blocker: the uncommitted instance that
+ * it waits for, or null if it can be tried.
+ */
 import type { NodeId } from "../../sim/protocol.ts";
 import { applyInstance } from "./clients.ts";
 import type { EPaxosCtx } from "./context.ts";
@@ -20,7 +24,11 @@ export function executeAll(state: State, ids: readonly Id[], ctx: EPaxosCtx): vo
   for (const id of inOrder(ids)) if (state.pending.get(id) === null) search(state, id, ctx);
 }
 
-/** Tarjan's algorithm for strongly connected components, without recursion because a backlog can be deep. */
+/**
+ * Tarjan's algorithm for strongly connected components, without recursion because a backlog can be deep. `stack` has
+ * the visited instances that are not executed yet, and `path` replaces the call stack. A frame's `lowest` is the lowest
+ * position in `stack` that it reaches. The search stops at the first dependency that is uncommitted or blocked.
+ */
 function search(state: State, root: Id, ctx: EPaxosCtx): void {
   const stack: Id[] = [];
   const positions = new Map<Id, number>();
@@ -30,6 +38,7 @@ function search(state: State, root: Id, ctx: EPaxosCtx): void {
     positions.set(id, position);
     path.push({ position, lowest: position, edges: edgesOf(state, id) });
   };
+
   enter(root);
   for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
     const next = top.edges.next().value;
@@ -37,9 +46,13 @@ function search(state: State, root: Id, ctx: EPaxosCtx): void {
       path.pop();
       if (top.lowest === top.position) executeComponent(state, stack.splice(top.position), ctx);
       else path.at(-1)!.lowest = Math.min(path.at(-1)!.lowest, top.lowest);
-    } else if (positions.has(next)) top.lowest = Math.min(top.lowest, positions.get(next)!);
-    else if (state.pending.get(next) === null) enter(next);
-    else return block(state, stack, state.pending.get(next) ?? next);
+    } else if (positions.has(next)) {
+      top.lowest = Math.min(top.lowest, positions.get(next)!);
+    } else if (state.pending.get(next) === null) {
+      enter(next);
+    } else {
+      return block(state, stack, state.pending.get(next) ?? next);
+    }
   }
 }
 
@@ -55,8 +68,9 @@ function* edgesOf(state: State, id: Id): Generator<Id, undefined> {
   for (const [node, latest] of Object.entries(deps)) {
     yield* conflictsUpTo(state, command, node, latest);
     // After reordering, an instance can depend on a later one of its coordinator, which leads back only to itself.
-    if (node === coordinatorOf(id) && latest >= numberOf(id))
+    if (node === coordinatorOf(id) && latest >= numberOf(id)) {
       yield* conflictsUpTo(state, command, node, numberOf(id) - 1);
+    }
   }
 }
 
@@ -90,6 +104,8 @@ function markExecuted(state: State, id: Id): void {
   state.pending = state.pending.delete(id);
   state.submissions = state.submissions.delete(id);
   showVertex(state, id, "executed");
+
+  // Advances the coordinator's prefix of executed instances.
   const node = coordinatorOf(id);
   for (let number = (state.executed[node] ?? 0) + 1; ; number += 1) {
     const next = idOf(node, number);

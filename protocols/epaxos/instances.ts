@@ -18,21 +18,25 @@ export function update(state: State, id: Id, change: Partial<Instance>, ctx: EPa
   const before = instanceOf(state, id);
   const instance = { ...before, ...change };
   state.instances = state.instances.set(id, instance);
+
   if (state.stalled.includes(id)) state.stalled = state.stalled.filter((other) => other !== id);
   if (instance.phase === "committed" || instance.ballot > before.ballot) endRound(state, id, ctx);
   if (instance.command === null) {
     const discarded = releaseCarrier(state, id, before.command);
     if (!state.submissions.has(id)) redirect(state, discarded, ctx);
   }
+
   if (instance.phase === "committed") {
     state.overdue = state.overdue.delete(id);
     state.open = state.open.delete(id);
     ctx.cancelTimer("recover", id);
   } else if (state.open.has(id)) {
     if (instance.ballot > 0 && state.submissions.has(id)) state.overdue = state.overdue.set(id, true);
-    const [[min, max], factor] = [ctx.options.recoveryTimeout, backoff(instance, ctx)];
+    const [min, max] = ctx.options.recoveryTimeout;
+    const factor = backoff(instance, ctx);
     ctx.setTimer("recover", [min * factor, max * factor], id);
   }
+
   track(state, id, ctx);
 }
 
@@ -80,11 +84,15 @@ export function startRound(state: State, id: Id, round: Round, ctx: EPaxosCtx, b
   transmit(state, ctx, id);
 }
 
+/** Sends the round's request to the nodes that have not replied. A waiting round has no replies to collect. */
 export function transmit(state: State, ctx: EPaxosCtx, id: Id): void {
   const round = state.rounds.get(id)!;
   const message = requestOf(id, round, instanceOf(state, id));
-  for (const node of round.step === "validate" ? round.quorum : ctx.peers)
-    if (node !== ctx.self && (round.step === "wait" || round.replies[node] === undefined)) ctx.send(node, message);
+  const recipients = round.step === "validate" ? round.quorum : ctx.peers;
+  for (const node of recipients) {
+    if (node === ctx.self) continue;
+    if (round.step === "wait" || round.replies[node] === undefined) ctx.send(node, message);
+  }
   ctx.setTimer("retransmit", ctx.options.retransmitTimeout * backoff(instanceOf(state, id), ctx), id);
 }
 

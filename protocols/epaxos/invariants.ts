@@ -1,4 +1,7 @@
-/** These compare the nodes' latest states, because a crash may undo a fast commit that no other node has heard of. */
+/**
+ * The safety properties of EPaxos. They compare the nodes' latest states, because a crash may undo a fast commit that
+ * no other node has heard of.
+ */
 import { equal, SortedMap } from "../../sim/protocol.ts";
 import type { Invariant, NodeId, View } from "../../sim/protocol.ts";
 import { describeCommand } from "../consensus/index.ts";
@@ -31,11 +34,11 @@ const agreement: Invariant<Shown, null> = {
   fields: ["instances"],
   begin: () => null,
   onChange(_, node, view) {
-    for (const [id, own] of newlyCommitted(node, view)) {
-      const found = findCommit(id, view, (value) => differ(value, own));
+    for (const [id, decision] of newlyCommitted(node, view)) {
+      const found = findCommit(id, view, (value) => differ(value, decision));
       if (found === undefined) continue;
       const [other, value] = found;
-      const message = `${node} committed ${id} as ${describe(own)}, but ${other} had committed it as ${describe(value)}`;
+      const message = `${node} committed ${id} as ${describe(decision)}, but ${other} had committed it as ${describe(value)}`;
       return { message, nodes: [other, node] };
     }
     return undefined;
@@ -51,9 +54,11 @@ const visibility: Invariant<Shown, { readonly checked: Set<Id>; byKey: KeyIndex 
   onChange(memory, node, view) {
     for (const [id, { command, deps }] of newlyCommitted(node, view)) {
       if (command === null || memory.checked.has(id)) continue;
+
       const omitted = difference(conflictsIn(memory.byKey, command), deps).filter((other) => other !== id);
       memory.checked.add(id);
       memory.byKey = withCommand(memory.byKey, id, command);
+
       const isUnordered = (other: Decision): boolean =>
         other.command !== null && conflict(command, other.command) && !includes(other.deps, id);
       for (const rival of omitted) {
@@ -80,13 +85,18 @@ const chosenValueKept: Invariant<Shown, null> = {
     const earlier = view.before(node)?.instances ?? SortedMap.of<Id, Instance>();
     for (const { key: id, before, after } of view.shown(node)!.instances.changes(earlier)) {
       if (after?.phase !== "accepted" || after.acceptedBallot <= (before?.acceptedBallot ?? 0)) continue;
+
       const votersByBallot = new Map<number, NodeId[]>();
       for (const voter of view.nodes) {
         const vote = voter === node ? before : view.shown(voter)?.instances.get(id);
-        if (!vote || !hasVoted(vote) || vote.acceptedBallot >= after.acceptedBallot || !differ(vote, after)) continue;
+        if (!vote || !hasVoted(vote)) continue;
+        const isEarlierOtherValue = vote.acceptedBallot < after.acceptedBallot && differ(vote, after);
+        if (!isEarlierOtherValue) continue;
+
         const voters = [...(votersByBallot.get(vote.acceptedBallot) ?? []), voter];
         votersByBallot.set(vote.acceptedBallot, voters);
         if (voters.length < majorityOf(view.nodes.length)) continue;
+
         const message =
           `${node} accepted ${id} as ${describe(after)} in ballot ${after.acceptedBallot}, ` +
           `but a majority (${voters.join(", ")}) had accepted it as ${describe(vote)} in ballot ${vote.acceptedBallot}`;

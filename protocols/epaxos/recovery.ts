@@ -1,4 +1,10 @@
-/** Recovery (Figure 5): any node finishes a stalled instance, with the value that may have committed or a no-op. */
+/**
+ * Recovery (Figure 5): any node finishes a stalled instance, with the value that may have committed or a no-op.
+ *
+ * If no node of its quorum has accepted a value, the command may still have committed on the fast path. Its support
+ * is the number of nodes that voted for the proposal unchanged. With enough support, the quorum validates it by
+ * reporting rivals: conflicting commands such that neither depends on the other. Recovery may have to wait for those.
+ */
 import { equal } from "../../sim/protocol.ts";
 import type { NodeId } from "../../sim/protocol.ts";
 import { startAccept } from "./commit.ts";
@@ -14,6 +20,7 @@ const MAX_RECOVERIES = 8;
 
 export function onRecoveryTimeout(state: State, ctx: EPaxosCtx, id: Id): void {
   if (state.recovering.includes(id)) return startRecovery(state, ctx, id);
+
   ctx.cancelTimer("retransmit", id);
   if (state.submissions.has(id)) state.overdue = state.overdue.set(id, true);
   state.stalled = [...state.stalled, id];
@@ -35,8 +42,8 @@ function recoverStalled(state: State, ctx: EPaxosCtx): void {
 /** Lines 43–45. Of five nodes, the second has the ballots 2, 7, 12, … */
 function startRecovery(state: State, ctx: EPaxosCtx, id: Id): void {
   const promised = instanceOf(state, id).ballot;
-  const own = promised - (promised % ctx.nodes.length) + ctx.nodes.indexOf(ctx.self) + 1;
-  const ballot = own > promised ? own : own + ctx.nodes.length;
+  const candidate = promised - (promised % ctx.nodes.length) + ctx.nodes.indexOf(ctx.self) + 1;
+  const ballot = candidate > promised ? candidate : candidate + ctx.nodes.length;
   ctx.emit("recovery.started", { instance: id, ballot });
   const vote = promise(state, id, ballot, ctx);
   startRound(state, id, { step: "recover", replies: {} }, ctx);
@@ -82,11 +89,13 @@ function evidentValue(id: Id, replies: Replies<Instance>): Decision | null {
 function chooseValue(state: State, id: Id, replies: Replies<Instance>, ctx: EPaxosCtx): void {
   const evident = evidentValue(id, replies);
   if (evident !== null) return startAccept(state, id, evident, ctx);
+
   const unchanged = Object.values(replies).filter(
-    (one) => one.phase === "preaccepted" && equal(one.deps, one.proposal!.deps),
+    (reply) => reply.phase === "preaccepted" && equal(reply.deps, reply.proposal!.deps),
   );
   const support = unchanged.length;
   if (!ctx.rules.mayHaveBeenFast(support, ctx)) return startAccept(state, id, NO_OP, ctx);
+
   const proposal = unchanged[0]!.proposal!;
   const quorum = Object.keys(replies);
   update(state, id, { proposal }, ctx);

@@ -25,8 +25,9 @@ function refusal(
   from: NodeId,
 ): Sentence {
   const instance = instanceOf(before, id);
-  if (sent("Commit") && instance.phase === "committed")
+  if (sent("Commit") && instance.phase === "committed") {
     return `${self} sends Commit to ${from}, because ${id} is already committed.`;
+  }
   return (
     isIgnored &&
     ballot < instance.ballot &&
@@ -34,30 +35,35 @@ function refusal(
   );
 }
 
-function reply({ self, before, after, list }: EPaxosStep, { type, id }: About, from: NodeId): Sentence {
+function describeReply({ self, before, after, list }: EPaxosStep, { type, id }: About, from: NodeId): Sentence {
   const round = before.rounds.get(id);
-  if (instanceOf(before, id).phase === "committed")
+  if (instanceOf(before, id).phase === "committed") {
     return `${self} no longer needs the reply of ${from}, because ${id} is already committed.`;
+  }
   if (round === undefined || equal(round, after.rounds.get(id))) return `${self} no longer needs the reply of ${from}.`;
   const isOfRound = type === REPLIES[round.step];
   return isOfRound && `${self} has ${type} for ${id} from ${list(Object.keys({ ...round.replies, [from]: true }))}.`;
 }
 
 /** What became of the instances whose rounds this node drives. */
-function rounds({ before, after, emitted, sent }: EPaxosStep): Sentence[] {
-  return after.rounds.changes(before.rounds).map(({ key: id, before: was, after: is }) => {
+function describeRounds({ before, after, emitted, sent }: EPaxosStep): Sentence[] {
+  return after.rounds.changes(before.rounds).map(({ key: id, before: previous, after: current }) => {
     const { deps, command, ballot } = instanceOf(after, id);
-    if (was?.step === is?.step) return undefined;
-    if (is === undefined) {
-      const path = ballot > 0 ? "by recovery" : was?.step === "preaccept" ? "on the fast path" : "on the slow path";
+    if (previous?.step === current?.step) return undefined;
+    if (current === undefined) {
+      let path = "on the slow path";
+      if (ballot > 0) path = "by recovery";
+      else if (previous?.step === "preaccept") path = "on the fast path";
       return sent("Commit")?.id === id && `It commits ${id} ${path}.`;
     }
-    if (is.step === "preaccept") return `It proposes ${id} with ${dependencies(deps)}.`;
-    if (is.step === "validate") return `It checks whether ${id} can have committed on the fast path.`;
-    if (is.step === "wait") return `It waits for the commands that conflict with ${id}.`;
-    if (is.step === "recover") return undefined;
-    if (emitted("slow-path.started").length > 0 && ballot === 0)
+
+    if (current.step === "preaccept") return `It proposes ${id} with ${dependencies(deps)}.`;
+    if (current.step === "validate") return `It checks whether ${id} can have committed on the fast path.`;
+    if (current.step === "wait") return `It waits for the commands that conflict with ${id}.`;
+    if (current.step === "recover") return undefined;
+    if (emitted("slow-path.started").length > 0 && ballot === 0) {
       return `It takes the slow path for ${id} with ${dependencies(deps)}.`;
+    }
     return `It proposes ${command === null ? "a no-op" : "the original command"} for ${id}.`;
   });
 }
@@ -66,17 +72,18 @@ function consequences(step: EPaxosStep): Sentence[] {
   const { before, after, list } = step;
   const committed = after.instances
     .changes(before.instances)
-    .filter((one) => one.after?.phase === "committed" && one.before?.phase !== "committed")
+    .filter((change) => change.after?.phase === "committed" && change.before?.phase !== "committed")
     .map(({ key }) => key);
   const executed = [...before.pending.keys(), ...committed].filter(
     (id) => !after.pending.has(id) && instanceOf(after, id).command !== null,
   );
   const blocked = committed.filter((id) => after.pending.has(id));
+
   return [
     ...step
       .emitted("recovery.started")
       .map(({ instance, ballot }) => `It starts to recover ${instance} in ballot ${ballot}.`),
-    ...rounds(step),
+    ...describeRounds(step),
     executed.length > 0 &&
       `It executes ${list(executed)}${executed.length > 1 ? ", in the order of their dependencies" : ""}.`,
     blocked.length > 0 && `It cannot execute ${list(blocked)} until more dependencies are committed.`,
@@ -92,14 +99,14 @@ export const sentences: Sentences<State, Message> = {
       return `${step.self} pre-accepts ${m.id} with ${dependencies(vote.deps)}, ${verdict}.`;
     },
     PreAcceptOK(step, m, from) {
-      const text = reply(step, m, from);
+      const text = describeReply(step, m, from);
       return text && step.emitted("slow-path.started").length > 0 ? `${text} Their dependencies differ.` : text;
     },
     Accept: (step, m, from) =>
       step.sent("AcceptOK")
         ? `${step.self} accepts ${m.id} with ${dependencies(m.deps)} in ballot ${m.ballot}.`
         : refusal(step, m, from),
-    AcceptOK: reply,
+    AcceptOK: describeReply,
     Commit: ({ self, before }, { id, command, deps }, from) =>
       instanceOf(before, id).phase !== "committed" &&
       `${self} learns from ${from} that ${id} is committed ${command === null ? "as a no-op" : `with ${dependencies(deps)}`}.`,
@@ -108,14 +115,14 @@ export const sentences: Sentences<State, Message> = {
       if (vote === undefined) return refusal(step, m, from);
       return `${step.self} promises ballot ${m.ballot} for ${m.id}, and reports ${vote.phase === "initial" ? "that it has not voted" : `it as ${vote.phase}`}.`;
     },
-    RecoverOK: reply,
+    RecoverOK: describeReply,
     Validate(step, m, from) {
       const rivals = step.sent("ValidateOK")?.rivals;
       return rivals
         ? `${step.self} reports ${step.count(rivals.length, "conflicting command")} with no dependency on ${m.id}.`
         : refusal(step, m, from);
     },
-    ValidateOK: reply,
+    ValidateOK: describeReply,
     Heartbeat({ self, sent, count }, _, from) {
       const commits = sent("CatchUp")?.commits;
       return commits

@@ -16,11 +16,11 @@ export const valuesNeverRollBack: Invariant<Shown, Record<NodeId, number>> = {
   name: "nobody unlearns",
   summary: "While a node is up, it replaces the value of a key only with a newer write.",
   begin: () => ({}),
-  onChange(boots, node, view) {
-    const isSameBoot = boots[node] === view.incarnation(node);
-    boots[node] = view.incarnation(node);
+  onChange(incarnations, node, view) {
+    const isSameIncarnation = incarnations[node] === view.incarnation(node);
+    incarnations[node] = view.incarnation(node);
     const before = view.before(node)?.items;
-    if (!isSameBoot || before === undefined) return undefined;
+    if (!isSameIncarnation || before === undefined) return undefined;
     for (const { key, before: known, after } of view.shown(node)!.items.changes(before)) {
       if (known === undefined || (after !== undefined && isNewer(after, known))) continue;
       return {
@@ -44,12 +44,14 @@ export const replicasMatchWrites: Invariant<Shown, Record<string, Item>> = {
       const id = `${key} ${after.stamp} ${after.node}`;
       // If a crash loses a write before it is persisted, no peer has seen it, and its writer may reuse the timestamp.
       if (after.node === node) written[id] = after;
-      const first = (written[id] ??= after);
-      if (first !== after && JSON.stringify(first) !== JSON.stringify(after))
+      written[id] ??= after;
+      const first = written[id];
+      if (first !== after && JSON.stringify(first) !== JSON.stringify(after)) {
         return {
           message: `${node} has ${key} = ${itemText(after)}, but the original write was ${itemText(first)}`,
           nodes: [node, after.node],
         };
+      }
     }
     return undefined;
   },

@@ -30,9 +30,9 @@ const tokenOf = (token: Value | undefined): Token =>
   (token as unknown as Token | null | undefined) ?? { must: {}, past: {} };
 
 function mergeStamps(a: Stamps = {}, b: Stamps = {}): Stamps {
-  const both: Record<string, Stamps[string]> = { ...a };
-  for (const [key, stamp] of Object.entries(b)) if (isNewer(stamp, both[key])) both[key] = stamp;
-  return both;
+  const merged: Record<string, Stamps[string]> = { ...a };
+  for (const [key, stamp] of Object.entries(b)) if (isNewer(stamp, merged[key])) merged[key] = stamp;
+  return merged;
 }
 
 /** The write that this read must reflect but the node lacks, if there is one. */
@@ -65,23 +65,25 @@ export const mayWrite = ({ attempt }: Request, ctx: ItemCtx): boolean => attempt
 export function replyToken({ f, key }: Request, item: Item | undefined, ctx: ItemCtx): { readonly token?: Value } {
   if (item === undefined || !givesGuarantees(ctx.options)) return {};
   const { readYourWrites, monotonicReads, monotonicWrites, writesFollowReads } = ctx.options as SessionGuarantees;
-  const own: Stamps = { [key]: { stamp: item.stamp, node: item.node } };
+
+  const itemStamps: Stamps = { [key]: { stamp: item.stamp, node: item.node } };
   const isRead = f === "read";
-  const must = mergeStamps((isRead ? monotonicReads : readYourWrites) ? own : {}, isRead ? item.past : {});
-  const past = (isRead ? writesFollowReads : monotonicWrites) ? mergeStamps(own, item.past) : {};
+  const must = mergeStamps((isRead ? monotonicReads : readYourWrites) ? itemStamps : {}, isRead ? item.past : {});
+  const past = (isRead ? writesFollowReads : monotonicWrites) ? mergeStamps(itemStamps, item.past) : {};
   const isCovered = isRead ? monotonicReads || writesFollowReads : readYourWrites || monotonicWrites;
-  return { token: { must, past, ...(!isCovered && { seen: own }) } as unknown as Value };
+  return { token: { must, past, ...(!isCovered && { seen: itemStamps }) } as unknown as Value };
 }
 
 export const client: ClientSide = {
   target: "any",
   onReply(token: Value, _: Request, { token: received }: Extract<Reply, { readonly token?: Value }>): Value {
     if (received === undefined) return token;
-    const [before, now] = [tokenOf(token), tokenOf(received)];
-    const seen = (before.seen ?? now.seen) && { seen: mergeStamps(before.seen, now.seen) };
+    const before = tokenOf(token);
+    const incoming = tokenOf(received);
+    const seen = (before.seen ?? incoming.seen) && { seen: mergeStamps(before.seen, incoming.seen) };
     return {
-      must: mergeStamps(before.must, now.must),
-      past: mergeStamps(before.past, now.past),
+      must: mergeStamps(before.must, incoming.must),
+      past: mergeStamps(before.past, incoming.past),
       ...seen,
     } as unknown as Value;
   },

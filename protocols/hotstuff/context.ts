@@ -71,8 +71,9 @@ export function validate({ quorum }: Options, { nodes: { length: nodes }, joinin
     return [{ option: "", severity: "error", message }];
   }
   const option = "quorum";
-  if (quorum > nodes)
+  if (quorum > nodes) {
     return [{ option, severity: "error", message: `\`quorum\` is ${quorum}, but the cluster size is ${nodes}` }];
+  }
   if (quorum === 0 || quorum >= safeQuorumOf(nodes)) return [];
   const message = `two quorums of ${quorum} among ${nodes} nodes need not share a correct node, so the chain can fork`;
   return [{ option, severity: "warning", message, hint: `safety needs at least ${safeQuorumOf(nodes)}` }];

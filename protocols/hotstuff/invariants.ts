@@ -75,15 +75,17 @@ const laterCertificatesExtendCommits: Invariant<Shown, Commits> = {
       const parent = tree.get(block.parent)!;
       if (parent.term !== block.term || parent.round + 1 < block.round) leaps.set(block.id, [block, parent]);
     }
+
     const id = committed.length === 0 ? GENESIS.id : committed.at(committed.length - 1)!;
     const fresh = decided.has(id) ? [] : [{ ...tree.get(id)!, id, node }];
     for (const head of fresh) decided.set(id, head);
-    for (const head of leaps.size > knownLeaps ? decided.values() : fresh)
+    for (const head of leaps.size > knownLeaps ? decided.values() : fresh) {
       for (const [block, parent] of leaps.values()) {
         if (!isAfter(block, head) || !isAfter(head, parent)) continue;
         const message = `${head.node} committed block ${head.id}, but ${block.node} has a certificate for the later block ${block.id} on another branch`;
         return { message, nodes: [...new Set([head.node, block.node])] };
       }
+    }
     return undefined;
   },
 };

@@ -45,8 +45,9 @@ function attach(state: State, block: Block, ctx: HotStuffCtx): boolean {
 export function onNewView(state: State, m: NewView, from: NodeId, ctx: HotStuffCtx): void {
   enterTerm(state, m.tc, ctx);
   learn(state, m.qc, from, ctx);
-  if (state.role === "candidate" && m.tc.term === state.highTC.term)
+  if (state.role === "candidate" && m.tc.term === state.highTC.term) {
     state.signers = ctx.rules.addSigner(state.signers, from);
+  }
 }
 
 export function onStatus(state: State, m: Status, from: NodeId, ctx: HotStuffCtx): void {

@@ -1,4 +1,7 @@
-/** HotStuff's steps in words, for the viewer. */
+/**
+ * HotStuff's steps in words, for the viewer. A handler's sentence says what the node did with its input, and
+ * `consequences` adds what followed. A sentence that is false, empty or undefined is left out.
+ */
 import type { Handled, NodeId, Sentence, Sentences } from "../../sim/protocol.ts";
 import { isAfter } from "./blocks.ts";
 import type { Message, Propose, Vote } from "./messages.ts";
@@ -11,18 +14,22 @@ function propose({ self, before, after, sent, reached }: HotStuffStep, { block }
   const proposal = `${from}'s block ${block.id}`;
   const vote = sent("Vote");
   if (vote !== undefined) return vote.block === block.id && `${self} votes for ${proposal}.`;
+
   const refusal = `${self} does not vote for ${proposal}`;
-  if (block.term < termOf(after))
+  if (block.term < termOf(after)) {
     return `${refusal}, because term ${block.term} is older than its term ${termOf(after)}.`;
+  }
   if (!after.blocks.has(block.justify.block)) return `${refusal}, because it lacks the parent ${block.justify.block}.`;
-  if (reached("lock.refused") && !safeNode(after, block))
+  if (reached("lock.refused") && !safeNode(after, block)) {
     return `${refusal}, because it is locked on ${after.lockedQC.block}.`;
+  }
   return !isAfter(block, before.lastVote) && `${refusal}, because it has already voted for ${before.lastVote.block}.`;
 }
 
 function countVote({ self, before, after, emitted, list }: HotStuffStep, { block }: Vote, from: NodeId): Sentence {
-  if (emitted("block.certified").length > 0)
+  if (emitted("block.certified").length > 0) {
     return `${self} forms a quorum certificate for ${block} from the votes of ${list([...before.signers, from])}.`;
+  }
   if (block !== before.proposal?.id) return `${self} no longer needs the vote of ${from} for ${block}.`;
   return after.signers.length > before.signers.length
     ? `${self} has Vote for ${block} from ${list(after.signers)}.`
@@ -32,6 +39,8 @@ function countVote({ self, before, after, emitted, list }: HotStuffStep, { block
 function consequences({ before, after, emitted, list, count, to }: HotStuffStep): Sentence[] {
   const { proposal, lockedQC } = after;
   const committed = after.committed.slice(before.committed.length);
+  const isNewProposal = proposal !== null && proposal.id !== before.proposal?.id;
+
   return [
     to("Timeout") && `It sends Timeout to ${to("Timeout")}.`,
     termOf(after) > termOf(before) &&
@@ -40,8 +49,7 @@ function consequences({ before, after, emitted, list, count, to }: HotStuffStep)
     emitted("election.won").length > 0 && `It becomes the leader of term ${termOf(after)}.`,
     lockedQC.block !== before.lockedQC.block && `It locks ${lockedQC.block}.`,
     committed.length > 0 && `It commits the block${committed.length > 1 ? "s" : ""} ${list(committed)}.`,
-    proposal !== null &&
-      proposal.id !== before.proposal?.id &&
+    isNewProposal &&
       `It proposes the block ${proposal.id} with ${count(proposal.commands.length, "command")}${proposal.commands.length === 0 ? ", so that earlier blocks can commit" : ""}.`,
     to("Fetch") && `It lacks a certified block, and sends Fetch to ${to("Fetch")}.`,
     to("Result") && `It sends Result to ${to("Result")}.`,

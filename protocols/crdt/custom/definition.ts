@@ -79,30 +79,35 @@ function refuse(problem: string): never {
 /** Validates a definition at run time, because JavaScript modules are not type-checked. */
 export function checkDefinition(type: Definition): void {
   if (typeof type !== "object" || type === null) refuse("it takes { name, spec, initial, updates, merge, value }");
-  const own = isEncoded(type) ? ["create", "encode", "dispose"] : ["initial"];
-  const known = ["name", "summary", "spec", ...own, "updates", "merge", "value"];
+  const stateFields = isEncoded(type) ? ["create", "encode", "dispose"] : ["initial"];
+  const known = ["name", "summary", "spec", ...stateFields, "updates", "merge", "value"];
   const unknown = Object.keys(type).find((field) => !known.includes(field));
   if (unknown !== undefined) refuse(`\`${unknown}\` is not one of the fields ${known.join(", ")}`);
   if (typeof type.name !== "string" || type.name === "") refuse("`name` must be a string");
-  for (const field of ["merge", "value", ...(isEncoded(type) ? ["create", "encode"] : [])])
+  for (const field of ["merge", "value", ...(isEncoded(type) ? ["create", "encode"] : [])]) {
     if (typeof Reflect.get(type, field) !== "function") refuse(`\`${field}\` must be a function`);
-  if (!isEncoded(type) && ["undefined", "function"].includes(typeof type.initial))
+  }
+  if (!isEncoded(type) && ["undefined", "function"].includes(typeof type.initial)) {
     refuse("`initial` must be the state before any update, such as {} or null");
+  }
   checkUpdates(type);
 }
 
 function checkUpdates({ updates, spec }: Definition): void {
   const names = Object.keys(updates ?? {});
-  if (names.length === 0 || names.some((name) => typeof updates[name] !== "function"))
+  if (names.length === 0 || names.some((name) => typeof updates[name] !== "function")) {
     refuse("`updates` must have a function for each update: { add: (state, value, { node }) => … }");
+  }
   const reserved = names.find((name) => name === "read" || name === "txn");
   if (reserved !== undefined) refuse(`an update cannot be named \`${reserved}\``);
   if (spec === undefined || typeof spec === "function") return;
-  if (!Object.hasOwn(UPDATES_OF_SPEC, spec))
+  if (!Object.hasOwn(UPDATES_OF_SPEC, spec)) {
     refuse(`\`spec\` must be ${Object.keys(UPDATES_OF_SPEC).join(", ")} or a function, not ${JSON.stringify(spec)}`);
+  }
   const other = names.find((name) => !UPDATES_OF_SPEC[spec].includes(name));
-  if (other !== undefined)
+  if (other !== undefined) {
     refuse(
       `the spec ${spec} defines ${UPDATES_OF_SPEC[spec].join(" and ")}, but not \`${other}\`; rename it, or use a function as \`spec\``,
     );
+  }
 }

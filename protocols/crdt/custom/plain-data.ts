@@ -4,7 +4,9 @@ import { Log, SortedMap, type Value } from "../../../sim/protocol.ts";
 function requirePlain(value: unknown, source: string): void {
   const isObject = typeof value === "object" && value !== null;
   const kind: string = isObject ? (Object.getPrototypeOf(value)?.constructor?.name ?? "Object") : typeof value;
-  if (isObject ? kind === "Object" || kind === "Array" : !["function", "bigint", "symbol"].includes(kind)) return;
+  const isPlain = isObject ? kind === "Object" || kind === "Array" : !["function", "bigint", "symbol"].includes(kind);
+  if (isPlain) return;
+
   const hint =
     source === "value" || source === "spec" || source === "encode"
       ? ""
@@ -14,8 +16,9 @@ function requirePlain(value: unknown, source: string): void {
 
 /** Unlike the runtime's freezing, this names the function that returned the state. */
 export function freezeState(state: unknown, source: string): void {
-  if (typeof state === "number" || typeof state === "string" || state instanceof SortedMap || state instanceof Log)
+  if (typeof state === "number" || typeof state === "string" || state instanceof SortedMap || state instanceof Log) {
     return;
+  }
   if (typeof state === "object" && Object.isFrozen(state)) return;
   requirePlain(state, source);
   if (typeof state === "object") for (const item of Object.values(Object.freeze(state!))) freezeState(item, source);

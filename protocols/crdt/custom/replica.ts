@@ -64,8 +64,9 @@ function idOf(name: string): number {
 export function withoutBytes(saved: Saved): Saved {
   if (!("bytes" in saved)) return saved;
   let text = "";
-  for (let at = 0; at < saved.bytes.length; at += 8192)
+  for (let at = 0; at < saved.bytes.length; at += 8192) {
     text += Reflect.apply(String.fromCharCode, null, saved.bytes.subarray(at, at + 8192));
+  }
   return { base64: btoa(text) };
 }
 

@@ -30,7 +30,11 @@ const MAX_LIMIT = 100_000;
  * The possible clock readings in a run without simulated time: just after every update that the node has seen, lagging,
  * or far ahead. All nodes count in equal steps, so concurrent updates often tie.
  */
-export const stepwiseReadings = (own: number, seen: number): number[] => [seen + ms(1), own + ms(1), seen + seconds(2)];
+export const stepwiseReadings = (clock: number, seen: number): number[] => [
+  seen + ms(1),
+  clock + ms(1),
+  seen + seconds(2),
+];
 
 function listIn(replica: Replica): readonly Value[] {
   const value = replica.value();
@@ -55,6 +59,7 @@ export function applyUpdate(type: Definition, target: Replica, intent: Intent, c
     if (f === "delete") value = list[index]!;
     else between = [list.slice(Math.max(0, index - 1), index), list.slice(index, index + 1)];
   }
+
   const dot = dotOf(replica, nth);
   const choices: number[] = [];
   let now: number | undefined;
@@ -69,12 +74,14 @@ export function applyUpdate(type: Definition, target: Replica, intent: Intent, c
       return (index ??= hasPositions() ? choose(positionsIn(listIn(target)) || 1, "index") : undefined) as number;
     },
     random(limit) {
-      if (!Number.isInteger(limit) || limit < 1 || limit > MAX_LIMIT)
+      if (!Number.isInteger(limit) || limit < 1 || limit > MAX_LIMIT) {
         throw new RangeError(`random(limit) needs an integer from 1 to ${MAX_LIMIT}, not ${limit}`);
+      }
       choices.push(choose(limit, "random"));
       return choices.at(-1)!;
     },
   });
+
   const time = now ?? readings[0]!;
   return {
     f,

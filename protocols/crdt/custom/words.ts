@@ -30,9 +30,10 @@ export function updateText(
 export function contrast(a: Value | undefined, b: Value | undefined, path = ""): [string, string] {
   const isLong = show(a).length + show(b).length > MAX_LENGTH / 2;
   if (isLong && a instanceof Object && b instanceof Object) {
-    const key = Object.keys({ ...a, ...b }).find((one) => !equal(Reflect.get(a, one), Reflect.get(b, one)));
-    if (key !== undefined)
+    const key = Object.keys({ ...a, ...b }).find((field) => !equal(Reflect.get(a, field), Reflect.get(b, field)));
+    if (key !== undefined) {
       return contrast(Reflect.get(a, key), Reflect.get(b, key), path + (Array.isArray(a) ? `[${key}]` : `.${key}`));
+    }
   }
   return [path === "" ? show(a) : `${show(a)} at ${path}`, show(b)];
 }

@@ -48,8 +48,9 @@ export const boundedCounter: DataType<Escrow> = {
   initial: { rights: {}, used: {} },
   value: (escrow) => totalIncrements(escrow) - sumOf(escrow.used),
   mutate({ rights, used }, { f, replica, value }) {
-    if (f === "increment")
+    if (f === "increment") {
       return { payload: { rights: incremented(rights, pair(replica, replica), value as number), used: {} } };
+    }
     if (f === "decrement") return { payload: { rights: {}, used: incremented(used, replica, value as number) } };
     const [to, count] = value as readonly [ReplicaId, number];
     return { payload: { rights: incremented(rights, pair(replica, to), count), used: {} } };

@@ -20,10 +20,12 @@ type Element = Written<Place>;
 function arrange(elements: readonly Element[]): Element[] {
   const children = new Map<string, Element[]>();
   const nameOf = ({ parent, side }: Place): string => `${side} of ${parent}`;
-  for (const element of elements)
+  for (const element of elements) {
     children.set(nameOf(element.place), [...(children.get(nameOf(element.place)) ?? []), element]);
+  }
   const childrenReversed = (parent: Dot | null, side: Side): Element[] =>
     (children.get(nameOf({ parent, side })) ?? []).sort(earlierFirst).reverse();
+
   const arranged: Element[] = [];
   const stack: { readonly element: Element; readonly isExpanded: boolean }[] = childrenReversed(null, "right").map(
     unexpanded,
@@ -31,12 +33,13 @@ function arrange(elements: readonly Element[]): Element[] {
   for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
     const { element, isExpanded } = top;
     if (isExpanded) arranged.push(element);
-    else
+    else {
       stack.push(
         ...childrenReversed(element.dot, "right").map(unexpanded),
         { element, isExpanded: true },
         ...childrenReversed(element.dot, "left").map(unexpanded),
       );
+    }
   }
   return arranged;
 }

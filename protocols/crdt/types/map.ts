@@ -8,7 +8,7 @@ import { survivors } from "../elements.ts";
 import type { DataType } from "../type.ts";
 
 const sumOf = (increments: readonly number[]): number | null =>
-  increments.length === 0 ? null : increments.reduce((sum, one) => sum + one, 0);
+  increments.length === 0 ? null : increments.reduce((sum, increment) => sum + increment, 0);
 
 export const map: DataType<Dots<number>, Replacement<number>> = {
   name: "map",

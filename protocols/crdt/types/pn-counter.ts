@@ -13,10 +13,10 @@ export interface UpAndDown {
 }
 
 export const balanceOf = (visible: readonly Seen[]): number =>
-  visible.reduce(
-    (sum, { f, value }) => sum + (f === "increment" ? (value as number) : f === "decrement" ? -(value as number) : 0),
-    0,
-  );
+  visible.reduce((sum, { f, value }) => {
+    if (f === "increment") return sum + (value as number);
+    return f === "decrement" ? sum - (value as number) : sum;
+  }, 0);
 
 export const pnCounter: DataType<UpAndDown, number> = {
   name: "pn-counter",

@@ -36,11 +36,12 @@ export function onEverything(
 ): void {
   let hasMissed = false;
   for (const { key, after } of items.changes(state.items)) {
-    if (after === undefined || Math.abs(ctx.now - after.stamp) < MIN_AGE || !storeIfNewer(state, key, after, ctx))
-      continue;
+    if (after === undefined || Math.abs(ctx.now - after.stamp) < MIN_AGE) continue;
+    if (!storeIfNewer(state, key, after, ctx)) continue;
     hasMissed = true;
     announce(key, after, state.active, ctx); // The neighbours may have missed it too.
   }
+
   if (hasMissed) saveReceived(ctx);
   if (hasMissed && !state.active.includes(from)) ctx.send(from, { type: "Neighbour", urgent: true });
   if (wantsYours && state.checksum !== checksum) sendAllItems(state, from, false, ctx);

@@ -4,9 +4,9 @@ import type { State, TreeCtx } from "./state.ts";
 
 /** A random sample of at most `count` nodes. */
 export function sample(list: readonly NodeId[], count: number, ctx: TreeCtx): NodeId[] {
-  const left = list.slice();
-  while (left.length > count) left.splice(left.indexOf(ctx.pick(left)), 1);
-  return left;
+  const kept = list.slice();
+  while (kept.length > count) kept.splice(kept.indexOf(ctx.pick(kept)), 1);
+  return kept;
 }
 
 /** Adds a node to the active view. If the view is full, a random neighbour is moved to the passive view. */
@@ -19,12 +19,12 @@ export function addNeighbour(state: State, node: NodeId, ctx: TreeCtx): void {
     ctx.send(dropped, { type: "Disconnect" });
   }
   state.active = [...state.active, node];
-  state.passive = state.passive.filter((one) => one !== node);
+  state.passive = state.passive.filter((other) => other !== node);
   state.silence[node] = 0;
 }
 
 export function removeNeighbour(state: State, node: NodeId): void {
-  state.active = state.active.filter((one) => one !== node);
+  state.active = state.active.filter((other) => other !== node);
   delete state.silence[node];
   delete state.lazy[node];
 }
@@ -34,9 +34,10 @@ export function addToPassiveView(state: State, nodes: readonly NodeId[], ctx: Tr
   const unknown = nodes.filter(
     (node) => node !== ctx.self && !state.active.includes(node) && !state.passive.includes(node),
   );
-  if (unknown.length > 0)
+  if (unknown.length > 0) {
     state.passive = [
       ...sample(state.passive, Math.max(0, ctx.options.passive - unknown.length), ctx),
       ...unknown,
     ].slice(-ctx.options.passive);
+  }
 }

@@ -38,8 +38,9 @@ export function onEverything(
   from: NodeId,
   ctx: RumourCtx,
 ): void {
-  for (const { key, after } of items.changes(state.items))
+  for (const { key, after } of items.changes(state.items)) {
     if (after !== undefined) storeIfNewer(state, key, after, ctx);
+  }
   saveReceived(ctx);
   if (wantsYours && state.checksum !== checksum) sendAllItems(state, from, false, ctx);
 }

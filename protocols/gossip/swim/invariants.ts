@@ -33,18 +33,23 @@ const onlyMembersRaiseIncarnations: Invariant<Shown, Record<NodeId, number>> = {
   },
 };
 
-type Boots = Record<NodeId, number>;
+/** By node: the simulator's incarnation, which counts restarts and is not SWIM's incarnation number. */
+type Incarnations = Record<NodeId, number>;
 
 /** The node's previous state, unless it has just restarted and lost its memory. */
-function previousState(boots: Boots, node: NodeId, view: View<Shown>): Shown | undefined {
-  const isSameBoot = boots[node] === view.incarnation(node);
-  boots[node] = view.incarnation(node);
-  return isSameBoot ? view.before(node) : undefined;
+function previousState(incarnations: Incarnations, node: NodeId, view: View<Shown>): Shown | undefined {
+  const isSameIncarnation = incarnations[node] === view.incarnation(node);
+  incarnations[node] = view.incarnation(node);
+  return isSameIncarnation ? view.before(node) : undefined;
 }
 
 /** Changes to the node's member list, except for dead members that it forgets. */
-function memberChanges(boots: Boots, node: NodeId, view: View<Shown>): readonly MapChange<NodeId, Member>[] {
-  const previous = previousState(boots, node, view);
+function memberChanges(
+  incarnations: Incarnations,
+  node: NodeId,
+  view: View<Shown>,
+): readonly MapChange<NodeId, Member>[] {
+  const previous = previousState(incarnations, node, view);
   const changes = previous === undefined ? [] : view.shown(node)!.members.changes(previous.members);
   return changes.filter(({ before, after }) => !(before?.status === "dead" && after?.status === "forgotten"));
 }
@@ -55,25 +60,25 @@ const memberText = (member: Member | undefined): string =>
 const changeText = (node: NodeId, { key, before, after }: MapChange<NodeId, Member>): string =>
   `${node} changed its entry for ${key} from ${memberText(before)} to ${memberText(after)}`;
 
-const incarnationsNeverDecrease: Invariant<Shown, Boots> = {
+const incarnationsNeverDecrease: Invariant<Shown, Incarnations> = {
   name: "news is never older",
   summary:
     "The incarnation number in a member's entry never decreases, unless the node restarts or forgets the member.",
   begin: () => ({}),
-  onChange(boots, node, view) {
-    const older = memberChanges(boots, node, view).find(
+  onChange(incarnations, node, view) {
+    const older = memberChanges(incarnations, node, view).find(
       ({ before, after }) => before !== undefined && (after?.incarnation ?? -1) < before.incarnation,
     );
     return older && { message: changeText(node, older), nodes: [node, older.key] };
   },
 };
 
-const deathIsFinal: Invariant<Shown, Boots> = {
+const deathIsFinal: Invariant<Shown, Incarnations> = {
   name: "the dead stay dead",
   summary: "A member that a node lists as dead becomes alive again only with a higher incarnation number.",
   begin: () => ({}),
-  onChange(boots, node, view) {
-    const revived = memberChanges(boots, node, view).find(
+  onChange(incarnations, node, view) {
+    const revived = memberChanges(incarnations, node, view).find(
       ({ before, after }) =>
         before?.status === "dead" && after?.status !== "dead" && (after?.incarnation ?? 0) <= before.incarnation,
     );
@@ -81,15 +86,16 @@ const deathIsFinal: Invariant<Shown, Boots> = {
   },
 };
 
-const refutationsRaiseIncarnation: Invariant<Shown, Boots> = {
+const refutationsRaiseIncarnation: Invariant<Shown, Incarnations> = {
   name: "refutations raise the incarnation",
   summary: "Every refutation uses a new incarnation number, so a node refutes each accusation at most once.",
   begin: () => ({}),
-  onChange(boots, node, view) {
-    const previous = previousState(boots, node, view);
+  onChange(incarnations, node, view) {
+    const previous = previousState(incarnations, node, view);
     const { incarnation, refutations } = view.shown(node)!;
-    if (previous === undefined || refutations - previous.refutations <= incarnation - previous.incarnation)
+    if (previous === undefined || refutations - previous.refutations <= incarnation - previous.incarnation) {
       return undefined;
+    }
     return {
       message: `${node} refuted an accusation with incarnation ${incarnation}, which it had already used`,
       nodes: [node],

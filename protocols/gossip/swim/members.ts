@@ -7,8 +7,9 @@ import { cancelSuspicion, confirmSuspicion, startSuspicion } from "./suspicion.t
 
 /** A higher incarnation wins, and within an incarnation suspect beats alive and dead beats both. */
 export function overrides(update: Member, known: Member): boolean {
-  if (known.status === "dead" || known.status === "forgotten")
+  if (known.status === "dead" || known.status === "forgotten") {
     return update.status === "alive" && update.incarnation > known.incarnation;
+  }
   if (update.incarnation !== known.incarnation) return update.incarnation > known.incarnation;
   return update.status === "dead" || (update.status === "suspect" && known.status === "alive");
 }
@@ -19,9 +20,14 @@ export function applyUpdates(state: State, updates: readonly Update[], ctx: Swim
 
 export function applyUpdate(state: State, update: Update, ctx: SwimCtx): void {
   const { node, status, incarnation } = update;
-  if (node === ctx.self) return ctx.rules.mustRefute(state, update) ? refute(state, update, ctx) : undefined;
+  if (node === ctx.self) {
+    if (ctx.rules.mustRefute(state, update)) refute(state, update, ctx);
+    return;
+  }
+
   const known = memberOf(state, node);
   if (!ctx.rules.overrides(update, known)) return confirmSuspicion(state, update, known, ctx);
+
   state.members = state.members.set(node, { status, incarnation });
   queueBroadcast(state, update);
   if (status === "suspect") return startSuspicion(state, update, ctx);

@@ -32,20 +32,22 @@ function* search(
   nodes: number | undefined,
   counts: { updates: number; merges: number },
 ): Generator<Execution, Execution | undefined> {
-  for (let left = MOVES_PER_SEED; left > 0;) {
+  for (let movesLeft = MOVES_PER_SEED; movesLeft > 0;) {
     const moves = generateMoves(type, random, nodes);
-    const isThorough = 1 - left / MOVES_PER_SEED < THOROUGH_SHARE[isEncoded(type) ? "encoded" : "plain"];
+    const isThorough = 1 - movesLeft / MOVES_PER_SEED < THOROUGH_SHARE[isEncoded(type) ? "encoded" : "plain"];
     const execution = new Execution(type, isThorough);
     const problem = yield* execution.run(moves, generateChoices(random));
-    left -= moves.length;
+    movesLeft -= moves.length;
     counts.updates += execution.updates.length;
     counts.merges += execution.merges;
     if (problem === undefined) continue;
+
     const smaller = isThorough ? execution : yield* shrinkMoves(type, execution, false);
     // The simulator is thorough, and must stop at the same step.
     const repeated = new Execution(type, true);
-    if ((yield* repeated.run(smaller.performed.map(({ move }) => move))) !== undefined)
+    if ((yield* repeated.run(smaller.performed.map(({ move }) => move))) !== undefined) {
       return yield* shrinkMoves(type, repeated, true);
+    }
     throw new Error(
       `a sequence of updates and merges failed, but not when it was repeated: ${problem}. \`value\` and \`encode\` must not change the state, and the type must keep nothing in module-level variables`,
     );
