@@ -8,7 +8,8 @@ export function followedBy<All extends Handlers>(handlers: All, at: number, step
     name,
     (state: unknown, first: unknown, second: unknown, third: unknown) => {
       handler(state, first, second, third);
-      step(state, at === 1 ? first : at === 2 ? second : third);
+      const laterArgument = at === 2 ? second : third;
+      step(state, at === 1 ? first : laterArgument);
     },
   ]);
   return Object.fromEntries(entries);

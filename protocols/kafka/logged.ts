@@ -17,7 +17,10 @@ export function logged({ role, logs, starts, image }: State): LoggedWrite[] | un
 
 export const epochs = ({ partitions }: State): Epochs =>
   Object.fromEntries(
-    Object.entries(partitions).map(([log, own]) => [log, { epoch: own!.leaderEpoch, leads: own!.role === "leader" }]),
+    Object.entries(partitions).map(([log, replica]) => [
+      log,
+      { epoch: replica!.leaderEpoch, leads: replica!.role === "leader" },
+    ]),
   );
 
 const writesOf = ({ records }: Batch) => records;
@@ -27,13 +30,15 @@ export function copies({ logs, partitions, starts }: State, files: CopyFiles): C
   for (const name in logs) {
     if (!isInput(name)) continue;
     const log = logs[name]!;
-    const own = partitions[name];
+    const replica = partitions[name];
     const expired = starts[name] && positionOf(log, starts[name]);
-    places[name] = { log, writesOf, expired, epoch: own?.leaderEpoch, leads: own?.role === "leader" };
+    places[name] = { log, writesOf, expired, epoch: replica?.leaderEpoch, leads: replica?.role === "leader" };
   }
   // A restarted broker has not opened its files yet.
-  for (const name of files.keys())
-    if (logs[name] === undefined && isInput(name) && !name.includes("."))
+  for (const name of files.keys()) {
+    if (logs[name] === undefined && isInput(name) && !name.includes(".")) {
       places[name] = { log: files.get(name)!, writesOf };
+    }
+  }
   return places;
 }

@@ -1,4 +1,8 @@
-/** Figures that need a view of several nodes or clients at once. */
+/**
+ * Figures that need a view of several nodes or clients at once: duplicates, skipped records, lag, and the time that a
+ * partition has no consumer. The observer derives them from events, and emits new events for the metrics. Work in a
+ * transaction is tentative, and counts only when that commits.
+ */
 import { seconds, type Observation, type Observer } from "../../sim/protocol.ts";
 import * as transactions from "./tentative-work.ts";
 
@@ -21,8 +25,10 @@ interface Progress {
   readonly partition: string;
   /** By send. A truncated log reuses offsets, and a producer's retry can store one send at two. */
   readonly processed: Set<number>;
+  /** The highest position that the group has reached. */
   frontier: number;
   lag: number;
+  /** The `source` of the consumer that owns the partition. */
   owner: number | null;
   unownedSince: number | null;
 }
@@ -55,7 +61,11 @@ function progressOf(memory: Memory, group: string, partition: string): Progress 
   return fresh;
 }
 
-function count(memory: Memory, { group, partition, offsets, ids = offsets }: Processed, at: Observation): void {
+function countProcessed(
+  memory: Memory,
+  { group, partition, offsets, ids = offsets }: Processed,
+  at: Observation,
+): void {
   const { processed } = progressOf(memory, group, partition);
   for (const id of ids) {
     at.emit(processed.has(id) ? "record.duplicated" : "record.consumed", { group, partition });
@@ -64,16 +74,19 @@ function count(memory: Memory, { group, partition, offsets, ids = offsets }: Pro
 }
 
 function countEach(memory: Memory, committed: readonly Processed[], at: Observation): void {
-  for (const work of committed) count(memory, work, at);
+  for (const work of committed) countProcessed(memory, work, at);
 }
 
 function onProcessed(memory: Memory, work: Processed, at: Observation): void {
   const progress = progressOf(memory, work.group, work.partition);
   progress.frontier = Math.max(progress.frontier, work.next);
-  if (work.offsets.length > 0)
+  if (work.offsets.length > 0) {
     at.emit((work.age ?? 0) >= seconds(1) ? "backlog.formed" : "backlog.gone", { group: work.group });
-  if (work.tentative !== true) count(memory, work, at);
+  }
+
+  if (work.tentative !== true) countProcessed(memory, work, at);
   else countEach(memory, transactions.onProcessedTentatively(memory.tentative, at.sourceName!, work), at);
+
   if (work.late === undefined || work.offsets.length === 0) return;
   const { windowed } = memory;
   windowed.seen += work.offsets.length;
@@ -132,9 +145,11 @@ export const observer: Observer<Memory> = {
     "partitions.assigned"(memory, { group, partitions }, at) {
       for (const partition of partitions) {
         const progress = progressOf(memory, group, partition);
-        if (progress.unownedSince !== null)
+        if (progress.unownedSince !== null) {
           at.emit("partition.unowned", { group, partition, time: at.timeNs - progress.unownedSince });
-        else at.emit("partition.taken", { group, partition });
+        } else {
+          at.emit("partition.taken", { group, partition });
+        }
         Object.assign(progress, { owner: at.source, unownedSince: null });
       }
     },
@@ -142,8 +157,10 @@ export const observer: Observer<Memory> = {
       const measured = progressOf(memory, group, partition);
       measured.lag = records;
       // The wait for a partition's first consumer counts only if it never ends.
-      if (measured.owner === null && measured.unownedSince === null)
+      if (measured.owner === null && measured.unownedSince === null) {
         at.emit("partition.released", { group, partition });
+      }
+
       let total = 0;
       for (const progress of memory.progress.values()) if (progress.group === group) total += progress.lag;
       at.emit("lag.totalled", { group, records: total });

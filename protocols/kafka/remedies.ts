@@ -17,7 +17,9 @@ function ofBrokers(
     ([option, value]) => [brokerNameOf(option as keyof Options)!, JSON.stringify(value)] as const,
   );
   const [prefix] = servers.flatMap(({ environment }) =>
-    Object.keys(environment).flatMap((one) => /^KAFKA_(CFG_)?(?=(ADVERTISED_)?LISTENERS$)/.exec(one)?.[0] ?? []),
+    Object.keys(environment).flatMap(
+      (variableName) => /^KAFKA_(CFG_)?(?=(ADVERTISED_)?LISTENERS$)/.exec(variableName)?.[0] ?? [],
+    ),
   );
   const variable = (property: string): string => prefix + upperCase(property.replaceAll(".", "_"));
   const command = `Run \`${CONFIGS} --add-config ${edits.at(-1)!.join("=")}\`. A topic's own value overrides it.`;
@@ -43,9 +45,9 @@ const MORE_REPLICAS: Remedy = {
 
 /** Each is named after its properties, which users know better than the options. */
 export function remedies(given: Options, cluster: RemedyCluster): Remedy[] {
-  const { acks, replicationFactor: factor, minInsyncReplicas: least } = given;
+  const { acks, replicationFactor: factor, minInsyncReplicas: minIsr } = given;
   const remedy = (name: string, options: Partial<Options>, advice: Remedy) => ofBrokers(name, options, advice, cluster);
-  const all: (Remedy | false)[] = [
+  const candidates: (Remedy | false)[] = [
     acks !== "all" && {
       name: "acks=all",
       options: { acks: "all" },
@@ -61,7 +63,7 @@ export function remedies(given: Options, cluster: RemedyCluster): Remedy[] {
         MORE_REPLICAS,
       ),
     factor >= 3 &&
-      least < 2 &&
+      minIsr < 2 &&
       remedy(
         "min.insync.replicas=2",
         { minInsyncReplicas: 2 },
@@ -71,7 +73,7 @@ export function remedies(given: Options, cluster: RemedyCluster): Remedy[] {
         },
       ),
     factor >= 3 &&
-      least >= factor &&
+      minIsr >= factor &&
       remedy(`min.insync.replicas=${factor - 1}`, { minInsyncReplicas: factor - 1 }, FEWER_COPIES),
     given.uncleanLeaderElectionEnable &&
       remedy("unclean.leader.election.enable=false", { uncleanLeaderElectionEnable: false }, STAYS_OFFLINE),
@@ -86,5 +88,5 @@ export function remedies(given: Options, cluster: RemedyCluster): Remedy[] {
         },
       ),
   ];
-  return all.filter((one) => one !== false);
+  return candidates.filter((candidate) => candidate !== false);
 }

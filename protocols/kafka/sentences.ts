@@ -28,7 +28,7 @@ const fetchEnding = (isAnswered: unknown): string => (isAnswered ? "It responds.
 export const sentences: Sentences<State, Message> = {
   onMessage: {
     Produce(step, { batches }, from) {
-      const records = batches.map((one) => `${step.count(one.records.length, "record")} for ${one.partition}`);
+      const records = batches.map((batch) => `${step.count(batch.records.length, "record")} for ${batch.partition}`);
       const response = step.sent("ProduceResponse");
       const ending = response && (response.error ? ` It responds with ${response.error}.` : " It acknowledges them.");
       return `${step.self} receives ${step.list(records)} from ${from}.${logChanges(step)}${ending ?? ""}`;

@@ -41,8 +41,9 @@ const lossyRestarts: SwarmAction<Options> = ({ nodes, options, faultsEndMs }, ra
   for (let at = WARM_UP_MS + random.whole(300, 700); at + 500 < faultsEndMs; at += random.whole(600, 1200)) {
     // The other brokers drop out of the ISR first, which leaves this one as the last replica standing.
     const others = nodes.filter((node) => node.startsWith("broker-") && node !== broker);
-    if (random.chance(0.6))
+    if (random.chance(0.6)) {
       faults.push({ at: `${Math.max(WARM_UP_MS, at - random.whole(300, 700))}ms`, for: "750ms", isolate: others });
+    }
     faults.push({
       at: `${at}ms`,
       for: `${random.whole(10, 450)}ms`,

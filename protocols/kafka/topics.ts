@@ -92,8 +92,8 @@ export function replicationFactorOf(partition: string, options: Options): number
 }
 
 export function minIsr(partition: string, options: Options): number {
-  const own = partition === TRANSACTIONS ? options.transactionStateLogMinIsr : undefined;
-  return Math.min(own ?? options.minInsyncReplicas, replicationFactorOf(partition, options));
+  const override = partition === TRANSACTIONS ? options.transactionStateLogMinIsr : undefined;
+  return Math.min(override ?? options.minInsyncReplicas, replicationFactorOf(partition, options));
 }
 
 /** `{ ...table, [name]: item }`, which V8 takes several times as long for. */

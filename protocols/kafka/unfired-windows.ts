@@ -46,7 +46,7 @@ function holderOf({ inputs, active }: Stream, start: number, { length }: OpenWin
 }
 
 function report({ streams, longestDelay }: Memory, at: Observation): void {
-  for (const [consumer, stream] of streams)
+  for (const [consumer, stream] of streams) {
     for (const [start, window] of stream.windows) {
       const delay = at.timeNs - window.endNs;
       if (delay <= 0) continue;
@@ -55,6 +55,7 @@ function report({ streams, longestDelay }: Memory, at: Observation): void {
       if (delay <= Math.max(MIN_OVERDUE, 2 * longestDelay)) continue;
       at.emit(partition === undefined ? "window.waiting" : "window.overdue", { partition });
     }
+  }
 }
 
 export const unfiredWindows: Observer<Memory> = {

@@ -1,4 +1,8 @@
-/** Kafka's work: each consumer group has to process every acknowledged record. */
+/**
+ * Kafka's work: each consumer group has to process every acknowledged record. A record is identified by its key and
+ * value. It is pending for a group from its acknowledgement until the group processes it. A pending record counts as
+ * lost once the group has passed its place in the log, or the log has been truncated there.
+ */
 import type { SucceededOperation, Work, WorkObservation, WorkObserver } from "../../sim/protocol.ts";
 import { placeInLog } from "./batch.ts";
 import type { Options } from "./options.ts";
@@ -67,6 +71,7 @@ function onSent(memory: Memory, { key, value, result }: SucceededOperation, at: 
     if (!memory.sent.has(stream)) memory.sent.set(stream, []);
     memory.sent.get(stream)!.push(record);
   }
+
   for (const [name, group] of memory.groups) {
     at.emit("record.acknowledged", `${name} ${record}`);
     if (group.processed.has(record)) at.emit("record.consumed", `${name} ${record}`);
@@ -77,11 +82,12 @@ function onSent(memory: Memory, { key, value, result }: SucceededOperation, at: 
 
 function onPolled(memory: Memory, { result }: SucceededOperation, at: WorkObservation): void {
   const [[, byKey]] = result as unknown as [["poll", Table<readonly [number, unknown][]>]];
-  for (const [key, records] of Object.entries(byKey))
+  for (const [key, records] of Object.entries(byKey)) {
     for (const [inHistory, value] of records) {
       const { partition, offset } = placeOf(memory, key, inHistory);
       memory.polled.set(`${at.source} ${partition} ${offset}`, recordOf(key, value));
     }
+  }
 }
 
 function advance({ groups }: Memory, group: string, partition: string, offset: number): void {
@@ -96,57 +102,73 @@ function completeEach(memory: Memory, committed: readonly ConsumersWork[], at: W
 function complete(memory: Memory, work: ConsumersWork, at: WorkObservation): void {
   const { consumer, group: name, partition, offsets, skipped = [], next } = work;
   advance(memory, name, partition, next);
+
   const group = memory.groups.get(name);
   for (const offset of [...offsets, ...skipped]) {
     const record = memory.polled.get(`${consumer} ${partition} ${offset}`);
     memory.polled.delete(`${consumer} ${partition} ${offset}`);
     if (record === undefined || group === undefined) continue;
+
     const isSkipped = skipped.includes(offset);
     if (group.processed.has(record) && !isSkipped) at.duplicate?.(`${name} ${record}`);
     if (group.processed.has(record)) continue;
+
     // An upgraded consumer may return to a record that an old one skipped.
-    if (group.pending.delete(record) || group.undecodable.has(record))
+    if (group.pending.delete(record) || group.undecodable.has(record)) {
       at.emit(isSkipped ? "record.undecodable" : "record.consumed", `${name} ${record}`);
-    (isSkipped ? group.undecodable : group.processed).add(record);
+    }
+    const outcomes = isSkipped ? group.undecodable : group.processed;
+    outcomes.add(record);
   }
 }
 
 /** A record behind the group's position was skipped, deleted or truncated. No consumer will return to it. */
 function dropPassed({ groups }: Memory, at: WorkObservation): void {
-  for (const [name, { pending, frontier }] of groups)
-    for (const [record, place] of pending)
-      if (place !== undefined && place.offset < (frontier.get(place.partition) ?? 0))
+  for (const [name, { pending, frontier }] of groups) {
+    for (const [record, place] of pending) {
+      if (place !== undefined && place.offset < (frontier.get(place.partition) ?? 0)) {
         at.emit("records.skipped", `${name} ${record}`);
+      }
+    }
+  }
 }
 
 /** A record without an offset is behind the group's position once a later one of its stream has been processed. */
 function dropOvertaken({ groups, sent, hasGrown }: Memory, at: WorkObservation): void {
   if (hasGrown) return;
-  for (const [name, { pending, processed }] of groups)
+  for (const [name, { pending, processed }] of groups) {
     for (const records of sent.values()) {
       const last = records.findLastIndex((record) => processed.has(record));
-      for (const record of records.slice(0, last + 1))
+      for (const record of records.slice(0, last + 1)) {
         if (pending.has(record)) at.emit("record.dropped", `${name} ${record}`);
+      }
     }
+  }
 }
 
-/** For a run without the record of copies. A later leader may have stored another record at the same offset, so the epoch must match. */
+/**
+ * For a run that does not track which replicas have each write. A later leader may have stored another record at the
+ * same offset, so the epoch must match.
+ */
 function dropTruncated({ groups }: Memory, first: Place & { readonly records: number }, at: WorkObservation): void {
-  for (const [name, { pending }] of groups)
+  for (const [name, { pending }] of groups) {
     for (const [record, place] of pending) {
       if (place?.partition !== first.partition || place.leaderEpoch !== first.leaderEpoch) continue;
-      if (place.offset >= first.offset && place.offset < first.offset + first.records)
+      if (place.offset >= first.offset && place.offset < first.offset + first.records) {
         at.emit("log.truncated", `${name} ${record}`);
+      }
     }
+  }
 }
 
 const observer: WorkObserver<Memory, Options> = {
   begin(options, clients) {
-    const names = clients.filter((client) => client.startsWith("consumer-")).map((one) => groupOf(one, options));
+    const names = clients.filter((client) => client.startsWith("consumer-")).map((client) => groupOf(client, options));
     if (names.length === 0) return undefined;
     const groups = new Map<string, Group>();
-    for (const name of names)
+    for (const name of names) {
       groups.set(name, { pending: new Map(), processed: new Set(), undecodable: new Set(), frontier: new Map() });
+    }
     const { partitions, acks } = options;
     return {
       partitions,

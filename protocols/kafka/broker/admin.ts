@@ -5,10 +5,13 @@ import { partitionCount } from "../topics.ts";
 
 export function onCreatePartitions(state: State, request: Request, ctx: Node): void {
   if (ctx.role !== "broker") return ctx.reply(request, { type: "redirect", to: ctx.pick(ctx.nodesOf("broker")) });
-  const [count, current] = [request.value as number, partitionCount(state.image.partitions, ctx.options)];
+  const count = request.value as number;
+  const current = partitionCount(state.image.partitions, ctx.options);
   // A retry may find that its first attempt has succeeded.
-  if (count < current || (count === current && request.attempt === 1))
+  if (count < current || (count === current && request.attempt === 1)) {
     return ctx.reply(request, { type: "fail", error: `orders already has ${current} partitions` });
+  }
+
   state.commands = [...state.commands.filter(({ operation }) => operation !== request.operation), request];
   for (const controller of ctx.nodesOf("controller")) ctx.send(controller, { type: "CreatePartitions", count });
   completeCommands(state, ctx);

@@ -1,4 +1,7 @@
-/** How a leader serves fetches. Each covers all of the sender's partitions on this broker, and waits for records. */
+/**
+ * How a leader serves fetches. Each covers all of the sender's partitions on this broker. A fetch that finds no records
+ * is parked until some arrive or its wait ends (a long poll). Each sender has at most one parked fetch.
+ */
 import type { NodeId } from "../../../sim/protocol.ts";
 import { endOf, epochEnd, readBatches, type EpochEnd } from "../batch.ts";
 import type { FetchedData, Of, ReplicaData, ReplicaPosition } from "../messages.ts";
@@ -33,26 +36,26 @@ export function onReplicaFetch(state: State, fetch: Of<"ReplicaFetch">, follower
     diverges ||= diverging !== undefined;
     if (ctx.rules.provesProgress(diverging)) recordFetch(state, partition, follower, fetch, ctx);
   }
+
   if (diverges) respond(state, follower, fetch, ctx);
-  else serve(state, follower, fetch, ctx);
+  else respondOrPark(state, follower, fetch, ctx);
 }
 
 export function onFetch(state: State, fetch: Of<"Fetch">, client: string, ctx: Node): void {
-  if (fetch.waits) serve(state, client, fetch, ctx);
+  if (fetch.waits) respondOrPark(state, client, fetch, ctx);
   else respond(state, client, fetch, ctx);
 }
 
-function serve(state: State, to: string, fetch: Fetch, ctx: Node): void {
+function respondOrPark(state: State, to: string, fetch: Fetch, ctx: Node): void {
   if (hasData(state, fetch, ctx)) return respond(state, to, fetch, ctx);
-  const earlier = state.parked.find((one) => one.to === to);
+
+  const earlier = state.parked.find((parked) => parked.to === to);
   if (earlier === undefined) state.parked = [...state.parked, { to, fetch }];
   else if (earlier.fetch.id > fetch.id) return;
-  else state.parked = state.parked.map((one) => (one === earlier ? { to, fetch } : one));
-  ctx.setTimer(
-    "fetchWait",
-    fetch.type === "ReplicaFetch" ? replicaFetchWait(ctx.options) : ctx.options.fetchMaxWait,
-    to,
-  );
+  else state.parked = state.parked.map((parked) => (parked === earlier ? { to, fetch } : parked));
+
+  const wait = fetch.type === "ReplicaFetch" ? replicaFetchWait(ctx.options) : ctx.options.fetchMaxWait;
+  ctx.setTimer("fetchWait", wait, to);
 }
 
 /** Answers the waiting fetches that have data now. It runs after each handler that may append or commit. */
@@ -61,9 +64,9 @@ export function completeFetches(state: State, ctx: Node): void {
 }
 
 export function completeFetch(state: State, ctx: Node, to: string): void {
-  const fetch = state.parked.find((one) => one.to === to)?.fetch;
+  const fetch = state.parked.find((parked) => parked.to === to)?.fetch;
   if (fetch === undefined) return;
-  state.parked = state.parked.filter((one) => one.to !== to);
+  state.parked = state.parked.filter((parked) => parked.to !== to);
   ctx.cancelTimer("fetchWait", to);
   respond(state, to, fetch, ctx);
 }
@@ -72,23 +75,28 @@ function hasData(state: State, fetch: Fetch, ctx: Node): boolean {
   if (fetch.type === "ReplicaFetch") {
     for (const partition in fetch.partitions) {
       const position = fetch.partitions[partition]!;
-      if (state.ends[partition]! > position.offset && ctx.rules.isInLeaderEpoch(state, partition, position))
+      if (state.ends[partition]! > position.offset && ctx.rules.isInLeaderEpoch(state, partition, position)) {
         return true;
+      }
     }
     return false;
   }
+
   for (const partition in fetch.offsets) {
     const from = startOf(state, partition, fetch, ctx);
     if (from === undefined) continue;
-    if (from !== fetch.offsets[partition] || from < ctx.rules.readableEnd(state, partition, ctx)) return true;
+    const isReset = from !== fetch.offsets[partition];
+    if (isReset || from < ctx.rules.readableEnd(state, partition, ctx)) return true;
   }
   return false;
 }
 
 function respond(state: State, to: string, fetch: Fetch, ctx: Node): void {
   const { id } = fetch;
-  if (fetch.type === "ReplicaFetch")
+  if (fetch.type === "ReplicaFetch") {
     return ctx.send(to, { type: "ReplicaFetchResponse", id, partitions: replicaData(state, fetch, ctx) });
+  }
+
   const partitions: MutableTable<FetchedData> = {};
   let moved = false;
   for (const partition in fetch.offsets) {
@@ -108,6 +116,7 @@ function replicaData(state: State, fetch: Of<"ReplicaFetch">, ctx: Node): Mutabl
     const position = fetch.partitions[partition]!;
     if (!ctx.rules.isInLeaderEpoch(state, partition, position)) continue;
     const { leaderEpoch, offset, lastEpoch } = position;
+
     const end = state.ends[partition]!;
     const highWatermark = state.highWatermarks[partition]!;
     const diverging = ctx.rules.findDivergence(state, partition, position);
@@ -134,14 +143,22 @@ function startOf(state: State, partition: string, fetch: Of<"Fetch">, ctx: Node)
   const offset = fetch.offsets[partition]!;
   const start = state.starts[partition]!;
   if (offset >= start && offset <= state.ends[partition]!) return offset;
+
   if (fetch.reset !== "latest") return start;
   return knowsEnd(state, partition) ? Math.max(start, ctx.rules.readableEnd(state, partition, ctx)) : undefined;
 }
 
 function consumerData(state: State, partition: string, offset: number, from: number, ctx: Node): FetchedData {
   const readable = ctx.rules.readableEnd(state, partition, ctx);
-  const all = from < readable ? readBatches(state.logs[partition]!, from, readable) : [];
+  const stored = from < readable ? readBatches(state.logs[partition]!, from, readable) : [];
   const aborted = ctx.options.isolationLevel === "read_committed" ? state.aborted[partition] : undefined;
-  const batches = all.filter((batch) => batch.records.length > 0 && aborted?.get(batch.offset) === undefined);
-  return { offset, from, batches, next: Math.max(from, endOf(all.at(-1))), readable, logEnd: state.ends[partition]! };
+  const batches = stored.filter((batch) => batch.records.length > 0 && aborted?.get(batch.offset) === undefined);
+  return {
+    offset,
+    from,
+    batches,
+    next: Math.max(from, endOf(stored.at(-1))),
+    readable,
+    logEnd: state.ends[partition]!,
+  };
 }

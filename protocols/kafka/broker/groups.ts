@@ -1,6 +1,9 @@
 /**
  * The group coordinator, for Kafka's classic protocol. It runs the assignor itself, so JoinGroup and SyncGroup are one
  * request here. Each generation is committed to the offsets topic before any member learns of it.
+ *
+ * A rebalance collects a JoinGroup from every member in `joined`. It completes with a new generation when all have
+ * joined, or when its timer fires. A member's `answered` is the id of the JoinGroup that got its assignment.
  */
 import type { Member } from "../batch.ts";
 import type { ErrorCode, Membership, Of } from "../messages.ts";
@@ -26,16 +29,18 @@ export function loadGroups(state: State, ctx: Node): void {
     applyOffsets(state, batch);
     if (batch.entry?.type !== "group") continue;
     const { group, generation, members } = batch.entry;
-    state.groups[group] = { generation, members, rebalance: null, ...grown(batch.entry) };
+    state.groups[group] = { generation, members, rebalance: null, ...partitionsIfGrown(batch.entry) };
   }
-  for (const [name, { members }] of Object.entries(state.groups))
+
+  for (const [name, { members }] of Object.entries(state.groups)) {
     for (const member in members) renewSession(name, member, ctx);
+  }
   ctx.setTimer("lag", ctx.options.lagInterval);
   ctx.setTimer("expireOffsets", ctx.options.offsetsRetentionCheckInterval);
 }
 
 /** The field that is present only once the topic has grown. */
-const grown = ({ partitions }: { readonly partitions?: number }): { partitions?: number } =>
+const partitionsIfGrown = ({ partitions }: { readonly partitions?: number }): { partitions?: number } =>
   partitions === undefined ? {} : { partitions };
 
 const renewSession = (group: string, member: string, ctx: Node): void =>
@@ -61,19 +66,26 @@ export function onHeartbeat(state: State, request: Of<"Heartbeat">, client: stri
 export function onJoinGroup(state: State, request: Of<"JoinGroup">, client: string, ctx: Node): void {
   const { id, group: name, member, generation, owned } = request;
   const error = checkMembership(state, request);
-  if (error === "NOT_LEADER_OR_FOLLOWER" || (error === "UNKNOWN_MEMBER_ID" && generation >= 0))
+  const isRemovedMember = error === "UNKNOWN_MEMBER_ID" && generation >= 0;
+  if (error === "NOT_LEADER_OR_FOLLOWER" || isRemovedMember) {
     return ctx.send(client, { type: "JoinGroupResponse", id, error, generation, assignment: [], members: [] });
+  }
+
   renewSession(name, member, ctx);
-  const known = state.groups[name]?.members[member];
-  if (known !== undefined && id <= known.answered) return sendAssignment(state, name, member, ctx);
-  if (known === undefined && admit(state, request, client, ctx)) return;
-  startRebalance(state, name, `${client} ${known === undefined ? "joined" : "rejoined"}`, ctx);
+  const existing = state.groups[name]?.members[member];
+  if (existing !== undefined && id <= existing.answered) return sendAssignment(state, name, member, ctx);
+  if (existing === undefined && admit(state, request, client, ctx)) return;
+
+  startRebalance(state, name, `${client} ${existing === undefined ? "joined" : "rejoined"}`, ctx);
   const group = state.groups[name]!;
   const rebalance = group.rebalance!;
   if (rebalance.joined[member]?.id === id) return;
   state.groups[name] = {
     ...group,
-    rebalance: { ...rebalance, joined: { ...rebalance.joined, [member]: { id, owned, ...grown(request) } } },
+    rebalance: {
+      ...rebalance,
+      joined: { ...rebalance.joined, [member]: { id, owned, ...partitionsIfGrown(request) } },
+    },
   };
   maybeCompleteRebalance(state, name, ctx);
 }
@@ -86,11 +98,13 @@ function admit(state: State, { id, group: name, member }: Of<"JoinGroup">, clien
   const assigned = Object.values(group.members).flatMap(({ assignment }) => assignment);
   const isSettled = group.rebalance === null && assigned.length === (group.partitions ?? ctx.options.partitions);
   const inherited = replaced !== undefined && isSettled ? group.members[replaced]!.assignment : undefined;
+
   const added = { client, assignment: inherited ?? [], answered: inherited === undefined ? 0 : id };
   const members = { ...omit(group.members, replaced ?? ""), [member]: added };
   state.groups[name] = { ...group, members };
   if (Object.keys(group.members).length === 0) startRebalance(state, name, `${client} joined`, ctx, true);
   if (inherited === undefined) return false;
+
   ctx.sometimes("a static member returns without a rebalance");
   saveGroup(state, name, ctx);
   sendAssignment(state, name, member, ctx);
@@ -107,19 +121,24 @@ function startRebalance(state: State, name: string, reason: string, ctx: Node, i
 
 function maybeCompleteRebalance(state: State, name: string, ctx: Node): void {
   const { members, rebalance } = state.groups[name]!;
-  const waiting = Object.keys(members);
-  if (rebalance === null || (rebalance.initial !== null && waiting.length > 0)) return;
-  if (waiting.every((member) => member in rebalance.joined)) completeRebalance(state, name, ctx);
+  const memberIds = Object.keys(members);
+  if (rebalance === null) return;
+  const isInInitialDelay = rebalance.initial !== null && memberIds.length > 0;
+  if (isInInitialDelay) return;
+  if (memberIds.every((member) => member in rebalance.joined)) completeRebalance(state, name, ctx);
 }
 
 /** The initial delay starts again if more members joined during it. Otherwise, those that have not joined are dropped. */
 export function onRebalanceTimer(state: State, ctx: Node, name: string): void {
   const group = state.groups[name];
   if (group === undefined || group.rebalance === null) return;
+
   const { rebalance } = group;
   const size = Object.keys(group.members).length;
   const hasTime = ctx.now - rebalance.startedAt < ctx.options.maxPollInterval;
-  if (rebalance.initial === null || size <= rebalance.initial || !hasTime) return completeRebalance(state, name, ctx);
+  const hasNewMembers = rebalance.initial !== null && size > rebalance.initial;
+  if (!hasNewMembers || !hasTime) return completeRebalance(state, name, ctx);
+
   state.groups[name] = { ...group, rebalance: { ...rebalance, initial: size } };
   ctx.setTimer("rebalance", ctx.options.groupInitialRebalanceDelay, name);
 }
@@ -129,9 +148,10 @@ function completeRebalance(state: State, name: string, ctx: Node): void {
   const { joined, startedAt } = group.rebalance!;
   const present = Object.keys(group.members).filter((member) => member in joined);
   const owned = Object.fromEntries(present.map((member) => [member, joined[member]!.owned]));
+
   const assignor = ctx.options.partitionAssignmentStrategy === "range" ? assignRanges : assignSticky;
-  const known = [group, ...Object.values(joined)].map(({ partitions = 0 }) => partitions);
-  const partitions = Math.max(ctx.options.partitions, ...known);
+  const partitionCounts = [group, ...Object.values(joined)].map(({ partitions = 0 }) => partitions);
+  const partitions = Math.max(ctx.options.partitions, ...partitionCounts);
   const assignment = ctx.rules.withholdMoving(assignor(inputPartitions(partitions), owned), owned);
   const members: Table<Member> = Object.fromEntries(
     present.map((id) => [
@@ -139,6 +159,7 @@ function completeRebalance(state: State, name: string, ctx: Node): void {
       { client: group.members[id]!.client, assignment: assignment[id]!, answered: joined[id]!.id },
     ]),
   );
+
   const generation = group.generation + 1;
   state.groups[name] = {
     generation,
@@ -147,6 +168,7 @@ function completeRebalance(state: State, name: string, ctx: Node): void {
     ...(partitions > ctx.options.partitions && { partitions }),
   };
   ctx.cancelTimer("rebalance", name);
+
   saveGroup(state, name, ctx);
   for (const member of present) sendAssignment(state, name, member, ctx);
   const time = Math.max(0, ctx.now - startedAt);
@@ -155,7 +177,7 @@ function completeRebalance(state: State, name: string, ctx: Node): void {
 
 function saveGroup(state: State, group: string, ctx: Node): void {
   const { generation, members } = state.groups[group]!;
-  const entry = { type: "group", group, generation, members, ...grown(state.groups[group]!) } as const;
+  const entry = { type: "group", group, generation, members, ...partitionsIfGrown(state.groups[group]!) } as const;
   applyOffsets(state, appendAsLeader(state, OFFSETS, { records: [], entry }, ctx));
 }
 
@@ -168,7 +190,7 @@ function sendAssignment(state: State, name: string, member: string, ctx: Node): 
     error: "",
     generation,
     assignment,
-    ...grown(state.groups[name]!),
+    ...partitionsIfGrown(state.groups[name]!),
   } as const;
   whenCommitted(state, OFFSETS, client, { ...response, members: Object.keys(members) }, ctx);
 }

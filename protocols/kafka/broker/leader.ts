@@ -1,4 +1,8 @@
-/** A partition's leader: appends, the ISR and the high watermark. After Kafka's Partition.scala and Replica.scala. */
+/**
+ * A partition's leader: appends, the in-sync replicas (ISR) and the high watermark. After Kafka's Partition.scala and
+ * Replica.scala. The high watermark is the lowest log end in the ISR, and the records below it are committed. A fetch
+ * shows a follower's log end. The leader only proposes changes of the ISR, one at a time, and the controller decides.
+ */
 import type { NodeId, Value } from "../../../sim/protocol.ts";
 import type { Batch, Contents, Proposal } from "../batch.ts";
 import type { Message, Of } from "../messages.ts";
@@ -14,6 +18,7 @@ export function appendAsLeader(state: State, partition: string, contents: Conten
   const end = state.ends[partition]!;
   if (isFlushing) ctx.disk.sync({ partition, epoch, end });
   else state.settledEnds[partition] = end;
+
   trackBatch(state, partition, batch, ctx);
   advanceHighWatermark(state, partition, ctx);
   return batch;
@@ -54,11 +59,14 @@ export const mayCommit = (state: State, partition: string, ctx: Node): boolean =
 
 export function advanceHighWatermark(state: State, partition: string, ctx: Node): void {
   if (!ctx.rules.mayCommit(state, partition, ctx)) return;
+
   const progress = state.progress[partition]!;
   let highWatermark = state.settledEnds[partition]!;
-  for (const replica of ctx.rules.maximalIsr(state, partition))
+  for (const replica of ctx.rules.maximalIsr(state, partition)) {
     if (replica !== ctx.self) highWatermark = Math.min(highWatermark, progress[replica]?.end ?? 0);
+  }
   if (highWatermark <= state.highWatermarks[partition]!) return;
+
   state.highWatermarks[partition] = highWatermark;
   advanceLastStableOffset(state, partition);
   const deferred = state.deferred[partition] ?? [];
@@ -96,14 +104,20 @@ export function recordFetch(
   const { offset, leaderEpoch } = fetch.partitions[partition]!;
   const { brokerEpoch, id: fetchId } = fetch;
   const before = state.progress[partition]![follower];
-  if (before !== undefined && (brokerEpoch - before.brokerEpoch || fetchId - before.fetchId) <= 0) return;
+  if (before !== undefined) {
+    const order = brokerEpoch - before.brokerEpoch || fetchId - before.fetchId;
+    if (order <= 0) return; // This fetch is a duplicate, or was overtaken.
+  }
+
   const leaderEnd = state.ends[partition]!;
   const { now } = ctx;
   const caughtUp = caughtUpAt(before, offset, leaderEnd, state.leading[partition]!.since, now);
   const progress = { end: offset, brokerEpoch, fetchId, caughtUpAt: caughtUp, fetchedAt: now, leaderEnd };
   state.progress[partition] = withItem(state.progress[partition], follower, progress);
-  if (state.fetchEpochs[partition]![follower] !== leaderEpoch)
+  if (state.fetchEpochs[partition]![follower] !== leaderEpoch) {
     state.fetchEpochs[partition] = withItem(state.fetchEpochs[partition], follower, leaderEpoch);
+  }
+
   maybeExpandIsr(state, partition, follower, progress, ctx);
   if (offset > state.highWatermarks[partition]!) advanceHighWatermark(state, partition, ctx);
 }
@@ -144,8 +158,11 @@ export function onShrinkIsrTimer(state: State, ctx: Node): void {
     const { isr } = state.partitions[partition]!;
     const lagOf = (replica: NodeId): number => ctx.now - (progress[replica]?.caughtUpAt ?? since);
     const isBehind = (replica: NodeId): boolean => progress[replica]?.end !== state.ends[partition];
-    const lagging = isr.filter((one) => one !== ctx.self && isBehind(one) && lagOf(one) > replicaLagTimeMax);
+    const lagging = isr.filter(
+      (replica) => replica !== ctx.self && isBehind(replica) && lagOf(replica) > replicaLagTimeMax,
+    );
     if (lagging.length === 0) continue;
+
     for (const follower of lagging) ctx.emit("follower.lagged", { partition, follower, time: lagOf(follower) });
     const remaining = isr.filter((replica) => !lagging.includes(replica));
     proposeIsr(state, partition, remaining, ctx);

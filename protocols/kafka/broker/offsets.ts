@@ -1,4 +1,7 @@
-/** The group coordinator's committed offsets, and the lag that follows from them. */
+/**
+ * The group coordinator's committed offsets, and the lag that follows from them. A commit is a record in the offsets
+ * topic, and `state.offsets` is derived from that log. A commit in a transaction waits in `pendingOffsets`.
+ */
 import { positionOf, type Batch } from "../batch.ts";
 import type { ErrorCode, Of } from "../messages.ts";
 import type { Node, State } from "../state.ts";
@@ -12,6 +15,7 @@ export function applyOffsets(state: State, { entry, producer, marker, time }: Ba
     state.offsets[group] = { ...state.offsets[group], ...offsets };
     state.committedAt[group] = time;
   };
+
   if (marker !== undefined) {
     const pending = state.pendingOffsets[marker.id];
     if (pending !== undefined && marker.outcome === "commit") commit(pending);
@@ -19,8 +23,11 @@ export function applyOffsets(state: State, { entry, producer, marker, time }: Ba
   } else if (entry?.type === "offsets") {
     if (producer === undefined) commit(entry);
     else state.pendingOffsets[producer.id] = entry;
-  } else if (entry?.type === "group") state.changedAt[entry.group] = time;
-  else if (entry?.type === "expiry") state.offsets[entry.group] = {};
+  } else if (entry?.type === "group") {
+    state.changedAt[entry.group] = time;
+  } else if (entry?.type === "expiry") {
+    state.offsets[entry.group] = {};
+  }
 }
 
 export function loadInitialOffsets(state: State, { options }: Node): void {
@@ -43,6 +50,7 @@ export function onExpireOffsetsTimer(state: State, ctx: Node): void {
     if (since === undefined || ctx.now - since < ctx.options.offsetsRetention) continue;
     const isPending = Object.values(state.pendingOffsets).some((pending) => pending.group === group);
     if (isPending || Object.keys(state.offsets[group] ?? {}).length === 0) continue;
+
     applyOffsets(state, appendAsLeader(state, OFFSETS, { records: [], entry: { type: "expiry", group } }, ctx));
     ctx.emit("offsets.expired", { group, members: Object.keys(members).length });
   }
@@ -51,13 +59,16 @@ export function onExpireOffsetsTimer(state: State, ctx: Node): void {
 export function onOffsetCommit(state: State, request: Of<"OffsetCommit">, client: string, ctx: Node): void {
   const { id, group, generation, member, offsets, producer } = request;
   if (request.leaves === true) ctx.send(ctx.self, { type: "LeaveGroup", group, member, generation });
+
   let error: ErrorCode = ctx.rules.checkCommitter(state, request);
-  if (error === "" && producer && ctx.rules.isFencedProducer(state.producers[OFFSETS]![producer.id], producer))
+  if (error === "" && producer && ctx.rules.isFencedProducer(state.producers[OFFSETS]![producer.id], producer)) {
     error = "INVALID_PRODUCER_EPOCH";
+  }
   if (error !== "") {
     if (error !== "NOT_LEADER_OR_FOLLOWER") ctx.emit("commit.rejected", { group, consumer: client, error });
     return ctx.send(client, { type: "OffsetCommitResponse", id, error });
   }
+
   const entry = { type: "offsets", group, generation, member, offsets } as const;
   applyOffsets(state, appendAsLeader(state, OFFSETS, { records: [], entry, ...(producer && { producer }) }, ctx));
   whenCommitted(state, OFFSETS, client, { type: "OffsetCommitResponse", id, error }, ctx);
@@ -68,10 +79,12 @@ export function onOffsetFetch(state: State, request: Of<"OffsetFetch">, client: 
   const { id, group, partitions } = request;
   const response = { type: "OffsetFetchResponse", id, error: "", offsets: {} } as const;
   if (state.leading[OFFSETS] === undefined) return ctx.send(client, { ...response, error: "NOT_LEADER_OR_FOLLOWER" });
+
   const isUnstable = Object.values(state.pendingOffsets).some(
     (pending) => pending.group === group && partitions.some((partition) => partition in pending.offsets),
   );
   if (isUnstable) return ctx.send(client, { ...response, error: "UNSTABLE_OFFSET_COMMIT" });
+
   const offsets = Object.fromEntries(
     partitions.map((partition) => [partition, state.offsets[group]?.[partition] ?? -1]),
   );
@@ -86,11 +99,15 @@ export function onLagTimer(state: State, ctx: Node): void {
     const byLeader: MutableTable<MutableTable<number>> = {};
     for (const partition of inputPartitions(partitionCount(state.image.partitions, ctx.options))) {
       const leader = state.image.partitions[partition]?.leader ?? NO_LEADER;
-      if (leader !== NO_LEADER) (byLeader[leader] ??= {})[partition] = state.offsets[group]?.[partition] ?? 0;
+      if (leader === NO_LEADER) continue;
+      byLeader[leader] ??= {};
+      byLeader[leader][partition] = state.offsets[group]?.[partition] ?? 0;
     }
+
     const committedAt = state.committedAt[group] ?? 0;
-    for (const [leader, offsets] of Object.entries(byLeader))
+    for (const [leader, offsets] of Object.entries(byLeader)) {
       ctx.send(leader, { type: "MeasureLag", group, offsets, committedAt });
+    }
   }
 }
 

@@ -17,6 +17,7 @@ function handleInOrder(state: State, client: string, first: number, requests: Of
     next += 1;
     for (const batch of request.batches) produce(state, batch, request.id, client, ctx);
   }
+
   const early = requests.filter(({ id }) => id > next);
   // With acks=0 the producer never learns that a request was lost, so the broker must stop waiting for it.
   const startsWaiting = early.length > 0 && (next > first || requests.length === 1);
@@ -33,9 +34,12 @@ function produce(state: State, batch: ProducedBatch, id: number, client: string,
   const { partition, records } = batch;
   const result = append(state, batch, ctx);
   const { acks } = ctx.options;
-  if (acks === "0")
-    return result === "NOT_LEADER_OR_FOLLOWER" ? ctx.send(client, failure(id, partition, result)) : undefined;
+  if (acks === "0") {
+    if (result === "NOT_LEADER_OR_FOLLOWER") ctx.send(client, failure(id, partition, result));
+    return;
+  }
   if (typeof result !== "number") return ctx.send(client, failure(id, partition, result));
+
   const response = { type: "ProduceResponse", id, partition, offset: result, error: "" } as const;
   if (acks === "1") ctx.send(client, response);
   else whenCommitted(state, partition, client, response, ctx, result + records.length);

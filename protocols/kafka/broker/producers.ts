@@ -1,4 +1,8 @@
-/** What a leader derives from its log about producers: epochs, sequence numbers and open transactions (KIP-98). */
+/**
+ * What a leader derives from its log about producers: epochs, sequence numbers and open transactions (KIP-98).
+ * For each partition, `producers` has each producer's epoch and latest batches, by which it recognizes a retry.
+ * `unstable` lists the transactions whose marker is not committed, and `aborted` the offsets of aborted batches.
+ */
 import { SortedMap } from "../../../sim/protocol.ts";
 import type { Batch, Marker, Producer } from "../batch.ts";
 import { DEDUPLICATED_BATCHES } from "../options.ts";
@@ -19,9 +23,11 @@ export function trackBatch(state: State, partition: string, batch: Batch, ctx: N
   const { producer, marker, offset, records } = batch;
   if (marker !== undefined) return trackMarker(state, partition, marker, offset);
   if (producer === undefined) return;
+
   const { id, epoch, sequence } = producer;
   if (producer.transaction > 0) trackTransaction(state, partition, id, offset);
   if (sequence < 0) return;
+
   const before = state.producers[partition]![id];
   const earlier = before?.epoch === epoch ? before.recent : [];
   const recent = [...earlier, { sequence, count: records.length, offset }].slice(-ctx.rules.deduplicatedBatches());
@@ -30,23 +36,31 @@ export function trackBatch(state: State, partition: string, batch: Batch, ctx: N
 
 function trackTransaction(state: State, partition: string, id: string, offset: number): void {
   const unstable = state.unstable[partition]!;
-  const open = unstable.find((one) => one.id === id && one.markerAt === null);
+  const open = unstable.find((transaction) => transaction.id === id && transaction.markerAt === null);
   state.unstable[partition] =
     open === undefined
       ? [...unstable, { id, batches: [offset], markerAt: null }]
-      : unstable.map((one) => (one === open ? { ...open, batches: [...open.batches, offset] } : one));
+      : unstable.map((transaction) =>
+          transaction === open ? { ...open, batches: [...open.batches, offset] } : transaction,
+        );
 }
 
 function trackMarker(state: State, partition: string, { id, epoch, outcome }: Marker, offset: number): void {
-  if (state.producers[partition]![id]?.epoch !== epoch)
+  if (state.producers[partition]![id]?.epoch !== epoch) {
     state.producers[partition] = withItem(state.producers[partition], id, { epoch, recent: [] });
-  const open = state.unstable[partition]!.find((one) => one.id === id && one.markerAt === null);
+  }
+
+  const open = state.unstable[partition]!.find((transaction) => transaction.id === id && transaction.markerAt === null);
   if (open === undefined) return;
-  state.unstable[partition] = state.unstable[partition]!.map((one) =>
-    one === open ? { ...open, markerAt: offset } : one,
+  state.unstable[partition] = state.unstable[partition]!.map((transaction) =>
+    transaction === open ? { ...open, markerAt: offset } : transaction,
   );
-  if (outcome === "abort")
-    state.aborted[partition] = open.batches.reduce((all, batch) => all.set(batch, true), state.aborted[partition]!);
+  if (outcome === "abort") {
+    state.aborted[partition] = open.batches.reduce(
+      (aborted, batch) => aborted.set(batch, true),
+      state.aborted[partition]!,
+    );
+  }
 }
 
 /** The first offset of the oldest transaction whose marker is not committed, or else the high watermark. */
@@ -73,6 +87,7 @@ export function checkSequence(
 ): number | "next" | "gap" {
   const recent = known?.epoch === epoch ? known.recent : [];
   const last = recent.at(-1);
-  if (sequence === (last === undefined ? 0 : last.sequence + last.count)) return "next";
+  const nextSequence = last === undefined ? 0 : last.sequence + last.count;
+  if (sequence === nextSequence) return "next";
   return recent.find((batch) => batch.sequence === sequence)?.offset ?? "gap";
 }

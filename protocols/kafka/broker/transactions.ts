@@ -1,6 +1,9 @@
 /**
  * The transaction coordinator (KIP-98). Every transaction ends with a new producer epoch (KIP-890). Its decision is
  * committed to the transaction log before any marker is written.
+ *
+ * A transaction is Empty, then Ongoing once it has partitions, Prepare once it is decided, and Complete when every
+ * partition has committed its marker.
  */
 import type { Outcome, Transaction } from "../batch.ts";
 import type { ErrorCode, Of } from "../messages.ts";
@@ -13,8 +16,9 @@ import { applyOffsets } from "./offsets.ts";
 const UNUSED: Transaction = { epoch: -1, owner: "", status: "Empty", partitions: [], startedAt: 0, ended: null };
 
 export function loadTransactions(state: State, ctx: Node): void {
-  for (const { entry } of state.logs[TRANSACTIONS]!)
+  for (const { entry } of state.logs[TRANSACTIONS]!) {
     if (entry?.type === "transaction") state.transactions[entry.id] = entry.transaction;
+  }
   ctx.setTimer("abortTransactions", ctx.options.transactionCleanupInterval);
   for (const id in state.transactions) writeMarkers(state, ctx, id);
 }
@@ -30,7 +34,7 @@ export const epochAfterTransaction = (epoch: number): number => epoch + 1;
 /** A new producer fences every earlier one that has the same transactional id. */
 export const epochAfterInit = (epoch: number): number => epoch + 1;
 
-function end(state: State, id: string, outcome: Outcome, ctx: Node): void {
+function endTransaction(state: State, id: string, outcome: Outcome, ctx: Node): void {
   const transaction = state.transactions[id]!;
   const { epoch, partitions, startedAt } = transaction;
   const status = partitions.length === 0 ? "Complete" : "Prepare";
@@ -40,11 +44,10 @@ function end(state: State, id: string, outcome: Outcome, ctx: Node): void {
     { ...transaction, epoch: ctx.rules.epochAfterTransaction(epoch), status, ended: { epoch, outcome } },
     ctx,
   );
-  if (status === "Prepare")
-    ctx.emit(`transaction.${outcome === "commit" ? "committed" : "aborted"}`, {
-      id,
-      time: Math.max(0, ctx.now - startedAt),
-    });
+  if (status === "Prepare") {
+    const event = outcome === "commit" ? "transaction.committed" : "transaction.aborted";
+    ctx.emit(event, { id, time: Math.max(0, ctx.now - startedAt) });
+  }
   writeMarkers(state, ctx, id);
 }
 
@@ -52,12 +55,14 @@ function end(state: State, id: string, outcome: Outcome, ctx: Node): void {
 export function writeMarkers(state: State, ctx: Node, id: string): void {
   const transaction = state.transactions[id];
   if (transaction?.status !== "Prepare") return;
+
   ctx.setTimer("markers", 2 * replicaFetchWait(ctx.options), id);
   const marker = { id, epoch: transaction.epoch, outcome: transaction.ended!.outcome };
   for (const partition of transaction.partitions) {
     const leader = state.image.partitions[partition]?.leader ?? NO_LEADER;
-    if (leader !== NO_LEADER)
+    if (leader !== NO_LEADER) {
       whenCommitted(state, TRANSACTIONS, leader, { type: "WriteTxnMarker", partition, marker }, ctx);
+    }
   }
 }
 
@@ -84,6 +89,7 @@ export function onMarkerWritten(
 ): void {
   const transaction = state.transactions[marker.id];
   if (transaction?.status !== "Prepare" || transaction.epoch !== marker.epoch) return;
+
   const partitions = transaction.partitions.filter((other) => other !== partition);
   if (partitions.length > 0) state.transactions[marker.id] = { ...transaction, partitions };
   else save(state, marker.id, { ...transaction, status: "Complete", partitions }, ctx);
@@ -99,7 +105,7 @@ export function onAbortTimer(state: State, ctx: Node): void {
   for (const [id, transaction] of Object.entries(state.transactions)) {
     if (!ctx.rules.hasExpired(transaction, ctx)) continue;
     ctx.emit("transaction.expired", { id, time: ctx.now - transaction.startedAt });
-    end(state, id, "abort", ctx);
+    endTransaction(state, id, "abort", ctx);
   }
 }
 
@@ -111,12 +117,15 @@ export function onInitProducerId(
   ctx: Node,
 ): void {
   const response = { type: "InitProducerIdResponse", id, error: "", epoch: -1 } as const;
-  if (state.leading[TRANSACTIONS] === undefined)
+  if (state.leading[TRANSACTIONS] === undefined) {
     return ctx.send(client, { ...response, error: "NOT_LEADER_OR_FOLLOWER" });
+  }
+
   if (state.transactions[transactionalId]?.status === "Ongoing") {
     state.transactions[transactionalId] = { ...state.transactions[transactionalId], owner: client };
-    end(state, transactionalId, "abort", ctx);
+    endTransaction(state, transactionalId, "abort", ctx);
   }
+
   const before = state.transactions[transactionalId] ?? UNUSED;
   if (before.status === "Prepare") return ctx.send(client, { ...response, error: "CONCURRENT_TRANSACTIONS" });
   const epoch = Math.max(0, ctx.rules.epochAfterInit(before.epoch));
@@ -125,32 +134,36 @@ export function onInitProducerId(
 }
 
 export function onAddPartitions(state: State, request: Of<"AddPartitionsToTxn">, client: string, ctx: Node): void {
-  const respond = (error: ErrorCode): Of<"AddPartitionsToTxnResponse"> => ({
+  const responseWith = (error: ErrorCode): Of<"AddPartitionsToTxnResponse"> => ({
     type: "AddPartitionsToTxnResponse",
     id: request.id,
     error,
   });
-  if (state.leading[TRANSACTIONS] === undefined) return ctx.send(client, respond("NOT_LEADER_OR_FOLLOWER"));
+  if (state.leading[TRANSACTIONS] === undefined) return ctx.send(client, responseWith("NOT_LEADER_OR_FOLLOWER"));
   const transaction = state.transactions[request.transactionalId] ?? UNUSED;
-  if (request.epoch !== transaction.epoch) return ctx.send(client, respond("INVALID_PRODUCER_EPOCH"));
-  if (transaction.status === "Prepare") return ctx.send(client, respond("CONCURRENT_TRANSACTIONS"));
+  if (request.epoch !== transaction.epoch) return ctx.send(client, responseWith("INVALID_PRODUCER_EPOCH"));
+  if (transaction.status === "Prepare") return ctx.send(client, responseWith("CONCURRENT_TRANSACTIONS"));
+
   const partitions = [...new Set([...transaction.partitions, ...request.partitions])];
   const startedAt = transaction.status === "Ongoing" ? transaction.startedAt : ctx.now;
   save(state, request.transactionalId, { ...transaction, status: "Ongoing", partitions, startedAt }, ctx);
-  whenCommitted(state, TRANSACTIONS, client, respond(""), ctx);
+  whenCommitted(state, TRANSACTIONS, client, responseWith(""), ctx);
 }
 
 /** Reports how the transaction of the request's epoch ended, whether this request, a retry or a timeout ended it. */
 export function onEndTxn(state: State, request: Of<"EndTxn">, client: string, ctx: Node): void {
   const { id, transactionalId, epoch } = request;
   const response = { type: "EndTxnResponse", id, error: "", outcome: "unknown", epoch: -1 } as const;
-  if (state.leading[TRANSACTIONS] === undefined)
+  if (state.leading[TRANSACTIONS] === undefined) {
     return ctx.send(client, { ...response, error: "NOT_LEADER_OR_FOLLOWER" });
+  }
+
   const before = state.transactions[transactionalId] ?? UNUSED;
   if (epoch === before.epoch) {
     if (before.status === "Prepare") return ctx.send(client, { ...response, error: "CONCURRENT_TRANSACTIONS" });
-    end(state, transactionalId, before.status === "Ongoing" ? request.outcome : "abort", ctx);
+    endTransaction(state, transactionalId, before.status === "Ongoing" ? request.outcome : "abort", ctx);
   }
+
   const { ended, owner, epoch: current } = state.transactions[transactionalId] ?? UNUSED;
   const outcome = ended?.epoch === epoch ? ended.outcome : "unknown";
   const isFenced = owner !== client && current > epoch;

@@ -44,8 +44,9 @@ export function applyMetadata(state: Connection, { version, leaders }: Of<"Metad
     ctx.cancelTimer("metadata");
   }
   const changed = names.filter((name) => leaders[name]!.leaderEpoch !== before[name]?.leaderEpoch);
-  for (const slot of Object.keys(state.calls) as Slot[])
+  for (const slot of Object.keys(state.calls) as Slot[]) {
     if (changed.includes(coordinatorPartition(slot))) sendCall(state, slot, ctx);
+  }
   return changed;
 }
 

@@ -1,4 +1,8 @@
-/** A consumer's membership in its group, and its offset commits. */
+/**
+ * A consumer's membership in its group, and its offset commits. A `generation` of -1 means that it is not a member.
+ * A request in `calls` is in flight. Handlers only set `needsJoin`, `isLost` or `assignment`, and the poll loop acts
+ * on them between two polls.
+ */
 import { us, type NodeId } from "../../../sim/protocol.ts";
 import type { Membership, Of } from "../messages.ts";
 import { isLibrdkafka } from "../options.ts";
@@ -24,16 +28,19 @@ export const findsNewPartitions = (state: Consumer, ctx: Client): boolean =>
 
 export function onJoinResponse(state: Consumer, response: Of<"JoinGroupResponse">, _: NodeId, ctx: Client): void {
   if (answered(state, "join", response, ctx) === undefined) return;
+
   const { generation } = response;
   const pending = state.calls.commit;
   if (pending?.type === "OffsetCommit") call(state, "commit", { ...pending, generation }, ctx);
   if (response.error !== "") return loseMembership(state, ctx);
+
   state.generation = generation;
   state.transactionOffsets &&= { ...state.transactionOffsets, generation };
   state.assignment = { partitions: response.assignment, members: response.members };
   state.awaitsHeartbeat = false;
   state.shared = response.partitions ?? ctx.options.partitions;
   state.needsJoin ||= ctx.rules.findsNewPartitions(state, ctx);
+
   ctx.setTimer("heartbeat", ctx.options.heartbeatInterval);
   ctx.rules.watchPoll(state, ctx);
   renewSession(ctx);
@@ -57,8 +64,9 @@ function loseMembership(state: Consumer, ctx: Client): void {
 /** A static member stays in the group until its session expires. */
 export function leaveGroup(state: Consumer, ctx: Client): void {
   const coordinator = leaderOf(state, OFFSETS);
-  if (state.member !== "" && coordinator !== NO_LEADER && !ctx.options.staticMembership)
+  if (state.member !== "" && coordinator !== NO_LEADER && !ctx.options.staticMembership) {
     ctx.send(coordinator, { type: "LeaveGroup", ...membershipOf(state) });
+  }
 }
 
 /** Heartbeats come from a background thread, so they alone do not show that the application makes progress (KIP-62). */
@@ -83,10 +91,12 @@ export function onHeartbeatTimer(state: Consumer, ctx: Client): void {
   if (state.generation < 0) return;
   ctx.setTimer("heartbeat", ctx.options.heartbeatInterval);
   ctx.rules.watchPoll(state, ctx);
+
   const coordinator = leaderOf(state, OFFSETS);
   if (state.calls.join !== undefined) return;
   if (state.awaitsHeartbeat || coordinator === NO_LEADER) refreshMetadata(state, ctx);
   if (coordinator === NO_LEADER) return;
+
   state.awaitsHeartbeat = true;
   state.heartbeatAt = ctx.now;
   ctx.send(coordinator, { type: "Heartbeat", ...membershipOf(state) });
@@ -94,7 +104,9 @@ export function onHeartbeatTimer(state: Consumer, ctx: Client): void {
 
 export function onHeartbeatResponse(state: Consumer, response: Of<"HeartbeatResponse">, _: NodeId, ctx: Client): void {
   const { member, generation, error } = response;
-  if (member !== state.member || generation !== state.generation || state.calls.join !== undefined) return;
+  const isStale = member !== state.member || generation !== state.generation;
+  if (isStale || state.calls.join !== undefined) return;
+
   state.awaitsHeartbeat = false;
   if (error === "" || error === "REBALANCE_IN_PROGRESS") renewSession(ctx);
   if (error === "NOT_LEADER_OR_FOLLOWER") refreshMetadata(state, ctx);
@@ -120,6 +132,7 @@ export function onCommitResponse(state: Consumer, response: Of<"OffsetCommitResp
   // The rebalance that this consumer waits for has completed. It repeats the commit when it has the new generation.
   if (error === "ILLEGAL_GENERATION" && state.calls.join !== undefined) return;
   if (answered(state, "commit", response, ctx) === undefined) return;
+
   state.awaitsCommit = false;
   state.transactionOffsets = null;
   if (error === "") return;
@@ -133,6 +146,7 @@ export function revoke(state: Consumer, partitions: readonly string[], lost: boo
   if (partitions.length === 0) return;
   const pending = partitions.filter((partition) => state.positions[partition] !== state.committed[partition]);
   ctx.emit("partitions.revoked", { group: state.group, partitions, lost, uncommitted: pending });
+
   state.owned = state.owned.filter((partition) => !partitions.includes(partition));
   forgetPositions(state, partitions);
   for (const partition of partitions) delete state.eventTimes[partition];
@@ -156,6 +170,7 @@ export function applyAssignment(state: Consumer, ctx: Client): void {
   const added = partitions.filter((partition) => !state.owned.includes(partition));
   state.assignment = null;
   state.owned = partitions;
+
   for (const partition of added) state.activeAt[partition] = ctx.now;
   // The backlog of a partition that it takes over is older than its watermark, and would all be dropped as late.
   if (added.length > 0) state.watermark = NO_WATERMARK;

@@ -18,13 +18,19 @@ export function recordPoll(
   const parts: { readonly among: number; readonly byKey: MutableTable<Value[]> }[] = [];
   for (const [record, offset] of records) {
     const { among = 0, key, value } = record;
-    let part = parts.find((one) => one.among === among);
-    if (part === undefined) parts.push((part = { among, byKey: {} }));
-    (part.byKey[key] ??= []).push([offsetInHistory(record, offset), value]);
+    let part = parts.find((candidate) => candidate.among === among);
+    if (part === undefined) {
+      part = { among, byKey: {} };
+      parts.push(part);
+    }
+    part.byKey[key] ??= [];
+    part.byKey[key].push([offsetInHistory(record, offset), value]);
   }
+
   if (parts.length > 1) parts.sort((a, b) => a.among - b.among);
-  for (const { byKey } of parts.length === 0 ? [{ byKey: {} }] : parts)
+  for (const { byKey } of parts.length === 0 ? [{ byKey: {} }] : parts) {
     ctx.complete(ctx.invoke("poll", by, [["poll"]]), { type: "ok", value: [["poll", byKey]] });
+  }
 }
 
 export const hasSharedId = (ctx: Client): boolean => ctx.options.sharedTransactionalId && ctx.kind === "producer";
@@ -40,8 +46,9 @@ export function endTransaction(state: Sender, outcome: Outcome, ctx: Client): vo
 
 export function abortTransaction(state: Sender, ctx: Client): void {
   if (state.phase !== "open" && state.phase !== "flushing") return;
-  for (const { records } of Object.values(state.queues).flat())
+  for (const { records } of Object.values(state.queues).flat()) {
     for (const { id } of records) state.written.push({ id, offset: -1 });
+  }
   state.queues = {};
   cancelCall(state, "commit", ctx);
   // This producer never asks to commit it, so the outcome is certain already.

@@ -1,4 +1,7 @@
-/** The final reads: a client without a group replays every partition from its start until it has drained the log. */
+/**
+ * The final reads: a client without a group replays every partition from its start until it has drained the log.
+ * It reads in rounds, and is done after two rounds have found every partition at its end with no new records between.
+ */
 import { ms, type ClientProgram, type NodeId, type Operation } from "../../../sim/protocol.ts";
 import type { FetchedData, Of } from "../messages.ts";
 import { replicaFetchWait } from "../options.ts";
@@ -39,9 +42,11 @@ function startRound(state: Reader, ctx: Client): void {
 }
 
 function fetch(state: Reader, partition: string, ctx: Client): void {
-  const [broker, offsets] = [leaderOf(state, partition), { [partition]: state.offsets[partition]! }];
-  if (broker !== NO_LEADER)
+  const broker = leaderOf(state, partition);
+  const offsets = { [partition]: state.offsets[partition]! };
+  if (broker !== NO_LEADER) {
     ctx.send(broker, { type: "Fetch", id: state.nextId++, offsets, reset: "earliest", waits: false });
+  }
 }
 
 function onMetadata(state: Reader, response: Of<"MetadataResponse">, _: NodeId, ctx: Client): void {
@@ -59,9 +64,11 @@ function onFetchResponse(state: Reader, response: Of<"FetchResponse">, broker: N
     state.offsets[partition] = data.next;
     if (data.batches.length > 0) read(state, partition, data, ctx);
     if (data.overdue !== undefined && data.next < data.logEnd) noteBlocked(state, partition, data, ctx);
-    if (data.next < data.readable || (data.next === data.logEnd && response.id < state.firstId))
-      fetch(state, partition, ctx);
-    else if (data.next === data.logEnd && !state.drained.includes(partition)) state.drained.push(partition);
+
+    const isAtEnd = data.next === data.logEnd;
+    const isFromEarlierRound = response.id < state.firstId;
+    if (data.next < data.readable || (isAtEnd && isFromEarlierRound)) fetch(state, partition, ctx);
+    else if (isAtEnd && !state.drained.includes(partition)) state.drained.push(partition);
     if (isDrained(state)) ctx.setTimer("read", ROUND);
   }
 }
@@ -73,11 +80,9 @@ function noteBlocked(state: Reader, partition: string, { next, overdue }: Fetche
   const { brokerSessionTimeout, transactionCleanupInterval } = ctx.options;
   const place = `${partition} ${next}`;
   state.blocked[place] = (state.blocked[place] ?? 0) + 1;
-  if (
-    state.blocked[place] ===
-    Math.ceil((brokerSessionTimeout + transactionCleanupInterval) / (2 * replicaFetchWait(ctx.options))) + 5
-  )
-    ctx.emit("transaction.hanging", { ...overdue, partition });
+  const roundLength = 2 * replicaFetchWait(ctx.options);
+  const maxRounds = Math.ceil((brokerSessionTimeout + transactionCleanupInterval) / roundLength) + 5;
+  if (state.blocked[place] === maxRounds) ctx.emit("transaction.hanging", { ...overdue, partition });
 }
 
 function read(state: Reader, partition: string, { batches }: FetchedData, ctx: Client): void {
@@ -85,6 +90,7 @@ function read(state: Reader, partition: string, { batches }: FetchedData, ctx: C
     for (const [at, { schema }] of records.entries()) decode(partition, offset + at, schema, ctx);
     ctx.emit("batch.replayed", { partition, session: producer?.session ?? "", ids: records.map(({ id }) => id) });
   }
+
   const found = batches.flatMap(({ offset, records }) => records.map((record, at) => [record, offset + at] as const));
   recordPoll(partition, found, ctx);
   if (state.lastPoll !== null) ctx.complete(state.lastPoll, { type: "fail", error: "the log has grown" });

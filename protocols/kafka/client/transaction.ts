@@ -39,11 +39,15 @@ export function finishTransaction(state: Sender, ctx: Client): void {
 /** Takes the transaction's next step, if no request is in flight. */
 export function advanceTransaction(state: Sender, ctx: Client): void {
   if ((state.phase !== "open" && state.phase !== "flushing") || state.calls.transaction !== undefined) return;
-  const [writing, offsets] = [queued(state), state.transactionOffsets];
+
+  const writing = queued(state);
+  const offsets = state.transactionOffsets;
   const partitions = [...writing, ...(offsets === null ? [] : [OFFSETS])].filter((name) => !state.added.includes(name));
   const ofProducer = { transactionalId: transactionalIdOf(ctx), epoch: state.producerEpoch };
-  if (partitions.length > 0)
+  if (partitions.length > 0) {
     return call(state, "transaction", { type: "AddPartitionsToTxn", ...ofProducer, partitions }, ctx);
+  }
+
   if (state.phase === "open" || writing.length > 0 || state.calls.commit !== undefined) return;
   if (offsets !== null) return ctx.rules.commitInTransaction(state, ctx);
   const { abortRate } = ctx.options;
@@ -75,6 +79,7 @@ function onEnded(state: Sender, response: Of<"EndTxnResponse">, _: string, ctx: 
   ctx.emit("transaction.ended", { outcome });
   Object.assign(state, { outcome, added: [], transactionOffsets: null, isTransactionDue: false });
   ctx.cancelTimer("transaction");
+
   if (error === "PRODUCER_FENCED") ctx.emit("producer.fenced", { id: transactionalIdOf(ctx) });
   // A producer with an id of its own can be fenced only by a late request of its previous session, so it starts over.
   if (error === "PRODUCER_FENCED" && hasSharedId(ctx)) state.phase = "fenced";
@@ -88,4 +93,8 @@ export const transactionMessages = {
   EndTxnResponse: onEnded,
 };
 
-export const transactionTimers = { transaction: (state: Sender): void => void (state.isTransactionDue = true) };
+export const transactionTimers = {
+  transaction(state: Sender): void {
+    state.isTransactionDue = true;
+  },
+};

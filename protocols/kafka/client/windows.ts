@@ -11,7 +11,9 @@ export function addToWindow(state: Consumer, partition: string, record: KafkaRec
   state.activeAt[partition] = ctx.now;
   state.eventTimes[partition] = Math.max(timestamp, state.eventTimes[partition] ?? timestamp);
   if (start + window + allowedLateness <= state.watermark) return ctx.rules.dropLate(state, partition, record, ctx);
-  const count = (state.windows[start] = (state.windows[start] ?? 0) + 1);
+
+  const count = (state.windows[start] ?? 0) + 1;
+  state.windows[start] = count;
   if (start + window <= state.watermark) ctx.emit("window.updated", { start, count });
   else if (count === 1) ctx.emit("window.opened", { start, length: window, endsIn: start + window - ctx.now });
 }
@@ -43,6 +45,7 @@ export function onWatermarkTimer(state: Consumer, ctx: Client): void {
   const active = state.owned.filter((partition) => !ctx.rules.isIdle(state, partition, ctx));
   const watermark = ctx.rules.combineWatermarks(active.map(watermarkOf));
   if (watermark > state.watermark) advanceWatermark(state, watermark, ctx);
+
   const inputs = state.owned.map((partition) => ({
     partition,
     watermark: watermarkOf(partition),
@@ -55,9 +58,11 @@ export function onWatermarkTimer(state: Consumer, ctx: Client): void {
 function advanceWatermark(state: Windows, watermark: number, ctx: Client): void {
   const { window, allowedLateness } = ctx.options;
   for (const [key, count] of Object.entries(state.windows)) {
-    const [start, end] = [Number(key), Number(key) + window];
-    if (end > state.watermark && end <= watermark)
+    const start = Number(key);
+    const end = start + window;
+    if (end > state.watermark && end <= watermark) {
       ctx.emit("window.fired", { start, count, delay: Math.max(0, ctx.now - end) });
+    }
     if (end + allowedLateness > watermark) continue;
     delete state.windows[key];
     state.closed += count;

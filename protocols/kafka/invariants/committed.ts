@@ -43,8 +43,12 @@ export type Undecided = { readonly batch: Batch; outcome: Outcome | null }[];
 /** Takes the next committed batch. Returns those whose outcome is now known, in the order of the log. */
 export function decide(undecided: Undecided, batch: Batch): Undecided {
   const { marker, producer } = batch;
-  if (marker === undefined) undecided.push({ batch, outcome: (producer?.transaction ?? 0) > 0 ? null : "commit" });
-  else for (const one of undecided) if (one.batch.producer?.id === marker.id) one.outcome ??= marker.outcome;
+  if (marker === undefined) {
+    undecided.push({ batch, outcome: (producer?.transaction ?? 0) > 0 ? null : "commit" });
+  } else {
+    for (const entry of undecided) if (entry.batch.producer?.id === marker.id) entry.outcome ??= marker.outcome;
+  }
+
   const open = undecided.findIndex(({ outcome }) => outcome === null);
   return undecided.splice(0, open < 0 ? undecided.length : open);
 }

@@ -1,4 +1,7 @@
-/** What consumer groups, windows and schemas guarantee. */
+/**
+ * What consumer groups, windows and schemas guarantee. A generation is one assignment of partitions to a group's
+ * members. A watermark is the event time up to which a consumer assumes that it has seen all records.
+ */
 import type { Breach, Invariant } from "../../../sim/protocol.ts";
 import type { Entry } from "../batch.ts";
 import type { Consumer } from "../client/state.ts";
@@ -7,7 +10,7 @@ import type { Shown } from "../state.ts";
 import type { MutableTable } from "../topics.ts";
 import { onCommit, type Committed } from "./committed.ts";
 
-const by = (client: string, message: string): Breach => ({ message: `${client} ${message}`, nodes: [client] });
+const breachBy = (client: string, message: string): Breach => ({ message: `${client} ${message}`, nodes: [client] });
 const inSeconds = (time: number): string => `${(time / 1e9).toFixed(3)} s`;
 const stateless = { begin: (): null => null };
 
@@ -20,10 +23,10 @@ export const exclusiveAssignment: Invariant<Shown, null> = {
       for (const other of view.clients ?? []) {
         const shown = view.shown(other) as Consumer | undefined;
         if (other === consumer || !view.isUp(other) || !members.includes(shown?.member)) continue;
-        const both = shown!.owned.find((partition) => partitions.includes(partition));
-        if (both === undefined || shown!.generation > generation) continue;
+        const shared = shown!.owned.find((partition) => partitions.includes(partition));
+        if (shared === undefined || shown!.generation > generation) continue;
         return {
-          message: `${consumer} took ${both} in generation ${generation} while ${other} still owned it`,
+          message: `${consumer} took ${shared} in generation ${generation} while ${other} still owned it`,
           nodes: [consumer, other],
         };
       }
@@ -41,15 +44,14 @@ export const generationFencing: Invariant<Shown, Committed & { readonly groups: 
   ...onCommit(({ groups }, _, { entry }) => {
     if (entry?.type === "group") groups[entry.group] = entry;
     if (entry?.type !== "offsets") return undefined;
+
     const current = groups[entry.group];
     if (current?.generation === entry.generation && entry.member in current.members) return undefined;
+
     const consumer = entry.member.split("/")[0];
-    const reason =
-      current === undefined
-        ? "it has no members"
-        : current.generation === entry.generation
-          ? "that consumer is not a member of this generation"
-          : `its current generation is ${current.generation}`;
+    let reason = `its current generation is ${current?.generation}`;
+    if (current === undefined) reason = "it has no members";
+    else if (current.generation === entry.generation) reason = "that consumer is not a member of this generation";
     return `${entry.group} accepted a commit of generation ${entry.generation} from ${consumer}, although ${reason}`;
   }),
 };
@@ -72,7 +74,7 @@ export const atLeastOnce: Invariant<Shown, Frontiers> = {
     "partition.resumed"(frontiers, consumer, { group, partition, offset }) {
       const processed = frontiers.get(`${group} ${partition}`) ?? 0;
       if (offset <= processed) return undefined;
-      return by(
+      return breachBy(
         consumer,
         `resumed ${partition} at the committed offset ${offset}, but ${group} had processed it only up to offset ${processed}`,
       );
@@ -88,7 +90,7 @@ export const cleanHandoff: Invariant<Shown, null> = {
     "partitions.revoked": (_, consumer, { lost, uncommitted }) =>
       lost || uncommitted.length === 0
         ? undefined
-        : by(consumer, `gave up ${uncommitted[0]} without committing its position`),
+        : breachBy(consumer, `gave up ${uncommitted[0]} without committing its position`),
   },
 };
 
@@ -98,9 +100,10 @@ export const pollLiveness: Invariant<Shown, null> = {
   ...stateless,
   onClientChange(_, consumer, view) {
     const { heartbeatAt, pollDeadline } = view.shown(consumer) as Consumer;
-    if (heartbeatAt === view.before(consumer)?.heartbeatAt || !(heartbeatAt > (pollDeadline ?? Infinity)))
-      return undefined;
-    return by(
+    if (heartbeatAt === view.before(consumer)?.heartbeatAt) return undefined;
+    const isAfterDeadline = heartbeatAt > (pollDeadline ?? Infinity);
+    if (!isAfterDeadline) return undefined;
+    return breachBy(
       consumer,
       `sent a heartbeat ${inSeconds(heartbeatAt - pollDeadline!)} after it should have polled, and keeps its partitions`,
     );
@@ -116,7 +119,7 @@ export const lagIdentity: Invariant<Shown, null> = {
       const { highWatermarks, lastStableOffsets } = view.shown(leader) as Shown;
       const end = (isolationLevel === "read_committed" ? lastStableOffsets : highWatermarks)[partition]!;
       if (records === Math.max(0, end - offset)) return undefined;
-      return by(
+      return breachBy(
         leader,
         `reported a lag of ${records} for ${group} on ${partition}, which is at offset ${offset} and can read up to ${end}`,
       );
@@ -134,11 +137,11 @@ export const windowConservation: Invariant<Shown, null> = {
     const counted = Object.values(windows).reduce((sum, count) => sum + count, closed);
     return counted + late === seen
       ? undefined
-      : by(consumer, `read ${seen} records, but counted ${counted} in windows and ${late} as late`);
+      : breachBy(consumer, `read ${seen} records, but counted ${counted} in windows and ${late} as late`);
   },
 };
 
-interface Checked {
+interface WatermarkCheck {
   readonly watermark: number;
   readonly idleTimeout: number;
   readonly inputs: readonly { readonly partition: string; readonly watermark: number; readonly quietFor: number }[];
@@ -149,12 +152,12 @@ export const watermarkBound: Invariant<Shown, Map<string, number>> = {
   summary: "A consumer's watermark never passes the highest that any of its partitions has had.",
   begin: () => new Map(),
   onEvent: {
-    "watermark.checked"(highest, consumer, { watermark, inputs }: Checked) {
+    "watermark.checked"(highest, consumer, { watermark, inputs }: WatermarkCheck) {
       const bound = Math.max(highest.get(consumer) ?? NO_WATERMARK, ...inputs.map((input) => input.watermark));
       highest.set(consumer, bound);
       return watermark <= bound
         ? undefined
-        : by(
+        : breachBy(
             consumer,
             "advanced its watermark beyond every event time that it has seen, so all later records are late",
           );
@@ -167,11 +170,11 @@ export const windowLiveness: Invariant<Shown, null> = {
   summary: "A partition that has been idle for idleTimeout does not hold the watermark back.",
   ...stateless,
   onEvent: {
-    "watermark.checked"(_, consumer, { watermark, inputs, idleTimeout }: Checked) {
+    "watermark.checked"(_, consumer, { watermark, inputs, idleTimeout }: WatermarkCheck) {
       const active = inputs.filter(({ quietFor }) => idleTimeout === 0 || quietFor < idleTimeout);
       if (active.length === 0 || active.some((input) => input.watermark <= watermark)) return undefined;
       const idle = inputs.find((input) => !active.includes(input));
-      return by(
+      return breachBy(
         consumer,
         `holds its watermark back for ${idle?.partition}, which has been idle for ${inSeconds(idle?.quietFor ?? 0)}`,
       );
@@ -186,7 +189,7 @@ export const schemaCompatibility: Invariant<Shown, null> = {
   onEvent: {
     "record.undecodable": (_, client, { guaranteed, reader, writer, field, partition, offset }) =>
       guaranteed
-        ? by(
+        ? breachBy(
             client,
             `uses schema ${reader} and cannot decode offset ${offset} of ${partition}: schema ${writer} has no field ${field}`,
           )

@@ -1,4 +1,7 @@
-/** What idempotence and transactions guarantee about the committed log. */
+/**
+ * What idempotence and transactions guarantee about the committed log. Each invariant visits every batch once, when a
+ * high watermark passes it. A record's id numbers its send, so ids rise in the order of a producer's sends.
+ */
 import type { Invariant } from "../../../sim/protocol.ts";
 import type { Outcome } from "../batch.ts";
 import type { Shown } from "../state.ts";
@@ -34,9 +37,13 @@ export const producerOrder: Invariant<Shown, Order> = {
     const id = records[0]?.id ?? -1;
     if (id < 0 || seen.has(id)) return undefined;
     seen.add(id);
+
     const name = `${producer?.session} ${partition}`;
     const later = latest.get(name);
-    if (later === undefined || later.id < id) return void latest.set(name, { id, offset });
+    if (later === undefined || later.id < id) {
+      latest.set(name, { id, offset });
+      return undefined;
+    }
     return `${producer?.session} sent the record at offset ${offset} of ${partition} before the one at offset ${later.offset}`;
   }),
 };
@@ -55,9 +62,12 @@ export const producerFencing: Invariant<Shown, Epochs> = {
   ...onCommit(({ marked, sessions }, partition, { offset, producer, marker }) => {
     if (marker !== undefined) marked.set(`${marker.id} ${partition}`, marker.epoch);
     if (producer === undefined || producer.transaction === 0) return undefined;
+
     const { id, epoch, session } = producer;
-    if (epoch < (marked.get(`${id} ${partition}`) ?? 0))
+    if (epoch < (marked.get(`${id} ${partition}`) ?? 0)) {
       return `${session} wrote offset ${offset} of ${partition} after its transaction had ended, which leaves a transaction hanging`;
+    }
+
     const first = sessions.get(`${id} ${epoch}`) ?? session;
     sessions.set(`${id} ${epoch}`, first);
     return first === session
@@ -77,13 +87,16 @@ export const atomicTransactions: Invariant<Shown, Outcomes> = {
   begin: () => ({ ends: {}, undecided: {}, outcomes: new Map() }),
   ...onCommit(({ undecided, outcomes }, partition, next) => {
     if (next.marker === undefined && !next.producer?.transaction) return undefined;
-    for (const { batch, outcome } of decide((undecided[partition] ??= []), next)) {
+
+    undecided[partition] ??= [];
+    for (const { batch, outcome } of decide(undecided[partition], next)) {
       const name = `transaction ${batch.producer!.transaction} of ${batch.producer!.session}`;
       const where = `offset ${batch.offset} of ${partition}`;
       const first = outcomes.get(name) ?? { outcome, where };
       outcomes.set(name, first);
       if (first.outcome === outcome) continue;
-      const [committed, aborted] = outcome === "commit" ? [where, first.where] : [first.where, where];
+      const committed = outcome === "commit" ? where : first.where;
+      const aborted = outcome === "commit" ? first.where : where;
       return `${name} is committed at ${committed}, but aborted at ${aborted}`;
     }
     return undefined;
@@ -108,9 +121,12 @@ function checkOutput(
   const next = expected.get(name) ?? 0;
   expected.set(name, Math.max(next, offset + 1));
   if (offset < next) return `${group} committed a second output for offset ${offset} of ${partition}`;
-  for (let skipped = Math.max(next, resets.get(name) ?? 0); skipped < offset; skipped += 1)
-    if (inputs[partition]?.has(skipped))
+
+  for (let skipped = Math.max(next, resets.get(name) ?? 0); skipped < offset; skipped += 1) {
+    if (inputs[partition]?.has(skipped)) {
       return `${group} committed the output for offset ${offset} of ${partition}, but none for offset ${skipped}`;
+    }
+  }
   return undefined;
 }
 
@@ -123,12 +139,18 @@ export const exactlyOnce: Invariant<Shown, Outputs> = {
   },
   ...onCommit((memory, partition, next) => {
     if (!isInput(partition) && partition !== RESULTS) return undefined;
+
     let message: string | undefined;
-    for (const { batch, outcome } of decide((memory.undecided[partition] ??= []), next)) {
+    memory.undecided[partition] ??= [];
+    for (const { batch, outcome } of decide(memory.undecided[partition], next)) {
       if (outcome === "abort") continue;
       for (const [at, { value }] of batch.records.entries()) {
-        if (partition !== RESULTS) (memory.inputs[partition] ??= new Set()).add(batch.offset + at);
-        else message = checkOutput(memory, value as [string, string, number]) ?? message;
+        if (partition === RESULTS) {
+          message = checkOutput(memory, value as [string, string, number]) ?? message;
+        } else {
+          memory.inputs[partition] ??= new Set();
+          memory.inputs[partition].add(batch.offset + at);
+        }
       }
     }
     return message;

@@ -1,4 +1,8 @@
-/** Safety of replication, with the names from the TLA+ specification of KIP-966. */
+/**
+ * Safety of replication, with the names from the TLA+ specification of KIP-966. The ISR is a partition's in-sync
+ * replicas, and the ELR the replicas outside it that may still be elected. Completeness checks only the last committed
+ * batch, and log matching covers the batches before it.
+ */
 import type { Breach, Invariant, NodeId, View } from "../../../sim/protocol.ts";
 import { endOf, positionOf, type Batch } from "../batch.ts";
 import { logIn, type Shown } from "../state.ts";
@@ -14,6 +18,7 @@ interface Holders {
   readonly last: MutableTable<{ readonly batch: Batch; readonly position: number }>;
 }
 
+/** The broker's role in words, or undefined if the invariant does not apply to it. */
 type Describe = (info: PartitionInfo, broker: NodeId) => string | undefined;
 
 /** A broker that is down, or has restarted and not registered again, cannot act in its old role. */
@@ -21,6 +26,7 @@ function findIncomplete(memory: Holders, partition: string, describe: Describe, 
   const last = memory.last[partition];
   const info = memory.image.partitions[partition];
   if (last === undefined || info === undefined) return undefined;
+
   for (const broker of info.replicas) {
     const role = describe(info, broker);
     if (role === undefined || !view.isUp(broker)) continue;
@@ -28,7 +34,9 @@ function findIncomplete(memory: Holders, partition: string, describe: Describe, 
     const log = logIn(shown, partition);
     if (log === undefined || shown.incarnation !== memory.image.brokers[broker]?.incarnation) continue;
     if (isSame(log.at(last.position), last.batch)) continue;
-    const [end, committed] = [shown.ends[partition]!, endOf(last.batch)];
+
+    const end = shown.ends[partition]!;
+    const committed = endOf(last.batch);
     const lacks = end < committed ? `its log ends at offset ${end}` : "its log has other records there";
     return {
       message: `${partition} is committed up to offset ${committed} and ${broker} is ${role}, but ${lacks}`,
@@ -57,6 +65,7 @@ function completeness(name: string, summary: string, describe: Describe): Invari
         memory.image = image;
         return checkAll(memory, view);
       }
+
       let breach = shown.partitions === view.before(node)?.partitions ? undefined : checkAll(memory, view);
       for (const partition in shown.lastStableOffsets) {
         const highWatermark = shown.highWatermarks[partition]!;
@@ -82,7 +91,8 @@ export const candidateCompleteness = completeness(
   "Every other member of the ISR and the ELR holds every committed record.",
   ({ leader, isr, elr }, broker) => {
     if (broker === leader) return undefined;
-    return isr.includes(broker) ? "in the ISR" : elr.includes(broker) ? "in the ELR" : undefined;
+    if (isr.includes(broker)) return "in the ISR";
+    return elr.includes(broker) ? "in the ELR" : undefined;
   },
 );
 
@@ -100,17 +110,21 @@ export const logMatching: Invariant<Shown, Matching> = {
   begin: () => ({ committed: {}, compared: {} }),
   onChange(memory, broker, view) {
     const shown = view.shown(broker)!;
-    const compared = (memory.compared[broker] ??= {});
+    memory.compared[broker] ??= {};
+    const compared = memory.compared[broker];
     for (const partition in shown.highWatermarks) {
       const from = compared[partition] ?? 0;
       const until = shown.highWatermarks[partition]!;
       if (until === from) continue;
       compared[partition] = until;
+
       const log = logIn(shown, partition)!;
-      const committed = (memory.committed[partition] ??= []);
+      memory.committed[partition] ??= [];
+      const committed = memory.committed[partition];
       for (let at = positionOf(log, from); at < log.length && endOf(log.at(at)) <= until; at += 1) {
         const batch = log.at(at)!;
-        const first = (committed[at] ??= Object.freeze({ batch, broker }));
+        committed[at] ??= Object.freeze({ batch, broker });
+        const first = committed[at]!;
         if (isSame(first.batch, batch)) continue;
         const message = `offset ${first.batch.offset} of ${partition} was committed in leader epoch ${first.batch.epoch} on ${first.broker}, but ${broker} has a batch of epoch ${batch.epoch} there below its high watermark`;
         return { message, nodes: [...new Set([first.broker, broker])] };
