@@ -1,4 +1,7 @@
-/** For the functions that find a cluster in Compose files and manifests. */
+/**
+ * For the functions that find a cluster in Compose files and manifests. `serversBy` picks a system's servers from the
+ * containers, by the signs that a preset gives it. A job is a container that only sets up or uses the cluster.
+ */
 import type { DeployedContainer, FileEntry, Shape } from "../../sim/protocol.ts";
 import { lowerCase } from "./files.ts";
 
@@ -36,33 +39,39 @@ function buildWords({ build = "" }: DeployedContainer): string[] {
   return wordsOf(file).length > 0 ? wordsOf(file) : wordsOf(folder);
 }
 
+/** A container's name without its role or number: `redis` for `redis-replica-2`. */
 const stemOf = ({ name }: DeployedContainer): string => name.replace(MEMBER_SUFFIX, "");
 
 /** A command decides first, then a build folder, and then a name. Jobs that set a cluster up often have its image too. */
 export const serversBy =
   ({ image, program, tools, variable, file }: ServerSigns) =>
   (containers: readonly DeployedContainer[]): DeployedContainer[] => {
-    const hasVariable = (one: DeployedContainer): boolean =>
-      Object.keys(one.environment).some((key) => variable?.test(key));
+    const hasVariable = (container: DeployedContainer): boolean =>
+      Object.keys(container.environment).some((key) => variable?.test(key));
     const hasFile = ({ mounts = [] }: DeployedContainer): boolean =>
       mounts.some((name) => file?.test(name.replace(TEMPLATE, "")));
-    const isBuilt = (one: DeployedContainer): boolean =>
-      buildWords(one).length > 0 && buildWords(one).every((word) => image.test(word));
+    const isBuilt = (container: DeployedContainer): boolean =>
+      buildWords(container).length > 0 && buildWords(container).every((word) => image.test(word));
+
     // Beside servers that variables configure, a name counts only if it is like theirs.
     const stems = containers.filter(hasVariable).map(stemOf);
     const built = containers.filter(isBuilt);
-    return containers.filter((one) => {
-      if (program.test(one.command)) return true;
-      if (tools.test(one.command)) return false;
-      const isConfigured = hasVariable(one) || hasFile(one);
+
+    return containers.filter((container) => {
+      if (program.test(container.command)) return true;
+      if (tools.test(container.command)) return false;
+
+      const isConfigured = hasVariable(container) || hasFile(container);
       // Beside servers that mount their configuration, one without any is only their template.
-      if (isBuilt(one) && (one.command === "" || !JOB.test(one.name)))
-        return isConfigured || !built.some((other) => other.build === one.build && hasFile(other));
-      if (JOB.test(one.name)) return false;
+      if (isBuilt(container) && (container.command === "" || !JOB.test(container.name))) {
+        return isConfigured || !built.some((other) => other.build === container.build && hasFile(other));
+      }
+
+      if (JOB.test(container.name)) return false;
       if (isConfigured) return true;
-      if (one.image !== "") return image.test(one.image.split("/").at(-1)!.replace(PACKAGING, ""));
-      if (built.length > 0 && buildWords(one).length > 0) return false;
-      return image.test(stemOf(one)) && (stems.length === 0 || stems.includes(stemOf(one)));
+      if (container.image !== "") return image.test(container.image.split("/").at(-1)!.replace(PACKAGING, ""));
+      if (built.length > 0 && buildWords(container).length > 0) return false;
+      return image.test(stemOf(container)) && (stems.length === 0 || stems.includes(stemOf(container)));
     });
   };
 

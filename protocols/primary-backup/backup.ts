@@ -33,9 +33,9 @@ const isPowerOfTwo = (count: number): boolean => count > 0 && (count & (count - 
 /** Rolls back only at a conflict: an old, reordered message must not truncate newer entries. */
 function merge(state: State, from: number, entries: readonly Entry[], ctx: Context): void {
   for (const [index, entry] of entries.entries()) {
-    const own = state.log.at(from + index);
-    if (equal(own, entry)) continue;
-    if (own !== undefined) rollBack(state, from + index, ctx);
+    const stored = state.log.at(from + index);
+    if (equal(stored, entry)) continue;
+    if (stored !== undefined) rollBack(state, from + index, ctx);
     append(state, entry);
   }
   state.matched = Math.max(state.matched, from + entries.length);

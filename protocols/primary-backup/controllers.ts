@@ -21,15 +21,16 @@ export interface Controllers {
 }
 
 export function controllersIn({ nodesOf, reachable, state }: Cluster, atLeast = 0): Controllers {
-  const all = nodesOf("controller");
-  const needed = Math.max(atLeast, Math.floor(all.length / 2) + 1);
-  const reachOf = (node: string): number => (reachable(node, [node]).length === 0 ? 0 : reachable(node, all).length);
-  const deciding = all.filter((node) => reachOf(node) >= needed);
+  const controllers = nodesOf("controller");
+  const needed = Math.max(atLeast, Math.floor(controllers.length / 2) + 1);
+  const reachOf = (node: string): number =>
+    reachable(node, [node]).length === 0 ? 0 : reachable(node, controllers).length;
+  const deciding = controllers.filter((node) => reachOf(node) >= needed);
   return {
     deciding,
-    shortfall: `at most ${Math.max(0, ...all.map(reachOf))} of ${all.length} reach each other, and a failover needs ${needed}`,
+    shortfall: `at most ${Math.max(0, ...controllers.map(reachOf))} of ${controllers.length} reach each other, and a failover needs ${needed}`,
     config: deciding.map((node) => state(node)!.config).sort((a, b) => b.epoch - a.epoch)[0],
-    isReachedBy: (node) => deciding.some((one) => reachable(one, [node]).length > 0),
+    isReachedBy: (node) => deciding.some((controller) => reachable(controller, [node]).length > 0),
   };
 }
 

@@ -56,8 +56,9 @@ function beginEpoch(state: State, wasPrimary: boolean, ctx: Context): void {
   const from = state.log.length;
   for (const entry of ctx.rules.firstEntries(epoch, ctx.now)) append(state, entry);
   ctx.persist();
-  if (wasPrimary) ctx.emit("standby.changed", { standby });
-  else {
+  if (wasPrimary) {
+    ctx.emit("standby.changed", { standby });
+  } else {
     state.inherited = state.log.length;
     ctx.emit("primary.promoted", { epoch, primary: ctx.self });
     requestLease(ctx);
@@ -67,8 +68,9 @@ function beginEpoch(state: State, wasPrimary: boolean, ctx: Context): void {
 }
 
 export function demote(state: State, ctx: Context): void {
-  for (const { request } of state.waiting)
+  for (const { request } of state.waiting) {
     ctx.reply(request, { type: "redirect", to: state.config.primary ?? undefined });
+  }
   ctx.cancelTimer("semiSync");
   Object.assign(state, { ackedAt: {}, replicas: {}, committed: 0, waiting: [], leaseUntil: 0, isDegraded: false });
 }

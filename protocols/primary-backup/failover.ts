@@ -27,8 +27,9 @@ export function monitor(state: State, ctx: Context): void {
 function checkPrimary({ config, reports, since }: State, primary: NodeId, ctx: Context): Config | undefined {
   const report = reports[primary];
   const epoch = config.epoch + 1;
-  if (ctx.now - Math.max(since, report?.at ?? 0) > ctx.options.deadAfter)
+  if (ctx.now - Math.max(since, report?.at ?? 0) > ctx.options.deadAfter) {
     return { ...config, epoch, primary: null, ...(usesStandby(ctx.options) && { formerPrimary: primary }) };
+  }
   if (report?.epoch !== config.epoch || report.proposedStandby === undefined) return undefined;
   return { epoch, primary, ...(report.proposedStandby !== null && { standby: report.proposedStandby }) };
 }
@@ -37,6 +38,7 @@ function checkPrimary({ config, reports, since }: State, primary: NodeId, ctx: C
 function choosePrimary({ config, reports, since }: State, ctx: Context): Config | undefined {
   const { deadAfter, heartbeat, fencing } = ctx.options;
   if (ctx.now - since < Math.max(fencing ? ctx.rules.lease(ctx.options) : 0, 3 * heartbeat)) return undefined;
+
   const candidates = Object.entries(reports)
     .filter(([, report]) => report.epoch === config.epoch && ctx.now - report.at < deadAfter)
     .filter(([database, report]) => !usesStandby(ctx.options) || ctx.rules.isInSync(database, report, config));
@@ -51,6 +53,7 @@ export function onAnswer(state: State, { question, about, reply }: Answer, ctx: 
   if (reply.type !== "ok") return;
   const stored = question.f === "cas" ? (question.value as Value[])[1] : reply.value;
   const config = (stored ?? null) as unknown as Config | null;
+
   if (!state.isController) return renewLease(state, config, (about as { readonly askedAt: number }).askedAt, ctx);
   if (config === null) return;
   if (question.f === "cas" && config.primary === null) ctx.emit("primary.lost", { epoch: config.epoch });

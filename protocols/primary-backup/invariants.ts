@@ -1,4 +1,7 @@
-/** The safety properties of primary-backup. */
+/**
+ * The safety properties of primary-backup. An epoch is one configuration, with at most one primary. The properties of
+ * failovers remember the replies to clients, and look for them in the log of each newly promoted database.
+ */
 import { equal, type Invariant, type NodeId, type Value, type View } from "../../sim/protocol.ts";
 import { epochBefore } from "./log.ts";
 import { isWrite, type Entry, type Shown, type Write } from "./state.ts";
@@ -10,7 +13,9 @@ const onePrimary: Invariant<Shown, { [epoch: number]: NodeId }> = {
   onChange(primaries, node, { shown }) {
     const { role, config } = shown(node) as Shown;
     if (role !== "primary") return undefined;
-    const other = (primaries[config.epoch] ??= node);
+
+    primaries[config.epoch] ??= node;
+    const other = primaries[config.epoch]!;
     return other === node
       ? undefined
       : { message: `${node} and ${other} are both the primary of epoch ${config.epoch}`, nodes: [other, node] };
@@ -39,17 +44,20 @@ const failoverKeepsWrites: Invariant<Shown, (Observation & { readonly id: number
     "A promoted database has every write that was acknowledged in an earlier epoch. Not checked with asynchronous or semi-synchronous replication.",
   begin: () => [],
   onReply(acknowledged, node, { f, operation, key }, reply, view) {
-    if (f !== "read" && reply.type === "ok")
+    if (f !== "read" && reply.type === "ok") {
       acknowledged.push({ id: operation, key, node, epoch: epochOf(node, view) });
+    }
     return undefined;
   },
   onChange(acknowledged, node, view) {
     const writes = writesAtPromotion(node, view);
     if (writes === undefined) return undefined;
+
     const ids = new Set(writes.map(({ id }) => id));
     const epoch = epochOf(node, view);
     const lost = acknowledged.find((write) => write.epoch < epoch && !ids.has(write.id));
     if (lost === undefined) return undefined;
+
     const write = `a write to ${lost.key} that ${lost.node} acknowledged in epoch ${lost.epoch}`;
     return { message: `${node} was promoted in epoch ${epoch} without ${write}`, nodes: [node] };
   },
@@ -63,20 +71,25 @@ const failoverKeepsReads: Invariant<Shown, (Observation & { readonly index: numb
   begin: () => [],
   onReply(reads, node, { f, key }, reply, view) {
     if (f !== "read" || reply.type !== "ok" || view.shown(node)?.applied !== undefined) return undefined;
+
     // A key-value read returns only the last row, and the number of rows as its version.
     const { value = null, version = 0 } = reply;
-    const [count, row] = Array.isArray(value) ? [value.length, value.at(-1)] : [version as number, value];
+    const count = Array.isArray(value) ? value.length : (version as number);
+    const row = Array.isArray(value) ? value.at(-1) : value;
     if (count > 0) reads.push({ key, index: count - 1, row, node, epoch: epochOf(node, view) });
     return undefined;
   },
   onChange(reads, node, view) {
     const writes = writesAtPromotion(node, view);
     if (writes === undefined) return undefined;
+
     const rows = new Map(writes.map(({ key }): [string, Value[]] => [key, []]));
     for (const { key, value } of writes) rows.get(key)?.push(value);
+
     const epoch = epochOf(node, view);
     const dirty = reads.find((read) => read.epoch < epoch && !equal(rows.get(read.key)?.[read.index], read.row));
     if (dirty === undefined) return undefined;
+
     const row = `row ${JSON.stringify(dirty.row)} of ${dirty.key}, which a read on ${dirty.node} returned in epoch ${dirty.epoch}`;
     return { message: `${node} was promoted in epoch ${epoch} without ${row}`, nodes: [node] };
   },
@@ -90,11 +103,13 @@ function changedFrom(node: NodeId, { shown, before }: View<Shown>): number {
 
 /** Why these copies of an entry are too few for the replication mode, if they are. */
 function shortfall({ replication, config, databases = 0 }: Shown, copies: readonly NodeId[]): string | undefined {
-  if (replication === "majority")
+  if (replication === "majority") {
     return 2 * copies.length > databases ? undefined : `a majority of the ${databases} databases`;
+  }
   if (replication === "synchronous") return copies.length >= databases ? undefined : `all ${databases} databases`;
-  if (config.standby !== undefined)
+  if (config.standby !== undefined) {
     return copies.includes(config.standby) ? undefined : `the standby ${config.standby}`;
+  }
   const needsBackup = replication === "synchronous-standby-strict" || replication === "semi-synchronous";
   return needsBackup && copies.length < 2 ? "a backup" : undefined;
 }
@@ -106,17 +121,20 @@ const commitsAreReplicated: Invariant<Shown, { [node: NodeId]: { [epoch: number]
   fields: ["log", "safe"],
   begin: () => ({}),
   onChange(stored, node, view) {
-    const own = view.shown(node) as Shown;
-    const lengths = (stored[node] ??= {});
-    for (let at = changedFrom(node, view); at < own.log.length; at += 1) {
-      const { epoch } = own.log.at(at)!;
+    const current = view.shown(node) as Shown;
+    stored[node] ??= {};
+    const lengths = stored[node];
+    for (let at = changedFrom(node, view); at < current.log.length; at += 1) {
+      const { epoch } = current.log.at(at)!;
       lengths[epoch] = Math.max(lengths[epoch] ?? 0, at + 1);
     }
-    const { safe = 0 } = own;
+
+    const { safe = 0 } = current;
     if (safe <= (view.before(node)?.safe ?? 0)) return undefined;
-    const epoch = own.log.at(safe - 1)?.epoch ?? -1;
+
+    const epoch = current.log.at(safe - 1)?.epoch ?? -1;
     const copies = view.nodes.filter((other) => (stored[other]?.[epoch] ?? 0) >= safe);
-    const needed = shortfall(own, copies);
+    const needed = shortfall(current, copies);
     if (needed === undefined) return undefined;
     return {
       message:
@@ -135,18 +153,20 @@ const appliedOnce: Invariant<Shown, { [node: NodeId]: Map<number, number> }> = {
   begin: () => ({}),
   onChange(memory, node, view) {
     const { log } = view.shown(node) as Shown;
-    const positions = (memory[node] ??= new Map());
+    memory[node] ??= new Map();
+    const positions = memory[node];
     for (let at = changedFrom(node, view); at < log.length; at += 1) {
       const entry = log.at(at)!;
       if (!isWrite(entry)) continue;
       const earlier = positions.get(entry.id) ?? at;
-      if (earlier < at && (log.at(earlier) as Partial<Write>).id === entry.id)
+      if (earlier < at && (log.at(earlier) as Partial<Write>).id === entry.id) {
         return {
           message:
             `${node} has the same write to ${entry.key} as entries ${earlier + 1} and ${at + 1} ` +
             `(log[${earlier}] and log[${at}])`,
           nodes: [node],
         };
+      }
       positions.set(entry.id, at);
     }
     return undefined;
@@ -166,13 +186,14 @@ export const logMatching: Invariant<
     const { log, role } = view.shown(node) as Shown;
     // A primary can lose the end of its log in a crash, but only before it has sent it.
     for (let at = changedFrom(node, view); at < log.length; at += 1) {
-      const own = { entry: log.at(at)!, after: epochBefore(log, at), node };
-      const place = `${own.entry.epoch}/${at}`;
+      const seen = { entry: log.at(at)!, after: epochBefore(log, at), node };
+      const place = `${seen.entry.epoch}/${at}`;
       const first = known.get(place);
-      if (first === undefined || (first.node === node && role === "primary")) known.set(place, own);
-      else if (first.after !== own.after || !equal(first.entry, own.entry)) {
+      if (first === undefined || (first.node === node && role === "primary")) {
+        known.set(place, seen);
+      } else if (first.after !== seen.after || !equal(first.entry, seen.entry)) {
         const message =
-          `${node} and ${first.node} both have an entry ${at + 1} of epoch ${own.entry.epoch} ` +
+          `${node} and ${first.node} both have an entry ${at + 1} of epoch ${seen.entry.epoch} ` +
           `(log[${at}]), but their logs differ up to there`;
         return { message, nodes: [first.node, node] };
       }
@@ -189,8 +210,10 @@ const appliesWhatItHas: Invariant<Shown, null> = {
   onChange(_, node, view) {
     const { applied, log } = view.shown(node) as Shown;
     if (applied === undefined) return undefined;
-    if (applied > log.length)
+    if (applied > log.length) {
       return { message: `${node} has applied ${applied} entries, but stores only ${log.length}`, nodes: [node] };
+    }
+
     // A restart begins at 0.
     const kept = Math.min(view.before(node)?.applied ?? 0, changedFrom(node, view));
     if (applied === 0 || applied >= kept) return undefined;

@@ -18,8 +18,9 @@ export const messagesSurviveCrash: ModelLimit<{ readonly replication: string }> 
         (other.untilNs ?? Infinity) > fromNs,
     );
   const crash = faults.find(
-    (one) =>
-      STOPS.includes(one.fault) && one.nodes.some((node) => node.startsWith("database-") && !isPartitioned(one, node)),
+    (fault) =>
+      STOPS.includes(fault.fault) &&
+      fault.nodes.some((node) => node.startsWith("database-") && !isPartitioned(fault, node)),
   );
   if (crash === undefined || !metrics["failovers.count"]) return undefined;
   return (

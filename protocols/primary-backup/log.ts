@@ -39,7 +39,8 @@ export function rowCount({ log, rows }: State, key: string, length: number): num
 
 /** How many entries belong to `epoch` or an earlier one. Epochs never decrease along a log. */
 export function endOfEpoch(log: Log<Entry>, epoch: number): number {
-  let [low, high] = [0, log.length];
+  let low = 0;
+  let high = log.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (epochBefore(log, middle + 1) <= epoch) low = middle + 1;
@@ -51,5 +52,5 @@ export function endOfEpoch(log: Log<Entry>, epoch: number): number {
 /** Each key's last row. */
 export const valuesOf = projected(
   ({ rows }: State) => rows,
-  (own) => own.at(own.length - 1) ?? null,
+  (keyRows) => keyRows.at(keyRows.length - 1) ?? null,
 );

@@ -48,7 +48,7 @@ export const mutants: Mutants = {
   "longest-log-wins": {
     summary:
       "The controllers promote the database with the longest log, even if it ends in uncommitted writes of a deposed primary.",
-    rules: { isBetter: (one, other) => one.length > other.length },
+    rules: { isBetter: (report, other) => report.length > other.length },
   },
   "one-backup-short": {
     summary: "The primary acknowledges a write when it is one backup short of a majority.",

@@ -146,19 +146,21 @@ function unusedReplicaOptions(chosen: Options): OptionProblem[] {
 export function validate(chosen: Options): OptionProblem[] {
   const { replication, semiSyncTimeout, heartbeat, deadAfter } = chosen;
   const problems = unusedReplicaOptions(chosen);
-  if (semiSyncTimeout !== undefined && replication !== "semi-synchronous")
+  if (semiSyncTimeout !== undefined && replication !== "semi-synchronous") {
     problems.push({
       option: "semiSyncTimeout",
       severity: "warning",
       message: `\`semiSyncTimeout\` has no effect with \`replication: ${replication}\``,
       hint: "set `replication: semi-synchronous`",
     });
-  if (heartbeat >= deadAfter)
+  }
+  if (heartbeat >= deadAfter) {
     problems.push({
       option: "deadAfter",
       severity: "warning",
       message: "`deadAfter` is not longer than `heartbeat`, so a healthy primary is declared dead",
       hint: "allow for at least three heartbeats",
     });
+  }
   return problems;
 }

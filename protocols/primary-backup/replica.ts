@@ -13,16 +13,20 @@ export const tokenOf = ({ token }: Request): Token | null => token as Token | nu
 export const positionAt = ({ log }: State, length: number): Position => ({ epoch: epochBefore(log, length), length });
 
 /** Epochs come first, because a deposed primary's log can be longer than its successor's. */
-export const isAtLeast = (one: Position, other: Position): boolean =>
-  one.epoch > other.epoch || (one.epoch === other.epoch && one.length >= other.length);
+export const isAtLeast = (position: Position, other: Position): boolean =>
+  position.epoch > other.epoch || (position.epoch === other.epoch && position.length >= other.length);
 
 /** Replies can overtake each other, so the session keeps the later of each. */
 export function mergeToken(token: Value, _: Request, reply: Reply): Value {
   if (reply.type !== "ok" || reply.token === undefined) return token;
-  const [known, news] = [token as Token | null, reply.token as Token | null];
-  if (known === null || news === null) return news;
-  const times = [known.wroteAt, news.wroteAt].filter((time) => time !== undefined);
-  return { ...(isAtLeast(news, known) ? news : known), ...(times.length > 0 && { wroteAt: Math.max(...times) }) };
+  const known = token as Token | null;
+  const received = reply.token as Token | null;
+  if (known === null || received === null) return received;
+  const times = [known.wroteAt, received.wroteAt].filter((time) => time !== undefined);
+  return {
+    ...(isAtLeast(received, known) ? received : known),
+    ...(times.length > 0 && { wroteAt: Math.max(...times) }),
+  };
 }
 
 /** The reply to a write that is committed. */
@@ -38,7 +42,8 @@ export function readReply(
   length: number,
   ctx: Context,
 ): Reply {
-  const read = (one: string) => ctx.rules.readResult(state.rows.get(one), ctx.rules.visibleRows(state, one, length));
+  const read = (rowKey: string) =>
+    ctx.rules.readResult(state.rows.get(rowKey), ctx.rules.visibleRows(state, rowKey, length));
   const result = range === undefined ? read(key) : { value: scan(state.rows, key, range, read) };
   if (!waitsForPosition(ctx)) return { type: "ok", ...result };
   const token = ctx.rules.tokenAfterRead(positionAt(state, length));
@@ -58,6 +63,7 @@ const toPrimary = ({ config }: State): Reply => ({ type: "redirect", to: config.
 export function onReplicaRead(state: State, request: Request, ctx: Context): void {
   if (state.isRecovering || hasJustWritten(request, ctx)) return ctx.reply(request, toPrimary(state));
   if (mayRead(state, request, ctx)) return serve(state, request, 0, ctx);
+
   const id = `${request.operation}/${request.attempt}`;
   state.parked = state.parked.set(id, { request, since: ctx.now });
   ctx.setTimer("position", ctx.options.positionTimeout, id);
@@ -92,6 +98,7 @@ export function scheduleApply(state: State, ctx: Context): void {
   const { applyLag } = ctx.options;
   if (!hasReplicas(ctx.options) || (state.matched <= state.applied && !state.isRecovering)) return;
   if (applyLag === undefined) return applyUpTo(state, state.matched, ctx);
+
   state.unapplied = state.unapplied.set(state.matched, false);
   ctx.setTimer("apply", sample(ctx, applyLag), `${state.config.epoch}/${state.matched}`);
 }
@@ -100,6 +107,7 @@ export function scheduleApply(state: State, ctx: Context): void {
 export function onApply(state: State, ctx: Context, key: string): void {
   const [epoch, due = 0] = key.split("/").map(Number);
   if (epoch !== state.config.epoch) return;
+
   state.unapplied = state.unapplied.set(due, true);
   for (const [length, isDue] of state.unapplied.entries()) {
     if (!isDue) return;

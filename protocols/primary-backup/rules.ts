@@ -30,8 +30,8 @@ export const rules = {
   reportsNeeded: (databases: number, { replication }: Options): number =>
     replication === "majority" ? databases - Math.floor(databases / 2) : 1,
   /** The more up-to-date log ends in a later epoch, or in the same epoch and is longer. */
-  isBetter: (one: Report, other: Report): boolean =>
-    one.lastEpoch > other.lastEpoch || (one.lastEpoch === other.lastEpoch && one.length > other.length),
+  isBetter: (report: Report, other: Report): boolean =>
+    report.lastEpoch > other.lastEpoch || (report.lastEpoch === other.lastEpoch && report.length > other.length),
   /**
    * Whether a database certainly has every acknowledged write. A new standby does so only once it has the first entry of
    * the epoch that appointed it. The first epoch has no such entry, and no earlier writes.

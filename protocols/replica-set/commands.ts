@@ -16,6 +16,7 @@ export function onUpdate(state: State, { write, clusterTime }: Of<"Update">, cli
   const { w, j, wtimeout } = ctx.options;
   state.clusterTime = Math.max(state.clusterTime, clusterTime);
   if (!isWritable(state)) return ctx.send(client, { type: "NotWritablePrimary", operation });
+
   const known = ctx.rules.earlierAttempt(state, operation);
   if (known === undefined && isTooOld(state, write)) return;
   if (known === undefined) appendEntry(state, write, ctx);
@@ -26,8 +27,9 @@ export function onUpdate(state: State, { write, clusterTime }: Of<"Update">, cli
     operationTime: timeAt(state.oplog, length),
     opTime: opTimeAt(state.oplog, length),
   };
-  if (w === "1" && !j) ctx.send(client, { type: "Ok", result, clusterTime: state.clusterTime });
-  else {
+  if (w === "1" && !j) {
+    ctx.send(client, { type: "Ok", result, clusterTime: state.clusterTime });
+  } else {
     if (wtimeout !== undefined && !state.awaited.has(operation)) ctx.setTimer("wtimeout", wtimeout, String(operation));
     awaitConcern(state, operation, { client, result, length, w });
   }
@@ -53,9 +55,11 @@ export function onWriteConcernTimeout(state: State, ctx: Context, key: string): 
 export function onFind(state: State, { read, clusterTime }: Of<"Find">, client: ClientId, ctx: Context): void {
   const { readPreference, readConcern } = ctx.options;
   state.clusterTime = Math.max(state.clusterTime, clusterTime);
-  if (readPreference === "primary" && !isWritable(state))
+  if (readPreference === "primary" && !isWritable(state)) {
     return ctx.send(client, { type: "NotWritablePrimary", operation: read.operation });
+  }
   if (readConcern === "linearizable") return readLinearizably(state, read, client, ctx);
+
   state.reads = state.reads.set(read.operation, { client, read, since: ctx.now });
   if (state.role === "primary") appendNote(state, read.afterClusterTime, ctx);
   else if (read.afterClusterTime > timeAt(state.oplog, state.oplog.length)) requestNote(state, ctx);

@@ -1,4 +1,8 @@
-/** A client's driver: it monitors the members, selects one for each operation, retries, and keeps the session's times. */
+/**
+ * A client's driver: it monitors the members, selects one for each operation, retries, and keeps the session's times.
+ * `servers` has what each member's last `hello` said. An operation without a suitable member stays pending, and is
+ * tried again at the next `hello` response or retry.
+ */
 import { defineClient, SortedMap, type ClientCtx, type NodeId, type Operation } from "../../sim/protocol.ts";
 import { dataBearing } from "./members.ts";
 import { withClosed, withOpened, type OpenWrites } from "./open-writes.ts";
@@ -43,11 +47,12 @@ function monitor(driver: Driver, ctx: Context): void {
 }
 
 function onHelloOk(driver: Driver, { term, isPrimary, sentAt }: Of<"HelloOk">, node: NodeId, ctx: Context): void {
-  if (isPrimary && term < driver.term) return forget(driver, node);
+  if (isPrimary && term < driver.term) return markUnknown(driver, node);
   if (isPrimary) {
     driver.term = term;
-    for (const other of ofType(driver, "primary")) forget(driver, other);
+    for (const other of ofType(driver, "primary")) markUnknown(driver, other);
   }
+
   const before = driver.servers[node]?.roundTrip;
   const measured = sentAt === null ? (before ?? 0) : Math.max(0, ctx.now - sentAt);
   // The weight of a new sample is 0.2 in the drivers' specification.
@@ -56,7 +61,7 @@ function onHelloOk(driver: Driver, { term, isPrimary, sentAt }: Of<"HelloOk">, n
   for (const pending of driver.pending.values()) if (pending.sentTo === null) attempt(driver, pending, ctx);
 }
 
-function forget(driver: Driver, node: NodeId): void {
+function markUnknown(driver: Driver, node: NodeId): void {
   driver.servers[node] = { type: "unknown", roundTrip: driver.servers[node]?.roundTrip ?? 0 };
 }
 
@@ -64,8 +69,9 @@ const ofType = ({ servers }: Driver, type: Server["type"]): NodeId[] =>
   Object.keys(servers).filter((node) => servers[node]?.type === type);
 
 /** The members that the read preference allows, and of those the ones in the latency window. */
-function suitable(driver: Driver, preference: Options["readPreference"], ctx: Context): NodeId[] {
-  const [primary, secondaries] = [ofType(driver, "primary"), ofType(driver, "secondary")];
+function suitableMembers(driver: Driver, preference: Options["readPreference"], ctx: Context): NodeId[] {
+  const primary = ofType(driver, "primary");
+  const secondaries = ofType(driver, "secondary");
   const allowed = {
     primary,
     primaryPreferred: primary.length > 0 ? primary : secondaries,
@@ -73,6 +79,7 @@ function suitable(driver: Driver, preference: Options["readPreference"], ctx: Co
     secondaryPreferred: secondaries.length > 0 ? secondaries : primary,
     nearest: [...primary, ...secondaries],
   }[preference];
+
   const roundTrip = (node: NodeId): number => driver.servers[node]?.roundTrip ?? 0;
   const fastest = Math.min(...allowed.map(roundTrip));
   return allowed.filter((node) => roundTrip(node) <= fastest + ctx.options.localThreshold);
@@ -80,8 +87,9 @@ function suitable(driver: Driver, preference: Options["readPreference"], ctx: Co
 
 function attempt(driver: Driver, pending: Pending, ctx: Context): void {
   const { operation, command } = pending;
-  if (!ctx.isOpen(operation)) return end(driver, operation.operation, ctx);
-  const members = suitable(driver, "write" in command ? "primary" : ctx.options.readPreference, ctx);
+  if (!ctx.isOpen(operation)) return endOperation(driver, operation.operation, ctx);
+
+  const members = suitableMembers(driver, "write" in command ? "primary" : ctx.options.readPreference, ctx);
   const sentTo = members.length === 0 ? null : ctx.pick(members);
   const { clusterTime } = driver;
   driver.pending = driver.pending.set(operation.operation, { ...pending, sentTo });
@@ -97,13 +105,14 @@ function attempt(driver: Driver, pending: Pending, ctx: Context): void {
 function retry(driver: Driver, operation: number, ctx: Context): void {
   const pending = driver.pending.get(operation);
   if (pending === undefined) return;
+
   const wasKnown = pending.sentTo !== null && driver.servers[pending.sentTo]?.type !== "unknown";
-  if (pending.sentTo !== null) forget(driver, pending.sentTo);
+  if (pending.sentTo !== null) markUnknown(driver, pending.sentTo);
   if (wasKnown || Math.abs(ctx.now - driver.helloAt) >= ctx.options.retryAfter) monitor(driver, ctx);
   attempt(driver, pending, ctx);
 }
 
-function end(driver: Driver, operation: number, ctx: Context): void {
+function endOperation(driver: Driver, operation: number, ctx: Context): void {
   const command = driver.pending.get(operation)?.command;
   if (command !== undefined && "write" in command) driver.open = withClosed(driver.open, command.write.sequence);
   driver.pending = driver.pending.delete(operation);
@@ -113,12 +122,15 @@ function end(driver: Driver, operation: number, ctx: Context): void {
 function onOk(driver: Driver, { result, clusterTime }: Of<"Ok">, _: NodeId, ctx: Context): void {
   const { operation, command } = driver.pending.get(result.operation) ?? {};
   if (operation === undefined || command === undefined) return;
-  end(driver, result.operation, ctx);
+  endOperation(driver, result.operation, ctx);
   if (!ctx.isOpen(operation)) return;
+
   driver.clusterTime = Math.max(driver.clusterTime, clusterTime);
-  if (ctx.rules.advancesSession(operation.f))
+  if (ctx.rules.advancesSession(operation.f)) {
     driver.operationTime = Math.max(driver.operationTime, result.operationTime);
+  }
   if ("write" in command) driver.lastWrite = result.operation;
+
   const { value, opTime } = result;
   ctx.complete(operation, {
     type: "ok",
@@ -166,7 +178,7 @@ export const driver = defineClient<Driver, Message, Timer, Options, Rules>({
     },
     WriteConcernTimeout(state, { operation }, _, ctx) {
       const pending = state.pending.get(operation);
-      end(state, operation, ctx);
+      endOperation(state, operation, ctx);
       if (pending !== undefined) ctx.complete(pending.operation, { type: "info", error: "wtimeout" });
     },
   },

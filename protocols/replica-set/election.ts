@@ -1,4 +1,7 @@
-/** Elections as in MongoDB's protocol version 1: a dry run, then a vote in the next term. */
+/**
+ * Elections as in MongoDB's protocol version 1: a dry run, then a vote in the next term. The dry run is like Raft's
+ * pre-vote. It asks for votes in the next term without entering it, so a member that cannot win deposes no primary.
+ */
 import type { NodeId } from "../../sim/protocol.ts";
 import { outranks } from "./handoff.ts";
 import { electable, hasVote, priorityOf, voteMajority } from "./members.ts";
@@ -17,13 +20,13 @@ export function onStart(state: State, ctx: Context): void {
 
 export function onElectionTimeout(state: State, ctx: Context): void {
   if (state.isArbiter) state.primary = null;
-  if (!mayStand(state, ctx)) return;
+  if (!mayCampaign(state, ctx)) return;
   resetElectionTimer(ctx);
   state.role = "secondary";
   requestVotes(state, true, ctx);
 }
 
-const mayStand = ({ role, isStopping }: State, ctx: Context): boolean =>
+const mayCampaign = ({ role, isStopping }: State, ctx: Context): boolean =>
   role !== "primary" && !isStopping && priorityOf(ctx.self, ctx) > 0;
 
 /** The dry run fails while this member is behind the voters. The primary's next message then schedules another. */
@@ -34,7 +37,7 @@ export function onTakeover(state: State, ctx: Context): void {
 }
 
 export function onStepUp(state: State, { term }: Of<"StepUp">, _: NodeId, ctx: Context): void {
-  if (term !== state.term || !mayStand(state, ctx)) return;
+  if (term !== state.term || !mayCampaign(state, ctx)) return;
   resetElectionTimer(ctx);
   callElection(state, ctx);
 }
@@ -44,8 +47,9 @@ function requestVotes(state: State, isDryRun: boolean, ctx: Context): void {
   const term = isDryRun ? state.term + 1 : state.term;
   Object.assign(state, { isDryRun, votes: [ctx.self] });
   const last = opTimeAt(oplog, oplog.length);
-  for (const peer of ctx.peers)
+  for (const peer of ctx.peers) {
     ctx.send(peer, { type: "RequestVotes", term, isDryRun, last, lastTime: timeAt(oplog, oplog.length) });
+  }
   countVotes(state, ctx);
 }
 
@@ -56,8 +60,10 @@ const protectsPrimary = ({ isArbiter, primary }: State, candidate: NodeId, ctx: 
 export function onRequestVotes(state: State, request: Of<"RequestVotes">, candidate: NodeId, ctx: Context): void {
   const { term, isDryRun } = request;
   adoptTerm(state, isDryRun ? term - 1 : term, ctx);
+
   const mayVote = isDryRun ? term > state.term : term === state.term && (state.votedFor ?? candidate) === candidate;
   const isGranted = mayVote && !protectsPrimary(state, candidate, ctx) && ctx.rules.isUpToDate(request, state);
+
   if (isGranted && !isDryRun) {
     state.votedFor = candidate;
     ctx.persist();
@@ -69,7 +75,10 @@ export function onRequestVotes(state: State, request: Of<"RequestVotes">, candid
 export function onVote(state: State, vote: Of<"Vote">, voter: NodeId, ctx: Context): void {
   adoptTerm(state, vote.term, ctx);
   const isCurrent = vote.isDryRun === state.isDryRun && vote.forTerm === state.term + Number(vote.isDryRun);
-  if (!vote.isGranted || !isCurrent || state.votes.length === 0 || state.votes.includes(voter)) return;
+  if (!vote.isGranted || !isCurrent) return;
+  const isCampaigning = state.votes.length > 0;
+  if (!isCampaigning || state.votes.includes(voter)) return;
+
   state.votes = [...state.votes, voter];
   countVotes(state, ctx);
 }

@@ -35,13 +35,16 @@ const oneCommittedHistory: Invariant<Shown, Committed> = {
   fields: ["committed", "oplog"],
   begin: () => [],
   onChange(known, node, view) {
-    const own = view.shown(node) as Shown;
+    const shown = view.shown(node) as Shown;
     noteCommitted(known, node, view);
-    const [first, term] = [known[own.committed - 1], termAt(own.oplog, own.committed)];
+    const first = known[shown.committed - 1];
+    const term = termAt(shown.oplog, shown.committed);
     if (first === undefined || first.term === term) return undefined;
+
     const other = `${first.node} committed one of term ${first.term}`;
     const message =
-      `${node} committed an entry ${own.committed} of term ${term} ` + `(oplog[${own.committed - 1}]), but ${other}`;
+      `${node} committed an entry ${shown.committed} of term ${term} ` +
+      `(oplog[${shown.committed - 1}]), but ${other}`;
     return { message, nodes: [...new Set([first.node, node])] };
   },
 };
@@ -58,14 +61,17 @@ const majorityWritesSurvive: Invariant<Shown, Committed> = {
   fields: ["committed", "role"],
   begin: () => [],
   onChange(known, node, view) {
-    const own = view.shown(node) as Shown;
+    const shown = view.shown(node) as Shown;
     noteCommitted(known, node, view);
-    if (own.role !== "leader" || view.before(node)?.role === "leader") return undefined;
-    const at = known.findIndex(({ term, inTerm }, index) => inTerm < own.term && termAt(own.oplog, index + 1) !== term);
+    if (shown.role !== "leader" || view.before(node)?.role === "leader") return undefined;
+
+    const at = known.findIndex(
+      ({ term, inTerm }, index) => inTerm < shown.term && termAt(shown.oplog, index + 1) !== term,
+    );
     const lost = known[at];
     if (lost === undefined) return undefined;
     const message =
-      `${node} was elected in term ${own.term} without entry ${at + 1} (oplog[${at}]), ` +
+      `${node} was elected in term ${shown.term} without entry ${at + 1} (oplog[${at}]), ` +
       `which ${lost.node} committed in term ${lost.inTerm}`;
     return { message, nodes: [node] };
   },
@@ -78,12 +84,14 @@ const timeIncreases: Invariant<Shown, null> = {
   begin: () => null,
   onChange(_, node, view) {
     const { oplog } = view.shown(node) as Shown;
-    for (let at = Math.max(1, changedFrom(node, view)); at < oplog.length; at += 1)
-      if (oplog.at(at)!.time <= oplog.at(at - 1)!.time)
+    for (let at = Math.max(1, changedFrom(node, view)); at < oplog.length; at += 1) {
+      if (oplog.at(at)!.time <= oplog.at(at - 1)!.time) {
         return {
           message: `on ${node}, entry ${at + 1} (oplog[${at}]) has no later timestamp than entry ${at}`,
           nodes: [node],
         };
+      }
+    }
     return undefined;
   },
 };
@@ -100,13 +108,14 @@ const appliedOnce: Invariant<Shown, Map<string, number>> = {
       const { write } = oplog.at(at)!;
       if (write === undefined) continue;
       const earlier = positions.get(`${node}/${write.operation}`) ?? at;
-      if (earlier < at && oplog.at(earlier)?.write?.operation === write.operation)
+      if (earlier < at && oplog.at(earlier)?.write?.operation === write.operation) {
         return {
           message:
             `${node} has the same write to ${write.key} as entries ${earlier + 1} and ${at + 1} ` +
             `(oplog[${earlier}] and oplog[${at}])`,
           nodes: [node],
         };
+      }
       positions.set(`${node}/${write.operation}`, at);
     }
     return undefined;

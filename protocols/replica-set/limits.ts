@@ -13,8 +13,9 @@ const driverTimeout: ModelLimit<Options> = ({ options, faults, metrics, partitio
   // The timeout matters only if another member could serve the operation.
   const hasAlternative = (metrics["leader.changes"] ?? 0) > 1 || options.readPreference !== "primary";
   const waitedNs = metrics["unavailable.worstClientNs"] ?? 0;
-  if (!isSilenced || !hasAlternative || waitedNs < options.retryAfter || options.retryAfter > MONITOR_TIMEOUT)
+  if (!isSilenced || !hasAlternative || waitedNs < options.retryAfter || options.retryAfter > MONITOR_TIMEOUT) {
     return undefined;
+  }
   return (
     `the driver retries after \`retryAfter\` (${options.retryAfter / 1e6}ms); a real one has no socketTimeoutMS by ` +
     "default, and can wait tens of seconds longer for a member that is frozen, partitioned or has lost power"

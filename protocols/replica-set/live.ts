@@ -21,6 +21,7 @@ export const live: Live<State, Options> = {
       (node) => reachable(node, [node]).length > 0 && reachable(node, voters).length >= needed,
     );
     if (quorate.length === 0 || quorate.some((node) => state(node)!.role === "primary")) return undefined;
+
     const eligible = electable(cluster).filter((node) => quorate.includes(node));
     if (eligible.length === 0) return `No member is eligible: ${list(quorate)} are arbiters or have priority 0.`;
     const canWin = (node: string): boolean => {
@@ -34,6 +35,7 @@ export const live: Live<State, Options> = {
   obstacle({ f, client }, cluster) {
     const { nodes, options, state, reachable, unreachable } = cluster;
     if (f === "read" && options.readPreference !== "primary") return undefined;
+
     const members = reachable(client, nodes).toSorted((a, b) => state(b)!.term - state(a)!.term);
     const primary = members.find((node) => state(node)!.role === "primary");
     if (primary === undefined) {
@@ -43,13 +45,15 @@ export const live: Live<State, Options> = {
         because(cluster, "noLeader", `${client} reaches no primary.`, "The client reaches no primary.")
       );
     }
+
     const needed = options.w === "majority" ? writeMajority(cluster) : Number(options.w);
     const reached = reachable(primary, dataBearing(cluster));
     const { length } = reached;
     if (f === "read") return undefined;
+
     // Only the preset's members have a sync source.
     const stuck = reached.filter((node) => node !== primary && (Object(state(node)).syncSource ?? primary) !== primary);
-    if (length >= needed)
+    if (length >= needed) {
       return length - stuck.length >= needed
         ? undefined
         : because(
@@ -57,6 +61,7 @@ export const live: Live<State, Options> = {
             "staleRoute",
             `w=${options.w} needs ${stuck[0]}, which still fetches from the former primary.`,
           );
+    }
     const text = `The primary, ${primary}, reaches ${length} of the ${needed} members that w=${options.w} needs.`;
     return because(cluster, "tooFewReplicas", text);
   },

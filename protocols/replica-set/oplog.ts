@@ -12,8 +12,8 @@ export const timeAt = (oplog: Log<Entry>, length: number): number =>
 
 export const opTimeAt = (oplog: Log<Entry>, length: number): OpTime => ({ term: termAt(oplog, length), length });
 
-export const isLater = (one: OpTime, other: OpTime): boolean =>
-  one.term > other.term || (one.term === other.term && one.length > other.length);
+export const isLater = (opTime: OpTime, other: OpTime): boolean =>
+  opTime.term > other.term || (opTime.term === other.term && opTime.length > other.length);
 
 export function append(state: State, entry: Entry): void {
   state.oplog = state.oplog.append(entry);
@@ -25,8 +25,9 @@ function index(state: State, { time, write }: Entry, length: number): void {
   if (write === undefined) return;
   state.documents = state.documents.set(write.key, (state.documents.get(write.key) ?? Log.of<number>()).append(length));
   state.written = state.written.set(write.operation, length);
-  if (write.sequence > (state.sessions.get(write.session)?.sequence ?? 0))
+  if (write.sequence > (state.sessions.get(write.session)?.sequence ?? 0)) {
     state.sessions = state.sessions.set(write.session, write);
+  }
 }
 
 /** Replays the oplog, at a start and after a rollback. */
@@ -52,8 +53,9 @@ export function documentAt(
   const writes = documents.get(key) ?? Log.of<number>();
   for (let at = writes.length - 1; at >= 0; at -= 1) {
     const written = writes.at(at) as number;
-    if (written <= length)
+    if (written <= length) {
       return { value: oplog.at(written - 1)?.write?.value ?? null, opTime: opTimeAt(oplog, written) };
+    }
   }
   return { value: null };
 }

@@ -110,61 +110,82 @@ export const aliases = {
   priority: "priorities",
 };
 
-export function validate(chosen: Options, { nodes }: Cluster): OptionProblem[] {
-  const problems: OptionProblem[] = [];
-  const refuse = (option: string, message: string, hint: string): void =>
-    void problems.push({ option, severity: "error", message, hint });
-  const members = { nodes: nodes.map(({ name }) => name), options: chosen };
+type Refuse = (option: string, message: string, hint: string) => void;
+
+function checkMembers(members: { readonly nodes: readonly string[]; readonly options: Options }, refuse: Refuse): void {
+  const { options: chosen } = members;
   const named = { arbiters: Object.keys(chosen.arbiters ?? {}), priorities: Object.keys(chosen.priorities ?? {}) };
-  for (const [option, names] of Object.entries(named))
-    for (const name of names.filter((one) => !members.nodes.includes(one)))
+  for (const [option, names] of Object.entries(named)) {
+    for (const name of names.filter((member) => !members.nodes.includes(member))) {
       refuse(
         option,
         `\`${option}\` names ${name}, which is not a member`,
         `the members are ${members.nodes.join(", ")}`,
       );
-  for (const name of named.priorities.filter((one) => isArbiter(one, members) && chosen.priorities![one]! > 0))
+    }
+  }
+  for (const name of named.priorities.filter(
+    (member) => isArbiter(member, members) && chosen.priorities![member]! > 0,
+  )) {
     refuse("priorities", `the arbiter ${name} cannot have a priority`, "remove it from `priorities`");
-  if (electable(members).length === 0)
+  }
+  if (electable(members).length === 0) {
     refuse(
       chosen.priorities === undefined ? "arbiters" : "priorities",
       "no member can become the primary",
       "one member must store data and have a priority above 0",
     );
+  }
+}
+
+export function validate(chosen: Options, { nodes }: Cluster): OptionProblem[] {
+  const problems: OptionProblem[] = [];
+  const refuse: Refuse = (option, message, hint) => {
+    problems.push({ option, severity: "error", message, hint });
+  };
+  const members = { nodes: nodes.map(({ name }) => name), options: chosen };
+  checkMembers(members, refuse);
+
   const replicas = dataBearing(members).length;
-  if (Number(chosen.w) > replicas)
+  if (Number(chosen.w) > replicas) {
     refuse(
       "w",
       `\`w: ${chosen.w}\` needs more members than the ${replicas} ${replicas < nodes.length ? "that store data" : "of this replica set"}`,
       "use `w: majority`",
     );
-  if (chosen.readConcern === "linearizable" && chosen.readPreference !== "primary")
+  }
+  if (chosen.readConcern === "linearizable" && chosen.readPreference !== "primary") {
     refuse("readPreference", "only the primary serves `readConcern: linearizable`", "use `readPreference: primary`");
-  if (chosen.readConcern === "linearizable" && chosen.causalConsistency)
+  }
+  if (chosen.readConcern === "linearizable" && chosen.causalConsistency) {
     refuse(
       "causalConsistency",
       "a causally consistent session cannot use `readConcern: linearizable`",
       "remove one of them",
     );
-  if (chosen.readPreference === "secondary" && replicas === 1)
+  }
+  if (chosen.readPreference === "secondary" && replicas === 1) {
     refuse("readPreference", "a replica set with one member has no secondary to read from", "use `secondaryPreferred`");
-  if (chosen.heartbeatInterval >= chosen.electionTimeout)
+  }
+  if (chosen.heartbeatInterval >= chosen.electionTimeout) {
     problems.push({
       option: "electionTimeout",
       severity: "warning",
       message: "`electionTimeout` is not longer than `heartbeatInterval`, so an idle primary is replaced",
       hint: "allow for at least three heartbeats",
     });
+  }
   return problems;
 }
 
 /** The table in MongoDB's manual, under "Causal Consistency and Read and Write Concerns". */
 export function guaranteesWith({ w, readConcern, causalConsistency }: Options) {
-  const [writesLast, readsLast] = [w === "majority", causalConsistency && readConcern === "majority"];
+  const hasDurableWrites = w === "majority";
+  const hasCausalReads = causalConsistency && readConcern === "majority";
   return {
-    ...(!writesLast && { "writes.outOfOrder.count": undefined }),
-    ...(readsLast && { monotonicReads: true, writesFollowReads: true }),
-    ...(readsLast && writesLast && { readYourWrites: true, monotonicWrites: true }),
-    ...(readConcern === "linearizable" && writesLast && { linearizable: true }),
+    ...(!hasDurableWrites && { "writes.outOfOrder.count": undefined }),
+    ...(hasCausalReads && { monotonicReads: true, writesFollowReads: true }),
+    ...(hasCausalReads && hasDurableWrites && { readYourWrites: true, monotonicWrites: true }),
+    ...(readConcern === "linearizable" && hasDurableWrites && { linearizable: true }),
   };
 }

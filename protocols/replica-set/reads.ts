@@ -26,6 +26,7 @@ export function serveReads(state: State, ctx: Context): void {
 export function requestNote({ reads, oplog, primary }: State, ctx: Context): void {
   let clusterTime = 0;
   for (const { read } of reads.values()) clusterTime = Math.max(clusterTime, read.afterClusterTime);
-  if (primary !== null && clusterTime > timeAt(oplog, oplog.length))
+  if (primary !== null && clusterTime > timeAt(oplog, oplog.length)) {
     ctx.send(primary, { type: "AppendOplogNote", clusterTime });
+  }
 }

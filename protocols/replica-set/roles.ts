@@ -25,8 +25,9 @@ export function becomeSecondary(state: State, ctx: Context): void {
   state.role = "secondary";
   state.votes = [];
   if (!wasPrimary) return;
-  for (const [operation, { client }] of state.awaited.entries())
+  for (const [operation, { client }] of state.awaited.entries()) {
     ctx.send(client, { type: "NotWritablePrimary", operation });
+  }
   Object.assign(state, { primary: null, progress: {}, awaited: SortedMap.of() });
   ctx.emit("primary.stepped-down", { term: state.term });
   notifyDrivers(state, ctx);
@@ -35,6 +36,7 @@ export function becomeSecondary(state: State, ctx: Context): void {
 
 /** Drivers learn of a new role at once, as with MongoDB's streaming `hello`. */
 export function notifyDrivers(state: State, ctx: Context): void {
-  for (const driver in state.drivers)
+  for (const driver in state.drivers) {
     ctx.send(driver, { type: "HelloOk", term: state.term, isPrimary: isWritable(state), sentAt: null });
+  }
 }

@@ -33,9 +33,9 @@ export function onOplog(state: State, batch: Of<"Oplog">, primary: NodeId, ctx: 
 /** Rolls back only at a conflict: an old, reordered batch must not truncate newer entries. */
 function merge(state: State, { from, entries }: Of<"Oplog">, ctx: Context): void {
   for (const [offset, entry] of entries.entries()) {
-    const own = state.oplog.at(from + offset);
-    if (own?.term === entry.term) continue;
-    if (own !== undefined) rollBack(state, from + offset, ctx);
+    const stored = state.oplog.at(from + offset);
+    if (stored?.term === entry.term) continue;
+    if (stored !== undefined) rollBack(state, from + offset, ctx);
     append(state, entry);
   }
   state.matched = Math.max(state.matched, from + entries.length);

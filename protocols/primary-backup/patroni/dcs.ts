@@ -1,4 +1,8 @@
-/** etcd as Patroni's DCS. The lock is in Raft. Leases are timed by the leader, and start again when that changes. */
+/**
+ * etcd as Patroni's distributed configuration store (DCS). The leader lock is a key in Raft, and changes by
+ * compare-and-set (a swap). Leases are timed by etcd's leader, and start again when that changes. When the owner of
+ * the lock has no lease, etcd's leader frees the lock. The optime is the primary's last reported WAL position.
+ */
 import { seconds, type Answer, type NodeId } from "../../../sim/protocol.ts";
 import type { RaftShown } from "../../raft/index.ts";
 import { isPrimary } from "../state.ts";
@@ -21,11 +25,13 @@ function renew(state: State, member: NodeId, ctx: Context): void {
   ctx.setTimer("lease", seconds(ctx.options.ttl), member);
 }
 
-function leads(state: State, ctx: Context): boolean {
+/** Whether this member is etcd's leader. On the first call in a new term, it renews every lease. */
+function checkLeadership(state: State, ctx: Context): boolean {
   // A controller that joins later is no member of etcd.
   if (!ctx.nodes.includes(ctx.self)) return false;
   const { role, term } = raftOf(ctx);
   if (role !== "leader") return false;
+
   if (state.leaseTerm !== term) for (const member of ctx.nodesOf("database")) renew(state, member, ctx);
   state.leaseTerm = term;
   return true;
@@ -38,18 +44,21 @@ const swapOf = ([before, after]: readonly [Lock, Lock]) => ({
 });
 
 export function onDcsRequest(state: State, request: DcsRequest, _: NodeId, ctx: Context): void {
-  if (!leads(state, ctx)) {
+  if (!checkLeadership(state, ctx)) {
     const { leader } = raftOf(ctx);
     if (leader !== null && request.via === ctx.self) ctx.send(leader, request);
     return;
   }
+
   if (request.action === "leave") delete state.leases[request.from];
   else if (request.action !== "connect") renew(state, request.from, ctx);
+
   if (request.optime !== undefined && request.from === state.config.primary) {
     const report = { type: "Optime", optime: request.optime };
     onOptime(state, report, ctx.self, ctx);
     for (const member of ctx.nodesOf("controller")) if (member !== ctx.self) ctx.send(member, report);
   }
+
   ctx.ask("config", request.swap ? swapOf(request.swap) : { f: "read", key: KEY }, request);
 }
 
@@ -60,28 +69,36 @@ export function onOptime(state: State, { optime }: { readonly optime: number }, 
   ctx.persist({ background: true });
 }
 
-export const onDcsTick = (state: State, ctx: Context): void => void leads(state, ctx);
+export function onDcsTick(state: State, ctx: Context): void {
+  checkLeadership(state, ctx);
+}
 
 export function onLeaseExpired(state: State, ctx: Context, member: NodeId): void {
-  if (raftOf(ctx).term !== state.leaseTerm || !leads(state, ctx)) return;
+  if (raftOf(ctx).term !== state.leaseTerm || !checkLeadership(state, ctx)) return;
   delete state.leases[member];
   ctx.ask("config", { f: "read", key: KEY });
 }
 
+/** Handles Raft's reply. `about` is the database's request, or null if etcd acts on an expired lease. */
 export function onAnswer(state: State, { question, about, reply }: Answer, ctx: Context): void {
   if (reply.type !== "ok") return ctx.ask("config", { f: "read", key: KEY }, about);
-  const lock = ((question.f === "cas" ? (question.value as Lock[])[1] : reply.value) ?? firstLock(ctx)) as Lock;
+
+  const stored = question.f === "cas" ? (question.value as Lock[])[1] : reply.value;
+  const lock = (stored ?? firstLock(ctx)) as Lock;
   const request: DcsRequest | null = about;
   const { leases, optime } = state;
-  const news: DcsReply = { type: "DcsReply", lock, members: Object.keys(leases), ...(optime > 0 && { optime }) };
+  const update: DcsReply = { type: "DcsReply", lock, members: Object.keys(leases), ...(optime > 0 && { optime }) };
   if (lock.epoch > state.config.epoch) state.config = { epoch: lock.epoch, primary: lock.primary };
+
   if (question.f === "cas") {
     if (request === null) ctx.emit("primary.lost", { epoch: lock.epoch });
-    for (const member of ctx.nodesOf("database")) ctx.send(member, news);
+    for (const member of ctx.nodesOf("database")) ctx.send(member, update);
   }
-  if (request !== null) ctx.send(request.via === ctx.self ? request.from : request.via, { ...news, request });
-  if (lock.primary !== null && leads(state, ctx) && state.leases[lock.primary] === undefined)
+  if (request !== null) ctx.send(request.via === ctx.self ? request.from : request.via, { ...update, request });
+
+  if (lock.primary !== null && checkLeadership(state, ctx) && state.leases[lock.primary] === undefined) {
     ctx.ask("config", swapOf([lock, withPrimary(lock, null)]));
+  }
 }
 
 export function askDcs(state: State, action: DcsRequest["action"], ctx: Context, next?: Lock): void {

@@ -1,10 +1,14 @@
-/** Where Patroni reads each setting, as its config.py and global_config.py do. */
+/**
+ * Where Patroni reads each setting, as its config.py and global_config.py do. The dynamic configuration is shared
+ * through the DCS, and a member's own (local) file has it only under `bootstrap.dcs`. A known setting in the wrong
+ * section is reported as ignored, with the place where it belongs.
+ */
 import type { FileEntry, FileMeaning, PresetFiles, RealSetting } from "../../../sim/protocol.ts";
 import { asListed, asSettings, firstWord, lowerCase, sizeOf } from "../../presets/index.ts";
 
 const DYNAMIC =
   /^(ttl|loop_wait|retry_timeout|synchronous_(mode|mode_strict|node_count)|failsafe_mode|maximum_lag_on_failover)$/;
-const OF_POSTGRESQL = /^(use_pg_rewind|remove_data_directory_on_diverged_timelines)$/;
+const IN_POSTGRESQL_SECTION = /^(use_pg_rewind|remove_data_directory_on_diverged_timelines)$/;
 const PARAMETER =
   /^(synchronous_(commit|standby_names)|wal_(sender_timeout|receiver_timeout|writer_delay)|recovery_min_apply_delay)$/;
 const TAG = /^(nofailover|nosync)$/;
@@ -23,8 +27,9 @@ const RENAMED = new Map([
 ]);
 
 export function expand(written: string, value: string): RealSetting[] {
-  if (/^(jdbc:)?postgres(ql)?:\/\//.test(value))
+  if (/^(jdbc:)?postgres(ql)?:\/\//.test(value)) {
     return [...value.matchAll(/[?&](connect_timeout)=(\d+)/g)].map(([, name, time]) => [name!, time!]);
+  }
   const name = written
     .replace(WRAPPER, "")
     .replace(/^(bootstrap\.)?(dcs\.)?(postgresql\.)?(parameters\.|recovery_conf\.)?/, "");
@@ -33,15 +38,16 @@ export function expand(written: string, value: string): RealSetting[] {
 
 export function memberTag(path: string, text: string): FileMeaning | undefined {
   const name = path.replace(/^tags\./, "");
-  if (name === "failover_priority" && text !== "" && Number(text) <= 0)
+  if (name === "failover_priority" && text !== "" && Number(text) <= 0) {
     return { type: "member", name: "nofailover", text: "true" };
+  }
   return TAG.test(name) ? { type: "member", name, text } : undefined;
 }
 
 /** The sections in which a setting is valid, and the one to advise. */
 function sectionsOf(name: string, isLocal: boolean): readonly [valid: RegExp, advised: string] | undefined {
   if (DYNAMIC.test(name)) return isLocal ? [/^bootstrap\.dcs$/, "bootstrap.dcs"] : [/^((bootstrap\.)?dcs)?$/, ""];
-  if (OF_POSTGRESQL.test(name)) return [/^((bootstrap\.)?dcs\.)?postgresql$/, "postgresql"];
+  if (IN_POSTGRESQL_SECTION.test(name)) return [/^((bootstrap\.)?dcs\.)?postgresql$/, "postgresql"];
   if (TAG.test(name)) return [/^tags$/, "tags"];
   if (!PARAMETER.test(name)) return undefined;
   return [/^((bootstrap\.)?dcs\.)?postgresql\.(parameters|recovery_conf)$/, "postgresql.parameters"];
@@ -52,26 +58,36 @@ export const keysOf = (name: string): string[] => [...sectionsOf(name, false)![1
 
 function interpretKey({ name: written, keys, text, beside }: FileEntry): FileMeaning[] {
   if (written === "spec.numberOfInstances" || written === "replicaCount") return [sizeOf(text)];
-  if (/^spec\.instances\.\d+\.replicas$/.test(written))
+  if (/^spec\.instances\.\d+\.replicas$/.test(written)) {
     return [{ type: "size", count: Number(text), isComplete: beside("spec.instances.1.name") === undefined }];
+  }
   if (written === "name") return [{ type: "identity", isStandby: false }];
+
   const path = written.replace(WRAPPER, "");
   const name = path.split(".").at(-1)!;
   const section = path.slice(0, -name.length - 1);
   const isLocal = path === written && LOCAL_KEYS.some((key) => beside(key) !== undefined);
   const tag = section === "tags" ? memberTag(name, text) : undefined;
   if (tag !== undefined) return [tag];
+
   const [valid, advised] = sectionsOf(name, isLocal) ?? [];
   if (valid === undefined) return asSettings(expand(path, text));
   const isDotted = keys?.slice(-path.split(".").length).some((key) => key.includes(".") && path.includes(key));
-  if (isDotted && valid.test(section) && (isLocal || keys![0] === "bootstrap"))
+  if (isDotted && valid.test(section) && (isLocal || keys![0] === "bootstrap")) {
     return [{ type: "ignored", name, remedy: "Patroni does not split a key at its dots, so nest the keys" }];
+  }
+
   // The member's own `postgresql` section overrides the dynamic one.
-  if (valid.test(section)) return asSettings([[name, text]], Number(isLocal && section.startsWith("postgresql")));
+  if (valid.test(section)) {
+    const rank = Number(isLocal && section.startsWith("postgresql"));
+    return asSettings([[name, text]], rank);
+  }
   if (written === name && !isLocal && !TAG.test(name)) return asListed([[name, text]]);
   if (section !== "" && !SECTION.test(section)) return [];
+
+  const dynamicPlace = isLocal ? `\`${advised}\`` : "the dynamic configuration";
   const remedy = DYNAMIC.test(name)
-    ? `put it directly under ${isLocal ? `\`${advised}\`` : "the dynamic configuration"}, or use \`patronictl edit-config\``
+    ? `put it directly under ${dynamicPlace}, or use \`patronictl edit-config\``
     : `put it under \`${advised}\``;
   return [{ type: "ignored", name, remedy }];
 }
@@ -80,18 +96,23 @@ function interpretKey({ name: written, keys, text, beside }: FileEntry): FileMea
 function interpret(entry: FileEntry): FileMeaning[] {
   const { syntax, text, file = "", beside } = entry;
   if (syntax === "key") return interpretKey(entry);
+
   // PostgreSQL ignores the case of its parameters.
   const name = !entry.isEmbedded && PARAMETER.test(lowerCase(entry.name)) ? lowerCase(entry.name) : entry.name;
-  const isOfServer = /postgres[^/\\]*\.conf/.test(file) || SERVER_KEYS.some((key) => beside(key) !== undefined);
+  const isServerFile = /postgres[^/\\]*\.conf/.test(file) || SERVER_KEYS.some((key) => beside(key) !== undefined);
   if (syntax === "line" && /^include(_if_exists|_dir)?$/.test(name)) return [{ type: "include", path: text }];
   if (name === "PGCONNECT_TIMEOUT") return asSettings([["connect_timeout", text]]);
-  if (DYNAMIC.test(name) || OF_POSTGRESQL.test(name)) {
+
+  if (DYNAMIC.test(name) || IN_POSTGRESQL_SECTION.test(name)) {
     if (syntax !== "line" || entry.isEmbedded) return [];
     const remedy = "it is no parameter of PostgreSQL, so put it in patroni.yml";
-    return isOfServer ? [{ type: "ignored", name, remedy }] : asListed([[name, text]]);
+    return isServerFile ? [{ type: "ignored", name, remedy }] : asListed([[name, text]]);
   }
+
   const isOwnName = !/[A-Z]/.test(name) || text.includes("://");
-  return isOwnName ? asSettings(expand(name, syntax === "flag" && !text.includes("(") ? firstWord(text) : text)) : [];
+  if (!isOwnName) return [];
+  const value = syntax === "flag" && !text.includes("(") ? firstWord(text) : text;
+  return asSettings(expand(name, value));
 }
 
 export const files: PresetFiles = {

@@ -9,8 +9,9 @@ const WAL_PER_WRITE = 100;
 /** The bytes of WAL for the first `length` entries. Values are not compressed. */
 export function walBytes(log: Log<Entry>, length = log.length): number {
   let bytes = 0;
-  for (const entry of log.slice(0, length))
+  for (const entry of log.slice(0, length)) {
     if (isWrite(entry)) bytes += WAL_PER_WRITE + (typeof entry.value === "string" ? entry.value.length : 0);
+  }
   return bytes;
 }
 

@@ -21,8 +21,9 @@ function whyIneligible(node: string, { state, options }: Cluster): string | unde
 
 function noLeader(cluster: Cluster): string | undefined {
   const etcd = controllersIn(cluster);
-  if (etcd.config === undefined)
+  if (etcd.config === undefined) {
     return primariesIn(cluster).length > 0 ? undefined : `The members of etcd have no majority: ${etcd.shortfall}.`;
+  }
   const { primary } = etcd.config;
   if (primary !== null) {
     const absence = absenceOf(primary, etcd, cluster);
@@ -42,10 +43,11 @@ function standbyObstacle(cluster: Cluster): string | undefined {
   const [primary] = primariesIn(cluster);
   if (primary === undefined || options.synchronous_mode === "off" || !waitsForStandbys(options)) return undefined;
   const { synchronous } = state(primary)!.lock;
-  if (synchronous.length === 0)
+  if (synchronous.length === 0) {
     return options.synchronous_mode_strict
       ? because(cluster, "tooFewReplicas", `${primary} has no synchronous standby, and strict mode needs one.`)
       : undefined;
+  }
   const reached = reachable(primary, synchronous);
   if (reached.length >= acknowledgementsOf(synchronous, cluster)) return undefined;
   const missing = list(synchronous.filter((node) => !reached.includes(node)));

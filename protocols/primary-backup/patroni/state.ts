@@ -102,6 +102,7 @@ export function firstLock(ctx: Context): Lock {
 export function boot(ctx: Context): State {
   const lock = firstLock(ctx);
   const isFounder = ctx.incarnation <= 1 && ctx.nodes.includes(ctx.self);
+  const foundersData = lock.primary === ctx.self ? "unshipped" : "streamed";
   return {
     ...bootModel(ctx),
     ...journalOf(),
@@ -125,7 +126,7 @@ export function boot(ctx: Context): State {
     isResuming: false,
     proposal: null,
     stopping: "no",
-    data: !isFounder ? "empty" : lock.primary === ctx.self ? "unshipped" : "streamed",
+    data: isFounder ? foundersData : "empty",
     leaseTerm: 0,
     leases: {},
   };

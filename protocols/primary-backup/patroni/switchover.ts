@@ -27,13 +27,16 @@ function isCandidate(node: NodeId, state: State, ctx: Context): boolean {
 /** The command names either the primary, as `--leader` does, or its successor, as `--candidate` does. */
 export function onSwitchover(state: State, request: Request, ctx: Context): void {
   if (state.switchedFor === request.operation) return ctx.reply(request, { type: "ok" });
-  if (!isPrimary(state) || state.stopping !== "no" || state.switchover !== null)
+  if (!isPrimary(state) || state.stopping !== "no" || state.switchover !== null) {
     return ctx.reply(request, { type: "redirect", to: state.config.primary ?? undefined });
+  }
+
   const candidate = request.value === ctx.self ? null : (request.value as NodeId);
   if (!backupsOf(ctx).some((node) => (candidate ?? node) === node && isCandidate(node, state, ctx))) {
     const error = candidate === null ? "no standby can be promoted" : `${candidate} cannot be promoted`;
     return ctx.reply(request, { type: "fail", error });
   }
+
   state.switchover = { leader: ctx.self, candidate };
   state.switchedFor = request.operation;
   ctx.setTimer("release", PAUSE);
@@ -43,12 +46,12 @@ export function onSwitchover(state: State, request: Request, ctx: Context): void
 /** The former primary leaves the lock to any standby, and a standby to the candidate unless that is behind it. */
 export function yieldsInSwitchover(
   { lock: { switchover } }: State,
-  own: Position,
+  position: Position,
   statuses: { readonly [node: NodeId]: Status },
   self: NodeId,
 ): boolean {
   if (switchover === undefined) return false;
   if (switchover.leader === self) return Object.values(statuses).some(({ isEligible }) => isEligible);
   const candidate = statuses[switchover.candidate ?? self];
-  return candidate !== undefined && candidate.isEligible && isAtLeast(candidate, own);
+  return candidate !== undefined && candidate.isEligible && isAtLeast(candidate, position);
 }

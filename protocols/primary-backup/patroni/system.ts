@@ -21,7 +21,7 @@ const etcdMembers = serversBy({
 
 const voters: typeof etcdMembers = (containers) => {
   const databases = servers(containers);
-  return etcdMembers(containers).filter((one) => !databases.includes(one));
+  return etcdMembers(containers).filter((container) => !databases.includes(container));
 };
 
 /** Patroni's name for a cluster. Spilo calls it `SCOPE`. */

@@ -12,14 +12,17 @@ export function connectionObstacle(
 ): string | undefined {
   const { state, unreachable, options } = cluster;
   const { primary, connecting, reader }: Connection = state(client) ?? {};
-  if (f === "read" && options.reads === "replica")
+  if (f === "read" && options.reads === "replica") {
     return reader ? unreachable(client, reader, "The client's replica") : undefined;
+  }
   const [newest] = primariesIn(cluster);
-  if (newest === undefined)
+  if (newest === undefined) {
     return because(cluster, "noLeader", `No database is the ${noun}. ${noLeader(cluster) ?? ""}`.trim());
+  }
   const absent = unreachable(client, newest, `The ${noun}`);
-  if (!primary)
+  if (!primary) {
     return absent ?? (connecting ? unreachable(client, connecting, "The host that it tries first") : undefined);
+  }
   if (primary === newest) return absent;
   return (
     unreachable(client, primary, `The former ${noun} that the client is connected to`) ??

@@ -64,8 +64,9 @@ export function onFullResync(
 
 /** Runs once a second. A refusal tells a master that has ended from one that is silent. */
 export function checkLink({ streamedAt, isLinkClosed, config }: State, ctx: Context): void {
-  if (streamedAt !== null && !isLinkClosed && ctx.now - streamedAt > 2 * PROBE)
+  if (streamedAt !== null && !isLinkClosed && ctx.now - streamedAt > 2 * PROBE) {
     ctx.send(config.primary!, { type: "KeepAlive" });
+  }
 }
 
 export function onRefused(state: State, { message }: Refused, node: NodeId): void {

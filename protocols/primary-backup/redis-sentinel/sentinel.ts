@@ -1,4 +1,9 @@
-/** Sentinels ping the servers, agree that the master is down, elect one of themselves, and promote a replica. */
+/**
+ * Sentinels ping the servers, agree that the master is down, elect one of themselves, and promote a replica.
+ * A Sentinel considers a server down (`silent`) once a ping is unanswered for `down-after-milliseconds`. It starts an
+ * election when `quorum` Sentinels agree, and wins with the votes of that many and of a majority. Each votes once per
+ * epoch, and then waits twice `failover-timeout` before it starts an attempt itself.
+ */
 import { ms, seconds, type NodeId, type Request } from "../../../sim/protocol.ts";
 import type { Config } from "../state.ts";
 import { priorityOf } from "./settings.ts";
@@ -33,6 +38,7 @@ export function onSentinelTick(state: State, ctx: Context): void {
     if (state.silent[server] === undefined) ctx.setTimer("down", downAfter, server);
     state.silent[server] ??= false;
   }
+
   if (state.config.epoch > 1) announce(state, ctx);
   askOthers(state, ctx);
   if (state.failover?.promoted !== undefined) sendPromotion(state, ctx);
@@ -83,10 +89,12 @@ export function onMasterState(
 ): void {
   const { failover, config } = state;
   if (master !== config.primary) return;
+
   if (isDown) state.agreedAt[from] = ctx.now;
   else delete state.agreedAt[from];
-  if (failover?.epoch === epoch && votedFor === ctx.self && !failover.votes.includes(from))
+  if (failover?.epoch === epoch && votedFor === ctx.self && !failover.votes.includes(from)) {
     state.failover = { ...failover, votes: [...failover.votes, from] };
+  }
   if (epoch > state.currentEpoch) Object.assign(state, { currentEpoch: epoch, votedFor: null });
   ctx.setTimer("cron", [CRON_PERIOD / 2, CRON_PERIOD]);
 }
@@ -99,8 +107,10 @@ export function onCron(state: State, ctx: Context): void {
     if (failover.promoted === undefined && failover.votes.length >= needed) promote(state, ctx);
     return;
   }
+
   const agreeing = 1 + Object.values(state.agreedAt).filter((at) => ctx.now - at <= VALIDITY).length;
   if (!isMasterDown(state) || agreeing < quorum || state.isBackingOff) return;
+
   vote(state, state.currentEpoch + 1, ctx.self, ctx);
   state.failover = { epoch: state.currentEpoch, votes: [ctx.self] };
   ctx.emit("primary.lost", { epoch: state.currentEpoch });
@@ -112,25 +122,29 @@ export function onCron(state: State, ctx: Context): void {
 function selectReplica(state: State, ctx: Context): NodeId | undefined {
   const master = state.config.primary!;
   const downFor = isMasterDown(state) ? ctx.now - state.downSince[master]! : 0;
-  const longest = downFor + 10 * ms(ctx.options["down-after-milliseconds"]);
+  const maxLinkDown = downFor + 10 * ms(ctx.options["down-after-milliseconds"]);
   const priority = (server: NodeId): number => priorityOf(server, ctx.options);
-  return Object.entries(state.pongs)
+
+  const candidates = Object.entries(state.pongs)
     .filter(([server, { at }]) => server !== master && !state.silent[server] && ctx.now - at <= VALIDITY)
-    .filter(([server, { linkDownFor = 0 }]) => priority(server) > 0 && linkDownFor <= longest)
-    .sort(
-      ([one, a], [other, b]) =>
-        priority(one) - priority(other) || b.config.epoch - a.config.epoch || b.offset - a.offset,
-    )[0]?.[0];
+    .filter(([server, { linkDownFor = 0 }]) => priority(server) > 0 && linkDownFor <= maxLinkDown);
+  candidates.sort(
+    ([serverA, a], [serverB, b]) =>
+      priority(serverA) - priority(serverB) || b.config.epoch - a.config.epoch || b.offset - a.offset,
+  );
+  return candidates[0]?.[0];
 }
 
 /** SENTINEL FAILOVER needs no agreement, and does not stop the master's writes. */
 export function onFailover(state: State, request: Request, ctx: Context): void {
   if (!state.isController) return ctx.reply(request, { type: "redirect", to: ctx.pick(ctx.nodesOf("controller")) });
   if (state.forcedFor === request.operation) return ctx.reply(request, { type: "ok" });
+
   const refuse = (error: string): void => ctx.reply(request, { type: "fail", error });
   if (request.value !== state.config.primary) return refuse(`${request.value as NodeId} is not the master`);
   if (state.failover !== null) return refuse("INPROG: a failover is in progress");
   if (selectReplica(state, ctx) === undefined) return refuse("NOGOODSLAVE: no replica can be promoted");
+
   vote(state, state.currentEpoch + 1, ctx.self, ctx);
   Object.assign(state, { failover: { epoch: state.currentEpoch, votes: [ctx.self] }, forcedFor: request.operation });
   promote(state, ctx);
@@ -163,13 +177,16 @@ export function onPong(state: State, pong: Pong, server: NodeId, ctx: Context): 
   state.pongs[server] = { ...pong, at: ctx.now, since };
   delete state.silent[server];
   ctx.cancelTimer("down", server);
+
   const isMaster = pong.config.primary === server;
   const isSettled = ctx.now - Math.max(since, state.since) > RECONFIGURE_AFTER;
   if (isMaster && pong.config.epoch > state.config.epoch) {
     // If the leader fails after the promotion, the others complete its failover here. Real Sentinels start a new one.
     if (state.failover?.epoch === pong.config.epoch || isSettled) onHello(state, pong, server, ctx);
-  } else if (pong.config.epoch < state.config.epoch && !isMasterDown(state) && (!isMaster || isSettled))
-    ctx.send(server, { type: "Primary", config: state.config });
+  } else if (pong.config.epoch < state.config.epoch && !isMasterDown(state)) {
+    // The server has an older configuration. One that acts as a master is reconfigured only after the wait.
+    if (!isMaster || isSettled) ctx.send(server, { type: "Primary", config: state.config });
+  }
 }
 
 export function onHello(state: State, { config }: { readonly config: Config }, _: NodeId, ctx: Context): void {

@@ -1,4 +1,8 @@
-/** `rs.conf()`, the scripts that build it, connection strings, mongod.conf and Helm values. */
+/**
+ * Reads `rs.conf()`, the scripts that build it, connection strings, mongod.conf and Helm values. `expand` turns a name
+ * as it is written into the preset's settings: `writeConcern.j` is `journal`. An empty `members.2` only says that this
+ * member exists.
+ */
 import type { FileEntry, FileMeaning, PresetFiles, RealSetting } from "../../../sim/protocol.ts";
 import { asSettings, sizeOf } from "../../presets/index.ts";
 
@@ -17,10 +21,12 @@ const RENAMED = new Map(
 );
 
 export function expand(written: string, value: string): RealSetting[] {
-  if (/^mongodb(\+srv)?:\/\//.test(value))
+  if (/^mongodb(\+srv)?:\/\//.test(value)) {
     return [...value.slice(value.lastIndexOf("@") + 1).matchAll(/[?&;](\w+)=([^&;\s]*)/g)].flatMap(([, name, text]) =>
       expand(name!, text!),
     );
+  }
+
   const name = written.replace(SECTIONS, "");
   const [, member, field = ""] = /^(members\.\d+)(?:\.(.+))?$/.exec(name) ?? [];
   const [, unmodelled] = /^members\.[^.]+\.(hidden|secondaryDelaySecs|slaveDelay)$/.exec(name) ?? [];
@@ -41,6 +47,7 @@ function membersOfChart({ name, text, beside }: FileEntry): FileMeaning[] {
   if (architecture === "standalone") return [sizeOf(1)];
   if (architecture !== "replicaset") return [{ type: "size", count: Number(text), isComplete: false }];
   if (beside(`${prefix}arbiter.enabled`) === "false" || !/^[1-6]$/.test(text)) return [sizeOf(text)];
+
   const replicas = Array.from({ length: Number(text) }, (_, at): RealSetting => [`members.${at}`, ""]);
   return asSettings([...replicas, [`members.${text}.arbiterOnly`, "true"]]);
 }
@@ -52,17 +59,22 @@ function interpret(entry: FileEntry): FileMeaning[] {
   if (name === "spec.members") return [{ type: "size", count: Number(text), isComplete: true, name: "members" }];
   if (name === "spec.replsets.0.size") return [sizeOf(text)];
   if (name === "spec.arbiters" && text !== "0") return [{ type: "unread", name: "arbiterOnly" }];
-  if (/^(electionTimeout|heartbeatInterval)Millis$/.test(name) && entry.beside("members.0.host") !== undefined)
+  if (/^(electionTimeout|heartbeatInterval)Millis$/.test(name) && entry.beside("members.0.host") !== undefined) {
     return [{ type: "ignored", name, remedy: "MongoDB refuses it beside `members`, so put it under `settings`" }];
+  }
   // The server's journal is not the write concern's.
-  if (name.startsWith("storage.journal.") || (syntax === "flag" && name === "journal"))
+  if (name.startsWith("storage.journal.") || (syntax === "flag" && name === "journal")) {
     return [{ type: "unrelated", name: "journal" }];
-  const others = ["1.host", "1._id"].map((second) => name.replace("0.host", second));
-  if (
+  }
+
+  const secondMemberKeys = ["1.host", "1._id"].map((second) => name.replace("0.host", second));
+  const isOnlyMember =
     /(^|\.)members\.0\.host$/.test(name) &&
-    [...others, "otherMembers"].every((one) => entry.beside(one) === undefined)
-  )
+    [...secondMemberKeys, "otherMembers"].every((key) => entry.beside(key) === undefined);
+  if (isOnlyMember) {
     return [...asSettings(expand(name, text)), { type: "size", count: 1, isComplete: true, name: "members" }];
+  }
+
   const isOwnName = syntax === "key" || name.length > 1 || !entry.isEmbedded;
   return isOwnName ? asSettings(expand(name, text)) : [];
 }

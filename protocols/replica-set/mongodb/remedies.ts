@@ -24,7 +24,7 @@ function withoutArbiters(given: Settings, nodes: readonly string[]): Remedy | fa
 }
 
 export function remedies(given: Settings, { nodes }: RemedyCluster): Remedy[] {
-  const all: (Remedy | false)[] = [
+  const candidates: (Remedy | false)[] = [
     given.w !== "majority" && {
       options: { w: "majority" },
       cost: "writes stop while a majority of the voters cannot store them, and an arbiter stores nothing",
@@ -61,5 +61,5 @@ export function remedies(given: Settings, { nodes }: RemedyCluster): Remedy[] {
       place: "with rs.reconfig()",
     },
   ];
-  return all.filter((one) => one !== false);
+  return candidates.filter((remedy) => remedy !== false);
 }

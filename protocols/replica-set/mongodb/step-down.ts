@@ -14,8 +14,9 @@ export function onStepDown(state: State, request: Request, ctx: Context): void {
     state.steppingDown = { request, isWaiting: true };
     return;
   }
-  if (state.role !== "primary" || state.isStopping)
+  if (state.role !== "primary" || state.isStopping) {
     return ctx.reply(request, { type: "fail", error: `${ctx.self} is not a writable primary` });
+  }
   Object.assign(state, { steppingDown: { request, isWaiting: true }, isStopping: true });
   notifyDrivers(state, ctx);
   ctx.setTimer("thaw", CATCH_UP);
@@ -31,8 +32,9 @@ export function confirmStepDown(state: State, ctx: Context): void {
 }
 
 export function onThaw(state: State, ctx: Context): void {
-  if (state.steppingDown?.isWaiting)
+  if (state.steppingDown?.isWaiting) {
     ctx.reply(state.steppingDown.request, { type: "fail", error: "no electable secondary caught up" });
+  }
   Object.assign(state, { steppingDown: null, isStopping: false });
   notifyDrivers(state, ctx);
   // The election timer does not restart itself while the member may not stand.

@@ -11,17 +11,17 @@ const servers = serversBy({
   variable: /^MONGODB_REPLICA_SET_MODE$/,
 });
 
-const MOST_MEMBERS = 50;
+const MAX_MEMBERS = 50;
 const SHARDED = "the cluster is sharded, and only one replica set is simulated";
 
 function membersOf(replicas: number, arbiters: number): ClusterLayout {
-  const length = Math.min(replicas + arbiters, MOST_MEMBERS);
+  const length = Math.min(replicas + arbiters, MAX_MEMBERS);
   const members = Array.from({ length }, (_, at) => (at < replicas ? {} : { arbiterOnly: true }));
   return { nodes: length, options: arbiters > 0 ? { members } : {} };
 }
 
 /** The Community operator, and Percona's operator and chart. */
-function ofOperator({ entries }: DeployedFiles): ClusterLayout {
+function operatorLayout({ entries }: DeployedFiles): ClusterLayout {
   const source = entryNamed(entries, /^spec\.members$|^(spec\.)?replsets\.\w+\.size$/);
   const size = countIn(source?.text);
   if (source === undefined || size === undefined) return {};
@@ -36,18 +36,20 @@ function ofOperator({ entries }: DeployedFiles): ClusterLayout {
   };
 }
 
-function ofContainers(files: DeployedFiles): ClusterLayout {
-  const all = servers(files.containers);
-  const common = { source: all[0], version: versionOf(all[0]) };
-  if (all.some(({ command, image }) => /--(shard|config)svr/.test(command) || image.endsWith("-sharded")))
+function containersLayout(files: DeployedFiles): ClusterLayout {
+  const members = servers(files.containers);
+  const common = { source: members[0], version: versionOf(members[0]) };
+  if (members.some(({ command, image }) => /--(shard|config)svr/.test(command) || image.endsWith("-sharded"))) {
     return { ...common, unsupported: SHARDED };
+  }
   if ("members" in files.options) return common;
-  const modes = all.map(({ environment }) => environment["MONGODB_REPLICA_SET_MODE"]);
-  const arbiters = all.filter(({ name }, at) => /arb/i.test(modes[at] ?? name)).length;
-  const isGuess = all.length > 1 && modes.includes(undefined);
+
+  const modes = members.map(({ environment }) => environment["MONGODB_REPLICA_SET_MODE"]);
+  const arbiters = members.filter(({ name }, at) => /arb/i.test(modes[at] ?? name)).length;
+  const isGuess = members.length > 1 && modes.includes(undefined);
   return {
     ...common,
-    ...membersOf(all.length - arbiters, arbiters),
+    ...membersOf(members.length - arbiters, arbiters),
     approximation: isGuess && "no `rs.initiate` was read, so the members' roles are assumed from their names",
   };
 }
@@ -56,11 +58,9 @@ export const system: RealSystem<Settings> = {
   version: "MongoDB 8.3",
   facts({ members = {}, w, journal, readPreference }) {
     const { length } = Object.values(members).filter(({ arbiterOnly }) => arbiterOnly);
+    const withArbiters = length === 1 ? " with an arbiter" : ` with ${length} arbiters`;
     return {
-      replication: [
-        `one replica set${length === 0 ? "" : length === 1 ? " with an arbiter" : ` with ${length} arbiters`}`,
-        "members",
-      ],
+      replication: [`one replica set${length === 0 ? "" : withArbiters}`, "members"],
       "write concern": [`w: ${w}${journal ? ", journal: true" : ""}`, "w"],
       client: [`the Node.js driver, readPreference: ${readPreference}`, "readPreference"],
     };
@@ -68,7 +68,7 @@ export const system: RealSystem<Settings> = {
   ownKeys: /^(replication\.replSetName|storage\.dbPath|systemLog\.\w+|net\.bindIp|replSet|uri|MONGO\w*_UR[IL])$/,
   servers,
   layout(files) {
-    const found = servers(files.containers).length > 0 ? ofContainers(files) : ofOperator(files);
+    const found = servers(files.containers).length > 0 ? containersLayout(files) : operatorLayout(files);
     return { ...found, defaults: isBefore(found.version, 5) ? { w: "1" } : {} };
   },
   harmless: Object.keys(options).filter((name) => /(MS|Millis|Seconds)$|^(journal|retry|read)/.test(name)),
