@@ -18,7 +18,9 @@ export function onWrite(state: State, request: Request, ctx: Node): void {
   if (state.committed.has(request.operation)) return ctx.reply(request, { type: "ok" });
   // A retry of a transaction in progress gets its response at commit.
   if (Object.values(state.open).some(({ operation }) => operation === request.operation)) return;
-  const number = (state.lastTransaction += 1);
+
+  state.lastTransaction += 1;
+  const number = state.lastTransaction;
   state.open[number] = request;
   ctx.setTimer("commit", ctx.options.transaction, String(number));
 }
@@ -27,18 +29,25 @@ export function onCommit(state: State, ctx: Node, key: string): void {
   const number = Number(key);
   const request = state.open[number] as Request;
   delete state.open[number];
+
   const row = { value: request.value, version: (state.rows.get(request.key)?.version ?? 0) + 1 };
   const event = { ...row, key: request.key, number };
   state.rows = state.rows.set(request.key, row);
   state.committed = state.committed.set(request.operation, true);
+
   const isDualWrite = ctx.rules.isDualWrite(ctx.options);
-  if (!isDualWrite) state.outbox = state.outbox.set((state.commits += 1), event);
+  if (!isDualWrite) {
+    state.commits += 1;
+    state.outbox = state.outbox.set(state.commits, event);
+  }
   ctx.emit("transaction.committed", { number });
-  if (ctx.options.relay === "number" && number < state.cursor && !isDualWrite)
+  if (ctx.options.relay === "number" && number < state.cursor && !isDualWrite) {
     ctx.log(
       "info",
       `transaction ${number} commits when the cursor is at ${state.cursor}, so the relay skips its event`,
     );
+  }
+
   ctx.persist();
   ctx.reply(request, { type: "ok" });
   // A crash at this point loses the event permanently.
@@ -59,8 +68,9 @@ export function claimBatch(state: State, relay: string, ctx: Node): readonly Eve
   for (const event of pending) {
     if (batch.length === BATCH_SIZE) break;
     const lock = ctx.rules.lockOf(event, ctx.options);
-    if (mayClaim(state, lock, relay, ctx))
+    if (mayClaim(state, lock, relay, ctx)) {
       state.claims = state.claims.set(lock, { relay, until: ctx.now + ctx.options.lease });
+    }
     if (state.claims.get(lock)?.relay === relay) batch.push(event);
   }
   return batch;

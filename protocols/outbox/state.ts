@@ -51,8 +51,13 @@ export interface State {
 export const databaseOf = ({ nodes }: Pick<Node, "nodes">): string => nodes[0] as string;
 export const consumerOf = ({ nodes }: Pick<Node, "nodes">): string => nodes.at(-1) as string;
 
+function comparedField(ctx: Pick<Node, "self" | "nodes">): State["has"] {
+  if (ctx.self === databaseOf(ctx)) return "rows";
+  return ctx.self === consumerOf(ctx) ? "view" : "nothing";
+}
+
 export const boot = (ctx: Pick<Node, "self" | "nodes">): State => ({
-  has: ctx.self === databaseOf(ctx) ? "rows" : ctx.self === consumerOf(ctx) ? "view" : "nothing",
+  has: comparedField(ctx),
   rows: SortedMap.of(),
   open: {},
   committed: SortedMap.of(),

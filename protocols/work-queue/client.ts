@@ -49,18 +49,21 @@ function onEnqueued(state: ClientState, { id }: Of<"Enqueued">, _: string, ctx: 
 
 function dequeue(state: ClientState, operation: Operation, ctx: Client): void {
   if (pollsOnItsOwn(ctx)) return ctx.complete(operation, { type: "fail", error: "worker-busy" });
+
   const { wait } = ctx.options;
   if (wait > 0 && !isDraining(ctx)) ctx.emit("poll.started", { operation: operation.operation, f: "dequeue", wait });
   state.dequeues = [...state.dequeues, { operation, since: ctx.now }];
   receiveNext(state, FIRST_WORKER, ctx);
-  if (state.dequeues.length > 0 && !isDraining(ctx))
+  if (state.dequeues.length > 0 && !isDraining(ctx)) {
     ctx.setTimer("busy", Math.max(BUSY_WAIT, wait), String(operation.operation));
+  }
 }
 
 /** A busy worker is not an outage, so the dequeue is refused. If the worker is stuck waiting for a node, it times out. */
 function onBusyTimeout(state: ClientState, ctx: Client, id: string): void {
   const waiting = state.dequeues.find(({ operation }) => String(operation.operation) === id);
   if (waiting === undefined || !ctx.isOpen(waiting.operation)) return;
+
   const isProgressing = state.attempts[FIRST_WORKER]?.phase === "working" || state.lastResponseAt > waiting.since;
   if (!isProgressing) return ctx.setTimer("busy", RETRY_INTERVAL, id);
   state.dequeues = state.dequeues.filter((other) => other !== waiting);
@@ -72,16 +75,19 @@ function receiveNext(state: ClientState, worker: string, ctx: Client): void {
   if (state.polls[worker] !== undefined || state.attempts[worker] !== undefined) return;
   if (worker === POLLER) {
     const max = wanted(state, ctx);
-    return max > 0 ? startPoll(state, worker, { operation: null, since: ctx.now, max }, ctx) : undefined;
+    if (max > 0) startPoll(state, worker, { operation: null, since: ctx.now, max }, ctx);
+    return;
   }
   if (pollsOnItsOwn(ctx)) return startPoll(state, worker, { operation: null, since: ctx.now }, ctx);
+
   const [first, ...others] = state.dequeues.filter(({ operation }) => ctx.isOpen(operation));
   state.dequeues = others;
   if (first !== undefined) startPoll(state, worker, first, ctx);
 }
 
 function startPoll(state: ClientState, worker: string, poll: Omit<Poll, "id">, ctx: Client): void {
-  state.polls[worker] = { ...poll, id: (state.lastReceive += 1) };
+  state.lastReceive += 1;
+  state.polls[worker] = { ...poll, id: state.lastReceive };
   sendPoll(state, worker, ctx);
 }
 
@@ -118,6 +124,7 @@ function endPoll(state: ClientState, worker: string, ctx: Client): void {
 function onEmpty(state: ClientState, { worker, id, isDrained }: Of<"Empty">, _: string, ctx: Client): void {
   const poll = state.polls[worker];
   if (poll?.id !== id) return;
+
   const { operation, since } = poll;
   endPoll(state, worker, ctx);
   ctx.emit("receive.empty");
@@ -126,6 +133,7 @@ function onEmpty(state: ClientState, { worker, id, isDrained }: Of<"Empty">, _: 
     state.dequeues = [{ operation, since }, ...state.dequeues];
     return ctx.setTimer("receive", RETRY_INTERVAL, worker);
   }
+
   // A version tells the `delivered` check that this empty receive is no proof of loss: jobs may be hidden, or may have
   // gone to workers whose receives are not in the history.
   const isConclusive = isDrained && ctx.options.workers === 0;
@@ -146,9 +154,13 @@ function onLeased(state: ClientState, message: Of<"Leased">, _: string, ctx: Cli
   const { worker, id, held } = message;
   if (worker === POLLER) return onBatch(state, message, ctx);
   if (holderOf(state, held) !== undefined) return;
+
   const poll = state.polls[worker];
-  if (!isWanted(poll, ctx) || poll.id !== id)
+  // A job that this worker no longer waits for goes back to the queue.
+  if (!isWanted(poll, ctx) || poll.id !== id) {
     return ctx.send(queueOf(ctx), { type: "Settle", name: held.name, token: held.token, outcome: "returned" });
+  }
+
   endPoll(state, worker, ctx);
   if (poll.operation !== null) ctx.complete(poll.operation, { type: "ok", value: held.value });
   startJob(state, worker, held, ctx);

@@ -18,8 +18,9 @@ interface Heads {
 const indexes = new WeakMap<State, Heads>();
 
 export function headsOf(state: State): Readonly<Pick<Heads, "keys" | "times">> {
-  if (!indexes.has(state))
+  if (!indexes.has(state)) {
     indexes.set(state, { jobs: SortedMap.of(), names: new Map(), keys: SortedMap.of(), times: SortedMap.of() });
+  }
   const heads = indexes.get(state)!;
   const changed = new Set(state.jobs.changes(heads.jobs).map(({ key: name }) => keyOf(name)));
   for (const key of changed) removeHead(heads, key);

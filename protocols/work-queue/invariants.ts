@@ -1,10 +1,14 @@
-/** The safety properties of the queue, the dead-letter queue and the store. */
+/**
+ * The safety properties of the queue, the dead-letter queue and the store. The first node is the queue. The last is
+ * the store, which also has the dead-letter queue. A lease's `ended` is 0 while it is active, and its token is both
+ * its receipt handle and its fencing token.
+ */
 import type { Breach, Invariant, NodeId, View } from "../../sim/protocol.ts";
 import { fenceOf, firstOf, inFlight, keyOf } from "./rules.ts";
 import type { State } from "./state.ts";
 
 /** Returns a message if a state change is wrong. `other` is the store's state for the queue, and the reverse. */
-type Check = (now: State, before: State, other: State | undefined) => string | undefined;
+type Check = (current: State, before: State, other: State | undefined) => string | undefined;
 
 /** Checks each state change of the queue or of the store. A restart is skipped, because it discards unsaved changes. */
 function invariant(
@@ -17,14 +21,19 @@ function invariant(
     name,
     summary,
     begin: () => ({}),
-    onChange(boots, node, view: View<State>): Breach | undefined {
-      const isSameBoot = boots[node] === view.incarnation(node);
-      boots[node] = view.incarnation(node);
-      const [first, last] = [view.nodes[0] as NodeId, view.nodes.at(-1) as NodeId];
-      const [own, other] = role === "queue" ? [first, last] : [last, first];
-      const [now, before] = [view.shown(node), view.before(node)];
-      if (!isSameBoot || node !== own || now === undefined || before === undefined) return undefined;
-      const message = check(now, before, view.shown(other));
+    onChange(incarnations, node, view: View<State>): Breach | undefined {
+      const isSameIncarnation = incarnations[node] === view.incarnation(node);
+      incarnations[node] = view.incarnation(node);
+
+      const queueNode = view.nodes[0] as NodeId;
+      const storeNode = view.nodes.at(-1) as NodeId;
+      const checked = role === "queue" ? queueNode : storeNode;
+      const other = role === "queue" ? storeNode : queueNode;
+      const current = view.shown(node);
+      const before = view.before(node);
+      if (!isSameIncarnation || node !== checked || current === undefined || before === undefined) return undefined;
+
+      const message = check(current, before, view.shown(other));
       return message === undefined ? undefined : { message, nodes: [node] };
     },
   };
@@ -37,9 +46,10 @@ const exclusiveLease = invariant(
   ({ leases }, before) => {
     for (const [name, { until, ended, token }] of Object.entries(leases)) {
       if (ended !== 0 && ended < until) return `lease ${token} on job ${name} was ended before it expired`;
-      const last = before.leases[name];
-      if (last !== undefined && last.token !== token && last.ended === 0)
-        return `job ${name} was delivered while lease ${last.token} was still active`;
+      const previous = before.leases[name];
+      if (previous !== undefined && previous.token !== token && previous.ended === 0) {
+        return `job ${name} was delivered while lease ${previous.token} was still active`;
+      }
     }
     return undefined;
   },
@@ -52,8 +62,9 @@ const latestReceipt = invariant(
   ({ settled }, before) => {
     for (const { key, after } of settled.changes(before.settled)) {
       const latest = before.leases[key]?.token;
-      if (after !== undefined && after.token !== latest)
+      if (after !== undefined && after.token !== latest) {
         return `job ${key} was deleted with lease ${after.token}, but its latest lease was ${latest ?? "none"}`;
+      }
     }
     return undefined;
   },
@@ -85,13 +96,10 @@ const noLostRedrive = invariant(
   "A job leaves the dead-letter queue only after the queue has taken it back.",
   ({ dead }, before, queue) => {
     for (const { key, before: letter, after } of dead.changes(before.dead)) {
-      if (
-        after === undefined &&
-        letter !== undefined &&
-        queue !== undefined &&
-        isDeadLettered(queue, key, letter.token)
-      )
+      const wasDeleted = after === undefined && letter !== undefined;
+      if (wasDeleted && queue !== undefined && isDeadLettered(queue, key, letter.token)) {
         return `job ${key} was deleted from the dead-letter queue, but the queue had not taken it back`;
+      }
     }
     return undefined;
   },
@@ -113,13 +121,13 @@ const fifoOrder = invariant(
   "queue",
   "jobs of a key in their order",
   "In a FIFO queue, a job is delivered only if it is the oldest of its key and no other job of that key is in flight.",
-  (now, before) => {
-    if (!now.isOrdered) return undefined;
-    for (const [name, { token }] of Object.entries(now.leases)) {
+  (current, before) => {
+    if (!current.isOrdered) return undefined;
+    for (const [name, { token }] of Object.entries(current.leases)) {
       if (before.leases[name]?.token === token) continue;
-      const first = firstOf(now, keyOf(name)) ?? name;
+      const first = firstOf(current, keyOf(name)) ?? name;
       if (first !== name) return `job ${name} was delivered while the earlier job ${first} was still in the queue`;
-      const other = inFlight(now).find((one) => one !== name && keyOf(one) === keyOf(name));
+      const other = inFlight(current).find((job) => job !== name && keyOf(job) === keyOf(name));
       if (other !== undefined) return `job ${name} was delivered while job ${other} was in flight`;
     }
     return undefined;
@@ -138,12 +146,14 @@ const noStaleWrite: Invariant<State, { boot: number; unleased: Set<number> }> = 
   onEvent: { "sb_job.unleased": ({ unleased }, _queue, { token }) => void unleased.add(token) },
   onChange(memory, node, view) {
     if (node !== view.nodes.at(-1)) return undefined;
-    const isSameBoot = memory.boot === view.incarnation(node);
+    const isSameIncarnation = memory.boot === view.incarnation(node);
     memory.boot = view.incarnation(node);
-    const [now, before] = [view.shown(node), view.before(node)];
-    if (!isSameBoot || now === undefined || before === undefined) return undefined;
-    for (const { key, after } of now.effects.changes(before.effects)) {
-      const seen = before.fences.get(fenceOf(key, now.isOrdered)) ?? 0;
+    const current = view.shown(node);
+    const before = view.before(node);
+    if (!isSameIncarnation || current === undefined || before === undefined) return undefined;
+
+    for (const { key, after } of current.effects.changes(before.effects)) {
+      const seen = before.fences.get(fenceOf(key, current.isOrdered)) ?? 0;
       if (after === undefined || after.token >= seen || memory.unleased.has(after.token)) continue;
       const message = `job ${key} was written with fencing token ${after.token} after the store had seen token ${seen}`;
       return { message, nodes: [node] };
@@ -168,11 +178,13 @@ function jobInvariant(
     name,
     summary,
     begin: () => ({}),
-    onChange(boots, node, { nodes, shown, before, incarnation }) {
-      const isRestart = boots[node] !== incarnation(node);
-      boots[node] = incarnation(node);
-      const [queue, store] = [shown(nodes[0] as NodeId), shown(nodes.at(-1) as NodeId)];
+    onChange(incarnations, node, { nodes, shown, before, incarnation }) {
+      const isRestart = incarnations[node] !== incarnation(node);
+      incarnations[node] = incarnation(node);
+      const queue = shown(nodes[0] as NodeId);
+      const store = shown(nodes.at(-1) as NodeId);
       if (queue === undefined || store === undefined || (!isRestart && node !== nodes[0])) return undefined;
+
       const jobs = isRestart
         ? [...queue.accepted.values(), ...store.effects.keys()]
         : queue.settled.changes(before(node)!.settled).map(({ key }) => key);
@@ -216,12 +228,12 @@ const tokensIncrease = invariant(
   "queue",
   "fencing tokens increase",
   "A new lease has a higher token than the job's previous lease, and than any that the store has seen for the job.",
-  (now, before, store) => {
-    if (now.lastToken === before.lastToken && now.leases === before.leases) return undefined;
-    for (const [name, { token, receive }] of Object.entries(now.leases)) {
+  (current, before, store) => {
+    if (current.lastToken === before.lastToken && current.leases === before.leases) return undefined;
+    for (const [name, { token, receive }] of Object.entries(current.leases)) {
       const previous = before.leases[name];
       if (previous?.token === token && (previous.receive === receive || previous.ended === 0)) continue;
-      const used = Math.max(previous?.token ?? 0, store?.fences.get(fenceOf(name, now.isOrdered)) ?? 0);
+      const used = Math.max(previous?.token ?? 0, store?.fences.get(fenceOf(name, current.isOrdered)) ?? 0);
       if (token <= used) return `job ${name} was leased with token ${token} after token ${used} had been used`;
     }
     return undefined;
@@ -234,8 +246,11 @@ const attemptsAreCounted = invariant(
   "A lease uses up one of the job's attempts when it is renewed or fails, and never more than one.",
   ({ jobs, leases }, before) => {
     for (const [name, { token, until, ended, isCounted }] of Object.entries(leases)) {
-      const [job, earlier, previous] = [jobs.get(name), before.jobs.get(name), before.leases[name]];
+      const job = jobs.get(name);
+      const earlier = before.jobs.get(name);
+      const previous = before.leases[name];
       if (job === undefined || earlier === undefined) continue;
+
       const isSameLease = previous?.token === token;
       const wasUsed = (isSameLease && ended === 0 && until !== previous.until) || job.backoff !== earlier.backoff;
       const expected = Number((isCounted || wasUsed) && !(isSameLease && previous.isCounted));

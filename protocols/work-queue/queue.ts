@@ -1,4 +1,8 @@
-/** The queue: it stores jobs, tracks their leases, and retries or dead-letters the jobs that workers do not complete. */
+/**
+ * The queue: it stores jobs, tracks their leases, and retries or dead-letters the jobs that workers do not complete.
+ * A lease is SQS's visibility timeout, and its token the receipt handle. A job without attempts left stays in
+ * `deadLettering`, and is sent to the dead-letter queue (Bury) at every sweep until that acknowledges it.
+ */
 import { ms, seconds } from "../../sim/protocol.ts";
 import { headsOf } from "./heads.ts";
 import { countAttempt, wakeLongPolls } from "./receive.ts";
@@ -16,7 +20,8 @@ const unattempted = ({ options }: Node): Pick<Job, "attemptsLeft" | "visibleAt" 
 
 export function onEnqueue(state: State, { id, key, value, schema }: Of<"Enqueue">, from: string, ctx: Node): void {
   if (!state.accepted.has(id)) {
-    const name = nameOf(key, (state.lastJob += 1));
+    state.lastJob += 1;
+    const name = nameOf(key, state.lastJob);
     state.accepted = state.accepted.set(id, name);
     state.jobs = state.jobs.set(name, { value, schema, enqueuedAt: ctx.now, ...unattempted(ctx) });
     ctx.emit("job.accepted", { name });
@@ -43,6 +48,7 @@ export function onRenew(state: State, { name, token }: Of<"Renew">, from: string
     else if (!ctx.options.fencing) ctx.emit("sb_job.unleased", { name, token });
     return;
   }
+
   countAttempt(state, name);
   if (isHeartbeat) state.leases[name] = { ...(state.leases[name] as Lease), until: ctx.now + ctx.options.lease };
   ctx.persist();
@@ -55,6 +61,7 @@ export function onSettle(state: State, { name, token, outcome }: Of<"Settle">, f
   const isLatest = state.leases[name]?.token === token && !state.deadLettering.includes(name);
   if (outcome === "done" && (isHolder || isLatest)) complete(state, name, token, ctx);
   else if (isHolder) release(state, name, outcome === "failed", ctx);
+
   ctx.persist();
   ctx.send(from, { type: "Over", name, token });
   wakeLongPolls(state, ctx);
@@ -70,6 +77,7 @@ function complete(state: State, name: string, token: number, ctx: Node): void {
 function release(state: State, name: string, hasFailed: boolean, ctx: Node): void {
   state.leases[name] = { ...(state.leases[name] as Lease), until: ctx.now };
   if (!hasFailed) return endLease(state, name, 0, ctx);
+
   countAttempt(state, name);
   const job = state.jobs.get(name) as Job;
   state.jobs = state.jobs.set(name, { ...job, backoff: Math.min(2 * job.backoff, MAX_BACKOFF) });
@@ -87,9 +95,9 @@ function remove(state: State, name: string, token: number, isDead: boolean): voi
 function endLease(state: State, name: string, delay: number, ctx: Node): void {
   const job = state.jobs.get(name) as Job;
   state.leases[name] = { ...(state.leases[name] as Lease), ended: ctx.now };
-  if (ctx.rules.mayRetry(job))
+  if (ctx.rules.mayRetry(job)) {
     state.jobs = state.jobs.set(name, { ...job, visibleAt: delay === 0 ? null : ctx.now + delay });
-  else if (!state.deadLettering.includes(name)) {
+  } else if (!state.deadLettering.includes(name)) {
     state.deadLettering = [...state.deadLettering, name];
     ctx.emit("job.died", { name });
     sendToDeadLetterQueue(state, name, ctx);
@@ -124,6 +132,7 @@ export function onRedrive(state: State, { name, token, job }: Of<"Redrive">, fro
     state.settled = state.settled.delete(name);
     state.jobs = state.jobs.set(name, { ...job, ...unattempted(ctx) });
   }
+
   ctx.persist();
   ctx.send(from, { type: "Redriven", name, token });
   wakeLongPolls(state, ctx);
@@ -140,6 +149,7 @@ export function sweep(state: State, ctx: Node): void {
     if (lease?.ended === 0 && ctx.rules.isExpired(lease, ctx.now)) endLease(state, name, 0, ctx);
   }
   state.expired = inFlight(state).filter((name) => state.leases[name]!.until <= ctx.now);
+
   ctx.persist();
   const oldest = Math.min(headsOf(state).times.first()?.[0] ?? Infinity, ctx.now);
   ctx.emit("queue.measured", { depth: state.jobs.size, age: ctx.now - oldest });

@@ -1,4 +1,8 @@
-/** ReceiveMessage: the queue leases a visible job to a worker, waits for one (long polling), or responds that it has none. */
+/**
+ * ReceiveMessage: the queue leases a visible job to a worker, waits for one (long polling), or responds that it has
+ * none. Each worker numbers its receives, and has at most one waiting in `polls`. `lastReceive` has the last one that
+ * the queue responded to.
+ */
 import { headsOf } from "./heads.ts";
 import { firstOf, inFlight, numberOf } from "./rules.ts";
 import type { Job, Lease, Node, Of, Receive, State } from "./state.ts";
@@ -14,6 +18,7 @@ export function onDequeue(
 ): void {
   const receive = { client, worker, id, key, ...(max !== undefined && { max }) };
   const receiveId = idOf(receive);
+
   // A retried or duplicated request must not lease a second job, which no worker would be waiting for.
   const leased = inFlight(state).filter((name) => state.leases[name]!.receive === receiveId);
   if (leased.length > 0) return respond(state, receive, leased, ctx);
@@ -57,10 +62,11 @@ function removePoll(state: State, worker: string, ctx: Node): void {
 /** The oldest visible job of the key, or of any key. */
 function nextJob(state: State, key: string | null, ctx: Node): string | undefined {
   if (key !== null) return ctx.rules.next(state, key, ctx.now, ctx.options) ?? undefined;
+
   let oldest: string | undefined;
-  for (const [number, one] of headsOf(state).keys) {
+  for (const [number, candidateKey] of headsOf(state).keys) {
     if (oldest !== undefined && numberOf(oldest) < number) break; // The remaining keys have only newer jobs.
-    const name = ctx.rules.next(state, one, ctx.now, ctx.options);
+    const name = ctx.rules.next(state, candidateKey, ctx.now, ctx.options);
     if (name && (oldest === undefined || numberOf(name) < numberOf(oldest))) oldest = name;
   }
   return oldest;
@@ -79,8 +85,9 @@ function tryDeliver(state: State, receive: Receive, ctx: Node): boolean {
 }
 
 function grantLease(state: State, name: string, receive: Receive, ctx: Node): void {
+  state.lastToken += 1;
   state.leases[name] = {
-    token: (state.lastToken += 1),
+    token: state.lastToken,
     until: ctx.now + ctx.options.lease,
     ended: 0,
     by: receive.client,
@@ -92,7 +99,8 @@ function grantLease(state: State, name: string, receive: Receive, ctx: Node): vo
 
 /** Counts the job's current lease towards the dead-letter limit, at most once. */
 export function countAttempt(state: State, name: string): void {
-  const [job, lease] = [state.jobs.get(name) as Job, state.leases[name] as Lease];
+  const job = state.jobs.get(name) as Job;
+  const lease = state.leases[name] as Lease;
   if (lease.isCounted) return;
   state.leases[name] = { ...lease, isCounted: true };
   state.jobs = state.jobs.set(name, { ...job, attemptsLeft: job.attemptsLeft - 1 });

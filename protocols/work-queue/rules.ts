@@ -25,8 +25,9 @@ export const rules = {
     // After a redrive, the job in flight need not be the first of its key.
     if (order === "key" && inFlight(state).some((name) => keyOf(name) === key)) return undefined;
     for (const [name, { visibleAt }] of jobsOf(state, key)) {
-      if (state.leases[name]?.ended !== 0 && (visibleAt ?? now) <= now && !state.deadLettering.includes(name))
+      if (state.leases[name]?.ended !== 0 && (visibleAt ?? now) <= now && !state.deadLettering.includes(name)) {
         return name;
+      }
       if (order === "key") return undefined;
     }
     return undefined;

@@ -25,8 +25,9 @@ const redriveOverBadLink: SwarmAction<Options> = (setup, random) => {
 const stallWorkers: SwarmAction<Options> = ({ options: { lease }, faultsEndMs }, random) => {
   const stallMs = Math.ceil(lease / ms(1)) + random.whole(120, 300);
   const faults: Settings[] = [];
-  for (let at = random.whole(100, 400); at + stallMs < faultsEndMs; at += stallMs + random.whole(20, 150))
+  for (let at = random.whole(100, 400); at + stallMs < faultsEndMs; at += stallMs + random.whole(20, 150)) {
     faults.push({ at: `${at}ms`, for: `${stallMs}ms`, pause: random.pick(["c1", "c2"]) });
+  }
   return faults;
 };
 

@@ -69,11 +69,14 @@ function onResponse(client: Client, { operation: number, response }: Of<"Respons
 /** A timer's key is the start's operation number, the workflow id, and for a signal the step and how many are left. */
 function planRequests(start: string, ctx: Context): void {
   const { steps, iterations, cancelRate, cancelAfter } = ctx.options;
-  for (const [name, { signal }] of Object.entries(steps))
-    if (signal !== undefined && happens(ctx, signal.sentRate))
+  for (const [name, { signal }] of Object.entries(steps)) {
+    if (signal !== undefined && happens(ctx, signal.sentRate)) {
       ctx.setTimer("signal", sample(ctx, signal.sentAfter), `${start} ${name} ${iterations}`);
-  if (cancelRate > 0 && happens(ctx, cancelRate))
+    }
+  }
+  if (cancelRate > 0 && happens(ctx, cancelRate)) {
     ctx.setTimer("cancel", cancelAfter === undefined ? seconds(1) : sample(ctx, cancelAfter), start);
+  }
 }
 
 export const client = defineClient<Client, Message, Timer, Options, Rules>({
@@ -92,8 +95,9 @@ export const client = defineClient<Client, Message, Timer, Options, Rules>({
       const [start, workflow = "", step = "", left] = key.split(" ");
       send(state, ctx.invoke("signal", workflow, step), { workflow, step }, ctx);
       const { sentAfter } = ctx.options.steps[step]!.signal!;
-      if (Number(left) > 1)
+      if (Number(left) > 1) {
         ctx.setTimer("signal", sample(ctx, sentAfter), `${start} ${workflow} ${step} ${Number(left) - 1}`);
+      }
     },
     cancel(state, ctx, key) {
       const [, workflow = ""] = key.split(" ");

@@ -1,4 +1,7 @@
-/** The safety properties of the engine. Most read the durable part of the server's journal, one entry at a time. */
+/**
+ * The safety properties of the engine. Most read the durable part of the server's journal, one entry at a time.
+ * The journal has the events of all runs, and its first `reported` entries are durable. Run 0 is the schedule.
+ */
 import { SortedMap, type Invariant, type NodeId, type View } from "../../sim/protocol.ts";
 import { isResult, type Entry } from "./history.ts";
 import { deadlinesOf, earliest } from "./server/deadlines.ts";
@@ -31,8 +34,9 @@ function overJournal<Memory>(
       for (; server !== undefined && reader.seen < server.reported; reader.seen += 1) {
         const entry = server.journal.at(reader.seen) as Entry;
         const wrong = check(reader.memory, entry, server);
-        if (wrong !== undefined)
+        if (wrong !== undefined) {
           message ??= `${entry.run === 0 ? "the schedule" : `workflow ${entry.workflow}`} ${wrong}`;
+        }
       }
       return message === undefined ? undefined : { message, nodes: [node] };
     },
@@ -45,9 +49,10 @@ const historyGrows: Invariant<Shown, null> = {
   fields: ["journal"],
   begin: () => null,
   onChange(_, node, view) {
-    const [now, before] = [serverAt(node, view), view.before(node) as ServerShown | undefined];
-    if (now === undefined || before === undefined || now.journal.commonPrefix(before.journal) >= before.reported)
-      return undefined;
+    const current = serverAt(node, view);
+    const before = view.before(node) as ServerShown | undefined;
+    if (current === undefined || before === undefined) return undefined;
+    if (current.journal.commonPrefix(before.journal) >= before.reported) return undefined;
     return { message: `${node} lost or changed some of its ${before.reported} durable events`, nodes: [node] };
   },
 };
@@ -59,7 +64,7 @@ const replayIsDeterministic = overJournal(
     if (version === undefined) return undefined;
     const earlier = versions.get(run) ?? [];
     if (type === "WorkflowTaskCompleted" && !earlier.includes(version)) versions.set(run, [...earlier, version]);
-    const isOwnHistory = type === "WorkflowTaskFailed" && earlier.every((one) => one === version);
+    const isOwnHistory = type === "WorkflowTaskFailed" && earlier.every((earlierVersion) => earlierVersion === version);
     return isOwnHistory ? `failed to replay with the code that wrote its history (${reason})` : undefined;
   },
 );
@@ -73,6 +78,7 @@ const oneOpenRun = overJournal(
   ({ open, busy }, { type, workflow, run, outcome }) => {
     if (type === "WorkflowExecutionStarted" && open.has(workflow)) return "was started while it had an open run";
     if (type === "WorkflowTaskStarted" && busy.has(run)) return "has two started workflow tasks";
+
     if (type === "WorkflowExecutionStarted") open.add(workflow);
     if (outcome !== undefined) open.delete(workflow);
     if (type === "WorkflowTaskStarted") busy.add(run);
@@ -94,6 +100,7 @@ const oneOutcome = overJournal(
     if (type === "ActivityTaskScheduled" || type === "AttemptFailed") current.set(key, 0);
     if (type === "AttemptStarted") current.set(key, attempt);
     if (!isResult(entry)) return undefined;
+
     const running = current.get(key);
     current.delete(key);
     if (running === undefined) return `has a second outcome for ${step}`;
@@ -156,7 +163,8 @@ const signalsAreKept: Invariant<Shown, Signals> = {
     "workflow.started": ({ open }, _, { workflow }) => void open.add(workflow),
     "workflow.signaled"({ missing, recorded }, _, { request }) {
       recorded.add(request);
-      return void missing.delete(request);
+      missing.delete(request);
+      return undefined;
     },
     "signal.acknowledged"(signals, client, { workflow, request }) {
       if (!signals.recorded.has(request)) signals.missing.set(request, workflow);
@@ -199,9 +207,12 @@ const scheduleFollowsPolicy = overJournal(
     if (schedule === undefined) return undefined;
     if (outcome !== undefined && outcome !== "continued") open.delete(execution);
     if (type !== "WorkflowExecutionStarted" || tick === undefined) return undefined;
-    const [isRepeated, overlaps] = [started.has(tick), open.size > 0 && schedule.overlap !== "allow-all"];
+
+    const isRepeated = started.has(tick);
+    const overlaps = open.size > 0 && schedule.overlap !== "allow-all";
     started.add(tick);
     open.add(execution);
+
     if (isRepeated) return "was started twice for one scheduled time";
     if (overlaps) return `was started while the previous one was open, under ${schedule.overlap}`;
     return at < tick * schedule.every && schedule.overlap === "skip" ? "was started before its time" : undefined;
@@ -218,8 +229,9 @@ const scheduleGoesOn: Invariant<Shown, null> = {
     const { overlap } = server?.settings.schedule ?? {};
     if (server === undefined || overlap === undefined) return undefined;
     const { buffer, next } = server.schedule;
-    if (overlap === "buffer-one" && buffer.length > 1)
+    if (overlap === "buffer-one" && buffer.length > 1) {
       return { message: `${buffer.length} starts wait under buffer-one`, nodes: [node] };
+    }
     return next === null ? { message: "the schedule has no next time", nodes: [node] } : undefined;
   },
 };

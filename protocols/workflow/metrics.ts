@@ -1,4 +1,8 @@
-/** The engine's events and metrics. One observer sees the server's durable events and the services' effects together. */
+/**
+ * The engine's events and metrics. One observer sees the server's durable events and the services' effects together.
+ * An execution is a workflow across its runs. An effect is one successful piece of work in a service, whether or not
+ * the server learns of it. An effect is "kept" if its workflow closed without completing, and nothing undid it.
+ */
 import type { EventMetric, Observation, Observer } from "../../sim/protocol.ts";
 import type { Outcome } from "./history.ts";
 import { undoOf } from "./plan.ts";
@@ -58,10 +62,11 @@ function countKept(memory: Memory, number: number, at: Observation, isRunOver = 
   const execution = executionOf(memory, number);
   const { outcome, toUndo, kept } = execution;
   if (outcome === null || outcome === "completed" || (outcome === "dead-lettered" && !isRunOver)) return;
+
   const mayBeUndone = ({ step, iteration }: Execution["toUndo"][number]): boolean =>
     !isRunOver && memory.working.has(workKey({ execution: number, iteration, step: undoOf(step) }));
   execution.toUndo = toUndo.filter(mayBeUndone);
-  for (const { step } of toUndo.filter((one) => !mayBeUndone(one))) {
+  for (const { step } of toUndo.filter((effect) => !mayBeUndone(effect))) {
     kept.push(step);
     at.emit("effect.kept", { step });
   }
@@ -72,20 +77,23 @@ function onEffect(memory: Memory, work: Work, at: Observation): void {
   const { step, iteration, idempotent } = work;
   const execution = executionOf(memory, work.execution);
   const { effects, isAbandoned } = execution;
-  const inPlace = execution.toUndo.filter((one) => one.iteration === iteration);
+
+  const inPlace = execution.toUndo.filter((effect) => effect.iteration === iteration);
   // A compensation undoes one effect, so one of two charges stays. An idempotent step has at most one.
-  const undone = inPlace.findIndex((one) => undoOf(one.step) === step);
-  const isRepeat = idempotent && (inPlace.some((one) => one.step === step) || execution.kept.includes(step));
+  const undone = inPlace.findIndex((effect) => undoOf(effect.step) === step);
+  const isRepeat = idempotent && (inPlace.some((effect) => effect.step === step) || execution.kept.includes(step));
   execution.toUndo = inPlace.filter((_, position) => position !== undone);
   if (work.undoable && !isRepeat) execution.toUndo.push({ step, iteration });
   countKept(memory, work.execution, at);
+
   const count = (effects.get(`${iteration}/${step}`) ?? 0) + 1;
   effects.set(`${iteration}/${step}`, count);
   at.emit("effect", { step });
   if (count > 1) at.emit("effect.repeated", { step });
   if (count > 1 && !idempotent) at.emit("effect.duplicated", { step });
-  if ((isAbandoned || effects.has(`${iteration}/${undoOf(step)}`)) && !step.startsWith(undoOf("")))
-    at.emit("effect.late", { step });
+  const isLate = isAbandoned || effects.has(`${iteration}/${undoOf(step)}`);
+  const isCompensation = step.startsWith(undoOf(""));
+  if (isLate && !isCompensation) at.emit("effect.late", { step });
 }
 
 type Handler = (memory: Memory, fields: any, at: Observation) => void;
@@ -111,9 +119,9 @@ const observer: Observer<Memory> = {
       at.emit(fields.reason === "redriven" ? "execution.redriven" : "execution.started");
       if (fields.tick !== undefined) at.emit("tick.started");
     }),
-    "workflow.cancel-requested": once(
-      (memory, { execution }) => void (executionOf(memory, execution).isAbandoned = true),
-    ),
+    "workflow.cancel-requested": once((memory, { execution }) => {
+      executionOf(memory, execution).isAbandoned = true;
+    }),
     "workflow.closed": once((memory, fields, at) => {
       at.emit(`execution.${fields.outcome}`);
       if (fields.outcome === "continued") return;
@@ -141,11 +149,12 @@ const observer: Observer<Memory> = {
     for (const number of memory.executions.keys()) countKept(memory, number, at, true);
   },
   onCrash({ working }, { source }) {
-    for (const [key, nodes] of working)
+    for (const [key, nodes] of working) {
       working.set(
         key,
         nodes.filter((node) => node !== source),
       );
+    }
   },
 };
 
@@ -270,7 +279,8 @@ export const metrics: { readonly [name: string]: EventMetric } = {
 
 /** A workflow that fails to replay is stuck long before it is overdue. */
 export function unfinished(values: { readonly [name: string]: number | null | undefined }): string | undefined {
-  const [started, stuck] = [values["workflows.started.count"] ?? 0, values["workflows.stuck.last"] ?? 0];
+  const started = values["workflows.started.count"] ?? 0;
+  const stuck = values["workflows.stuck.last"] ?? 0;
   return stuck > 0 ? `${stuck} of ${started} workflows ${stuck === 1 ? "was" : "were"} stuck at the end.` : undefined;
 }
 

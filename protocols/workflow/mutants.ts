@@ -26,7 +26,7 @@ export const mutants: { readonly [name: string]: Mutant & { readonly rules: Part
     rules: {
       deadlinesOf: forgetting(
         ({ kind, id }, { activities }) =>
-          kind === "schedule-to-close" && activities.some((one) => one.id === id && one.attempt > 1),
+          kind === "schedule-to-close" && activities.some((activity) => activity.id === id && activity.attempt > 1),
       ),
     },
   },
@@ -46,7 +46,7 @@ export const mutants: { readonly [name: string]: Mutant & { readonly rules: Part
     summary: "A replay delivers activity results in the order they were scheduled, not the order they completed.",
     rules: {
       replayOrder: (events) => [
-        ...events.filter((one) => !isResult(one)),
+        ...events.filter((event) => !isResult(event)),
         ...events.filter(isResult).sort((a, b) => a.id! - b.id!),
       ],
     },

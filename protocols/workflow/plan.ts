@@ -41,7 +41,8 @@ export function compensationOf(step: StepOptions): ActivityOptions | undefined {
 
 export function planOf({ steps, onFailure }: Options): Plan {
   const entries = Object.entries(steps);
-  const usual = onFailure ?? (entries.some(([, { compensation }]) => compensation) ? "compensate" : "dead-letter");
+  const defaultPolicy =
+    onFailure ?? (entries.some(([, { compensation }]) => compensation) ? "compensate" : "dead-letter");
   const activities: { [name: string]: ActivityPlan } = {};
   const planned = entries.map(([name, step], position): StepPlan => {
     const { after = entries.slice(0, position).map(([earlier]) => earlier), compensation } = step;
@@ -49,8 +50,9 @@ export function planOf({ steps, onFailure }: Options): Plan {
     if (isActivity(step)) activities[name] = activityPlan(step);
     if (undoing !== undefined) activities[undoOf(name)] = activityPlan(undoing);
     const evenIfFailed = typeof compensation === "object" && compensation.evenIfFailed === true;
-    const undo = undoing === undefined ? "never" : evenIfFailed ? "scheduled" : "completed";
-    return { ...step, name, after, onFailure: step.onFailure ?? usual, undo };
+    const undoWhen = evenIfFailed ? "scheduled" : "completed";
+    const undo = undoing === undefined ? "never" : undoWhen;
+    return { ...step, name, after, onFailure: step.onFailure ?? defaultPolicy, undo };
   });
   return { steps: planned, activities };
 }

@@ -32,6 +32,9 @@ export const rules: Rules = {
   isCurrent: ({ status, attempt }, token) => status === "started" && attempt === token.attempt,
   bufferAtClose: (buffer) => buffer,
   replayOrder: (events) => events,
-  bufferSize: (overlap) => (overlap === "skip" ? 0 : overlap === "buffer-all" ? MAX_BUFFERED : 1),
+  bufferSize(overlap) {
+    if (overlap === "skip") return 0;
+    return overlap === "buffer-all" ? MAX_BUFFERED : 1;
+  },
   nextTick: (_, next) => next,
 };

@@ -185,8 +185,9 @@ export function boot(ctx: Context): State {
   const plan = planOf(ctx.options);
   const roles = rolesOf(plan, ctx.nodes);
   const { workflowTaskTimeout, stuckAfter, schedule } = ctx.options;
+  const otherRole = roles.service.includes(ctx.self) ? "service" : "worker";
   return {
-    role: roles.server.includes(ctx.self) ? "server" : roles.service.includes(ctx.self) ? "service" : "worker",
+    role: roles.server.includes(ctx.self) ? "server" : otherRole,
     plan,
     settings: { activities: plan.activities, workflowTaskTimeout, stuckAfter, ...(schedule && { schedule }) },
     server: roles.server[0] as NodeId,

@@ -26,11 +26,13 @@ function activityProblems(
 ): OptionProblem[] {
   const { service, startToClose, scheduleToClose, failureRate = 0, nonRetryableRate = 0, retry = {} } = activity;
   const problems: OptionProblem[] = [];
-  if (startToClose === undefined && scheduleToClose === undefined)
+
+  if (startToClose === undefined && scheduleToClose === undefined) {
     problems.push(
       error(path, `${name} needs \`startToClose\` or \`scheduleToClose\`, as in Temporal`, "add `startToClose: 10s`"),
     );
-  if (service !== undefined && instancesOf(service, nodes).length === 0)
+  }
+  if (service !== undefined && instancesOf(service, nodes).length === 0) {
     problems.push(
       error(
         `${path}.service`,
@@ -38,10 +40,13 @@ function activityProblems(
         `list it: \`nodes: [server, worker-1, worker-2, ${service}]\``,
       ),
     );
-  if (failureRate + nonRetryableRate > 1)
+  }
+  if (failureRate + nonRetryableRate > 1) {
     problems.push(error(`${path}.failureRate`, "`failureRate` and `nonRetryableRate` add up to more than 100%"));
-  if ((retry.maximumInterval ?? Infinity) < (retry.initialInterval ?? 1e9))
+  }
+  if ((retry.maximumInterval ?? Infinity) < (retry.initialInterval ?? 1e9)) {
     problems.push(error(`${path}.retry.maximumInterval`, "`maximumInterval` is shorter than `initialInterval`"));
+  }
   return problems;
 }
 
@@ -52,7 +57,9 @@ function stepProblems(
   nodes: readonly string[],
 ): OptionProblem[] {
   const path = `steps.${name}`;
-  if (!/^[A-Za-z][\w-]*$/.test(name) || name.startsWith("undo-") || name in Object.prototype)
+
+  const isValidName = /^[A-Za-z][\w-]*$/.test(name) && !name.startsWith("undo-") && !(name in Object.prototype);
+  if (!isValidName) {
     return [
       error(
         path,
@@ -60,10 +67,13 @@ function stepProblems(
         "use a letter, then letters, digits, - or _; `undo-` is reserved",
       ),
     ];
-  const known = earlier.length === 0 ? "it is the first step" : `the steps above it are ${earlier.join(", ")}`;
+  }
+
+  const hint = earlier.length === 0 ? "it is the first step" : `the steps above it are ${earlier.join(", ")}`;
   const problems = (step.after ?? [])
     .filter((other) => !earlier.includes(other))
-    .map((other) => error(`${path}.after`, `\`after\` must name a step above ${name}, but found ${other}`, known));
+    .map((other) => error(`${path}.after`, `\`after\` must name a step above ${name}, but found ${other}`, hint));
+
   if (!isActivity(step)) {
     const kind = step.sleep === undefined ? "signal" : "sleep";
     const extra = Object.keys(step).filter((key) => ![kind, "after", "change", "onFailure"].includes(key));
@@ -74,6 +84,7 @@ function stepProblems(
       ),
     ];
   }
+
   problems.push(...activityProblems(path, `the step ${name}`, step, nodes));
   const undo = compensationOf(step);
   if (undo === undefined || problems.length > 0) return problems;
@@ -82,8 +93,9 @@ function stepProblems(
 
 function sizeProblems({ steps, iterations, continueAsNewAfter = iterations }: Options): OptionProblem[] {
   const count = Object.keys(steps).length;
-  if (count > MAX_STEPS)
+  if (count > MAX_STEPS) {
     return [error("steps", `a workflow has at most ${MAX_STEPS} steps, but this one has ${count}`)];
+  }
   if (count * Math.min(iterations, continueAsNewAfter) <= MAX_STEPS_PER_RUN) return [];
   const hint = `set \`continueAsNewAfter: ${Math.floor(MAX_STEPS_PER_RUN / count)}\` or less`;
   return [error("iterations", `one run can execute at most ${MAX_STEPS_PER_RUN} steps`, hint)];
@@ -92,7 +104,7 @@ function sizeProblems({ steps, iterations, continueAsNewAfter = iterations }: Op
 function unusedSettings(options: Options): OptionProblem[] {
   const { workflowId, idConflictPolicy, idReusePolicy, cancelRate, cancelAfter, steps, schedule } = options;
   const problems: OptionProblem[] = [];
-  if (workflowId === "unique" && (idConflictPolicy !== "fail" || idReusePolicy !== "allow-duplicate"))
+  if (workflowId === "unique" && (idConflictPolicy !== "fail" || idReusePolicy !== "allow-duplicate")) {
     problems.push(
       warning(
         "workflowId",
@@ -100,12 +112,15 @@ function unusedSettings(options: Options): OptionProblem[] {
         "set `workflowId: key`",
       ),
     );
-  if (cancelRate === 0 && cancelAfter !== undefined)
+  }
+  if (cancelRate === 0 && cancelAfter !== undefined) {
     problems.push(
       warning("cancelAfter", "`cancelAfter` has no effect, because no workflow is cancelled", "set `cancelRate`"),
     );
-  if (schedule !== undefined && Object.values(steps).some(({ signal }) => signal !== undefined))
+  }
+  if (schedule !== undefined && Object.values(steps).some(({ signal }) => signal !== undefined)) {
     problems.push(warning("schedule", "no client sends signals to scheduled workflows", "use the `signal` command"));
+  }
   return problems;
 }
 
@@ -117,7 +132,8 @@ export function validate(options: Options, cluster: Cluster): OptionProblem[] {
     ...sizeProblems(options),
   ];
   if (problems.length > 0) return problems;
-  if (rolesOf(planOf(options), nodes).worker.length === 0)
+
+  if (rolesOf(planOf(options), nodes).worker.length === 0) {
     return [
       error(
         "nodes",
@@ -125,7 +141,9 @@ export function validate(options: Options, cluster: Cluster): OptionProblem[] {
         "start `nodes` with `[server, worker-1, …]`",
       ),
     ];
-  if (instancesOf("server", nodes).length > 1)
+  }
+  if (instancesOf("server", nodes).length > 1) {
     return [error("nodes", "the model has one server, which stands for the whole service and its database")];
+  }
   return unusedSettings(options);
 }

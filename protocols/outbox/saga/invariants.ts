@@ -1,39 +1,49 @@
-/** The safety properties of orders. */
+/**
+ * The safety properties of orders. The first node is the orchestrator, and each other node is a service with one step
+ * of every order. A step is "done" while it is in effect, and "undone" once it is compensated.
+ */
 import type { Invariant, MapChange, NodeId, View } from "../../../sim/protocol.ts";
 import type { State, Step } from "./state.ts";
 
-type Boots = { [node: NodeId]: number };
+type Incarnations = { [node: NodeId]: number };
 
 /** The changes to a service's steps. A restart is skipped, because it discards unsaved changes. */
 function changesAt(
-  boots: Boots,
+  incarnations: Incarnations,
   node: NodeId,
   { shown, before, incarnation }: View<State>,
 ): readonly MapChange<number, Step>[] {
-  const isSameBoot = boots[node] === incarnation(node);
-  boots[node] = incarnation(node);
-  const [now, last] = [shown(node), before(node)];
-  return isSameBoot && now !== undefined && last !== undefined ? now.steps.changes(last.steps) : [];
+  const isSameIncarnation = incarnations[node] === incarnation(node);
+  incarnations[node] = incarnation(node);
+  const current = shown(node);
+  const previous = before(node);
+  return isSameIncarnation && current !== undefined && previous !== undefined
+    ? current.steps.changes(previous.steps)
+    : [];
 }
 
-const neverAfter: Invariant<State, Boots> = {
+const neverAfter: Invariant<State, Incarnations> = {
   name: "nothing is done after it was undone",
   summary: "A service never executes a step after compensating it.",
   begin: () => ({}),
-  onChange(boots, node, view) {
-    const again = changesAt(boots, node, view).find(({ before, after }) => before === "undone" && after === "done");
-    return again && { message: `${node} executed its step of order ${again.key} after compensating it`, nodes: [node] };
+  onChange(incarnations, node, view) {
+    const redone = changesAt(incarnations, node, view).find(
+      ({ before, after }) => before === "undone" && after === "done",
+    );
+    return (
+      redone && { message: `${node} executed its step of order ${redone.key} after compensating it`, nodes: [node] }
+    );
   },
 };
 
-const inReverse: Invariant<State, Boots> = {
+const inReverse: Invariant<State, Incarnations> = {
   name: "the last step is undone first",
   summary: "Steps are compensated in reverse order: none while the next service's step is still in effect.",
   begin: () => ({}),
-  onChange(boots, node, view) {
+  onChange(incarnations, node, view) {
     const next = view.nodes[view.nodes.indexOf(node) + 1];
     const later = next === undefined ? undefined : view.shown(next)?.steps;
-    const early = changesAt(boots, node, view).find(
+    const early = changesAt(incarnations, node, view).find(
       ({ key, after }) => after === "undone" && later?.get(key) === "done",
     );
     return (
@@ -50,14 +60,15 @@ const allOrNothing: Invariant<State> = {
   summary: "At the end of the run, either all steps of an order are in effect or none is.",
   begin: () => ({}),
   onEnd(_, { nodes, shown }) {
-    const [conductor, ...services] = nodes;
-    for (const saga of shown(conductor as string)?.sagas.keys() ?? []) {
-      const doing = services.filter((node) => shown(node)?.steps.get(saga) === "done");
-      if (doing.length !== 0 && doing.length !== services.length)
+    const [orchestrator, ...services] = nodes;
+    for (const saga of shown(orchestrator as string)?.sagas.keys() ?? []) {
+      const inEffect = services.filter((node) => shown(node)?.steps.get(saga) === "done");
+      if (inEffect.length !== 0 && inEffect.length !== services.length) {
         return {
-          message: `order ${saga} is neither complete nor compensated: it is in effect only on ${doing.join(" and ")}`,
-          nodes: doing,
+          message: `order ${saga} is neither complete nor compensated: it is in effect only on ${inEffect.join(" and ")}`,
+          nodes: inEffect,
         };
+      }
     }
     return undefined;
   },
@@ -79,12 +90,20 @@ const outcomesAreFinal: Invariant<State, Map<number, boolean>> = {
     const problemOf = (order: number): string | undefined => {
       const phase = sagas?.get(order)?.phase;
       if (phase !== "done" && phase !== "undone") return phase === undefined ? "was forgotten" : "never finished";
-      if (reported.get(order) === (phase === "undone"))
+      if (reported.get(order) === (phase === "undone")) {
         return `is ${phase}, but its client received the opposite outcome`;
-      const odd = services.find((node) => (shown(node)?.steps.get(order) === "done") !== (phase === "done"));
-      return odd && `is ${phase}, but its step on ${odd} is ${phase === "done" ? "not" : "still"} in effect`;
+      }
+
+      const isComplete = phase === "done";
+      const inconsistent = services.find((node) => (shown(node)?.steps.get(order) === "done") !== isComplete);
+      return (
+        inconsistent && `is ${phase}, but its step on ${inconsistent} is ${isComplete ? "not" : "still"} in effect`
+      );
     };
-    const order = [...reported.keys(), ...(sagas?.keys() ?? [])].find((one) => problemOf(one) !== undefined);
+
+    const order = [...reported.keys(), ...(sagas?.keys() ?? [])].find(
+      (candidate) => problemOf(candidate) !== undefined,
+    );
     return order === undefined ? undefined : { message: `order ${order} ${problemOf(order)}`, nodes: [orchestrator] };
   },
 };

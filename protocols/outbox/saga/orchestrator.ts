@@ -9,9 +9,12 @@ export function onOrder(state: State, request: Request, ctx: Node): void {
   const { operation: saga } = request;
   state.requests[saga] = request;
   const known = state.sagas.get(saga);
-  if (known === undefined) ctx.emit("saga.started", { saga });
-  if (known === undefined) advance(state, saga, { at: 0, last: 0, phase: "doing", since: ctx.now }, ctx);
-  else if (isFinished(known)) respond(state, saga, known, ctx);
+  if (known === undefined) {
+    ctx.emit("saga.started", { saga });
+    advance(state, saga, { at: 0, last: 0, phase: "doing", since: ctx.now }, ctx);
+  } else if (isFinished(known)) {
+    respond(state, saga, known, ctx);
+  }
 }
 
 /** After a restart, unfinished sagas continue from their saved step. */
@@ -23,15 +26,20 @@ export function resume(state: State, ctx: Node): void {
 /** Saves the saga's next state, and then calls the next service or responds to the client. */
 function advance(state: State, saga: number, next: Saga, ctx: Node): void {
   const isOver = next.phase === "doing" ? next.at >= ctx.peers.length : next.at < 0;
-  const now: Saga = isOver ? { ...next, phase: next.phase === "doing" ? "done" : "undone" } : next;
-  state.sagas = state.sagas.set(saga, now);
+  const finalPhase = next.phase === "doing" ? "done" : "undone";
+  const current: Saga = isOver ? { ...next, phase: finalPhase } : next;
+  state.sagas = state.sagas.set(saga, current);
   ctx.persist();
+
   for (const timer of ["again", "giveUp"] as const) ctx.cancelTimer(timer, String(saga));
   if (isOver) {
-    ctx.emit(now.phase === "done" ? "saga.done" : "saga.undone", { saga, took: Math.max(0, ctx.now - now.since) });
-    return respond(state, saga, now, ctx);
+    ctx.emit(current.phase === "done" ? "saga.done" : "saga.undone", {
+      saga,
+      took: Math.max(0, ctx.now - current.since),
+    });
+    return respond(state, saga, current, ctx);
   }
-  if (now.phase === "doing") ctx.setTimer("giveUp", ctx.options.patience, String(saga));
+  if (current.phase === "doing") ctx.setTimer("giveUp", ctx.options.patience, String(saga));
   callService(state, ctx, String(saga));
 }
 
@@ -46,28 +54,29 @@ export function callService(state: State, ctx: Node, key: string): void {
 
 function respond(state: State, saga: number, { phase }: Saga, ctx: Node): void {
   const request = state.requests[saga];
-  if (request !== undefined)
+  if (request !== undefined) {
     ctx.reply(request, phase === "done" ? { type: "ok" } : { type: "fail", error: "order-cancelled" });
+  }
   delete state.requests[saga];
 }
 
 export function cancel(state: State, saga: number, hasRefused: boolean, ctx: Node): void {
-  const now = state.sagas.get(saga) as Saga;
-  const last = ctx.rules.firstToCompensate(now.at, hasRefused);
-  advance(state, saga, { ...now, phase: "undoing", at: last, last }, ctx);
+  const current = state.sagas.get(saga) as Saga;
+  const last = ctx.rules.firstToCompensate(current.at, hasRefused);
+  advance(state, saga, { ...current, phase: "undoing", at: last, last }, ctx);
 }
 
 export function onDid(state: State, { saga, isDone }: Of<"Did">, from: string, ctx: Node): void {
-  const now = state.sagas.get(saga);
-  if (now?.phase !== "doing" || serviceOf(now, ctx) !== from) return;
-  if (isDone) advance(state, saga, { ...now, at: now.at + 1 }, ctx);
+  const current = state.sagas.get(saga);
+  if (current?.phase !== "doing" || serviceOf(current, ctx) !== from) return;
+  if (isDone) advance(state, saga, { ...current, at: current.at + 1 }, ctx);
   else cancel(state, saga, true, ctx);
 }
 
 export function onUndid(state: State, { saga }: Of<"Undid">, from: string, ctx: Node): void {
-  const now = state.sagas.get(saga);
-  if (now?.phase !== "undoing" || serviceOf(now, ctx) !== from) return;
-  advance(state, saga, { ...now, at: ctx.rules.nextToCompensate(now.at) }, ctx);
+  const current = state.sagas.get(saga);
+  if (current?.phase !== "undoing" || serviceOf(current, ctx) !== from) return;
+  advance(state, saga, { ...current, at: ctx.rules.nextToCompensate(current.at) }, ctx);
 }
 
 export function onReconcile(state: State, { sagas }: Of<"Reconcile">, from: string, ctx: Node): void {

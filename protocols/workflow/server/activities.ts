@@ -10,7 +10,7 @@ export const activityOf = ({ activities }: Run, id: number | undefined): Activit
   activities.find((activity) => activity.id === id);
 
 export function update(run: Run, activity: Activity, changes: Partial<Activity>): void {
-  run.activities = run.activities.map((one) => (one === activity ? { ...one, ...changes } : one));
+  run.activities = run.activities.map((other) => (other === activity ? { ...other, ...changes } : other));
 }
 
 export function scheduleActivity(run: Run, { id = 0, step = "", iteration = 0 }: Event, { now }: Context): void {
@@ -44,9 +44,10 @@ export function endActivity(
   ctx: Context,
 ): void {
   const { id, step, attempt, status, worker } = activity;
-  run.activities = run.activities.filter((one) => one.id !== id);
-  if (status === "started" && worker !== null)
+  run.activities = run.activities.filter((other) => other.id !== id);
+  if (status === "started" && worker !== null) {
     deliver(state, run, { type: "ActivityTaskStarted", id, step, attempt, worker }, ctx);
+  }
   deliver(state, run, { ...result, id, step, attempt }, ctx);
   scheduleTask(state, run, ctx);
 }
@@ -57,8 +58,9 @@ export function retryDelay(
   attempt: number,
 ): number {
   let delay = initialInterval;
-  for (let nth = 1; nth < attempt && delay < maximumInterval && backoffCoefficient > 1; nth += 1)
+  for (let nth = 1; nth < attempt && delay < maximumInterval && backoffCoefficient > 1; nth += 1) {
     delay *= backoffCoefficient;
+  }
   return Math.round(Math.min(delay, maximumInterval));
 }
 
@@ -79,10 +81,13 @@ function failAttempt(
   const { retry, scheduleToClose = Infinity } = state.plan.activities[step]!;
   const retryAt = ctx.now + retryDelay(retry, attempt);
   const hasAttempts = retry.maximumAttempts === 0 || attempt < retry.maximumAttempts;
-  if (activity.status === "started")
+
+  if (activity.status === "started") {
     record(state, run, { type: "AttemptFailed", id, step, attempt, reason: failure.reason }, ctx);
-  if (!isRetryable || isCancelRequested || !hasAttempts || retryAt > scheduledAt + scheduleToClose)
+  }
+  if (!isRetryable || isCancelRequested || !hasAttempts || retryAt > scheduledAt + scheduleToClose) {
     return endActivity(state, run, activity, failure, ctx);
+  }
   update(run, activity, { status: "backoff", attempt: attempt + 1, at: retryAt, worker: null });
 }
 
@@ -94,7 +99,7 @@ export function timeOut(state: State, run: Run, activity: Activity, timeout: Tim
 export function onActivityReport(state: State, run: Run, report: Report, ctx: Context): void {
   const activity = activityOf(run, report.id);
   if (activity === undefined || !ctx.rules.isCurrent(activity, report)) return;
-  if (report.result === "failed")
+  if (report.result === "failed") {
     return failAttempt(
       state,
       run,
@@ -102,6 +107,7 @@ export function onActivityReport(state: State, run: Run, report: Report, ctx: Co
       { type: "ActivityTaskFailed", reason: report.reason, isRetryable: report.isRetryable },
       ctx,
     );
+  }
   const type = report.result === "completed" ? "ActivityTaskCompleted" : "ActivityTaskCanceled";
   endActivity(state, run, { ...activity, attempt: report.attempt }, { type }, ctx);
 }

@@ -38,17 +38,19 @@ export function deadlinesOf(run: Run, limits: Limits): Deadline[] {
   const { deadline, task, timers, activities } = run;
   const deadlines = timers.map(({ id, at }): Deadline => ({ kind: "timer", at, id }));
   if (deadline !== null) deadlines.unshift({ kind: "execution", at: deadline, id: 0 });
-  if (task?.status === "started")
+  if (task?.status === "started") {
     deadlines.push({ kind: "task-timeout", at: task.at + limits.workflowTaskTimeout, id: 0 });
+  }
   if (task?.status === "backoff") deadlines.push({ kind: "task-retry", at: task.at, id: 0 });
   for (const activity of activities) deadlines.push(...activityDeadlines(activity, limits));
-  if (!run.isStuck && !isWaitingNormally(run))
+  if (!run.isStuck && !isWaitingNormally(run)) {
     deadlines.push({ kind: "stuck", at: run.progressAt + limits.stuckAfter, id: 0 });
+  }
   return deadlines;
 }
 
 export const earliest = (deadlines: readonly Deadline[]): Deadline | undefined =>
   deadlines.reduce<Deadline | undefined>(
-    (first, one) => (first === undefined || one.at < first.at ? one : first),
+    (first, deadline) => (first === undefined || deadline.at < first.at ? deadline : first),
     undefined,
   );

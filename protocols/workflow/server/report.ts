@@ -43,8 +43,9 @@ export function reportBacklogAge({ runs, readyWorkflows, readyActivities }: Stat
 
 export function onSynced(state: State, length: Value, ctx: Context): void {
   const from = state.reported;
-  for (; state.reported < (length as number); state.reported += 1)
+  for (; state.reported < (length as number); state.reported += 1) {
     emit(state.journal.at(state.reported)!, state.reported, ctx);
+  }
   if (state.reported > from) ctx.persist();
   const backlog = state.readyWorkflows.size + state.readyActivities.size;
   const levels = { open: state.runs.size, stuck: state.stuck, backlog, deadLetters: state.deadLetters.size };

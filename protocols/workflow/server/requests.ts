@@ -1,4 +1,7 @@
-/** What clients and operators ask of the server: start, signal, cancel, terminate and redrive. */
+/**
+ * What clients and operators ask of the server: start, signal, cancel, terminate and redrive. The server stores each
+ * response, so a retried request takes effect once. A run is named by its number, and a workflow by its id.
+ */
 import type { Request } from "../../../sim/protocol.ts";
 import type { Context, Of, Response, State } from "../state.ts";
 import { changeRun, closeRun, deliver, openRunOf, scheduleTask, startRun } from "./runs.ts";
@@ -26,6 +29,7 @@ function signal(state: State, number: number | undefined, step: string, request:
   });
 }
 
+/** The conflict policy applies if the id has an open run, and the reuse policy if its last run has closed. */
 function start(state: State, workflow: string, request: string, ctx: Context): Response {
   const { idConflictPolicy, idReusePolicy } = ctx.options;
   const latest = state.latest.get(workflow);
@@ -34,9 +38,11 @@ function start(state: State, workflow: string, request: string, ctx: Context): R
     if (idConflictPolicy === "use-existing") return { workflow };
     terminate(state, latest.run, ctx);
   } else if (latest !== undefined && idReusePolicy !== "allow-duplicate") {
-    if (idReusePolicy === "reject-duplicate" || latest.outcome === "completed")
+    if (idReusePolicy === "reject-duplicate" || latest.outcome === "completed") {
       return { workflow, error: "already-started" };
+    }
   }
+
   startRun(state, { workflow, request }, ctx);
   return { workflow };
 }
@@ -64,14 +70,16 @@ export function serveRequest(
   });
 }
 
-function chosen<Item>(items: readonly Item[], which: unknown): readonly Item[] {
-  return which === "oldest" ? items.slice(0, 1) : which === "newest" ? items.slice(-1) : items;
+/** The items that an operator's command names: the oldest, the newest, or all. */
+function select<Item>(items: readonly Item[], which: unknown): readonly Item[] {
+  if (which === "oldest") return items.slice(0, 1);
+  return which === "newest" ? items.slice(-1) : items;
 }
 
 /** A redriven workflow continues from the steps that had completed. It stays in the queue while its id is in use. */
 function redrive(state: State, which: unknown, ctx: Context): number {
   let count = 0;
-  for (const [number, letter] of chosen([...state.deadLetters.entries()], which)) {
+  for (const [number, letter] of select([...state.deadLetters.entries()], which)) {
     if (openRunOf(state, letter.workflow) !== undefined) continue;
     state.deadLetters = state.deadLetters.delete(number);
     startRun(state, { ...letter, reason: "redriven" }, ctx);
@@ -87,10 +95,12 @@ export function serveCommand(state: State, { f, value, client, sequence }: Reque
   return once(state, request, () => {
     if (f === "redrive") return responseTo(redrive(state, value, ctx));
     if (f === "signal" && !state.plan.steps.some((step) => step.name === value && step.signal)) return responseTo(0);
-    const runs = chosen([...state.runs.entries()], f === "signal" ? "all" : value);
+
+    const runs = select([...state.runs.entries()], f === "signal" ? "all" : value);
     for (const [number] of runs) {
       if (f === "signal") signal(state, number, value as string, `${request}/${number}`, ctx);
-      else (f === "cancel" ? cancel : terminate)(state, number, ctx);
+      else if (f === "cancel") cancel(state, number, ctx);
+      else terminate(state, number, ctx);
     }
     return responseTo(runs.length);
   });

@@ -1,4 +1,8 @@
-/** Starting, changing and closing a run. A change, its tasks and its next wake-up are stored together. */
+/**
+ * Starting, changing and closing a run. A change, its tasks and its next wake-up are stored together. The journal has
+ * the events of all runs, and a run's history lists the positions of those that its code replays. Events that arrive
+ * during a workflow task wait in the run's buffer.
+ */
 import { isResult, type Carry, type Event } from "../history.ts";
 import type { Context, Run, State } from "../state.ts";
 import { earliest, isWaitingNormally } from "./deadlines.ts";
@@ -17,6 +21,7 @@ export function append(state: State, run: Run, event: Event, ctx: Context): void
   run.history = [...run.history, state.journal.length];
   record(state, run, event, ctx);
   if (event.type !== "WorkflowTaskCompleted") return;
+
   run.progressAt = ctx.now;
   if (run.isStuck) record(state, run, { type: "Unstuck" }, ctx);
   run.isStuck = false;
@@ -39,8 +44,9 @@ export function deliver(state: State, run: Run, event: Event, ctx: Context): voi
 export function flush(state: State, run: Run, ctx: Context): boolean {
   const { buffer } = run;
   run.buffer = [];
-  for (const event of [...buffer.filter((one) => !isResult(one)), ...buffer.filter(isResult)])
+  for (const event of [...buffer.filter((buffered) => !isResult(buffered)), ...buffer.filter(isResult)]) {
     append(state, run, event, ctx);
+  }
   return buffer.length > 0;
 }
 
@@ -60,7 +66,8 @@ interface Start extends Pick<Event, "request" | "tick" | "reason"> {
 
 export function startRun(state: State, { workflow, execution, deadline, ...event }: Start, ctx: Context): void {
   const { executionTimeout } = ctx.options;
-  const number = (state.runCount += 1);
+  state.runCount += 1;
+  const number = state.runCount;
   const run: Run = {
     run: number,
     execution: execution ?? number,
@@ -80,6 +87,7 @@ export function startRun(state: State, { workflow, execution, deadline, ...event
     wakeAt: null,
     outcome: null,
   };
+
   state.latest = state.latest.set(workflow, { run: number, outcome: null });
   append(state, run, { type: "WorkflowExecutionStarted", ...event }, ctx);
   scheduleTask(state, run, ctx);
@@ -90,12 +98,14 @@ export function startRun(state: State, { workflow, execution, deadline, ...event
 export function closeRun(state: State, run: Run, event: Event, ctx: Context): void {
   const { outcome = "completed", carry } = event;
   const { execution, workflow, deadline } = run;
-  if (run.task?.status === "started" && run.task.attempt === 1)
+  if (run.task?.status === "started" && run.task.attempt === 1) {
     append(state, run, { type: "WorkflowTaskFailed", reason: outcome }, ctx);
+  }
   flush(state, run, ctx);
   append(state, run, event, ctx);
   run.outcome = outcome;
   state.latest = state.latest.set(workflow, { run: run.run, outcome });
+
   if (carry === undefined) return;
   if (outcome === "continued") startRun(state, { workflow, execution, deadline, carry, reason: "continued" }, ctx);
   else state.deadLetters = state.deadLetters.set(run.run, { execution, workflow, carry });
@@ -119,7 +129,7 @@ const queueKey = (at: number, run: number, id: number): string =>
 
 /** Adds a run's tasks to the queues, or removes them. */
 export function index(state: State, run: Run, isAdded: boolean): void {
-  state.stuck += run.isStuck ? (isAdded ? 1 : -1) : 0;
+  if (run.isStuck) state.stuck += isAdded ? 1 : -1;
   if (run.task?.status === "ready") {
     const key = queueKey(run.task.at, run.run, 0);
     state.readyWorkflows = isAdded ? state.readyWorkflows.set(key, run.run) : state.readyWorkflows.delete(key);
@@ -142,6 +152,7 @@ function store(state: State, before: Run | undefined, run: Run, ctx: Context): v
     state.runs = state.runs.delete(run.run);
     return ctx.cancelTimer("run", String(run.run));
   }
+
   run.wakeAt = earliest(ctx.rules.deadlinesOf(run, state.settings))?.at ?? null;
   state.runs = state.runs.set(run.run, run);
   index(state, run, true);

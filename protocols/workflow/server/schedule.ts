@@ -9,8 +9,9 @@ const SCHEDULE = { run: 0, execution: 0, workflow: "schedule" };
 
 export function setScheduleTimer({ schedule }: State, ctx: Context): void {
   const { every = 0, count = Infinity } = ctx.options.schedule ?? {};
-  if (schedule.next !== null && schedule.next <= count)
+  if (schedule.next !== null && schedule.next <= count) {
     ctx.setTimer("schedule", Math.max(0, schedule.next * every - ctx.now));
+  }
 }
 
 /** After downtime several times are due at once. The policy applies to them in order. */
@@ -24,6 +25,7 @@ export function onScheduleTimer(state: State, ctx: Context): void {
       ? first
       : Math.min(last + 1, Math.max(first, Math.ceil((ctx.now - catchupWindow) / every)));
   if (oldest > first) record(state, SCHEDULE, { type: "ScheduleMissed", tick: first, count: oldest - first }, ctx);
+
   const due = fitting(state, oldest, Math.max(0, last - oldest + 1), ctx);
   const next = ctx.rules.nextTick(first, Math.max(first, last + 1));
   state.schedule = { ...state.schedule, next, buffer: [...state.schedule.buffer, ...due] };
@@ -36,8 +38,10 @@ const replacesRun = (overlap: ScheduleOptions["overlap"]): boolean =>
 /** One time starts and a full buffer waits. The others are skipped as one range, because there may be millions. */
 function fitting(state: State, oldest: number, due: number, ctx: Context): number[] {
   const length = Math.min(due, MAX_BUFFERED + 1);
-  const [count, keepsNewest] = [due - length, replacesRun((ctx.options.schedule as ScheduleOptions).overlap)];
-  const [kept, tick] = keepsNewest ? [oldest + count, oldest] : [oldest, oldest + length];
+  const count = due - length;
+  const keepsNewest = replacesRun((ctx.options.schedule as ScheduleOptions).overlap);
+  const kept = keepsNewest ? oldest + count : oldest;
+  const tick = keepsNewest ? oldest : oldest + length;
   if (count > 0) record(state, SCHEDULE, { type: "ScheduleSkipped", tick, count }, ctx);
   return Array.from({ length }, (_, offset) => kept + offset);
 }
@@ -48,6 +52,7 @@ function start(state: State, tick: number, ctx: Context): void {
   state.schedule = { ...state.schedule, running: [...state.schedule.running, workflow] };
 }
 
+/** Records each range of consecutive times as one entry. */
 function skip(state: State, ticks: readonly number[], ctx: Context): void {
   for (let at = 0, end = 1; at < ticks.length; at = end, end += 1) {
     while (ticks[end] === ticks[end - 1]! + 1) end += 1;
@@ -61,13 +66,14 @@ export function startBuffered(state: State, ctx: Context): void {
   const { overlap } = ctx.options.schedule as ScheduleOptions;
   const replaces = replacesRun(overlap);
   if (replaces) {
-    for (const workflow of state.schedule.running)
-      (overlap === "cancel-other" ? cancel : terminate)(state, openRunOf(state, workflow), ctx);
+    const stop = overlap === "cancel-other" ? cancel : terminate;
+    for (const workflow of state.schedule.running) stop(state, openRunOf(state, workflow), ctx);
     skip(state, state.schedule.buffer.slice(0, -1), ctx);
   }
+
   const running = state.schedule.running.filter((workflow) => openRunOf(state, workflow) !== undefined);
   const waiting = replaces ? state.schedule.buffer.slice(-1) : state.schedule.buffer;
-  const starting = overlap === "allow-all" ? waiting.length : running.length === 0 ? 1 : 0;
+  const starting = overlap === "allow-all" ? waiting.length : Number(running.length === 0);
   const kept = waiting.slice(starting, starting + ctx.rules.bufferSize(overlap));
   state.schedule = { ...state.schedule, running, buffer: kept };
   for (const tick of waiting.slice(0, starting)) start(state, tick, ctx);

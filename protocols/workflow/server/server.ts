@@ -1,4 +1,7 @@
-/** The server's handlers. Each changes runs, commits, and only then responds. */
+/**
+ * The server's handlers. Each changes runs, commits, and only then responds. A long poll is modelled in two steps: the
+ * server offers tasks to the workers (TasksAvailable), and a worker takes some with a Poll.
+ */
 import { SortedMap, type ClientId, type NodeId, type Request } from "../../../sim/protocol.ts";
 import { slower } from "../plan.ts";
 import { keyOf, type Assignment, type Context, type Of, type Run, type State } from "../state.ts";
@@ -44,11 +47,14 @@ function offerTasks({ readyWorkflows }: State, worker: NodeId, ctx: Context): vo
  * of workers. In Temporal a poll gets one task, so the workers' polls take turns.
  */
 function shareOf({ workers, readyActivities }: State, slots: number, ctx: Context): number {
-  if (workers.length < 2 || readyActivities.size >= slots * workers.length)
+  if (workers.length < 2 || readyActivities.size >= slots * workers.length) {
     return Math.min(slots, readyActivities.size);
+  }
+
   let share = Math.min(1, readyActivities.size);
-  for (let left = readyActivities.size - 1; left > 0 && share < slots; left -= 1)
+  for (let left = readyActivities.size - 1; left > 0 && share < slots; left -= 1) {
     if (ctx.pick(workers) === workers[0]) share += 1;
+  }
   return share;
 }
 
@@ -90,38 +96,36 @@ export function onPoll(state: State, { poll, slots }: Of<"Poll">, worker: NodeId
   if (!state.workers.includes(worker)) state.workers = [...state.workers, worker];
   const last = state.polls[worker];
   if (last !== undefined && poll <= last.poll) return ctx.send(worker, last);
+
   const tasks: Assignment[] = [];
-  for (let count = 0; count < MAX_WORKFLOW_TASKS && state.readyWorkflows.size > 0; count += 1)
-    changeRun(
-      state,
-      state.readyWorkflows.first()?.[1],
-      ctx,
-      (run) => void tasks.push(startWorkflowTask(state, run, ctx)),
-    );
+  for (let count = 0; count < MAX_WORKFLOW_TASKS && state.readyWorkflows.size > 0; count += 1) {
+    changeRun(state, state.readyWorkflows.first()?.[1], ctx, (run) => {
+      tasks.push(startWorkflowTask(state, run, ctx));
+    });
+  }
   const share = shareOf(state, slots, ctx);
   for (let count = 0; count < share && state.readyActivities.size > 0; count += 1) {
     const { run: number, id } = state.readyActivities.first()![1];
-    changeRun(
-      state,
-      number,
-      ctx,
-      (run) => void tasks.push(startActivity(state, run, activityOf(run, id)!, worker, ctx)),
-    );
+    changeRun(state, number, ctx, (run) => {
+      tasks.push(startActivity(state, run, activityOf(run, id)!, worker, ctx));
+    });
   }
+
   state.resendAfter = ctx.options.connectTimeout;
   state.hasNewTasks ||= state.readyWorkflows.size > 0;
   if (hasTasks(state)) ctx.setTimer("notify", state.resendAfter);
   else ctx.cancelTimer("notify");
   commit(state, ctx);
-  ctx.send(worker, (state.polls[worker] = { type: "Tasks", poll, tasks }));
+  const response = { type: "Tasks", poll, tasks } as const;
+  state.polls[worker] = response;
+  ctx.send(worker, response);
   // The other workers may be down or full.
   if (share < slots && state.readyActivities.size > 0) offerTasks(state, worker, ctx);
 }
 
 export function onRespond(state: State, { report }: Of<"Respond">, worker: NodeId, ctx: Context): void {
-  changeRun(state, report.run, ctx, (run) =>
-    (report.id === 0 ? onWorkflowReport : onActivityReport)(state, run, report, ctx),
-  );
+  const onReport = report.id === 0 ? onWorkflowReport : onActivityReport;
+  changeRun(state, report.run, ctx, (run) => onReport(state, run, report, ctx));
   commit(state, ctx);
   ctx.send(worker, { type: "Responded", key: keyOf(report), hasTasks: hasTasks(state) });
 }
@@ -161,7 +165,8 @@ function expire(state: State, run: Run, { kind, id }: Deadline, ctx: Context): v
     case "task-timeout":
       return failWorkflowTask(state, run, { type: "WorkflowTaskTimedOut" }, ctx);
     case "task-retry":
-      return void (run.task = run.task && { ...run.task, status: "ready" });
+      run.task &&= { ...run.task, status: "ready" };
+      return;
     case "retry":
       return update(run, activityOf(run, id)!, { status: "ready" });
     case "timer":

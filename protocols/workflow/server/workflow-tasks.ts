@@ -1,4 +1,7 @@
-/** Workflow tasks: a worker replays the history and returns commands, which the server commits in one step. */
+/**
+ * Workflow tasks: a worker replays the history and returns commands, which the server commits in one step. Only a
+ * task's first attempt is written to the history as it happens. A later attempt is added when it succeeds.
+ */
 import { seconds } from "../../../sim/protocol.ts";
 import type { Command, Event } from "../history.ts";
 import type { Assignment, Context, Report, Run, State, WorkflowTask } from "../state.ts";
@@ -14,6 +17,7 @@ export function startWorkflowTask(state: State, run: Run, ctx: Context): Assignm
   run.tasksStarted += 1;
   run.task = { ...task, status: "started", at: ctx.now, number: run.tasksStarted };
   if (task.attempt === 1) append(state, run, { type: "WorkflowTaskStarted" }, ctx);
+
   const history = run.history.map((position): Event => {
     const { type, id, step, carry } = state.journal.at(position)!;
     return { type, ...(id !== undefined && { id }), ...(step !== undefined && { step }), ...(carry && { carry }) };
@@ -33,10 +37,10 @@ export function failWorkflowTask(state: State, run: Run, event: Event, ctx: Cont
   // New events make it a new task, which is recorded in the history.
   run.task = null;
   if (flush(state, run, ctx)) return scheduleTask(state, run, ctx);
+
   const waits = attempt > 1 && event.type === "WorkflowTaskFailed";
-  const delay = waits
-    ? Math.min(MAX_RETRY_DELAY, ctx.options.workflowTaskTimeout * (1 << Math.min(attempt - 2, 20)))
-    : 0;
+  const doublings = Math.min(attempt - 2, 20);
+  const delay = waits ? Math.min(MAX_RETRY_DELAY, ctx.options.workflowTaskTimeout * (1 << doublings)) : 0;
   run.task = { status: waits ? "backoff" : "ready", attempt: attempt + 1, at: ctx.now + delay, number };
 }
 
@@ -49,11 +53,13 @@ export function onWorkflowReport(state: State, run: Run, report: Report, ctx: Co
     return markStuck(state, run, reason, ctx);
   }
   if (report.result !== "commands") return;
+
   const closes = report.commands.some(({ outcome }) => outcome !== undefined);
   if (closes) run.buffer = ctx.rules.bufferAtClose(run.buffer);
   // The code has not seen the buffered events, which may change its mind.
-  if (closes && run.buffer.length > 0)
+  if (closes && run.buffer.length > 0) {
     return failWorkflowTask(state, run, { type: "WorkflowTaskFailed", reason: "UnhandledCommand" }, ctx);
+  }
 
   if (task.attempt > 1) for (const event of TASK_START) append(state, run, event, ctx);
   append(state, run, { type: "WorkflowTaskCompleted", version: report.version }, ctx);
@@ -69,6 +75,7 @@ function execute(state: State, run: Run, command: Command, ctx: Context): void {
     run.buffer = []; // Only the results of activities that this very task has cancelled.
     return closeRun(state, run, command, ctx);
   }
+
   append(state, run, command, ctx);
   if (type === "ActivityTaskScheduled") scheduleActivity(run, command, ctx);
   if (type === "ActivityTaskCancelRequested") requestCancel(state, run, id, ctx);

@@ -1,4 +1,9 @@
-/** The workflow's code, as the user's steps define it. It is deterministic: events go in, and commands come out. */
+/**
+ * The workflow's code, as the user's steps define it. It is deterministic: events go in, and commands come out.
+ * A step begins once those that it comes `after` are done. After a failure or a cancellation the code unwinds: it waits
+ * for or cancels what is pending, then runs the compensations in `#toUndo`, last first, unless it goes to the
+ * dead-letter queue. A `Carry` is the progress that continue-as-new or a redrive passes to the next run.
+ */
 import type { Carry, Command, Event, Outcome } from "../history.ts";
 import type { Options } from "../options.ts";
 import { undoOf, type Plan, type StepPlan } from "../plan.ts";
@@ -37,33 +42,54 @@ export class WorkflowCode {
 
   constructor(program: Program, carry: Carry = { iteration: 0, done: [], toUndo: [], signals: [] }) {
     this.#program = program;
-    this.#firstIteration = this.#iteration = carry.iteration;
-    [this.#done, this.#toUndo, this.#signals] = [[...carry.done], [...carry.toUndo], [...carry.signals]];
+    this.#iteration = carry.iteration;
+    this.#firstIteration = carry.iteration;
+    this.#done = [...carry.done];
+    this.#toUndo = [...carry.toUndo];
+    this.#signals = [...carry.signals];
     this.#stopping = carry.stopping;
   }
 
   /** Runs one workflow task: the code sees the new events, and continues until it has to wait. */
   run(events: readonly Event[], recorded: readonly Event[] | undefined): readonly Command[] {
-    [this.#commands, this.#recorded] = [[], recorded];
+    this.#commands = [];
+    this.#recorded = recorded;
     for (const event of events) this.#see(event);
-    if (this.#stopping !== undefined) this.#unwind();
-    else while (!this.#isClosed && this.#advance());
+
+    if (this.#stopping !== undefined) {
+      this.#unwind();
+    } else {
+      while (!this.#isClosed) {
+        if (!this.#advance()) break;
+      }
+    }
     return this.#commands;
   }
 
   #see({ type, id = 0, step: name = "" }: Event): void {
-    if (type === "WorkflowExecutionSignaled") return void this.#signals.push(name);
-    if (type === "WorkflowExecutionCancelRequested") return void (this.#stopping ??= "canceled");
+    if (type === "WorkflowExecutionSignaled") {
+      this.#signals.push(name);
+      return;
+    }
+    if (type === "WorkflowExecutionCancelRequested") {
+      this.#stopping ??= "canceled";
+      return;
+    }
+
     const { step, kind } = this.#pending.get(id) ?? {};
     if (step === undefined || type === "ActivityTaskStarted") return;
     this.#pending.delete(id);
+
     const hasSucceeded = type === "ActivityTaskCompleted" || kind === "sleep";
     if (kind === "undo") {
       if (hasSucceeded) this.#toUndo.pop();
       else this.#isDeadLettering = true;
-    } else if (hasSucceeded) this.#complete(step);
-    // A signal that came just before the deadline wins.
-    else if (kind !== "deadline" || !this.#signals.includes(step.name)) this.#fail(step);
+    } else if (hasSucceeded) {
+      this.#complete(step);
+    } else if (kind !== "deadline" || !this.#signals.includes(step.name)) {
+      // A signal that came just before the deadline wins.
+      this.#fail(step);
+    }
   }
 
   #complete({ name, undo }: StepPlan): void {
@@ -82,13 +108,16 @@ export class WorkflowCode {
     const { steps } = this.#program.plan;
     const open = steps.filter(({ name }) => !this.#done.includes(name));
     if (open.length === 0) return this.#endIteration();
+
     const canMove = ({ name, after, signal }: StepPlan): boolean =>
       this.#begun.has(name)
         ? signal !== undefined && this.#signals.includes(name)
-        : after.every((one) => this.#done.includes(one));
-    const readyAt = ({ after }: StepPlan): number => Math.max(-1, ...after.map((one) => this.#done.indexOf(one)));
+        : after.every((earlier) => this.#done.includes(earlier));
+    const readyAt = ({ after }: StepPlan): number =>
+      Math.max(-1, ...after.map((earlier) => this.#done.indexOf(earlier)));
     const [step] = open.filter(canMove).sort((a, b) => readyAt(a) - readyAt(b));
     if (step === undefined) return false;
+
     if (this.#begun.has(step.name)) this.#consumeSignal(step);
     else if (this.#includes(step)) this.#begin(step);
     else this.#done.push(step.name);
@@ -99,20 +128,23 @@ export class WorkflowCode {
   #includes({ name, change }: StepPlan): boolean {
     const { version, options } = this.#program;
     if (change === undefined) return true;
-    if (version === 1 || options.versioning === "none") return version > 1 === (change === "added");
+
+    const isAdded = change === "added";
+    if (version === 1 || options.versioning === "none") return isAdded ? version > 1 : version <= 1;
     if (!this.#patches.has(name)) {
       const isNew = this.#recorded?.some(({ type, step }) => type === "MarkerRecorded" && step === name) ?? true;
       this.#patches.set(name, isNew);
       if (isNew) this.#commands.push({ type: "MarkerRecorded", step: name });
     }
-    return this.#patches.get(name) === (change === "added");
+    return this.#patches.get(name) === isAdded;
   }
 
   #begin(step: StepPlan): void {
     const { name, sleep, signal, undo } = step;
     this.#begun.add(name);
-    if (sleep !== undefined)
+    if (sleep !== undefined) {
       return this.#waitFor({ step, kind: "sleep" }, { type: "TimerStarted", step: name, duration: sleep });
+    }
     if (signal === undefined) {
       if (undo === "scheduled" && !this.#toUndo.includes(name)) this.#toUndo.push(name);
       return this.#waitFor(
@@ -120,8 +152,9 @@ export class WorkflowCode {
         { type: "ActivityTaskScheduled", step: name, iteration: this.#iteration },
       );
     }
-    if (signal.timeout !== undefined && !this.#signals.includes(name))
+    if (signal.timeout !== undefined && !this.#signals.includes(name)) {
       this.#waitFor({ step, kind: "deadline" }, { type: "TimerStarted", step: name, duration: signal.timeout });
+    }
   }
 
   #waitFor(pending: Pending, command: Command): void {
@@ -144,11 +177,14 @@ export class WorkflowCode {
   #endIteration(): boolean {
     const { iterations, continueAsNewAfter = Infinity } = this.#program.options;
     this.#iteration += 1;
-    [this.#done, this.#toUndo] = [[], []];
+    this.#done = [];
+    this.#toUndo = [];
     this.#begun.clear();
-    if (this.#iteration >= iterations) this.#close("WorkflowExecutionCompleted", "completed");
-    else if (this.#iteration - this.#firstIteration >= continueAsNewAfter)
+    if (this.#iteration >= iterations) {
+      this.#close("WorkflowExecutionCompleted", "completed");
+    } else if (this.#iteration - this.#firstIteration >= continueAsNewAfter) {
       this.#close("WorkflowExecutionContinuedAsNew", "continued");
+    }
     return true;
   }
 
@@ -161,16 +197,20 @@ export class WorkflowCode {
       if (this.#program.options.waitForCancellation) this.#pending.set(id, { step, kind: "canceling" });
       else this.#pending.delete(id);
     }
+
     if (this.#pending.size > 0) return;
     if (this.#isDeadLettering) return this.#close("WorkflowExecutionFailed", "dead-lettered");
     const step = this.#program.plan.steps.find(({ name }) => name === this.#toUndo.at(-1));
-    if (step !== undefined)
+    if (step !== undefined) {
       this.#waitFor(
         { step, kind: "undo" },
         { type: "ActivityTaskScheduled", step: undoOf(step.name), iteration: this.#iteration },
       );
-    else if (this.#stopping === "canceled") this.#close("WorkflowExecutionCanceled", "canceled");
-    else this.#close("WorkflowExecutionFailed", "compensated");
+    } else if (this.#stopping === "canceled") {
+      this.#close("WorkflowExecutionCanceled", "canceled");
+    } else {
+      this.#close("WorkflowExecutionFailed", "compensated");
+    }
     this.#isCompensating = true;
   }
 

@@ -5,15 +5,19 @@ import { WorkflowCode, type Program } from "./code.ts";
 
 export type Replayed = { readonly commands: readonly Command[] } | { readonly mismatch: string };
 
-const describe = (event: Event | undefined): string =>
-  event === undefined ? "nothing" : event.step === undefined ? event.type : `${event.type} ${event.step}`;
+function describe(event: Event | undefined): string {
+  if (event === undefined) return "nothing";
+  return event.step === undefined ? event.type : `${event.type} ${event.step}`;
+}
 
 /** As in Temporal's SDKs, order, ids and activity types are compared, but not durations or arguments. */
 function mismatchOf(issued: readonly Command[], recorded: readonly Event[]): string | undefined {
   for (let at = 0; at < Math.max(issued.length, recorded.length); at += 1) {
-    const [own, old] = [issued[at], recorded[at]];
-    if (own?.type !== old?.type || own?.id !== old?.id || own?.step !== old?.step)
-      return `the history has ${describe(old)}, but the code issued ${describe(own)}`;
+    const command = issued[at];
+    const event = recorded[at];
+    if (command?.type !== event?.type || command?.id !== event?.id || command?.step !== event?.step) {
+      return `the history has ${describe(event)}, but the code issued ${describe(command)}`;
+    }
   }
   return undefined;
 }
@@ -25,6 +29,7 @@ export function replay(history: readonly Event[], program: Program, rules: Rules
   for (const [at, event] of history.entries()) {
     if (!isCommand(event) && !event.type.startsWith("WorkflowTask")) unseen.push(event);
     if (event.type !== "WorkflowTaskCompleted") continue;
+
     let end = at + 1;
     while (end < history.length && isCommand(history[end]!)) end += 1;
     const recorded = history.slice(at + 1, end);
