@@ -141,6 +141,10 @@ function onExpire(state: State, ctx: Context, key: string): void {
   ctx.emit("entry.expired", { key });
 }
 
+function onRelease(state: State, _: Context, key: string): void {
+  state.held = state.held.delete(key);
+}
+
 export const cache = defineProtocol<State, never, "expire" | "release", Options, typeof rules, CacheShown>({
   name: "cache",
   summary: "An in-memory cache like Memcached, with expiry, LRU eviction and leases.",
@@ -173,7 +177,7 @@ export const cache = defineProtocol<State, never, "expire" | "release", Options,
     held: SortedMap.of(),
   }),
   onMessage: {},
-  onTimer: { expire: onExpire, release: (state, _, key) => void (state.held = state.held.delete(key)) },
+  onTimer: { expire: onExpire, release: onRelease },
   onRequest: { read: onRead, lease: onLease, update: onUpdate },
   recovery: "discard",
   inspect: ({ entries }) => ({ entries }),

@@ -1,7 +1,7 @@
 /**
  * When a remote write becomes visible. It waits in `hidden` until one of two rules allows it:
  *
- * - the stable time (GentleRain, Cure): every node of this site has received all writes up to the times that it `needs`;
+ * - the stable time (GentleRain, Cure): every node of this site has all writes up to the times that it `needs`;
  * - dependency checks (COPS): the owner in this site of each write that it comes `after` has applied that write.
  */
 import type { NodeId } from "../../sim/protocol.ts";

@@ -210,10 +210,11 @@ function onReport(state: State, { epoch, isWhole, length, stable }: Report, from
   if (from !== placeOf(state).after || epoch !== state.config.epoch) return;
 
   const historyLength = state.history.length;
-  const [resending, resend] =
-    state.sent < 0
-      ? [firstCopy(length, historyLength), "all"]
-      : afterReport(state.sb_resending ?? NO_RESENDING, length, length < state.sent || !isWhole, historyLength);
+  const isFirstReport = state.sent < 0;
+  const isBehind = length < state.sent || !isWhole;
+  const [resending, resend] = isFirstReport
+    ? [firstCopy(length, historyLength), "all"]
+    : afterReport(state.sb_resending ?? NO_RESENDING, length, isBehind, historyLength);
   state.sb_resending = resending;
   state.sent = historyLength;
   state.stable = Math.max(state.stable, stable);

@@ -139,7 +139,8 @@ const appliedOnce: Invariant<Shown, { [node: NodeId]: Map<number, number> }> = {
   begin: () => ({}),
   onChange(memory, node, view) {
     const { history } = view.shown(node)!;
-    const positions = (memory[node] ??= new Map());
+    memory[node] ??= new Map();
+    const positions = memory[node];
     for (let at = changedFrom(node, view); at < history.length; at += 1) {
       const { id } = history.at(at)!;
       const earlier = positions.get(id) ?? at;

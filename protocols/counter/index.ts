@@ -29,7 +29,9 @@ type ByClient = { type: "ByClient"; counts: Readonly<Record<string, Sums>> };
 type Context = Ctx<Counts | Follow, "tell", {}, typeof rules>;
 
 export const rules = {
-  add: ({ counts }: State, { key }: Request): void => void (counts[key] = (counts[key] ?? 0) + 1),
+  add({ counts }: State, { key }: Request): void {
+    counts[key] = (counts[key] ?? 0) + 1;
+  },
   sums: ({ counts }: State): Sums => counts,
   news: ({ counts }: State): Counts => ({ type: "Counts", counts: { ...counts } }),
   /** Whether a retried request has already been counted. */
@@ -67,7 +69,9 @@ function tell(state: State, ctx: Context): void {
     for (const replica of [...ctx.peers, ...state.joined]) ctx.send(replica, ctx.rules.news(state));
   }
   // The primary learns of a new node only from this message.
-  else if (!ctx.nodes.includes(ctx.self)) ctx.send(ctx.nodes[0]!, { type: "Follow" });
+  else if (!ctx.nodes.includes(ctx.self)) {
+    ctx.send(ctx.nodes[0]!, { type: "Follow" });
+  }
 }
 
 function start(state: State, ctx: Context): void {
@@ -114,8 +118,9 @@ export const counter = defineProtocol<State, Counts | Follow, "tell", {}, typeof
         ...rest,
       }),
       rules: {
-        add: ({ counts }: Detailed, { key, client }: Request) =>
-          void (counts[key] = { ...counts[key], [client]: (counts[key]?.[client] ?? 0) + 1 }),
+        add({ counts }: Detailed, { key, client }: Request) {
+          counts[key] = { ...counts[key], [client]: (counts[key]?.[client] ?? 0) + 1 };
+        },
         sums: sumsOf,
         load: (saved: Detailed["counts"]) => saved,
         news: ({ counts }: Detailed): ByClient => ({ type: "ByClient", counts: { ...counts } }),

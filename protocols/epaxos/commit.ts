@@ -148,8 +148,9 @@ function afterCommit(state: State, id: Id, path: Path, ctx: EPaxosCtx): void {
     state.proposing -= 1;
     if (instanceOf(state, id).command !== null) {
       ctx.emit("command.committed", { command: first, path: first === id ? path : "recovered" });
-    } else if (first === id) submit(state, submission, ctx);
-    else {
+    } else if (first === id) {
+      submit(state, submission, ctx);
+    } else {
       // Only once: the client retries too, and unlimited proposals would sustain an overload.
       ctx.emit("command.abandoned", { command: first });
       redirect(state, commandsIn(command), ctx);

@@ -24,8 +24,9 @@ export function onPropose(state: State, { block, tc }: Propose, from: NodeId, ct
 function processProposals(state: State, ctx: HotStuffCtx): void {
   const orphans: Block[] = [];
   for (const block of state.orphans) {
-    if (!attach(state, block, ctx)) orphans.push(block);
-    else if (block.term === termOf(state) && vote(state, block, ctx)) {
+    if (!attach(state, block, ctx)) {
+      orphans.push(block);
+    } else if (block.term === termOf(state) && vote(state, block, ctx)) {
       ctx.persist();
       ctx.send(leaderOf(block.term, ctx), state.lastVote);
     }

@@ -112,7 +112,8 @@ export function mark(state: State, block: Block, status: TreeNode["status"]): vo
 function labelOf(block: Block): string {
   const { 0: first, length } = block.commands;
   if (block.height === 0) return block.id;
-  return `${viewText(block)} ${first === undefined ? "empty" : length > 1 ? `${length} ops` : `${first.client} ${first.f}`}`;
+  if (first === undefined) return `${viewText(block)} empty`;
+  return `${viewText(block)} ${length > 1 ? `${length} ops` : `${first.client} ${first.f}`}`;
 }
 
 export interface Shown extends Pick<State, "role" | "tree" | "committed"> {

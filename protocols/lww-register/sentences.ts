@@ -4,13 +4,14 @@ import type { Gossip, Register, State } from "./state.ts";
 
 type RegisterStep = Handled<State, Gossip>;
 
-const MOST_KEYS = 3;
+const MAX_KEYS = 3;
 
 function reason(winner: Register, loser: Register): string {
-  if (winner.stamp !== loser.stamp)
+  if (winner.stamp !== loser.stamp) {
     return winner.stamp > loser.stamp
       ? ", because that has a later timestamp"
       : ", although that has an earlier timestamp";
+  }
   return winner.node > loser.node ? ", because the writer's name breaks the tie of timestamps" : "";
 }
 
@@ -25,7 +26,7 @@ function gossip({ self, before, after, show, count }: RegisterStep, m: Gossip, f
     return [`It discards ${show(old.value)} and now has ${value}${reason(stored, old)}.`];
   });
   if (outcomes.length === 0) return `${self} takes nothing from the gossip of ${from}.`;
-  const rest = outcomes.splice(MOST_KEYS).length;
+  const rest = outcomes.splice(MAX_KEYS).length;
   return `${self} receives gossip from ${from}. ${outcomes.join(" ")}${rest > 0 ? ` It merges ${count(rest, "more key")}.` : ""}`;
 }
 
@@ -35,10 +36,12 @@ function onRequest(
 ): Sentence {
   const stored = after.registers.get(key);
   const value = `${show(stored?.value)} for ${key}`;
-  if (emitted("write.lost").length > 0)
+  if (emitted("write.lost").length > 0) {
     return `${self} discards ${client}'s ${f} and keeps ${value}, whose timestamp wins over its own clock.`;
-  if (!equal(stored, before.registers.get(key)))
+  }
+  if (!equal(stored, before.registers.get(key))) {
     return `${self} timestamps ${client}'s ${f} with its own clock, and now has ${value}.`;
+  }
   return reply && !sent("Gossip") && `${self} serves ${client}'s ${f} without contacting another node.`;
 }
 

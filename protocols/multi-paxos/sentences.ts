@@ -1,35 +1,40 @@
-/** The steps of Multi-Paxos in words, for the viewer. */
+/**
+ * The steps of Multi-Paxos in words, for the viewer. A handler's sentence says what the node did with its input, and
+ * `consequences` adds what followed.
+ */
 import type { Handled, NodeId, Request, Sentence, Sentences } from "../../sim/protocol.ts";
 import type { Message } from "./messages.ts";
 import type { State } from "./state.ts";
 
 type PaxosStep = Handled<State, Message>;
 
-const slots = (first: number, last: number): string => (first === last ? `slot ${last}` : `slots ${first} to ${last}`);
+const slotRange = (first: number, last: number): string =>
+  first === last ? `slot ${last}` : `slots ${first} to ${last}`;
 
 function rejection({ self, before, sent }: PaxosStep, m: { type: string; ballot: number }, from: NodeId): Sentence {
   if (!sent("Reject") || m.ballot >= before.promised) return undefined;
   return `${self} rejects ${m.type} from ${from}, because ballot ${m.ballot} is lower than its promised ballot ${before.promised} (§2.2).`;
 }
 
-function uncounted({ self, before }: PaxosStep, ballot: number, from: NodeId): string {
-  const reason =
-    ballot < before.promised ? `, because ballot ${ballot} is lower than its promised ballot ${before.promised}` : "";
-  return reason === ""
-    ? `${self} no longer needs the reply of ${from}.`
-    : `${self} does not count the reply of ${from}${reason}.`;
+function whyUncounted({ self, before }: PaxosStep, ballot: number, from: NodeId): string {
+  if (ballot < before.promised) {
+    return `${self} does not count the reply of ${from}, because ballot ${ballot} is lower than its promised ballot ${before.promised}.`;
+  }
+  return `${self} no longer needs the reply of ${from}.`;
 }
 
-const promises = ({ self, before, after, list }: PaxosStep): Sentence =>
+const describePromises = ({ self, before, after, list }: PaxosStep): Sentence =>
   after.votes.length > before.votes.length &&
   `${self} now has the promise${after.votes.length > 1 ? "s" : ""} of ${list(after.votes)} for ballot ${after.promised}.`;
 
 function onRequest({ self, before, after, reply }: PaxosStep, { client, f }: Request): Sentence {
   const request = `${client}'s ${f}`;
-  if (reply?.type === "redirect")
+  if (reply?.type === "redirect") {
     return before.role !== "leader" && `${self} cannot serve ${request}, because it is not the leader.`;
-  if (after.reads.length > before.reads.length)
+  }
+  if (after.reads.length > before.reads.length) {
     return `${self} queues ${request} until it has confirmed that it is up to date.`;
+  }
   if (after.collected.length > before.collected.length) return `${self} adds ${request} to its next batch.`;
   return (
     after.lastProposed > before.lastProposed && `${self} receives ${request}, and as the leader skips phase 1 (§3).`
@@ -37,15 +42,15 @@ function onRequest({ self, before, after, reply }: PaxosStep, { client, f }: Req
 }
 
 function consequences({ before, after, emitted, reached, to }: PaxosStep): Sentence[] {
-  const first = (before.role === "leader" ? before.lastProposed : after.log.length) + 1;
+  const firstNewSlot = (before.role === "leader" ? before.lastProposed : after.log.length) + 1;
   return [
     to("Prepare") && `It starts ballot ${after.promised}, and sends Prepare to ${to("Prepare")} (phase 1a).`,
     before.role !== "follower" && after.role === "follower" && "It becomes a follower.",
     emitted("election.won").length > 0 && `It becomes the leader of ballot ${after.promised}.`,
-    after.log.length > before.log.length && `It marks ${slots(before.log.length + 1, after.log.length)} as chosen.`,
+    after.log.length > before.log.length && `It marks ${slotRange(before.log.length + 1, after.log.length)} as chosen.`,
     reached("value.recovered") && "Phase 1 found accepted values, which may have been chosen (P2c).",
-    after.lastProposed >= first &&
-      `It proposes ${slots(first, after.lastProposed)}${to("Accept") && `, and sends Accept to ${to("Accept")}`} (phase 2a).`,
+    after.lastProposed >= firstNewSlot &&
+      `It proposes ${slotRange(firstNewSlot, after.lastProposed)}${to("Accept") && `, and sends Accept to ${to("Accept")}`} (phase 2a).`,
     to("CatchUp") && `It lacks chosen values, and sends CatchUp to ${to("CatchUp")}.`,
   ];
 }
@@ -58,7 +63,7 @@ export const sentences: Sentences<State, Message> = {
       const values = step.count(reply.accepted.length + reply.chosen.length, "earlier value");
       return `${step.self} promises ${from} to accept no ballot below ${m.ballot}, and reports ${values} (phase 1b).`;
     },
-    PrepareReply: (step, m, from) => promises(step) || uncounted(step, m.ballot, from),
+    PrepareReply: (step, m, from) => describePromises(step) || whyUncounted(step, m.ballot, from),
     Accept: (step, m, from) =>
       step.sent("Accepted")
         ? `${step.self} accepts ${from}'s value for slot ${m.slot} in ballot ${m.ballot} (phase 2b).`
@@ -66,18 +71,18 @@ export const sentences: Sentences<State, Message> = {
     Accepted(step, { slot, ballot }, from) {
       const earlier = step.before.inFlight.get(slot)?.votes;
       const votes = step.after.inFlight.get(slot)?.votes ?? [...(earlier ?? []), from];
-      if (earlier === undefined || votes.length === earlier.length) return uncounted(step, ballot, from);
+      if (earlier === undefined || votes.length === earlier.length) return whyUncounted(step, ballot, from);
       return `${step.self} records that ${step.list(votes)} accepted slot ${slot}.`;
     },
     Reject: ({ self }, { ballot }, from) => `${self} learns that ${from} has promised ballot ${ballot}.`,
     Heartbeat: (step, m, from) =>
       step.sent("HeartbeatReply") ? `${step.self} accepts a heartbeat from ${from}.` : rejection(step, m, from),
     HeartbeatReply: (step, m, from) =>
-      step.isIgnored ? uncounted(step, m.ballot, from) : `${step.self} receives an acknowledgement from ${from}.`,
+      step.isIgnored ? whyUncounted(step, m.ballot, from) : `${step.self} receives an acknowledgement from ${from}.`,
     CatchUp({ self, sent }, _, from) {
       const m = sent("Chosen");
       return (
-        m && `${self} sends Chosen to ${from}, with the values of ${slots(m.from, m.from + m.entries.length - 1)}.`
+        m && `${self} sends Chosen to ${from}, with the values of ${slotRange(m.from, m.from + m.entries.length - 1)}.`
       );
     },
     Chosen: ({ self, count }, m, from) => `${self} receives ${count(m.entries.length, "chosen value")} from ${from}.`,
@@ -93,5 +98,8 @@ export const sentences: Sentences<State, Message> = {
     !isIgnored &&
     `${self} completes a disk sync, and counts its own ${before.role === "candidate" ? "promise" : "acceptance"}.`,
   consequences,
-  grants: ({ type }) => (type === "Reject" ? false : type === "PrepareReply" || type === "Accepted" || undefined),
+  grants({ type }) {
+    if (type === "Reject") return false;
+    return type === "PrepareReply" || type === "Accepted" ? true : undefined;
+  },
 };

@@ -37,10 +37,10 @@ export function acknowledged(item: Item, request: Request, ctx: StoreCtx, extra:
 export const lastWriter: Versioning = {
   includes: (stored, item) => !isLater(item, stored),
   join: merge,
-  acknowledged: ({ f, value }, reply) => ({
-    value: f === "delete" ? null : f === "cas" && Array.isArray(value) ? value[1] : value,
-    stamp: (reply as { readonly version: number }).version,
-  }),
+  acknowledged({ f, value }, reply) {
+    const newValue = f === "cas" && Array.isArray(value) ? value[1] : value;
+    return { value: f === "delete" ? null : newValue, stamp: (reply as { readonly version: number }).version };
+  },
   returned: ({ value = null, version }) => (value === null ? undefined : { value, stamp: version as number }),
   describe: ({ value, stamp }) =>
     `${value === null ? "a tombstone" : JSON.stringify(value)} (timestamp ${(stamp / 1e9).toFixed(6)}s)`,

@@ -39,8 +39,10 @@ const quorumOf = (replicationFactor: number): number => Math.floor(replicationFa
  * The consistency level of a request: its own, or else the option `R` or `W`. An unknown `level` is ignored, because it
  * may be a variant's own field. Only writes have `ANY`, so a delete at `ANY` that reads first reads at `R`.
  */
-export const levelOf = (own: unknown, option: "R" | "W", options: { R: string; W: string }): string =>
-  typeof own === "string" && (levels.includes(own) || (own === "ANY" && option === "W")) ? own : options[option];
+export const levelOf = (requested: unknown, option: "R" | "W", options: { R: string; W: string }): string =>
+  typeof requested === "string" && (levels.includes(requested) || (requested === "ANY" && option === "W"))
+    ? requested
+    : options[option];
 
 export const isLocal = (level: string): boolean => level.startsWith("LOCAL_");
 export const countsPerDataCentre = (level: string): boolean => isLocal(level) || level === "EACH_QUORUM";

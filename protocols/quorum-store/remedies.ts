@@ -11,11 +11,11 @@ export const lacksReplicas = (factor: ReplicationFactor, { nodes }: RemedyCluste
 export const QUORUM_COST = "every operation waits for a majority of its replicas, and fails without one";
 
 export function remedies({ N, R, W, quorum }: Options, cluster: RemedyCluster): Remedy[] {
-  const all: (Remedy | false)[] = [
+  const candidates: (Remedy | false)[] = [
     !(isQuorum(R) && isQuorum(W)) && { options: { R: "QUORUM", W: "QUORUM" }, cost: QUORUM_COST },
     lacksReplicas(N, cluster) && { options: { N: 3 }, cost: "every key is stored three times" },
     quorum === "sloppy" && { options: { quorum: "strict" }, cost: "fallback nodes do not count towards a quorum" },
     isQuorum(R) && isQuorum(W) && { options: { R: "ONE", W: "ONE" }, cost: "reads can be stale" },
   ];
-  return all.filter((one) => one !== false);
+  return candidates.filter((remedy) => remedy !== false);
 }

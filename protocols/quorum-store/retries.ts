@@ -21,14 +21,14 @@ export const NO_HISTORY: WriteHistory = { retried: [], replaced: {} };
 const MAX_RECENT_WRITES = 8;
 
 const union = (a: readonly number[] = [], b: readonly number[] = []): number[] =>
-  [...new Set([...a, ...b])].sort((one, other) => one - other);
+  [...new Set([...a, ...b])].sort((first, second) => first - second);
 
 export function joinHistories(a: WriteHistory, b: WriteHistory): WriteHistory {
   const retried = union(a.retried, b.retried);
   const isRetried = new Set(retried);
   const latestOf = (client: ClientId): number[] =>
     union(a.replaced[client], b.replaced[client]).filter(
-      (operation, at, all) => at >= all.length - MAX_RECENT_WRITES || isRetried.has(operation),
+      (operation, at, operations) => at >= operations.length - MAX_RECENT_WRITES || isRetried.has(operation),
     );
   const clients = Object.keys({ ...a.replaced, ...b.replaced }).sort();
   return { retried, replaced: Object.fromEntries(clients.map((client) => [client, latestOf(client)])) };
@@ -37,7 +37,10 @@ export function joinHistories(a: WriteHistory, b: WriteHistory): WriteHistory {
 export function withReplaced(history: WriteHistory, writes: readonly WriteId[]): WriteHistory {
   if (writes.length === 0) return history;
   const replaced: Record<ClientId, number[]> = {};
-  for (const [client, operation] of writes) (replaced[client] ??= []).push(operation);
+  for (const [client, operation] of writes) {
+    replaced[client] ??= [];
+    replaced[client].push(operation);
+  }
   return joinHistories(history, { retried: [], replaced });
 }
 

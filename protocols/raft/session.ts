@@ -20,8 +20,9 @@ export interface Remembered {
 const MIN_ROOM = 64;
 
 export function replyAmong(replies: Remembered | null, sequence: number): Reply | undefined {
-  for (let one = replies; one !== null && one.highest >= sequence; one = one.earlier)
-    if (one.sequence === sequence) return one.reply;
+  for (let cached = replies; cached !== null && cached.highest >= sequence; cached = cached.earlier) {
+    if (cached.sequence === sequence) return cached.reply;
+  }
   return undefined;
 }
 
@@ -30,14 +31,18 @@ export function withReply(replies: Remembered | null, sequence: number, reply: R
   if (replies === null || replies.highest < firstOpen) return link(null, sequence, reply, MIN_ROOM);
   if (replies.room > 0) return link(replies, sequence, reply, replies.room - 1);
   const open = openAmong(replies, firstOpen);
-  const kept = open.reduceRight<Remembered | null>((earlier, one) => link(earlier, one.sequence, one.reply, 0), null);
+  const kept = open.reduceRight<Remembered | null>(
+    (earlier, cached) => link(earlier, cached.sequence, cached.reply, 0),
+    null,
+  );
   return link(kept, sequence, reply, MIN_ROOM + open.length);
 }
 
 function openAmong(replies: Remembered | null, firstOpen: number): Remembered[] {
   const open: Remembered[] = [];
-  for (let one = replies; one !== null && one.highest >= firstOpen; one = one.earlier)
-    if (one.sequence >= firstOpen) open.push(one);
+  for (let cached = replies; cached !== null && cached.highest >= firstOpen; cached = cached.earlier) {
+    if (cached.sequence >= firstOpen) open.push(cached);
+  }
   return open;
 }
 
@@ -66,8 +71,9 @@ export function restoreSessions(state: State, saved: Snapshot["data"]["sessions"
   for (const [client, { firstOpen, replies, activeAt }] of Object.entries(saved)) {
     state.sessions[client] = firstOpen;
     if (activeAt !== undefined) state.activeAt[client] = activeAt;
-    for (const [sequence, reply] of replies)
+    for (const [sequence, reply] of replies) {
       state.replies[client] = withReply(state.replies[client] ?? null, sequence, reply, firstOpen);
+    }
   }
 }
 

@@ -14,8 +14,9 @@ export function onTransfer(state: State, request: Request, ctx: RaftCtx): void {
   if (state.role !== "leader") return redirect(state, request, ctx);
   const to = request.value as NodeId;
   if (to === ctx.self) return ctx.reply(request, { type: "ok" });
-  if (!orInitial(state.configuration, ctx).voters.includes(to))
+  if (!orInitial(state.configuration, ctx).voters.includes(to)) {
     return ctx.reply(request, { type: "fail", error: `${to} is not a voter` });
+  }
   if (state.handOver !== null) return redirect(state, request, ctx);
   startTransfer(state, to, request, ctx);
 }
@@ -49,8 +50,9 @@ export const isReadyToLead = (state: State, node: NodeId): boolean =>
 
 /** The target starts an election at once. It skips the pre-vote, which nodes with a live leader would refuse. */
 export function onTimeoutNow(state: State, { term }: TimeoutNow, _: NodeId, ctx: RaftCtx): void {
-  if (term === state.currentTerm && state.role !== "leader" && ctx.rules.mayCampaign(state, ctx))
+  if (term === state.currentTerm && state.role !== "leader" && ctx.rules.mayCampaign(state, ctx)) {
     ctx.rules.takeOver(state, ctx);
+  }
 }
 
 export const takeOver = (state: State, ctx: RaftCtx): void => startElection(state, ctx, true);

@@ -13,7 +13,7 @@ export function waitAt(state: State, index: number, request: Request): void {
  */
 export function joinWaiting({ waiting }: State, request: Request): boolean {
   if (request.attempt === 1) return false;
-  const position = waiting.findLastIndex((one) => one !== undefined && isRetryOf(request, one));
+  const position = waiting.findLastIndex((earlier) => earlier !== undefined && isRetryOf(request, earlier));
   if (position >= 0 && request.attempt > waiting[position]!.attempt) waiting[position] = request;
   return position >= 0;
 }

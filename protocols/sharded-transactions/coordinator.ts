@@ -34,6 +34,7 @@ function byShard(steps: readonly Step[], ctx: Ctx): Map<string, Step[]> {
 export function onRequest(state: State, request: Request, ctx: Ctx): void {
   const operation = `${request.client}:${request.sequence}`;
   if (state.running.has(operation)) return;
+
   const steps = stepsOf(request, ctx.options);
   // Every coordinator picks the same primary for an operation, so its retries meet there.
   const primary = shardOf((steps.find(isWrite) ?? steps[0])?.[1] ?? "", ctx);
@@ -45,14 +46,17 @@ type Received = Pick<Transaction, "operation" | "request" | "steps" | "primary" 
 
 /** Starts an attempt with a new ID, and chooses its first phase by the table above. */
 function begin(state: State, received: Received, ctx: Ctx): void {
-  const id = `${received.operation}#${ctx.nodes.indexOf(ctx.self) + 1}.${state.boots}.${++state.started}`;
+  state.started += 1;
+  const id = `${received.operation}#${ctx.nodes.indexOf(ctx.self) + 1}.${state.boots}.${state.started}`;
   const fresh = { waits: 0, awaited: [], prepared: [], refused: null, startTs: null, read: {}, outcome: null };
   const { operation, request, steps, primary, receivedAt, restarts } = received;
   const txn: Transaction = { operation, request, steps, primary, receivedAt, restarts, ...fresh, id, phase: "backoff" };
+
   if (usesClocks(ctx.options) && !steps.some(isWrite)) return beginSnapshot(state, txn, ctx);
   if (ctx.options.isolation === "snapshot") return enter(state, txn, "now", [[oracle(ctx), null]], ctx);
   if (byShard(steps, ctx).size > 1) return prepare(state, txn, steps, ctx);
   if (!steps.some(isWrite)) return read(state, txn, ctx);
+
   const returnsReads = request.f === "txn";
   const timed = { ...notBefore(state, ctx), ...holding(txn, ctx) };
   enter(state, txn, "execute", [[primary, { id, operation, steps, returnsReads, ...timed }]], ctx);
@@ -104,7 +108,7 @@ function prepare(state: State, txn: Transaction, steps: readonly Step[], ctx: Ct
   const { id, operation, primary, startTs } = txn;
   const timed = notBefore(state, ctx);
   const requests = [...byShard(steps, ctx)].map(
-    ([shard, own]) => [shard, { id, operation, primary, startTs, steps: own, ...timed }] as const,
+    ([shard, shardSteps]) => [shard, { id, operation, primary, startTs, steps: shardSteps, ...timed }] as const,
   );
   ctx.emit("transaction.preparing", { id, shards: requests.length });
   enter(state, txn, "prepare", requests, ctx);
@@ -158,6 +162,7 @@ function afterReads(state: State, txn: Transaction, ctx: Ctx): void {
   if (txn.refused === "conflict" || (txn.refused === "locked" && isOverdue(txn, ctx))) return restart(state, txn, ctx);
   if (txn.refused === "locked") return backOff(state, { ...txn, waits: txn.waits + 1 }, txn.waits, ctx);
   if (txn.refused === "uncertain") return rereadHigher(state, txn, ctx);
+
   const execution = execute(txn.steps, txn.read);
   const writes = Object.entries(execution.writes).map(([key, { value }]): Step => ["w", key, value]);
   if (writes.length === 0) complete(state, txn, success(txn.request, execution, ctx.options), ctx);
@@ -166,7 +171,8 @@ function afterReads(state: State, txn: Transaction, ctx: Ctx): void {
 
 /** CockroachDB's ReadWithinUncertaintyIntervalError. The limit stays, so a read is not pushed up for ever. */
 function rereadHigher(state: State, txn: Transaction, ctx: Ctx): void {
-  const [readTs, limit] = [txn.timestamp as number, txn.snapshot?.limit as number];
+  const readTs = txn.timestamp as number;
+  const limit = txn.snapshot?.limit as number;
   state.clock = Math.max(state.clock, readTs);
   ctx.emit("snapshot.uncertain", { id: txn.id });
   read(state, { ...txn, snapshot: { readTs, limit }, read: {}, timestamps: {} }, ctx);
@@ -212,10 +218,13 @@ function rollBack(state: State, txn: Transaction, ctx: Ctx): void {
 function restart(state: State, txn: Transaction, ctx: Ctx): void {
   const { id, operation, primary, restarts } = txn;
   ctx.emit("transaction.aborted", { id });
-  if (restarts < ctx.options.restarts && !isOverdue(txn, ctx))
+  if (restarts < ctx.options.restarts && !isOverdue(txn, ctx)) {
     backOff(state, { ...txn, waits: 0, restarts: restarts + 1 }, restarts, ctx);
-  else if (txn.steps.some(isWrite)) enter(state, txn, "giveUp", [[primary, { operation }]], ctx);
-  else complete(state, txn, CONFLICT, ctx);
+  } else if (txn.steps.some(isWrite)) {
+    enter(state, txn, "giveUp", [[primary, { operation }]], ctx);
+  } else {
+    complete(state, txn, CONFLICT, ctx);
+  }
 }
 
 /** Without a deadline, a backlog of transactions whose clients have left would keep the shards overloaded. */
@@ -246,6 +255,7 @@ export function onCommitWait(state: State, ctx: Ctx, operation: string): void {
 /** No client may see a write until its timestamp has passed on every clock. Replication has used up part of that wait. */
 function complete(state: State, txn: Transaction, outcome: Outcome, ctx: Ctx): void {
   if (!usesClocks(ctx.options) || outcome.type === "fail") return acknowledge(state, txn, outcome, ctx);
+
   const timestamp = newestTimestamp(txn, outcome);
   const wait = ctx.rules.commitWait(timestamp, ctx);
   if (wait > 0) {
@@ -254,9 +264,11 @@ function complete(state: State, txn: Transaction, outcome: Outcome, ctx: Ctx): v
     // The clock may be set forward meanwhile.
     return ctx.setTimer("commitWait", Math.min(wait, ctx.options.deadline), txn.operation);
   }
+
   const { id, sb_held: held } = txn;
-  if (held !== undefined)
+  if (held !== undefined) {
     for (const shard of held.shards) call(ctx, shard, "finish", { id, decision: held.decision }, null);
+  }
   state.clock = Math.max(state.clock, timestamp);
   if (txn.snapshot !== undefined) ctx.emit("snapshot.read", { id: txn.id, versions: txn.timestamps ?? {} });
   else ctx.emit("transaction.acknowledged", { keys: keysOf(txn.steps.filter(isWrite)), commitTs: timestamp });

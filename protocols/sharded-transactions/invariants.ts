@@ -1,3 +1,7 @@
+/**
+ * The safety properties of transactions across shards. A node shows the fields of each shard that it hosts under names
+ * such as `shard-1/decisions`. An execution's id is its operation's id, then `#`, then a suffix.
+ */
 import { seconds, SortedMap } from "../../sim/protocol.ts";
 import type { Invariant, NodeId, View } from "../../sim/protocol.ts";
 import { conflictingKey, type Decision, type Prepared, type Shard } from "./shard.ts";
@@ -5,7 +9,7 @@ import { conflictingKey, type Decision, type Prepared, type Shard } from "./shar
 type Shown = { readonly [field: string]: unknown };
 
 /** What each shard on a node exposes under this name. */
-function ofShards<Field extends keyof Shard>(shown: Shown | undefined, field: Field): Map<string, Shard[Field]> {
+function fieldOfShards<Field extends keyof Shard>(shown: Shown | undefined, field: Field): Map<string, Shard[Field]> {
   const suffix = `/${field}`;
   const found = new Map<string, Shard[Field]>();
   for (const name in shown) if (name.endsWith(suffix)) found.set(name.slice(0, -suffix.length), shown[name] as never);
@@ -16,14 +20,16 @@ type NewDecision = [shard: string, id: string, decision: Decision];
 
 /** The decisions that the shards on a node have just applied. It runs after every change, and most apply none. */
 function newDecisions(node: NodeId, view: View<Shown>): NewDecision[] {
-  const [shown, shownBefore] = [view.shown(node), view.before(node)];
+  const shown = view.shown(node);
+  const shownBefore = view.before(node);
   const found: NewDecision[] = [];
   for (const name in shown) {
     const value = shown[name];
     if (typeof value !== "object" || value === shownBefore?.[name] || !name.endsWith("/decisions")) continue;
     const before = (shownBefore?.[name] ?? SortedMap.of()) as Shard["decisions"];
-    for (const { key, after } of (value as Shard["decisions"]).changes(before))
+    for (const { key, after } of (value as Shard["decisions"]).changes(before)) {
       if (after !== undefined) found.push([name.slice(0, name.lastIndexOf("/")), key, after]);
+    }
   }
   return found;
 }
@@ -56,14 +62,15 @@ const commitsOnce: Invariant<Shown, Map<string, string>> = {
       const operation = id.slice(0, id.indexOf("#"));
       const first = committed.get(operation) ?? id;
       committed.set(operation, first);
-      if (first !== id)
+      if (first !== id) {
         return { message: `operation ${operation} committed twice, as ${first} and ${id}`, nodes: [node] };
+      }
     }
     return undefined;
   },
 };
 
-/** The two seconds of calm before the end of a run are too short for a longer lock timeout. */
+/** The two fault-free seconds before the end of a run are too short for a longer lock timeout. */
 const LONGEST_CHECKED_TIMEOUT = seconds(0.5);
 
 /** A final read may start just before the run ends, and is acknowledged before its locks are released. */
@@ -77,13 +84,16 @@ const noLocksRemain: Invariant<Shown, null> = {
   onEnd(_, view) {
     const running = view.nodes.filter((node) => view.isUp(node));
     if (running.some((node) => (view.shown(node)?.["running"] as number) > 0)) return undefined;
+
     for (const node of running) {
       const shown = view.shown(node);
-      if (!((shown?.["lockTimeout"] as number) <= LONGEST_CHECKED_TIMEOUT)) continue;
-      for (const [shard, prepared] of ofShards(shown, "prepared")) {
-        const id = [...prepared.keys()].find((one) => !isFinalRead(one));
-        if (id !== undefined && shown?.[`${shard}/role`] === "leader")
+      const isChecked = (shown?.["lockTimeout"] as number) <= LONGEST_CHECKED_TIMEOUT;
+      if (!isChecked) continue;
+      for (const [shard, prepared] of fieldOfShards(shown, "prepared")) {
+        const id = [...prepared.keys()].find((candidate) => !isFinalRead(candidate));
+        if (id !== undefined && shown?.[`${shard}/role`] === "leader") {
           return { message: `transaction ${id} still holds locks on ${shard} at the end`, nodes: [node] };
+        }
       }
     }
     return undefined;

@@ -6,8 +6,9 @@ function consequences({ before, after, list, emitted }: Handled<State>): Sentenc
   const phases = [...after.running].map(([operation, { id, phase, awaited }]) => {
     const old = before.running.get(operation);
     const waits = awaited.length === 0 ? "" : `waits for ${list(awaited)}`;
-    if (old?.id !== id || old.phase !== phase)
+    if (old?.id !== id || old.phase !== phase) {
       return `Transaction ${operation} enters the phase ${phase}${waits && `, and ${waits}`}.`;
+    }
     return awaited.length < old.awaited.length && waits && `Transaction ${operation} still ${waits}.`;
   });
   const resolved = (event: string, way: string): string[] =>

@@ -37,7 +37,7 @@ export interface Decision {
 
 export const ABORTED: Decision = Object.freeze({ isCommitted: false, commitTs: null });
 
-/** What the client is told, whichever execution decided it. With `clocks`, its `token` is the commit timestamp. */
+/** The client's reply, whichever execution decided it. With `clocks`, its `token` is the commit timestamp. */
 export type Outcome = Exclude<Reply, { readonly type: "redirect" }>;
 
 export interface Shard {
@@ -117,29 +117,31 @@ export const shardRules: ShardRules = {
 };
 
 const latest = (shard: Shard, keys: readonly string[]): Versions =>
-  Object.fromEntries(keys.map((key) => [key, plain(shard.data.get(key)?.[0])]));
+  Object.fromEntries(keys.map((key) => [key, withoutTimestamp(shard.data.get(key)?.[0])]));
 
-const plain = ({ value, number }: Version = UNWRITTEN): Version => ({ value, number });
+const withoutTimestamp = ({ value, number }: Version = UNWRITTEN): Version => ({ value, number });
 
 function read(shard: Shard, { keys, startTs }: Requests["read"], rules: ShardRules): Response {
-  for (const lock of shard.prepared.values())
+  for (const lock of shard.prepared.values()) {
     if (keys.some((key) => rules.blocksRead(lock, key, startTs))) return { refused: "locked" };
+  }
   if (startTs === null) return { read: latest(shard, keys) };
+
   const snapshot: { [key: string]: Version } = {};
   for (const key of keys) {
     const versions = shard.data.get(key) ?? [];
     const visible = versions.find(({ commitTs }) => (commitTs ?? 0) <= startTs);
     if (visible === undefined && versions.length === VERSIONS_KEPT) return { refused: "conflict" };
-    snapshot[key] = plain(visible);
+    snapshot[key] = withoutTimestamp(visible);
   }
   return { read: snapshot };
 }
 
 /** A write lock excludes all other locks on its key. Read locks are shared. */
-export function conflictingKey(one: Locks, other: Locks): string | undefined {
+export function conflictingKey(first: Locks, second: Locks): string | undefined {
   const writes = (locks: Locks, key: string): boolean => Object.hasOwn(locks.writes, key);
-  const written = Object.keys(one.writes).find((key) => writes(other, key) || other.readLocks.includes(key));
-  return written ?? one.readLocks.find((key) => writes(other, key));
+  const written = Object.keys(first.writes).find((key) => writes(second, key) || second.readLocks.includes(key));
+  return written ?? first.readLocks.find((key) => writes(second, key));
 }
 
 type Locks = Pick<Prepared, "readLocks" | "writes">;
@@ -153,13 +155,16 @@ function prepare(shard: Shard, request: Requests["prepare"], rules: ShardRules):
   const outcome = rules.outcomeOf(shard, operation);
   if (outcome !== undefined) return { outcome };
   if (shard.decisions.has(id)) return { refused: "conflict" };
+
   const keys = keysOf(steps);
   const vote = startTs === null ? { read: latest(shard, keys) } : {};
   const voteOf = ({ prepareTs }: Prepared): Response =>
     prepareTs === undefined ? vote : { ...vote, timestamp: prepareTs };
   if (shard.prepared.has(id)) return voteOf(shard.prepared.get(id) as Prepared);
-  if (startTs !== null && keys.some((key) => rules.hasWriteConflict(shard, key, startTs)))
+  if (startTs !== null && keys.some((key) => rules.hasWriteConflict(shard, key, startTs))) {
     return { refused: "conflict" };
+  }
+
   const { writes } = execute(steps, latest(shard, keys));
   const prepared = { primary, startTs, readLocks: rules.readLocks(steps), writes };
   if (isLocked(shard, prepared)) return { refused: "locked" };
@@ -173,12 +178,14 @@ function commit(shard: Shard, request: Requests["commit"], rules: ShardRules): R
   const { id, operation, commitTs, outcome, sb_heldOn } = request;
   const decided = shard.decisions.get(id);
   if (decided?.isCommitted === true) return { decision: decided, outcome };
+
   const earlier = rules.outcomeOf(shard, operation);
   const locks = shard.prepared.get(id);
   if (earlier !== undefined || locks === undefined) {
     finish(shard, id, ABORTED);
     return earlier === undefined ? { decision: ABORTED } : { decision: ABORTED, outcome: earlier };
   }
+
   const decision = { isCommitted: true, commitTs };
   finish(shard, id, decision);
   if (sb_heldOn !== undefined) shard.prepared = shard.prepared.set(id, locks);
@@ -210,16 +217,20 @@ function executeAtOnce(shard: Shard, request: Requests["execute"], rules: ShardR
   // A repeated request must learn that it still holds the locks.
   if (earlier !== undefined && shard.prepared.has(id)) return { decision: shard.decisions.get(id)!, outcome: earlier };
   if (earlier !== undefined) return { outcome: earlier };
+
   const { results, numbers, writes } = execute(steps, latest(shard, keysOf(steps)));
   const locks = { readLocks: rules.readLocks(steps), writes };
   if (isLocked(shard, locks)) return { refused: "locked" };
+
   const commitTs = notBefore === undefined ? null : nextTimestamp(shard, notBefore);
   const result = returnsReads && { value: results, version: numbers };
   const outcome: Outcome = { type: "ok", ...result, ...(commitTs !== null && { token: commitTs }) };
   const decision = { isCommitted: true, commitTs };
+
   install(shard, writes, commitTs);
-  if (sb_heldOn !== undefined)
+  if (sb_heldOn !== undefined) {
     shard.prepared = shard.prepared.set(id, { ...locks, primary: sb_heldOn, startTs: null, prepareTs: commitTs ?? 0 });
+  }
   shard.decisions = shard.decisions.set(id, decision);
   shard.outcomes = shard.outcomes.set(operation, outcome);
   return { decision, outcome };
@@ -244,9 +255,9 @@ const respond = (response: Response): Reply => ({ type: "ok", value: response as
 
 export function operations(rules: ShardRules): Pick<StateMachine<Shard, {}>, "apply" | "queries"> {
   const serve =
-    <Asked>(handler: (shard: Shard, request: Asked, rules: ShardRules) => Response | void) =>
+    <Input>(handler: (shard: Shard, request: Input, rules: ShardRules) => Response | void) =>
     (shard: Shard, { value }: { readonly value: Value }): Reply =>
-      respond(handler(shard, value as Asked, rules) ?? {});
+      respond(handler(shard, value as Input, rules) ?? {});
   // The first shard is the timestamp oracle. A commit timestamp exceeds every timestamp that was issued before it.
   const timestamp = (_shard: Shard, _request: unknown, { index }: { readonly index: number }): Reply =>
     respond({ timestamp: index });

@@ -10,9 +10,10 @@ export const atomicity: Invariant<State, null> = {
     for (const [id, phase] of changedEntries("transactions", view.shown(node) ?? {}, view.before(node))) {
       if (phase !== "committed" && phase !== "aborted") continue;
       const opposite = phase === "committed" ? "aborted" : "committed";
-      const other = view.nodes.find((one) => entryOf("transactions", view.shown(one), id) === opposite);
-      if (other !== undefined)
+      const other = view.nodes.find((peer) => entryOf("transactions", view.shown(peer), id) === opposite);
+      if (other !== undefined) {
         return { message: `${node} ${phase} transaction ${id}, which ${other} ${opposite}`, nodes: [node, other] };
+      }
     }
     return undefined;
   },

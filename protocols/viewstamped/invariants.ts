@@ -19,7 +19,8 @@ const agreement: Invariant<Shown, Commits> = {
     const shown = view.shown(node)!;
     noteCommits(commits, node, shown);
     for (let at = view.before(node)?.commitIndex ?? 0; at < shown.commitIndex; at += 1) {
-      const [{ command }, first] = [shown.log.at(at)!, commits[at]!];
+      const { command } = shown.log.at(at)!;
+      const first = commits[at]!;
       if (equal(command, first.command)) continue;
       const message =
         `${node} committed ${describeCommand(command)} as op ${at + 1}, ` +
@@ -36,11 +37,15 @@ const commitsSurvive: Invariant<Shown, Commits> = {
   fields: ["lastNormalView", "commitIndex"],
   begin: () => [],
   onChange(commits, node, view) {
-    const [shown, before] = [view.shown(node)!, view.before(node)];
+    const shown = view.shown(node)!;
+    const before = view.before(node);
     const { lastNormalView, term, log } = shown;
     noteCommits(commits, node, shown);
     if (lastNormalView !== term || before?.lastNormalView === term) return undefined;
-    const at = commits.findIndex((one, index) => one.view < term && !equal(one.command, log.at(index)?.command));
+
+    const at = commits.findIndex(
+      (commit, index) => commit.view < term && !equal(commit.command, log.at(index)?.command),
+    );
     const lost = commits[at];
     if (lost === undefined) return undefined;
     const message =

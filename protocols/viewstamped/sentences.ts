@@ -1,15 +1,18 @@
-/** The steps of Viewstamped Replication in words, for the viewer. */
+/**
+ * The steps of Viewstamped Replication in words, for the viewer. A handler's sentence says what the node did with its
+ * input, and `consequences` adds what followed.
+ */
 import type { Handled, NodeId, Request, Sentence, Sentences } from "../../sim/protocol.ts";
 import type { Message } from "./messages.ts";
 import type { State } from "./state.ts";
 
 type ViewStep = Handled<State, Message>;
 
-const operations = (first: number, last: number): string =>
+const operationRange = (first: number, last: number): string =>
   first === last ? `operation ${last}` : `operations ${first} to ${last}`;
 
 /** For a message that the node did not act on in the usual way. */
-function otherwise(
+function whyNotActedOn(
   { self, before, after, isIgnored, sent }: ViewStep,
   { type, view }: Message,
   from: NodeId,
@@ -18,22 +21,27 @@ function otherwise(
   // Even a Commit that is ignored updates the pacing of logs.
   const isUnused = isIgnored || (type === "Commit" && after.commit === before.commit && !sent("PrepareOk"));
   if (!isUnused) return undefined;
+
   const text = `${self} ignores ${type} from ${from}`;
   if (before.status === "recovering") return `${text}, because it is recovering.`;
-  if (view < before.view && type !== "Recovery")
+  if (view < before.view && type !== "Recovery") {
     return `${text}, because view ${view} is older than its view ${before.view}.`;
+  }
   return undefined;
 }
 
 function logChange(step: ViewStep, m: Message, from: NodeId): Sentence {
   const { self, before, after } = step;
-  if (m.type !== "Prepare" && after.lastNormalView > before.lastNormalView)
+  if (m.type !== "Prepare" && after.lastNormalView > before.lastNormalView) {
     return `${self} takes over the log of view ${m.view} from ${from}.`;
-  if (after.log.length > before.log.length)
-    return `${self} appends ${operations(before.log.length + 1, after.log.length)} from ${from}, in memory only.`;
-  if (after.early.size > before.early.size)
+  }
+  if (after.log.length > before.log.length) {
+    return `${self} appends ${operationRange(before.log.length + 1, after.log.length)} from ${from}, in memory only.`;
+  }
+  if (after.early.size > before.early.size) {
     return `${self} buffers ${m.type} from ${from}, because it lacks operation ${after.log.length + 1}.`;
-  return otherwise(step, m, from);
+  }
+  return whyNotActedOn(step, m, from);
 }
 
 function onRequest({ self, before, after, reply }: ViewStep, { client, f }: Request): Sentence {
@@ -50,14 +58,15 @@ function consequences({ before, after, to }: ViewStep): Sentence[] {
   const hasEntered = after.view !== before.view || after.status !== before.status;
   const kept = after.log.commonPrefix(before.log);
   const types = ["Prepare", "PrepareOk", "DoViewChange", "StartView", "GetState"] as const;
+
   return [
     hasEntered && after.status === "view-change" && `It starts a change to view ${after.view}.`,
     hasEntered &&
       after.status === "normal" &&
       `It becomes ${after.isPrimary ? "the primary" : "a backup"} of view ${after.view}.`,
-    kept < before.log.length && `It removes ${operations(kept + 1, before.log.length)}.`,
+    kept < before.log.length && `It removes ${operationRange(kept + 1, before.log.length)}.`,
     after.commit > before.commit &&
-      `It ${after.isPrimary ? "commits" : "executes"} ${operations(before.commit + 1, after.commit)}.`,
+      `It ${after.isPrimary ? "commits" : "executes"} ${operationRange(before.commit + 1, after.commit)}.`,
     ...types.map((type) => to(type) && `It sends ${type} to ${to(type)}.`),
   ];
 }
@@ -69,34 +78,36 @@ export const sentences: Sentences<State, Message> = {
     NewState: logChange,
     PrepareOk: (step, m, from) =>
       step.isIgnored
-        ? otherwise(step, m, from)
+        ? whyNotActedOn(step, m, from)
         : `${step.self} records that ${from} has its log up to operation ${m.op}.`,
-    Commit: (step, m, from) => otherwise(step, m, from) || `${step.self} receives a heartbeat from ${from}.`,
+    Commit: (step, m, from) => whyNotActedOn(step, m, from) || `${step.self} receives a heartbeat from ${from}.`,
     StartViewChange(step, m, from) {
       const { self, after, list } = step;
-      if (after.view !== m.view || !(from in after.changing)) return otherwise(step, m, from);
+      if (after.view !== m.view || !(from in after.changing)) return whyNotActedOn(step, m, from);
       return `${self} records that ${list(Object.keys(after.changing))} started the change to view ${m.view}.`;
     },
     DoViewChange(step, m, from) {
       const { self, before, after, list } = step;
-      if (after.isPrimary && after.lastNormalView > before.lastNormalView)
+      if (after.isPrimary && after.lastNormalView > before.lastNormalView) {
         return `${self} has enough logs with that of ${from}, and selects one of them.`;
-      if (after.view !== m.view || !(from in after.votes)) return otherwise(step, m, from);
+      }
+      if (after.view !== m.view || !(from in after.votes)) return whyNotActedOn(step, m, from);
       return `${self} has DoViewChange from ${list(Object.keys(after.votes))}, and waits for a majority.`;
     },
     GetState: (step, m, from) =>
       step.sent("NewState")
         ? `${step.self} sends NewState to ${from}, with its log after operation ${m.after}.`
-        : otherwise(step, m, from),
+        : whyNotActedOn(step, m, from),
     Recovery(step, m, from) {
       const response = step.sent("RecoveryResponse");
-      if (response === undefined) return otherwise(step, m, from);
+      if (response === undefined) return whyNotActedOn(step, m, from);
       return `${step.self} sends RecoveryResponse to ${from}, with its view${response.log === null ? "" : " and its log"}.`;
     },
     RecoveryResponse({ self, before, after, isIgnored, list, count }) {
       if (isIgnored || before.status !== "recovering") return undefined;
-      if (after.status === "normal")
+      if (after.status === "normal") {
         return `${self} has recovered, with ${count(after.log.length, "operation")} in its log.`;
+      }
       return `${self} has RecoveryResponse from ${list(Object.keys(after.responses))}, and waits for a majority that includes the primary.`;
     },
   },

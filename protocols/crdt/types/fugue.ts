@@ -32,8 +32,9 @@ function arrange(elements: readonly Element[]): Element[] {
   );
   for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
     const { element, isExpanded } = top;
-    if (isExpanded) arranged.push(element);
-    else {
+    if (isExpanded) {
+      arranged.push(element);
+    } else {
       stack.push(
         ...childrenReversed(element.dot, "right").map(unexpanded),
         { element, isExpanded: true },

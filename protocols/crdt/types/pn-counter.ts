@@ -15,7 +15,7 @@ export interface UpAndDown {
 export const balanceOf = (visible: readonly Seen[]): number =>
   visible.reduce((sum, { f, value }) => {
     if (f === "increment") return sum + (value as number);
-    return f === "decrement" ? sum - (value as number) : sum;
+    return sum + (f === "decrement" ? -(value as number) : 0);
   }, 0);
 
 export const pnCounter: DataType<UpAndDown, number> = {

@@ -31,15 +31,15 @@ function moreReplicas(given: Settings, cluster: RemedyCluster): Remedy | false {
 }
 
 export function remedies(given: Settings, cluster: RemedyCluster): Remedy[] {
-  const own = (["read_consistency", "write_consistency"] as const).filter(
+  const overridden = (["read_consistency", "write_consistency"] as const).filter(
     (name) => (given[name] ?? "default") !== "default",
   );
-  const levels = [...own.map((name) => given[name]!), ...(own.length < 2 ? [given.consistency] : [])];
+  const levels = [...overridden.map((name) => given[name]!), ...(overridden.length < 2 ? [given.consistency] : [])];
   const consistency = levels.some((level) => level.startsWith("LOCAL_")) ? "LOCAL_QUORUM" : "QUORUM";
-  const all: (Remedy | false)[] = [
+  const candidates: (Remedy | false)[] = [
     !levels.every(isQuorum) && {
       name: `consistency: ${consistency}`,
-      options: { consistency, ...Object.fromEntries(own.map((name) => [name, "default"])) },
+      options: { consistency, ...Object.fromEntries(overridden.map((name) => [name, "default"])) },
       cost: QUORUM_COST,
       lines: [`basic.request.consistency = ${consistency}`],
       place: "in the driver's application.conf",
@@ -59,5 +59,5 @@ export function remedies(given: Settings, cluster: RemedyCluster): Remedy[] {
       place: "in cassandra.yaml; writes that were missed earlier still need a repair",
     },
   ];
-  return all.filter((one) => one !== false);
+  return candidates.filter((remedy) => remedy !== false);
 }

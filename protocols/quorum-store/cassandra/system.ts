@@ -19,21 +19,23 @@ function layout({ containers, entries, nodes: listed }: DeployedFiles): ClusterL
   const sizes = entries.filter(({ name }) => /^spec\.cassandra\.datacenters\.\d+\.size$/.test(name));
   const centres = new Map<string, number>();
   const add = (name: string, count: number) => centres.set(zoneName(name), (centres.get(zoneName(name)) ?? 0) + count);
-  for (const { environment: own } of members) {
+  for (const { environment } of members) {
     // The default snitch ignores the name of the data centre.
-    const isPlaced = own["CASSANDRA_ENDPOINT_SNITCH"]?.includes("Gossiping");
-    add((isPlaced && (own["CASSANDRA_DC"] ?? own["CASSANDRA_DATACENTER"])) || "dc1", 1);
+    const isPlaced = environment["CASSANDRA_ENDPOINT_SNITCH"]?.includes("Gossiping");
+    add((isPlaced && (environment["CASSANDRA_DC"] ?? environment["CASSANDRA_DATACENTER"])) || "dc1", 1);
   }
-  for (const { name, text, beside } of sizes)
+  for (const { name, text, beside } of sizes) {
     add(beside(name.replace(/size$/, "metadata.name")) ?? name, countIn(text) ?? 1);
+  }
+
   const hasSeveral = (variable: string) => new Set(members.map(({ environment }) => environment[variable])).size > 1;
-  const least = Math.min(listed ?? Infinity, ...centres.values());
+  const smallest = Math.min(listed ?? Infinity, ...centres.values());
   return {
     source: members[0] ?? sizes[0],
     nodes: centres.size > 1 ? Object.fromEntries(centres) : [...centres.values()][0],
     covers: ["datacenters"],
     version: versionOf(members[0]),
-    defaults: least < 3 ? { replication: least } : {},
+    defaults: smallest < 3 ? { replication: smallest } : {},
     approximation:
       centres.size === 1 && hasSeveral("CASSANDRA_DC")
         ? "CASSANDRA_DC needs GossipingPropertyFileSnitch, so one data centre is simulated"
@@ -44,7 +46,7 @@ function layout({ containers, entries, nodes: listed }: DeployedFiles): ClusterL
 export const system: RealSystem<Settings> = {
   version: "Cassandra 5.0",
   facts({ replication, consistency, read_consistency: reads, write_consistency: writes }) {
-    const level = (own = "default"): string => (own === "default" ? consistency : own);
+    const level = (override = "default"): string => (override === "default" ? consistency : override);
     const factors = Object.entries(replication).map(([centre, factor]) => `${factor} in ${centre}`);
     return {
       replication: [`factor ${typeof replication === "number" ? replication : factors.join(", ")}`, "replication"],

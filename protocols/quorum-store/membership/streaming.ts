@@ -40,21 +40,23 @@ export function streamToPendingReplicas(state: State, ctx: StoreCtx): void {
   state.items.forEach((item, key) => {
     const replicas = replicasOf(state, key, ctx);
     if (!replicas.includes(ctx.self)) return;
-    for (const node of nextReplicasOf(state, key, ctx))
+    for (const node of nextReplicasOf(state, key, ctx)) {
       if (!replicas.includes(node)) stream(state, node, key, item, ctx);
+    }
   });
 }
 
 /** Streams the selected hints to the current and pending replicas of their keys. */
 function streamHints(state: State, isSelected: (hint: Hint) => boolean, ctx: StoreCtx): void {
-  for (const [id, hint] of [...state.hints].filter(([, one]) => isSelected(one))) {
+  for (const [id, hint] of [...state.hints].filter(([, candidate]) => isSelected(candidate))) {
     const { key, item } = hint;
     const replicas = new Set([...replicasOf(state, key, ctx), ...nextReplicasOf(state, key, ctx)]);
     if (replicas.size === 0) continue;
     state.hints = state.hints.delete(id);
-    for (const node of replicas)
+    for (const node of replicas) {
       if (node === ctx.self) deliver(state, { [key]: item }, ctx);
       else stream(state, node, key, item, ctx);
+    }
     ctx.persist();
   }
 }

@@ -22,7 +22,10 @@ const digests = new WeakMap<Item, number>();
 /** A hash that identifies one version. */
 export function digestOf(item: Item): number {
   let digest = digests.get(item);
-  if (digest === undefined) digests.set(item, (digest = hash(JSON.stringify(item))));
+  if (digest === undefined) {
+    digest = hash(JSON.stringify(item));
+    digests.set(item, digest);
+  }
   return digest;
 }
 
@@ -42,10 +45,10 @@ export function treeOf(
   items.forEach((item, key) => {
     if (!isShared(key, item)) return;
     const leaf = depth === 0 ? "" : leafOf(key);
-    const own = hashEntry(key, item);
+    const entryHash = hashEntry(key, item);
     for (let length = Math.min(depth, DEPTH); length >= 0; length -= 1) {
       const path = leaf.slice(0, length);
-      tree.set(path, ((tree.get(path) ?? 0) + own) | 0);
+      tree.set(path, ((tree.get(path) ?? 0) + entryHash) | 0);
     }
   });
   return tree;

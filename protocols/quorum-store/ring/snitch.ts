@@ -12,8 +12,11 @@ export const isInOwnDataCentre = (node: NodeId, { self, options: { N, regions } 
 
 /** Orders nodes by proximity: this node, its zone, its data centre, and the rest. Round-trip times break ties. */
 export function closestFirst(state: State, nodes: readonly NodeId[], ctx: StoreCtx): NodeId[] {
-  const tierOf = (node: NodeId): number =>
-    node === ctx.self ? 0 : !isInOwnDataCentre(node, ctx) ? 3 : zoneOf(node) === zoneOf(ctx.self) ? 1 : 2;
+  const tierOf = (node: NodeId): number => {
+    if (node === ctx.self) return 0;
+    if (!isInOwnDataCentre(node, ctx)) return 3;
+    return zoneOf(node) === zoneOf(ctx.self) ? 1 : 2;
+  };
   const roundTrip = (node: NodeId): number => state.sb_roundTrips[zoneOf(node)] ?? Number.MAX_SAFE_INTEGER;
   return nodes.toSorted((a, b) => tierOf(a) - tierOf(b) || roundTrip(a) - roundTrip(b));
 }

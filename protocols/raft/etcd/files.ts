@@ -26,8 +26,9 @@ function interpret({ syntax, name: written, text: words, beside }: FileEntry): F
   if (flag === "initial-cluster") return membersIn(words);
   // A client's list of URLs names no nodes of the scenario, and need not be complete.
   if (flag === "endpoints" && /[:.$]/.test(text)) return [];
-  if (isArgument && TUNING.test(flag) && (beside("--config-file") ?? beside("ETCD_CONFIG_FILE")))
+  if (isArgument && TUNING.test(flag) && (beside("--config-file") ?? beside("ETCD_CONFIG_FILE"))) {
     return [{ type: "ignored", name: flag, remedy: "with `--config-file`, etcd reads no other flag or variable" }];
+  }
   return asSettings([[name, text]]);
 }
 

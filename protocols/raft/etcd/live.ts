@@ -8,27 +8,31 @@ export const live: Live<State, Settings> = {
   staleReads: ({ consistency }) =>
     consistency === "serializable" ? "a member answers serializable reads from its own state" : undefined,
   obstacle(operation, cluster) {
-    const { state, unreachable, options } = cluster;
-    const { nodes, reachable } = cluster;
+    const { state, unreachable, options, nodes, reachable } = cluster;
     const isLocal = operation.f === "read" && options.consistency === "serializable";
-    if (!isLocal && nodes.every((node) => 2 * reachable(node, nodes).length <= nodes.length))
+    if (!isLocal && nodes.every((node) => 2 * reachable(node, nodes).length <= nodes.length)) {
       return because(cluster, "tooFewReplicas", `No member reaches a majority of the ${nodes.length}.`);
+    }
+
     const member = targetOf(operation, cluster);
     if (member === undefined) return undefined;
     const absent = unreachable(operation.client, member, "The member that the client chose");
     if (absent !== undefined || isLocal) return absent;
+
     const { leader } = state(member)!;
-    if (leader === null)
+    if (leader === null) {
       return because(
         cluster,
         "noLeader",
         `${member} knows no leader.`,
         "The member that the client chose knows no leader.",
       );
+    }
     if (leader !== member) {
       const text = unreachable(member, leader, `The leader that ${member} knows`);
       return text && because(cluster, "unreachable", text, "The member that the client chose cannot reach its leader.");
     }
+
     const { length } = cluster.reachable(member, cluster.nodes);
     if (2 * length > cluster.nodes.length) return undefined;
     return because(

@@ -25,7 +25,7 @@ function edit(options: { readonly [name: string]: number | boolean }, { servers 
 }
 
 export function remedies(given: Settings, cluster: RemedyCluster): Remedy[] {
-  const all: (Remedy | false)[] = [
+  const candidates: (Remedy | false)[] = [
     !given["pre-vote"] && {
       ...edit({ "pre-vote": true }, cluster),
       cost: "an election takes one more round trip",
@@ -54,5 +54,8 @@ export function remedies(given: Settings, cluster: RemedyCluster): Remedy[] {
       place: "for etcdctl; with clientv3, remove WithSerializable()",
     },
   ];
-  return [...all.filter((one) => one !== false), ...thirdMember(cluster).map((one) => ({ ...one, procedure: GROW }))];
+  return [
+    ...candidates.filter((remedy) => remedy !== false),
+    ...thirdMember(cluster).map((remedy) => ({ ...remedy, procedure: GROW })),
+  ];
 }

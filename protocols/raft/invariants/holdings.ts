@@ -12,21 +12,28 @@ export interface Holding {
 
 export interface Holdings {
   /** The logs, indexed by number. A log is replaced only by an extension of itself. */
+  // oxlint-disable-next-line id-denylist -- the other invariants read this field
   readonly all: Holding[];
   readonly latest: { [node: NodeId]: number };
 }
 
+// oxlint-disable-next-line id-denylist -- the other invariants read this field
 export const noHoldings = (): Holdings => ({ all: [], latest: {} });
 
 /** The number of a node's current log. It is a new one if the log was truncated or compacted. */
-export function numberOf({ all, latest }: Holdings, node: NodeId, log: Log<Entry>): number {
+export function numberOf(holdings: Holdings, node: NodeId, log: Log<Entry>): number {
+  const { latest } = holdings;
   const last = latest[node];
-  const held = last === undefined ? undefined : all[last]!.log;
+  const held = last === undefined ? undefined : holdings.all[last]!.log;
   if (held === log) return last!;
-  if (held?.base === log.base && held.length <= log.length && held.commonPrefix(log) === held.length) {
-    all[last!]!.log = log;
+
+  const hasOnlyGrown = held?.base === log.base && held.length <= log.length && held.commonPrefix(log) === held.length;
+  if (hasOnlyGrown) {
+    holdings.all[last!]!.log = log;
     return last!;
   }
-  all.push({ node, log });
-  return (latest[node] = all.length - 1);
+
+  const number = holdings.all.push({ node, log }) - 1;
+  latest[node] = number;
+  return number;
 }

@@ -42,8 +42,9 @@ export const votesSurviveRestarts: Invariant<Shown, null> = {
     const before = view.before(node);
     if (votedFor !== null || leader !== null || before?.term !== term || before.votedFor === null) return undefined;
     const candidate = view.shown(before.votedFor);
-    if (candidate?.term !== term || candidate.role === "preCandidate" || !candidate.votes.includes(node))
+    if (candidate?.term !== term || candidate.role === "preCandidate" || !candidate.votes.includes(node)) {
       return undefined;
+    }
     const message = `${node} restarted without its vote in term ${term}, which ${before.votedFor} had counted`;
     return { message, nodes: [node, before.votedFor] };
   },

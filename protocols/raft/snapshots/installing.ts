@@ -21,8 +21,9 @@ export function onInstallSnapshot(state: State, m: InstallSnapshot, from: NodeId
   if (m.term < term) return ctx.rules.acknowledge(ctx, from, { ...reply, success: false, matchIndex: 0, round: 0 });
 
   ctx.rules.follow(state, from, ctx);
-  if (ctx.rules.isSnapshotStale(state, m)) ctx.sometimes("snapshot.stale");
-  else {
+  if (ctx.rules.isSnapshotStale(state, m)) {
+    ctx.sometimes("snapshot.stale");
+  } else {
     const items = receive(state, m, ctx); // Steps 2 and 3: store the chunk.
     if (items.length < m.total) {
       ctx.persist(); // Step 4: wait for more chunks. They are durable, so a transfer also resumes after a restart.
@@ -53,14 +54,16 @@ function receive(state: State, m: InstallSnapshot, ctx: RaftCtx): Log<SnapshotIt
   const received = (ctx.rules.isSameSnapshot(state, m) ? state.incomingItems : undefined) ?? Log.of<SnapshotItem>();
   if (m.offset !== received.length || m.items.length === 0) return received;
   if (m.offset === 0) state.incoming = Object.freeze({ term: m.term, index: m.lastIncludedIndex });
-  return (state.incomingItems = m.items.reduce((all, item) => all.append(item), received));
+  state.incomingItems = m.items.reduce((items, item) => items.append(item), received);
+  return state.incomingItems;
 }
 
 function install(state: State, m: InstallSnapshot, items: Log<SnapshotItem>, ctx: RaftCtx): void {
   const { lastIncludedIndex: index, lastIncludedEntry: entry, configuration, configurationIndex } = m;
   const snapshot = Object.freeze({ index, entry, configuration, configurationIndex, data: dataOf(items) });
   state.snapshot = snapshot; // Step 5: save the snapshot.
-  state.incoming = state.incomingItems = undefined;
+  state.incomingItems = undefined;
+  state.incoming = undefined;
   state.log = ctx.rules.logAfterSnapshot(state.log, snapshot); // Steps 6 and 7: keep or discard the log.
   restoreSnapshot(state, snapshot, ctx); // Step 8: reset the state machine.
   adoptLatestConfiguration(state, ctx);
