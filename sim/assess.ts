@@ -1,4 +1,7 @@
-/** The library's `assess`. It runs in the caller's thread, and writes no files. */
+/**
+ * The library's `assess`. It turns its subject into a scenario, as the command does, and then runs the sweeps one cell
+ * at a time in the caller's thread. It writes no files.
+ */
 import { protocols } from "../protocols/index.ts";
 import { assessOn, type Assessor } from "./app/assess/assess.ts";
 import { planFor, USUAL_SEEDS } from "./app/assess/plan.ts";
@@ -61,26 +64,31 @@ const ASSESS_OPTIONS: OptionNames<AssessOptions> = {
 
 const MOST_EVENTS = 20_000_000;
 
+/** The subject as a scenario's text. A string is tried as a protocol's name, a bundled scenario's name, and YAML. */
 function textOf(
   subject: AssessSubject,
   overrides: readonly Override[],
-  others: Files,
+  otherFiles: Files,
 ): ReturnType<typeof textOfObject> & { readonly derivation?: Derivation; readonly texts?: Files } {
   const generated = (protocol: string, texts: Files) => ({
-    ...generatedScenario(protocol, { texts, read: (name) => others[name] }, overrides),
+    ...generatedScenario(protocol, { texts, read: (name) => otherFiles[name] }, overrides),
     named: {},
   });
+
   if (typeof subject !== "string") {
-    if (isProtocol(subject))
+    if (isProtocol(subject)) {
       return textOfObject({ version: NEWEST_VERSION as 2, name: subject.name, protocol: subject });
+    }
     if (!isFiles(subject)) return textOfObject(subject);
     const protocol = subject.protocol ?? systemOf({ texts: subject.files }, "`protocol`");
     return generated(protocol, subject.files);
   }
+
   const { found, suggestion } = lookUpProtocol(subject, protocols);
   if (found !== undefined) return generated(found, {});
   if (Object.hasOwn(bundledScenarios, subject)) return { text: bundledScenarios[subject]!, named: {} };
   if (subject.includes(":")) return { text: subject, named: {} };
+
   const nearest = didYouMean(subject, Object.keys(bundledScenarios)) || (suggestion ?? "");
   throw new RangeError(
     `there is no protocol or bundled scenario '${subject}'${nearest}; ` +
@@ -96,6 +104,7 @@ export async function assess(subject: AssessSubject, options: AssessOptions = {}
   requireKnownOptions("assess", options, ASSESS_OPTIONS);
   const { runs = USUAL_SEEDS, seed, guard, remedies = true } = options;
   if (!Number.isInteger(runs) || runs < 1) throw new RangeError(`\`runs\` must be a positive integer, not ${runs}`);
+
   const overrides = [
     ...Object.entries(options.set ?? {}).map(([path, value]) => ({ path, value })),
     ...Object.entries(options.expect ?? {}).map(([name, value]) => ({ path: `expect.${name}`, value: String(value) })),
@@ -103,28 +112,27 @@ export async function assess(subject: AssessSubject, options: AssessOptions = {}
   const { text, named, model, derivation, texts: read } = textOf(subject, overrides, options.files ?? {});
   const given = typeof subject === "string" || isProtocol(subject) ? {} : subject;
   const texts = { ...options.files, ...read };
-  const own = Object.fromEntries(Object.entries<AnyProtocol>(named).map(([name, one]) => [name, prepared(one)]));
-  const registry = registryWith(own, model, (given as Partial<ScenarioObject>).invariants);
-  const source = { text, file: "scenario", protocols: registry, files: (name: string) => texts[name] };
-  const planned = planFor(
-    loadText(source, { overrides, seed }),
-    registry,
-    {
-      file: "scenario",
-      runs,
-      mostEvents: MOST_EVENTS,
-    },
-    derivation?.layout,
+
+  const userProtocols = Object.fromEntries(
+    Object.entries<AnyProtocol>(named).map(([name, protocol]) => [name, prepared(protocol)]),
   );
+  const registry = registryWith(userProtocols, model, (given as Partial<ScenarioObject>).invariants);
+  const source = { text, file: "scenario", protocols: registry, files: (name: string) => texts[name] };
+  const settings = { file: "scenario", runs, mostEvents: MOST_EVENTS };
+  const planned = planFor(loadText(source, { overrides, seed }), registry, settings, derivation?.layout);
+
   const sweep: Assessor["sweep"] = async (plan) => {
     const outcomes = new Map<number, Outcome>();
-    const onOutcome = (outcome: Outcome): void => void outcomes.set(outcome.index, outcome);
-    await sweepOn(serialExecutor(planned.plan, { protocols: registry, isTest: true }), plan, {
+    const executor = serialExecutor(planned.plan, { protocols: registry, isTest: true });
+    await sweepOn(executor, plan, {
       isOver: () => false,
-      onOutcome,
+      onOutcome: (outcome) => {
+        outcomes.set(outcome.index, outcome);
+      },
     });
     return outcomes;
   };
+
   const open = (names: readonly string[]) => ({
     texts: Object.fromEntries(Object.entries(texts).filter(([name]) => names.includes(name))),
     read: source.files,

@@ -42,12 +42,13 @@ function written(assessment: Assessment, loaded: LoadedScenario, base: string): 
     return { ...row, file };
   });
   const cluster = assessment.clusterScenario === undefined ? undefined : `${base}.yaml`;
-  if (cluster)
+  if (cluster) {
     writeWhole(
       cluster,
       explicitText({ source: assessment.clusterScenario!, file: cluster }, loaded.folder, dirname(base)),
       "the cluster's scenario",
     );
+  }
   const files = { page: `${base}.html`, result: `${base}.json`, scenarios: base, ...(cluster && { cluster }) };
   const whole = { ...assessment, rows, files };
   writeWhole(whole.files.result, `${JSON.stringify(whole, null, 2)}\n`, "the result");
@@ -97,8 +98,9 @@ export async function assess(target: AssessTarget, settings: CampaignSettings, c
     return { assessment: written(assessment, loaded, join(folder, `${slug}.assess`)), loaded };
   } catch (error) {
     removeFolder();
-    if (error instanceof JournalError || error instanceof ExecutorError)
+    if (error instanceof JournalError || error instanceof ExecutorError) {
       throw new UsageError(error.message, error.hint);
+    }
     throw located(error, loaded) ?? error;
   }
 }

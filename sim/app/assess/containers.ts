@@ -1,4 +1,8 @@
-/** The containers of Compose files and of Kubernetes workloads. */
+/**
+ * Lists the containers of Compose files and of Kubernetes workloads, one for each replica. Each has its image, command,
+ * environment and volumes, and the place where it is declared. Containers with the same `machine` share a pod, or a
+ * Compose service's network.
+ */
 import type { DeployedContainer } from "../../protocol.ts";
 import type { FilePlace } from "../../configuration/findings.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
@@ -21,12 +25,15 @@ const filePlaceOf = ({ source, from }: Place): FilePlace => ({ file: source.file
 /** More than any scenario can have, so that its reader refuses the count. */
 const MOST_REPLICAS = 10_001;
 
+/** Calls `create` for each replica. A count that is not a plain number means one replica. */
 function replicated(count: unknown, create: (nth: number) => LocatedContainer[]): LocatedContainer[] {
   const length = /^\d+$/.test(textOf(count) ?? "") ? Math.min(Number(count), MOST_REPLICAS) : 1;
   return Array.from({ length }, (_, nth) => create(nth)).flat();
 }
 
-function described(reference: unknown, words: readonly unknown[], place: Place) {
+/** `reference` is an image such as `registry:5000/redis:7@sha256:…`. `words` are the parts of the command. */
+function commonFields(reference: unknown, words: readonly unknown[], place: Place) {
+  // The tag follows a colon that has no slash after it.
   const [image = "", tag = ""] = (textOf(reference) ?? "").split("@")[0]!.split(/:(?!.*\/)/);
   return {
     image,
@@ -36,7 +43,10 @@ function described(reference: unknown, words: readonly unknown[], place: Place) 
   };
 }
 
-/** The path of its Dockerfile within the project, and its stage. */
+/**
+ * Identifies a service's `build` by the path of its Dockerfile within the project, and its stage:
+ * `db/Dockerfile.dev`.
+ */
 function buildOf(given: unknown, folder: string): string {
   const { context = given, dockerfile = "Dockerfile", target } = fieldsOf(given);
   const path = textOf(context) ?? "";
@@ -54,20 +64,22 @@ export function containersOfService(
   const common = {
     name,
     ...(fields["build"] !== undefined && { build: buildOf(fields["build"], folder) }),
-    volumes: mounts.map((one) => ({ ...one, place: filePlaceOf(placeOf(one.key)) })),
+    volumes: mounts.map((mount) => ({ ...mount, place: filePlaceOf(placeOf(mount.key)) })),
     environment,
+    // The last part of each source and target path, in the short or the long form.
     mounts: [...listOf(fields["volumes"]), ...listOf(fields["configs"])]
-      .flatMap((one) => textOf(one)?.split(":") ?? [fieldsOf(one)["source"], fieldsOf(one)["target"]])
+      .flatMap((entry) => textOf(entry)?.split(":") ?? [fieldsOf(entry)["source"], fieldsOf(entry)["target"]])
       .flatMap((path) => textOf(path)?.split(/[/\\]/).at(-1) ?? []),
-    ...described(fields["image"], [fields["entrypoint"], fields["command"]], placeOf()),
+    ...commonFields(fields["image"], [fields["entrypoint"], fields["command"]], placeOf()),
   };
+
   const host = /^service:(.+)/.exec(textOf(fields["network_mode"]) ?? "")?.[1] ?? name;
-  return replicated(fieldsOf(fields["deploy"])["replicas"] ?? fields["scale"], (nth) => [
-    { ...common, machine: `${host} ${nth}` },
-  ]);
+  const replicas = fieldsOf(fields["deploy"])["replicas"] ?? fields["scale"];
+  return replicated(replicas, (nth) => [{ ...common, machine: `${host} ${nth}` }]);
 }
 
-function ofCompose({ data, places }: ComposeDocument): LocatedContainer[] {
+/** Skips services with `profiles`, which Compose does not start by default. */
+function composeContainers({ data, places }: ComposeDocument): LocatedContainer[] {
   return Object.entries(fieldsOf(data["services"])).flatMap(([name, given]) => {
     const fields = fieldsOf(given);
     const placeOf = (key?: string) =>
@@ -78,43 +90,46 @@ function ofCompose({ data, places }: ComposeDocument): LocatedContainer[] {
   });
 }
 
+/** The kinds of workload whose replicas decide a cluster's size. */
 const COUNTED = ["StatefulSet", "Deployment", "ReplicationController"];
 /** These do not decide a cluster's size, but they show its volumes. */
 export const UNCOUNTED = ["Pod", "DaemonSet", "ReplicaSet", "DeploymentConfig"];
 
-function ofWorkload({ data, places }: ComposeDocument, kinds: readonly string[]): LocatedContainer[] {
+function workloadContainers({ data, places }: ComposeDocument, kinds: readonly string[]): LocatedContainer[] {
   if (!kinds.includes(textOf(data["kind"]) ?? "")) return [];
   const { replicas, template } = fieldsOf(data["spec"]);
   const prefix = template === undefined ? "spec" : "spec.template.spec";
   const place = places.get("spec.replicas") ?? places.get("kind")!;
   const spec = fieldsOf(fieldsOf(template ?? data)["spec"]);
+
   const pod = listOf(spec["containers"]).map((container) => {
     const { name, image, command, args, env } = fieldsOf(container);
     const mounts = mountsOfContainer(fieldsOf(container), spec);
     const placeOf = (key: string) => places.get(`${prefix}.${key}`) ?? places.get(`spec.${key}`) ?? place;
     const variables = listOf(env)
       .map(fieldsOf)
-      .map((one) => [textOf(one["name"]), textOf(one["value"]) ?? ""]);
+      .map((variable) => [textOf(variable["name"]), textOf(variable["value"]) ?? ""]);
     return {
       name: textOf(name) ?? "",
       environment: Object.fromEntries(variables),
-      volumes: mounts.map((one) => ({ ...one, place: filePlaceOf(placeOf(one.key)) })),
+      volumes: mounts.map((mount) => ({ ...mount, place: filePlaceOf(placeOf(mount.key)) })),
       isInPod: true as const,
-      ...described(image, [command, args], place),
+      ...commonFields(image, [command, args], place),
     };
   });
+
   return replicated(replicas, (nth) =>
-    pod.map((one) => ({ ...one, machine: `${place.source.file} ${place.from} ${nth}` })),
+    pod.map((container) => ({ ...container, machine: `${place.source.file} ${place.from} ${nth}` })),
   );
 }
 
-/** From a file's text alone, so without `.env`, `extends` or `include`. None if it is no YAML. */
+/** Reads a file's text alone, so without `.env`, `extends` or `include`. Empty if it is not YAML. */
 export function containersIn(file: string, text: string, kinds = COUNTED): LocatedContainer[] {
   if (!/\b(services|kind)"? *:/.test(text)) return [];
   try {
-    return documentsOf(new Source(file, text), {}, () => {}).flatMap((one) => [
-      ...ofCompose(one),
-      ...ofWorkload(one, kinds),
+    return documentsOf(new Source(file, text), {}, () => {}).flatMap((document) => [
+      ...composeContainers(document),
+      ...workloadContainers(document, kinds),
     ]);
   } catch (error) {
     if (error instanceof InputError) return [];

@@ -1,4 +1,7 @@
-/** What `assess` is given, as a scenario: configuration files, a scenario, or a protocol's name or module. */
+/**
+ * Turns the arguments of `assess` into a scenario. One argument may name a scenario, a bundled protocol or a protocol's
+ * module. Otherwise they are a real system's configuration files. For anything but a scenario, one is generated.
+ */
 import { statSync } from "node:fs";
 import { basename, isAbsolute, resolve } from "node:path";
 import { protocols } from "../../../protocols/index.ts";
@@ -32,7 +35,8 @@ export interface AssessedSource extends ScenarioSource {
 const isFile = (name: string): boolean => statSync(name, { throwIfNoEntry: false })?.isFile() === true;
 
 function generated(protocol: string, given: GivenFiles, overrides: readonly Override[]): AssessedSource {
-  const slug = slugOf(basename(Object.keys(given.texts)[0] ?? protocol).replace(/(?<=.)\.\w+$/, "")) || "files";
+  const fileName = basename(Object.keys(given.texts)[0] ?? protocol);
+  const slug = slugOf(fileName.replace(/(?<=.)\.\w+$/, "")) || "files";
   const read = (name: string) => (isFile(name) ? readText(name, name) : undefined);
   return { ...generatedScenario(protocol, { ...given, read }, overrides), file: "assess", folder: process.cwd(), slug };
 }
@@ -46,27 +50,44 @@ export async function findSubject(
   const [first = ""] = names;
   if (names.length === 1 && protocol === undefined) {
     if (!isFile(first) && Object.hasOwn(protocols, first)) return generated(first, { texts: {} }, overrides);
-    if (moduleExtensions.some((ending) => first.endsWith(ending)) && isFile(first) && !isMongoScript(first))
-      return generated(isAbsolute(first) || first.startsWith(".") ? first : `./${first}`, { texts: {} }, overrides);
-    const isBundled = !isFile(first) && bundledScenarios().includes(first.replace(/\.ya?ml$/, ""));
-    if (first === "-" || isBundled || (isFile(first) && isScenario(readText(first, first)))) return findScenario(first);
+
+    const hasModuleExtension = moduleExtensions.some((ending) => first.endsWith(ending));
+    if (hasModuleExtension && isFile(first) && !isMongoScript(first)) {
+      const module = isAbsolute(first) || first.startsWith(".") ? first : `./${first}`;
+      return generated(module, { texts: {} }, overrides);
+    }
+
+    if (first === "-") return findScenario(first);
+    const namesScenario = isFile(first)
+      ? isScenario(readText(first, first))
+      : bundledScenarios().includes(first.replace(/\.ya?ml$/, ""));
+    if (namesScenario) return findScenario(first);
   }
-  for (const name of names.filter((one) => !isFile(one)))
+
+  const missing = names.find((name) => !isFile(name));
+  if (missing !== undefined) {
     throw new UsageError(
-      `there is no file, protocol or bundled scenario named '${name}'${didYouMean(name, Object.keys(protocols))}`,
+      `there is no file, protocol or bundled scenario named '${missing}'${didYouMean(missing, Object.keys(protocols))}`,
       "Give configuration files, one scenario, or one protocol's name or module.",
     );
+  }
+
   const texts = Object.fromEntries(names.map((name) => [name, readText(name, name)]));
-  for (const name of names.filter((one) => isScenario(texts[one]!)))
+  const scenario = names.find((name) => isScenario(texts[name]!));
+  if (scenario !== undefined) {
     throw new UsageError(
-      `${name} is a scenario, so it takes neither other files nor --protocol`,
+      `${scenario} is a scenario, so it takes neither other files nor --protocol`,
       "List configuration files under its `options.properties`, and use --set protocol=NAME for another protocol.",
     );
-  if (protocol !== undefined && !READ_FILES.includes(protocol) && !isModuleName(protocol))
+  }
+
+  if (protocol !== undefined && !READ_FILES.includes(protocol) && !isModuleName(protocol)) {
     throw new UsageError(
       `--protocol takes a system whose files can be read, not '${protocol}'${didYouMean(protocol, READ_FILES)}`,
       `Choose among ${READ_FILES.join(", ")}.`,
     );
+  }
+
   const given = withCompose(texts);
   return generated(protocol ?? systemOf(given, "--protocol"), given, overrides);
 }

@@ -22,7 +22,7 @@ export function mountsOfService(fields: Fields, definitions: Fields): Mount[] {
     const volume = type === "tmpfs" || device === "tmpfs" ? "tmpfs" : "persistent";
     return { target: textOf(target) ?? "", volume, key: "volumes" };
   });
-  const targets = listOf(fields["tmpfs"]).flatMap((one) => textOf(one)?.split(":")[0] ?? []);
+  const targets = listOf(fields["tmpfs"]).flatMap((entry) => textOf(entry)?.split(":")[0] ?? []);
   return [...volumes, ...targets.map((target): Mount => ({ target, volume: "tmpfs", key: "tmpfs" }))];
 }
 
@@ -34,7 +34,7 @@ export function mountsOfContainer(container: Fields, pod: Fields): Mount[] {
   return listOf(container["volumeMounts"]).flatMap((mount): Mount | [] => {
     const { name, mountPath, readOnly } = fieldsOf(mount);
     const target = textOf(mountPath) ?? "";
-    const at = volumes.findIndex((one) => one["name"] === name);
+    const at = volumes.findIndex((volume) => volume["name"] === name);
     const source = volumes[at];
     if (source === undefined) return { target, volume: "persistent", key: "volumeClaimTemplates" };
     if (readOnly === true || READ_ONLY.some((kind) => kind in source)) return [];

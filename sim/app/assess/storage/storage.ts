@@ -1,4 +1,9 @@
-/** Finds the volume that holds the servers' data, in their containers or in a chart's or an operator's values. */
+/**
+ * Finds the volume that holds the servers' data, in their containers or in a Helm chart's or an operator's values.
+ *
+ * A system's `DataSigns` name the settings of its data directory, and its usual directories. A volume's `owner` says
+ * whether it holds a server's data. Only that is simulated, and any other volatile volume is reported as doubtful.
+ */
 import type { FileEntry } from "../../../protocol.ts";
 import type { FilePlace } from "../../../configuration/findings.ts";
 import type { Manifest } from "../../../scenario/presets/manifests.ts";
@@ -25,12 +30,14 @@ const LEAST_DURABLE_FIRST: readonly DataVolume[] = ["tmpfs", "none", "memory", "
 /** Folders that hold no database, unless a setting says so. */
 const SCRATCH = /^\/(tmp|run|dev|etc|var\/(run|tmp|log))(\/|$)/;
 
+/** The absolute paths in a list that is separated by commas. */
 const pathsIn = (text: string): string[] =>
-  text.split(",").flatMap((one) => /^\s*["']?(\/[^\s"']*)/.exec(one)?.[1] ?? []);
+  text.split(",").flatMap((item) => /^\s*["']?(\/[^\s"']*)/.exec(item)?.[1] ?? []);
 
 const isInside = (path: string, folder: string): boolean => `${path}/`.startsWith(folder.replace(/\/*$/, "/"));
 
-function ownDirectories({ environment, command }: LocatedContainer, { setting }: DataSigns): string[] {
+/** The data directories in a container's flags and environment. */
+function directoriesSetBy({ environment, command }: LocatedContainer, { setting }: DataSigns): string[] {
   const flags = Array.from(command.matchAll(/(?:--override |--)([\w.-]+)[= ]+(\S+)/g), ([, name, text]) => [
     name,
     text,
@@ -40,6 +47,7 @@ function ownDirectories({ environment, command }: LocatedContainer, { setting }:
   );
 }
 
+/** The volume that holds a container's data directory. Empty if the files do not show it. */
 function volumeOf(
   container: LocatedContainer,
   owner: Owner,
@@ -47,37 +55,45 @@ function volumeOf(
   entries: readonly FileEntry[],
 ): FoundVolume[] {
   const { volumes, isInPod, place } = container;
-  const own = ownDirectories(container, signs);
+  const ofContainer = directoriesSetBy(container, signs);
   const inFiles = entries.filter(({ syntax, name }) => /key|line/.test(syntax) && signs.setting.test(name));
-  const stated = own.length > 0 ? own : inFiles.flatMap(({ text }) => pathsIn(text));
+  const stated = ofContainer.length > 0 ? ofContainer : inFiles.flatMap(({ text }) => pathsIn(text));
+  const isStated = stated.length > 0;
+  const directories = isStated ? stated : signs.usual(container.image);
+
   const innermostFirst = volumes.toSorted((a, b) => b.target.length - a.target.length);
-  const holding = (stated.length > 0 ? stated : signs.usual(container.image)).flatMap(
-    (path) => innermostFirst.find(({ target }) => isInside(path, target)) ?? [],
-  );
-  // Every stated directory holds data, but only one of the usual ones does.
-  const best = holding.find(({ volume }) => (volume === "persistent") === (stated.length === 0)) ?? holding[0];
+  const holding = directories.flatMap((path) => innermostFirst.find(({ target }) => isInside(path, target)) ?? []);
+  // Every stated directory holds data, so a volatile volume among them decides.
+  // Only one of the usual directories holds data, so there a persistent volume is preferred.
+  const preferred = holding.find(({ volume }) => (isStated ? volume !== "persistent" : volume === "persistent"));
+  const best = preferred ?? holding[0];
   if (best !== undefined) return [{ ...best, owner }];
+
+  // No volume contains a known directory. Unless the container sets that itself, the data may be on any other volume.
+  const mayBeElsewhere = ofContainer.length === 0;
   const volatile = volumes.find(({ volume, target }) => volume !== "persistent" && !SCRATCH.test(target));
-  const mayPersist = own.length === 0 && volumes.some(({ volume }) => volume === "persistent");
-  if (!isInPod) return volatile && own.length === 0 ? [{ ...volatile, owner: "other" }] : [];
-  if (mayPersist) return [];
-  return [stated.length === 0 && volatile ? { ...volatile, owner } : { volume: "none", place, owner }];
+  if (!isInPod) return volatile && mayBeElsewhere ? [{ ...volatile, owner: "other" }] : [];
+  if (mayBeElsewhere && volumes.some(({ volume }) => volume === "persistent")) return [];
+  return [!isStated && volatile ? { ...volatile, owner } : { volume: "none", place, owner }];
 }
 
-/** Each has the section before it as its first group. */
+/** The keys that choose a volume in charts and operators. The first group of each is the section that has the key. */
 const PERSISTENCE = /^(.*\.|)(?:persistence|persistentVolume|persistentVolumes\.data)\.enabled$/;
 const STRIMZI = /^(spec\.(?:\w+\.)?)storage(?:\.volumes\.\d+)?\.type$/;
 const OPERATOR = /^(.*\.)(?:storage|volumeSpec)\.(emptyDir|persistentVolumeClaim)(?:\.|$)/;
 
-/** The section of the values that an entry gives a volume, and its kind. */
+/** If an entry chooses a volume: the section of the values that it applies to, and the kind of volume. */
 function volumeIn({ name, text, beside }: FileEntry): readonly [section: string, DataVolume] | undefined {
   const emptyDir = (key: string): DataVolume => (beside(`${key}medium`) === "Memory" ? "memory" : "emptyDir");
+
   const chart = PERSISTENCE.exec(name);
   if (chart && /^(false|no|off)$/i.test(text)) return [chart[1]!, emptyDir(name.replace(/enabled$/, ""))];
   if (chart && /^(true|yes|on)$/i.test(text)) return [chart[1]!, "persistent"];
+
   const strimzi = STRIMZI.exec(name);
   if (strimzi && text === "ephemeral") return [strimzi[1]!, "emptyDir"];
   if (strimzi && text === "persistent-claim") return [strimzi[1]!, "persistent"];
+
   const operator = OPERATOR.exec(name);
   if (!operator) return undefined;
   return [operator[1]!, operator[2] === "emptyDir" ? emptyDir(operator[0].replace(/\.?$/, ".")) : "persistent"];
@@ -90,6 +106,7 @@ function volumesOfValues(manifest: Manifest, signs: DataSigns): FoundVolume[] {
     const owner = volume && signs.ownerOf(section!, entry.beside);
     return owner ? { volume, owner, place: manifest.placeOf(entry) } : [];
   });
+
   // Spotahome's operator uses an `emptyDir` unless the resource has a claim.
   const failover = keys.find(({ name, text }) => name === "kind" && text === "RedisFailover");
   return failover && found.length === 0
@@ -105,14 +122,20 @@ function isVolatile(entry: FileEntry, signs: DataSigns, directories: readonly st
   const { syntax, name, text } = entry;
   if (signs.setting.test(name)) return pathsIn(text).some((path) => SHARED_MEMORY.test(path));
   if (syntax !== "flag") return false;
-  if (name === "set")
+
+  if (name === "set") {
     return text.split(/[,\s]/).some((value) => {
-      const [key = "", own = ""] = value.split("=");
-      const [section, volume = "persistent"] = volumeIn({ ...entry, name: key, text: own }) ?? [];
+      const [key = "", setting = ""] = value.split("=");
+      const [section, volume = "persistent"] = volumeIn({ ...entry, name: key, text: setting }) ?? [];
       return volume !== "persistent" && signs.ownerOf(section!, entry.beside) !== undefined;
     });
-  const target = name === "tmpfs" ? text.split(/[:\s]/)[0] : name === "mount" && TMPFS_MOUNT.exec(text)?.[1];
-  return !!target && (!SCRATCH.test(target) || directories.some((path) => isInside(path, target)));
+  }
+
+  let target: string | undefined;
+  if (name === "tmpfs") target = text.split(/[:\s]/)[0];
+  else if (name === "mount") target = TMPFS_MOUNT.exec(text)?.[1];
+  if (!target) return false;
+  return !SCRATCH.test(target) || directories.some((path) => isInside(path, target));
 }
 
 /** `voters` are etcd's members beside Patroni. */
@@ -123,22 +146,29 @@ export function storageOf(
   manifests: readonly Manifest[],
 ): Storage {
   const signs = DATA_SIGNS[system]!;
-  const entries = manifests.flatMap((one) => one.entries);
-  const ofServers = servers.map((one) => volumeOf(one, "server", signs, entries));
-  const all = [
+  const entries = manifests.flatMap((manifest) => manifest.entries);
+  const ofServers = servers.map((container) => volumeOf(container, "server", signs, entries));
+  const leastDurableFirst = [
     ...ofServers.flat(),
-    ...voters.flatMap((one) => volumeOf(one, "other", DATA_SIGNS["etcd"]!, entries)),
-    ...manifests.flatMap((one) => volumesOfValues(one, signs)),
+    ...voters.flatMap((container) => volumeOf(container, "other", DATA_SIGNS["etcd"]!, entries)),
+    ...manifests.flatMap((manifest) => volumesOfValues(manifest, signs)),
   ].sort((a, b) => LEAST_DURABLE_FIRST.indexOf(a.volume) - LEAST_DURABLE_FIRST.indexOf(b.volume));
-  const [found, ...others] = all.filter(({ owner }) => owner === "server");
-  const isMixed = ofServers.some(({ length }) => length === 0) || others.some(({ volume }) => volume !== found!.volume);
+
+  const [found, ...others] = leastDurableFirst.filter(({ owner }) => owner === "server");
+  const hasUnknownServer = ofServers.some(({ length }) => length === 0);
+  const isMixed = hasUnknownServer || others.some(({ volume }) => volume !== found!.volume);
+
   const directories = entries.flatMap(({ name, text }) => (signs.setting.test(name) ? pathsIn(text) : []));
-  const [hinted] = manifests.flatMap((one) =>
-    one.entries.flatMap((entry) => (isVolatile(entry, signs, directories) ? one.placeOf(entry) : [])),
+  const [volatileHint] = manifests.flatMap((manifest) =>
+    manifest.entries.flatMap((entry) => (isVolatile(entry, signs, directories) ? manifest.placeOf(entry) : [])),
   );
+
   return {
+    // A persistent volume on some servers shows nothing about the others.
     found: isMixed && found?.volume === "persistent" ? undefined : found,
     isMixed: isMixed && found !== undefined && found.volume !== "persistent",
-    doubtful: all.find(({ owner, volume }) => owner === "other" && volume !== "persistent")?.place ?? hinted,
+    doubtful:
+      leastDurableFirst.find(({ owner, volume }) => owner === "other" && volume !== "persistent")?.place ??
+      volatileHint,
   };
 }
