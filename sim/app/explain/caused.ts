@@ -5,8 +5,8 @@ import type { Evidence } from "./evidence.node.ts";
 import type { Rerun } from "../../diagnose/rerun.ts";
 
 /**
- * True if fewer events of its kind occur without the fault. Any fault shifts later events a little, so the other run gets
- * twice the time for them.
+ * True if fewer events of its kind occur without the fault. Any fault shifts later events a little, so the other
+ * run gets twice the time for them.
  */
 export async function isCausedBy(
   event: TraceEvent,
@@ -18,12 +18,21 @@ export async function isCausedBy(
   if (rerun === undefined) return false;
   const isAlike = ({ kind, name, time }: TraceEvent): boolean =>
     kind === event.kind && name === event.name && time >= fault.fromNs;
-  let [withFault, without] = [0, 0];
-  const count = (one: TraceEvent): void => void (withFault += Number(one.id <= event.id && isAlike(one)));
+
+  let withFault = 0;
+  const count = (other: TraceEvent): void => {
+    if (other.id <= event.id && isAlike(other)) withFault += 1;
+  };
   events.trace.forEach({ event: count }, 0, events.trace.blockOf(event.id) + 1);
+
   const { scenario } = rerun;
   const world = { ...scenario.world, faults: rerun.faultsWithout([fault], result) };
-  const sink = { event: (one: TraceEvent): void => void (without += Number(isAlike(one))) };
+  let without = 0;
+  const sink = {
+    event(other: TraceEvent): void {
+      if (isAlike(other)) without += 1;
+    },
+  };
   await rerun.watched({ ...scenario, world }, [sink], 2 * event.time - fault.fromNs);
   return without < withFault;
 }

@@ -8,36 +8,51 @@ import type { Rerun } from "../../diagnose/rerun.ts";
 /** The events that carry a measurement, so that a path can lead to them. */
 const MEASURING = new Set(["emit", "ok", "fail", "info"]);
 /** Alerts are graded with hindsight, and an outage's symptom is its start. */
-const KEEPS_ITS_MOMENT = /^(alerts|unavailable)\./;
+const KEEPS_ITS_TIME = /^(alerts|unavailable)\./;
 
 /**
- * The failure as of the first event at which its expectation fails, found by bisecting runs that end early. For a metric
- * that can recover, such as a percentile, this is one of the times at which it passed the limit.
+ * The failure as of the first event at which its expectation fails, found by bisecting runs that end early. For a
+ * metric that can recover, such as a percentile, this is one of the times at which it passed the limit.
  */
 export async function firstCrossing(
   trouble: Trouble,
   { events }: Evidence,
   rerun: Rerun | undefined,
 ): Promise<Trouble> {
-  const expectation = rerun?.scenario.expect.find((one) => one.type === "metric" && one.metric === trouble.name);
-  if (rerun === undefined || expectation?.type !== "metric" || KEEPS_ITS_MOMENT.test(trouble.name)) return trouble;
+  const expectation = rerun?.scenario.expect.find(
+    (expected) => expected.type === "metric" && expected.metric === trouble.name,
+  );
+  if (rerun === undefined || expectation?.type !== "metric" || KEEPS_ITS_TIME.test(trouble.name)) return trouble;
   const eventAt = (id: number): TraceEvent => events.at(id) as TraceEvent;
-  let [low, high] = [0, events.count - 1];
-  let [before, after]: (ExpectationResult | undefined)[] = [];
+
+  let low = 0;
+  let high = events.count - 1;
+  // The results at the latest event that did not fail, and at the earliest one that did.
+  let before: ExpectationResult | undefined;
+  let after: ExpectationResult | undefined;
   while (low < high && !rerun.isInterrupted) {
     const middle = (low + high) >> 1;
     const result = await rerun.judgedAt(expectation, eventAt(middle).time);
-    if (result?.verdict === "fail") [high, after] = [middle, result];
-    else [low, before] = [middle + 1, result];
+    if (result?.verdict === "fail") {
+      high = middle;
+      after = result;
+    } else {
+      low = middle + 1;
+      before = result;
+    }
   }
+
   // A count that must reach a minimum is too low from the start.
   const hasHeld = before?.verdict === "pass" || (before !== undefined && !expectation.comparison.startsWith(">"));
   if (after === undefined || !hasHeld) return trouble;
+
   const atNs = eventAt(high).time;
   let id = high;
   while (events.at(id)?.time === atNs && !MEASURING.has(eventAt(id).kind)) id += 1;
-  const event = after.atNs === atNs ? after.event : events.at(id)?.time === atNs ? id : trouble.event;
-  // Its detail would describe the end of the shortened rerun as the end of the run.
+  let event = events.at(id)?.time === atNs ? id : trouble.event;
+  if (after.atNs === atNs) event = after.event;
+
+  // The expectation's detail would describe the end of the shortened rerun as the end of the run.
   return {
     ...trouble,
     atNs,

@@ -1,4 +1,8 @@
-/** `explain`: from a scenario or a trace to its post-mortem. */
+/**
+ * `explain`: from a scenario or a trace to its post-mortem. It reads the run's evidence, finds the problem (`trouble`),
+ * and then reruns the scenario in two ways: with one change each time (`remedies`), and reseeded from several points in
+ * time (`chances`).
+ */
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { Chance } from "../../explain/chances.ts";
 import { turnsBefore } from "../../explain/reading.ts";
@@ -30,7 +34,7 @@ export interface Explained {
   readonly debug: DebugOffer;
 }
 
-/** The budget of additional runs: to find what would have helped, and to reseed the run from each moment. */
+/** The budget of additional runs: `runs` for the remedies, and `chances` for reseeding. */
 export interface Effort {
   readonly runs: number | undefined;
   readonly chances: number | undefined;
@@ -53,57 +57,63 @@ interface Tried {
 }
 
 /**
- * `what` names a trace or a scenario, and `load` loads its scenario. Throws an error for the user where there is nothing
- * to explain. Only its first run boots real programs.
+ * The first argument names a trace or a scenario, and `load` loads its scenario. Throws an error for the user if
+ * there is nothing to explain. Only its first run boots real programs.
  */
 export const explain: typeof explainOnce = (...given) => repeatIfDivergedAsync(() => explainOnce(...given));
 
 async function explainOnce(
-  what: string,
+  subject: string,
   load: () => Promise<LoadedScenario>,
   settings: ExplainSettings,
   caller: Caller,
 ): Promise<Explained | "interrupted"> {
   // The first run is always the explained one.
   let faults: Trials["faults"] | undefined;
-  const run: Simulate = async (loaded, own) => {
-    const outcome = await simulate(loaded, { ...own, programs: EXPLAINING }, settings.budget, caller);
+  const run: Simulate = async (loaded, options) => {
+    const outcome = await simulate(loaded, { ...options, programs: EXPLAINING }, settings.budget, caller);
     faults ??= outcome.listedFaults;
     return outcome;
   };
+
   const announce = announcer(settings.onFound);
   const onJudged = (result: Evidence["result"], scenario: LoadedScenario): void =>
     announce(troubleOf(result, NO_WAITS), { result, scenario });
-  const read = await evidenceOf(what, load, { ...settings, onJudged }, run);
-  if (read === "interrupted") return read;
+  const recorded = await evidenceOf(subject, load, { ...settings, onJudged }, run);
+  if (recorded === "interrupted") return recorded;
+
   try {
-    const { result, waits } = read;
+    const { result, waits } = recorded;
     const trouble = troubleOf(result, waits);
-    announce(trouble, read);
-    const loaded =
-      typeof read.scenario === "string" || !isTraceFile(what)
-        ? read.scenario
-        : await ifRepeated(read.scenario, read, run);
+    announce(trouble, recorded);
+
+    // A string in place of the scenario says why it cannot be rerun.
+    let loaded: Evidence["scenario"] | undefined = recorded.scenario;
+    if (typeof loaded !== "string" && isTraceFile(subject)) {
+      loaded = await scenarioIfReproducible(loaded, recorded, run);
+    }
     if (loaded === undefined) return "interrupted";
-    const evidence = { ...read, scenario: loaded };
+    const evidence = { ...recorded, scenario: loaded };
+
     const tried =
       trouble === undefined
         ? { remedies: { tried: [] }, chances: [] }
-        : await tryOthers(trouble, evidence, settings, run, faults ?? []);
+        : await tryChangesWithProgress(trouble, evidence, settings, run, faults ?? []);
     if (tried === "interrupted") return tried;
+
     const rerun = typeof loaded !== "string" ? new Rerun(rerunnable(loaded, run), faults!) : undefined;
     const postMortem = await postMortemOf(evidence, trouble, tried.remedies, tried.chances, rerun);
     const debug = debugOfferOf(typeof loaded === "string" ? undefined : loaded.scenario.deployment, result);
     return rerun?.isInterrupted === true ? "interrupted" : { postMortem, verdict: result.verdict, debug };
   } finally {
-    read.close();
+    recorded.close();
   }
 }
 
 /** Outages are known only once the trace has been read. They are the problem only if there is no other. */
 const NO_WAITS = { first: undefined, outages: [] };
 
-/** Reports the first problem that it is given. */
+/** Returns a function that reports the first problem it is called with, and ignores later ones. */
 function announcer(onFound: ExplainSettings["onFound"]) {
   let isAnnounced = false;
   return (trouble: Trouble | undefined, evidence: Pick<Evidence, "result" | "scenario">): void => {
@@ -114,7 +124,7 @@ function announcer(onFound: ExplainSettings["onFound"]) {
 }
 
 /** The scenario if it still gives the recorded run, or else why not. Undefined if interrupted. */
-async function ifRepeated(
+async function scenarioIfReproducible(
   loaded: LoadedScenario,
   { result }: Evidence,
   run: Simulate,
@@ -130,7 +140,7 @@ async function ifRepeated(
   }
 }
 
-async function tryOthers(
+async function tryChangesWithProgress(
   trouble: Trouble,
   evidence: Evidence,
   { runs, chances = 0, onTrial }: ExplainSettings,
@@ -139,8 +149,12 @@ async function tryOthers(
 ): Promise<Tried | "interrupted"> {
   const { scenario: loaded, result: before } = evidence;
   if (typeof loaded === "string") return { remedies: { tried: [], note: loaded }, chances: [] };
+
   let count = 0;
-  const onRun = (): void => onTrial?.((count += 1));
+  const onRun = (): void => {
+    count += 1;
+    onTrial?.(count);
+  };
   try {
     const trials = { trouble, before, faults, loaded: rerunnable(loaded, run), onRun };
     return await tryChanges(trials, evidence, { runs, chances });
@@ -157,8 +171,9 @@ async function tryChanges(
   const { trouble, loaded } = trials;
   const remedies = runs === 0 ? { tried: [], note: "--runs is 0" } : await remediesFor(trials, runs);
   if (remedies === "interrupted") return remedies;
-  // A schedule leaves nothing to the seed.
-  const isRandom = loaded.scenario.world.schedule === undefined;
-  const found = chances === 0 || !isRandom ? [] : await findChances(trials, chances, turnsBefore(trouble, evidence));
+
+  // An explicit schedule has no randomness, so reseeding would change nothing.
+  const reseeds = chances !== 0 && loaded.scenario.world.schedule === undefined;
+  const found = reseeds ? await findChances(trials, chances, turnsBefore(trouble, evidence)) : [];
   return found === "interrupted" ? found : { remedies, chances: found };
 }

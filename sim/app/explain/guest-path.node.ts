@@ -1,4 +1,8 @@
-/** The causal path of async nodes and services, whose handlers are the simulator's and mean nothing to their author. */
+/**
+ * The causal path of async nodes and services ("guests"). Their handlers are the simulator's, and mean nothing to their
+ * author, so a rerun finds the `file:line` in the user's code (the "site") behind each message and file operation. The
+ * path also gains the file operations that crashes undid and, for services, the last send before a crash or a pause.
+ */
 import { dirname, resolve } from "node:path";
 import type { Trouble } from "../../campaign/hunt/trouble.ts";
 import { endpointName, formatCount } from "../../explain/index.ts";
@@ -27,32 +31,44 @@ export async function guestPath(
   const { header, events, scenario: loaded } = evidence;
   const probe = new GuestProbe(header.nodes);
   await rerun.traced(probe, atNs);
+
   const { deployment } = loaded.scenario;
   const folder = deployment ? resolve(loaded.folder, deployment.folder) : dirname(loaded.module?.bundled.path ?? ".");
-  const located = (step: Told, site: string | undefined): GuestStep => {
+  const withSource = (step: Told, site: string | undefined): GuestStep => {
     const [, file, line] = /^(.*):(\d+)$/.exec(site ?? "") ?? [];
-    const source = file === undefined ? undefined : { file: displayPath(resolve(folder, file)), line: Number(line) };
-    return source === undefined ? step : { ...step, ...source, stack: [source] };
+    if (file === undefined) return step;
+    const source = { file: displayPath(resolve(folder, file)), line: Number(line) };
+    return { ...step, ...source, stack: [source] };
   };
   const siteOf = (id: number): string | undefined => {
     const event = events.at(id);
-    return probe.sites.get(event?.kind === "deliver" || event?.kind === "drop" ? event.cause : id);
+    const followsSend = event?.kind === "deliver" || event?.kind === "drop";
+    return probe.sites.get(followsSend ? event.cause : id);
   };
-  const context = deployment === undefined ? [] : interruptedWork(end, probe, evidence);
-  const known = new Map([...context, ...steps].map((step) => [step.event, located(step, siteOf(step.event))]));
+
+  const interrupted = deployment === undefined ? [] : interruptedWork(end, probe, evidence);
+  const stepsByEvent = new Map(
+    [...interrupted, ...steps].map((step) => [step.event, withSource(step, siteOf(step.event))]),
+  );
+
   const undone = probe.undone.filter(({ crash }) => crash <= end).slice(-MAX_CRASHES);
-  const losses = undone.flatMap((one) => lossSteps(one, evidence).map(([step, site]) => located(step, site)));
-  return [...known.values(), ...losses].sort((a, b) => a.event - b.event);
+  const losses = undone.flatMap((undoneByCrash) =>
+    lossSteps(undoneByCrash, evidence).map(([step, site]) => withSource(step, site)),
+  );
+  return [...stepsByEvent.values(), ...losses].sort((a, b) => a.event - b.event);
 }
 
+/** A step and its site for each of the last file operations that a crash undid. */
 function lossSteps({ crash, node, operations }: Undone, { events, header }: Evidence): [Told, string | undefined][] {
   const timeNs = events.at(crash)?.time ?? 0;
   // A large write is one entry for each page.
-  const distinct = [...new Map(operations.map((one) => [`${one.text} ${one.site}`, one])).values()];
-  const others = distinct.length - MAX_UNDONE;
+  const distinct = [
+    ...new Map(operations.map((operation) => [`${operation.text} ${operation.site}`, operation])).values(),
+  ];
+  const omitted = distinct.length - MAX_UNDONE;
   return distinct.slice(-MAX_UNDONE).map(({ text, site, entry: { op } }, at) => {
     const cause = op === "write" || op === "truncate" ? "the file" : "its folder";
-    const more = at === 0 && others > 0 ? `, and ${formatCount(others)} earlier ones` : "";
+    const more = at === 0 && omitted > 0 ? `, and ${formatCount(omitted)} earlier ones` : "";
     const step = `the crash of ${endpointName(node, header)} undoes ${text}, because ${cause} was not synced${more}`;
     return [{ event: crash, timeNs, text: step }, site];
   });
@@ -62,14 +78,16 @@ function lossSteps({ crash, node, operations }: Undone, { events, header }: Evid
 function interruptedWork(end: number, { sites }: GuestProbe, evidence: Evidence): Told[] {
   const { events } = evidence;
   const lastSends = new Map<number, number>();
-  const found: number[][] = [];
+  const sendsAndFaults: number[][] = [];
   const onEvent = ({ id, kind, node }: TraceEvent): void => {
     if (id > end) return;
+    const isInterruption = kind === "crash" || kind === "pause";
     if (sites.has(id)) lastSends.set(node, id);
-    else if ((kind === "crash" || kind === "pause") && lastSends.has(node)) found.push([lastSends.get(node) ?? id, id]);
+    else if (isInterruption && lastSends.has(node)) sendsAndFaults.push([lastSends.get(node)!, id]);
   };
   events.trace.forEach({ event: onEvent });
-  return found
+
+  return sendsAndFaults
     .slice(-MAX_INTERRUPTED)
     .flat()
     .map((id) => describeStep(events.at(id) as TraceEvent, evidence));

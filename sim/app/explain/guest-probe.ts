@@ -52,14 +52,14 @@ class Journal {
 
   /** What a boot that finds `length` entries has lost: the later ones, and the data of files that were not synced. */
   recover(length: number): FileOperation[] {
-    const all = this.operations;
-    this.operations = all.slice(0, length);
+    const beforeCrash = this.operations;
+    this.operations = beforeCrash.slice(0, length);
     const boot = this.operations.slice(this.operations.findLastIndex(({ entry }) => entry.op === "mount") + 1);
     const lastSyncs = new Map(boot.flatMap(({ entry }, at) => (entry.op === "fsync" ? [[entry.inode, at]] : [])));
     const lastSync = Math.max(-1, ...lastSyncs.values());
     const isUnsynced = ({ entry: { op, inode } }: FileOperation, at: number): boolean =>
       (op === "write" || op === "truncate") && at < lastSync && at > (lastSyncs.get(inode) ?? -1);
-    return [...boot.filter(isUnsynced), ...all.slice(length)].filter(({ text }) => text !== "");
+    return [...boot.filter(isUnsynced), ...beforeCrash.slice(length)].filter(({ text }) => text !== "");
   }
 }
 

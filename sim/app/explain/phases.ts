@@ -1,4 +1,7 @@
-/** The timeline of a post-mortem: fault, first symptom, detection, reaction, recovery. */
+/**
+ * The timeline of a post-mortem: the fault, the first symptom, the fault's detection, the reaction (a new leader), the
+ * fault's end, and the recovery. A phase that did not occur is left out.
+ */
 import { describeEvent, describeFault, formatDuration } from "../../explain/index.ts";
 import type { FaultResult } from "../../result/result.ts";
 import type { TraceEvent } from "../../trace/event.ts";
@@ -24,13 +27,17 @@ export async function phasesOf(
   fault: FaultResult | undefined,
   rerun: Rerun | undefined,
 ): Promise<Phase[]> {
-  const ofIt = fault === undefined ? [] : [...ofFault(fault, evidence), ...(await responses(fault, evidence, rerun))];
-  const phases = [...symptom(trouble), ...ofIt];
+  const phases = symptomPhase(trouble);
+  if (fault !== undefined) {
+    phases.push(...faultPhases(fault, evidence), ...(await responsePhases(fault, evidence, rerun)));
+  }
+
+  // Breaks ties between phases at the same time.
   const order = ["fault", "symptom", "detection", "reaction", "fault ends", "recovery"];
   return phases.sort((a, b) => a.timeNs - b.timeNs || order.indexOf(a.phase) - order.indexOf(b.phase));
 }
 
-function symptom(trouble: Trouble | undefined): Phase[] {
+function symptomPhase(trouble: Trouble | undefined): Phase[] {
   if (trouble?.atNs === undefined) return [];
   return [
     {
@@ -42,51 +49,59 @@ function symptom(trouble: Trouble | undefined): Phase[] {
   ];
 }
 
-function ofFault(fault: FaultResult, { events, header, result, faults }: Evidence): Phase[] {
+/** The fault's start and end, and the recovery from it. */
+function faultPhases(fault: FaultResult, { events, header, result, faults }: Evidence): Phase[] {
   const { fromNs, untilNs, recoveryNs, unavailableNs } = fault;
   const span = faults[result.faults.indexOf(fault)]!;
-  const begun = events.at(span.event);
+  const startEvent = events.at(span.event);
+  const label = fault.name === fault.fault ? "" : `${fault.name}: `;
   const phases: Phase[] = [
     {
       phase: "fault",
       timeNs: fromNs,
-      event: begun?.id ?? null,
-      text: `${fault.name === fault.fault ? "" : `${fault.name}: `}${describeFault(fault.fault, begun?.data, header.nodes)}`,
+      event: startEvent?.id ?? null,
+      text: label + describeFault(fault.fault, startEvent?.data, header.nodes),
     },
   ];
-  if (untilNs !== null)
+
+  if (untilNs !== null) {
     phases.push({
       phase: "fault ends",
       timeNs: untilNs,
       event: span.endEvent < Infinity ? span.endEvent : null,
       text: `it lasted ${formatDuration(untilNs - fromNs)}`,
     });
-  if (recoveryNs !== null && recoveryNs > 0)
+  }
+  if (recoveryNs !== null && recoveryNs > 0) {
     phases.push({
       phase: "recovery",
       timeNs: fromNs + recoveryNs,
       event: null,
       text: `operations succeed again, after ${formatDuration(unavailableNs ?? 0)} of outage in total`,
     });
+  }
   return phases;
 }
 
 /** Detection and reaction. Each is an event that the fault caused, or it is left out. */
-async function responses(fault: FaultResult, evidence: Evidence, rerun: Rerun | undefined): Promise<Phase[]> {
+async function responsePhases(fault: FaultResult, evidence: Evidence, rerun: Rerun | undefined): Promise<Phase[]> {
   const { events, header, moments, words } = evidence;
   const { fromNs, untilNs, detectionNs } = fault;
   const phases: Phase[] = [];
-  const noticed = detectionNs === null ? undefined : at(events, fromNs + detectionNs, isDetection);
-  if (noticed !== undefined && (await isCausedBy(noticed, fault, evidence, rerun))) {
-    const text = `${describeEvent(noticed, header, words)}, ${formatDuration(noticed.time - fromNs)} after the fault`;
-    phases.push({ phase: "detection", timeNs: noticed.time, event: noticed.id, text });
+
+  const detection = detectionNs === null ? undefined : findEventAt(events, fromNs + detectionNs, isDetection);
+  if (detection !== undefined && (await isCausedBy(detection, fault, evidence, rerun))) {
+    const text = `${describeEvent(detection, header, words)}, ${formatDuration(detection.time - fromNs)} after the fault`;
+    phases.push({ phase: "detection", timeNs: detection.time, event: detection.id, text });
   }
+
   // Elections in parts are ignored, because they may be unrelated to the faulty nodes.
   const earliestNs = Math.min(phases[0]?.timeNs ?? Infinity, untilNs ?? Infinity);
   const reaction = moments.find(
     ({ kind, part, timeNs }) => kind === "leader" && part === undefined && timeNs >= earliestNs,
   );
   if (reaction === undefined) return phases;
+
   const elected = events.at(reaction.event) as TraceEvent;
   // If only a node's role shows the election, its event is an ordinary message, which a rerun cannot attribute.
   const isCaused = elected.kind === "emit" ? await isCausedBy(elected, fault, evidence, rerun) : phases.length > 0;
@@ -94,15 +109,23 @@ async function responses(fault: FaultResult, evidence: Evidence, rerun: Rerun | 
   return phases;
 }
 
-/** The first event at exactly this time that satisfies `is`. */
-function at(events: EventLookup, timeNs: number, is: (event: TraceEvent) => boolean): TraceEvent | undefined {
-  let [low, high] = [0, events.count];
+/** The first event at exactly this time that matches. */
+function findEventAt(
+  events: EventLookup,
+  timeNs: number,
+  matches: (event: TraceEvent) => boolean,
+): TraceEvent | undefined {
+  let low = 0;
+  let high = events.count;
   while (low < high) {
     const middle = (low + high) >> 1;
     if ((events.at(middle) as TraceEvent).time < timeNs) low = middle + 1;
     else high = middle;
   }
-  for (let event = events.at(low); event?.time === timeNs; event = events.at(event.id + 1)) if (is(event)) return event;
+
+  for (let event = events.at(low); event?.time === timeNs; event = events.at(event.id + 1)) {
+    if (matches(event)) return event;
+  }
   return undefined;
 }
 
