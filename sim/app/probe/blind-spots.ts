@@ -1,4 +1,12 @@
-/** What an invariant cannot see, although it may reject some damaged states, as when half of `a && b` is always true. */
+/**
+ * Finds what an invariant cannot see even if it rejects some damaged states, as when half of `a && b` is always true.
+ * There are four types of blind spot:
+ *
+ * - `absent`: it reads a field that no state or event has;
+ * - `word`: it compares a field with a string that the field never had;
+ * - `filter`: its `fields` lists only constants, so no change triggers it;
+ * - `unlisted`: its `fields` omits a field whose change would have shown a violation.
+ */
 import type { BlindSpot } from "../../explain/remarks/untested-checks.ts";
 import type { Invariant, View } from "../../protocol.ts";
 import { derivedFrom, recordOf } from "../../protocol/invariants/check-record.ts";
@@ -12,16 +20,16 @@ import type { Trials } from "./trials.ts";
 /** Such as `role === "primary"`. */
 const COMPARISON = /\b(\w+)\s*[!=]==?\s*["'`]([\w -]+)["'`]/g;
 
-/** A later run may clear each of these, and a `word` also needs `rejectingOnlyWith`. */
+/** A later run may clear a suspicion. One of type `word` must also be confirmed with `rejectingOnlyWith`. */
 export const suspectedSpots = (trials: Trials): BlindSpot[] => [
   ...absentFields(trials),
   ...absentEventFields(trials),
   ...unmatchedWords(trials),
-  ...idleFilter(trials),
+  ...constantFilter(trials),
   ...(trials.hidden === undefined ? [] : [trials.hidden]),
 ];
 
-/** For an added invariant, the verdict reports them. */
+/** Skips an invariant whose origin is `added`, because the verdict reports its missing fields. */
 function absentFields({ invariant, statePools }: Trials): BlindSpot[] {
   if (recordOf(invariant).origin === "added" || invariant.onceShown !== undefined) return [];
   return [...statePools]
@@ -34,7 +42,10 @@ const absentEventFields = (trials: Trials): BlindSpot[] =>
     LOOKED_UP.test(field) ? [] : { type: "absent", path: field, event },
   );
 
-/** The changing fields that it reads, and that its `fields` omits. That is safe if they only change with a listed one. */
+/**
+ * The changing fields that the invariant reads, and that its `fields` omits. That is safe if they only change together
+ * with a listed one.
+ */
 export function unlistedFields({ invariant: { fields, onChange }, statePools }: Trials): string[] {
   if (onChange === undefined || !fields?.length) return [];
   return [...statePools].flatMap(([field, { hasChanged }]) => (hasChanged && !fields.includes(field) ? field : []));
@@ -45,13 +56,15 @@ export function hiddenViolation(trials: Trials, scenario: Scenario, maxSteps: nu
   const { invariant } = trials;
   const violationWith = (fields: readonly string[]) =>
     rerunWith(scenario, derivedFrom(invariant, { ...invariant, fields }), maxSteps).violations.find(
-      (one) => one.invariant === invariant.name,
+      (violation) => violation.invariant === invariant.name,
     );
+
   const listed = invariant.fields ?? [];
   for (const path of unlistedFields(trials)) {
     const found = violationWith([...listed, path]);
-    if (found !== undefined && violationWith(listed) === undefined)
+    if (found !== undefined && violationWith(listed) === undefined) {
       return { type: "unlisted", path, message: found.message };
+    }
   }
   return undefined;
 }
@@ -67,18 +80,21 @@ function unmatchedWords({ invariant, statePools, fields }: Trials): BlindSpot[] 
   });
 }
 
-/** `fields` makes a run skip every change, if it lists only constants. A name that no node has skips nothing. */
-function idleFilter(trials: Trials): BlindSpot[] {
+/** A run skips every change if `fields` lists only constants. A name that no node has skips nothing. */
+function constantFilter(trials: Trials): BlindSpot[] {
   const { fields: listed, onChange } = trials.invariant;
   if (onChange === undefined || !listed?.length) return [];
+
   const isConstant = (field: string): boolean => trials.poolOf(field).isPresent && !trials.poolOf(field).hasChanged;
   const changing = [...trials.statePools].find(([, { hasChanged }]) => hasChanged);
   return changing !== undefined && listed.every(isConstant) ? [{ type: "filter", path: changing[0], listed }] : [];
 }
 
 /**
- * Rejects what `invariant` accepts, but would reject if the word took the place of one of the field's values. It rejects
- * nothing if the word only exempts nodes, as in `role === "arbiter" || …`.
+ * An invariant that rejects only what `invariant` accepts, but would reject if the field had the word in place of
+ * one of its real values. It runs two copies side by side, one on the real states and one on renamed states, and
+ * each trial renames the next value. It rejects nothing if the word only exempts nodes, as in `role === "arbiter"
+ * || …`.
  */
 export function rejectingOnlyWith(invariant: Invariant, spot: Extract<BlindSpot, { type: "word" }>): Invariant {
   const { path, word, values } = spot;
@@ -89,17 +105,20 @@ export function rejectingOnlyWith(invariant: Invariant, spot: Extract<BlindSpot,
     value: values[trial++ % values.length],
     hasFailed: false,
   });
+
   const hooks = hooksCalling((memory, node, occasion, view) => {
     memory.hasFailed ||= callHook(invariant, memory.real, node, occasion, view) !== undefined;
     if (memory.hasFailed) return undefined;
+
     const rename = (state: any) =>
       state?.[path] === memory.value ? Object.create(state, { [path]: { value: word } }) : state;
     const renamed: View<any> = {
       ...view,
-      shown: (one) => rename(view.shown(one)),
-      before: (one) => rename(view.before(one)),
+      shown: (id) => rename(view.shown(id)),
+      before: (id) => rename(view.before(id)),
     };
     return callHook(invariant, memory.renamed, node, occasion, renamed);
   }, invariant);
+
   return derivedFrom(invariant, { name: invariant.name, summary: "", begin, ...hooks });
 }

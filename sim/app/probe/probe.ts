@@ -1,6 +1,10 @@
 /**
- * After a pass: could each of the user's invariants have failed? It is tried on damaged copies of the runs' states.
- * The limits count steps and trials, so the result is the same on any machine, unless the check does not return.
+ * After a pass, tests whether each of the user's invariants could have failed, on damaged copies of the runs'
+ * states (`trials.ts`). It remarks on an invariant that never reports a violation, or that has a blind spot
+ * (`blind-spots.ts`).
+ *
+ * The limits count steps and trials, so the result is the same on any machine, unless the invariant does not
+ * return.
  */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { BlindSpot } from "../../explain/remarks/untested-checks.ts";
@@ -22,21 +26,22 @@ const MOST_STEPS = 400_000;
 const TRIALS_PER_BATCH = 100;
 /** There is one batch after each run, and the rest after the last. */
 const BATCHES = 30;
-/** To confirm that a word which no run had would make a difference. */
+/** The trials that test whether a string which no run had would change the invariant's result. */
 const WORD_TRIALS = 600;
 const RECORDING_LIMIT_MS = 30_000;
 const BATCH_LIMIT_MS = 10_000;
 
+/** The user's invariants, except those that declare `mayNeverFail`. */
 export function probedChecks({ protocol, invariants, deployment }: Scenario): Invariant[] {
   if (invariants !== "on" || deployment !== undefined || isAsyncNode(protocol)) return [];
-  return (protocol.invariants ?? []).filter((one) => isUsersCheck(one) && one.mayNeverFail !== true);
+  return (protocol.invariants ?? []).filter((invariant) => isUsersCheck(invariant) && invariant.mayNeverFail !== true);
 }
 
 /** Undefined if it throws, or does not end in time. */
-function attempt<Result>(limitMs: number, act: () => Result): Result | undefined {
+function attempt<Result>(limitMs: number, action: () => Result): Result | undefined {
   try {
     return withoutConsole(() =>
-      withTimeLimit(limitMs, act, () => {
+      withTimeLimit(limitMs, action, () => {
         restoreMachine();
         throw new RangeError("the time limit has passed");
       }),
@@ -48,46 +53,62 @@ function attempt<Result>(limitMs: number, act: () => Result): Result | undefined
 
 /** `scenarioAt` gives the scenario of each of the `runs` that passed. Its invariants are called many times. */
 export function probeChecks(scenarioAt: (index: number) => Scenario, runs: number): Remark[] {
-  const recorded = Math.min(runs, MOST_RUNS);
+  const runsToRecord = Math.min(runs, MOST_RUNS);
   const first = attempt(RECORDING_LIMIT_MS, () => scenarioAt(0));
-  let open = (first === undefined ? [] : probedChecks(first)).map((invariant) => new Trials(invariant));
-  const stalled: Trials[] = [];
-  for (let batch = 0; batch < BATCHES && open.length > 0; batch += 1) {
-    const checks = open.map(({ invariant }) => invariant);
+  let unsettled = (first === undefined ? [] : probedChecks(first)).map((invariant) => new Trials(invariant));
+  const aborted: Trials[] = [];
+
+  for (let batch = 0; batch < BATCHES && unsettled.length > 0; batch += 1) {
+    const checks = unsettled.map(({ invariant }) => invariant);
     const scenario = (): Scenario => (batch === 0 ? first! : scenarioAt(batch));
-    const maxSteps = Math.ceil(MOST_STEPS / recorded);
+    const maxSteps = Math.ceil(MOST_STEPS / runsToRecord);
     const record = () => recordCalls(scenario(), checks, maxSteps);
-    const calls = batch < recorded ? (attempt(RECORDING_LIMIT_MS, record) ?? []) : [];
-    for (const trials of open) {
-      const run = (): true => {
+    const recordsRun = batch < runsToRecord;
+    const calls = recordsRun ? (attempt(RECORDING_LIMIT_MS, record) ?? []) : [];
+
+    for (const trials of unsettled) {
+      const runBatch = (): true => {
         trials.add(calls);
         withoutMachine(() => trials.readEvents(calls));
         withoutMachine(() => trials.run(TRIALS_PER_BATCH));
         return true;
       };
-      if (attempt(BATCH_LIMIT_MS, run) === undefined) stalled.push(trials);
-      else if (batch < recorded && unlistedFields(trials).length > 0)
+      const hasFinished = attempt(BATCH_LIMIT_MS, runBatch);
+      if (!hasFinished) aborted.push(trials);
+      else if (recordsRun && unlistedFields(trials).length > 0) {
         trials.hidden ??= attempt(RECORDING_LIMIT_MS, () => hiddenViolation(trials, scenario(), maxSteps));
+      }
     }
-    const isOpen = (trials: Trials): boolean =>
-      !trials.hasRejected || suspectedSpots(trials).length + unlistedFields(trials).length > 0;
-    open = open.filter((trials) => !stalled.includes(trials) && isOpen(trials));
+    unsettled = unsettled.filter((trials) => !aborted.includes(trials) && needsMoreTrials(trials));
   }
-  return [...open.flatMap(remarksOn), ...stalled.map(({ invariant }) => remark("checks.unprobed", invariant.name))];
+
+  return [
+    ...unsettled.flatMap(remarksOn),
+    ...aborted.map(({ invariant }) => remark("checks.unprobed", invariant.name)),
+  ];
 }
+
+const needsMoreTrials = (trials: Trials): boolean =>
+  !trials.hasRejected || suspectedSpots(trials).length + unlistedFields(trials).length > 0;
 
 /** At most one. A missing field comes first, because it is the most specific cause. */
 function remarksOn(trials: Trials): Remark[] {
   const { invariant, fields, hasRejected, isConclusive } = trials;
   const isConfirmed = (spot: BlindSpot): boolean => {
     if (spot.type === "unlisted") return true;
+
     // The remark on a check that cannot fail already names an event's missing field.
-    if (spot.type === "absent") return spot.event === undefined || hasRejected || !isConclusive;
-    if (!hasRejected || spot.type === "filter") return hasRejected;
+    const cannotFail = isConclusive && !hasRejected;
+    if (spot.type === "absent") return spot.event === undefined || !cannotFail;
+
+    if (!hasRejected) return false;
+    if (spot.type === "filter") return true;
+
     const renamed = trials.with(rejectingOnlyWith(invariant, spot));
     attempt(BATCH_LIMIT_MS, () => withoutMachine(() => renamed.run(WORD_TRIALS)));
     return renamed.hasRejected;
   };
+
   const spot = suspectedSpots(trials).find(isConfirmed);
   if (spot !== undefined) return [remark("checks.blindSpot", invariant.name, { spot })];
   return isConclusive && !hasRejected ? [remark("checks.cannotFail", invariant.name, { fields })] : [];
