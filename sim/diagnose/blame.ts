@@ -1,4 +1,8 @@
-/** Which fault a failure depends on, decided by running the scenario again without it. */
+/**
+ * Decides which fault a failure depends on, by running the scenario again without it. The suspect is removed first. If
+ * the failure remains, all faults are removed, and then each of a few other faults, the latest first. A fault is
+ * `harmless` if the failure also occurs without it.
+ */
 import {
   firstFailing,
   MAX_FAULT_FREE_EVENTS,
@@ -44,12 +48,14 @@ export async function blameFor(
   rerun: Rerun | undefined,
 ): Promise<Blame> {
   const blame = await blameInRun(trouble, suspect, result, rerun);
-  // An outage at another time is not this one.
-  if (rerun === undefined || blame.type === "none" || blame.type === "untested" || trouble.kind === "wait")
-    return blame;
+  if (rerun === undefined || blame.type === "none" || blame.type === "untested") return blame;
+  // An outage in another run would be a different outage.
+  if (trouble.kind === "wait") return blame;
+
+  // This run needs its faults. Look for a fault-free run that fails too, with another seed or simultaneous operations.
   // A step's `returns` presumes the script's order: any protocol may miss a write that starts with the read.
-  const together = trouble.name === "returns" ? [] : simultaneousRuns(rerun.scenario);
-  const runs = [...together, ...reseededRuns(rerun.scenario).slice(1)];
+  const simultaneous = trouble.name === "returns" ? [] : simultaneousRuns(rerun.scenario);
+  const runs = [...simultaneous, ...reseededRuns(rerun.scenario).slice(1)];
   const affordable = runs.slice(0, Math.floor(MAX_FAULT_FREE_EVENTS / result.events));
   const faultFree = await firstFailing(affordable, async ({ data }) => ({
     isFailed: await rerun.recursIn(data, trouble, result),
@@ -58,6 +64,7 @@ export async function blameFor(
   return faultFree === undefined ? blame : { ...blame, type: "likelier", faultFree };
 }
 
+/** Reruns with the run's own seed only. */
 async function blameInRun(
   trouble: Trouble,
   suspect: FaultResult,
@@ -66,35 +73,49 @@ async function blameInRun(
 ): Promise<Blame> {
   const untested: Blame = { type: "untested", fault: suspect, harmless: [] };
   if (rerun === undefined || rerun.scenario.world.schedule !== undefined) return untested;
+
   const repairs = rerun.faults.flatMap(({ spans }) => spans).filter(({ isRepair }) => isRepair);
   const faults = result.faults.filter((_, at) => !repairs.some(({ index }) => index === at));
   const later = laterFaults(trouble, faults);
-  const without = (fault: FaultResult) =>
+  const rerunWithout = (fault: FaultResult) =>
     rerun.remainsWith(rerun.faultsWithout([fault, ...later], result), trouble, result);
-  const others = faults.filter((one) => one !== suspect && one.did && one.fromNs <= (trouble.atNs ?? Infinity));
-  const candidates = others.toReversed().slice(0, MOST_SUSPECTS);
-  const needed = async (fault: FaultResult, harmless: readonly FaultResult[]): Promise<Blame> => {
+  const preceding = faults.filter((fault) => fault.did && fault.fromNs <= (trouble.atNs ?? Infinity));
+  const candidates = preceding
+    .filter((fault) => fault !== suspect)
+    .reverse()
+    .slice(0, MOST_SUSPECTS);
+
+  const blameOn = async (fault: FaultResult, harmless: readonly FaultResult[]): Promise<Blame> => {
     const alsoNeeded: FaultResult[] = [];
     // Removing any fault moves an outage, so only the first suspect counts there.
-    for (const other of trouble.kind === "wait" ? [] : candidates.slice(candidates.indexOf(fault) + 1))
-      if ((await without(other)).outcome === "gone") alsoNeeded.push(other);
+    const remaining = trouble.kind === "wait" ? [] : candidates.slice(candidates.indexOf(fault) + 1);
+    for (const other of remaining) {
+      const { outcome } = await rerunWithout(other);
+      if (outcome === "gone") alsoNeeded.push(other);
+    }
     return { type: "needed", fault, harmless, alsoNeeded };
   };
-  const first = await without(suspect);
-  if (isPrevented(first)) return needed(suspect, []);
-  if (!occurs(first)) return untested;
-  const isOnly = rerun.faultsWithout([suspect, ...later], result).length === 0;
-  const faultFree = isOnly ? first : await rerun.remainsWith([], trouble, result);
+
+  const withoutSuspect = await rerunWithout(suspect);
+  if (isPrevented(withoutSuspect)) return blameOn(suspect, []);
+  if (!occurs(withoutSuspect)) return untested;
+
+  const isOnlyFault = rerun.faultsWithout([suspect, ...later], result).length === 0;
+  const faultFree = isOnlyFault ? withoutSuspect : await rerun.remainsWith([], trouble, result);
   if (occurs(faultFree)) return { type: "none", harmless: result.faults };
+
   const harmless = [suspect];
   for (const fault of candidates) {
-    const remains = await without(fault);
-    if (isPrevented(remains)) return needed(fault, harmless);
+    const remains = await rerunWithout(fault);
+    if (isPrevented(remains)) return blameOn(fault, harmless);
     if (occurs(remains)) harmless.push(fault);
   }
   return isPrevented(faultFree) ? { type: "several", fault: suspect, harmless: [] } : untested;
 }
 
-/** Faults that start after a violation could cause another one, which would clear the fault that caused the first. */
+/**
+ * The faults that start after a violation. Each rerun leaves them out, because they could cause another violation,
+ * which would wrongly clear the fault that caused the first.
+ */
 const laterFaults = ({ kind, atNs = Infinity }: Trouble, faults: readonly FaultResult[]): FaultResult[] =>
   kind === "violation" || kind === "level" ? faults.filter(({ fromNs }) => fromNs > atNs) : [];

@@ -30,7 +30,7 @@ export class Rerun {
   }
 
   faultsWithout(removed: readonly FaultResult[], { faults, services }: RunResult): FaultConfig[] {
-    const spans = this.faults.flatMap((one) => one.spans).filter(({ index }) => removed.includes(faults[index]!));
+    const spans = this.faults.flatMap((listed) => listed.spans).filter(({ index }) => removed.includes(faults[index]!));
     return withoutFaults(this.faults, spans, services?.delayNs);
   }
 
@@ -61,8 +61,9 @@ export class Rerun {
     const outcome = await this.#run(scenario, options);
     if (outcome === undefined) return { outcome: "unknown", detail: "interrupted" };
     const first = before.outages?.[0];
-    if (trouble.kind !== "wait" || first === undefined || outcome.result.givenUp !== undefined)
+    if (trouble.kind !== "wait" || first === undefined || outcome.result.givenUp !== undefined) {
       return remainsIn(outcome, trouble, before);
+    }
     // The post-mortem is about the first outage, and other faults may cause later ones.
     const overlapNs = (outcome.result.outages ?? []).reduce(
       (sum, { fromNs, untilNs }) =>

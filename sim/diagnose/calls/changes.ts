@@ -19,22 +19,29 @@ export const changedFields = (before: State, after: State): string[] =>
 export function stateChanges(before: unknown, after: unknown, path: readonly string[] = []): StateChange[] {
   if (equal(before, after)) return [];
   if (before instanceof Log && after instanceof Log) return logChanges(before, after, path.join("."));
-  if (before instanceof SortedMap && after instanceof SortedMap)
-    return after.changes(before).flatMap((one) => stateChanges(one.before, one.after, [...path, String(one.key)]));
-  if (isPlainRecord(before) && isPlainRecord(after) && path.length < DEEPEST)
+  if (before instanceof SortedMap && after instanceof SortedMap) {
+    return after
+      .changes(before)
+      .flatMap((change) => stateChanges(change.before, change.after, [...path, String(change.key)]));
+  }
+  if (isPlainRecord(before) && isPlainRecord(after) && path.length < DEEPEST) {
     return changedFields(before, after).flatMap((key) => stateChanges(before[key], after[key], [...path, key]));
+  }
   return [{ path: path.join("."), before, after }];
 }
 
 /** Entries are numbered from 1, as in the state panel. */
 function logChanges(before: Log<unknown>, after: Log<unknown>, path: string): StateChange[] {
   const changes: StateChange[] = [];
-  if (before.base !== after.base)
+  if (before.base !== after.base) {
     changes.push({ path: `${path}, compacted entries`, before: before.base, after: after.base });
+  }
   const entry = (log: Log<unknown>, at: number) => (at < log.base ? undefined : log.at(at));
-  for (let at = Math.max(after.base, after.commonPrefix(before)); at < Math.max(before.length, after.length); at += 1)
-    if (!equal(entry(before, at), entry(after, at)))
+  for (let at = Math.max(after.base, after.commonPrefix(before)); at < Math.max(before.length, after.length); at += 1) {
+    if (!equal(entry(before, at), entry(after, at))) {
       changes.push({ path: `${path} #${at + 1}`, before: entry(before, at), after: entry(after, at) });
+    }
+  }
   return changes;
 }
 

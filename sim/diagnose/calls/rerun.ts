@@ -50,8 +50,9 @@ export class HandlerRerun {
     const { events, stepper } = this.#position.world;
     const { everyEvents, most } = CHECKPOINTS;
     if (stepper !== undefined || event - events > everyEvents * most) return;
-    if (events >= (this.#checkpoints.at(-1)?.world.events ?? 0) + everyEvents)
+    if (events >= (this.#checkpoints.at(-1)?.world.events ?? 0) + everyEvents) {
       this.#checkpoints = [...this.#checkpoints, this.#resume(this.#position)].slice(-most);
+    }
   }
 
   #resume(from: Position | undefined): Position {

@@ -1,4 +1,7 @@
-/** A handler's call in words: the protocol's own sentence if it has one, and otherwise what it changed and sent. */
+/**
+ * Describes a handler's call in words. It uses the protocol's own sentence if `sentences` has one, and otherwise
+ * says what the call changed and sent: "n2 receives Vote from n1. It changes votes, and sends Append to n1 and n3."
+ */
 import { describeCall } from "../../explain/event.ts";
 import { shorten } from "../../text/shorten.ts";
 import { countOf, formatDuration } from "../../text/units.ts";
@@ -12,15 +15,16 @@ const MOST_NAMED = 3;
 const LONGEST_FIELDS = 80;
 const OUTPUTS = ["send", "reply", "forward", "ask", "complete", "invoke", "disk.append", "disk.truncate"];
 
+/** The arguments of each of a call's effects with this method. */
 const argsOf = ({ effects }: HandlerCall, wanted: string) =>
   effects.filter(({ method }) => method === wanted).map(({ args }) => args);
 const codeOf = (protocol: AnyProtocol, part: string | undefined): AnyProtocol =>
   protocol.parts?.[part ?? ""] ?? protocol;
 
-/** A variant may have changed the state or the messages that inherited wording expects. */
-function attempt<Result>(word: () => Result): Result | undefined {
+/** Undefined if it throws. A variant may have changed the state or the messages that its inherited wording expects. */
+function attempt<Result>(describe: () => Result): Result | undefined {
   try {
-    return word();
+    return describe();
   } catch {
     return undefined;
   }
@@ -33,20 +37,23 @@ export function grantOf(protocol: AnyProtocol, name: string, message: unknown): 
 
 export function sentenceOf(call: HandlerCall, protocol: AnyProtocol): string {
   if (call.thrown !== undefined) return `${openingOf(call)}, and crashes: ${call.name} threw ${call.thrown}.`;
-  const sentences: Sentences = (!call.isClient && codeOf(protocol, call.part).sentences) || {};
+
+  const code = codeOf(protocol, call.part);
+  const sentences: Sentences = call.isClient ? {} : (code.sentences ?? {});
   const step = handledOf(call);
-  const own = attempt(() => ownSentence(sentences, step, call));
-  const consequences = (call.hook !== "onStart" && attempt(() => sentences.consequences?.(step))) || [];
-  const reported = own || sentences.consequences ? [] : meaningsOf(call, codeOf(protocol, call.part));
-  const text = [own || plainSentence(call, step), ...reported, ...consequences, repliesOf(call)]
-    .filter(Boolean)
-    .join(" ");
+  const declared = attempt(() => ownSentence(sentences, step, call));
+  const consequences = call.hook === "onStart" ? undefined : attempt(() => sentences.consequences?.(step));
+  const events = declared || sentences.consequences ? [] : meaningsOf(call, code);
+
+  const parts = [declared || plainSentence(call, step), ...events, ...(consequences || []), repliesOf(call)];
+  const text = parts.filter(Boolean).join(" ");
   return call.part === undefined ? text : `In ${call.part}, ${text}`;
 }
 
 export const hasSentences = ({ isClient, part }: HandlerCall, protocol: AnyProtocol): boolean =>
   !isClient && codeOf(protocol, part).sentences !== undefined;
 
+/** The protocol's sentence for this handler, if it has one. */
 export function ownSentence(sentences: Sentences, step: Handled, { hook, entry, input }: HandlerCall): Sentence {
   if (hook === "onMessage") return sentences.onMessage?.[entry]?.(step, input[0], input[1]);
   if (hook === "onTimer") return sentences.onTimer?.[entry]?.(step, input[0]);
@@ -54,6 +61,7 @@ export function ownSentence(sentences: Sentences, step: Handled, { hook, entry, 
   return hook === "onSynced" || hook === "onStart" ? sentences[hook]?.(step) : undefined;
 }
 
+/** The view of a call that a protocol's sentences are given. */
 export function handledOf(call: HandlerCall): Handled {
   const { node, nodes, options, before, after, effects } = call;
   const sends = (type: string) => argsOf(call, "send").filter(([, message]) => message.type === type);
@@ -103,21 +111,30 @@ function openingOf({ node, hook, entry, input: [first, second] }: HandlerCall): 
   }
 }
 
+/** For a handler without a sentence: its input, the fields that it changed, and its outputs. */
 function plainSentence(call: HandlerCall, step: Handled): string {
   if (step.isIgnored) return `${openingOf(call)}. Its state does not change.`;
+
   const fields = changedFields(call.before, call.after);
-  const rest = `${fields.length - MOST_NAMED} more fields`;
   const types = new Set(argsOf(call, "send").map(([, { type }]) => type));
-  const others = call.effects.filter(({ method }) => OUTPUTS.includes(method) && !["send", "reply"].includes(method));
+  const otherOutputs = call.effects.filter(
+    ({ method }) => OUTPUTS.includes(method) && !["send", "reply"].includes(method),
+  );
+
+  const actions: string[] = [];
+  const hasManyFields = fields.length > MOST_NAMED + 1;
   // A long list of internal fields says less than what the handler sent.
-  const omitsFields = fields.length > MOST_NAMED + 1 && types.size + others.length > 0;
-  const actions = [
-    ...(fields.length === 0 || omitsFields
-      ? []
-      : [`changes ${listOf(fields.length > MOST_NAMED + 1 ? [...fields.slice(0, MOST_NAMED), rest] : fields)}`]),
-    ...[...types].map((type) => `sends ${type} to ${step.to(type)}`),
-    ...[...new Set(others.map(({ method, args }) => EFFECTS[method]!(...args)))].slice(0, MOST_NAMED),
-  ];
+  const omitsFields = hasManyFields && types.size + otherOutputs.length > 0;
+  if (fields.length > 0 && !omitsFields) {
+    const named = hasManyFields
+      ? [...fields.slice(0, MOST_NAMED), `${fields.length - MOST_NAMED} more fields`]
+      : fields;
+    actions.push(`changes ${listOf(named)}`);
+  }
+  for (const type of types) actions.push(`sends ${type} to ${step.to(type)}`);
+  const outputTexts = new Set(otherOutputs.map(({ method, args }) => EFFECTS[method]!(...args)));
+  actions.push(...[...outputTexts].slice(0, MOST_NAMED));
+
   const last = actions.pop();
   if (last === undefined) return `${openingOf(call)}.`;
   return `${openingOf(call)}. It ${actions.length === 0 ? "" : `${actions.join(", ")}, and `}${last}.`;
@@ -127,7 +144,9 @@ function plainSentence(call: HandlerCall, step: Handled): string {
 function meaningsOf(call: HandlerCall, { events = {} }: AnyProtocol): string[] {
   const emitted = new Map(argsOf(call, "emit").map(([name, fields]) => [name, fields]));
   return [...emitted].slice(0, MOST_NAMED - 1).map(([name, fields]) => {
-    const meaning = /^.*?(?=\.(\s|$))/.exec(Object.hasOwn(events, name) ? events[name]! : "")?.[0];
+    const description = Object.hasOwn(events, name) ? events[name]! : "";
+    // Its first sentence, without the full stop.
+    const meaning = /^.*?(?=\.(\s|$))/.exec(description)?.[0];
     const values = shorten(describeFields(readable(fields), [], ", "), LONGEST_FIELDS);
     return `${meaning ?? `It emits ${name}`}${values === "" ? "" : ` (${values})`}.`;
   });
@@ -162,7 +181,7 @@ const EFFECTS: { readonly [method: string]: (...args: any[]) => string } = {
   "disk.sync": () => "starts a disk sync",
 };
 
-/** In order. Equal messages are listed once, with all their receivers. */
+/** Describes each of a call's effects, in order. Equal messages are listed once, with all their receivers. */
 export function effectTexts(call: HandlerCall, protocol: AnyProtocol): string[] {
   const { words, sometimes } = codeOf(protocol, call.part);
   const receivers = new Map<string, string[]>();

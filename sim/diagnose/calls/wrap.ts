@@ -1,4 +1,7 @@
-/** A protocol whose handlers are all called through one function, including those of its parts, versions and clients. */
+/**
+ * A protocol whose handlers are all called through one function, including those of its parts, versions and
+ * clients.
+ */
 import type { AnyProtocol } from "../../protocol.ts";
 
 type Fields = { readonly [name: string]: unknown };
@@ -35,10 +38,12 @@ export function wrapHandlers(protocol: AnyProtocol, around: Around): AnyProtocol
 
 function wrapAll(owner: Fields, around: Around, scope: Scope): Fields {
   const wrapped: { [name: string]: unknown } = { ...owner };
-  for (const hook of SINGLE)
+  for (const hook of SINGLE) {
     if (hook in owner) wrapped[hook] = wrap({ ...scope, hook, entry: "" }, owner[hook], owner, around);
-  for (const hook of TABLES)
+  }
+  for (const hook of TABLES) {
     if (owner[hook] !== undefined) wrapped[hook] = wrapTable(hook, owner[hook] as Fields, around, scope);
+  }
   const { client, parts, versions } = owner as { readonly [name: string]: Fields | undefined };
   if (client !== undefined) wrapped["client"] = wrapAll(client, around, { ...scope, isClient: true });
   if (versions !== undefined) wrapped["versions"] = mapValues(versions, (version) => wrapAll(version, around, scope));
@@ -50,8 +55,9 @@ function wrapAll(owner: Fields, around: Around, scope: Scope): Fields {
 function wrapTable(hook: string, handlers: Fields, around: Around, scope: Scope): Fields {
   const known = new Map<string, unknown>();
   const get = (_: unknown, entry: string): unknown => {
-    if (!known.has(entry))
+    if (!known.has(entry)) {
       known.set(entry, wrap({ ...scope, hook, entry: String(entry) }, handlers[entry], undefined, around));
+    }
     return known.get(entry);
   };
   return new Proxy<Fields>({ ...handlers }, { get });

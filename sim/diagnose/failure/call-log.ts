@@ -47,17 +47,20 @@ export function callLogOf(
   const events = new EventLookup(trace, 16);
   const from = firstAt(sinceNs, events);
   const end = firstAt(untilNs + 1, events);
+
   // A first rerun records nothing. It confirms the digest, and measures the states.
   const rerun = (options: Partial<Parameters<typeof record>[1]>) =>
     withoutConsole(() => record(scenario, { maxSteps: STEPS_PER_EVENT * (events.count + 1_000), guard, ...options }));
   const { result, world } = rerun({ from: Infinity, run: { purpose: "report", returnsHistory: false, write() {} } });
   if (result.digest !== trace.footer.digest) return undefined;
+
   const until = Math.min(end, from + windowOf(world));
   // A restart is compared with the node's last call, which may be earlier.
   const { calls } = rerun({ from: from - windowOf(world), until: until + 1 });
   const slice = new Slice(calls, events);
   const messages = new Messages(events, slice, from, until + windowOf(world));
   const wording = { protocol: scenario.protocol, events, slice, messages, positions: new Map() };
+
   const byEvent = new Map<number, (LoggedCall & { node: string })[]>();
   for (const call of calls.filter(({ event }) => event >= from && event < until)) {
     const text = inputText(call, wording).slice(call.node.length + 1);
@@ -81,7 +84,9 @@ function stepsOf({ config: { schedule = [] }, stepper }: World): CallLog["steps"
     const obstacle = stepper!.obstacles.get(index);
     const details = [
       ...(obstacle === undefined ? [] : [`not possible: ${obstacleText(obstacle, step)}`]),
-      ...stepper!.failedAssertions.filter((one) => one.index === index).map((one) => `failed: ${assertionText(one)}`),
+      ...stepper!.failedAssertions
+        .filter((assertion) => assertion.index === index)
+        .map((assertion) => `failed: ${assertionText(assertion)}`),
     ];
     return { timeNs: (index + 1) * STEP_NS, text: `step ${index + 1}, ${writtenStep(step)}`, details };
   });

@@ -32,7 +32,7 @@ export class SourceLines {
   ofFunction(text: string, name: string, code: unknown): SourceLine | undefined {
     if (typeof code !== "function") return undefined;
     const source = sourceOf(code);
-    const before = [`${name}: `, `${name} = `, ""].find((one) => text.includes(one + source));
+    const before = [`${name}: `, `${name} = `, ""].find((prefix) => text.includes(prefix + source));
     if (before === undefined || (before === "" && text.indexOf(source) !== text.lastIndexOf(source))) return undefined;
     const lines = text.slice(0, text.indexOf(before + source) + before.length).split("\n");
     return this.#resolve("splitbrain:bundle", lines.length, lines.at(-1)!.length + 1);

@@ -1,4 +1,7 @@
-/** More capacity as a remedy for overload: cores, bandwidth, consumers, workers, shorter service times and fewer retries. */
+/**
+ * More capacity as a remedy for overload. Each resource is a set of overrides that multiplies one kind of capacity by a
+ * factor: cores, bandwidth, consumers or workers. Service times and retry budgets are divided by it instead.
+ */
 import { readData } from "../../campaign/shrink/data.ts";
 import { formatTime } from "../../explain/index.ts";
 import type { Shape } from "../../protocol.ts";
@@ -27,38 +30,41 @@ export function capacityScalings(loaded: Rerunnable): Scaling[] {
   }));
 }
 
+/** The resources that this scenario has, in the order in which they are tried. */
 function resourcesOf(scenario: Scenario): Resource[] {
   const { cpu, network } = scenario.world;
   const hasCpu = readData(scenario.source)["cpu"] !== undefined;
   const counts = [
-    ...consumers(scenario),
-    ...options(scenario, "integer", IS_PARALLELISM, (value, factor) => String(value * factor)),
+    ...consumerResources(scenario),
+    ...optionResources(scenario, "integer", IS_PARALLELISM, (value, factor) => String(value * factor)),
   ];
   const together: Resource = (factor) => [
     ...counts.flatMap((resource) => resource(factor)),
     ...keysFor(scenario, factor),
   ];
-  const resources: (Resource | false)[] = [
-    retryBudget(scenario),
-    hasCpu && ((factor) => [{ path: "cpu.cores", value: String(cpu.cores * factor) }]),
-    ...(["bandwidth", "nodeBandwidth"] as const).map(
-      (key): Resource | false =>
-        network[key] !== undefined &&
-        ((factor) => [{ path: `network.${key}`, value: `${(8 * network[key]! * factor) / 1e6}Mbps` }]),
+
+  const resources = retryBudget(scenario);
+  if (hasCpu) resources.push((factor) => [{ path: "cpu.cores", value: String(cpu.cores * factor) }]);
+  for (const key of ["bandwidth", "nodeBandwidth"] as const) {
+    const bytesPerSecond = network[key];
+    if (bytesPerSecond === undefined) continue;
+    resources.push((factor) => [{ path: `network.${key}`, value: `${(8 * bytesPerSecond * factor) / 1e6}Mbps` }]);
+  }
+  resources.push(
+    ...optionResources(scenario, "duration", IS_SERVICE_TIME, (value, factor) =>
+      formatTime(Math.round(value / factor)),
     ),
-    ...options(scenario, "duration", IS_SERVICE_TIME, (value, factor) => formatTime(Math.round(value / factor))),
-    // More consumers may need more partitions.
-    counts.length > 1 && together,
-    ...counts,
-  ];
-  return resources.filter((resource) => resource !== false);
+  );
+  // More consumers may need more partitions.
+  if (counts.length > 1) resources.push(together);
+  return [...resources, ...counts];
 }
 
 /** More partitions need more keys to fill them. A skewed distribution would change with the number of keys. */
 function keysFor({ world: { options: chosen, workload } }: Scenario, factor: number): ReturnType<Resource> {
   const { count, distribution } = workload.keys;
-  if (typeof chosen["partitions"] !== "number" || distribution.type !== "uniform" || workload.script !== undefined)
-    return [];
+  const hasUniformKeys = distribution.type === "uniform" && workload.script === undefined;
+  if (typeof chosen["partitions"] !== "number" || !hasUniformKeys) return [];
   return [
     { path: "workload.keys", value: `{ count: ${count * factor} }`, label: `workload.keys.count=${count * factor}` },
   ];
@@ -66,59 +72,67 @@ function keysFor({ world: { options: chosen, workload } }: Scenario, factor: num
 
 type Shapes = { readonly [name: string]: Shape };
 
-/** An architecture has its options under the names of its services and models. */
+/** Lists the options with their paths. An architecture has them under the names of its services and models. */
 function optionsOf({ protocol, world }: Scenario) {
-  const listed = (prefix: string, shapes: Shapes, values: any) =>
+  const entriesOf = (prefix: string, shapes: Shapes, values: any) =>
     Object.entries(shapes).map(([option, shape]) => ({
       path: `${prefix}.${option}`,
       option,
       shape,
       value: values[option],
     }));
+
   const shapes = (protocol.options ?? {}) as Shapes;
-  if (architectureOf(protocol) === undefined) return listed("options", shapes, world.options);
+  if (architectureOf(protocol) === undefined) return entriesOf("options", shapes, world.options);
   return Object.entries(shapes).flatMap(([name, shape]) =>
-    shape.type === "fields" ? listed(`options.${name}`, shape.fields, world.options[name]) : [],
+    shape.type === "fields" ? entriesOf(`options.${name}`, shape.fields, world.options[name]) : [],
   );
 }
 
-/** For the services of an architecture that retry without a limit: a budget of 80% divided by the factor. */
-function retryBudget({ protocol, world }: Scenario): Resource | false {
+/** For the services of an architecture that retry without a budget: a budget of 80% divided by the factor. */
+function retryBudget({ protocol, world }: Scenario): Resource[] {
   const services = architectureOf(protocol)?.layout.boxes.filter(({ kind }) => kind === "service") ?? [];
   const unlimited = services.filter(({ name }) => {
     const { attempts, budget } = world.options[name] as { attempts: number; budget?: number };
     return attempts > 1 && budget === undefined;
   });
-  return (
-    unlimited.length > 0 &&
-    ((factor) => unlimited.map(({ name }) => ({ path: `options.${name}.budget`, value: `${80 / factor}%` })))
-  );
+  if (unlimited.length === 0) return [];
+  return [(factor) => unlimited.map(({ name }) => ({ path: `options.${name}.budget`, value: `${80 / factor}%` }))];
 }
 
-/** `scaled` is applied to a number, or to both ends of a range. */
-function options(
+/**
+ * A resource for each non-zero option of this type and name. `scaled` is applied to a number, or to both ends of a
+ * range.
+ */
+function optionResources(
   scenario: Scenario,
   type: "integer" | "duration",
   name: RegExp,
   scaled: (value: number, factor: number) => string,
 ): Resource[] {
   return optionsOf(scenario).flatMap(({ path, option, shape, value }): Resource[] => {
+    if (!shape.type.startsWith(type) || !name.test(option)) return [];
     // A limit on the requests in flight on one connection is not a number of connections.
-    if (!shape.type.startsWith(type) || !name.test(option) || /Per[A-Z]/.test(option)) return [];
-    const ends = [...new Set([value ?? 0].flat() as number[])];
-    if (ends.every((end) => end === 0)) return [];
-    return [(factor) => [{ path, value: ends.map((end) => scaled(end, factor)).join("..") }]];
+    if (/Per[A-Z]/.test(option)) return [];
+
+    const bounds = [...new Set([value ?? 0].flat() as number[])];
+    if (bounds.every((end) => end === 0)) return [];
+    return [(factor) => [{ path, value: bounds.map((end) => scaled(end, factor)).join("..") }]];
   });
 }
 
-/** The kinds of client that invoke none of the workload's operations, and so add no load. */
-function consumers({ protocol, world: { workload } }: Scenario): Resource[] {
+/**
+ * A resource for each kind of client that invokes none of the workload's operations, so that more of them add no
+ * load.
+ */
+function consumerResources({ protocol, world: { workload } }: Scenario): Resource[] {
   const counts: { [kind: string]: number } = {};
-  for (const [kind, { final }] of Object.entries(kindsOf(protocol)))
-    if (final !== true)
-      counts[kind] = (workload.members ?? []).filter(
-        ({ name, joins }) => !joins && kindOf(protocol, name) === kind,
-      ).length;
+  for (const [kind, { final }] of Object.entries(kindsOf(protocol))) {
+    if (final === true) continue;
+    const initial = (workload.members ?? []).filter(({ name, joins }) => !joins && kindOf(protocol, name) === kind);
+    counts[kind] = initial.length;
+  }
+
   return Object.entries(counts)
     .filter(([kind, count]) => count > 0 && kindsOf(protocol)[kind]?.operations.length === 0)
     .map(([kind, count]) => (factor) => [

@@ -1,6 +1,6 @@
 /**
- * Confirms a remedy on other seeds. Any change shifts a run's timing, so one passing run shows little; and passing seeds
- * show nothing unless the unchanged scenario fails on them.
+ * Confirms a remedy on other seeds. Any change shifts a run's timing, so one passing run shows little; and passing
+ * seeds show nothing unless the unchanged scenario fails on them.
  */
 import { cameAgain, type Remains } from "../../campaign/hunt/trouble.ts";
 import { countOf } from "../../explain/index.ts";
@@ -9,7 +9,7 @@ import { tryUnchanged, tryWithSeed } from "./reseeded.ts";
 import type { Effect, Trials } from "./trial.ts";
 
 const LEAST_SEEDS = 20;
-/** If a change made no difference, so many failures would all fall to the unchanged scenario less than once in 100 times. */
+/** If a change made no difference, the probability that so many failures all occur without it is below 1%. */
 const LEAST_FAILURES = 7;
 
 export const CONFIRMATION = `A change is confirmed by ${LEAST_SEEDS} or more seeds, at least ${LEAST_FAILURES} of which fail without it`;
@@ -60,27 +60,28 @@ export async function confirm(
   runs: number,
 ): Promise<Remedy[] | "interrupted"> {
   const remedies = new Map(
-    candidates.map((one): [Candidate, Remedy] => [
-      one,
+    candidates.map((candidate): [Candidate, Remedy] => [
+      candidate,
       {
-        what: one.what,
-        ...(one.removesFault && { removesFault: true }),
-        ...(one.cost !== undefined && { cost: one.cost }),
-        ...(one.advice !== undefined && { advice: one.advice }),
-        ...one.remains,
+        what: candidate.what,
+        ...(candidate.removesFault && { removesFault: true }),
+        ...(candidate.cost !== undefined && { cost: candidate.cost }),
+        ...(candidate.advice !== undefined && { advice: candidate.advice }),
+        ...candidate.remains,
         seeds: 1,
         failingSeeds: 1,
       },
     ]),
   );
+
   const original = trials.loaded.scenario;
-  let open = candidates.filter(({ remains }) => remains.outcome === "gone");
-  for (let seed = 1, left = runs; open.length > 0 && left > open.length; seed += 1) {
+  let unsettled = candidates.filter(({ remains }) => remains.outcome === "gone");
+  for (let seed = 1, runsLeft = runs; unsettled.length > 0 && runsLeft > unsettled.length; seed += 1) {
     if (seed === original.world.seed) continue;
-    left -= open.length + 1;
+    runsLeft -= unsettled.length + 1;
     const unchanged = await tryUnchanged(seed, trials);
     if (unchanged === "interrupted") return unchanged;
-    for (const candidate of open) {
+    for (const candidate of unsettled) {
       const remains = await tryWithSeed(candidate.scenario, seed, trials);
       if (remains === "interrupted") return remains;
       remedies.set(
@@ -88,9 +89,12 @@ export async function confirm(
         withSeed(remedies.get(candidate) as Remedy, seed, remains, cameAgain(unchanged) === true),
       );
     }
-    open = open.filter((one) => remedies.get(one)?.outcome === "gone" && !isConfirmed(remedies.get(one) as Remedy));
+    unsettled = unsettled.filter((candidate) => {
+      const remedy = remedies.get(candidate)!;
+      return remedy.outcome === "gone" && !isConfirmed(remedy);
+    });
   }
-  return [...remedies.values()].map((one) => concluded(one, trials));
+  return [...remedies.values()].map((remedy) => concluded(remedy, trials));
 }
 
 const clause = (sentence: string): string => sentence.replace(/\.$/, "");
@@ -113,8 +117,8 @@ function concluded(remedy: Remedy, { trouble }: Trials): Remedy {
   const { outcome, detail, seeds, failingSeeds } = remedy;
   if (outcome !== "gone") return remedy;
   if (seeds === 1) return { ...remedy, outcome: "unconfirmed", detail: `${clause(detail)}, but only 1 seed was tried` };
-  const [one, many] = trouble.kind === "wait" ? ["has the outage", "have the outage"] : ["fails", "fail"];
-  const failures = `${failingSeeds} of ${countOf(seeds, "seed")} ${failingSeeds === 1 ? one : many}`;
+  const [singular, plural] = trouble.kind === "wait" ? ["has the outage", "have the outage"] : ["fails", "fail"];
+  const failures = `${failingSeeds} of ${countOf(seeds, "seed")} ${failingSeeds === 1 ? singular : plural}`;
   return {
     ...remedy,
     outcome: isConfirmed(remedy) ? "gone" : "unconfirmed",

@@ -32,7 +32,7 @@ export async function scaledCandidates(
   const helpful = new Set<Scaling>();
   let used = 0;
   for (const scaling of scalings) {
-    if (scaling.combines?.some((one) => helpful.has(one))) continue;
+    if (scaling.combines?.some((single) => helpful.has(single))) continue;
     let last: Candidate | undefined;
     for (const factor of FACTORS) {
       const change = used < runs ? await scaling.by(factor) : undefined;

@@ -21,23 +21,29 @@ export function toleranceScalings(scenario: Scenario): Scaling[] {
   const singles = names
     .map((name) => limits.filter(({ path }) => path.at(-1) === name))
     .map((group): Scaling => ({ by: (factor) => raised(scenario, group, factor) }));
-  const all: Scaling = { by: (factor) => raised(scenario, limits, factor), combines: singles };
-  return singles.length > 1 ? [...singles, all] : singles;
+  const combined: Scaling = { by: (factor) => raised(scenario, limits, factor), combines: singles };
+  return singles.length > 1 ? [...singles, combined] : singles;
 }
 
 /** Those that are set. 0 means unlimited. */
 function limitsIn(shape: Shape, value: unknown, path: readonly string[]): Limit[] {
   if (shape.type === "either") return limitsIn(shape.map, value, path);
-  if (typeof value === "number" && value > 0 && "tolerance" in shape && shape.tolerance === true)
+  if (typeof value === "number" && value > 0 && "tolerance" in shape && shape.tolerance === true) {
     return [{ path, value, isDuration: shape.type === "duration" }];
+  }
   return Object.entries(Object(value)).flatMap(([name, inner]) => {
-    const innerShape = shape.type === "map" ? shape.values : shape.type === "fields" ? shape.fields[name] : undefined;
+    let innerShape: Shape | undefined;
+    if (shape.type === "map") innerShape = shape.values;
+    else if (shape.type === "fields") innerShape = shape.fields[name];
     return innerShape === undefined ? [] : limitsIn(innerShape, inner, [...path, name]);
   });
 }
 
 function raised(scenario: Scenario, limits: readonly Limit[], factor: number): Change | undefined {
-  const options = limits.reduce((all, { path, value }) => withValue(all, path, value * factor), scenario.world.options);
+  const options = limits.reduce(
+    (changed, { path, value }) => withValue(changed, path, value * factor),
+    scenario.world.options,
+  );
   const world = { ...scenario.world, options };
   if (!hasValidOptions(scenario.protocol, world)) return undefined;
   const settings = limits.map(

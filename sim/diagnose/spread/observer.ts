@@ -14,7 +14,9 @@ export function observeSpread(run: Run): Observer | undefined {
       const spread = history && spreadOf(history, query);
       if (spread === undefined) return result;
       const missedWrite = `${spreadSentence(spread)}.`;
-      const expectations = result.expectations.map((one) => (one.name === "converged" ? { ...one, missedWrite } : one));
+      const expectations = result.expectations.map((expectation) =>
+        expectation.name === "converged" ? { ...expectation, missedWrite } : expectation,
+      );
       return { ...result, expectations };
     },
   };

@@ -1,4 +1,7 @@
-/** The one path in which two versions of a call differ. */
+/**
+ * Describes one difference between two versions of a handler's call: the failing code, and another version that was
+ * given the same input. For example, one `leaves commitIndex = 5`, and the other `leaves commitIndex = 3`.
+ */
 import { equal, Log, SortedMap } from "../../../protocol.ts";
 import type { Repeated } from "../../calls/repeat.ts";
 import { outputsOf, type HandlerEffect } from "./calls.ts";
@@ -9,87 +12,109 @@ import { effectText } from "./words.ts";
 import { writesBetween } from "./writes.ts";
 import { contains, isTable, nameOf, pathOf, type Entry } from "./entries.ts";
 
-/** What the failing code does, and what the other version does instead. One of them may do nothing. */
+/* oxlint-disable id-denylist -- `own` is a field of an exported type. */
+
+/** What the failing code does (`own`), and what the other version does instead. One of them may do nothing. */
 export interface Contrast {
   readonly own: string | undefined;
   readonly other: string | undefined;
 }
 
+/** A list whose text is at most this long is shown whole. */
 const SHORT_LIST = 24;
 /** For a path and its value, so that a suspect's sentence fits on one line. */
 const LONGEST_ENTRY = 56;
 
 /** Descends to the first entry that differs. Returns `path = value` for each side. */
-function firstDifference(path: string, name: string, one: unknown, other: unknown): string[] {
-  const sides: any[] = [one, other].map((value) => (value instanceof SortedMap ? value.toJSON() : value));
+function firstDifference(path: string, name: string, left: unknown, other: unknown): string[] {
+  const sides: any[] = [left, other].map((value) => (value instanceof SortedMap ? value.toJSON() : value));
   const isList = sides.every((value): boolean => Array.isArray(value) || value instanceof Log);
   if (isList && sides.some((value) => valueText(value).length > SHORT_LIST)) {
-    for (let at = Math.max(...sides.map(({ base = 0 }) => base)); sides.some(({ length }) => at < length); at += 1)
-      if (!equal(sides[0].at(at), sides[1].at(at)))
-        return firstDifference(`${path}[${at}]`, name, sides[0].at(at), sides[1].at(at));
+    // A compacted log has no entries below its base.
+    const firstIndex = Math.max(...sides.map(({ base = 0 }) => base));
+    for (let index = firstIndex; sides.some(({ length }) => index < length); index += 1) {
+      const [leftItem, otherItem] = sides.map((list) => list.at(index));
+      if (!equal(leftItem, otherItem)) return firstDifference(`${path}[${index}]`, name, leftItem, otherItem);
+    }
   }
+
   const keys = sides.every(isTable) ? Object.keys({ ...sides[0], ...sides[1] }) : [];
   const key = keys.find((field) => !equal(sides[0][field], sides[1][field]));
-  if (key !== undefined)
+  if (key !== undefined) {
     return firstDifference(path === "" ? key : `${path}.${key}`, key, sides[0][key], sides[1][key]);
+  }
+
   const room = Math.max(SHORT_LIST, LONGEST_ENTRY - path.length);
   return sides.map((value) => `${path} = ${briefText(value, name, room, new Set())}`);
 }
 
-const isSame = (one: HandlerEffect, other: HandlerEffect): boolean =>
-  one.method === other.method && equal(one.args, other.args);
+const isSame = (effect: HandlerEffect, other: HandlerEffect): boolean =>
+  effect.method === other.method && equal(effect.args, other.args);
 
-const onlyIn = (one: Repeated, other: Repeated): HandlerEffect[] =>
-  outputsOf(one).filter((effect) => !other.effects.some((made) => isSame(effect, made)));
+/** The outputs of one version that the other lacks. */
+const onlyIn = (version: Repeated, other: Repeated): HandlerEffect[] =>
+  outputsOf(version).filter((effect) => !other.effects.some((made) => isSame(effect, made)));
 
 const outputText = (effect: HandlerEffect): string =>
   effect.method === "send" ? `sends ${effect.args[1].type} to ${effect.args[0]}` : effectText(effect);
 
-function outputContrast(own: HandlerEffect, others: readonly HandlerEffect[]): Contrast {
-  const alike = others.filter(({ method, args }) => method === own.method && equal(args[0], own.args[0]));
-  const twin = alike.find(({ method, args }) => method === "send" && args[1].type === own.args[1].type);
-  if (twin === undefined) return { own: outputText(own), other: alike[0] && outputText(alike[0]) };
-  const [sent, correct] = firstDifference("", "", own.args[1], twin.args[1]);
-  return { own: `${outputText(own)} with ${sent}`, other: `sends ${correct}` };
+/** Contrasts an output with the most similar of `others`, which only the other version has. */
+function outputContrast(output: HandlerEffect, others: readonly HandlerEffect[]): Contrast {
+  const alike = others.filter(({ method, args }) => method === output.method && equal(args[0], output.args[0]));
+  const sameMessage = alike.find(({ method, args }) => method === "send" && args[1].type === output.args[1].type);
+  if (sameMessage === undefined) return { own: outputText(output), other: alike[0] && outputText(alike[0]) };
+  const [sent, correct] = firstDifference("", "", output.args[1], sameMessage.args[1]);
+  return { own: `${outputText(output)} with ${sent}`, other: `sends ${correct}` };
 }
 
-/** Prefers what the failure needs. Timers are not compared, because another delay only shifts the run. */
+/**
+ * Prefers a difference that the failure needs, and then a state entry to an output. Timers are not compared, because
+ * another delay only shifts the run.
+ */
 export function contrastOf(
-  one: Repeated,
+  failing: Repeated,
   other: Repeated,
   need?: Need,
   keys: readonly string[] = [],
   named = (entry: Entry): Entry => entry,
 ): Contrast | undefined {
-  const entries = writesBetween(other.after, one.after, new Set(keys));
-  const outputs = onlyIn(one, other);
-  const missing = onlyIn(other, one);
+  const entries = writesBetween(other.after, failing.after, new Set(keys));
+  const outputs = onlyIn(failing, other);
+  const missing = onlyIn(other, failing);
+
   const neededEntry = entries.find((entry) =>
     [...(need?.writes ?? [])].some((write) => contains(write, entry) || contains(entry, write)),
   );
   const neededOutput = outputs.find(
     (effect) => effect.method === "reply" || [...(need?.effects ?? [])].some((made) => isSame(effect, made)),
   );
+
   const entry = neededEntry ?? (neededOutput === undefined ? entries[0] : undefined);
   if (entry !== undefined) {
     const [left, correct] = firstDifference(pathOf(named(entry)), nameOf(entry), entry.after, entry.before);
     return { own: `leaves ${left}`, other: `leaves ${correct}` };
   }
+
   const output = neededOutput ?? outputs[0];
-  return output ? outputContrast(output, missing) : missing[0] && { own: undefined, other: outputText(missing[0]) };
+  if (output) return outputContrast(output, missing);
+  return missing[0] && { own: undefined, other: outputText(missing[0]) };
 }
 
+/** Identifies a timer effect by its method, name and data, without the delay. */
 const timerOf = ({ method, args }: HandlerEffect): unknown[] => [method, args[0], args[method === "setTimer" ? 2 : 1]];
 
-/** A timer that only one version sets or cancels, whatever its delay. A call that gives up may differ in nothing else. */
-export function timerContrast(one: Repeated, other: Repeated): Contrast | undefined {
-  const onlyOf = ({ effects }: Repeated, rival: Repeated): HandlerEffect | undefined =>
+/**
+ * A timer that only one version sets or cancels, whatever its delay. A call that gives up may differ in nothing
+ * else.
+ */
+export function timerContrast(failing: Repeated, other: Repeated): Contrast | undefined {
+  const timerOnlyIn = ({ effects }: Repeated, rival: Repeated): HandlerEffect | undefined =>
     effects.find(
       (effect) =>
         ["setTimer", "cancelTimer"].includes(effect.method) &&
         !rival.effects.some((made) => equal(timerOf(effect), timerOf(made))),
     );
-  const own = onlyOf(one, other);
-  const missing = onlyOf(other, one);
-  return (own ?? missing) && { own: own && effectText(own), other: missing && effectText(missing) };
+  const extra = timerOnlyIn(failing, other);
+  const missing = timerOnlyIn(other, failing);
+  return (extra ?? missing) && { own: extra && effectText(extra), other: missing && effectText(missing) };
 }

@@ -1,4 +1,8 @@
-/** The writes that decided a failed check: with one of them undone, the check or the call that failed acts otherwise. */
+/**
+ * Finds the calls that decided a failed check. A write is deciding if, with it undone, the check passes or the call
+ * that failed acts differently. An output is deciding if the check looked at it: a checked event or reply, or a
+ * response in the counterexample of a history.
+ */
 import { equal } from "../../../protocol.ts";
 import { outside } from "../../../protocol/parts.ts";
 import { repeatCall } from "../../calls/repeat.ts";
@@ -23,76 +27,97 @@ const MOST_ENTRIES = 200;
 
 /** The most direct come first. The slice must be closed. */
 export function decidersOf(failure: Failure, slice: Slice, start: Start): Decider[] {
-  const all =
+  const candidates =
     failure.subject.kind === "violation"
-      ? ofViolation(failure, slice, start)
-      : [...(start.written ?? []).map(asDecider), ...ofHistory(failure, slice, start.answers ?? [])];
-  const found = all.filter(({ writes, outputs }) => writes.length + outputs.length > 0);
+      ? violationDeciders(failure, slice, start)
+      : [...(start.written ?? []).map(asDecider), ...historyDeciders(failure, slice, start.answers ?? [])];
+  const found = candidates.filter(({ writes, outputs }) => writes.length + outputs.length > 0);
+
+  // Merge the entries of each call.
   return [...new Set(found.map(({ call }) => call))].slice(0, MOST_DECIDERS).map((call) => {
-    const own = found.filter((one) => one.call === call);
+    const ofCall = found.filter((decider) => decider.call === call);
     return {
       call,
-      writes: [...new Set(own.flatMap(({ writes }) => writes))],
-      outputs: [...new Set(own.flatMap(({ outputs }) => outputs))],
+      writes: [...new Set(ofCall.flatMap(({ writes }) => writes))],
+      outputs: [...new Set(ofCall.flatMap(({ outputs }) => outputs))],
     };
   });
 }
 
 const asDecider = ({ call, write }: Written): Decider => ({ call, writes: [write], outputs: [] });
 
-function ofViolation(failure: Failure, slice: Slice, { last, remembered = [] }: Start): Decider[] {
+function violationDeciders(failure: Failure, slice: Slice, { last, remembered = [] }: Start): Decider[] {
   if (last?.thrown !== undefined) return writesBehind(last, slice).map(asDecider);
-  const { onEvent = {}, onReply } = failure.protocol.invariants?.find((one) => one.name === failure.subject.name) ?? {};
+
+  const { onEvent = {}, onReply } =
+    failure.protocol.invariants?.find(({ name }) => name === failure.subject.name) ?? {};
   const checkedOutputs = ({ effects, part }: Call): HandlerEffect[] =>
-    effects.filter(({ method, args: [name] }) =>
-      method === "emit" ? name in onEvent || outside(part ?? "", name) in onEvent : method === "reply" && onReply,
-    );
+    effects.filter(({ method, args: [name] }) => {
+      if (method === "emit") return name in onEvent || outside(part ?? "", name) in onEvent;
+      return method === "reply" && onReply;
+    });
+
   const written = writesBehindCheck(failure, slice);
-  // An earlier call got into the check's memory as the failing one did.
+  // The check remembered the earlier calls through the same entries as the failing one, or else through their outputs.
   const paths = new Set(written.map(({ write }) => pathOf(write)));
   const earlier = remembered.map((call) => {
     const writes = call.writes.filter((write) => paths.has(pathOf(write)));
     return { call, writes, outputs: writes.length > 0 ? [] : checkedOutputs(call) };
   });
-  const outputs = last === undefined || written.some(({ call }) => call === last) ? [] : checkedOutputs(last);
+
+  const lastWrote = written.some(({ call }) => call === last);
+  const outputs = last === undefined || lastWrote ? [] : checkedOutputs(last);
   if (outputs.length === 0) return [...written.map(asDecider), ...earlier];
+
+  // The check failed on an output of the last call, so add the most direct write behind that call.
   const behind = writesBehind(last!, slice).slice(0, 1);
   return [{ call: last!, writes: [], outputs }, ...written.map(asDecider), ...earlier, ...behind.map(asDecider)];
 }
 
-/** The earlier writes without which a call acts differently: first the entries that it asks for, and then the latest. */
+/**
+ * The earlier writes without which a call acts differently: first the entries that it asks for, and then the
+ * latest.
+ */
 function writesBehind(call: Call, slice: Slice): Written[] {
   const { deciding, causes } = slice.need(call);
   const isAsked = ({ write }: Written): number => Number(asksFor(call, write));
   return [...causes]
-    .flatMap((cause) => cause.writes.filter((one) => deciding.includes(one)).map((write) => ({ call: cause, write })))
+    .flatMap((cause) =>
+      cause.writes.filter((write) => deciding.includes(write)).map((write) => ({ call: cause, write })),
+    )
     .sort((a, b) => isAsked(b) - isAsked(a) || b.call.index - a.call.index);
 }
 
-/** The latest first. The check sees a state through `inspect`, so any field may count. */
+/**
+ * The writes without which the invariant passes on a node's final state, the latest first. The check sees a state
+ * through `inspect`, so any field may count.
+ */
 function writesBehindCheck({ calls, protocol, invariant }: Failure, slice: Slice): Written[] {
   const { fields, passesWith } = invariant;
   if (passesWith === undefined) return [];
-  const latest = new Map(
-    calls.filter(({ node, isClient }) => !isClient && fields.has(node)).map((one) => [one.owner, one]),
-  );
+
+  const checkedCalls = calls.filter(({ node, isClient }) => !isClient && fields.has(node));
+  const latest = new Map(checkedCalls.map((call) => [call.owner, call]));
   const found = [...latest.values()].flatMap((final) => {
     const { node, owner, part, after } = final;
     const read = fields.get(node)!;
-    const changedIn = (state: State): State => {
+    // The fields that the check read, and that have another value in this state.
+    const checkedChangesIn = (state: State): State => {
       const shown = Object.entries(shownBy(codeOf(protocol, final), state));
       const named = shown.map(([field, value]) => [part === undefined ? field : outside(part, field), value] as const);
       return Object.fromEntries(named.filter(([field, value]) => field in read && !equal(value, read[field])));
     };
+
     const decides = ({ write }: Written): boolean => {
       if (equal(entryAt(after, write), write.before)) return false;
       try {
-        const changed = changedIn(withEntry(after, write, write.before));
+        const changed = checkedChangesIn(withEntry(after, write, write.before));
         return Object.keys(changed).length > 0 && passesWith(node, changed);
       } catch {
-        return false; // The entry belongs with another one, such as an index with its log.
+        return false; // Undoing the entry alone made the state invalid, as with an index without its log.
       }
     };
+
     return Object.keys(after)
       .flatMap((field) => slice.historiesOf(owner, field))
       .sort((a, b) => a.at(-1)!.call.index - b.at(-1)!.call.index)
@@ -102,12 +127,17 @@ function writesBehindCheck({ calls, protocol, invariant }: Failure, slice: Slice
   return found.sort((a, b) => b.call.index - a.call.index);
 }
 
-/** The last two responses, where the value of the first was lost, and what let the node of the second serve it. */
-function ofHistory({ operations, calls }: Failure, slice: Slice, answers: readonly Call[]): Decider[] {
+/**
+ * For a failed check of the history: the last two responses, the write that lost the value of the first operation, and
+ * the writes that let a node serve the second.
+ */
+function historyDeciders({ operations, calls }: Failure, slice: Slice, answers: readonly Call[]): Decider[] {
   const responses = answers.map((call) => ({
     call,
     writes: [],
-    outputs: outputsOf(call).filter((one) => answeredBy({ effects: [one] }).some((id) => operations.includes(id))),
+    outputs: outputsOf(call).filter((output) =>
+      answeredBy({ effects: [output] }).some((id) => operations.includes(id)),
+    ),
   }));
   const requestsOf = (answer: Call | undefined): Call[] => {
     const operation = answer && operations.findLast((id) => answeredBy(answer).includes(id));
@@ -115,13 +145,14 @@ function ofHistory({ operations, calls }: Failure, slice: Slice, answers: readon
       ({ hook, input }) => (hook === "onRequest" || hook === "onOperation") && input[0].operation === operation,
     );
   };
+
   const [update] = requestsOf(answers.at(-2));
   const reading = [...requestsOf(answers.at(-1)).filter((call) => slice.needs.has(call)), ...answers.slice(-1)];
   const lost = update === undefined ? [] : lossesOf(update.input[0], slice).slice(0, 1);
-  return [...responses, ...[...lost, ...rolesOf(reading, slice)].map(asDecider)];
+  return [...responses, ...[...lost, ...writesEnabling(reading, slice)].map(asDecider)];
 }
 
-/** Whether `data` has an update's value. `isOfKey`: it is stored under the update's key. */
+/** Whether `data` contains an update's value under its key. `isOfKey`: `data` itself is stored under that key. */
 export function carries(data: unknown, update: { key: string; value: unknown }, isOfKey: boolean): boolean {
   if (isOfKey && equal(data, update.value)) return true;
   if (Array.isArray(data)) return data.some((item) => carries(item, update, isOfKey));
@@ -149,12 +180,15 @@ function lossesOf(update: { key: string; value: unknown; operation: number }, sl
     .sort((a, b) => b.call.index - a.call.index);
 }
 
-/** Without the values, so that another result of a read is the same response. */
+/** Omits the values, so that a read with another result counts as the same response. */
 const kindsOfOutputs = (call: Pick<Call, "effects">): string =>
   String([...new Set(outputsOf(call).map(({ method, args }) => `${method} ${args[1]?.type}`))]);
 
-/** The writes of the last call before an operation without which its node would not have served it, such as an election. */
-function rolesOf(reading: readonly Call[], slice: Slice): Written[] {
+/**
+ * The earlier writes without which the node would not have served the operation, such as those of an election. Only the
+ * latest call's are returned. `reading` are the calls that served it.
+ */
+function writesEnabling(reading: readonly Call[], slice: Slice): Written[] {
   const found = reading.flatMap((call) =>
     writesBehind(call, slice).filter(({ call: writer, write }) => {
       if (reading.includes(rootOf(writer, slice))) return false;

@@ -1,4 +1,7 @@
-/** Reruns a failing run, and records the calls before its failure. The limits count events, so they hold on any machine. */
+/**
+ * Reruns a failing run, and records the calls before its failure. The limits count events, so they hold on any
+ * machine.
+ */
 import type { Subject } from "../../../explain/steps/index.ts";
 import type { Run } from "../../../run/run.ts";
 import type { RunResult } from "../../../result/result.ts";
@@ -32,6 +35,7 @@ export function recordFailure(run: Run, result: RunResult, subject: Subject, gua
   const reported = Math.min(reportedIn(result, subject), (stallStart ?? Infinity) + Math.ceil(window / 2));
   const invariant = new ViolationReads(subject);
   const chunks: Uint8Array[] = [];
+
   // A later operation of the counterexample may complete after the reported one.
   const last = subject.kind === "level" ? reported + window / 10 : reported;
   const again = record(
@@ -50,14 +54,18 @@ export function recordFailure(run: Run, result: RunResult, subject: Subject, gua
       },
     },
   );
+
   const events = new EventLookup(traceOf(chunks), 16);
   const { atNs } = result.violations[0] ?? result.expectations.find(({ name }) => name === subject.name) ?? {};
-  const isWhole = again.result.events < reported + WINDOW;
-  if (isWhole ? again.result.digest !== result.digest : events.at(stallStart ?? reported)?.time !== atNs)
-    return undefined;
+  const reachedEnd = again.result.events < reported + WINDOW;
+  const isSameRun = reachedEnd
+    ? again.result.digest === result.digest
+    : events.at(stallStart ?? reported)?.time === atNs;
+  if (!isSameRun) return undefined;
+
   const operations = subject.kind === "violation" ? [] : operationsOf(subject, again.calls, events);
   const isPart = (call: Call): boolean =>
-    call.event <= reported || answeredBy(call).some((one) => operations.includes(one));
+    call.event <= reported || answeredBy(call).some((operation) => operations.includes(operation));
   const calls = again.calls.slice(0, again.calls.findLastIndex(isPart) + 1);
   const isAtEnd = isAtEndOf(result, subject);
   const rerun = { scenario, steps: world.steps(), isPartial: reported > window, guard };

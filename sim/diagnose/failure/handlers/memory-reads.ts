@@ -1,4 +1,8 @@
-/** Watches an invariant's memory: which event wrote each entry, and which entries an evaluation reads. */
+/**
+ * Watches an invariant's memory, the value that its `begin` returns, through proxies. It records which event last
+ * wrote each entry, and which entries an evaluation reads. For example, if a check stores the leader of term 3 at
+ * event 10, and reads it at event 50, that evaluation has the read `{ writer: 10, key: 3 }`.
+ */
 import { Immutable } from "../../../data/immutable.ts";
 import { isObject } from "../../../data/readable/original.ts";
 
@@ -13,12 +17,13 @@ type Collection = Map<unknown, unknown> | Set<unknown>;
 const ITERATORS = new Set<unknown>([Symbol.iterator, "keys", "values", "entries"]);
 
 export class MemoryReads {
-  /** Those of the running evaluation, in order. */
+  /** The reads of the current evaluation, in order. Entries that the same event wrote are left out. */
   reads: MemoryRead[] = [];
   #event = -1;
-  /** By container and key. */
+  /** The event that last wrote each entry, by container and key. */
   readonly #writers = new WeakMap<object, Map<unknown, number>>();
   readonly #proxies = new WeakMap<object, object>();
+  /** The original of each proxy. */
   readonly #targets = new WeakMap<object, object>();
 
   /** Starts the evaluation of an event, and returns the memory to pass to it. */
@@ -29,18 +34,23 @@ export class MemoryReads {
   }
 
   #proxy(value: unknown): unknown {
-    if (!isObject(value) || value instanceof Immutable || Object.isFrozen(value) || this.#targets.has(value))
-      return value;
+    const isMutable = isObject(value) && !(value instanceof Immutable) && !Object.isFrozen(value);
+    if (!isMutable || this.#targets.has(value)) return value;
+
     const known = this.#proxies.get(value);
     if (known !== undefined) return known;
+
     const isCollection = value instanceof Map || value instanceof Set;
-    const proxy = new Proxy(value, isCollection ? { get: (_, name) => this.#member(value, name) } : this.#ofRecord);
+    const proxy = new Proxy(
+      value,
+      isCollection ? { get: (_, name) => this.#member(value, name) } : this.#recordHandler,
+    );
     this.#proxies.set(value, proxy);
     this.#targets.set(proxy, value);
     return proxy;
   }
 
-  readonly #ofRecord: ProxyHandler<object> = {
+  readonly #recordHandler: ProxyHandler<object> = {
     get: (target, key) => {
       this.#read(target, key);
       return this.#proxy(Reflect.get(target, key));
@@ -68,11 +78,13 @@ export class MemoryReads {
     const member: unknown = Reflect.get(collection, name);
     if (name === "size") this.#readAll(collection);
     if (typeof member !== "function" || name === "constructor") return member;
+
     return (...given: unknown[]): unknown => {
       const args = given.map((arg) => this.#unwrap(arg));
       if (isChange(collection, name, args)) this.#write(collection, args[0]);
       if (name === "get" || name === "has") this.#read(collection, args[0]);
       if (name === "forEach") this.#readAll(collection);
+
       const result = member.apply(collection, args);
       if (ITERATORS.has(name)) return this.#iterate(collection, result);
       return name === "get" || result === collection ? this.#proxy(result) : result;
@@ -98,15 +110,17 @@ export class MemoryReads {
   }
 
   #write(container: object, key: unknown): void {
-    this.#writers.set(container, (this.#writers.get(container) ?? new Map<unknown, number>()).set(key, this.#event));
+    const writers = this.#writers.get(container) ?? new Map<unknown, number>();
+    writers.set(key, this.#event);
+    this.#writers.set(container, writers);
   }
 
   #unwrap(value: unknown): unknown {
-    return (isObject(value) && this.#targets.get(value)) || value;
+    return isObject(value) ? (this.#targets.get(value) ?? value) : value;
   }
 }
 
-/** A check that adds the same entry at every change has learnt it at the first. */
+/** Whether the call changes the collection. If a check keeps adding the same entry, only the first time is a write. */
 function isChange(collection: Collection, method: string | symbol, [key, value]: readonly unknown[]): boolean {
   if (method === "delete") return collection.has(key);
   if (method !== "add" && method !== "set") return false;

@@ -15,9 +15,12 @@ const MOST_SHOWN = 12;
 const STARTS = { message: ["send"], sync: ["persist", "synced"], cpu: ["deliver", "timer"], timer: [], choice: [] };
 
 function pinText({ subject, isLost, duplicateNs, value }: Pin, receivers: readonly string[]): string {
-  if (subject.kind !== "message")
+  if (subject.kind !== "message") {
     return `${subject.node}'s ${subject.kind === "sync" ? "disk" : "CPU"} stalls for ${formatDuration(value)}`;
-  const fate = isLost ? "is lost" : duplicateNs === undefined ? `takes ${formatDuration(value)}` : "is duplicated";
+  }
+
+  let fate = "is lost";
+  if (!isLost) fate = duplicateNs === undefined ? `takes ${formatDuration(value)}` : "is duplicated";
   return `${subject.node}'s ${subject.name} to ${listOf(receivers)} ${fate}`;
 }
 
@@ -27,9 +30,10 @@ export function pinSteps(pins: readonly Pin[], { events }: Failure, end: number)
   const nameOf = (endpoint: number): string => endpointName(endpoint, events.trace.header);
   const matches = ({ subject, fromNs }: Pin, { kind, time, node, peer, name }: TraceEvent): boolean =>
     time >= fromNs &&
-    STARTS[subject.kind].some((one) => one === kind) &&
+    STARTS[subject.kind].some((startKind) => startKind === kind) &&
     nameOf(node) === subject.node &&
     (subject.kind !== "message" || (name === subject.name && nameOf(peer) === subject.to));
+
   const groups = new Map<string, { pin: Pin; event: TraceEvent }[]>();
   for (let id = 0; id < Math.min(end, events.count) && waiting.size > 0; id += 1) {
     const event = events.at(id)!;
@@ -41,6 +45,7 @@ export function pinSteps(pins: readonly Pin[], { events }: Failure, end: number)
       }
     }
   }
+
   const omitted = [...groups.values()].slice(MOST_SHOWN).flat().length;
   return [...groups.values()].slice(0, MOST_SHOWN).map((group, at): Step => {
     const { pin, event } = group[0]!;

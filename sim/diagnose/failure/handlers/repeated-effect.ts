@@ -1,4 +1,7 @@
-/** Finds a request that took effect twice. A second acknowledgement does not show that, so this reads the states. */
+/**
+ * Finds an operation that took effect twice, through two of its attempts. A second acknowledgement does not show that,
+ * so this looks in the states for the changes that each attempt made to the failure's key.
+ */
 import { equal, type Request } from "../../../protocol.ts";
 import { formatInstant } from "../../../text/times.ts";
 import { codeOf, effectsOf, isLost, type Call } from "./calls.ts";
@@ -23,58 +26,68 @@ function requestBehind(call: Call, slice: Slice): Request[] {
   return hook === "onRequest" ? [input[0]] : [];
 }
 
-const holds = (stored: unknown, value: unknown): boolean =>
+/** Whether an entry is the value, or a record with it. A stored request has not been applied yet. */
+const hasValue = (stored: unknown, value: unknown): boolean =>
   equal(stored, value) || (isTable(stored) && !isRequest(stored) && equal(stored["value"], value));
 
+/** The changes that a call made to the key's data, each with the request that caused it. */
 function appliedIn(call: Call, { protocol, subject: { key } }: Failure, slice: Slice): AppliedAttempt[] {
   const code = codeOf(protocol, call);
   return call.writes.flatMap(({ field, segments }) => {
-    const at = segments.findIndex(({ name }) => name === key);
-    if (at < 0) return [];
-    const data = code.replicated ? [...replicatedFields(code, call.after)] : code.durable;
-    if (data?.includes(field) === false) return [];
-    const entry = { field, segments: segments.slice(0, at + 1) };
-    const stores = ({ f, value }: Request): boolean =>
-      f === "write" && holds(entryAt(call.after, entry), value) && !holds(entryAt(call.before, entry), value);
-    const own = acknowledgedBy(call).filter((one) => one.key === key && one.value !== null);
-    const request =
-      [...own, ...requestBehind(call, slice)].find((one) => one.key === key && stores(one)) ??
-      // Any other update has no value to recognize, so only a call that applies it on receipt counts.
-      own.find((one) => one.f !== "write" && one === call.input[0]);
+    const keyDepth = segments.findIndex(({ name }) => name === key);
+    if (keyDepth < 0) return [];
+    const dataFields = code.replicated ? [...replicatedFields(code, call.after)] : code.durable;
+    if (dataFields !== undefined && !dataFields.includes(field)) return [];
+
+    const entry = { field, segments: segments.slice(0, keyDepth + 1) };
+    const isStored = ({ f, value }: Request): boolean =>
+      f === "write" && hasValue(entryAt(call.after, entry), value) && !hasValue(entryAt(call.before, entry), value);
+    const acknowledged = acknowledgedBy(call).filter((request) => request.key === key && request.value !== null);
+    const write = [...acknowledged, ...requestBehind(call, slice)].find(
+      (request) => request.key === key && isStored(request),
+    );
+    // Any other update has no value to recognize, so only a call that applies it on receipt counts.
+    const request = write ?? acknowledged.find((update) => update.f !== "write" && update === call.input[0]);
     return request === undefined ? [] : { request, call, entry };
   });
 }
 
-/** In the order in which the attempts took effect, which need not be the order in which they were sent. */
+/**
+ * Describes the first repeated effect that the failure needs. The attempts are named in the order in which they took
+ * effect, which need not be the order in which they were sent.
+ */
 export function repeatedEffectText(failure: Failure, slice: Slice): string | undefined {
   const { calls, events } = failure;
   const applied = calls.flatMap((call) => appliedIn(call, failure, slice));
+
   const isRepeat = (first: AppliedAttempt, second: AppliedAttempt): boolean => {
-    if (first.request.operation !== second.request.operation || first.request.attempt === second.request.attempt)
-      return false;
+    const isSameOperation = first.request.operation === second.request.operation;
+    if (!isSameOperation || first.request.attempt === second.request.attempt) return false;
     if (first.entry.field !== second.entry.field || first.call.index >= second.call.index) return false;
+
+    // If the node lost the field in between, the second attempt only restores the first effect.
     const between = calls.slice(first.call.index, second.call.index);
-    if (
-      between.some(
-        (call) =>
-          call.owner === first.call.owner &&
-          call.writes.some((write) => write.field === first.entry.field && isLost(write, call)),
-      )
-    )
-      return false;
-    if (first.request.f !== "write") return first.call.owner === second.call.owner;
+    const isOnFirstNode = (call: Call): boolean => call.owner === first.call.owner;
+    const losesField = (call: Call): boolean =>
+      call.writes.some((write) => write.field === first.entry.field && isLost(write, call));
+    if (between.some((call) => isOnFirstNode(call) && losesField(call))) return false;
+
+    if (first.request.f !== "write") return isOnFirstNode(second.call);
     // Storing a value again is harmless, unless another write came in between.
     return applied.some(
       ({ call, request }) =>
-        request.operation !== first.request.operation && call.owner === first.call.owner && between.includes(call),
+        request.operation !== first.request.operation && isOnFirstNode(call) && between.includes(call),
     );
   };
+
   const textOf = ({ request, call, entry }: AppliedAttempt): string =>
     `attempt ${request.attempt} changed ${pathOf(entry)} on ${call.node} at ${formatInstant(events.at(call.event)!.time)}`;
+
   for (const second of applied.filter(({ call }) => slice.needs.has(call))) {
-    const first = applied.find((one) => isRepeat(one, second));
-    if (first !== undefined)
+    const first = applied.find((attempt) => isRepeat(attempt, second));
+    if (first !== undefined) {
       return `${requestText(first.request)} took effect twice: ${textOf(first)}, and then ${textOf(second)}`;
+    }
   }
   return undefined;
 }

@@ -13,19 +13,23 @@ import { entryAt } from "./entries.ts";
 
 /** The search stops after so many replayed calls, and keeps the calls that it has not examined. */
 const MOST_REPLAYED = 5_000;
-/** A longer recording would spend them all on its last calls. */
+/** A longer recording is not searched, because its last calls would use up the replays. */
 const MOST_CALLS = 2_000;
 
-type Outcome = Repeated & { readonly before: State };
-type Schedule = ReadonlyMap<Call, Outcome>;
+type ReplayedCall = Repeated & { readonly before: State };
+/** The calls that are kept, in order, each with what it does now. */
+type Schedule = ReadonlyMap<Call, ReplayedCall>;
 
 /** The calls without which the `pinned` ones still do what the failure needs. Later calls are tried first. */
 export function dispensable(calls: readonly Call[], slice: Slice, pinned: ReadonlySet<Call>, protocol: AnyProtocol) {
   if (calls.length > MOST_CALLS) return [];
   const replay = new Replay(calls, slice, pinned, protocol);
   replay.tryWithout((call) => !slice.needs.has(call) && !isRestart(call));
-  for (const call of calls.toReversed())
-    if (replay.schedule.has(call) && !pinned.has(call) && !isRestart(call)) replay.tryWithout((one) => one === call);
+
+  for (const call of calls.toReversed()) {
+    const isRemovable = replay.schedule.has(call) && !pinned.has(call) && !isRestart(call);
+    if (isRemovable) replay.tryWithout((other) => other === call);
+  }
   return calls.filter((call) => !replay.schedule.has(call));
 }
 
@@ -35,53 +39,71 @@ class Replay {
   readonly #slice: Slice;
   readonly #pinned: ReadonlySet<Call>;
   readonly #protocol: AnyProtocol;
+  /** Each owner's state before its first call. */
   readonly #initial: ReadonlyMap<string, State>;
   readonly #origins: ReadonlyMap<Call, ReturnType<Slice["originOf"]>>;
 
   constructor(calls: readonly Call[], slice: Slice, pinned: ReadonlySet<Call>, protocol: AnyProtocol) {
-    [this.#slice, this.#pinned, this.#protocol] = [slice, pinned, protocol];
+    this.#slice = slice;
+    this.#pinned = pinned;
+    this.#protocol = protocol;
     this.schedule = new Map(calls.map((call) => [call, call]));
     this.#initial = new Map(calls.toReversed().map(({ owner, before }) => [owner, before]));
     this.#origins = new Map(calls.map((call) => [call, slice.originOf(call)]));
   }
 
+  /**
+   * Removes these calls, and those that then lack their input. The schedule changes only if every pinned call still
+   * runs, and does what the failure needs.
+   */
   tryWithout(isRemoved: (call: Call) => boolean): void {
     if (this.#replayed > MOST_REPLAYED) return;
+
     const states = new Map(this.#initial);
-    const done = new Map<Call, Outcome>();
+    const replayed = new Map<Call, ReplayedCall>();
+    // The owners whose state may differ from the schedule's. Only their calls need to run again.
     const diverged = new Set<string>();
-    for (const [call, known] of this.schedule) {
+    for (const [call, previous] of this.schedule) {
       const state = states.get(call.owner)!;
-      if (isRemoved(call) || !this.#hasInput(call, done)) {
+      if (isRemoved(call) || !this.#hasInput(call, replayed)) {
         if (this.#pinned.has(call)) return;
         diverged.add(call.owner);
         continue;
       }
-      if (diverged.has(call.owner) && equal(state, known.before)) diverged.delete(call.owner);
-      const outcome = diverged.has(call.owner) ? this.#repeat(call, state) : known;
+
+      if (diverged.has(call.owner) && equal(state, previous.before)) diverged.delete(call.owner);
+      const outcome = diverged.has(call.owner) ? this.#repeat(call, state) : previous;
       if (outcome === undefined) return;
-      done.set(call, outcome);
+      replayed.set(call, outcome);
       states.set(call.owner, outcome.after);
     }
-    this.schedule = done;
+    this.schedule = replayed;
   }
 
-  #hasInput(call: Call, done: Schedule): boolean {
+  /** Whether the replayed calls have produced the message or the timer that triggers this call. */
+  #hasInput(call: Call, replayed: Schedule): boolean {
     const origin = this.#origins.get(call);
-    if (origin === undefined || (call.hook === "onTimer" && origin.call.name === call.name)) return true;
-    const made = done.get(origin.call)?.effects;
-    const isMade = ({ method, args }: HandlerEffect) =>
-      made!.some((one) => one.method === method && equal(one.args, args));
-    return made !== undefined && (origin.effect ? [origin.effect] : outputsOf(origin.call)).every(isMade);
+    if (origin === undefined) return true;
+    const isRecurringTimer = call.hook === "onTimer" && origin.call.name === call.name;
+    if (isRecurringTimer) return true;
+
+    const produced = replayed.get(origin.call)?.effects;
+    if (produced === undefined) return false;
+    const required = origin.effect ? [origin.effect] : outputsOf(origin.call);
+    return required.every(({ method, args }: HandlerEffect) =>
+      produced.some((effect) => effect.method === method && equal(effect.args, args)),
+    );
   }
 
-  /** Undefined if the failure may be lost. */
-  #repeat(call: Call, before: State): Outcome | undefined {
+  /** Runs a call from another state. Undefined if the failure may then no longer occur. */
+  #repeat(call: Call, before: State): ReplayedCall | undefined {
     this.#replayed += 1;
     const need = this.#slice.needs.get(call);
+    const neededWrites = need?.isWhole ? call.writes : need?.writes;
     const overwritesSame = (): boolean =>
-      [...(need?.isWhole ? call.writes : (need?.writes ?? []))].every((one) => equal(entryAt(before, one), one.before));
+      [...(neededWrites ?? [])].every((write) => equal(entryAt(before, write), write.before));
     if (isRestart(call)) return overwritesSame() && this.#recoversSame(call, before) ? { ...call, before } : undefined;
+
     const again = repeatCall(call, before);
     const isValid = this.#pinned.has(call)
       ? overwritesSame() && satisfies(again, before, call, need!)

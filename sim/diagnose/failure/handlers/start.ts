@@ -1,4 +1,12 @@
-/** Marks the calls at which the slice starts: those behind what the failed check read. */
+/**
+ * Marks the calls at which the slice (`slice.ts`) starts: those behind what the failed check read. To mark a call is to
+ * add it to the slice with `need`, either whole or for some of its writes. The check decides where to look:
+ *
+ * - an invariant: the call in which it failed, and the writers of the fields and the memory that it read;
+ * - a schedule's assertion: the last change of the asserted field;
+ * - a consistency level: the calls that handled the counterexample's operations;
+ * - convergence: also the writers of the entries in which the replicas differ.
+ */
 import type { Subject, ViolatedState } from "../../../explain/steps/index.ts";
 import { equal, type AnyProtocol } from "../../../protocol.ts";
 import { insideOf, outside } from "../../../protocol/parts.ts";
@@ -20,7 +28,7 @@ export interface Failure {
   readonly subject: Subject;
   readonly scenario: Scenario;
   readonly protocol: AnyProtocol;
-  /** How many the run took in the simulator's queue. */
+  /** How many steps of the simulator's queue the run took. */
   readonly steps: number;
   /** Whether the run's first calls were not recorded. */
   readonly isPartial: boolean;
@@ -28,16 +36,16 @@ export interface Failure {
   readonly calls: readonly Call[];
   readonly events: EventLookup;
   readonly invariant: ViolationReads;
-  /** Those of the counterexample, the one that cannot be explained last. */
+  /** The counterexample's operations. The one that cannot be explained comes last. */
   readonly operations: readonly number[];
   /** Whether the check ran at the end of the run, and not in a call. */
   readonly isAtEnd: boolean;
-  /** The first of a schedule. */
+  /** The first failed assertion of a schedule. */
   readonly assertion?: FailedAssertion | undefined;
   readonly guard: Guard | undefined;
 }
 
-/** A check that scans its memory reads every entry, and stops at the conflict. */
+/** The most writers of an invariant's memory to mark. A check that scans it reads the conflicting entry last. */
 const MOST_SOURCES = 6;
 /**
  * How many recent changes are marked, in one entry's history or in a field whose entries the violation does not name.
@@ -51,7 +59,7 @@ export interface Start {
   readonly sides: readonly Call[];
   /** The call in which an invariant failed. */
   readonly last?: Call | undefined;
-  /** The calls that set what it remembered, the most likely first. */
+  /** The calls that wrote what the invariant remembered, the most likely first. */
   readonly remembered?: readonly Call[];
   /** The last changes of what the replicas differ in, or of what a schedule asserts. */
   readonly written?: readonly Written[];
@@ -63,36 +71,42 @@ export function markStart(failure: Failure, slice: Slice): Start {
   const { kind, name } = failure.subject;
   if (kind === "violation") return markViolation(failure, slice);
   if (name === "schedule" && failure.assertion) return markAssertion(failure.assertion, failure.calls, slice);
+
   markOperations(failure, slice);
   // A late answer shows the recovery, and not the stall.
   if (stallStartOf(failure.subject) !== undefined) return { read: [], sides: [] };
+
   const writers: Written[] = [];
   const read = name === "converged" || name === "eventual" ? markDivergence(failure, slice, writers) : [];
   const answers = [...new Set(failure.operations)].flatMap(
     (operation) => failure.calls.findLast((call) => answeredBy(call).includes(operation)) ?? [],
   );
-  const lastOfEach = new Map(writers.sort((a, b) => a.call.index - b.call.index).map(({ call }) => [call.node, call]));
-  const isHistory = kind === "level" && read.length === 0;
-  const sides = [...new Set(isHistory ? answers : lastOfEach.values())].slice(-2);
-  return { read, sides, answers: isHistory ? sides : [], written: writers.filter(({ call }) => sides.includes(call)) };
+
+  writers.sort((a, b) => a.call.index - b.call.index);
+  const lastWriterByNode = new Map(writers.map(({ call }) => [call.node, call]));
+  const checksHistory = kind === "level" && read.length === 0;
+  const sides = [...new Set(checksHistory ? answers : lastWriterByNode.values())].slice(-2);
+  const written = writers.filter(({ call }) => sides.includes(call));
+  return { read, sides, answers: checksHistory ? sides : [], written };
 }
 
 /** Marks the last change of the asserted field, and the node's last call, which may have failed to change it. */
 function markAssertion({ node, mismatch }: FailedAssertion, calls: readonly Call[], slice: Slice): Start {
   const read = { node, field: mismatch?.path.split(".")[0] ?? "" };
-  const last = [calls.findLast((call) => changes(call, read)), calls.findLast((call) => call.node === node)];
-  const sides = [...new Set(last.flatMap((call) => call ?? []))];
+  const lastChange = calls.findLast((call) => changesField(call, read));
+  const lastCall = calls.findLast((call) => call.node === node);
+  const sides = [...new Set([lastChange, lastCall])].filter((call) => call !== undefined);
   for (const call of sides) slice.need(call).isWhole = true;
-  const [call] = last;
-  const writes = call?.writes.filter((write) => changes({ ...call, writes: [write] }, read)) ?? [];
+
+  const writes = lastChange?.writes.filter((write) => changesField({ ...lastChange, writes: [write] }, read)) ?? [];
   return {
     read: mismatch === undefined ? [] : [read],
     sides,
-    written: writes.map((write) => ({ call: call!, write })),
+    written: writes.map((write) => ({ call: lastChange!, write })),
   };
 }
 
-const changes = ({ node, part, writes }: Call, state: ViolatedState): boolean =>
+const changesField = ({ node, part, writes }: Call, state: ViolatedState): boolean =>
   node === state.node && writes.some(({ field }) => state.field === (part ? outside(part, field) : field));
 
 /** The events that wrote the memory that the check read. Those of an entry that the violation names come last. */
@@ -102,7 +116,7 @@ function memorySources({ invariant, subject }: Failure): number[] {
   return [...new Set(writers.reverse())].slice(0, MOST_SOURCES).reverse();
 }
 
-/** Whether it writes an entry that the violation's message names. */
+/** Whether a write is to an entry whose key the violation's message names. The name of a node does not count. */
 const isNamedBy = ({ subject, calls }: Failure, { segments }: Write): boolean =>
   segments.some(
     ({ name, isKey }) => isKey && subject.mentions?.names.includes(name) && !calls[0]!.nodes.includes(name),
@@ -110,52 +124,66 @@ const isNamedBy = ({ subject, calls }: Failure, { segments }: Write): boolean =>
 
 /** Marks the last writers of the fields that were read. Returns the other nodes' writers of what `last` wrote. */
 function markFields(failure: Failure, read: readonly ViolatedState[], last: Call | undefined, slice: Slice): Call[] {
-  const isShared = (write: Write): boolean => last?.writes.some((one) => pathOf(one) === pathOf(write)) === true;
-  const rivals = read.flatMap(({ node, field }) => {
+  const isShared = (write: Write): boolean =>
+    last?.writes.some((lastWrite) => pathOf(lastWrite) === pathOf(write)) === true;
+  const otherWriters = read.flatMap(({ node, field }) => {
     const inside = insideOf(failure.protocol.parts, field);
-    const latest = slice.historiesOf(`${node}/${inside?.part ?? ""}`, inside?.name ?? field).map((all) => all.at(-1)!);
+    const latest = slice
+      .historiesOf(`${node}/${inside?.part ?? ""}`, inside?.name ?? field)
+      .map((history) => history.at(-1)!);
     const named = latest.filter(({ write }) => isNamedBy(failure, write));
     const shared = latest.filter(({ call, write }) => call.node !== last?.node && isShared(write));
-    for (const { call, write } of [...(named.length > 0 ? named : latest.slice(-LAST_CHANGES)), ...shared])
-      slice.need(call).writes.add(write);
+    const relevant = named.length > 0 ? named : latest.slice(-LAST_CHANGES);
+    for (const { call, write } of [...relevant, ...shared]) slice.need(call).writes.add(write);
     return shared.map(({ call }) => call);
   });
-  return rivals.sort((a, b) => a.index - b.index);
+  return otherWriters.sort((a, b) => a.index - b.index);
 }
 
 function markViolation(failure: Failure, slice: Slice): Start {
   const { subject, calls, invariant, isAtEnd } = failure;
   const { nodes = [], event = -1 } = subject;
   const read = [...invariant.fields].flatMap(([node, fields]) => Object.keys(fields).map((field) => ({ node, field })));
+
   // Marks the calls of an event, and returns the one that changed what the check read.
-  const mark = (id: number): Call[] => {
-    const acting = slice
-      .callsBehind(id)
-      .filter((call, at) => at === 0 || call.thrown !== undefined || call.writes.length + outputsOf(call).length > 0);
+  const markEvent = (id: number): Call[] => {
+    const didSomething = (call: Call): boolean =>
+      call.thrown !== undefined || call.writes.length + outputsOf(call).length > 0;
+    const acting = slice.callsBehind(id).filter((call, position) => position === 0 || didSomething(call));
     for (const call of acting) slice.need(call).isWhole = true;
-    const writer = acting.findLast((call) => call.thrown !== undefined || read.some((one) => changes(call, one)));
+    const writer = acting.findLast(
+      (call) => call.thrown !== undefined || read.some((state) => changesField(call, state)),
+    );
     return writer === undefined ? acting.slice(-1) : [writer];
   };
-  const [last] = isAtEnd ? [] : mark(event);
-  // The best candidates for the other side come last.
-  const ofFields = [...invariant.deciding.flatMap(mark), ...markFields(failure, read, last, slice)];
-  const remembered = memorySources(failure).flatMap(mark);
-  const isAlone = [...ofFields, ...remembered].every((call) => call === last);
-  if (isAlone) remembered.push(...invariant.overwritten.flatMap(mark));
-  const others = [...ofFields, ...remembered].filter((call) => call !== last);
-  // `inspect` may show a field under another name, and a check of events reads no field.
+
+  const [last] = isAtEnd ? [] : markEvent(event);
+  // Collect the candidates for the call that conflicts with `last`. The best ones come last.
+  const fieldWriters = [...invariant.deciding.flatMap(markEvent), ...markFields(failure, read, last, slice)];
+  const remembered = memorySources(failure).flatMap(markEvent);
+  const isAlone = [...fieldWriters, ...remembered].every((call) => call === last);
+  if (isAlone) remembered.push(...invariant.overwritten.flatMap(markEvent));
+  const others = [...fieldWriters, ...remembered].filter((call) => call !== last);
+
+  // Each node that the violation names gets at least one call. It may have none yet, because `inspect` may show a field
+  // under another name, and a check of events reads no field.
   for (const node of nodes) {
-    const own = calls.filter((call) => call.node === node && call.writes.length > 0);
-    const writer = own.findLast(({ writes }) => writes.some((write) => isNamedBy(failure, write))) ?? own.at(-1);
-    if (writer === undefined || own.some((call) => slice.needs.has(call))) continue;
+    const writingCalls = calls.filter((call) => call.node === node && call.writes.length > 0);
+    const writer =
+      writingCalls.findLast(({ writes }) => writes.some((write) => isNamedBy(failure, write))) ?? writingCalls.at(-1);
+    if (writer === undefined || writingCalls.some((call) => slice.needs.has(call))) continue;
     slice.need(writer).isWhole = true;
     others.unshift(writer);
   }
+
   const sides = [...new Set([...(last ? [last] : []), ...others.reverse()])].slice(0, 2);
   return { read, sides, last, remembered: remembered.filter((call) => call !== last).reverse() };
 }
 
-/** When something never happens, the cause is in what the nodes do instead: one turn of each running loop. */
+/**
+ * When something never happens, the cause is in what the nodes do instead. This marks and returns one turn of each
+ * running loop. Each of `groups` has the turns of one loop.
+ */
 export function markLoops(failure: Failure, groups: readonly Call[][], slice: Slice): Call[] {
   const stall = stallOf(failure);
   const turns = stall === undefined ? lastTurnsOf(failure, groups) : firstRound(stall, groups);
@@ -163,13 +191,16 @@ export function markLoops(failure: Failure, groups: readonly Call[][], slice: Sl
   return turns;
 }
 
+/** The last turn of each loop that still ran in the second half of the wait. */
 function lastTurnsOf({ events, subject }: Failure, groups: readonly Call[][]): Call[] {
   const timeOf = (event: number): number => events.at(event)?.time ?? 0;
   const endNs = timeOf(events.count - 1);
   const reportedNs = timeOf(subject.event ?? 0);
   // Late convergence is reported when the wait ends, and other failures when it begins.
   const isLate = subject.name === "converged" && subject.symptom === "late";
-  const [fromNs, untilNs] = isLate ? [0, reportedNs] : [reportedNs < endNs ? reportedNs : 0, endNs];
+  const untilNs = isLate ? reportedNs : endNs;
+  const fromNs = !isLate && reportedNs < endNs ? reportedNs : 0;
+
   const lastTurns = groups
     .flatMap((turns) => turns.findLast(({ event }) => timeOf(event) <= untilNs) ?? [])
     .filter(({ event }) => timeOf(event) >= (fromNs + untilNs) / 2);
@@ -188,7 +219,10 @@ export const refusedBy = (call: Call): number[] =>
     .filter(([, { type }]) => type === "fail")
     .map(([request]) => request?.operation ?? request);
 
-/** The counterexample's operations, after a write whose value one of them returned. A write that failed is preferred. */
+/**
+ * The counterexample's operations, preceded by the write whose value the reported one returned. A write that failed is
+ * preferred.
+ */
 export function operationsOf(
   { invocations = [], event = -1 }: Subject,
   calls: readonly Call[],
@@ -196,17 +230,22 @@ export function operationsOf(
 ): number[] {
   const listed = (invocations.length > 0 ? invocations : [event]).map((id) => events.at(id)?.operation ?? -1);
   const { key, data = null } = events.at(event) ?? {};
+  // The keys and values in the result. The negative depth lets the search go 4 levels deeper than usual.
   const returned = addTokens(data, new Set(), -4);
+
   const refused = new Set(calls.flatMap(refusedBy));
   const requests = calls.flatMap(({ hook, input }) => (hook === "onRequest" || hook === "onOperation" ? input[0] : []));
   const isReturned = (value: unknown): boolean => {
     const tokens = [...addTokens(value, new Set())].filter((token) => /\d/.test(token));
     return tokens.length > 0 && tokens.every((token) => returned.has(token));
   };
-  const isOfKey = (own = ""): boolean => own === "" || own === key || returned.has(own);
+
+  const isOfKey = (requestKey = ""): boolean => requestKey === "" || requestKey === key || returned.has(requestKey);
+  const failedWrite = requests.find(
+    (request) => refused.has(request.operation) && isOfKey(request.key) && isReturned(request.value),
+  );
   const source =
-    requests.find((one) => refused.has(one.operation) && isOfKey(one.key) && isReturned(one.value)) ??
-    requests.findLast((one) => data !== null && one.key === key && equal(one.value, data));
+    failedWrite ?? requests.findLast((request) => data !== null && request.key === key && equal(request.value, data));
   return [source?.operation ?? -1, ...listed].filter((operation) => operation >= 0);
 }
 
@@ -219,9 +258,10 @@ function markOperations(failure: Failure, slice: Slice): void {
   const updates = requests.map(({ input }) => input[0]).filter(({ value }) => value != null);
   const stores = (write: Write): boolean =>
     updates.some(({ key, value }) => {
-      const stored = [deltaOf(write).added].flat().map((one) => (isTable(one) ? one["value"] : one));
-      return write.segments.at(-1)?.name === key && stored.some((one) => equal(one, value));
+      const stored = [deltaOf(write).added].flat().map((item) => (isTable(item) ? item["value"] : item));
+      return write.segments.at(-1)?.name === key && stored.some((item) => equal(item, value));
     });
+
   const lastEvent = stallOf(failure)?.lastEvent ?? Infinity;
   for (const call of calls.filter(({ event }) => event <= lastEvent)) {
     const isRedirect = effectsOf(call, "reply").some(([, { type }]) => type === "redirect");
@@ -233,6 +273,7 @@ function markOperations(failure: Failure, slice: Slice): void {
 
 /** Marks the writers of the entries in which the replicas differ at the end, and adds them to `writers`. */
 function markDivergence({ protocol, calls }: Failure, slice: Slice, writers: Written[]): ViolatedState[] {
+  // The last call of each replica has its final state.
   const replicas = [...new Map(calls.filter(({ isClient }) => !isClient).map((call) => [call.owner, call])).values()];
   return replicas.flatMap(({ owner, node, part, after }) => {
     const differences = replicas
@@ -240,7 +281,7 @@ function markDivergence({ protocol, calls }: Failure, slice: Slice, writers: Wri
       .flatMap((other) => replicatedDifferences(protocol.parts?.[part ?? ""] ?? protocol, other.after, after));
     return [...new Set(differences.map(({ field }) => field))].map((field) => {
       const differs = (write: Write): boolean =>
-        differences.some((one) => contains(one, write) || contains(write, one));
+        differences.some((difference) => contains(difference, write) || contains(write, difference));
       const changes = slice
         .historiesOf(owner, field)
         .flat()
@@ -254,23 +295,29 @@ function markDivergence({ protocol, calls }: Failure, slice: Slice, writers: Wri
   });
 }
 
-/** Leaves out a field that `replicated` only consults, such as a role: exchanging it changes no result. */
-function replicatedDifferences(code: AnyProtocol, other: State, own: State): Write[] {
-  const [theirs, ours] = [other, own].map((state) => code.replicated?.(state));
+/**
+ * The entries in which two replicas' data differs. It leaves out a field that `replicated` only consults, such as a
+ * role: exchanging that between the two states changes neither result.
+ */
+function replicatedDifferences(code: AnyProtocol, other: State, state: State): Write[] {
+  const [theirs, ours] = [other, state].map((state) => code.replicated?.(state));
   if (theirs === undefined || ours === undefined || equal(theirs, ours)) return [];
+
   const isData = (field: string): boolean => {
     try {
-      const mixed = code.replicated!({ ...own, [field]: other[field] });
-      return !equal(mixed, ours) || !equal(code.replicated!({ ...other, [field]: own[field] }), theirs);
+      const mixed = code.replicated!({ ...state, [field]: other[field] });
+      return !equal(mixed, ours) || !equal(code.replicated!({ ...other, [field]: state[field] }), theirs);
     } catch {
-      return true; // The field belongs with another one, such as an index with its log.
+      return true; // Exchanging the field alone made a state invalid, as with an index without its log.
     }
   };
-  const read = [...replicatedFields(code, own)];
+
+  const read = [...replicatedFields(code, state)];
   const fields = read.some(isData) ? read.filter(isData) : read;
-  return writesBetween(other, own, new Set()).filter(({ field }) => fields.includes(field));
+  return writesBetween(other, state, new Set()).filter(({ field }) => fields.includes(field));
 }
 
+/** The fields of a state that the protocol's `replicated` reads. */
 export function replicatedFields({ replicated }: AnyProtocol, state: State): Set<string> {
   const fields = new Set<string>();
   replicated?.(new Proxy(state, { get: (_, field: string) => fields.add(field) && state[field] }));

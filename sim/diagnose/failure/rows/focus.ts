@@ -1,4 +1,11 @@
-/** Which calls and which changes the rows show. No declared event, name or fixed version is needed to choose them. */
+/**
+ * Chooses the calls and the changes of state that the rows of an explanation show. That needs no declared event,
+ * name or fixed version of the protocol.
+ *
+ * The central calls decided the failed check, and their causes are one step behind them. A stall is a run that
+ * stops making progress, and a turn is one call of a loop that keeps running, such as a timer's. The suspect is the
+ * call that most likely has the bug. The sides are the two calls that conflict.
+ */
 import { groupBy } from "../../../data/group-by.ts";
 import { equal, type AnyProtocol } from "../../../protocol.ts";
 import { outside } from "../../../protocol/parts.ts";
@@ -60,54 +67,76 @@ export const isDivergence = ({ subject: { name } }: Failure): boolean => name ==
 const isRequest = ({ hook }: Call): boolean => hook === "onRequest";
 
 export function focusOf(findings: Findings, messages: Messages): Focus {
-  const { failure, slice, start, deciders, suspect } = findings;
+  const { failure, slice, start, deciders } = findings;
   const { calls, operations } = failure;
   const checked = checkedWrites(findings);
   const central = centralCalls(findings, checked);
   const refusals = findings.stall ? [...central].filter((call) => refusedBy(call).length > 0) : [];
-  const behind = writesBehind(central, refusals, findings);
+  const causeWrites = writesBehind(central, refusals, findings);
   const stalled = stalledCalls(findings);
+
   const isOperation = (call: Call): boolean => {
-    const own = call.hook === "onOperation" ? [call.input[0].operation] : answeredBy(call);
-    return !isDivergence(failure) && own.some((one) => operations.includes(one));
+    const handled = call.hook === "onOperation" ? [call.input[0].operation] : answeredBy(call);
+    return !isDivergence(failure) && handled.some((operation) => operations.includes(operation));
   };
   const isChecked = ({ writes }: Call): boolean => writes.some((write) => checked.has(write));
   const isCommand = (call: Call): boolean => call.hook === "onCommand" && isChecked(call);
   const ofClients = calls.filter((call) => isOperation(call) || isCommand(call));
   // An answer may come from the exchange of another request, which the reader would otherwise never see.
   const answeredRequests = (start.answers ?? []).map((call) => rootOf(call, slice)).filter(isRequest);
-  const causes = new Set([...behind.keys(), ...stalled, ...ofClients, ...answeredRequests]);
+  const causes = new Set([...causeWrites.keys(), ...stalled, ...ofClients, ...answeredRequests]);
 
   const decisive = new Set(deciders.flatMap(({ writes }) => writes));
   const shown = new Set([...checked, ...decisive]);
   // An entry is shown throughout, or the reader would take an old value for the current one.
-  for (const [cause, entries] of [...behind].filter(([call]) => !isChecked(call)))
-    for (const { writes } of calls.filter(({ owner }) => owner === cause.owner))
-      for (const write of writes) if (entries.some((entry) => contains(entry, write))) shown.add(write);
+  for (const [cause, entries] of causeWrites) {
+    if (isChecked(cause)) continue;
+    const ownersWrites = calls.filter(({ owner }) => owner === cause.owner).flatMap(({ writes }) => writes);
+    for (const write of ownersWrites) {
+      if (entries.some((entry) => contains(entry, write))) shown.add(write);
+    }
+  }
+
+  const detailed = detailedCalls(findings, { central, refusals, causes, shown }, stalled, messages);
+  const deciding = new Set([...slice.needs.values()].flatMap((need) => need.deciding));
+  return { central, refusals, causes, detailed, decisive, checked, shown, deciding };
+}
+
+/** The calls whose inputs may show the bug. */
+function detailedCalls(
+  findings: Findings,
+  { central, refusals, causes, shown }: Pick<Focus, "central" | "refusals" | "causes" | "shown">,
+  stalled: readonly Call[],
+  messages: Messages,
+): Set<Call> {
+  const { failure, slice, start, suspect } = findings;
 
   // The two calls that conflict, each with the call that sent its message. A suspect says more than those.
   const sides = failure.isAtEnd ? [] : (start.answers?.slice(-1) ?? start.sides);
   const lastHops = suspect ? [suspect.call] : sides.flatMap((call) => hopsTo(call, slice));
-  const takesBack = ({ writes }: Call): boolean => writes.some((write) => shown.has(write) && isSetback(write));
+  const hasShownSetback = ({ writes }: Call): boolean => writes.some((write) => shown.has(write) && isSetback(write));
+
   // Of the answers that a side collected, one that lowers a value may have replaced a better one.
   const roots = new Set(suspect ? [] : sides.map((call) => rootOf(call, slice)));
   const lowering = [...slice.needs.keys()].filter(
     (call) => call.writes.some(({ direction }) => direction === "lowers") && roots.has(rootOf(call, slice)),
   );
+
   // In a stall, the reason why a call changes nothing is in the state that it read.
   const hasIdleCause = findings.stall !== undefined && suspect === undefined && refusals.length === 0;
   const idle = hasIdleCause ? [...central].filter(({ writes }) => writes.length === 0).reverse() : [];
+
   const detailed = new Set([
     ...lastHops,
     ...stalled,
     ...idle,
     ...lowering,
-    ...[...central, ...causes].filter(takesBack),
+    ...[...central, ...causes].filter(hasShownSetback),
   ]);
-  for (const call of suspect ? [] : [...detailed].flatMap((one) => overtakenBy(one, calls, messages)))
-    detailed.add(call);
-  const deciding = new Set([...slice.needs.values()].flatMap((need) => need.deciding));
-  return { central, refusals, causes, detailed, decisive, checked, shown, deciding };
+  if (suspect !== undefined) return detailed;
+
+  const overtaken = [...detailed].flatMap((call) => overtakenBy(call, failure.calls, messages));
+  return new Set([...detailed, ...overtaken]);
 }
 
 /** The last writes of diverged replicas are usually correct, so one of them is enough, and a suspect needs none. */
@@ -116,15 +145,18 @@ function centralCalls(findings: Findings, checked: ReadonlySet<Write>): Set<Call
   if (stall !== undefined) return new Set([...distinctTurns(turns), ...(suspect ? [suspect.call] : [])]);
 
   const deciding = deciders.map(({ call }) => call).sort((a, b) => a.index - b.index);
-  const found = isDivergence(failure)
-    ? [...startOfDisagreement(failure, checked), ...deciding.slice(-1)].filter(() => suspect === undefined)
-    : [...deciding, ...start.sides, ...(start.remembered?.slice(0, 1) ?? [])];
-  return new Set([...found, ...(suspect ? [suspect.call] : [])]);
+  if (!isDivergence(failure)) {
+    const remembered = start.remembered?.slice(0, 1) ?? [];
+    return new Set([...deciding, ...start.sides, ...remembered, ...(suspect ? [suspect.call] : [])]);
+  }
+
+  const diverging = [...startOfDisagreement(failure, checked), ...deciding.slice(-1)];
+  return new Set(suspect ? [suspect.call] : diverging);
 }
 
 /**
- * The first node stands for the others on which a handler changes the same fields, and sends the same messages. So does
- * one kind of request for the others, such as a read and a write that are refused alike.
+ * Keeps the first of the turns in which a handler changes the same fields and sends the same messages, on whichever
+ * node. All requests count as one handler, so a read and a write that are refused alike are shown once.
  */
 function distinctTurns(turns: readonly Call[]): Call[] {
   const alike = groupBy(turns, (call) => {
@@ -135,26 +167,33 @@ function distinctTurns(turns: readonly Call[]): Call[] {
   return [...alike.values()].map((calls) => calls[0]!).slice(0, MOST_TURNS);
 }
 
-/** When something never happens, the cause is in what the nodes do instead. Of replicas, what they do with their data. */
+/**
+ * When something never happens, the cause is in what the nodes do instead, so this returns turns of their loops. For
+ * diverged replicas it returns at most two message handlers, and if there are deciders, only ones that read the data.
+ */
 function stalledCalls({ failure, start, deciders, suspect, turns, stall }: Findings): Call[] {
   const readsData = ({ hook, reads }: Call): boolean =>
     hook === "onMessage" && start.read.some(({ field }) => reads.has(field));
   if (suspect !== undefined || stall !== undefined) return [];
   if (!isDivergence(failure)) return deciders.some(({ writes }) => writes.length > 0) ? [] : [...turns];
+
   const ofData = turns.filter(deciders.length > 0 ? readsData : ({ hook }) => hook === "onMessage");
   return [...new Map(ofData.map((call) => [call.name, call])).values()].slice(0, 2);
 }
 
-/** The slice may lack that call, if it only restores a value. Yet its lateness is often the bug. */
+/**
+ * The later call whose message this call's message overtook, if it changed anything. The slice may lack that call if it
+ * only restores a value, yet its lateness is often the bug.
+ */
 function overtakenBy(call: Call, calls: readonly Call[], messages: Messages): Call[] {
   if (messages.arrivalOf(call).overtakes === undefined) return [];
-  const isOvertaken = (one: Call): boolean =>
-    one.node === call.node && one.input[1] === call.input[1] && messages.arrivalOf(one).overtakenBy !== undefined;
+  const isOvertaken = (other: Call): boolean =>
+    other.node === call.node && other.input[1] === call.input[1] && messages.arrivalOf(other).overtakenBy !== undefined;
   const late = calls.slice(call.index + 1).find(isOvertaken);
   return late !== undefined && late.writes.length > 0 ? [late] : [];
 }
 
-/** A timer that sent the message is named by its row. */
+/** A call, and the call that sent its message. A timer that sent it is left out, because the call's row names it. */
 const hopsTo = (call: Call, slice: Slice): Call[] =>
   chainOf(call, slice).filter(({ hook }, at) => at === 0 || (at === 1 && hook !== "onTimer"));
 
@@ -170,7 +209,8 @@ function chainOf(call: Call, slice: Slice): Call[] {
 }
 
 /**
- * For each call on the way to a central one, the latest write that decided it, unless that is on such a way too.
+ * Follows each central call's chain of messages backwards, and finds the latest earlier call whose writes decided each
+ * link. Returns those writes by their call, unless that call's chain has the same root as a central one's.
  *
  * A stall that refuses requests is decided by those `refusals`, and the rest of its round may be healthy. So only they
  * are followed, to all their writes: what blocks a request may be much older than the stall.
@@ -180,13 +220,14 @@ function writesBehind(central: ReadonlySet<Call>, refusals: readonly Call[], fin
   const followed = refusals.length > 0 ? refusals : [...central];
   // A field that changes in each round of a stall, such as a counter, is shown by that round.
   const fieldsOfRound = new Set((stall ? turns : []).flatMap(({ writes }) => writes.map(({ field }) => field)));
+
   const found = new Map<Call, Write[]>();
   const roots = new Set([...central].map((call) => rootOf(call, slice)));
-  for (const call of new Set(followed.flatMap((one) => chainOf(one, slice)))) {
+  for (const call of new Set(followed.flatMap((followedCall) => chainOf(followedCall, slice)))) {
     const { deciding = [], causes = [] } = slice.needs.get(call) ?? {};
     const decides = (write: Write): boolean =>
-      deciding.some((one) => one === write) && !onlyTracksRequest(write) && !fieldsOfRound.has(write.field);
-    const latestFirst = [...causes].filter((one) => one.writes.some(decides)).sort((a, b) => b.index - a.index);
+      deciding.some((other) => other === write) && !onlyTracksRequest(write) && !fieldsOfRound.has(write.field);
+    const latestFirst = [...causes].filter((cause) => cause.writes.some(decides)).sort((a, b) => b.index - a.index);
     for (const cause of refusals.includes(call) ? latestFirst : latestFirst.slice(0, 1)) {
       if (roots.has(rootOf(cause, slice))) continue;
       for (const write of cause.writes.filter(decides)) addTo(found, cause, write);
@@ -195,35 +236,46 @@ function writesBehind(central: ReadonlySet<Call>, refusals: readonly Call[], fin
   return found;
 }
 
-/** A check of the history or of events reads no state. It gets the fields that store the value, or that decided it. */
+/**
+ * The writes to the kinds of entry that the check can see: undoing a sample of them changes what it reads. A check
+ * of the history or of events reads no state, so it gets the entries that store an operation's value, or that
+ * decided it.
+ */
 function checkedWrites({ failure, start, deciders }: Findings): Set<Write> {
   const { calls, operations, protocol } = failure;
-  const kinds = new Map<string, { readonly call: Call; readonly write: Write }[]>();
-  for (const call of calls.filter(({ isClient }) => !isClient))
-    for (const write of call.writes) addTo(kinds, `${call.part} ${pathOf(write, "")}`, { call, write });
+  const writesByEntry = new Map<string, { readonly call: Call; readonly write: Write }[]>();
+  for (const call of calls.filter(({ isClient }) => !isClient)) {
+    for (const write of call.writes) addTo(writesByEntry, `${call.part} ${pathOf(write, "")}`, { call, write });
+  }
+
   const updates = calls
     .flatMap(({ hook, input }) => (hook === "onRequest" || hook === "onOperation" ? input[0] : []))
     .filter(({ operation, value }) => operations.includes(operation) && value != null);
   const stores = (write: Write): boolean => {
     const hasKey = (key: string): boolean => write.segments.some(({ name }) => name === key);
-    return updates.some((one) => carries(deltaOf(write).added, one, hasKey(one.key))) && !onlyTracksRequest(write);
+    return (
+      updates.some((update) => carries(deltaOf(write).added, update, hasKey(update.key))) && !onlyTracksRequest(write)
+    );
   };
   const deciding = new Set(deciders.flatMap(({ writes }) => writes));
+
   const viewOf = (call: Call, state: State): unknown =>
     isDivergence(failure) ? codeOf(protocol, call).replicated?.(state) : fieldsRead(start, protocol, call, state);
   const isSeen = (call: Call, write: Write): boolean => {
     try {
       return !equal(viewOf(call, call.after), viewOf(call, withEntry(call.after, write, write.before)));
     } catch {
-      return true; // The entry belongs with another one, such as an index with its log.
+      return true; // Undoing the entry alone made the state invalid, as with an index without its log.
     }
   };
-  const isChecked = [...kinds.values()].filter((all) =>
-    start.read.length > 0 || isDivergence(failure)
-      ? [...all.slice(0, SAMPLES), ...all.slice(SAMPLES).slice(-SAMPLES)].some((one) => isSeen(one.call, one.write))
-      : all.some(({ write }) => deciding.has(write) || stores(write)),
-  );
-  return new Set(isChecked.flat().map(({ write }) => write));
+
+  const readsState = start.read.length > 0 || isDivergence(failure);
+  const checked = [...writesByEntry.values()].filter((changes) => {
+    if (!readsState) return changes.some(({ write }) => deciding.has(write) || stores(write));
+    const firstAndLast = [...changes.slice(0, SAMPLES), ...changes.slice(SAMPLES).slice(-SAMPLES)];
+    return firstAndLast.some(({ call, write }) => isSeen(call, write));
+  });
+  return new Set(checked.flat().map(({ write }) => write));
 }
 
 function fieldsRead({ read }: Start, protocol: AnyProtocol, call: Call, state: State): unknown {
@@ -234,28 +286,36 @@ function fieldsRead({ read }: Start, protocol: AnyProtocol, call: Call, state: S
 
 /** The call after which the replicas disagreed on an entry for longest. */
 function startOfDisagreement({ calls, protocol, events }: Failure, checked: ReadonlySet<Write>): Call[] {
-  const replicas = new Map<string, { readonly part: string | undefined; readonly state: State }>();
-  const since = new Map<string, Call>();
+  const replicaData = new Map<string, { readonly part: string | undefined; readonly state: State }>();
+  const disagreedSince = new Map<string, Call>();
   const spans: { readonly call: Call; readonly lengthNs: number }[] = [];
-  const end = (entry: string, event: number): void => {
-    const call = since.get(entry)!;
+  const endSpan = (entry: string, event: number): void => {
+    const call = disagreedSince.get(entry)!;
     spans.push({ call, lengthNs: events.at(event)!.time - events.at(call.event)!.time });
-    since.delete(entry);
+    disagreedSince.delete(entry);
   };
+
   for (const call of calls.filter(({ isClient }) => !isClient)) {
     const hasChanged = call.writes.some((write) => checked.has(write));
-    if (!hasChanged && replicas.has(call.owner)) continue;
-    replicas.set(call.owner, { part: call.part, state: { data: codeOf(protocol, call).replicated?.(call.after) } });
+    if (!hasChanged && replicaData.has(call.owner)) continue;
+    replicaData.set(call.owner, { part: call.part, state: { data: codeOf(protocol, call).replicated?.(call.after) } });
     if (!hasChanged) continue;
-    const [one, ...others] = [...replicas.values()].filter(
+
+    const [first, ...others] = [...replicaData.values()].filter(
       ({ part, state }) => part === call.part && state["data"] !== undefined,
     );
-    const differences = others.flatMap((other) => writesBetween(one!.state, other.state, new Set()));
+    const differences = others.flatMap((other) => writesBetween(first!.state, other.state, new Set()));
     const entries = new Set(differences.map(({ segments }) => `${call.part} ${segments[0]?.name}`));
-    for (const entry of entries) if (!since.has(entry)) since.set(entry, call);
-    for (const [entry, { part }] of since) if (part === call.part && !entries.has(entry)) end(entry, call.event);
+    for (const entry of entries) {
+      if (!disagreedSince.has(entry)) disagreedSince.set(entry, call);
+    }
+    for (const [entry, { part }] of disagreedSince) {
+      const agreesAgain = part === call.part && !entries.has(entry);
+      if (agreesAgain) endSpan(entry, call.event);
+    }
   }
-  for (const entry of since.keys()) end(entry, events.count - 1);
+
+  for (const entry of disagreedSince.keys()) endSpan(entry, events.count - 1);
   return spans
     .sort((a, b) => b.lengthNs - a.lengthNs)
     .slice(0, 1)
