@@ -3,35 +3,37 @@
  * line to the file that SPLITBRAIN_ASSERTIONS names. A `run` service gets the simulator's own versions instead.
  */
 
-interface Files {
+interface FileSystem {
   openSync(path: string, flags: string): number;
   writeSync(descriptor: number, text: string): number;
 }
 
 const path = globalThis.process?.env?.["SPLITBRAIN_ASSERTIONS"];
 /** Not a literal, so that a bundler for browsers does not look for it. */
-const FILES = ["node", "fs"].join(":");
+const FS_MODULE = ["node", "fs"].join(":");
 const MAX_DETAILS_LENGTH = 100_000;
 
-let files = path ? (process.getBuiltinModule?.(FILES) as Files | undefined) : undefined;
+let fs = path ? (process.getBuiltinModule?.(FS_MODULE) as FileSystem | undefined) : undefined;
 let descriptor: number | undefined;
+/** Lines wait here until the file system's module has loaded. */
 let unwritten = "";
 /** Where each name was first used. */
 const places = new Map<string, string | undefined>();
 
 function flush(): void {
-  if (files === undefined || unwritten === "") return;
-  descriptor ??= files.openSync(path as string, "a");
-  files.writeSync(descriptor, unwritten);
+  if (fs === undefined || unwritten === "") return;
+  descriptor ??= fs.openSync(path as string, "a");
+  fs.writeSync(descriptor, unwritten);
   unwritten = "";
 }
 
-// Before 20.16, Node.js cannot load a module here without waiting.
-if (path && files === undefined)
-  void import(/* webpackIgnore: true */ /* @vite-ignore */ FILES).then((loaded: Files) => {
-    files = loaded;
+// Before 20.16, Node.js has no `getBuiltinModule`, so the module is loaded asynchronously.
+if (path && fs === undefined) {
+  void import(/* webpackIgnore: true */ /* @vite-ignore */ FS_MODULE).then((loaded: FileSystem) => {
+    fs = loaded;
     flush();
   });
+}
 
 function write(record: object): void {
   unwritten += `${JSON.stringify(record)}\n`;
@@ -46,15 +48,19 @@ function callerOf(callee: (...parts: never[]) => void): string | undefined {
 }
 
 /** As in a `run` service, the condition and the name may come in either order, and a name alone means true. */
-function read(first: unknown, second: unknown, count: number): { holds: boolean; name: string | undefined } {
+function parseArguments(
+  first: unknown,
+  second: unknown,
+  argumentCount: number,
+): { holds: boolean; name: string | undefined } {
   const isNameFirst = typeof first === "string" && typeof second !== "string";
-  const condition = isNameFirst ? count === 1 || second : first;
+  const condition = isNameFirst ? argumentCount === 1 || second : first;
   const name = isNameFirst ? first : second;
   const holds = Boolean(typeof condition === "function" ? condition() : condition);
   return { holds, name: typeof name === "string" && name !== "" ? name : undefined };
 }
 
-/** JSON has no cycles and no big integers, and shows nothing of errors, maps and sets. */
+/** Converts big integers, errors, maps and sets, which JSON lacks. Long details become a truncated string. */
 function asJson(details: unknown): unknown {
   const plain = (_: string, value: unknown): unknown => {
     if (typeof value === "bigint" || value instanceof Error) return String(value);
@@ -71,8 +77,11 @@ function asJson(details: unknown): unknown {
 /** Fails the run if the condition is false. The process continues. `details` are shown with the failure. */
 export function always(condition: unknown, name?: string, details?: unknown): void {
   if (!path) return;
-  const { holds, name: given } = read(condition, arguments.length === 1 ? "" : name, 2);
-  const at = (holds && given !== undefined && places.get(given)) || callerOf(always);
+  const { holds, name: given } = parseArguments(condition, arguments.length === 1 ? "" : name, 2);
+
+  // A failure always reports its own place, even if another call has the same name.
+  const knownPlace = holds && given !== undefined ? places.get(given) : undefined;
+  const at = knownPlace ?? callerOf(always);
   if (given !== undefined) places.set(given, at);
   write({ always: given ?? `the condition at ${at}`, holds, at, ...(!holds && { details: asJson(details) }) });
 }
@@ -80,12 +89,12 @@ export function always(condition: unknown, name?: string, details?: unknown): vo
 /** Marks a state that a hunt should reach in at least one run. */
 export function sometimes(condition: unknown, name: string): void {
   if (!path) return;
-  const { holds, name: given = "" } = read(condition, name, arguments.length);
+  const { holds, name: given = "" } = parseArguments(condition, name, arguments.length);
   if (!places.has(given)) places.set(given, callerOf(sometimes));
   write({ sometimes: given, holds, at: places.get(given) });
 }
 
-/** Names a place where a fault can strike, as in `{ when: NAME, kill: emitter }`. Hunts kill processes there. */
+/** Names a place where a fault can be injected, as in `{ when: NAME, kill: emitter }`. Hunts kill processes there. */
 export function faultPoint(name: string): void {
   if (path) write({ faultPoint: name ?? null });
 }

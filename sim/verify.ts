@@ -1,4 +1,7 @@
-/** `verify`: a scenario as one assertion in an ordinary test. It runs the command line, and so uses all cores. */
+/**
+ * `verify`: a scenario as one assertion in an ordinary test. It starts the command line with `--json`, so a hunt uses
+ * all cores. A hunt's shrunk failure is run again, and the error describes that run.
+ */
 import type { HuntResult } from "./app/hunt/result.ts";
 import { requireKnownOptions, type OptionNames } from "./app/known-options.ts";
 import { gapTexts, lesserGaps, notTestedText } from "./campaign/checks/report.ts";
@@ -53,8 +56,8 @@ export class ScenarioError extends Error {
 }
 
 /**
- * Runs or hunts a scenario file, and throws unless it passes. A relative path starts at the calling file's folder, or else
- * at the current one.
+ * Runs or hunts a scenario file, and throws unless it passes. A relative path starts at the calling file's folder,
+ * or else at the current one.
  *
  *     test("orders are charged once", () => verify("./shop.yaml", { runs: 100 }), 120_000);
  */
@@ -64,24 +67,34 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
   const { runs, time, workers, seed, set = {}, out } = options;
   const settings = [...flags({ seed }), ...Object.entries(set).map(([path, value]) => `--set=${path}=${value}`)];
   if (runs === undefined && time === undefined) return verifyRun([file, ...settings], flags({ out }));
+
   if (options.longFaults === false) settings.push("--no-long-faults");
-  const hunt = await command<HuntResult>(["hunt", file, ...settings, ...flags({ runs, time, workers, out })]);
+  const hunt = await runCli<HuntResult>(["hunt", file, ...settings, ...flags({ runs, time, workers, out })]);
   const [failure] = hunt.failures;
-  if (failure === undefined && hunt.verdict !== "pass") throw new ScenarioError(describeUndecided(hunt));
-  if (failure === undefined)
-    return passed(hunt.runs, hunt.remarks, gapTexts(lesserGaps(hunt, true).filter(({ isOwn }) => isOwn)));
+  if (failure === undefined) {
+    if (hunt.verdict !== "pass") throw new ScenarioError(describeUndecided(hunt));
+    const gaps = lesserGaps(hunt, true).filter(({ isOwn }) => isOwn);
+    return passed(hunt.runs, hunt.remarks, gapTexts(gaps));
+  }
+
   const { original } = failure;
   const before =
     original === undefined ? "" : ` Before that, ${original.scenario} failed otherwise: ${original.message}`;
   const found = `Found with seed ${failure.seed}, and shrunk.${before}`;
+  // This throws if the failure is reproduced.
   await verifyRun([failure.scenario], flags({ out }), found);
   throw new ScenarioError(`${failure.name}: ${failure.message}\n\nIt failed with seed ${failure.seed}, but not again.`);
 }
 
+/**
+ * Runs a scenario once. `target` is its file and the flags that reproduce the run, and `origin` says how it was
+ * found.
+ */
 async function verifyRun(target: readonly string[], others: readonly string[], origin?: string): Promise<Verified> {
-  const result = await command<RunResult>(["run", ...target, ...others]);
+  const result = await runCli<RunResult>(["run", ...target, ...others]);
   const skipped = result.notAsked?.map(({ name, reason }) => `${name} (${reason.replace(/\.$/, "")})`);
   if (result.verdict === "pass") return passed(1, result.remarks, skipped);
+
   const folder = builtin("path").resolve(target[0] as string, "..", result.services?.folder ?? ".");
   throw errorOf(describeFailure(result, `npx splitbrain run ${target.map(shellQuoted).join(" ")}`, folder, origin));
 }
@@ -92,7 +105,7 @@ function errorOf({ message, frames }: Described): ScenarioError {
   return error;
 }
 
-/** Prints the remarks and the gaps, and returns the warnings among them. */
+/** Prints the remarks and what was not tested (`gaps`), and returns the warnings among the remarks. */
 export function passed(runs: number, remarks: readonly CountedRemark[] = [], gaps: readonly string[] = []): Verified {
   const lines = remarkLines(remarks);
   for (const { text } of lines) warn(text);
@@ -108,6 +121,7 @@ function pathOf(scenario: string | URL, stack: string): string {
   const { dirname, relative, resolve } = builtin("path");
   const { fileURLToPath } = builtin("url");
   if (typeof scenario !== "string") return relative(".", fileURLToPath(scenario));
+
   const caller = /^ +at (?:.*? \()?(.+?):\d+:\d+\)?$/.exec(stack.split("\n")[2] ?? "")?.[1] ?? ".";
   const beside = resolve(dirname(caller.startsWith("file:") ? fileURLToPath(caller) : caller), scenario);
   return builtin("fs").existsSync(beside) ? relative(".", beside) : scenario;
@@ -123,13 +137,14 @@ function programPath(): string {
 /** The exit codes of the verdicts. Any other means that there is no result. */
 const VERDICT_CODES = new Set([0, 1, 3]);
 
-function command<Result>(words: readonly string[]): Promise<Result> {
+function runCli<Result>(commandWords: readonly string[]): Promise<Result> {
   const settings = { maxBuffer: Infinity, env: { ...process.env, NO_COLOR: "1", FORCE_COLOR: "0" } };
-  const all = [programPath(), ...words, "--json", "--quiet"];
+  const args = [programPath(), ...commandWords, "--json", "--quiet"];
   return new Promise((resolve, reject) => {
-    builtin("child_process").execFile(process.execPath, all, settings, (error, stdout, stderr) => {
-      if (VERDICT_CODES.has(Number(error === null ? 0 : (error.code ?? NaN))) && stdout.startsWith("{"))
-        resolve(JSON.parse(stdout) as Result);
+    builtin("child_process").execFile(process.execPath, args, settings, (error, stdout, stderr) => {
+      const exitCode = error === null ? 0 : Number(error.code ?? NaN);
+      const hasResult = VERDICT_CODES.has(exitCode) && stdout.startsWith("{");
+      if (hasResult) resolve(JSON.parse(stdout) as Result);
       else reject(new ScenarioError(stderr.trim() || stdout.trim() || String(error)));
     });
   });

@@ -73,8 +73,9 @@ export class HistoryColumns {
 
   *[Symbol.iterator](): Iterator<HistoryEvent> {
     yield* this.#made;
-    for (const block of this.#blocks)
+    for (const block of this.#blocks) {
       for (let row = 0; row < block.values.length; row += 1) yield this.#eventAt(block, row);
+    }
   }
 
   /** Each shape has its own literal, because an object built by spreading takes three times the memory. */

@@ -47,5 +47,7 @@ export function readsMetrics(scenario: Scenario): boolean {
   if (monitoring !== undefined) return true;
   if (protocol.unfinished !== undefined) return true;
   if (sometimes.some(({ type }) => type === "metrics")) return true;
-  return expectationsOf(scenario).some((one) => one.type === "metric" && one.metric !== "writes.lost");
+  return expectationsOf(scenario).some(
+    (expectation) => expectation.type === "metric" && expectation.metric !== "writes.lost",
+  );
 }

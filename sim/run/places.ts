@@ -12,8 +12,9 @@ const plain = (file: string): string => file.replace(/^(?:file:\/\/)?/, "").repl
 /** This file's path. It is taken from a stack trace, because a plain script bundle has no `import.meta`. */
 const here = plain([...(new Error().stack ?? "").matchAll(FRAME)][0]?.[1] ?? "");
 /** The folder of Splitbrain's own code, as sources or as built. */
-const own = here.replace(/\/(?:sim|\.dist)\/.*$/, "/");
-const isOwn = (file: string): boolean => file.startsWith(own) && /^(?:sim|\.dist)\//.test(file.slice(own.length));
+const packageFolder = here.replace(/\/(?:sim|\.dist)\/.*$/, "/");
+const isOwn = (file: string): boolean =>
+  file.startsWith(packageFolder) && /^(?:sim|\.dist)\//.test(file.slice(packageFolder.length));
 
 /** The innermost frame that is not in Splitbrain, the engine or a package, if there is one. */
 export function callerIn({ stack = "" }: Error): { readonly file: string; readonly line: string } | undefined {

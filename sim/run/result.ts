@@ -36,5 +36,5 @@ export function resultOf(run: Run, { expectations, notAsked }: Judgement): RunRe
   for (const observer of observers) Object.assign(result, observer.report?.({ verdict, expectations, notAsked }));
   const scope = options.isGenerated === true ? "generated" : "written";
   const remarks = observers.flatMap((observer) => observer.remarks?.(result) ?? []);
-  return { ...result, ...remarkFields(remarks.filter((one) => appliesTo(scope, one))) };
+  return { ...result, ...remarkFields(remarks.filter((remark) => appliesTo(scope, remark))) };
 }

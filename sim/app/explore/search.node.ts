@@ -35,15 +35,9 @@ export async function searchWithin(
     isInterrupted = true;
     exploration.stop("it was interrupted");
   });
+  const advance = () => exploration.advance(pace.steps);
   try {
-    for (
-      let sliceMs = begunMs;
-      guard(
-        () => exploration.advance(pace.steps),
-        () => "",
-      );
-      sliceMs = performance.now()
-    ) {
+    for (let sliceMs = begunMs; guard(advance, () => ""); sliceMs = performance.now()) {
       pace.took(performance.now() - sliceMs);
       const elapsedMs = performance.now() - begunMs;
       const reason = exceeded(limits, elapsedMs, growthOf(exploration, FAN_OUT * pace.steps));
@@ -69,11 +63,13 @@ function usedBytes(): number {
 /** `growthBytes`: what the next slice may allocate at once. */
 function exceeded({ timeMs, memoryBytes }: Limits, elapsedMs: number, growthBytes: number): string | undefined {
   if (elapsedMs >= timeMs) return `it reached the time limit of ${formatTime(timeMs * 1e6)} (raise it with --time)`;
-  if (usedBytes() + growthBytes > memoryBytes)
+  if (usedBytes() + growthBytes > memoryBytes) {
     return `it reached the memory limit of ${formatCount(memoryBytes / MIB)} MiB (raise it with --memory)`;
+  }
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-  if (used > 0.8 * limit)
+  if (used > 0.8 * limit) {
     return "Node.js is about to run out of heap (raise it with NODE_OPTIONS=--max-old-space-size=MIB)";
+  }
   return undefined;
 }
 

@@ -35,11 +35,12 @@ export type { HuntTarget, PlannedHunt };
 export async function planHunt(name: string, target: HuntTarget): Promise<PlannedHunt> {
   expectShortRuns();
   if (namesProtocol(name) || target.vary === true) return planSwarm(name, target);
-  if (target.defaultOptions === true)
+  if (target.defaultOptions === true) {
     throw new UsageError(
       "--default-options needs a protocol, or a scenario and --vary",
       "Without --vary, a hunt does not change a scenario's options.",
     );
+  }
   const source = await findScenario(name);
   const files = (file: string) => readBeside(source, file);
   return planScenarioHunt({ ...source, files }, await loadSource(source, target), target);

@@ -10,21 +10,21 @@ import { ifValid } from "../../campaign/long-faults/scenarios.ts";
 
 export function withRemarkFiles(campaign: HuntCampaign, planned: PlannedHunt, output: Output): HuntCampaign {
   const { report } = campaign;
-  const written = <One extends CountedRemark>(one: One): One => {
+  const withFile = <Counted extends CountedRemark>(original: Counted): Counted => {
     // The report of a failure has no reservations.
-    const isLead = one.kind === "timing.unconfirmed" && report.failures.length === 0;
-    if (!isLead && one.kind !== "walks.untimed") return one;
-    const { scenario, ...figures } = (one.figures ?? {}) as UntimedViolation & UnconfirmedLead;
-    if (scenario === undefined) return one;
+    const isLead = original.kind === "timing.unconfirmed" && report.failures.length === 0;
+    if (!isLead && original.kind !== "walks.untimed") return original;
+    const { scenario, ...figures } = (original.figures ?? {}) as UntimedViolation & UnconfirmedLead;
+    if (scenario === undefined) return original;
     // A journal of another release may have a scenario that this one refuses.
     const found = ifValid(() => loadFor(planned.registry[planned.scenario.protocolName]!, scenario, planned.plan.file));
-    if (found === undefined) return one;
-    const file = new FailureFile(found, one.seed ?? 0, planned, output, undefined, isLead ? "lead" : "schedule");
+    if (found === undefined) return original;
+    const file = new FailureFile(found, original.seed ?? 0, planned, output, undefined, isLead ? "lead" : "schedule");
     file.write(scenario);
     const kind = isLead ? "timing.unconfirmed" : "walks.untimed";
-    return { ...one, ...remark(kind, one.subject, { ...figures, file: file.path }) };
+    return { ...original, ...remark(kind, original.subject, { ...figures, file: file.path }) };
   };
   return report.remarks === undefined
     ? campaign
-    : { ...campaign, report: { ...report, remarks: report.remarks.map(written) } };
+    : { ...campaign, report: { ...report, remarks: report.remarks.map(withFile) } };
 }

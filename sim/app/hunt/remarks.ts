@@ -14,15 +14,15 @@ export function huntRemarkFields(
 ): Pick<HuntResult, "remarks" | "unchecked" | "warnings"> {
   const remarks = huntRemarks(report, given)
     // As in a single run, harm qualifies only a pass.
-    .filter((one) => !isExcused(one, report.actions) && (verdict === "pass" || one.severity !== "harm"))
-    .filter((one) => verdict !== "fail" || one.severity !== "reservation")
+    .filter((remark) => !isExcused(remark, report.actions) && (verdict === "pass" || remark.severity !== "harm"))
+    .filter((remark) => verdict !== "fail" || remark.severity !== "reservation")
     .sort(bySeverity);
   const unchecked = remarks.flatMap(({ severity, subject, text, seed = report.asWritten?.seed ?? 0, runs = 1 }) =>
     severity === "harm" ? { name: subject, text, seed, runs } : [],
   );
   const warnings = remarks
     .filter(({ severity }) => severity === "unmet" || severity === "warning")
-    .map((one) => remarkText(one));
+    .map((remark) => remarkText(remark));
   return {
     ...(remarks.length > 0 && { remarks }),
     ...(unchecked.length > 0 && { unchecked }),

@@ -61,7 +61,7 @@ export async function writeSmallest<
 /** The failure as the traced run shows it, which may be with another symptom. */
 export function tracedFailure(result: RunResult, { protocol }: Scenario, found: Failure): Failure | undefined {
   const { failures } = judgeRun(result, protocol);
-  return failures.find((one) => isSameFailure(one, found)) ?? failures.find(({ name }) => name === found.name);
+  return failures.find((failure) => isSameFailure(failure, found)) ?? failures.find(({ name }) => name === found.name);
 }
 
 export const writeScenario = (files: Pick<Files, "write">, path: string, text: string): void =>

@@ -46,12 +46,12 @@ export function faultFreeIn(
   const started: Promise<Outcome>[] = [];
   return firstFailing(runs, async (run) => {
     const at = runs.indexOf(run);
-    for (const one of runs.slice(started.length, at + trials.width)) {
-      const outcome = trials.run({ data: one.data, target, isSearching: true, isControl: true });
+    for (const upcoming of runs.slice(started.length, at + trials.width)) {
+      const outcome = trials.run({ data: upcoming.data, target, isSearching: true, isControl: true });
       outcome.catch(() => undefined);
       started.push(outcome);
     }
     const { failures, events } = await (started[at] as Promise<Outcome>);
-    return { isFailed: failures.some((one) => isAlike(one, target)), events };
+    return { isFailed: failures.some((failure) => isAlike(failure, target)), events };
   });
 }

@@ -12,8 +12,9 @@ export function overridesForRounds(
 ): Override[] {
   if (rounds === 1) return [];
   // A scripted workload or a scenario's own random faults would not fill a longer run.
-  if (deployment?.test === undefined || random !== undefined || isScripted)
+  if (deployment?.test === undefined || random !== undefined || isScripted) {
     throw new UsageError("--rounds needs services with a test, and no `random` fault or scripted workload");
+  }
   const addedNs = (rounds - 1) * world.workload.until;
   return [
     { path: "duration", value: formatDuration(world.duration + addedNs) },

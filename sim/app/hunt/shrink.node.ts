@@ -39,21 +39,26 @@ export async function shrink(
   expectShortRuns();
   const { startMs = performance.now() } = settings;
   const deadlineMs = settings.isTimeGiven === true ? startMs + settings.timeMs : Infinity;
-  if (loaded.scenario.world.schedule !== undefined)
+  if (loaded.scenario.world.schedule !== undefined) {
     throw new UsageError(
       `cannot shrink ${loaded.scenario.file}: it has an explicit \`schedule\``,
       "`splitbrain explore` finds the shortest schedule.",
     );
+  }
+
   const { plan, failure, before } = failureOf(loaded, settings);
   const isFailureFile = FAILURE_FILE.test(path);
   const folder = settings.out ?? (isFailureFile ? dirname(path) : DEFAULT_FOLDER);
   const slug = loaded.slug ?? slugOf(loaded.scenario.name);
   const name = isFailureFile ? basename(path, ".yaml") : `${slug}-shrunk.failure`;
   settings.host.files.prepare(folder);
+
   let isInterrupted = false;
   const release = caller.onInterrupt(() => (isInterrupted = true));
-  const stop = (): ShrinkStop | undefined =>
-    isInterrupted ? "interrupted" : performance.now() >= deadlineMs ? "time" : undefined;
+  const stop = (): ShrinkStop | undefined => {
+    if (isInterrupted) return "interrupted";
+    return performance.now() >= deadlineMs ? "time" : undefined;
+  };
   const workers = new ShrinkWorkers({ ...plan, ...plannedModules(loaded) }, settings);
   try {
     const planned = { plan, registry: loaded.registry, loaded, slug };

@@ -32,11 +32,11 @@ interface Settings extends Output {
 
 /** An aborted run of the scenario as written is listed unless the hunt's own runs were aborted in the same way. */
 export function undecidedRuns({ withoutVerdict, asWritten }: HuntReport): UndecidedRuns[] {
-  const own = withoutVerdict.map(({ kind, message, seed, runs }) => ({ kind, message, seed, runs }));
-  if (asWritten === undefined || !isAborted(asWritten)) return own;
+  const huntRuns = withoutVerdict.map(({ kind, message, seed, runs }) => ({ kind, message, seed, runs }));
+  if (asWritten === undefined || !isAborted(asWritten)) return huntRuns;
   const { kind, message = "", seed, hang } = asWritten;
-  const isKnown = withoutVerdict.some((one) => one.kind === kind && one.hang === hang);
-  return isKnown ? own : [{ kind, message, seed, runs: 1, isAsWritten: true }, ...own];
+  const isKnown = withoutVerdict.some((runs) => runs.kind === kind && runs.hang === hang);
+  return isKnown ? huntRuns : [{ kind, message, seed, runs: 1, isAsWritten: true }, ...huntRuns];
 }
 
 const MACHINE_LIMITS = ["--run-timeout", "--run-memory"];
@@ -54,18 +54,17 @@ export function withUndecidedFiles<Result extends { readonly withoutVerdict: rea
   settings: Settings,
 ): Result {
   const withoutVerdict = result.withoutVerdict.map((runs) => {
-    const own = runs.isAsWritten ? writtenHunt(planned) : planned;
+    const hunt = runs.isAsWritten ? writtenHunt(planned) : planned;
+    const hasCrashed = runs.kind === "died" || runs.kind === "error";
     // It may have ended in the bare search, before the seed's scenario began.
-    if (
-      own.plan.swarm &&
-      isBareSearch(planned.scenario.protocol.bareSearch) &&
-      (runs.kind === "died" || runs.kind === "error")
-    )
+    if (hunt.plan.swarm && isBareSearch(planned.scenario.protocol.bareSearch) && hasCrashed) {
       return { ...runs, message: `${runs.message}\nRepeat it with --seed ${runs.seed} --runs 1.` };
-    const scenario = writeScenario(runs.seed, own, settings);
+    }
+
+    const scenario = writeScenario(runs.seed, hunt, settings);
     const flags = limitFlags(runs.kind, planned.plan.mostEvents, settings.command ?? []);
     const job = { index: runs.seed - planned.firstSeed, seed: runs.seed };
-    const mayBeWalk = own.plan.walks && walkTurn(positionOf(job)) && (runs.kind === "died" || runs.kind === "error");
+    const mayBeWalk = hunt.plan.walks && walkTurn(positionOf(job)) && hasCrashed;
     const hint = mayBeWalk
       ? `\nIf that was in a walk or an additional run, repeat this hunt with ${flagsToRepeat(job)}.`
       : "";

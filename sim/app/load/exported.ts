@@ -10,8 +10,8 @@ export const looksLikeProtocol = (value: unknown): boolean =>
 /** By name: `module.exports` itself, or else the default export, or else each export that looks like a protocol. */
 export function protocolExports(exports: { readonly [name: string]: unknown }): [name: string, value: unknown][] {
   if (looksLikeProtocol(exports)) return [["", exports]];
-  const all = Object.entries(exports);
-  return all.filter(([name, value]) => ("default" in exports ? name === "default" : looksLikeProtocol(value)));
+  const entries = Object.entries(exports);
+  return entries.filter(([name, value]) => ("default" in exports ? name === "default" : looksLikeProtocol(value)));
 }
 
 /** A user's protocol as it is run. */

@@ -32,8 +32,9 @@ const KIND = "module of invariants";
 /** Throws an InputError that says where and why the module cannot be used. */
 export async function loadInvariantsModule(reference: ModuleReference): Promise<InvariantsModule> {
   const path = modulePath(reference.folder, reference.name);
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) {
     throw new InputError([missingFile(path, reference, KIND)]);
+  }
   return openInvariantsModule({ name: reference.name, ...(await bundleModule(path, KIND)) });
 }
 
@@ -41,8 +42,9 @@ export async function openInvariantsModule(bundled: PlannedModule): Promise<Inva
   const { bundle, exports } = await loadBundle(bundled, KIND);
   const list = (exports["default"] ?? exports) as readonly Invariant[];
   const problem = invariantsProblem(list) ?? (list.length === 0 ? "the list is empty" : undefined);
-  if (problem !== undefined)
+  if (problem !== undefined) {
     throw new InputError([diagnosticAt(exportPlace(bundle), bundle, `in the default export, ${problem}`, EXAMPLE)]);
+  }
   const advice = "Keep what an invariant remembers in the value that its `begin` returns.";
   return {
     list,

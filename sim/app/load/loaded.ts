@@ -20,9 +20,9 @@ type Limit = Pick<ProgramSettings, "cpuLimitMs">;
 
 export interface LoadedScenario extends Limit {
   readonly scenario: Scenario;
-  /** Where the protocol is a module of the user's own. */
+  /** Set if the protocol is a user's module. */
   readonly module: ProtocolModule | undefined;
-  /** Where it has a model of the user's own. */
+  /** Set if the scenario has a user's model. */
   readonly model?: ModelModule | undefined;
   readonly invariants?: InvariantsModule | undefined;
   readonly registry: Registry;
@@ -31,7 +31,7 @@ export interface LoadedScenario extends Limit {
   /** The same scenario with other copies of its modules. */
   readonly parseWith?: ((registry: Registry) => Scenario) | undefined;
   readonly slug: string | undefined;
-  /** Where what the scenario names is looked for. */
+  /** The folder in which the scenario's files and modules are looked up. */
   readonly folder: string;
   /** Set if it has images, and `images` was given. */
   readonly digests?: Digests | undefined;
@@ -54,13 +54,15 @@ export const located = (error: unknown, { module, invariants }: Partial<OwnModul
 
 const bundled = Object.values(protocols);
 
-/** The bundled protocols and `own`, each with the user's model and invariants. */
-export const registryWith = (own: Registry, model?: Model, invariants?: readonly Invariant[]): Registry =>
-  attachInvariants(withModel({ ...protocols, ...own }, model), invariants, bundled);
+/** The bundled protocols and the user's, each with the user's model and invariants. */
+export const registryWith = (userProtocols: Registry, model?: Model, invariants?: readonly Invariant[]): Registry =>
+  attachInvariants(withModel({ ...protocols, ...userProtocols }, model), invariants, bundled);
 
 export function registryOf({ module, model, invariants, cpuLimitMs }: OwnModules & Limit): Registry {
-  const own = module && { [module.bundled.name]: { ...module.protocol, [CPU_LIMIT]: cpuLimitMs } as AnyProtocol };
-  return registryWith(own ?? {}, model?.model, invariants?.list);
+  const userProtocols = module && {
+    [module.bundled.name]: { ...module.protocol, [CPU_LIMIT]: cpuLimitMs } as AnyProtocol,
+  };
+  return registryWith(userProtocols ?? {}, model?.model, invariants?.list);
 }
 
 /** Loads a text that a user wrote, so that it is valid for every caller or for none. Throws an InputError. */

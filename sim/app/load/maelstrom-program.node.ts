@@ -15,13 +15,16 @@ function checked(declared: { readonly [key: string]: unknown }, { file, path }: 
   const { maelstrom, command, folder = ".", env = {} } = declared;
   const unknown = Object.keys(declared).find((key) => !KEYS.includes(key));
   if (unknown !== undefined) throw inputError(file, `unknown key \`${unknown}\`${didYouMean(unknown, KEYS)}`);
-  if (!isText(maelstrom) || !Object.hasOwn(workloads, maelstrom))
+  if (!isText(maelstrom) || !Object.hasOwn(workloads, maelstrom)) {
     throw inputError(file, "`maelstrom` must name a workload", `They are ${Object.keys(workloads).join(", ")}.`);
-  if (!Array.isArray(command) || command.length === 0 || !command.every(isText))
+  }
+  if (!Array.isArray(command) || command.length === 0 || !command.every(isText)) {
     throw inputError(file, "`command` must be a list of words", 'For example: ["python3", "node.py"]');
+  }
   if (!isText(folder)) throw inputError(file, "`folder` must be a path");
-  if (typeof env !== "object" || env === null || !Object.values(env).every(isText))
+  if (typeof env !== "object" || env === null || !Object.values(env).every(isText)) {
     throw inputError(file, "`env` must map names to strings");
+  }
   return {
     maelstrom: maelstrom as WorkloadName,
     command,

@@ -12,8 +12,10 @@ export interface ModuleOutline {
 
 const NO_PROTOCOL = /Function|Class|ArrayExpression|Literal/;
 
-const nameOf = (node: AnyNode): unknown =>
-  node.type === "Identifier" ? node.name : node.type === "Literal" ? node.value : undefined;
+function nameOf(node: AnyNode): unknown {
+  if (node.type === "Identifier") return node.name;
+  return node.type === "Literal" ? node.value : undefined;
+}
 
 function exportsDefault(node: AnyNode): boolean {
   if (node.type === "ExportDefaultDeclaration") return !NO_PROTOCOL.test(node.declaration.type);
@@ -26,7 +28,7 @@ function exportsDefault(node: AnyNode): boolean {
 function protocolName(node: AnyNode): unknown[] {
   if (node.type !== "ObjectExpression") return [];
   const fields = new Map(
-    node.properties.flatMap((one) => ("key" in one ? [[nameOf(one.key), one.value] as const] : [])),
+    node.properties.flatMap((property) => ("key" in property ? [[nameOf(property.key), property.value] as const] : [])),
   );
   const name = fields.get("name");
   return name?.type === "Literal" && fields.has("boot") ? [name.value] : [];

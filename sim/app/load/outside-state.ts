@@ -38,8 +38,8 @@ const FAULTS = [
 const checked = new Map<string, string | undefined>();
 
 /**
- * A warning if the nodes depend on such variables. `renew` loads the module's protocol again. `say` announces the trial runs,
- * which happen only if the source changes a module-level variable.
+ * A warning if the nodes depend on such variables. `renew` loads the module's protocol again. `say` announces the
+ * trial runs, which happen only if the source changes a module-level variable.
  */
 export async function outsideState(
   scenario: Scenario,
@@ -62,8 +62,8 @@ export async function outsideState(
 }
 
 function isShared(scenario: Scenario, renew: () => AnyProtocol): boolean {
-  const differs = (one: Scenario): boolean =>
-    digestOf({ ...one, protocol: renew() }) !== digestOf({ ...one, protocol: withSeparateModules(renew) });
+  const differs = (trial: Scenario): boolean =>
+    digestOf({ ...trial, protocol: renew() }) !== digestOf({ ...trial, protocol: withSeparateModules(renew) });
   const guard = watchdog(MOST_MS, () => {
     restoreMachine();
     throw new Error("the trial runs took too long");
@@ -111,25 +111,26 @@ function digestOf(scenario: Scenario): string {
 /** The protocol with a module of its own for each boot of a node. */
 function withSeparateModules(renew: () => AnyProtocol): AnyProtocol {
   const shared = renew();
-  const own = new Map<string, AnyProtocol>();
-  const of = (ctx: Ctx): AnyProtocol => own.get(ctx.self) ?? shared;
+  const byNode = new Map<string, AnyProtocol>();
+  const protocolOf = (ctx: Ctx): AnyProtocol => byNode.get(ctx.self) ?? shared;
   type Handler = (...args: any[]) => unknown;
-  const table = (name: "onMessage" | "onTimer" | "onRequest", context: number) =>
+  const table = (name: "onMessage" | "onTimer" | "onRequest", ctxPosition: number) =>
     Object.fromEntries(
       Object.keys(shared[name] ?? {}).map((key) => [
         key,
-        (...args: any[]) => ((of(args[context] as Ctx)[name] as Record<string, Handler>)[key] as Handler)(...args),
+        (...args: any[]) =>
+          ((protocolOf(args[ctxPosition] as Ctx)[name] as Record<string, Handler>)[key] as Handler)(...args),
       ]),
     );
-  const single = (name: "onStart" | "onSynced" | "onDisconnect" | "onDiskError" | "onAnswer", context: number) =>
+  const single = (name: "onStart" | "onSynced" | "onDisconnect" | "onDiskError" | "onAnswer", ctxPosition: number) =>
     shared[name] === undefined
       ? {}
-      : { [name]: (...args: any[]) => (of(args[context] as Ctx)[name] as Handler)(...args) };
+      : { [name]: (...args: any[]) => (protocolOf(args[ctxPosition] as Ctx)[name] as Handler)(...args) };
   return {
     ...shared,
     boot(ctx) {
       const fresh = renew();
-      own.set(ctx.self, fresh);
+      byNode.set(ctx.self, fresh);
       return fresh.boot(ctx) as object;
     },
     onMessage: table("onMessage", 3),

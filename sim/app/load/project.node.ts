@@ -9,8 +9,8 @@ import type { OwnModules } from "./loaded.ts";
 
 /** A folder and those above it, the nearest first. */
 function upFrom(folder: string): string[] {
-  const own = resolve(folder);
-  return dirname(own) === own ? [own] : [own, ...upFrom(dirname(own))];
+  const absolute = resolve(folder);
+  return dirname(absolute) === absolute ? [absolute] : [absolute, ...upFrom(dirname(absolute))];
 }
 
 const isRoot = (folder: string): boolean => ["package.json", ".git"].some((name) => existsSync(join(folder, name)));

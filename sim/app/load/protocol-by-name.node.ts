@@ -1,4 +1,7 @@
-/** A printed counterexample has its protocol's name, but not its path. This finds the module, without running any. */
+/**
+ * Finds the module that defines a protocol, because a printed counterexample has the protocol's name but not its path.
+ * It searches the text of a folder's modules and of their relative imports, and runs none of them.
+ */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { moduleExtensions } from "../../input/module-name.ts";
@@ -14,8 +17,10 @@ const TEST_LINE = /^# test: (.+)$/m;
 const TEST_FILE = /\.(test|spec)\.\w+$/;
 
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
-const isModule = (path: string): boolean => moduleExtensions.some((one) => path.endsWith(one)) && isFile(path);
+const isModule = (path: string): boolean =>
+  moduleExtensions.some((extension) => path.endsWith(extension)) && isFile(path);
 
+/** Resolves an import, which may omit the extension or `index`, or have `.js` for a TypeScript file. */
 function importedFile(path: string): string | undefined {
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
   const stems = [path.replace(/\.m?js$/, ""), ...(isFolder ? [join(path, "index")] : [])];
@@ -30,6 +35,7 @@ function modulesFrom(folder: string): Map<string, string> {
   const names = readdirSync(folder).sort();
   const paths = new Set(names.map((name) => join(folder, name)).filter(isModule));
   const texts = new Map<string, string>();
+  // The loop also visits the paths that it adds.
   for (const path of paths) {
     if (texts.size === MAX_FILES) break;
     const text = readFileSync(path, "utf8");
@@ -50,29 +56,33 @@ function readableModulesFrom(folder: string): Map<string, string> | undefined {
 
 /** The module's path from `folder`; undefined if there is none. Throws a UsageError if the user must choose. */
 function moduleDefining(name: string, folder: string): string | undefined {
-  const extension = moduleExtensions.find((one) => isFile(resolve(folder, name + one)));
+  const extension = moduleExtensions.find((ending) => isFile(resolve(folder, name + ending)));
   if (extension !== undefined) return `./${name}${extension}`;
+
   const found = [...(readableModulesFrom(folder) ?? [])].flatMap(([path, text]) => {
     const definitions = text.match(DEFINITION)?.length ?? 0;
-    if (definitions === 0 || !['"', "'", "`"].some((quote) => text.includes(quote + name + quote))) return [];
+    const quotesName = ['"', "'", "`"].some((quote) => text.includes(quote + name + quote));
+    if (definitions === 0 || !quotesName) return [];
     return { file: specifierOf(path, folder), isAlone: definitions === 1 && !TEST_FILE.test(path) };
   });
-  const [first, second] = found;
-  if (first === undefined || (first.isAlone && second === undefined)) return first?.file;
+
+  const [first] = found;
+  if (first === undefined) return undefined;
+  if (found.length === 1 && first.isAlone) return first.file;
   throw new UsageError(
     `the protocol '${name}' is defined in ${found.map(({ file }) => file).join(" or ")}`,
     "Make it the default export of a module other than the test, and set `protocol` to that module's path.",
   );
 }
 
-/** The same for a scenario in `folder`. One that `assertProperty` wrote names its test, where the search then starts. */
+/**
+ * The path from `folder` of the module that defines a scenario's protocol. A scenario that `assertProperty` wrote names
+ * its test, and the search then starts in the test's folder.
+ */
 export function moduleFor(name: string, text: string, folder: string): string | undefined {
-  const named = TEST_LINE.exec(text)?.[1];
-  const test =
-    named &&
-    rootsFor(folder)
-      .map((root) => resolve(root, named))
-      .find(isFile);
+  const testPath = TEST_LINE.exec(text)?.[1];
+  const candidates = testPath ? rootsFor(folder).map((root) => resolve(root, testPath)) : [];
+  const test = candidates.find(isFile);
   const found = test && moduleDefining(name, dirname(test));
   if (!test || !found) return moduleDefining(name, folder);
   return specifierOf(resolve(dirname(test), found), folder);
@@ -90,12 +100,15 @@ export interface Neighbour {
 /** The folder's modules that give something this name. Only loading them shows whether that is a protocol. */
 export function modulesNaming(name: string, folder: string): (Neighbour & { readonly importers: Neighbour[] })[] {
   const naming = new RegExp(`name["']?\\s*[:=]\\s*["'\`]${name}["'\`]`, "i");
-  const all = [...(readableModulesFrom(folder) ?? [])]
+  const modules = [...(readableModulesFrom(folder) ?? [])]
     .filter(([path]) => !TEST_FILE.test(path))
     .map(([path, text]) => ({ path, text, module: specifierOf(path, folder) }));
-  return all
+  return modules
     .filter(({ text }) => naming.test(text) && text.includes("splitbrain"))
-    .map((one) => ({ ...one, importers: all.filter(({ path, text }) => importsOf(path, text).includes(one.path)) }));
+    .map((neighbour) => ({
+      ...neighbour,
+      importers: modules.filter(({ path, text }) => importsOf(path, text).includes(neighbour.path)),
+    }));
 }
 
 function specifierOf(path: string, folder: string): string {

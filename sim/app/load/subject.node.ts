@@ -1,4 +1,7 @@
-/** What `export` and `explain` are about: a scenario, or the one that a trace carries, which is run again. */
+/**
+ * Loads the subject of `export` and `explain`: a scenario, or the scenario stored in a trace. To rerun a trace, it
+ * finds the folder with the user's modules, and checks that the rerun gives the recorded run.
+ */
 import { existsSync } from "node:fs";
 import { basename, dirname, posix, resolve } from "node:path";
 import { readData } from "../../campaign/shrink/data.ts";
@@ -19,7 +22,7 @@ import { isBefore } from "../../scenario/versions/release.ts";
 import { rootsFor } from "./project.node.ts";
 import { asFile, type ScenarioSource } from "./scenario-source.node.ts";
 
-/** Finds and checks it. Throws an error for the user where there is none, or where it is wrong. */
+/** `what` is a scenario's name or a trace's path. Throws an error for the user if it is missing or invalid. */
 export function loadSubject(what: string, options: LoadOptions, mayHaveCommands: boolean): Promise<LoadedScenario> {
   return isTraceFile(what) ? scenarioIn(what, options, mayHaveCommands) : loadScenario(what, options);
 }
@@ -32,11 +35,13 @@ async function scenarioIn(
   checkTrace(path);
   const header = headerOf(path);
   const { seed, scenario: name, host } = header;
-  if (host === "real")
+  if (host === "real") {
     throw new UsageError(
       `${path} was recorded on real processes, so the run cannot be repeated`,
       "This command reruns the scenario. Open the trace with `view`, or pass the scenario to use a simulated run.",
     );
+  }
+
   const slug = basename(path).replace(/\.trace(\.part)?$/, "");
   const loaded = await loadSource(
     { ...sourceOfTrace(header, path), slug },
@@ -61,13 +66,19 @@ export function sourceOfTrace(header: TraceHeader, path: string): ScenarioSource
 export function folderOfTrace({ protocol, source, origin }: TraceHeader, path: string): string {
   const recorded = origin === undefined ? [] : rootsFor(dirname(path)).map((root) => resolve(root, origin.folder));
   const names =
-    protocol === SERVICES ? [entryIn(source, path)] : [protocol, ...(origin?.modules ?? []).map(({ name }) => name)];
-  const found = recorded.find((one) => names.some((name) => isModuleName(name) && existsSync(resolve(one, name))));
+    protocol === SERVICES
+      ? [servicesFileIn(source, path)]
+      : [protocol, ...(origin?.modules ?? []).map(({ name }) => name)];
+  const hasModule = (folder: string): boolean =>
+    names.some((name) => isModuleName(name) && existsSync(resolve(folder, name)));
+  const found = recorded.find(hasModule);
   if (found !== undefined) return found;
-  if (isModuleName(protocol)) return folderOf(protocol, path);
-  if (protocol !== SERVICES) return folderOf(String(readData(source)["invariants"] ?? protocol), path);
-  const entry = entryIn(source, path);
-  const folder = folderOf(entry, path);
+
+  if (isModuleName(protocol)) return guessFolder(protocol, path);
+  if (protocol !== SERVICES) return guessFolder(String(readData(source)["invariants"] ?? protocol), path);
+
+  const entry = servicesFileIn(source, path);
+  const folder = guessFolder(entry, path);
   if (existsSync(resolve(folder, entry))) return folder;
   throw inputError(
     path,
@@ -76,28 +87,28 @@ export function folderOfTrace({ protocol, source, origin }: TraceHeader, path: s
   );
 }
 
-/** Where the scenario of an older trace most likely was. Runs leave their traces a folder below. */
-function folderOf(protocol: string, path: string): string {
-  return (
-    foldersNear(path).find(
-      (folder) => (isModuleName(protocol) || protocol.startsWith("./")) && existsSync(resolve(folder, protocol)),
-    ) ?? process.cwd()
-  );
+/** Where the scenario of an older trace most likely was: near the trace, in a folder that has the file `name`. */
+function guessFolder(name: string, path: string): string {
+  if (!isModuleName(name) && !name.startsWith("./")) return process.cwd();
+  return foldersNear(path).find((folder) => existsSync(resolve(folder, name))) ?? process.cwd();
 }
 
 /** A file that a scenario with `services` names, by which its folder can be recognized. */
-function entryIn(source: string, path: string): string {
+function servicesFileIn(source: string, path: string): string {
   const {
     folder = ".",
     test,
     services = {},
   } = readData(source) as { folder?: string; test?: string | object; services?: object };
   const module = typeof test === "string" ? test : Object.values(services).find((service) => "run" in service)?.run;
-  const exists = (word: string): boolean => foldersNear(path).some((one) => existsSync(resolve(one, folder, word)));
+
+  // Without a module, any word of the commands that looks like a path will do, if that file exists.
+  const exists = (word: string): boolean => foldersNear(path).some((near) => existsSync(resolve(near, folder, word)));
   const words = JSON.stringify([test, services]).match(/(?<![\w./-])[\w.][\w-]*[./][\w./-]+/g) ?? [];
   return `./${folder}/${module ?? words.find(exists) ?? "."}`;
 }
 
+/** A run writes its trace one folder below the current one, so the trace's parent folder is included. */
 function foldersNear(path: string): string[] {
   return [process.cwd(), dirname(resolve(path)), dirname(dirname(resolve(path)))];
 }
@@ -112,23 +123,26 @@ export function isRecordedOnly(what: string): boolean {
   return host === "real" || protocol === SERVICES;
 }
 
-function withTrace<Result>(path: string, look: (trace: ReturnType<typeof openTraceFile>["trace"]) => Result): Result {
+function withTrace<Result>(path: string, read: (trace: ReturnType<typeof openTraceFile>["trace"]) => Result): Result {
   const { trace, close } = openTraceFile(path, { mayBeCut: true });
   try {
-    return look(trace);
+    return read(trace);
   } finally {
     close();
   }
 }
 
-/** False if `what` is a trace whose scenario gives another run or another verdict by now. */
+/** False if `what` is a trace whose scenario now gives another run or another verdict. */
 export function isRunOf(what: string, again: RunResult): boolean {
   if (!isTraceFile(what)) return true;
   const { complete, result } = withTrace(what, ({ footer }) => footer);
   return !complete || !result || isSameRun(upgradedResult(result as RunResult), again);
 }
 
-/** Throws a UsageError where the trace's scenario gives another run by now: what is said of it would not be about the trace. */
+/**
+ * Throws a UsageError if `what` is a complete trace with another digest, because a report would be about another
+ * run.
+ */
 export function mustBeRunOf(what: string, digest: string): void {
   if (!isTraceFile(what)) return;
   const { footer, header } = withTrace(what, (trace) => trace);
@@ -140,9 +154,11 @@ export const CODE_CHANGED = "your code or Splitbrain has changed, and a rerun do
 /** Why a trace's scenario cannot be loaded. Throws any error that is not the user's. */
 export function cannotRerun(error: unknown): string {
   if (!(error instanceof InputError || error instanceof UsageError)) throw error;
-  const { message, hint } = (error instanceof InputError && error.diagnostics[0]) || (error as UsageError);
-  const source = error instanceof InputError ? error.diagnostics[0] : undefined;
-  const place = source && /\.[cm]?[jt]s$/.test(source.file) && source.line > 1 ? `${source.file}:${source.line}: ` : "";
+
+  const diagnostic = error instanceof InputError ? error.diagnostics[0] : undefined;
+  const { message, hint } = diagnostic ?? (error as UsageError);
+  const isInCode = diagnostic !== undefined && /\.[cm]?[jt]s$/.test(diagnostic.file) && diagnostic.line > 1;
+  const place = isInCode ? `${diagnostic.file}:${diagnostic.line}: ` : "";
   return `the trace's scenario cannot be rerun here: ${place}${message}${hint ? ` (${hint.replace(/\.$/, "")})` : ""}`;
 }
 

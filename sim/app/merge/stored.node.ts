@@ -1,4 +1,8 @@
-/** A hunt read back from its journal or its shards. Its report needs only the journal; its failures' files need a plan. */
+/**
+ * Reads a hunt back from its journal, or from the journals of its shards. Its report needs only those. Writing its
+ * failures' files needs a plan, and a build that repeats the recorded runs, so journals that may be from another build
+ * are checked by a rerun.
+ */
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { withWritten } from "../../campaign/hunt/as-written.ts";
@@ -44,40 +48,43 @@ export async function openShards(
 ): Promise<StoredHunt> {
   const merged = mergeShards(found);
   const { header } = merged;
-  const builds = new Map(found.map(({ journal }) => [journal.header.shard?.state, journal]));
-  const foreign = [...builds].flatMap(([build, journal]) => (build === programState() ? [] : [journal]));
-  const rerun = await tryRerun(header, () => planOfShards(merged), foreign, allowsCommands);
-  if (rerun.obstacle !== undefined && builds.size > 1) {
-    const names = [...builds.keys()].toSorted().join(" and ");
+
+  const journalsByBuild = new Map(found.map(({ journal }) => [journal.header.shard?.state, journal]));
+  const ofOtherBuilds = [...journalsByBuild].flatMap(([build, journal]) => (build === programState() ? [] : [journal]));
+  const rerun = await tryRerun(header, () => planOfShards(merged), ofOtherBuilds, allowsCommands);
+  if (rerun.obstacle !== undefined && journalsByBuild.size > 1) {
+    const names = [...journalsByBuild.keys()].toSorted().join(" and ");
     throw new JournalError(
       `the shards were written by different builds of Splitbrain (${names}), and ${rerun.obstacle}`,
       "Run all shards with one build, or merge each build's shards separately.",
     );
   }
+
   const campaign: HuntCampaign = {
     ...merged,
-    missing: merged.missing.map((one) => missingPart(one, merged.campaign)),
+    missing: merged.missing.map((part) => missingPart(part, merged.campaign)),
     journal: join(folder, `${merged.campaign.slug}-seed${header.firstSeed}.hunt.jsonl`),
-    hasForeignRuns: foreign.length > 0,
+    hasForeignRuns: ofOtherBuilds.length > 0,
   };
   return { ...rerun, header, campaign, merged };
 }
 
+/** Opens the journal of a hunt that was not split into shards. */
 export async function openWholeHunt({ name, journal }: FoundShard, allowsCommands = false): Promise<StoredHunt> {
   const { header, elapsedMs, endedBy } = journal;
   const outcomes = [...journal.outcomes.values()].toSorted((a, b) => a.index - b.index);
+
   // Other workers may have finished later runs, which a hunt that stops at its first failure does not count.
-  const last = endedBy === "failure" ? (outcomes.find(isEnd)?.index ?? Infinity) : Infinity;
+  const lastIndex = endedBy === "failure" ? (outcomes.find(isEnd)?.index ?? Infinity) : Infinity;
   const tally = new Tally();
-  for (const outcome of outcomes.filter(({ index }) => index <= last))
+  for (const outcome of outcomes.filter(({ index }) => index <= lastIndex)) {
     tally.add(outcome, { index: outcome.index, seed: outcome.seed });
+  }
   const report = withWritten(tally.report(), journal.asWritten);
+
   const campaign = { report, ended: endOf(journal), elapsedMs, journal: name, hasForeignRuns: true };
-  return {
-    ...(await tryRerun(header, () => planOfWhole(header, stemOf(name)), [journal], allowsCommands)),
-    header,
-    campaign,
-  };
+  const rerun = await tryRerun(header, () => planOfWhole(header, stemOf(name)), [journal], allowsCommands);
+  return { ...rerun, header, campaign };
 }
 
 function endOf({ isEnded, endedBy, damaged }: Journal): HuntCampaign["ended"] {
@@ -85,6 +92,7 @@ function endOf({ isEnded, endedBy, damaged }: Journal): HuntCampaign["ended"] {
   return endedBy === "failure" || endedBy === "time" || endedBy === "startup" ? endedBy : "runs";
 }
 
+/** Plans the hunt again, and checks whether this build repeats the runs in `journals`. */
 async function tryRerun(
   header: JournalHeader,
   plan: () => Promise<PlannedHunt>,
@@ -99,7 +107,10 @@ async function tryRerun(
     const [reason] = (error instanceof Error ? error.message : String(error)).split("\n");
     return { scenario: planned?.scenario, obstacle: `its scenario cannot be loaded: ${reason}` };
   }
-  const obstacle = journals.map((journal) => differenceOnRerun(planned, journal)).find((one) => one !== undefined);
+
+  const obstacle = journals
+    .map((journal) => differenceOnRerun(planned, journal))
+    .find((difference) => difference !== undefined);
   return { planned, scenario: planned.scenario, obstacle };
 }
 
@@ -108,11 +119,13 @@ async function planOfWhole(header: JournalHeader, slug: string): Promise<Planned
   const { text, file, module: named } = header.plan;
   const folder = resolve(existsSync(file) ? dirname(file) : ".");
   const complain = (message: string) => ({ file, line: 1, column: 1, message });
+
   const { loadProtocolModule } = await import("../load/module.node.ts");
   const load = () =>
     loadSource({ text, file, folder, slug }, { seed: header.firstSeed, mutant: undefined, overrides: [] });
   const open = async (name: string) =>
     name === SERVICES ? (await load()).module : loadProtocolModule({ name, folder, complain });
+
   const module = named && (await open(named.name))?.bundled;
   const model = header.model && (await load()).model?.bundled;
   const invariants = header.invariants && (await load()).invariants?.bundled;

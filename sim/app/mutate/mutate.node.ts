@@ -40,10 +40,11 @@ export async function selectMutations(
     if (!(error instanceof SyntaxError)) throw error;
     throw new UsageError(`cannot parse the source of ${protocol} as TypeScript: ${error.message}`);
   });
-  const all = files.flatMap(({ mutations }) => mutations);
-  if (all.length === 0)
+  const candidates = files.flatMap(({ mutations }) => mutations);
+  if (candidates.length === 0) {
     throw new UsageError(`${protocol} has no code to mutate`, "Code in packages and in bundled parts is not mutated.");
-  const chosen = filtered(all, filters);
+  }
+  const chosen = filtered(candidates, filters);
   const mutations = sampled(chosen, sample, firstSeed);
   return { protocol, planned, source, files, mutations, generated: chosen.length };
 }

@@ -47,7 +47,10 @@ export const listed = ({ file, line, column, operator, original, replacement }: 
 });
 
 export const inSourceOrder = <Mutant extends ListedMutant>(mutants: readonly Mutant[]): Mutant[] =>
-  mutants.toSorted((a, b) => (a.file === b.file ? a.line - b.line || a.column - b.column : a.file < b.file ? -1 : 1));
+  mutants.toSorted((a, b) => {
+    if (a.file !== b.file) return a.file < b.file ? -1 : 1;
+    return a.line - b.line || a.column - b.column;
+  });
 
 export function mutateResult(
   subject: MutateSubject,
@@ -56,7 +59,8 @@ export function mutateResult(
 ): MutateResult {
   const count = (status: MutantVerdict["status"]): number =>
     verdicts.filter((verdict) => verdict.status === status).length;
-  const [caught, hunted] = [count("caught"), verdicts.length];
+  const caught = count("caught");
+  const hunted = verdicts.length;
   const failed = baseline.filter((outcome) => !isUsable(outcome));
   return {
     version: 1,

@@ -24,22 +24,25 @@ function isIn(file: string, path: string): boolean {
   return `${name}/`.includes(`/${path}/`) || `/${path}`.endsWith(name);
 }
 
+/** `filter` is a path, optionally followed by `:LINE`, `:FROM-TO`, `:FROM..TO` or `:LINE:COLUMN`. */
 function matching(mutations: readonly Mutation[], filter: string): Mutation[] {
   const [, written = "", from, to = from, at] = /^(.*?)(?::(\d+)(?:(?:-|\.\.)(\d+)|:(\d+))?)?$/s.exec(filter) ?? [];
   const path = posix.normalize(written.replaceAll("\\", "/")).replace(/\/$/, "");
   const files = [...new Set(mutations.map(({ file }) => file))];
   const named = files.includes(path) ? [path] : files.filter((file) => isIn(file, path));
-  if (named.length === 0)
+  if (named.length === 0) {
     throw new UsageError(
       `--file: there are no mutants in '${written}'${didYouMean(path, files)}`,
       `There are mutants in ${oneOf(files, "and")}.`,
     );
+  }
   const isOnLines = (line: number): boolean => from === undefined || (line >= Number(from) && line <= Number(to));
   const found = mutations.filter(
     ({ file, line, column }) => named.includes(file) && isOnLines(line) && (at === undefined || column === Number(at)),
   );
-  if (found.length === 0)
+  if (found.length === 0) {
     throw new UsageError(`--file: there are no mutants in ${filter}`, "--list shows the line of each mutant.");
+  }
   return found;
 }
 
@@ -49,9 +52,10 @@ export function filtered(mutations: readonly Mutation[], filters: readonly strin
 }
 
 export function sampled(mutations: readonly Mutation[], { first, last }: Sample, seed: number): Mutation[] {
-  if (first > mutations.length)
+  if (first > mutations.length) {
     throw new UsageError(
       `--sample starts at mutant ${first}, but the protocol has only ${countOf(mutations.length, "mutant")}`,
     );
+  }
   return shuffled(mutations, seed).slice(first - 1, last);
 }

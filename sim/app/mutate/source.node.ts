@@ -1,4 +1,7 @@
-/** Finds the source of the protocol to mutate, and bundles it again with some files replaced. */
+/**
+ * Finds the source of the protocol to mutate, and bundles it again with some files replaced. The source is read from
+ * the bundle's source map. A bundled protocol has no module of its own, so a generated entry file exports it first.
+ */
 import { readdirSync } from "node:fs";
 import { dirname, extname, relative, resolve, sep } from "node:path";
 import type { Loader, Plugin } from "esbuild";
@@ -20,6 +23,7 @@ export interface ProtocolSource {
 
 const nameIn = (folder: string, path: string): string => relative(folder, path).split(sep).join("/");
 
+/** The source files in a bundle's source map, without packages. */
 function filesOf({ path, map }: Pick<PlannedModule, "path" | "map">): SourceFile[] {
   const { sources, sourcesContent } = JSON.parse(map) as { sources: string[]; sourcesContent: string[] };
   const folder = dirname(path);
@@ -32,6 +36,7 @@ function filesOf({ path, map }: Pick<PlannedModule, "path" | "map">): SourceFile
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
+/** An esbuild plugin that loads these texts in place of the files on disk. */
 function replacing(folder: string, files: readonly SourceFile[]): Plugin {
   return {
     name: "instrumented source",
@@ -44,6 +49,7 @@ function replacing(folder: string, files: readonly SourceFile[]): Plugin {
   };
 }
 
+/** The name of the generated entry file, which does not exist on disk. */
 const ENTRY = "mutated.js";
 
 /** Makes a module of a bundled protocol. Its folder may export several protocols, directly or in a record. */
@@ -66,33 +72,36 @@ export default Object.values(exported)
 function folderOf(name: string): string {
   const folders = readdirSync(packagePath("protocols")).filter((folder) => `${name}-`.startsWith(`${folder}-`));
   const [longest] = folders.sort((a, b) => b.length - a.length);
-  if (longest === undefined)
+  if (longest === undefined) {
     throw new UsageError(
       `cannot find the source of ${name}`,
       "Only JavaScript and TypeScript protocols can be mutated.",
     );
+  }
   return packagePath("protocols", longest);
 }
 
 export async function sourceOf({ plan, scenario }: PlannedHunt): Promise<ProtocolSource> {
   const name = scenario.protocolName;
-  const own = plan.module?.name === name ? plan.module : undefined;
-  if (scenario.deployment !== undefined)
+  const userModule = plan.module?.name === name ? plan.module : undefined;
+  if (scenario.deployment !== undefined) {
     throw new UsageError("mutate supports only protocols from defineProtocol, not `services`");
-  if (isAsyncNode(scenario.protocol))
+  }
+  if (isAsyncNode(scenario.protocol)) {
     throw new UsageError(
       `${name} is an async node or a program, and mutate supports only protocols from defineProtocol`,
     );
-  const path = own?.path ?? resolve(folderOf(name), ENTRY);
+  }
+
+  const path = userModule?.path ?? resolve(folderOf(name), ENTRY);
   const folder = dirname(path);
-  const plugins = own === undefined ? [asModule(folder, name)] : [];
+  const plugins = userModule === undefined ? [asModule(folder, name)] : [];
   const bundle = async (replaced: readonly SourceFile[]): Promise<PlannedModule> => ({
     name,
     ...(await bundleModule(path, "protocol", [...plugins, replacing(folder, replaced)])),
   });
-  if (own !== undefined) return { files: filesOf(own), bundle };
-  return {
-    files: filesOf(await bundle([])).filter((file) => file.name !== ENTRY && !file.name.startsWith("../")),
-    bundle,
-  };
+  if (userModule !== undefined) return { files: filesOf(userModule), bundle };
+
+  const files = filesOf(await bundle([]));
+  return { files: files.filter((file) => file.name !== ENTRY && !file.name.startsWith("../")), bundle };
 }

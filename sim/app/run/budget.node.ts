@@ -21,22 +21,23 @@ export function usualMemoryMiB(): number {
   return Math.floor((getHeapStatistics().heap_size_limit * USUAL_SHARE) / MIB);
 }
 
-/** Looks after a run's budget while it goes on. */
+/** Checks a run against its budget while it is in progress. */
 export class Spending {
   readonly #budget: Budget;
   #isLarge = false;
-  /** When memory may be cleaned up again, to see how much of it is in use. */
+  /** The earliest time of the next forced garbage collection. */
   #nextCleaning = 0;
 
   constructor(budget: Budget) {
     this.#budget = budget;
   }
 
-  /** What is used up, in a sentence; undefined while there is some left. */
+  /** Which limit was exceeded, as a sentence; undefined if none was. */
   exceeded(steps: number): string | undefined {
     const { mostEvents, memoryMiB } = this.#budget;
-    if (steps >= mostEvents)
+    if (steps >= mostEvents) {
       return `it exceeded the limit of ${countOf(mostEvents, "event")} (raise it with --run-events)`;
+    }
     if (!this.#isLarge && usedMiB() > LARGE_MIB) {
       this.#isLarge = true;
       expectLargeHeap();
@@ -48,7 +49,7 @@ export class Spending {
       : `it exceeded the limit of ${formatCount(memoryMiB)} MiB of memory (raise it with --run-memory)`;
   }
 
-  /** Unreachable objects do not count. Takes at most 5% of the time. */
+  /** Collects garbage, so that unreachable objects do not count. This takes at most 5% of the time. */
   #clean(): void {
     const begun = wallMs();
     setFlagsFromString("--expose-gc");
@@ -59,6 +60,6 @@ export class Spending {
 }
 
 export function usedMiB(): number {
-  const { used_heap_size: own, external_memory: beside } = getHeapStatistics();
-  return (own + beside) / MIB;
+  const { used_heap_size: heap, external_memory: external } = getHeapStatistics();
+  return (heap + external) / MIB;
 }

@@ -21,11 +21,12 @@ const stalled = ({ stallMs }: Budget, place: string): Error =>
   );
 
 export function handlerGuard(budget: Budget, spending: Spending): Guard {
-  if (!canMonitor())
+  if (!canMonitor()) {
     return watchdog(budget.stallMs, (place) => {
       restoreMachine();
       throw stalled(budget, place);
     });
+  }
   return (part, whereabouts, scenario, input) => {
     const isStart = input?.() === START;
     let first: { place: string; runningMs: number; memoryMiB: number; cpu: NodeJS.CpuUsage } | undefined;
@@ -38,8 +39,9 @@ export function handlerGuard(budget: Budget, spending: Spending): Guard {
       const spentMs = isStart ? runningMs - first.runningMs : runningMs;
       if (spentMs >= wallLimitMs(budget.stallMs, scenario)) return stalled(budget, place);
       // Real programs must be cleaned up, and their code does not run in this thread.
-      if (process.cpuUsage(first.cpu).user > SIGNAL_WAIT_MS * 1000 && !(scenario && hasRealPrograms(scenario)))
+      if (process.cpuUsage(first.cpu).user > SIGNAL_WAIT_MS * 1000 && !(scenario && hasRealPrograms(scenario))) {
         catchSignals ??= releaseSignals();
+      }
       const excess = usedMiB() > first.memoryMiB + HANDLER_MIB ? spending.exceeded(0) : undefined;
       return excess === undefined ? undefined : new UsageError(`a handler was stopped because ${excess}: ${place}`);
     };

@@ -43,10 +43,12 @@ function stepText(step: Step | undefined, other: Step | undefined): string {
 }
 
 function divergenceText(divergence: Divergence): string {
-  if (divergence.kind === "none")
+  if (divergence.kind === "none") {
     return "Two further runs had the same system calls and output, so the machine may have changed in between, as it does when a package is installed.";
-  if (divergence.kind === "beyondLimit")
+  }
+  if (divergence.kind === "beyondLimit") {
     return `Two further runs agreed in their first ${formatCount(divergence.limit)} system calls and lines of output.`;
+  }
   const { first, second } = divergence;
   return `Two further runs first differed where ${stepText(first, second)} in one, and ${stepText(second, first)} in the other.`;
 }

@@ -22,9 +22,10 @@ export class BusiestInputs {
 
   /** The types of the frequent messages and timers, whichever nodes had them. */
   get names(): string[] {
-    const all = this.#recent.map(({ name }) => name);
-    const isFrequent = (name: string): boolean => all.filter((one) => one === name).length >= LEAST_SHARE * all.length;
-    return [...new Set(all)].filter(isFrequent).sort();
+    const recentNames = this.#recent.map(({ name }) => name);
+    const isFrequent = (name: string): boolean =>
+      recentNames.filter((other) => other === name).length >= LEAST_SHARE * recentNames.length;
+    return [...new Set(recentNames)].filter(isFrequent).sort();
   }
 
   /** `; its last inputs were mostly Ping from n1 to n2 and Pong from n2 to n1`, or nothing if none stands out. */

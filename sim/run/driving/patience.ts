@@ -27,10 +27,13 @@ export class WallClockLimit {
   spend(steps: number): void {
     const tookMs = wallMs() - this.#sinceMs;
     this.#steps += steps;
-    if (this.#steps >= STRETCH) [this.#steps, this.#sinceMs] = [0, wallMs()];
-    else if (tookMs > this.#ms)
+    if (this.#steps >= STRETCH) {
+      this.#steps = 0;
+      this.#sinceMs = wallMs();
+    } else if (tookMs > this.#ms) {
       throw new SlowRunError(
         `the run is too slow: ${countOf(this.#steps, "step")} in ${formatDuration(Math.round(tookMs) * NS_PER_MS)}`,
       );
+    }
   }
 }
