@@ -50,11 +50,16 @@ function commonFields(reference: unknown, words: readonly unknown[], place: Plac
 function buildOf(given: unknown, folder: string): string {
   const { context = given, dockerfile = "Dockerfile", target } = fieldsOf(given);
   const path = textOf(context) ?? "";
-  const inside = `${path}/`.replaceAll("\\", "/").replace(`${folder.replaceAll("\\", "/")}/`, "");
-  const parts = `${inside}${textOf(dockerfile)}`.split("/").filter((part) => part !== "" && part !== ".");
-  return [parts.join("/"), ...(textOf(target) ? [textOf(target)] : [])].join(".");
+  const projectPrefix = `${folder.replaceAll("\\", "/")}/`;
+  const relativeContext = `${path}/`.replaceAll("\\", "/").replace(projectPrefix, "");
+  const parts = `${relativeContext}${textOf(dockerfile)}`.split("/").filter((part) => part !== "" && part !== ".");
+  const dockerfilePath = parts.join("/");
+
+  const stage = textOf(target);
+  return stage ? `${dockerfilePath}.${stage}` : dockerfilePath;
 }
 
+/** The containers of one Compose service, one for each replica. */
 export function containersOfService(
   { name, fields, placeOf }: Service,
   environment: Variables,
@@ -73,6 +78,7 @@ export function containersOfService(
     ...commonFields(fields["image"], [fields["entrypoint"], fields["command"]], placeOf()),
   };
 
+  // With `network_mode: service:db`, a container is on the machine of `db`.
   const host = /^service:(.+)/.exec(textOf(fields["network_mode"]) ?? "")?.[1] ?? name;
   const replicas = fieldsOf(fields["deploy"])["replicas"] ?? fields["scale"];
   return replicated(replicas, (nth) => [{ ...common, machine: `${host} ${nth}` }]);
@@ -82,11 +88,13 @@ export function containersOfService(
 function composeContainers({ data, places }: ComposeDocument): LocatedContainer[] {
   return Object.entries(fieldsOf(data["services"])).flatMap(([name, given]) => {
     const fields = fieldsOf(given);
+    // The line of a key, or else of the nearest section that has it.
     const placeOf = (key?: string) =>
       places.get(`services.${name}.${key}`) ?? places.get(`services.${name}`) ?? places.get("services")!;
     const service = { name, fields, variables: {}, placeOf };
     const project = { folder: ".", definitions: data };
-    return "profiles" in fields ? [] : containersOfService(service, resolved(fields["environment"], service), project);
+    if ("profiles" in fields) return [];
+    return containersOfService(service, resolved(fields["environment"], service), project);
   });
 }
 
@@ -95,12 +103,15 @@ const COUNTED = ["StatefulSet", "Deployment", "ReplicationController"];
 /** These do not decide a cluster's size, but they show its volumes. */
 export const UNCOUNTED = ["Pod", "DaemonSet", "ReplicaSet", "DeploymentConfig"];
 
+/** The containers of a Kubernetes workload of one of these kinds. Each replica is one pod, and so one machine. */
 function workloadContainers({ data, places }: ComposeDocument, kinds: readonly string[]): LocatedContainer[] {
   if (!kinds.includes(textOf(data["kind"]) ?? "")) return [];
+
+  // A Pod has its containers in its own `spec`, and any other workload in the `spec` of its `template`.
   const { replicas, template } = fieldsOf(data["spec"]);
   const prefix = template === undefined ? "spec" : "spec.template.spec";
-  const place = places.get("spec.replicas") ?? places.get("kind")!;
   const spec = fieldsOf(fieldsOf(template ?? data)["spec"]);
+  const place = places.get("spec.replicas") ?? places.get("kind")!;
 
   const pod = listOf(spec["containers"]).map((container) => {
     const { name, image, command, args, env } = fieldsOf(container);

@@ -25,6 +25,7 @@ import type { PlannedHunt } from "../hunt/plan.ts";
 import { differenceOnRerun } from "../hunt/recorded.ts";
 import { recordedResult, type HuntResult } from "../hunt/result.ts";
 
+/** The result of planning a stored hunt again, and of rerunning it with this build. */
 interface Rerun {
   /** Undefined if the scenario cannot be loaded. */
   readonly planned?: PlannedHunt;
@@ -49,6 +50,7 @@ export async function openShards(
   const merged = mergeShards(found);
   const { header } = merged;
 
+  // One journal for each build. Those of other builds are checked by a rerun.
   const journalsByBuild = new Map(found.map(({ journal }) => [journal.header.shard?.state, journal]));
   const ofOtherBuilds = [...journalsByBuild].flatMap(([build, journal]) => (build === programState() ? [] : [journal]));
   const rerun = await tryRerun(header, () => planOfShards(merged), ofOtherBuilds, allowsCommands);
@@ -87,6 +89,7 @@ export async function openWholeHunt({ name, journal }: FoundShard, allowsCommand
   return { ...rerun, header, campaign };
 }
 
+/** How the hunt ended. A journal that was cut off or is damaged counts as incomplete. */
 function endOf({ isEnded, endedBy, damaged }: Journal): HuntCampaign["ended"] {
   if (!isEnded || damaged.length > 0) return "incomplete";
   return endedBy === "failure" || endedBy === "time" || endedBy === "startup" ? endedBy : "runs";
@@ -116,23 +119,28 @@ async function tryRerun(
 
 /** Unlike a shard, a whole journal only names the user's modules, so they are loaded from their files. */
 async function planOfWhole(header: JournalHeader, slug: string): Promise<PlannedHunt> {
-  const { text, file, module: named } = header.plan;
+  const { text, file, module: storedModule } = header.plan;
   const folder = resolve(existsSync(file) ? dirname(file) : ".");
   const complain = (message: string) => ({ file, line: 1, column: 1, message });
 
   const { loadProtocolModule } = await import("../load/module.node.ts");
-  const load = () =>
+  const loadScenario = () =>
     loadSource({ text, file, folder, slug }, { seed: header.firstSeed, mutant: undefined, overrides: [] });
-  const open = async (name: string) =>
-    name === SERVICES ? (await load()).module : loadProtocolModule({ name, folder, complain });
+  // For services, the module comes from loading the scenario.
+  const openModule = async (name: string) =>
+    name === SERVICES ? (await loadScenario()).module : loadProtocolModule({ name, folder, complain });
 
-  const module = named && (await open(named.name))?.bundled;
-  const model = header.model && (await load()).model?.bundled;
-  const invariants = header.invariants && (await load()).invariants?.bundled;
+  // Each is loaded only if the hunt had one.
+  const module = storedModule && (await openModule(storedModule.name))?.bundled;
+  const model = header.model && (await loadScenario()).model?.bundled;
+  const invariants = header.invariants && (await loadScenario()).invariants?.bundled;
   return planOfShards({ header, campaign: { module, model, invariants, folder, slug, leftOut: [] } });
 }
 
-/** Leaves out what depends on today's protocol, such as the rules that never ran. */
+/**
+ * The result from the journal alone, if this build cannot repeat its runs. It leaves out what depends on the current
+ * protocol, such as the rules that never ran.
+ */
 export function resultAsRecorded(
   { header, campaign, obstacle = "" }: StoredHunt,
   failures: readonly WrittenFailure[],

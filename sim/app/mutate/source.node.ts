@@ -21,6 +21,7 @@ export interface ProtocolSource {
   bundle(replaced: readonly SourceFile[]): Promise<PlannedModule>;
 }
 
+/** A file's name is its path from the module's folder, with forward slashes. */
 const nameIn = (folder: string, path: string): string => relative(folder, path).split(sep).join("/");
 
 /** The source files in a bundle's source map, without packages. */
@@ -52,7 +53,10 @@ function replacing(folder: string, files: readonly SourceFile[]): Plugin {
 /** The name of the generated entry file, which does not exist on disk. */
 const ENTRY = "mutated.js";
 
-/** Makes a module of a bundled protocol. Its folder may export several protocols, directly or in a record. */
+/**
+ * An esbuild plugin that supplies the entry file for a bundled protocol. The protocol's folder may export several
+ * protocols, directly or in a record, so the entry finds it by its name.
+ */
 function asModule(folder: string, name: string): Plugin {
   const contents = `import * as exported from "./index.ts";
 export default Object.values(exported)
@@ -61,14 +65,16 @@ export default Object.values(exported)
   return {
     name: "bundled protocol",
     setup(build) {
+      // Import the public API as `splitbrain`, as a user's module does.
       build.onResolve({ filter: /\/sim\/protocol\.ts$/ }, () => ({ path: "splitbrain", external: true }));
+      // The entry is not on disk, so its path is accepted as it is.
       build.onResolve({ filter: /./ }, ({ kind, path }) => (kind === "entry-point" ? { path } : undefined));
       build.onLoad({ filter: /./ }, ({ path }) => (path === resolve(folder, ENTRY) ? { contents } : undefined));
     },
   };
 }
 
-/** A bundled protocol's name starts with the name of its folder. */
+/** The folder of a bundled protocol: the longest one whose name is the protocol's, or a prefix of it before a dash. */
 function folderOf(name: string): string {
   const folders = readdirSync(packagePath("protocols")).filter((folder) => `${name}-`.startsWith(`${folder}-`));
   const [longest] = folders.sort((a, b) => b.length - a.length);
@@ -81,6 +87,7 @@ function folderOf(name: string): string {
   return packagePath("protocols", longest);
 }
 
+/** Throws a UsageError for services, async nodes and programs, or if the source cannot be found. */
 export async function sourceOf({ plan, scenario }: PlannedHunt): Promise<ProtocolSource> {
   const name = scenario.protocolName;
   const userModule = plan.module?.name === name ? plan.module : undefined;
@@ -102,6 +109,7 @@ export async function sourceOf({ plan, scenario }: PlannedHunt): Promise<Protoco
   });
   if (userModule !== undefined) return { files: filesOf(userModule), bundle };
 
+  // Only the files in the bundled protocol's folder are its own.
   const files = filesOf(await bundle([]));
   return { files: files.filter((file) => file.name !== ENTRY && !file.name.startsWith("../")), bundle };
 }

@@ -17,7 +17,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { rerunWith } from "./recording.ts";
 import type { Trials } from "./trials.ts";
 
-/** Such as `role === "primary"`. */
+/** A comparison of a field with a string literal (a "word"), such as `role === "primary"`. */
 const COMPARISON = /\b(\w+)\s*[!=]==?\s*["'`]([\w -]+)["'`]/g;
 
 /** A later run may clear a suspicion. One of type `word` must also be confirmed with `rejectingOnlyWith`. */
@@ -29,7 +29,10 @@ export const suspectedSpots = (trials: Trials): BlindSpot[] => [
   ...(trials.hidden === undefined ? [] : [trials.hidden]),
 ];
 
-/** Skips an invariant whose origin is `added`, because the verdict reports its missing fields. */
+/**
+ * The state fields that the invariant read without testing for them, although no recorded state had them. Skips an
+ * invariant whose origin is `added`, because the verdict reports its missing fields.
+ */
 function absentFields({ invariant, statePools }: Trials): BlindSpot[] {
   if (recordOf(invariant).origin === "added" || invariant.onceShown !== undefined) return [];
   return [...statePools]
@@ -51,7 +54,10 @@ export function unlistedFields({ invariant: { fields, onChange }, statePools }: 
   return [...statePools].flatMap(([field, { hasChanged }]) => (hasChanged && !fields.includes(field) ? field : []));
 }
 
-/** Reruns a scenario that passed, and checks the changes that `fields` skipped. */
+/**
+ * Looks for a violation that `fields` hid. It reruns a scenario that passed, with one unlisted field added at a time.
+ * A violation counts only if the rerun with the original list does not have it.
+ */
 export function hiddenViolation(trials: Trials, scenario: Scenario, maxSteps: number): BlindSpot | undefined {
   const { invariant } = trials;
   const violationWith = (fields: readonly string[]) =>
@@ -62,9 +68,8 @@ export function hiddenViolation(trials: Trials, scenario: Scenario, maxSteps: nu
   const listed = invariant.fields ?? [];
   for (const path of unlistedFields(trials)) {
     const found = violationWith([...listed, path]);
-    if (found !== undefined && violationWith(listed) === undefined) {
-      return { type: "unlisted", path, message: found.message };
-    }
+    if (found === undefined) continue;
+    if (violationWith(listed) === undefined) return { type: "unlisted", path, message: found.message };
   }
   return undefined;
 }
@@ -74,9 +79,12 @@ function unmatchedWords({ invariant, statePools, fields }: Trials): BlindSpot[] 
   const comparisons = [...sourcesOf(recordOf(invariant)).join("\n").matchAll(COMPARISON)];
   return fields.flatMap(({ path, values = [] }) => {
     const words = comparisons.filter(([, field]) => field === path).map(([, , word]) => word!);
-    const isText = [...(statePools.get(path)?.scalars ?? [])].some((value) => typeof value === "string");
-    const isUnmatched = words.length > 0 && values.length > 0 && !words.some((word) => values.includes(word));
-    return isText && isUnmatched ? { type: "word", path, word: words[0]!, values } : [];
+    if (words.length === 0 || values.length === 0) return [];
+
+    const recorded = [...(statePools.get(path)?.scalars ?? [])];
+    const isText = recorded.some((value) => typeof value === "string");
+    const isMatched = words.some((word) => values.includes(word));
+    return isText && !isMatched ? { type: "word", path, word: words[0]!, values } : [];
   });
 }
 
@@ -87,14 +95,18 @@ function constantFilter(trials: Trials): BlindSpot[] {
 
   const isConstant = (field: string): boolean => trials.poolOf(field).isPresent && !trials.poolOf(field).hasChanged;
   const changing = [...trials.statePools].find(([, { hasChanged }]) => hasChanged);
-  return changing !== undefined && listed.every(isConstant) ? [{ type: "filter", path: changing[0], listed }] : [];
+  if (changing === undefined || !listed.every(isConstant)) return [];
+
+  const [changingField] = changing;
+  return [{ type: "filter", path: changingField, listed }];
 }
 
 /**
- * An invariant that rejects only what `invariant` accepts, but would reject if the field had the word in place of
- * one of its real values. It runs two copies side by side, one on the real states and one on renamed states, and
- * each trial renames the next value. It rejects nothing if the word only exempts nodes, as in `role === "arbiter"
- * || …`.
+ * Builds an invariant that tests whether a missing word matters. It runs two copies of `invariant` side by side: one
+ * on the real states, and one on states in which the word replaces one of the field's values. Each trial replaces the
+ * next value. It reports a violation only if the second copy does and the first has not.
+ *
+ * So it reports nothing if the word only exempts nodes, as in `role === "arbiter" || …`.
  */
 export function rejectingOnlyWith(invariant: Invariant, spot: Extract<BlindSpot, { type: "word" }>): Invariant {
   const { path, word, values } = spot;
