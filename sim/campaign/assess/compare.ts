@@ -1,4 +1,8 @@
-/** What a remedy changes in a row. A difference within the spread of the seeds is none. */
+/**
+ * Compares a row of an assessment before and after a remedy. Each figure is a range over the seeds, and a difference
+ * within that spread does not count. Every `compare` function is negative if its first argument is better (smaller),
+ * positive if it is worse, and 0 if there is no clear difference.
+ */
 import { MIN_OUTAGE_NS } from "../../metrics/outages/outage.ts";
 import { compareFigures } from "../../record/difference.ts";
 import { RECOVERIES, type AssessedOutage, type AssessedRow, type Range } from "./rows.ts";
@@ -18,17 +22,21 @@ function compareRanges(a: Range, b: Range, resolution: number): number {
   return compareFigures(figureOf(a), figureOf(b));
 }
 
-/** So few writes can be in flight at a fault with one seed, and none with another. */
+/** This many writes can be in flight at a fault with one seed, and none with another. */
 const FEW_WRITES = 4;
 
 /** A loss that only some seeds have may be absent by chance, so the ranges must not overlap. */
-const compareCounts = (a: Range, b: Range): number =>
-  a[1] < b[0] || b[1] < a[0] ? compareRanges(a, b, FEW_WRITES) : 0;
+function compareCounts(a: Range, b: Range): number {
+  const areDisjoint = a[1] < b[0] || b[1] < a[0];
+  return areDisjoint ? compareRanges(a, b, FEW_WRITES) : 0;
+}
 
-/** The age of a stale read depends on which keys were drawn, so only their presence with every seed counts. */
+/** The age of a stale read depends on the random keys, so all that counts is whether every seed has stale reads. */
 function compareStaleness({ stale: a }: AssessedRow, { stale: b }: AssessedRow, noiseNs: number): number {
-  const isBetter = (one: typeof a, other: typeof a): boolean =>
-    one.isGuaranteed ? other.ageNs[1] > 0 : one.ageNs[1] === 0 && other.ageNs[0] > noiseNs;
+  const isBetter = (candidate: typeof a, other: typeof a): boolean => {
+    if (candidate.isGuaranteed) return other.ageNs[1] > 0;
+    return candidate.ageNs[1] === 0 && other.ageNs[0] > noiseNs;
+  };
   return Number(isBetter(b, a)) - Number(isBetter(a, b));
 }
 
@@ -39,6 +47,8 @@ const rankOf = ({ recovery, partial }: AssessedOutage): number =>
 function compareOutages(a: AssessedOutage | null, b: AssessedOutage | null, noiseNs: number): number {
   if (a === null || b === null) return 0;
   if (rankOf(a) !== rankOf(b) || a.recovery !== "itself") return rankOf(a) - rankOf(b);
+
+  // Both end by themselves, so compare the longer of each one's total and partial outage.
   const longest = ({ wholeNs, partial }: AssessedOutage): Range =>
     partial?.recovery === "itself"
       ? [Math.max(wholeNs[0], partial.lengthNs[0]), Math.max(wholeNs[1], partial.lengthNs[1])]
@@ -48,18 +58,25 @@ function compareOutages(a: AssessedOutage | null, b: AssessedOutage | null, nois
 
 function compareLosses({ lost: a, runs }: AssessedRow, { lost: b }: AssessedRow): number {
   if (a === null || b === null) return 0;
+
+  // A systematic loss occurs with every seed. With only one or two runs, it must also have lasted for some time.
   const isSystematic = ({ count, spanNs = [0, 0] }: typeof a): boolean =>
     count[0] > 0 && (runs > 2 || spanNs[0] > MIN_OUTAGE_NS);
-  const isCured = (one: typeof a, other: typeof a): boolean =>
-    one.isGuaranteed || (one.count[1] === 0 && isSystematic(other));
-  if (isCured(a, b) || isCured(b, a)) return Math.sign(a.count[1] - b.count[1]);
-  const extentOf = (one: typeof a): number => Number(one.isFromStart) + Number(one.isUntilRepair);
-  return (a.count[0] > 0 && b.count[0] > 0 && extentOf(a) - extentOf(b)) || compareCounts(a.count, b.count);
+  const avoidsLoss = (loss: typeof a, other: typeof a): boolean =>
+    loss.isGuaranteed || (loss.count[1] === 0 && isSystematic(other));
+  if (avoidsLoss(a, b) || avoidsLoss(b, a)) return Math.sign(a.count[1] - b.count[1]);
+
+  const extentOf = (loss: typeof a): number => Number(loss.isFromStart) + Number(loss.isUntilRepair);
+  const bothAlwaysLose = a.count[0] > 0 && b.count[0] > 0;
+  const extentDifference = bothAlwaysLose ? extentOf(a) - extentOf(b) : 0;
+  return extentDifference || compareCounts(a.count, b.count);
 }
 
 /** `gapNs`: the time between two operations, which limits how exactly an outage is known. */
 export function changesOf(before: AssessedRow, after: AssessedRow, gapNs: number): RowChange[] {
-  if (before.runs === 0 || after.runs === 0 || before.notModelled || after.notModelled) return [];
+  if (before.runs === 0 || after.runs === 0) return [];
+  if (before.notModelled || after.notModelled) return [];
+
   const noiseNs = Math.max(2 * gapNs, 2.5 * MIN_OUTAGE_NS);
   const differences: Record<Figure, number> = {
     lost: compareLosses(after, before),

@@ -1,4 +1,8 @@
-/** Folds the runs of one fault into its row. Times are nanoseconds. */
+/**
+ * Summarizes the runs of one failure mode as a row of the assessment. Each run has an `Effect`: its outages, lost
+ * writes and stale reads. The row has the range of each figure over the seeds, and the seed of the worst run.
+ * `healthy` always means the effects of the runs without a fault. Times are nanoseconds.
+ */
 import { worst, type VerdictKind } from "../../check/verdict.ts";
 import { MIN_OUTAGE_NS, MIN_PARTIAL_NS } from "../../metrics/outages/outage.ts";
 import { formatDuration } from "../../text/units.ts";
@@ -64,100 +68,113 @@ export interface AssessedRow {
   readonly file?: string;
 }
 
+/** How an outage ends, from best to worst. */
 export const RECOVERIES: readonly Recovery[] = ["itself", "repair", "never"];
 
 const rangeOf = (values: readonly number[]): Range =>
   values.length === 0 ? [0, 0] : [Math.min(...values), Math.max(...values)];
 
-const worstRecovery = (all: readonly (Recovery | undefined)[]): Recovery =>
-  RECOVERIES.findLast((one) => all.includes(one)) ?? "itself";
+const worstRecovery = (recoveries: readonly (Recovery | undefined)[]): Recovery =>
+  RECOVERIES.findLast((recovery) => recoveries.includes(recovery)) ?? "itself";
 
 /** A short fault is repaired before any failover, so only a long one shows that the system needs the repair. */
 function underMode(effect: Effect, { isLong }: Mode): Effect {
   if (isLong) return effect;
-  const ended = (recovery: Recovery): Recovery => (recovery === "repair" ? "itself" : recovery);
-  const own = (one: Interruption | null): Interruption | null =>
-    one && {
-      ...one,
-      recovery: ended(one.recovery),
-      ...(one.partial && { partial: { ...one.partial, recovery: ended(one.partial.recovery) } }),
+  const adjustRecovery = (recovery: Recovery): Recovery => (recovery === "repair" ? "itself" : recovery);
+  const adjust = (outage: Interruption | null): Interruption | null =>
+    outage && {
+      ...outage,
+      recovery: adjustRecovery(outage.recovery),
+      ...(outage.partial && { partial: { ...outage.partial, recovery: adjustRecovery(outage.partial.recovery) } }),
     };
   const lost = effect.lost && { ...effect.lost, isUntilRepair: false };
-  return { ...effect, writes: own(effect.writes), reads: own(effect.reads), lost };
+  return { ...effect, writes: adjust(effect.writes), reads: adjust(effect.reads), lost };
 }
 
+/** Null if no run has operations of this kind. */
 function outageOf(kind: "writes" | "reads", effects: readonly Effect[], healthy: readonly Effect[]) {
-  const all = effects.flatMap((one) => one[kind] ?? []);
-  if (all.length === 0) return null;
-  const usualNs = Math.max(MIN_OUTAGE_NS, ...healthy.map((one) => 4 * (one[kind]?.medianNs ?? 0)));
-  const partials = all.flatMap(({ partial }) => partial ?? []);
-  const recovery = worstRecovery(partials.map((one) => one.recovery));
+  const outages = effects.flatMap((effect) => effect[kind] ?? []);
+  if (outages.length === 0) return null;
+  const thresholdNs = Math.max(MIN_OUTAGE_NS, ...healthy.map((effect) => 4 * (effect[kind]?.medianNs ?? 0)));
+
+  const partials = outages.flatMap(({ partial }) => partial ?? []);
+  const recovery = worstRecovery(partials.map((outage) => outage.recovery));
   const partial = {
-    lengthNs: rangeOf(all.map((one) => one.partial?.lengthNs ?? 0)),
-    share: rangeOf(partials.filter((one) => one.recovery === recovery).map(({ share }) => share)),
+    lengthNs: rangeOf(outages.map((outage) => outage.partial?.lengthNs ?? 0)),
+    share: rangeOf(partials.filter((outage) => outage.recovery === recovery).map(({ share }) => share)),
     recovery,
   };
+
   return {
-    wholeNs: rangeOf(all.map(({ wholeNs }) => (wholeNs > usualNs ? wholeNs : 0))),
-    recovery: worstRecovery(all.map((one) => one.recovery)),
+    wholeNs: rangeOf(outages.map(({ wholeNs }) => (wholeNs > thresholdNs ? wholeNs : 0))),
+    recovery: worstRecovery(outages.map((outage) => outage.recovery)),
     ...(partials.length > 0 && { partial }),
   } satisfies AssessedOutage;
 }
 
 function lossOf(effects: readonly Effect[], isGuaranteed: boolean, sinceSaveNs?: number): AssessedLoss | null {
-  const all = effects.flatMap(({ lost }) => lost ?? []);
-  const count = rangeOf(all.map((one) => one.count));
-  // "None" needs every run.
-  if (all.length === 0 || (all.length < effects.length && count[1] === 0)) return null;
-  const isIdentified = all.every((one) => one.count === 0 || one.spanNs !== null);
+  const losses = effects.flatMap(({ lost }) => lost ?? []);
+  const count = rangeOf(losses.map((loss) => loss.count));
+  if (losses.length === 0) return null;
+  // To report that nothing was lost, we need a count from every run.
+  if (losses.length < effects.length && count[1] === 0) return null;
+
+  const isIdentified = losses.every((loss) => loss.count === 0 || loss.spanNs !== null);
+  const reachesLastSave =
+    sinceSaveNs !== undefined && losses.some(({ beforeFaultNs = 0 }) => beforeFaultNs > MIN_PARTIAL_NS);
   return {
     count,
-    ...(isIdentified && { spanNs: rangeOf(all.map(({ spanNs }) => spanNs ?? 0)) }),
-    isFromStart: all.some((one) => one.isFromStart),
-    isUntilRepair: all.some((one) => one.isUntilRepair),
-    ...(sinceSaveNs !== undefined &&
-      all.some(({ beforeFaultNs = 0 }) => beforeFaultNs > MIN_PARTIAL_NS) && { sinceSaveNs }),
+    ...(isIdentified && { spanNs: rangeOf(losses.map(({ spanNs }) => spanNs ?? 0)) }),
+    isFromStart: losses.some((loss) => loss.isFromStart),
+    isUntilRepair: losses.some((loss) => loss.isUntilRepair),
+    ...(reachesLastSave && { sinceSaveNs }),
     isGuaranteed: isGuaranteed && count[1] === 0,
   };
 }
 
+/** The consumers' lag as an outage. Undefined if no run has consumers. */
 function consumersOf(
   effects: readonly Effect[],
   healthy: readonly Effect[],
   { mode, consumerTimeoutNs = 0 }: PlannedRow,
 ): AssessedOutage | undefined {
-  const usualNs = Math.max(MIN_PARTIAL_NS, ...healthy.map(({ consumers }) => 2 * (consumers?.lagNs ?? 0)));
-  const all = effects.flatMap(({ consumers }) => consumers ?? []);
-  if (all.length === 0) return undefined;
-  const wholeNs = rangeOf(all.map(({ lagNs }) => (lagNs > usualNs ? lagNs : 0)));
-  if (!mode.isLong || !all.some(({ isUntilRepair }) => isUntilRepair)) return { wholeNs, recovery: "itself" };
+  const thresholdNs = Math.max(MIN_PARTIAL_NS, ...healthy.map(({ consumers }) => 2 * (consumers?.lagNs ?? 0)));
+  const delays = effects.flatMap(({ consumers }) => consumers ?? []);
+  if (delays.length === 0) return undefined;
+
+  const wholeNs = rangeOf(delays.map(({ lagNs }) => (lagNs > thresholdNs ? lagNs : 0)));
+  const lastsUntilRepair = mode.isLong && delays.some(({ isUntilRepair }) => isUntilRepair);
+  if (!lastsUntilRepair) return { wholeNs, recovery: "itself" };
   return { wholeNs, recovery: "repair", ...(consumerTimeoutNs > mode.lengthNs && { isLowerBound: true }) };
 }
 
-/** Here a limit on outages also covers partial ones, and those that only the repair ends. */
+/** The limits on outages that a run exceeds. Here they also cover partial outages, and those that need the repair. */
 function brokenLimits(effect: Effect): { name: string; message: string }[] {
   return effect.limits.flatMap(({ name, scope, limitNs, text }) => {
     const kinds = (["writes", "reads"] as const).filter((kind) => scope !== (kind === "reads" ? "writes" : "reads"));
     const [reason] = kinds.flatMap((kind) => {
       const { recovery = "itself", partial } = effect[kind] ?? {};
       if (recovery !== "itself") return `No ${kind} succeed while the fault lasts, however long that is`;
-      if (partial === undefined || (partial.recovery === "itself" && partial.lengthNs <= limitNs)) return [];
-      const length =
-        partial.recovery === "itself" ? `for ${formatDuration(partial.lengthNs)}` : "while the fault lasts";
+      if (partial === undefined) return [];
+
+      const endsByItself = partial.recovery === "itself";
+      if (endsByItself && partial.lengthNs <= limitNs) return [];
+      const length = endsByItself ? `for ${formatDuration(partial.lengthNs)}` : "while the fault lasts";
       return `${Math.round(100 * partial.share)}% of the ${kind} are not served ${length}`;
     });
     return reason === undefined ? [] : { name, message: `${reason}, but expected ${text}.` };
   });
 }
 
-/** Orders runs by their failures, then their losses, then their outages. */
+/** A sort key, compared element by element: whether the run failed, its lost writes, and its outages. */
 function harmOf(failures: number, effect: Effect | undefined): number[] {
-  const outages = [effect?.writes, effect?.reads].flatMap((one) => one ?? []);
-  const ranks = outages.flatMap(({ recovery, partial }) => [recovery, partial?.recovery]);
+  const outages = [effect?.writes, effect?.reads].flatMap((outage) => outage ?? []);
+  const recoveries = outages.flatMap(({ recovery, partial }) => [recovery, partial?.recovery]);
   const lengthNs = outages.reduce((sum, { wholeNs, partial }) => sum + wholeNs + (partial?.lengthNs ?? 0), 0);
-  return [Math.sign(failures), effect?.lost?.count ?? 0, RECOVERIES.indexOf(worstRecovery(ranks)), lengthNs];
+  return [Math.sign(failures), effect?.lost?.count ?? 0, RECOVERIES.indexOf(worstRecovery(recoveries)), lengthNs];
 }
 
+/** Why a run has no figures, if it has none. */
 function problemOf(outcome: Outcome | undefined): string | undefined {
   if (outcome === undefined) return "it was not run";
   if (outcome.effect === undefined) return outcome.message ?? "it did not finish";
@@ -183,25 +200,32 @@ export function rowOf(
   const { healthy, isGuarded, hasOwnExpect } = context;
   const runs = outcomes.map((outcome, nth) => {
     const effect = outcome?.effect?.hasFired ? underMode(outcome.effect, mode) : undefined;
-    const all = [...(outcome?.failures ?? []), ...(effect ? brokenLimits(effect) : [])];
-    const failures = all.map(({ name, message }) => ({ name, message, seed: cells[nth]!.seed! }));
+    const violations = [...(outcome?.failures ?? []), ...(effect ? brokenLimits(effect) : [])];
+    const failures = violations.map(({ name, message }) => ({ name, message, seed: cells[nth]!.seed! }));
     return { nth, effect, failures, harm: harmOf(failures.length, effect) };
   });
+
   const effects = runs.flatMap(({ effect }) => effect ?? []);
+  // Worst first: the first element of `harm` that differs decides.
   const ranked = runs.toSorted((a, b) => b.harm.map((value, at) => value - a.harm[at]!).find(Boolean) ?? 0);
   const failures = ranked.flatMap((run) => run.failures);
-  const undecided = outcomes.find((one) => hasOwnExpect && one?.kind === "unknown")?.message;
+  const undecided = outcomes.find((outcome) => hasOwnExpect && outcome?.kind === "unknown")?.message;
   const problem = outcomes.map(problemOf).find(Boolean) ?? undecided;
-  const [writes, reads] = [outageOf("writes", effects, healthy), outageOf("reads", effects, healthy)];
+
+  const verdictWithoutFailures = problem === undefined ? "pass" : "unknown";
+
+  const writes = outageOf("writes", effects, healthy);
+  const reads = outageOf("reads", effects, healthy);
   const consumers = consumersOf(effects, healthy, planned);
-  const certain = [writes, reads, consumers?.isLowerBound ? undefined : consumers];
+  const definiteOutages = [writes, reads, consumers?.isLowerBound ? undefined : consumers];
   const ageNs = rangeOf(effects.map(({ staleNs }) => staleNs));
+
   return {
     name: mode.name,
     title: mode.title,
     kind: mode.kind,
     isGuarded,
-    verdict: failures.length > 0 ? "fail" : problem === undefined ? "pass" : "unknown",
+    verdict: failures.length > 0 ? "fail" : verdictWithoutFailures,
     runs: effects.length,
     ...(problem !== undefined && { problem }),
     ...planned.remarks,
@@ -212,8 +236,8 @@ export function rowOf(
     discarded: rangeOf(effects.map(({ discarded }) => discarded)),
     stale: { ageNs, isGuaranteed: guarantees.noStaleReads && ageNs[1] === 0 },
     notRejoined: Math.max(0, ...effects.map(({ replicas }) => (healthy[0]?.replicas ?? 0) - replicas)),
-    recovery: worstRecovery(certain.flatMap((one) => [one?.recovery, one?.partial?.recovery])),
-    failures: failures.filter((one, at) => failures.findIndex(({ name }) => name === one.name) === at),
+    recovery: worstRecovery(definiteOutages.flatMap((outage) => [outage?.recovery, outage?.partial?.recovery])),
+    failures: failures.filter((failure, index) => failures.findIndex(({ name }) => name === failure.name) === index),
     seed: cells[ranked[0]!.nth]!.seed!,
     scenario: context.scenarioOf(ranked[0]!.nth),
   };

@@ -20,13 +20,15 @@ export function capacityProblem({
   stop,
 }: Scenario): [message: string, hint: string] | undefined {
   const { rate, clients } = world.workload;
-  if (clients === 0 || world.schedule !== undefined)
+  if (clients === 0 || world.schedule !== undefined) {
     return ["`capacity` needs clients that generate load", "set `workload.clients`, and use no `schedule`"];
-  if (typeof rate !== "number")
+  }
+  if (typeof rate !== "number") {
     return [
       "`capacity` sets one constant `workload.rate`",
       "remove `think`, `script` or the rate's stages from `workload`",
     ];
+  }
   if (stop !== undefined) return ["`capacity` needs the whole workload to see a backlog grow", "remove `stop`"];
   // A protocol with work has workers or consumers, which limit it.
   if (limitedResources(world).length > 0 || protocol.work !== undefined) return undefined;

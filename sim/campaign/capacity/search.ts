@@ -1,4 +1,8 @@
-/** Finds the highest rate that one seed sustains. The whole search is one job, so journals and workers need nothing more. */
+/**
+ * Finds the highest rate that one seed sustains. Each probe is a run at one rate. The rate rises until a probe fails
+ * after one has passed, and is then bisected (by geometric mean) between the highest pass and the lowest failure.
+ * The whole search is one job, so journals and workers need no special support for it.
+ */
 import { metricInfo } from "../../metrics/index.ts";
 import type { Utilization } from "../../metrics/utilization.ts";
 import { GROWTH } from "../../observe/clients/backlog.ts";
@@ -27,11 +31,12 @@ export interface CapacityFound {
   readonly bottleneck: Utilization | undefined;
 }
 
-type Probed = Omit<Outcome, "index" | "seed">;
+type ProbeOutcome = Omit<Outcome, "index" | "seed">;
 
 interface Probe {
   readonly rate: number;
-  readonly outcome: Probed;
+  readonly outcome: ProbeOutcome;
+  /** Undefined if the probe passed. */
   readonly limit: Limit | undefined;
 }
 
@@ -39,7 +44,7 @@ interface Probe {
 export const PRECISION = 0.02;
 /** The queue of a resource that is never idle has no steady state, even if no client waits for it. */
 const SATURATED = 0.995;
-/** Overloaded runs are slow, so the rate approaches saturation in steps of these sizes. */
+/** Overloaded runs are slow, so the rate grows by a factor between `least` and `most` that aims at this utilization. */
 const STEP = { least: 1.15, most: 5, aim: 0.9 };
 /** Poisson arrivals then vary by 3%. */
 const ENOUGH_OPERATIONS = 1000;
@@ -56,63 +61,81 @@ const rounded = (rate: number): number => Number(rate.toPrecision(3));
 const dependsOnLoad = (name: string): boolean =>
   name === "progress" || name === "converged" || (metricInfo(name) !== undefined && name !== "writes.lost");
 
-export function searchCapacity([least, most]: readonly [number, number], runAt: (rate: number) => Probed): Probed {
-  let first: Probe | undefined;
+export function searchCapacity(
+  [minRate, maxRate]: readonly [number, number],
+  runAt: (rate: number) => ProbeOutcome,
+): ProbeOutcome {
+  // The probe at the lightest load, whose availability the others are compared with.
+  let baseline: Probe | undefined;
   let passed: Probe | undefined;
   let failed: Probe | undefined;
-  for (let rate = least; ;) {
+  for (let rate = minRate; ;) {
     const outcome = runAt(rate);
     const unsafe = outcome.failures.find(({ name }) => !dependsOnLoad(name));
-    if (unsafe !== undefined)
+    if (unsafe !== undefined) {
       return withoutCapacity({ rate, outcome, limit: { type: "constraint", name: unsafe.name } });
-    const overload = overloadOf(outcome, first?.outcome);
+    }
+
+    const overload = overloadOf(outcome, baseline?.outcome);
     const probe: Probe = { rate, outcome, limit: limitOf(outcome, overload) };
-    // A slow run may have too few operations to decide a percentile.
-    if (first === undefined || (first.outcome.kind === "unknown" && overload === undefined)) first = probe;
+    // A run at a low rate may have too few operations to decide a percentile.
+    if (baseline === undefined || (baseline.outcome.kind === "unknown" && overload === undefined)) baseline = probe;
+
     if (probe.limit === undefined) passed = probe;
     else if (passed !== undefined) failed = probe;
-    // Otherwise a higher rate may still pass: cost per operation, for example, falls with load.
-    else if (overload !== undefined || outcome.kind === "endless" || rate >= most) return withoutCapacity(first);
+    else {
+      // Without overload, a higher rate may still pass: cost per operation, for example, falls with load.
+      const isHopeless = overload !== undefined || outcome.kind === "endless" || rate >= maxRate;
+      if (isHopeless) return withoutCapacity(baseline);
+    }
 
-    if (passed && (failed ? failed.rate <= (1 + PRECISION) * passed.rate : rate >= most))
-      return withCapacity(passed, failed?.limit ?? { type: "range" });
-    const step = Math.min(STEP.most, Math.max(STEP.least, STEP.aim / (outcome.load?.busiest?.share ?? 0)));
-    rate = Math.min(most, rounded(passed && failed ? Math.sqrt(passed.rate * failed.rate) : rate * step));
+    if (passed) {
+      const isDone = failed ? failed.rate <= (1 + PRECISION) * passed.rate : rate >= maxRate;
+      if (isDone) return withCapacity(passed, failed?.limit ?? { type: "range" });
+    }
+
+    const utilization = outcome.load?.busiest?.share ?? 0;
+    const step = Math.min(STEP.most, Math.max(STEP.least, STEP.aim / utilization));
+    const nextRate = passed && failed ? Math.sqrt(passed.rate * failed.rate) : rate * step;
+    rate = Math.min(maxRate, rounded(nextRate));
   }
 }
 
-function limitOf({ kind, failures: [failure] }: Probed, overload: Limit | undefined): Limit | undefined {
+/** Why a probe did not pass, or undefined if it did. */
+function limitOf({ kind, failures: [failure] }: ProbeOutcome, overload: Limit | undefined): Limit | undefined {
   if (failure !== undefined) return { type: "constraint", name: failure.name };
   return overload ?? (kind === "pass" ? undefined : { type: "undecided" });
 }
 
-function overloadOf({ load, checked = [] }: Probed, lightest: Probed | undefined): Limit | undefined {
+function overloadOf({ load, checked = [] }: ProbeOutcome, baseline: ProbeOutcome | undefined): Limit | undefined {
   if (load === undefined) return undefined;
   if (load.growing !== undefined) return { type: "backlog", name: load.growing };
   if ((load.busiest?.share ?? 0) >= SATURATED) return { type: "saturation" };
   // Timeouts and load shedding cap a backlog by failing operations.
-  const lost = (lightest?.load?.availability ?? 0) - (load.availability ?? 0);
-  return lost > GROWTH && !checked.includes("availability") ? { type: "errors" } : undefined;
+  const availabilityDrop = (baseline?.load?.availability ?? 0) - (load.availability ?? 0);
+  return availabilityDrop > GROWTH && !checked.includes("availability") ? { type: "errors" } : undefined;
 }
 
-function withCapacity({ rate, outcome: { load, ...outcome } }: Probe, limit: Limit): Probed {
+/** The search's result, from the highest probe that passed. `limit` is what prevents a higher rate. */
+function withCapacity({ rate, outcome: { load, ...outcome } }: Probe, limit: Limit): ProbeOutcome {
   const { lowerBounds, caveats } = outcome.qualifiers ?? {};
-  const isOpen = limit.type === "range" || limit.type === "undecided";
-  const isShort = !isOpen && (load?.invoked ?? 0) < ENOUGH_OPERATIONS;
-  const short = `a run at that rate has fewer than ${ENOUGH_OPERATIONS} operations, so increase \`duration\``;
+  const isLowerBound = limit.type === "range" || limit.type === "undecided";
+  const isShort = !isLowerBound && (load?.invoked ?? 0) < ENOUGH_OPERATIONS;
+  const shortCaveat = `a run at that rate has fewer than ${ENOUGH_OPERATIONS} operations, so increase \`duration\``;
   return {
     ...outcome,
     metrics: { ...outcome.metrics, [CAPACITY]: rate },
     qualifiers: {
       ...outcome.qualifiers,
-      ...(isOpen && { lowerBounds: { ...lowerBounds, [CAPACITY]: limitText(limit) } }),
-      ...(isShort && { caveats: { ...caveats, [CAPACITY]: short } }),
+      ...(isLowerBound && { lowerBounds: { ...lowerBounds, [CAPACITY]: limitText(limit) } }),
+      ...(isShort && { caveats: { ...caveats, [CAPACITY]: shortCaveat } }),
     },
     capacity: { rate, limit, bottleneck: load?.busiest },
   };
 }
 
-function withoutCapacity({ rate, outcome: { load, ...outcome }, limit = { type: "undecided" } }: Probe): Probed {
+/** The search's result if no rate passed, or a run violated safety. */
+function withoutCapacity({ rate, outcome: { load, ...outcome }, limit = { type: "undecided" } }: Probe): ProbeOutcome {
   const message = `${limitText(limit)}, so start \`capacity.between\` lower, or lengthen \`workload.warmup\``;
   const isOverloaded = limit.type !== "undecided" && limit.type !== "constraint";
   return {

@@ -36,9 +36,9 @@ export function capacitySentences(answer: CapacityAnswer): string[] {
       ? `Its capacity is at least ${rateText(rate)}: ${limitText(limit)}.`
       : `Above about ${rateText(rate)}, ${limitText(limit)}.`,
   ];
-  if (bottleneck && (isOpen || limit.type === "constraint" || bottleneck.share >= BUSY))
+  if (bottleneck && (isOpen || limit.type === "constraint" || bottleneck.share >= BUSY)) {
     sentences.push(`The bottleneck is ${utilizationText(bottleneck)} utilisation.`);
-  else if (!isOpen) {
+  } else if (!isOpen) {
     const busiest = bottleneck ? ` (the busiest is ${utilizationText(bottleneck)})` : "";
     sentences.push(
       `No CPU, disk or link is saturated${busiest}, so check the protocol's workers, locks and batch sizes.`,
@@ -54,11 +54,12 @@ export function shardSentences({ extrapolated }: CapacityAnswer): string[] {
   const wanted = rateText(target);
   const basis = `extrapolated from one simulated shard that sustains ${rateText(perShard)}`;
   if (shards === 1) return [`One shard of ${countOf(nodes, "node")} serves ${wanted}.`];
-  if (hottestKey > perShard)
+  if (hottestKey > perShard) {
     return [
       `No number of shards serves ${wanted}, ${basis}.`,
       `The hottest of the ${countOf(keys, "key")} in \`workload.keys\` alone gets ${rateText(hottestKey)}.`,
     ];
+  }
   const size = shards === null ? `more than ${formatCount(MOST_SHARDS)}` : `about ${formatCount(shards)}`;
   return [
     `${wanted} needs ${size} shards of ${countOf(nodes, "node")}, ${basis}.`,
