@@ -1,7 +1,9 @@
 /**
- * A run whose commands name many nodes has no checks of liveness, in case they removed those nodes. It is repeated with
- * the checks, and a failure counts if every node was seen to remain a member. Journals rely on the seed's own scenario,
- * so that stays as it is.
+ * Checks liveness in runs whose commands may have removed nodes from the cluster.
+ *
+ * A run whose commands name many nodes skips the liveness checks, and records "removal" gaps. If it passes, it is
+ * repeated with those checks: first with short deadlines, then in full. Divergence counts as a failure only if every
+ * node is seen to remain a member. The seed's original scenario is not changed, because journals rely on it.
  */
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import { ms } from "../../kernel/time.ts";
@@ -32,46 +34,56 @@ interface CommandedRun extends Pick<PlannedScenario, "change"> {
   run(scenario: Scenario, isFull: boolean): RunOutcome;
 }
 
-/** `own` is the run's outcome without those checks. */
-export function withChecksAfterCommands({ plan, job, means, change, run }: CommandedRun, own: RunOutcome): RunOutcome {
-  if (plan.swarm === undefined || job.isAsWritten || own.kind !== "pass" || !own.checkGaps?.some(isRemoval)) return own;
+/** `original` is the run's outcome without the liveness checks. */
+export function withChecksAfterCommands(
+  { plan, job, means, change, run }: CommandedRun,
+  original: RunOutcome,
+): RunOutcome {
+  if (plan.swarm === undefined || job.isAsWritten) return original;
+  if (original.kind !== "pass" || !original.checkGaps?.some(isRemoval)) return original;
+
   // `change` may be that of a quick form, whose shortened deadlines must not decide a failure.
-  const checked = (isQuick: boolean) =>
+  const scenarioWithChecks = (isQuick: boolean) =>
     swarmScenario(plan, job, means.protocols, isQuick, { ...change, isQuick, observesRemovals: true });
   try {
-    const quick = checked(true);
-    if (quick.generated!.gaps.some(isRemoval)) return own;
-    const early = run(quick, false);
-    if (early.kind === "pass") return withChecksFrom(early, own);
-    const scenario = checked(false);
+    const quick = scenarioWithChecks(true);
+    if (quick.generated!.gaps.some(isRemoval)) return original;
+    const quickOutcome = run(quick, false);
+    if (quickOutcome.kind === "pass") return withChecksFrom(quickOutcome, original);
+
+    const scenario = scenarioWithChecks(false);
     const outcome = run(scenario, true);
-    if (outcome.kind !== "fail") return outcome.kind === "pass" ? withChecksFrom(outcome, own) : own;
+    if (outcome.kind === "pass") return withChecksFrom(outcome, original);
+    if (outcome.kind !== "fail") return original;
+
     const names = outcome.failures.map(({ name }) => name);
     const hasDiverged = names.includes("converged") && keepsAllMembers(scenario, means);
     const failures = outcome.failures.filter(({ name }) => (name === "converged" ? hasDiverged : !isLiveness(name)));
     const walked = writeData(readData(scenario.source));
-    if (failures.length > 0) return { ...outcome, failures: failures.map((one) => ({ ...one, walked })) };
-    const excused = (gap: CheckGap): CheckGap =>
+    if (failures.length > 0) return { ...outcome, failures: failures.map((failure) => ({ ...failure, walked })) };
+
+    const explainGap = (gap: CheckGap): CheckGap =>
       isRemoval(gap) && names.includes(gap.name) ? { ...gap, reason: "failedAfterCommands" } : gap;
-    return { ...own, checkGaps: own.checkGaps.map(excused) };
+    return { ...original, checkGaps: original.checkGaps.map(explainGap) };
   } catch (error) {
     // The settings that a user holds fixed may leave no time for the checks.
-    if (error instanceof SlowRunError || error instanceof InputError) return own;
+    if (error instanceof SlowRunError || error instanceof InputError) return original;
     throw error;
   }
 }
 
-function withChecksFrom({ checked = [], checkGaps = [] }: RunOutcome, own: RunOutcome): RunOutcome {
-  const { checkGaps: ownGaps = [], checked: ownChecks = [] } = own;
-  const wasSkipped = (name: string): boolean => ownGaps.some((gap) => isRemoval(gap) && gap.name === name);
+/** Adds the repeated run's results for the checks that the original run skipped. */
+function withChecksFrom({ checked = [], checkGaps = [] }: RunOutcome, original: RunOutcome): RunOutcome {
+  const { checkGaps: originalGaps = [], checked: originalChecks = [] } = original;
+  const wasSkipped = (name: string): boolean => originalGaps.some((gap) => isRemoval(gap) && gap.name === name);
   return {
-    ...own,
-    checked: [...ownChecks, ...checked.filter(wasSkipped)],
-    checkGaps: [...ownGaps.filter((gap) => !isRemoval(gap)), ...checkGaps.filter(({ name }) => wasSkipped(name))],
+    ...original,
+    checked: [...originalChecks, ...checked.filter(wasSkipped)],
+    checkGaps: [...originalGaps.filter((gap) => !isRemoval(gap)), ...checkGaps.filter(({ name }) => wasSkipped(name))],
   };
 }
 
-/** Repeats the run, and watches the second half of the time in which its replicas had to converge. */
+/** Whether every node is still a member. Repeats the run, and watches the second half of its time to converge. */
 function keepsAllMembers(scenario: PlannedScenario, { guard }: Means): boolean {
   const { protocol, world, generated } = scenario;
   const fromNs = world.duration - ms(withinMs(generated!.data.expect ?? {}, "converged")) / 2;
@@ -81,16 +93,19 @@ function keepsAllMembers(scenario: PlannedScenario, { guard }: Means): boolean {
     if (time < fromNs) return;
     const isFromTimer = kind === "timer" || causedByTimers.has(cause);
     if (kind !== "send" && isFromTimer) causedByTimers.add(id);
-    if (kind === "send" && node !== peer && Math.max(node, peer) < world.nodes.length)
-      contacts.add(node, peer, isFromTimer);
+    const isBetweenNodes = kind === "send" && node !== peer && Math.max(node, peer) < world.nodes.length;
+    if (isBetweenNodes) contacts.add(node, peer, isFromTimer);
   };
+
   const { run } = driveNow(scenario, OBSERVERS, { purpose: "measurement", sinks: [{ event }] }, { guard });
   const writes = run.finish().history.filter(({ f }) => !isReadOnly(f));
-  const last = writes.findLast(({ type }) => type === "invoke");
+  const lastWrite = writes.findLast(({ type }) => type === "invoke");
+  // The last write began after the faults, and succeeded.
   const acceptsWrites = (): boolean =>
-    (last?.time ?? 0) > ms(generated!.faultsUntilMs) &&
-    writes.findLast(({ process }) => process === last!.process)!.type === "ok";
+    (lastWrite?.time ?? 0) > ms(generated!.faultsUntilMs) &&
+    writes.findLast(({ process }) => process === lastWrite!.process)!.type === "ok";
   const probe = world.workload.clients > 0 ? acceptsWrites : undefined;
+
   const { nodes } = run.world;
   const actors = nodes.flatMap(({ acting }) => acting ?? []);
   return actors.length === nodes.length && withoutMachine(() => contacts.areAllMembers(protocol, actors, probe));

@@ -1,4 +1,8 @@
-/** Accounts for each invariant, by the hooks that the run called. */
+/**
+ * Finds the invariants that a run did not check, from the hooks that it called. A hook is idle if it was never called.
+ * An invariant has a gap if its `onEnd` hook was idle, or all of its hooks were. A user's invariant (`isOwn`) also has
+ * one for each other idle hook, and for problems in its declaration.
+ */
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import { isUsersCheck, recordOf } from "../../protocol/invariants/check-record.ts";
 import { quietTimeOf } from "../../observe/checks/rules/calm.ts";
@@ -10,47 +14,56 @@ import { isCutOff } from "../jobs/verdict.ts";
 import { isOwnProtocol } from "./ownership.ts";
 import { obstacleAtEnd } from "./written.ts";
 
-type Why = Pick<CheckGap, "reason" | "detail">;
+type GapCause = Pick<CheckGap, "reason" | "detail">;
 
 export function gapsOfInvariants(run: Run, result: RunResult): CheckGap[] {
   const { protocol, invariants } = run.scenario;
   if (invariants !== "on") {
     const isOwn = protocol.invariants?.some(isUsersCheck) || isOwnProtocol(run.scenario);
-    return isOwn || protocol.invariants?.length
-      ? [{ name: "invariants", reason: "invariantsOff", ...(isOwn && { isOwn }) }]
-      : [];
+    if (!isOwn && !protocol.invariants?.length) return [];
+    return [{ name: "invariants", reason: "invariantsOff", ...(isOwn && { isOwn }) }];
   }
+
   return run.world.watch.hooks.flatMap((use) => {
     const { invariant, declared, idle } = use;
     const isOwn = isUsersCheck(invariant);
-    const whole = idle.includes("onEnd")
-      ? whyNoEnd(run, result)
-      : idle.length === declared.length && whyIdle(use, idle);
-    // One hook may only collect what another one checks.
-    const single = isOwn && declared.length > 1 ? idle.filter((hook) => hook !== "onEnd") : [];
-    const all = [
-      ...(whole ? [whole] : []),
-      ...single.map((hook) => ({ hook, ...whyIdle(use, [hook]) })),
-      ...(isOwn && recordOf(invariant).hasIgnoredViolation ? [{ reason: "byzantine" as const }] : []),
-      ...(isOwn ? declarationGaps(use) : []),
-    ];
-    return all.map((why): CheckGap => ({ name: invariant.name, isInvariant: true, ...(isOwn && { isOwn }), ...why }));
+
+    let skipped: GapCause | undefined;
+    if (idle.includes("onEnd")) skipped = whyNoEnd(run, result);
+    else if (idle.length === declared.length) skipped = whyIdle(use, idle);
+
+    const causes: Omit<CheckGap, "name">[] = skipped ? [skipped] : [];
+    if (isOwn) {
+      // Each idle hook matters, because one hook may only collect what another one checks.
+      const idleHooks = declared.length > 1 ? idle.filter((hook) => hook !== "onEnd") : [];
+      causes.push(...idleHooks.map((hook) => ({ hook, ...whyIdle(use, [hook]) })));
+      if (recordOf(invariant).hasIgnoredViolation) causes.push({ reason: "byzantine" });
+      causes.push(...declarationGaps(use));
+    }
+    return causes.map((cause): CheckGap => ({
+      name: invariant.name,
+      isInvariant: true,
+      ...(isOwn && { isOwn }),
+      ...cause,
+    }));
   });
 }
 
+/** Hooks with unknown names, and an `onChange` that watches only some fields. */
 function declarationGaps({ invariant }: HookUse): Omit<CheckGap, "name">[] {
   const unknown = unknownHooksOf(invariant).map((hook) => ({ hook, reason: "unknownHook" as const }));
   if (invariant.onChange === undefined || !invariant.fields?.length) return unknown;
   return [...unknown, { reason: "fields", detail: String(invariant.fields).replaceAll(",", ", ") }];
 }
 
-function whyNoEnd({ scenario, ending }: Run, result: RunResult): Why {
+/** Why `onEnd` was not called. */
+function whyNoEnd({ scenario, ending }: Run, result: RunResult): GapCause {
   const reason = isCutOff(result) ? "aborted" : obstacleAtEnd(scenario, ending.lasting.length > 0);
   if (reason !== undefined) return { reason };
   return { reason: "quietTime", detail: formatTime(quietTimeOf(scenario.protocol, scenario.world.options)) };
 }
 
-function whyIdle({ invariant }: HookUse, hooks: readonly string[]): Why {
+function whyIdle({ invariant }: HookUse, hooks: readonly string[]): GapCause {
   if (hooks.length === 0) return { reason: "noHook" };
   const events = Object.keys(invariant.onEvent ?? {}).filter((event) => hooks.includes(eventHook(event)));
   if (events.length === hooks.length) return { reason: "noEvent", detail: events.join(" or ") };

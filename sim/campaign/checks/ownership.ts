@@ -3,16 +3,17 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { bundledProtocols } from "../../protocol/invariants/bundled.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 
-const someBundled = (matches: (one: AnyProtocol) => unknown): boolean => [...bundledProtocols.values()].some(matches);
+const someBundled = (matches: (bundled: AnyProtocol) => unknown): boolean =>
+  [...bundledProtocols.values()].some(matches);
 
 export const hasOwnPromises = (protocol: AnyProtocol): boolean =>
   !someBundled(({ promises }) => promises === protocol.promises);
 
 export const isOwnField = (protocol: AnyProtocol, field: keyof AnyProtocol): boolean =>
-  protocol[field] !== undefined && !someBundled((one) => one[field] === protocol[field]);
+  protocol[field] !== undefined && !someBundled((bundled) => bundled[field] === protocol[field]);
 
 export const hasOwnSwarmGuarantees = ({ swarm }: AnyProtocol): boolean =>
-  swarm?.guarantees !== undefined && !someBundled((one) => one.swarm?.guarantees === swarm.guarantees);
+  swarm?.guarantees !== undefined && !someBundled((bundled) => bundled.swarm?.guarantees === swarm.guarantees);
 
 /** A variant counts, because its changes may break what it inherits. */
 export const isOwnProtocol = ({ protocolName, protocol }: Scenario): boolean =>

@@ -93,7 +93,8 @@ export function exceedsGuarantees(protocol: AnyProtocol, data: SwarmData, name: 
   const declaresAny = [protocol.promises, protocol.promisesWith, protocol.swarm?.guarantees].some(Boolean);
   if (!declaresAny || !(name in expect) || name === "invariants") return false;
   const declared = guaranteesOf(protocol, data);
-  if (name in declared)
+  if (name in declared) {
     return (name === "progress" || name === "converged") && withinMs(expect, name) < withinMs(declared, name);
+  }
   return !(isLevel(name) && Object.keys(declared).some((level) => isLevel(level) && implies(level, name)));
 }

@@ -22,12 +22,15 @@ export function planQuestionChecks(
   cells: number,
   given: readonly Override[] = [],
 ): Pick<CampaignPlan, "overrides" | "question" | "dropped"> {
-  const asked = given.filter(setsExpect);
-  const isExpected = scenario.expect.some((one) => one.type === "invariants" && !one.holds);
-  const violation = isExpected ? "expected" : asked.length > 0 ? "fails" : "failsFirstCell";
+  const expectOverrides = given.filter(setsExpect);
+  const isExpected = scenario.expect.some((expectation) => expectation.type === "invariants" && !expectation.holds);
+  let violation: QuestionChecks["violation"] = "failsFirstCell";
+  if (isExpected) violation = "expected";
+  else if (expectOverrides.length > 0) violation = "fails";
+
   const { expect, gaps } = planChecks({ purpose: "question", scenario });
   const value = `{ invariants: ${String(expect["invariants"])} }`;
-  return { overrides: [{ path: "expect", value }, ...asked], question: { cells, violation }, dropped: gaps };
+  return { overrides: [{ path: "expect", value }, ...expectOverrides], question: { cells, violation }, dropped: gaps };
 }
 
 /** Takes the invariants out of the verdict where they do not decide it. A cell with its own `expect` keeps that. */
@@ -39,15 +42,15 @@ export function judgeQuestionRun({ cells, violation }: QuestionChecks, job: Job,
     ({ invariant }) => violation !== "expected" || invariant === "handlers return",
   );
   if (violation === "failsFirstCell" && unexpected.length > 0 && job.index % cells === 0) return outcome;
-  const expectations = result.expectations.map((one) =>
-    one.name === "invariants" ? { ...one, verdict: "pass" as const } : one,
+  const expectations = result.expectations.map((expectation) =>
+    expectation.name === "invariants" ? { ...expectation, verdict: "pass" as const } : expectation,
   );
   const remarks = [...new Set(unexpected.map(({ invariant }) => invariant))].map((name) =>
     remark("sweep.violation", name),
   );
-  const judged = withRemarks({ ...result, expectations, verdict: verdictOf(expectations) }, remarks);
+  const adjusted = withRemarks({ ...result, expectations, verdict: verdictOf(expectations) }, remarks);
 
   // These are not enumerable, so a spread leaves them out.
   const { sampleOf, overTime } = outcome;
-  return { ...outcome, sampleOf, overTime, result: judged };
+  return { ...outcome, sampleOf, overTime, result: adjusted };
 }

@@ -1,4 +1,8 @@
-/** What a search that found nothing says about the checks, timers and cluster sizes that it left out. */
+/**
+ * The "Not tested" part of the report of a search that found nothing: the checks, timers and cluster sizes that it
+ * left out. A gap is a check that was skipped, or whose deadline was extended. It is total if every run had it.
+ * Additional runs are those that a hunt makes besides each seed's usual one, such as walks.
+ */
 import { checkLabel, timerText, whyText, type GapReason } from "../../explain/remarks/checks.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { listOf } from "../../explain/value.ts";
@@ -45,12 +49,13 @@ function sizeRows(plan: CampaignPlan): Untested[] {
 function timerRows(plan: CampaignPlan, { swarm }: AnyProtocol, report: HuntReport): Untested[] {
   const { longerTimers = [], longestFaultNs = 0 } = report;
   if (longerTimers.length === 0) return [];
+
   const fixed = fixedTiming(plan);
-  const why = swarm?.without?.includes("longFaults")
-    ? ", because of `swarm.without`"
-    : fixed && `, because \`${fixed}\` is fixed`;
+  const isTurnedOff = swarm?.without?.includes("longFaults");
+  const why = isTurnedOff ? ", because of `swarm.without`" : fixed && `, because \`${fixed}\` is fixed`;
   const longest =
     longestFaultNs === 0 ? "no outage ended" : `the longest outage lasted ${formatDuration(longestFaultNs)}`;
+
   // A bundled protocol has many options that a scenario never uses.
   const named = longerTimers.filter(
     ({ name, isOption }) => !isOption || plan.module !== undefined || isHeld(plan, name),
@@ -97,22 +102,27 @@ export function propertyGaps(
     ["expect", "invariantsOff", "stated", "declared"].includes(reason);
   const checks = lesserGaps(report, isBundled);
   if (isBundled) return checks.filter((gap) => !isChosen(gap)).map(untestedText);
-  const partly = (report.checkGaps ?? []).filter(
-    (gap) => isSelective(gap) || (gap.reason === "exempt" && !gap.isTotal && gap.additional === undefined),
-  );
+
+  const isPartlyExempt = (gap: CountedGap): boolean =>
+    gap.reason === "exempt" && !gap.isTotal && gap.additional === undefined;
+  const partialGaps = (report.checkGaps ?? []).filter((gap) => isSelective(gap) || isPartlyExempt(gap));
   const { nodes = 0, why } = skippedSize(plan) ?? {};
   const sizes = why === "unserved" && nodes >= USUAL_NODES ? sizeRows(plan) : [];
   const others = [...sizes, ...timerRows(plan, protocol, report)].map(({ detail }) => detail);
-  const first = checks.filter((gap) => !isUnusedFeature(gap));
-  return [...first.map(untestedText), ...others, ...[...partly, ...checks.filter(isUnusedFeature)].map(gapText)];
+  const mainGaps = checks.filter((gap) => !isUnusedFeature(gap));
+  return [
+    ...mainGaps.map(untestedText),
+    ...others,
+    ...[...partialGaps, ...checks.filter(isUnusedFeature)].map(gapText),
+  ];
 }
 
 /** One clause for the checks that share a reason and their runs. */
 export function gapTexts(gaps: readonly CountedGap[]): string[] {
   const keyOf = (gap: CountedGap): string => `${whyText(gap)} ${gap.runs} ${gap.withinMs ?? 0}`;
   return [...new Set(gaps.map(keyOf))].map((key) => {
-    const same = gaps.filter((gap) => keyOf(gap) === key);
-    return untestedText({ ...same[0]!, name: listOf(same.map(checkLabel)), hook: undefined });
+    const group = gaps.filter((gap) => keyOf(gap) === key);
+    return untestedText({ ...group[0]!, name: listOf(group.map(checkLabel)), hook: undefined });
   });
 }
 
@@ -136,10 +146,12 @@ export function gapText(gap: CountedGap): string {
   const { name, reason } = gap;
   const runs = runsText(gap);
   const why = `because ${whyText(gap)}`;
+
   if (reason === "endedEarly") return `${runs} ended before their full length, ${why}`;
   if (reason === "fields") return `${name} was not checked at every change, ${why}`;
-  if (reason === "discarded")
+  if (reason === "discarded") {
     return `${name === "focused" ? "focused runs" : `additional runs with ${additionalText(name)}`}: ${gap.runs} discarded, ${why}`;
+  }
   if (effectOf(gap) === "dropped") return `skipped ${checkLabel(gap)} in ${runs}, ${why}`;
   return `extended the deadline of ${name} ${extensionText(gap)}`;
 }
@@ -155,24 +167,30 @@ const SELECTIVE: readonly GapReason[] = [
   "byzantine",
 ];
 
+/** Whether a check is missing from particular runs in a way that could hide a failure. */
 function isSelective(gap: CountedGap): boolean {
   const { isTotal, isOwn, reason, additional } = gap;
   if (additional !== undefined) return isOwn === true && isMissedByAdditional(gap);
-  return !isTotal && (SELECTIVE.includes(reason) || (isOwn === true && reason === "withdrawn"));
+  if (isTotal) return false;
+  return SELECTIVE.includes(reason) || (isOwn === true && reason === "withdrawn");
 }
 
 const BY_DESIGN: readonly GapReason[] = ["tolerance", "permanentFault", "longWait"];
 
-/** Walks are too short for most of liveness, and replicas cannot converge while nodes or links stay down. */
+/**
+ * Whether a gap in the additional runs is worth reporting. Some are by design: walks are too short for most liveness
+ * checks, and replicas cannot converge while nodes or links stay down.
+ */
 function isMissedByAdditional(gap: CountedGap): boolean {
   const { name, reason, additional, isInvariant, isTotalOfKind = false } = gap;
   if (reason === "failedAfterCommands" || reason === "untimed") return true;
+
   const isByDesign = additional === "walks" ? isInvariant || isLiveness(name) : BY_DESIGN.includes(reason);
   if (isByDesign || additional === "focused" || effectOf(gap) !== "dropped") return false;
   return isTotalOfKind || [...SELECTIVE, "withdrawn", "exempt"].includes(reason);
 }
 
-/** Whether even the short report has it. That names a check that was never made elsewhere. */
+/** Whether the short report shows the gap. It lists the checks that were never made separately. */
 function isNotable(gap: CountedGap, { covered }: HuntReport): boolean {
   if (gap.reason === "discarded") return runsWith(covered, { kind: "additional", name: gap.name }) < gap.runs;
   if (effectOf(gap) === "extended") return gap.isTotal && (gap.reason !== "stated" || gap.isOwn === true);
@@ -181,12 +199,13 @@ function isNotable(gap: CountedGap, { covered }: HuntReport): boolean {
 
 /** A row's `items` are what the short report shows of it. */
 export function gapRows(plan: CampaignPlan, protocol: AnyProtocol, report: HuntReport): Untested[] {
-  // Exemptions and limits have their own rows, and an invariant need not see its event in every run.
-  const gaps = (report.checkGaps ?? []).filter(
-    (gap) =>
-      gap.additional !== undefined ||
-      (gap.reason !== "exempt" && gap.reason !== "writtenLimit" && (!isIdle(gap) || gap.isTotal)),
-  );
+  const gaps = (report.checkGaps ?? []).filter((gap) => {
+    if (gap.additional !== undefined) return true;
+    // Exemptions and limits have their own rows.
+    if (gap.reason === "exempt" || gap.reason === "writtenLimit") return false;
+    // An invariant need not see its event in every run.
+    return !isIdle(gap) || gap.isTotal;
+  });
   const rows = gaps.map((gap): Untested => ({
     dimension: "checks",
     detail: gapText(gap),
@@ -197,7 +216,6 @@ export function gapRows(plan: CampaignPlan, protocol: AnyProtocol, report: HuntR
 
 export const neverCheckedNames = (plan: CampaignPlan, report: HuntReport): string[] =>
   neverChecked(report)
-    .filter(
-      (gap) => gap.reason !== "writtenLimit" && (!isUnusedFeature(gap) || (lacksInheritedEvent(gap) && plan.module)),
-    )
+    .filter((gap) => gap.reason !== "writtenLimit")
+    .filter((gap) => !isUnusedFeature(gap) || (lacksInheritedEvent(gap) && plan.module))
     .map(checkLabel);

@@ -1,4 +1,7 @@
-/** Checks that a module declares where a run does not look: in a part, in a later version, or for other options. */
+/**
+ * Finds the checks that a module declares but a run does not apply, and reports each as a gap. They are declared in a
+ * part of a composed protocol, under a misspelled field, in a later version, or only for other values of the options.
+ */
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import type { AnyProtocol, Shape } from "../../protocol.ts";
 import { declaredParts, outside } from "../../protocol/parts.ts";
@@ -9,6 +12,7 @@ import { hasOwnPromises, hasOwnSwarmGuarantees, isOwnField } from "./ownership.t
 
 export type IsEvaluated = (name: string) => boolean;
 
+/** The names of the checks that are turned on, except `invariants`. */
 export const namesIn = (checks: Fields): string[] =>
   Object.keys(checks).filter((name) => checks[name] && name !== "invariants");
 
@@ -20,8 +24,8 @@ export function promisedNames(protocol: AnyProtocol, options: Fields): string[] 
   }
 }
 
-/** What only a whole protocol is checked for. */
-function ownChecksOf(part: AnyProtocol, options: Fields): string[] {
+/** A part's custom checks of the kinds that apply only to a top-level protocol. */
+function uncheckedInPart(part: AnyProtocol, options: Fields): string[] {
   return [
     ...(hasOwnPromises(part) || isOwnField(part, "promisesWith") ? promisedNames(part, options) : []),
     ...(hasOwnSwarmGuarantees(part) ? ["swarm.guarantees"] : []),
@@ -31,17 +35,18 @@ function ownChecksOf(part: AnyProtocol, options: Fields): string[] {
 
 export function partGaps(protocol: AnyProtocol, options: Fields, isEvaluated: IsEvaluated): CheckGap[] {
   if (architectureOf(protocol) !== undefined) return [];
-  return Object.entries(declaredParts(protocol)).flatMap(([part, one]) => {
-    const gaps = ownChecksOf(one, (options[part] ?? {}) as Fields).flatMap((name): CheckGap[] => {
+  return Object.entries(declaredParts(protocol)).flatMap(([partName, definition]) => {
+    const gaps = uncheckedInPart(definition, (options[partName] ?? {}) as Fields).flatMap((name): CheckGap[] => {
       if (name === "converged" && protocol.replicated) return [{ name, reason: "partState" }];
-      return isEvaluated(name) || protocol.promises?.[name] ? [] : [{ name, reason: "part" }];
+      const isCovered = isEvaluated(name) || protocol.promises?.[name];
+      return isCovered ? [] : [{ name, reason: "part" }];
     });
-    const misplaced = misplacedGaps(one).filter(({ name }) => !isEvaluated(name));
-    return [...gaps, ...misplaced].map((gap) => ({ ...gap, name: outside(part, gap.name) }));
+    const misplaced = misplacedGaps(definition).filter(({ name }) => !isEvaluated(name));
+    return [...gaps, ...misplaced].map((gap) => ({ ...gap, name: outside(partName, gap.name) }));
   });
 }
 
-/** A module's types are not checked, and reports and scenarios use these words. */
+/** Likely mistakes: reports and scenarios use these words, and a module's types are not checked. */
 const MISNAMED_FIELDS = ["guarantees", "expect", "promise", "invariant"];
 
 export const misplacedGaps = (protocol: AnyProtocol): CheckGap[] => [
@@ -52,17 +57,20 @@ export const misplacedGaps = (protocol: AnyProtocol): CheckGap[] => [
 /** A version may spread a whole definition, so only the checks that it adds count. */
 function versionGaps({ versions = {}, invariants = [] }: AnyProtocol): CheckGap[] {
   return Object.values(versions as Record<number, Partial<AnyProtocol>>).flatMap((version) => {
-    const added = [version.invariants ?? []].flat().filter(({ name }) => !invariants.some((one) => one.name === name));
+    const added = [version.invariants ?? []]
+      .flat()
+      .filter(({ name }) => !invariants.some((invariant) => invariant.name === name));
     const names = [...added.map(({ name }) => name), ...namesIn(version.promises ?? {})];
     return names.map((name): CheckGap => ({ name, reason: "version" }));
   });
 }
 
-function valuesOf(shape: Shape): readonly (string | boolean | number)[] {
+/** The values to try for an option. For an integer: the neighbours of its default, and its bounds. */
+function sampleValuesOf(shape: Shape): readonly (string | boolean | number)[] {
   if (shape.type === "integer") {
-    const { min = 0, max = Infinity, default: usual = min } = shape;
-    return [usual + 1, usual - 1, usual + 2, min, max].filter(
-      (one) => Number.isFinite(one) && one >= min && one <= max,
+    const { min = 0, max = Infinity, default: defaultValue = min } = shape;
+    return [defaultValue + 1, defaultValue - 1, defaultValue + 2, min, max].filter(
+      (value) => Number.isFinite(value) && value >= min && value <= max,
     );
   }
   if (shape.type === "boolean") return [true, false];
@@ -73,7 +81,7 @@ function valuesOf(shape: Shape): readonly (string | boolean | number)[] {
 export function otherOptionGaps(protocol: AnyProtocol, options: Fields): CheckGap[] {
   if (!isOwnField(protocol, "promisesWith")) return [];
   return Object.entries((protocol.options ?? {}) as Record<string, Shape>).flatMap(([option, shape]) =>
-    valuesOf(shape).flatMap((value) => {
+    sampleValuesOf(shape).flatMap((value) => {
       const names = promisedNames(protocol, { ...options, [option]: value });
       return names.map((name): CheckGap => ({ name, reason: "otherOptions", detail: `${option}: ${value}` }));
     }),
