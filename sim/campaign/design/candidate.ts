@@ -1,4 +1,8 @@
-/** One cell in a search: its runs so far, and the first reason why it cannot win. */
+/**
+ * A candidate is one design (a cell of the sweep) during a search: its runs so far, and why it cannot win, if it
+ * cannot. Its runs are grouped by variant. Variant 0 is the healthy run, and variant N is the run with the Nth loss,
+ * such as that of a node or a region. The first exclusion is kept unless a later one is more severe.
+ */
 import type { Outcome } from "../jobs/job.ts";
 import { pooledPercentile } from "../statistics/pooled.ts";
 import type { Criterion, DesignPlan, Loss } from "./design.ts";
@@ -11,6 +15,7 @@ export interface Exclusion {
   readonly outcome: Outcome;
 }
 
+/** Whether the design is known to fail, as opposed to having an unknown result. */
 export const isDefinite = ({ kind }: Exclusion): boolean => ["invariant", "constraint", "unavailable"].includes(kind);
 
 /** An aborted run has no qualifiers, and only an invariant can fail it. */
@@ -23,40 +28,47 @@ export interface Estimate {
   readonly isLowerBound: boolean;
 }
 
+/** The criterion's value in each run that has one: the cell's setting, or a measured metric. */
 export const valuesOf = ({ key, setting }: Criterion, runs: readonly Outcome[]): number[] =>
-  runs.flatMap(
-    ({ index, metrics }) => (setting ? setting.numbers[index % setting.numbers.length] : metrics[key]) ?? [],
-  );
+  runs.flatMap(({ index, metrics }) => {
+    const value = setting ? setting.numbers[index % setting.numbers.length] : metrics[key];
+    return value ?? [];
+  });
 
-const isBound = ({ metric }: Criterion, { qualifiers }: Outcome): boolean =>
+const hasLowerBound = ({ metric }: Criterion, { qualifiers }: Outcome): boolean =>
   qualifiers?.lowerBounds?.[metric] !== undefined;
 
 /** The mean or the pooled percentile. Undefined if no run has a value. */
 export function estimateOf(criterion: Criterion, runs: readonly Outcome[]): Estimate | undefined {
-  const { sample = "", perMille = 0 } = criterion.pooled ?? {};
-  const operations = runs.flatMap(({ samples }) => samples?.[sample] ?? []);
+  const { sample: sampleName = "", perMille = 0 } = criterion.pooled ?? {};
+  const operations = runs.flatMap(({ samples }) => samples?.[sampleName] ?? []);
   const pooled = pooledPercentile(operations, perMille);
   if (pooled !== undefined) return { value: pooled.value, isLowerBound: pooled.isLowerBound };
+
   const values = valuesOf(criterion, runs);
   if (values.length === 0) return undefined;
   // Summing the differences keeps equal values equal, whatever their number.
-  const value = values[0]! + values.reduce((sum, one) => sum + (one - values[0]!), 0) / values.length;
-  return { value, isLowerBound: runs.some((run) => isBound(criterion, run)) };
+  const value = values[0]! + values.reduce((sum, sample) => sum + (sample - values[0]!), 0) / values.length;
+  return { value, isLowerBound: runs.some((run) => hasLowerBound(criterion, run)) };
 }
 
 /** Lower is better, and a missing value is worst. */
 export const scoreOf = ({ sign }: Criterion, estimate: Estimate | undefined): number =>
   estimate === undefined ? Number.MAX_VALUE : sign * estimate.value;
 
-/** One run shows a backlog that grows quickly. A slow rise can be chance, so it needs several. */
+/**
+ * The name of a backlog that grows in at least three quarters of the runs. One run is enough to show fast growth. A
+ * slow rise can be random, so it counts only with three runs or more.
+ */
 export function backlogIn(runs: readonly Outcome[]): string | undefined {
   const names = runs.flatMap(({ load }) => load?.growing ?? (runs.length >= 3 ? load?.rising : undefined) ?? []);
   return names.length >= 0.75 * runs.length ? names[0] : undefined;
 }
 
 /**
- * 1 if a design must yield to those that keep up, because a longer run would change its figures. A search for the
- * highest throughput overloads on purpose, and one that an earlier release began keeps its winner.
+ * 1 if a design ranks behind those that keep up with the load, because a longer run would change its figures, and
+ * otherwise 0. It is 0 in a search for the highest throughput, which overloads on purpose, and in a search that an
+ * earlier release began, which must keep its winner.
  */
 export function overloadRank({ revision, objective }: DesignPlan, backlog: string | undefined): number {
   const maximizesAmount = objective.sign < 0 && !objective.setting && !objective.isShare;
@@ -93,26 +105,34 @@ export class Candidate {
     return this.#estimates.get(criterion);
   }
 
-  /** An extra seed beyond those of its rivals counts only if it fails. */
+  /** Records a run. `isExtra`: its seed is beyond those of the rivals, so it counts only if it fails. */
   add(variant: number, outcome: Outcome, isExtra = false): void {
     this.runs[variant]!.push(outcome);
     this.#estimates.clear();
+
     const kind = this.#reasonIn(variant, outcome);
     if (kind === undefined || (isExtra && outcome.kind !== "fail")) return;
-    const weight = (one: Exclusion): number => Number(isDefinite(one)) + Number(one.kind === "invariant");
-    if (!this.exclusion || weight({ kind, outcome }) > weight(this.exclusion)) this.exclusion = { kind, outcome };
+
+    const severity = (exclusion: Exclusion): number =>
+      Number(isDefinite(exclusion)) + Number(exclusion.kind === "invariant");
+    if (!this.exclusion || severity({ kind, outcome }) > severity(this.exclusion)) this.exclusion = { kind, outcome };
   }
 
+  /** Why this run excludes the design, if it does. */
   #reasonIn(variant: number, outcome: Outcome): Exclusion["kind"] | undefined {
     const { objective, chooses } = this.#design;
+    // A loss that begins with a partition is checked only for safety.
     if (this.#losses[variant - 1]?.isolatedNs && !isUnsafe(outcome)) return undefined;
     if (outcome.kind === "fail") return violatesInvariant(outcome) ? "invariant" : "constraint";
     if (variant > 0 && this.#isUnavailable(outcome)) return "unavailable";
     if (outcome.kind !== "pass") return "unknown";
-    if (variant === 0 && chooses && this.#missesItsFaults(outcome)) return "unfaulted";
-    if (variant > 0 || !chooses || objective.setting) return undefined;
+
+    // The rest concerns the objective, which only the healthy runs of a search for a winner decide.
+    if (variant > 0 || !chooses) return undefined;
+    if (this.#missesItsFaults(outcome)) return "unfaulted";
+    if (objective.setting) return undefined;
     if (outcome.metrics[objective.key] == null) return "unmeasured";
-    return objective.sign > 0 && isBound(objective, outcome) ? "lowerBound" : undefined;
+    return objective.sign > 0 && hasLowerBound(objective, outcome) ? "lowerBound" : undefined;
   }
 
   /** Most of its runs escaped the faults that its rivals faced, for example because it had no leader to crash. */
@@ -123,6 +143,7 @@ export class Candidate {
     return 2 * this.healthy.filter(isMiss).length > length;
   }
 
+  /** Whether a loss cost too much availability. A constraint on `availability` replaces this rule. */
   #isUnavailable({ metrics, checked = [], qualifiers }: Outcome): boolean {
     if (qualifiers === undefined || checked.includes("availability")) return false;
     return (metrics["availability"] ?? 0) < SURVIVING_SHARE * (this.healthy[0]?.metrics["availability"] ?? 0);

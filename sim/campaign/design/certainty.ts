@@ -1,4 +1,8 @@
-/** The parts of an answer that say how sure it is. */
+/**
+ * The caveats in the answer of a design search: why the winner may be less safe than its runs suggest, and which
+ * designs are safer. A "zero" is a constraint such as `writes.lost: 0`, which may hold in the runs without being
+ * guaranteed. A "model limit" is a remark that the protocol's model differs from the real system.
+ */
 import { figure } from "../../explain/estimates.ts";
 import { countOf, formatCount, listOf } from "../../explain/index.ts";
 import type { Outcome } from "../jobs/job.ts";
@@ -18,51 +22,56 @@ export const recommendedIn = ({ best, tied, rows }: Ranking): readonly RankedCel
 /** A clause for the answer's first sentence; empty if these designs have nothing to qualify. */
 export function reservationOf(plan: DesignSweep, ranking: Ranking, rows: readonly RankedCell[]): string {
   const broken = brokenLimits(plan, ranking);
-  const limits = [...new Set(rows.flatMap(({ cell }) => plan.cells[cell]!.unguaranteedZeros ?? []))].filter(
-    (limit) => !broken.some(({ metric }) => metric === limit),
-  );
-  const runs = rows.reduce((fewest, { runCount }) => Math.min(fewest, runCount), Infinity);
-  const zeros = broken
+  const unguaranteed = new Set(rows.flatMap(({ cell }) => plan.cells[cell]!.unguaranteedZeros ?? []));
+  const unbrokenZeros = [...unguaranteed].filter((limit) => !broken.some(({ metric }) => metric === limit));
+  const brokenZeros = broken
     .map(({ metric }) => metric)
     .filter((name) => plan.cells[ranking.best!.cell]!.zeroLimits?.includes(name));
+  const fewestRuns = rows.reduce((fewest, { runCount }) => Math.min(fewest, runCount), Infinity);
   const discarded = Math.max(0, ...rows.map(discardedIn));
+  const [modelLimit] = avoidableModelLimits(ranking);
+
+  const brokenPrefix = brokenZeros.length > 0 ? `0 for ${quoted(brokenZeros)} is not guaranteed: ` : "";
   const clauses = [
     lostWritesOf(rows),
     overloadOf(rows),
     discarded > 0 &&
       `last write wins discarded up to ${countOf(discarded, "acknowledged write")} in a run, which \`writes.lost\` does not count (see \`writes.discarded\`)`,
-    ownLimits(ranking).length > 0 && `its result may be wrong, because in this model ${ownLimits(ranking)[0]}`,
-    broken.length > 0 &&
-      `${zeros.length > 0 ? `0 for ${quoted(zeros)} is not guaranteed: ` : ""}under random faults it ${listOf(broken.map(({ text }) => text))}`,
-    limits.length > 0 && `0 for ${quoted(limits)} is not guaranteed: it merely held in ${countOf(runs, "run")}`,
+    modelLimit !== undefined && `its result may be wrong, because in this model ${modelLimit}`,
+    broken.length > 0 && `${brokenPrefix}under random faults it ${listOf(broken.map(({ text }) => text))}`,
+    unbrokenZeros.length > 0 &&
+      `0 for ${quoted(unbrokenZeros)} is not guaranteed: it merely held in ${countOf(fewestRuns, "run")}`,
   ].filter(Boolean);
   return clauses.length === 0 ? "" : `, but ${clauses.join(", and ")}`;
 }
 
-const limitsOf = ({ runs }: RankedCell): string[] =>
+const modelLimitsOf = ({ runs }: RankedCell): string[] =>
   runs.flatMap(({ remarks = [] }) => remarks.flatMap(({ kind, text }) => (kind === "model.limit" ? text : [])));
 
 const othersThanBest = ({ rows }: Ranking): RankedCell[] =>
   rows.filter(({ standing }) => standing === "tied" || standing === "behind");
 
 /** The model's limits that affect the winner, if some qualified design is affected by none. */
-function ownLimits(ranking: Ranking): string[] {
-  const isAvoidable = othersThanBest(ranking).some((row) => limitsOf(row).length === 0);
-  return ranking.best && isAvoidable ? [...new Set(limitsOf(ranking.best))] : [];
+function avoidableModelLimits(ranking: Ranking): string[] {
+  const isAvoidable = othersThanBest(ranking).some((row) => modelLimitsOf(row).length === 0);
+  return ranking.best && isAvoidable ? [...new Set(modelLimitsOf(ranking.best))] : [];
 }
 
-/** A tie compares only the objective. */
+/** The risks that other designs have and the winner does not. A tie compares only the objective. */
 export function tiedRisks(plan: DesignSweep, ranking: Ranking): string[] {
   const { best, tied } = ranking;
   const shared = best ? unguaranteedIn(plan, best) : [];
-  const lacking = (row: RankedCell): string[] => unguaranteedIn(plan, row).filter((name) => !shared.includes(name));
-  const rows = tied.filter((row) => lacking(row).length > 0);
+  const extraRisksOf = (row: RankedCell): string[] =>
+    unguaranteedIn(plan, row).filter((name) => !shared.includes(name));
+  const rows = tied.filter((row) => extraRisksOf(row).length > 0);
   const [first] = rows;
   const more = rows.length > 1 ? `, like ${formatCount(rows.length - 1)} more` : "";
+
   const discarding =
     best && discardedIn(best) === 0 ? othersThanBest(ranking).filter((row) => discardedIn(row) > 0) : [];
+
   return [
-    first && `Of the tied designs, ${first.label} has no guarantee for ${quoted(lacking(first))}${more}.`,
+    first && `Of the tied designs, ${first.label} has no guarantee for ${quoted(extraRisksOf(first))}${more}.`,
     discarding.length > 0 &&
       `Last write wins discarded acknowledged writes in ${listOf(discarding.slice(0, 3).map(({ label }) => label))}.`,
   ].filter((sentence) => typeof sentence === "string");
@@ -75,10 +84,10 @@ function overloadOf(rows: readonly RankedCell[]): string | undefined {
 }
 
 /** A short hunt misses rare faults, so an equal design may be the safer one. */
-function equalsOf({ design }: DesignSweep, ranking: Ranking, row: RankedCell): string {
+function equalDesignsText({ design }: DesignSweep, ranking: Ranking, row: RankedCell): string {
   const isEqual = (other: RankedCell): boolean =>
     Math.abs(other.objective!.value - row.objective!.value) <= design.tolerance * Math.abs(row.objective!.value);
-  const untested = othersThanBest(ranking).filter(({ cell }) => !ranking.rivalHunts.some((one) => one.cell === cell));
+  const untested = othersThanBest(ranking).filter(({ cell }) => !ranking.rivalHunts.some((hunt) => hunt.cell === cell));
   const labels = untested
     .filter(isEqual)
     .slice(0, 3)
@@ -86,31 +95,28 @@ function equalsOf({ design }: DesignSweep, ranking: Ranking, row: RankedCell): s
   return labels.length === 0 ? "" : `. Equally good, and perhaps safer: ${labels.join("; ")}`;
 }
 
-/** The best designs whose limits of zero are more certain than the winner's. */
+/** For each doubt about the winner, the best design that is free of it. */
 export function saferThanBest(plan: DesignSweep, ranking: Ranking): { row: RankedCell; why: string }[] {
   const { best } = ranking;
   const resistant = resistantRival(plan, ranking);
   const zeros = (row: RankedCell): readonly string[] => plan.cells[row.cell]!.unguaranteedZeros ?? [];
   const others = othersThanBest(ranking);
-  const modelled = ownLimits(ranking).length > 0 && others.find((row) => limitsOf(row).length === 0);
-  const keeping = best && discardedIn(best) > 0 && others.find((row) => discardedIn(row) === 0);
-  const sure = best && zeros(best).length > 0 && others.find((row) => zeros(row).length === 0);
-  return [
-    ...(modelled ? [{ row: modelled, why: "that the model's limit does not affect" }] : []),
-    ...(keeping ? [{ row: keeping, why: "that discarded no write" }] : []),
-    ...(resistant
-      ? [
-          {
-            row: resistant,
-            why: `that passed a short hunt, which is no guarantee${equalsOf(plan, ranking, resistant)}`,
-          },
-        ]
-      : []),
-    ...(sure ? [{ row: sure, why: `that guarantees 0 for ${quoted(zeros(best))}` }] : []),
-  ];
+  const unaffected = avoidableModelLimits(ranking).length > 0 && others.find((row) => modelLimitsOf(row).length === 0);
+  const withoutDiscards = best && discardedIn(best) > 0 && others.find((row) => discardedIn(row) === 0);
+  const guaranteed = best && zeros(best).length > 0 && others.find((row) => zeros(row).length === 0);
+
+  const safer: { row: RankedCell; why: string }[] = [];
+  if (unaffected) safer.push({ row: unaffected, why: "that the model's limit does not affect" });
+  if (withoutDiscards) safer.push({ row: withoutDiscards, why: "that discarded no write" });
+  if (resistant) {
+    const why = `that passed a short hunt, which is no guarantee${equalDesignsText(plan, ranking, resistant)}`;
+    safer.push({ row: resistant, why });
+  }
+  if (guaranteed) safer.push({ row: guaranteed, why: `that guarantees 0 for ${quoted(zeros(best))}` });
+  return safer;
 }
 
-/** It met the constraints, but cannot win. */
+/** Whether a design met the constraints, but cannot win because it is overloaded. */
 export const isHeldBack = ({ standing, exclusion, backlog }: RankedCell): boolean =>
   standing === "unknown" && exclusion === undefined && backlog !== undefined;
 
@@ -118,14 +124,16 @@ export const isHeldBack = ({ standing, exclusion, backlog }: RankedCell): boolea
 export const survives = (plan: DesignSweep, row: RankedCell): boolean =>
   lostWritesOf([row]) === undefined && !plan.cells[row.cell]!.unguaranteedZeros?.length;
 
+/** Describes the first run of these designs that lost writes, if any did. */
 function lostWritesOf(rows: readonly RankedCell[]): string | undefined {
   const lostIn = (runs: readonly Outcome[]) =>
     runs.flatMap(({ remarks = [] }) => remarks).find(({ kind }) => kind === "harm.lostWrites");
   for (const { label, runs, losses, isolatedLosses } of rows) {
-    for (const { name, runs: own } of [{ name: undefined, runs }, ...losses, ...isolatedLosses]) {
-      const lost = lostIn(own);
-      if (lost)
+    for (const { name, runs: variantRuns } of [{ name: undefined, runs }, ...losses, ...isolatedLosses]) {
+      const lost = lostIn(variantRuns);
+      if (lost) {
         return `${lost.text}${name ? ` in the run without ${name}` : ""}${rows.length > 1 ? ` (${label})` : ""}`;
+      }
     }
   }
   return undefined;
@@ -146,30 +154,36 @@ export function assumptionsOf({ design, cells }: DesignSweep, ranking: Ranking, 
   );
   const checked = rows.flatMap(({ losses }) => losses.flatMap(({ runs }) => runs[0]?.checked ?? []));
   const isPlaced = cells.some(({ settings }) => (settings["nodes"] ?? settings["roles"])?.includes(" + "));
-  const limits = new Set(rows.flatMap(limitsOf).filter((text) => text !== ownLimits(ranking)[0]));
+  const limits = new Set(rows.flatMap(modelLimitsOf).filter((text) => text !== avoidableModelLimits(ranking)[0]));
+
+  const checksOnlyLastWrites = rows.some(
+    ({ runs: [run] }) => run?.qualifiers?.checksLastWrites && run.checked?.includes("writes.lost"),
+  );
+  const limitsFalseAlarmsWithPauses = rows.some(
+    ({ runs: [run] }) => run?.faults["pause"] && run.checked?.some((name) => name.endsWith(".falseAlarms")),
+  );
+  const usesDefaultAvailability = survive && checked.length > 0 && !checked.includes("availability");
+  const isFromEarlierRelease = revision === undefined;
+
   return [
-    rows.some(({ runs: [run] }) => run?.qualifiers?.checksLastWrites && run.checked?.includes("writes.lost")) &&
+    checksOnlyLastWrites &&
       "`writes.lost` checks only each key's last write here, so a later write hides a loss. More `workload.keys` make that less likely.",
-    rows.some(
-      ({ runs: [run] }) => run?.faults["pause"] && run.checked?.some((name) => name.endsWith(".falseAlarms")),
-    ) &&
+    limitsFalseAlarmsWithPauses &&
       "`falseAlarms` does not count a paused node that is declared dead. To forbid that too, limit the metric's `count`.",
     ...[...limits].slice(0, MOST_LIMITS).map((text) => `The model has a limit here: ${text}.`),
     ...[...levels].map(
       (level) => `${ranking.best ? "The winner" : "It"} passed \`${level}\` in these runs, but does not guarantee it.`,
     ),
-    survive &&
-      checked.length > 0 &&
-      !checked.includes("availability") &&
+    usesDefaultAvailability &&
       `A design survives a loss if it passes its checks and keeps ${figure(SURVIVING_SHARE, "ratio")} of its availability.`,
     fixedRoles &&
       `Trying each region as the ${listOf(fixedRoles)} needs too many cells, so the order of the regions' names decided; list fewer in \`among\`.`,
     isOrderUndeclared &&
       "Nodes are in the order of their regions' names. If the first one has a special role, declare the protocol's `positions` to try each region.",
-    revision === undefined &&
+    isFromEarlierRelease &&
       survive &&
       "An earlier release began this search: a lost node's messages still arrive, which can hide lost writes.",
-    revision === undefined &&
+    isFromEarlierRelease &&
       isPlaced &&
       "An earlier release began this search: a role such as the primary is in each cell's first region.",
   ].filter((sentence) => typeof sentence === "string");

@@ -14,44 +14,50 @@ type Runs = readonly Outcome[];
 
 const deviation = (values: readonly number[]): number => deviationOf(Float64Array.from(values)) ?? 0;
 
-function gapOf({ objective, tolerance }: DesignPlan, own: Runs, best: Runs): { gap: number; tolerated: number } {
+function gapOf({ objective, tolerance }: DesignPlan, rival: Runs, best: Runs): { gap: number; tolerated: number } {
   const { value } = estimateOf(objective, best)!;
   // An availability of 99.1% is not close to 99.9%: it has nine times the errors.
   const scale = objective.isShare ? Math.min(value, 1 - value) : value;
-  return { gap: objective.sign * (estimateOf(objective, own)!.value - value), tolerated: tolerance * Math.abs(scale) };
+  return {
+    gap: objective.sign * (estimateOf(objective, rival)!.value - value),
+    tolerated: tolerance * Math.abs(scale),
+  };
 }
 
 /** The leader has run on all seeds, so its variance is known even if the other cell has a single run. */
-export function isClearlyBehind(design: DesignPlan, own: Runs, leader: Runs): boolean {
-  const { gap, tolerated } = gapOf(design, own, leader);
-  const noise = Math.max(deviation(valuesOf(design.objective, own)), deviation(valuesOf(design.objective, leader)));
-  const error = noise * Math.sqrt(1 / own.length + 1 / leader.length);
+export function isClearlyBehind(design: DesignPlan, rival: Runs, leader: Runs): boolean {
+  const { gap, tolerated } = gapOf(design, rival, leader);
+  const noise = Math.max(deviation(valuesOf(design.objective, rival)), deviation(valuesOf(design.objective, leader)));
+  const error = noise * Math.sqrt(1 / rival.length + 1 / leader.length);
   return gap > tolerated + studentQuantile(leader.length - 1, DROP_RISK) * error;
 }
 
 /** A paired t-test, with Bonferroni's correction for the number of rivals. Both cells ran on the same seeds. */
-export function isTied(design: DesignPlan, own: Runs, best: Runs, rivals: number): boolean {
-  const { gap, tolerated } = gapOf(design, own, best);
+export function isTied(design: DesignPlan, rival: Runs, best: Runs, rivals: number): boolean {
+  const { gap, tolerated } = gapOf(design, rival, best);
   const ofBest = valuesOf(design.objective, best);
-  const differences = valuesOf(design.objective, own).map((value, run) => value - ofBest[run]!);
-  const error = deviation(differences) / Math.sqrt(own.length);
-  return gap <= Math.max(tolerated, studentQuantile(own.length - 1, TIE_RISK / 2 / rivals) * error);
+  const differences = valuesOf(design.objective, rival).map((value, run) => value - ofBest[run]!);
+  const error = deviation(differences) / Math.sqrt(rival.length);
+  return gap <= Math.max(tolerated, studentQuantile(rival.length - 1, TIE_RISK / 2 / rivals) * error);
 }
 
 /**
  * A sign test, over all seeds. One very slow run inflates the variance so much that the t-test cannot separate designs
  * that differ on every seed.
  */
-export function isAlwaysBehind(design: DesignPlan, own: Runs, best: Runs): boolean {
+export function isAlwaysBehind(design: DesignPlan, rival: Runs, best: Runs): boolean {
   if (design.revision === undefined) return false;
-  // A harm that one design never had is no noise in the other.
-  const [isInBest, isInOwn] = [best, own].map((runs) => valuesOf(design.objective, runs).some((value) => value !== 0));
-  if (design.objective.sign > 0 && !design.objective.setting && !isInBest && isInOwn) return true;
-  if (2 / 2 ** own.length > TIE_RISK) return false;
-  const { gap, tolerated } = gapOf(design, own, best);
+  // If the best design never had this harm, any of it in the rival is more than noise.
+  const isNonzeroIn = (runs: Runs): boolean => valuesOf(design.objective, runs).some((value) => value !== 0);
+  const minimizesMetric = design.objective.sign > 0 && !design.objective.setting;
+  if (minimizesMetric && !isNonzeroIn(best) && isNonzeroIn(rival)) return true;
+
+  // With too few seeds, losing on every one is not significant.
+  if (2 / 2 ** rival.length > TIE_RISK) return false;
+  const { gap, tolerated } = gapOf(design, rival, best);
   const ofBest = valuesOf(design.objective, best);
   const isWorse = (value: number, run: number): boolean => design.objective.sign * (value - ofBest[run]!) > 0;
-  return gap > tolerated && valuesOf(design.objective, own).slice(0, ofBest.length).every(isWorse);
+  return gap > tolerated && valuesOf(design.objective, rival).slice(0, ofBest.length).every(isWorse);
 }
 
 export interface TradeOff {
@@ -72,9 +78,9 @@ export function frontierOf<Point extends TradeOff>(design: DesignPlan, points: r
     }))
     .sort((a, b) => a.y - b.y || a.x - b.x);
   const frontier: typeof scored = [];
-  for (const one of scored) {
+  for (const entry of scored) {
     const last = frontier.at(-1);
-    if (last === undefined || one.x < last.x || (one.x === last.x && one.y === last.y)) frontier.push(one);
+    if (last === undefined || entry.x < last.x || (entry.x === last.x && entry.y === last.y)) frontier.push(entry);
   }
   return frontier.map(({ point }) => point);
 }

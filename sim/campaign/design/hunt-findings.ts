@@ -1,4 +1,7 @@
-/** Words what the hunts of the winner and its rivals found. */
+/**
+ * Describes what the hunts of a design search found. After the ranking, the winner runs under random faults, to test
+ * the constraints that are consistency levels or limits of zero. If it breaks one, its rivals are hunted too.
+ */
 import { knownLevel } from "../../check/known-levels.ts";
 import { figure } from "../../explain/estimates.ts";
 import { countOf, listOf } from "../../explain/index.ts";
@@ -12,25 +15,26 @@ import { breakingRun, huntedIn } from "./winner-hunt.ts";
 
 export const quoted = (names: readonly string[]): string => listOf(names.map((name) => `\`${name}\``));
 
-const limitsOf = (plan: DesignSweep, row?: { readonly cell: number }): readonly string[] =>
+const huntedConstraintsOf = (plan: DesignSweep, row?: { readonly cell: number }): readonly string[] =>
   row ? huntedIn(plan.cells[row.cell]!) : [];
 
 const isLevel = (name: string): boolean => knownLevel(name) !== undefined;
 
-const judged = (runs: readonly Outcome[]): Outcome[] => runs.filter(({ qualifiers }) => qualifiers !== undefined);
+/** An aborted run has no qualifiers. */
+const completed = (runs: readonly Outcome[]): Outcome[] => runs.filter(({ qualifiers }) => qualifiers !== undefined);
 
-/** The runs in which it was checked, and held. */
-const heldIn = (name: string, runs: readonly Outcome[]): number =>
-  judged(runs).filter(({ metrics, qualifiers }) =>
-    isLevel(name)
-      ? ![...(qualifiers?.unmet ?? []), ...(qualifiers?.skipped ?? [])].some((one) => one.name === name)
-      : metrics[resultName(name)] === 0,
-  ).length;
+/** The number of runs in which the constraint was checked, and held. */
+const countHeld = (name: string, runs: readonly Outcome[]): number =>
+  completed(runs).filter(({ metrics, qualifiers }) => {
+    if (!isLevel(name)) return metrics[resultName(name)] === 0;
+    const { unmet = [], skipped = [] } = qualifiers!;
+    return ![...unmet, ...skipped].some((check) => check.name === name);
+  }).length;
 
 /** The winner's constraints that its hunt broke, each with a clause: "had `writes.lost` 3 (seed 2)". */
 export function brokenLimits(plan: DesignSweep, { best, hunt }: Ranking): { metric: string; text: string }[] {
-  return limitsOf(plan, best).flatMap((metric) => {
-    const run = breakingRun(metric, judged(hunt));
+  return huntedConstraintsOf(plan, best).flatMap((metric) => {
+    const run = breakingRun(metric, completed(hunt));
     if (run === undefined) return [];
     const value = run.metrics[resultName(metric)];
     const what =
@@ -45,12 +49,14 @@ export function brokenLimits(plan: DesignSweep, { best, hunt }: Ranking): { metr
 export function huntSentences(plan: DesignSweep, ranking: Ranking): string[] {
   const { best, hunt } = ranking;
   if (hunt.length === 0) return [];
-  const unbroken = limitsOf(plan, best).filter((metric) => !breakingRun(metric, judged(hunt)));
+  const unbroken = huntedConstraintsOf(plan, best).filter((metric) => !breakingRun(metric, completed(hunt)));
   const sentences = unbroken.map((metric) => {
-    const runs = heldIn(metric, hunt);
-    return runs > 0
-      ? `${quoted([metric])} also ${isLevel(metric) ? "held" : "stayed at 0"} in a short hunt of ${countOf(runs, "run")} with random faults.`
-      : `A short hunt could not measure ${quoted([metric])} under random faults, so hunt this design yourself.`;
+    const runs = countHeld(metric, hunt);
+    if (runs === 0) {
+      return `A short hunt could not measure ${quoted([metric])} under random faults, so hunt this design yourself.`;
+    }
+    const held = isLevel(metric) ? "held" : "stayed at 0";
+    return `${quoted([metric])} also ${held} in a short hunt of ${countOf(runs, "run")} with random faults.`;
   });
   return [...sentences, ...violationOf(plan, ranking)];
 }
@@ -65,6 +71,7 @@ function violationOf(plan: DesignSweep, ranking: Ranking): string[] {
     : [];
 }
 
+/** A warning for each failure in the winner's hunt, with the flags that repeat it. */
 export function huntWarnings(plan: DesignSweep, ranking: Ranking): string[] {
   const flags = (plan.cells[ranking.best?.cell ?? -1]?.hunt ?? []).map(
     ({ path, value }) => ` --set ${shellQuoted(`${path}=${value}`)}`,
@@ -76,10 +83,12 @@ export function huntWarnings(plan: DesignSweep, ranking: Ranking): string[] {
 
 /** The first rival whose constraints were checked and held in its hunt. */
 export function resistantRival(plan: DesignSweep, { rows, rivalHunts }: Ranking): RankedCell | undefined {
-  const held = rivalHunts.find(
-    (one) =>
-      !one.runs.some(violatesInvariant) &&
-      limitsOf(plan, one).every((metric) => !breakingRun(metric, one.runs) && heldIn(metric, one.runs) > 0),
+  const resistant = rivalHunts.find(
+    (hunt) =>
+      !hunt.runs.some(violatesInvariant) &&
+      huntedConstraintsOf(plan, hunt).every(
+        (metric) => !breakingRun(metric, hunt.runs) && countHeld(metric, hunt.runs) > 0,
+      ),
   );
-  return rows.find(({ cell }) => cell === held?.cell);
+  return rows.find(({ cell }) => cell === resistant?.cell);
 }

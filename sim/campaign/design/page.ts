@@ -51,7 +51,9 @@ function afterLosses(design: DesignPlan, rows: readonly RankedCell[]): Map<numbe
     .map((row) => ({ ...row, against: row.losses[0]!.objective }));
   const feasible = points.filter(({ standing }) => standing !== "missed" && standing !== "unknown");
   const frontier = frontierOf({ ...design, against: design.objective }, feasible);
-  return new Map(points.map((one) => [one.cell, { against: one.against, isOnFrontier: frontier.includes(one) }]));
+  return new Map(
+    points.map((point) => [point.cell, { against: point.against, isOnFrontier: frontier.includes(point) }]),
+  );
 }
 
 /** Returns the page of an ordinary sweep unchanged. */

@@ -1,4 +1,9 @@
-/** Orders the nodes of a placement, so that the order of `among` never decides which region gets a special role. */
+/**
+ * Orders the nodes of a placement, so that the order of `among` never decides which region gets a special role.
+ *
+ * A protocol may give its first or last node a special role, such as the primary. The placement `eu + us` then becomes
+ * two cells: `eu + us, primary eu` and `eu + us, primary us`.
+ */
 import type { AnyProtocol } from "../../protocol.ts";
 import type { Placement } from "../../scenario/experiment/design.ts";
 import type { Axis, Scenario } from "../../scenario/scenario.ts";
@@ -13,9 +18,11 @@ export const placedPath = ({ roles }: Pick<Placement, "roles">): string => (role
 export function positionsOf({ protocol, world }: Scenario): Positions | undefined {
   const declared = typeof protocol.positions === "function" ? protocol.positions(world.options) : undefined;
   const { first, last } = declared ?? protocol.drawn?.roles ?? {};
-  return (declared ?? first ?? last) === undefined ? undefined : { first, last };
+  const isDeclared = (declared ?? first ?? last) !== undefined;
+  return isDeclared ? { first, last } : undefined;
 }
 
+/** The cell's value of `nodes`, or of `roles` if roles are placed. */
 function placedIn({ overrides }: SweepCell, place: Placement): Regions {
   return JSON.parse(overrides.findLast(({ path }) => path === placedPath(place))!.value) as Regions;
 }
@@ -25,7 +32,7 @@ function regionsOf(cell: SweepCell, place: Placement): string[] {
   return Object.keys(place.roles ? (placed[place.roles[0]!] as Regions) : placed).sort();
 }
 
-/** One order for each choice of regions for the special roles. The other regions follow their names. */
+/** One order for each choice of regions for the special roles. The other regions stay in alphabetical order. */
 function ordersOf(regions: readonly string[], { first, last }: Positions): string[][] {
   const heads = first === undefined ? [[]] : regions.map((region) => [region]);
   return heads.flatMap((head: string[]) => {
@@ -35,6 +42,7 @@ function ordersOf(regions: readonly string[], { first, last }: Positions): strin
   });
 }
 
+/** The cell with its regions in this order, and with a label that names the regions of the special roles. */
 function inOrder(cell: SweepCell, place: Placement, order: readonly string[], positions: Positions): SweepCell {
   const path = placedPath(place);
   const nodes = Object.fromEntries(order.map((region) => [region, 1]));
@@ -48,7 +56,7 @@ function inOrder(cell: SweepCell, place: Placement, order: readonly string[], po
   return {
     ...cell,
     settings: { ...cell.settings, [path]: label.filter(Boolean).join(", ") },
-    overrides: cell.overrides.map((one) => (one.path === path ? { path, value } : one)),
+    overrides: cell.overrides.map((override) => (override.path === path ? { path, value } : override)),
   };
 }
 

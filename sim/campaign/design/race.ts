@@ -1,6 +1,9 @@
 /**
- * Decides which runs a search needs. Each batch depends only on the outcomes of earlier batches, so the result is the
- * same with any number of workers, and after any interruption.
+ * Decides which runs a search needs. It is a race: every candidate starts with a few seeds, and only those that could
+ * still win get more, and run their losses (see `candidate.ts`). The winner is then hunted with random faults.
+ *
+ * Each batch depends only on the outcomes of earlier batches, so the result is the same with any number of workers,
+ * and after any interruption.
  */
 import type { SweepOptions, Workers } from "../jobs/loop.ts";
 import type { Outcome } from "../jobs/job.ts";
@@ -21,7 +24,7 @@ const FINAL_LOSS_SEEDS = 3;
 /** A design that fails one run in ten passes so many with a probability of 4%. */
 const MARGIN_SEEDS = 30;
 
-interface Wanted {
+interface PlannedRun {
   readonly candidate: Candidate;
   readonly variant: number;
   readonly round: number;
@@ -49,6 +52,7 @@ export function recordedRace(plan: DesignSweep, outcomes: ReadonlyMap<number, Ou
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
 }
 
+/** Runs the jobs that have no outcome yet, as many at a time as there are workers, and adds to `outcomes`. */
 async function runBatch(
   executor: Workers,
   plan: DesignSweep,
@@ -65,7 +69,7 @@ async function runBatch(
     onOutcome?.(outcome);
     outcomes.set(index, outcome);
   };
-  for (const index of indexes.filter((one) => !outcomes.has(one))) {
+  for (const index of indexes.filter((wanted) => !outcomes.has(wanted))) {
     // A queue's width changes as workers come and go.
     while (running.size >= Math.max(1, executor.width)) await Promise.race(running);
     if (isStopped || isOver()) break;
@@ -84,38 +88,45 @@ function* batches(plan: DesignSweep, outcomes: ReadonlyMap<number, Outcome>): Ge
     if (batch.length === 0) return yield* huntBatches(plan, candidates, outcomes);
     const indexes = batch.map(({ candidate, variant, round }) => indexOf(plan, candidate.cell, variant, round));
     yield indexes;
-    for (const [at, { candidate, variant, round }] of batch.entries()) {
-      const outcome = outcomes.get(indexes[at]!);
-      if (outcome !== undefined && candidate.runs[variant]!.length === round)
-        candidate.add(variant, outcome, round >= plan.repeat + freshSeeds(plan));
+    for (const [position, { candidate, variant, round }] of batch.entries()) {
+      const outcome = outcomes.get(indexes[position]!);
+      const isNextRound = candidate.runs[variant]!.length === round;
+      const isExtra = round >= plan.repeat + freshSeeds(plan);
+      if (outcome !== undefined && isNextRound) candidate.add(variant, outcome, isExtra);
     }
     if (!indexes.every((index) => outcomes.has(index))) return { candidates, isComplete: false };
   }
 }
 
+/** Hunts the winner. If it breaks a constraint, hunts the next designs in turn until one passes. */
 function* huntBatches(
   plan: DesignSweep,
   candidates: readonly Candidate[],
   outcomes: ReadonlyMap<number, Outcome>,
 ): Generator<number[], Race> {
   if (!plan.design.huntRuns) return { candidates, isComplete: true };
+
   const { best, rows } = rankingOf(plan, { candidates, isComplete: true });
   const qualified = best ? rows.filter(({ standing }) => ["best", "tied", "behind"].includes(standing)) : [];
   const hunts: DesignHunt[] = [];
   for (const { cell } of qualified) {
     const { huntedLevels = [], unguaranteedZeros = [] } = plan.cells[cell]!;
-    const spent = hunts.slice(1).flatMap(({ runs }) => runs).length;
-    if (hunts.length > 0 && (unguaranteedZeros.length + huntedLevels.length === 0 || spent >= MOST_RIVAL_RUNS)) break;
+    const rivalRuns = hunts.slice(1).flatMap(({ runs }) => runs).length;
+    const hasNothingToHunt = unguaranteedZeros.length + huntedLevels.length === 0;
+    const isRival = hunts.length > 0;
+    if (isRival && (hasNothingToHunt || rivalRuns >= MOST_RIVAL_RUNS)) break;
+
     const runs = yield* huntOf(plan, cell, outcomes);
     if (runs === undefined) return { candidates, isComplete: false };
     hunts.push({ cell, runs });
     const isBroken = huntedIn(plan.cells[cell]!).some((name) => breakingRun(name, runs));
-    if (!isBroken && (hunts.length === 1 || !runs.some(violatesInvariant))) break;
+    const isUnsafeRival = isRival && runs.some(violatesInvariant);
+    if (!isBroken && !isUnsafeRival) break;
   }
   return { candidates, isComplete: true, hunts };
 }
 
-/** Undefined if an outcome is missing. */
+/** Hunts one cell until every hunted constraint is broken, or the batches end. Undefined if an outcome is missing. */
 function* huntOf(
   plan: DesignSweep,
   cell: number,
@@ -126,7 +137,7 @@ function* huntOf(
   for (const size of HUNT_BATCHES) {
     if (huntedIn(plan.cells[cell]!).every((name) => breakingRun(name, runs))) break;
     const first = variants - huntRuns + runs.length;
-    const indexes = Array.from({ length: size }, (_, at) => indexOf(plan, cell, first + at, 0));
+    const indexes = Array.from({ length: size }, (_, position) => indexOf(plan, cell, first + position, 0));
     yield indexes;
     runs.push(...indexes.flatMap((index) => outcomes.get(index) ?? []));
     // The scenario may have no room for random faults.
@@ -136,65 +147,82 @@ function* huntOf(
   return runs;
 }
 
-function nextBatch(plan: DesignSweep, candidates: readonly Candidate[]): Wanted[] {
+function nextBatch(plan: DesignSweep, candidates: readonly Candidate[]): PlannedRun[] {
   const eligible = candidates.filter(({ exclusion }) => exclusion === undefined);
   for (const batch of stages(plan, eligible)) if (batch.length > 0) return batch;
   return [];
 }
 
-/** A stage is reached once all earlier ones are satisfied. If a leader is excluded, dropped cells can return. */
-function* stages(plan: DesignSweep, eligible: readonly Candidate[]): Generator<Wanted[]> {
+/**
+ * Yields the runs that each stage still lacks. A stage is reached once all earlier ones lack none. The stages start
+ * again after every batch, so if a leader is excluded, cells that had fallen behind can return.
+ */
+function* stages(plan: DesignSweep, eligible: readonly Candidate[]): Generator<PlannedRun[]> {
   const { design, repeat, cells } = plan;
   if (!design.chooses || cells.length === 1) {
-    yield eligible.flatMap((one) => healthyRuns(one, repeat));
-    return yield eligible.flatMap((one) => lossRuns(one, repeat));
+    yield eligible.flatMap((candidate) => healthyRuns(candidate, repeat));
+    yield eligible.flatMap((candidate) => lossRuns(candidate, repeat));
+    return;
   }
+
   const isSmall = cells.length <= SMALL_SEARCH;
   const allSeeds = repeat + freshSeeds(plan);
-  const moreSeeds = (one: Candidate): Wanted[] =>
-    healthyRuns(one, one.healthy.length < repeat ? Math.min(repeat, 2 * one.healthy.length) : allSeeds);
-  yield eligible.flatMap((one) => healthyRuns(one, isSmall ? Math.min(repeat, FIRST_SEEDS) : 1));
+  // Doubles a candidate's seeds up to `repeat`, and then adds the fresh seeds that confirm it.
+  const moreSeeds = (candidate: Candidate): PlannedRun[] =>
+    healthyRuns(
+      candidate,
+      candidate.healthy.length < repeat ? Math.min(repeat, 2 * candidate.healthy.length) : allSeeds,
+    );
+  yield eligible.flatMap((candidate) => healthyRuns(candidate, isSmall ? Math.min(repeat, FIRST_SEEDS) : 1));
 
-  const score = (one: Candidate): number => scoreOf(design.objective, one.estimate(design.objective));
-  const overloads = new Map(eligible.map((one) => [one, overloadRank(design, backlogIn(one.healthy))]));
+  const score = (candidate: Candidate): number => scoreOf(design.objective, candidate.estimate(design.objective));
+  const overloads = new Map(
+    eligible.map((candidate) => [candidate, overloadRank(design, backlogIn(candidate.healthy))]),
+  );
   const ranked = eligible.toSorted((a, b) => overloads.get(a)! - overloads.get(b)! || score(a) - score(b));
-  yield ranked.slice(0, isSmall ? undefined : LEADING_CELLS).flatMap((one) => lossRuns(one, 1));
+  yield ranked.slice(0, isSmall ? undefined : LEADING_CELLS).flatMap((candidate) => lossRuns(candidate, 1));
   yield ranked.slice(0, LEAST_FINALISTS).flatMap(moreSeeds);
 
-  const contenders = ranked.filter((one) => !isClearlyBehind(design, one.healthy, ranked[0]!.healthy));
-  yield contenders.filter((one) => one.healthy.length < repeat).flatMap(moreSeeds);
-  yield contenders.flatMap((one) => lossRuns(one, 1));
+  const contenders = ranked.filter((candidate) => !isClearlyBehind(design, candidate.healthy, ranked[0]!.healthy));
+  yield contenders.filter((candidate) => candidate.healthy.length < repeat).flatMap(moreSeeds);
+  yield contenders.flatMap((candidate) => lossRuns(candidate, 1));
   yield contenders.flatMap(moreSeeds);
   yield marginRuns(plan, ranked);
-  yield ranked.filter((one) => one.healthy.length >= allSeeds).flatMap((one) => lossRuns(one, FINAL_LOSS_SEEDS));
+  yield ranked
+    .filter((candidate) => candidate.healthy.length >= allSeeds)
+    .flatMap((candidate) => lossRuns(candidate, FINAL_LOSS_SEEDS));
 
   // The plot recommends these too, so they need more evidence than one healthy run.
-  const points = ranked.map((one) => ({
-    one,
-    objective: one.estimate(design.objective),
-    against: one.estimate(design.against),
+  const points = ranked.map((candidate) => ({
+    candidate,
+    objective: candidate.estimate(design.objective),
+    against: candidate.estimate(design.against),
   }));
-  const frontier = frontierOf(design, points).map(({ one }) => one);
-  yield frontier.flatMap((one) => lossRuns(one, 1));
-  yield frontier.flatMap((one) => healthyRuns(one, Math.min(repeat, FIRST_SEEDS)));
+  const frontier = frontierOf(design, points).map(({ candidate }) => candidate);
+  yield frontier.flatMap((candidate) => lossRuns(candidate, 1));
+  yield frontier.flatMap((candidate) => healthyRuns(candidate, Math.min(repeat, FIRST_SEEDS)));
 }
 
 /** The lowest setting that passes is near one that fails, so it may fail only now and then. */
-function marginRuns({ design, measure }: DesignSweep, [leader, next]: readonly Candidate[]): Wanted[] {
+function marginRuns({ design, measure }: DesignSweep, [leader, next]: readonly Candidate[]): PlannedRun[] {
   // With `capacity`, each run is a search. Without a next design, more seeds could only fail a sweep that passed.
   const isTested = design.objective.setting && design.revision && next && !measure.includes("capacity");
   return isTested ? healthyRuns(leader!, MARGIN_SEEDS) : [];
 }
 
-function missingRuns(candidate: Candidate, variant: number, seeds: number): Wanted[] {
+function missingRuns(candidate: Candidate, variant: number, seeds: number): PlannedRun[] {
   const done = candidate.runs[variant]!.length;
-  return Array.from({ length: Math.max(0, seeds - done) }, (_, at) => ({ candidate, variant, round: done + at }));
+  return Array.from({ length: Math.max(0, seeds - done) }, (_, position) => ({
+    candidate,
+    variant,
+    round: done + position,
+  }));
 }
 
-const healthyRuns = (candidate: Candidate, seeds: number): Wanted[] => missingRuns(candidate, 0, seeds);
+const healthyRuns = (candidate: Candidate, seeds: number): PlannedRun[] => missingRuns(candidate, 0, seeds);
 
 /** One loss at a time, because the first miss makes the others unnecessary. */
-function lossRuns(candidate: Candidate, seeds: number): Wanted[] {
-  const variant = candidate.runs.findIndex((runs, at) => at > 0 && runs.length < seeds);
+function lossRuns(candidate: Candidate, seeds: number): PlannedRun[] {
+  const variant = candidate.runs.findIndex((runs, position) => position > 0 && runs.length < seeds);
   return variant < 0 ? [] : missingRuns(candidate, variant, seeds);
 }

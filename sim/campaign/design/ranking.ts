@@ -1,4 +1,9 @@
-/** The result of a race: every cell's standing, best first. */
+/**
+ * The result of a race: every cell's standing, best first.
+ *
+ * Finalists are the qualified cells that were confirmed on fresh seeds. Among those that tie with the best score, the
+ * winner is the one with the fewest risks, and then the one with the best worst case after a loss.
+ */
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { Outcome } from "../jobs/job.ts";
 import { backlogIn, estimateOf, isDefinite, overloadRank, scoreOf } from "./candidate.ts";
@@ -55,11 +60,14 @@ export interface Ranking {
 export function rankingOf(plan: DesignSweep, { candidates, isComplete, hunts = [] }: Race): Ranking {
   const { design } = plan;
   const score = (row: RankedCell): number => scoreOf(design.objective, row.objective);
-  const second = (row: RankedCell): number => (design.objective.setting ? scoreOf(design.against, row.against) : 0);
+  const tieBreaker = (row: RankedCell): number => (design.objective.setting ? scoreOf(design.against, row.against) : 0);
   const measured = withoutOverloaded(
     design,
-    candidates.map((one) => rowOf(plan, one)).sort((a, b) => score(a) - score(b) || second(a) - second(b)),
+    candidates
+      .map((candidate) => rowOf(plan, candidate))
+      .sort((a, b) => score(a) - score(b) || tieBreaker(a) - tieBreaker(b)),
   );
+
   const qualified = measured.filter(({ standing }) => standing === "qualified");
   const finalists = qualified.filter(({ isConfirmed }) => isConfirmed || candidates.length === 1);
   const worstCase = (row: RankedCell): number => scoreOf(runCriterion(design), row.losses[0]?.objective);
@@ -68,17 +76,19 @@ export function rankingOf(plan: DesignSweep, { candidates, isComplete, hunts = [
     design.revision
       ? unguaranteedIn(plan, row).length + Number(row.backlog !== undefined) + Math.sign(discardedIn(row))
       : 0;
-  const equals = finalists
-    .filter((row, at) => at === 0 || isTied(design, row.runs, finalists[0]!.runs, finalists.length - 1))
+  const tiedFinalists = finalists
+    .filter((row, index) => index === 0 || isTied(design, row.runs, finalists[0]!.runs, finalists.length - 1))
     .filter((row) => !isAlwaysBehind(design, candidates[row.cell]!.healthy, candidates[finalists[0]!.cell]!.healthy))
     .sort((a, b) => risks(a) - risks(b) || worstCase(a) - worstCase(b));
-  const winner = design.chooses && isComplete ? equals[0] : undefined;
+  const winner = design.chooses && isComplete ? tiedFinalists[0] : undefined;
+
   const standingOf = (row: RankedCell): Standing => {
     if (winner === undefined || row.standing !== "qualified") return row.standing;
     if (row === winner) return "best";
-    if (equals.includes(row)) return "tied";
+    if (tiedFinalists.includes(row)) return "tied";
     return row.objective!.isLowerBound ? "unknown" : "behind";
   };
+
   const tested = qualified.filter(({ hasAllLosses }) => hasAllLosses);
   const frontier = new Set(frontierOf(design, tested));
   const rows = measured
@@ -97,7 +107,10 @@ export function rankingOf(plan: DesignSweep, { candidates, isComplete, hunts = [
   };
 }
 
-/** An overloaded design is unknown if it would otherwise beat or equal the best that keeps up. `rows` are in order. */
+/**
+ * Marks an overloaded design as unknown if it would otherwise beat or equal the best design that keeps up with the
+ * load. `rows` are sorted, best first.
+ */
 function withoutOverloaded(design: DesignPlan, rows: RankedCell[]): RankedCell[] {
   const isOverloaded = ({ backlog }: RankedCell): boolean => overloadRank(design, backlog) > 0;
   const steady = design.chooses && rows.find((row) => row.standing === "qualified" && !isOverloaded(row));
@@ -111,7 +124,12 @@ function withoutOverloaded(design: DesignPlan, rows: RankedCell[]): RankedCell[]
 
 /** If `writes.lost` is a constraint: the most writes that lost a conflict in one run. Few users accept those either. */
 export const discardedIn = ({ healthy }: RankedCell): number =>
-  Math.max(0, ...healthy.map((run) => (run.checked?.includes("writes.lost") && run.qualifiers?.discardedWrites) || 0));
+  Math.max(
+    0,
+    ...healthy.map(({ checked, qualifiers }) =>
+      checked?.includes("writes.lost") ? qualifiers?.discardedWrites || 0 : 0,
+    ),
+  );
 
 /** The constraints that held in a design's runs without a guarantee. */
 export function unguaranteedIn({ cells }: DesignSweep, { cell }: RankedCell): string[] {
@@ -127,35 +145,44 @@ function verdictOf(rows: readonly RankedCell[], chooses: boolean, isComplete: bo
   return chooses ? "fail" : "pass";
 }
 
-function rowOf(plan: DesignSweep, { cell, healthy, runs: all, exclusion }: Candidate): RankedCell {
+function rowOf(plan: DesignSweep, { cell, healthy, runs: runsByVariant, exclusion }: Candidate): RankedCell {
   const { objective, against } = plan.design;
-  const { label = "", losses: planned = [] } = plan.cells[cell]!;
+  const { label = "", losses: plannedLosses = [] } = plan.cells[cell]!;
   const allSeeds = plan.repeat + freshSeeds(plan);
   const isConfirmed = exclusion === undefined && healthy.length >= allSeeds;
-  // The seeds that selected a cell favour it.
+  // The seeds that selected a cell are biased in its favour, so a confirmed cell reports only the fresh ones.
   const runs = isConfirmed ? healthy.slice(plan.repeat, allSeeds) : healthy;
-  const ofLoss = runCriterion(plan.design);
-  const ran = planned
-    .map((loss, at) => ({ ...loss, runs: all[at + 1]!, objective: estimateOf(ofLoss, all[at + 1]!) }))
+
+  const lossCriterion = runCriterion(plan.design);
+  const completedLosses = plannedLosses
+    .map((loss, index) => ({
+      ...loss,
+      runs: runsByVariant[index + 1]!,
+      objective: estimateOf(lossCriterion, runsByVariant[index + 1]!),
+    }))
     .filter((loss) => loss.runs.length > 0);
-  const losses = ran
+  const losses = completedLosses
     .filter(({ isolatedNs }) => !isolatedNs)
-    .sort((a, b) => scoreOf(ofLoss, b.objective) - scoreOf(ofLoss, a.objective));
-  const isOpen = exclusion !== undefined || runs.length === 0;
+    .sort((a, b) => scoreOf(lossCriterion, b.objective) - scoreOf(lossCriterion, a.objective));
+
+  let standing: Standing = "qualified";
+  if (exclusion && isDefinite(exclusion)) standing = "missed";
+  else if (exclusion !== undefined || runs.length === 0) standing = "unknown";
+
   return {
     cell,
     label,
-    standing: exclusion && isDefinite(exclusion) ? "missed" : isOpen ? "unknown" : "qualified",
+    standing,
     objective: estimateOf(objective, runs),
     against: estimateOf(against, runs),
     runs,
     healthy,
-    runCount: all.flat().length,
+    runCount: runsByVariant.flat().length,
     isConfirmed,
     exclusion,
     losses,
-    isolatedLosses: ran.filter(({ isolatedNs }) => isolatedNs),
-    hasAllLosses: ran.length === planned.length,
+    isolatedLosses: completedLosses.filter(({ isolatedNs }) => isolatedNs),
+    hasAllLosses: completedLosses.length === plannedLosses.length,
     isOnFrontier: false,
     backlog: backlogIn(healthy),
   };

@@ -13,7 +13,7 @@ function nodeCount(nodes: unknown): number {
 /** Undefined unless all values are quantities of one kind, or ranges of which none lies inside another. */
 export function settingValues(path: string, cells: readonly SweepCell[]): Setting | undefined {
   const texts = cells.map(({ overrides }) => {
-    const value: unknown = JSON.parse(overrides.findLast((one) => one.path === path)?.value ?? "null");
+    const value: unknown = JSON.parse(overrides.findLast((override) => override.path === path)?.value ?? "null");
     return String(path === "nodes" ? nodeCount(value) : value);
   });
   return quantitiesOf(texts) ?? rangesOf(texts);

@@ -1,4 +1,7 @@
-/** The answer of a search and the reason for each cell's rank, for both the terminal and the page. */
+/**
+ * The text of a design search, for both the terminal and the page: the answer, the reason for each cell's rank, the
+ * method and the notes. Many functions list their possible sentences as `condition && text`, and keep the strings.
+ */
 import { figure } from "../../explain/estimates.ts";
 import { countOf, formatCount, formatDuration, NOTHING } from "../../explain/index.ts";
 import { utilizationText } from "../../explain/utilization.ts";
@@ -28,25 +31,27 @@ import { huntSentences, huntWarnings, resistantRival } from "./hunt-findings.ts"
 import type { RankedCell, RankedLoss, Ranking } from "./ranking.ts";
 import { remarkKey, type Remark } from "../../explain/remarks/remark.ts";
 
-export const estimateText = ({ metric, setting }: Criterion, estimate: Estimate | undefined): string =>
-  metric === CAPACITY && estimate
-    ? `${estimate.isLowerBound ? "≥" : ""}${rateText(estimate.value)}`
-    : (setting?.texts?.[setting.numbers.indexOf(estimate?.value ?? NaN)] ??
-      figure(estimate?.value ?? null, setting?.unit ?? shownUnitOf(metric), estimate?.isLowerBound));
+export function estimateText({ metric, setting }: Criterion, estimate: Estimate | undefined): string {
+  if (metric === CAPACITY && estimate) return `${estimate.isLowerBound ? "≥" : ""}${rateText(estimate.value)}`;
+
+  const writtenValue = setting?.texts?.[setting.numbers.indexOf(estimate?.value ?? NaN)];
+  if (writtenValue !== undefined) return writtenValue;
+  return figure(estimate?.value ?? null, setting?.unit ?? shownUnitOf(metric), estimate?.isLowerBound);
+}
 
 /** The answer in one sentence, and then its details. */
 export function answerOf(plan: DesignSweep, ranking: Ranking): string[] {
-  const broken = ranking.rows.filter(({ exclusion }) => exclusion?.kind === "invariant");
-  const failure = `The sweep fails, because ${countOf(broken.length, "design")} violated an invariant${broken.length > 1 ? ", such as" : ":"} ${broken[0]?.label}.`;
+  const violators = ranking.rows.filter(({ exclusion }) => exclusion?.kind === "invariant");
+  const failure = `The sweep fails, because ${countOf(violators.length, "design")} violated an invariant${violators.length > 1 ? ", such as" : ":"} ${violators[0]?.label}.`;
   const capacity = ranking.best && capacityAnswer(plan, ranking.best);
-  const vouched = ranking.best ? [ranking.best] : recommendedIn(ranking);
+  const recommended = ranking.best ? [ranking.best] : recommendedIn(ranking);
   return [
     ...(capacity ? shardSentences(capacity) : []),
-    `${headline(plan, ranking)}${ranking.isComplete ? reservationOf(plan, ranking, vouched) : ""}.`,
+    `${headline(plan, ranking)}${ranking.isComplete ? reservationOf(plan, ranking, recommended) : ""}.`,
     ...(capacity ? capacitySentences(capacity) : []),
     ...details(plan, ranking),
-    ...(broken.length > 0 ? [failure] : []),
-    ...assumptionsOf(plan, ranking, vouched),
+    ...(violators.length > 0 ? [failure] : []),
+    ...assumptionsOf(plan, ranking, recommended),
   ];
 }
 
@@ -57,8 +62,10 @@ function headline(plan: DesignSweep, ranking: Ranking): string {
   if (!isComplete) return "The search did not finish, so it has no answer yet";
   if (!chooses) return `${formatCount(count("qualified"))} of ${countOf(rows.length, "design")} met the constraints`;
   if (best === undefined && count("unknown") === 0) return "No design meets the constraints";
-  if (best === undefined)
+  if (best === undefined) {
     return `No design qualifies: the result is unknown for ${countOf(count("unknown"), "design")}`;
+  }
+
   const value = `${objective.metric} ${estimateText(objective, best.objective)}`;
   if (rows.length === 1) return `The only design meets the constraints, with ${value}`;
   if (saferThanBest(plan, ranking).length > 0) return `In these runs ${best.label} did best, with ${value}`;
@@ -71,40 +78,46 @@ function headline(plan: DesignSweep, ranking: Ranking): string {
   return `${formatCount(tied.length + 1)} designs tie for best, with ${value}, among them ${best.label}`;
 }
 
+/** The sentences after the headline: safer designs, the worst loss, the hunt and the rivals. */
 function details(plan: DesignSweep, ranking: Ranking): string[] {
   const { best, rows, rivalHunts } = ranking;
   const { objective, survive } = plan.design;
   if (best === undefined) return [];
   const claim = survives(plan, best) ? "survives the loss of any" : "met the constraints in the runs that lost a";
-  const safer = saferThanBest(plan, ranking).map(({ row, why }, at) => {
+  const safer = saferThanBest(plan, ranking).map(({ row, why }, index) => {
     const value = objective.setting ? "" : `, with ${estimateText(objective, row.objective)}`;
-    return at === 0
+    return index === 0
       ? `Prefer ${row.label}${value}: it is the best design ${why}.`
       : `The best design ${why} is ${row.label}${value}.`;
   });
-  // With a capacity, the previous sentence is about the bottleneck.
-  const isFollowing = safer.length === 0 && rivalHunts.length === 0;
-  const subject = best.runs[0]?.capacity ? "The design" : isFollowing ? "It" : `The design ${best.label}`;
-  const held = rows.findLast(isHeldBack);
+
+  // "It" is clear only if the previous sentence is about the winner. With a capacity, that is about the bottleneck.
+  let subject = `The design ${best.label}`;
+  if (best.runs[0]?.capacity) subject = "The design";
+  else if (safer.length === 0 && rivalHunts.length === 0) subject = "It";
+
+  const heldBack = rows.findLast(isHeldBack);
   const resistant = resistantRival(plan, ranking);
-  const broken = rivalHunts.filter(({ cell }) => cell !== resistant?.cell).map(({ cell }) => plan.cells[cell]!.label!);
+  const brokenRivals = rivalHunts
+    .filter(({ cell }) => cell !== resistant?.cell)
+    .map(({ cell }) => plan.cells[cell]!.label!);
+  const needsHunt = ranking.hunt.length === 0 && best.runs[0]?.checked?.includes("writes.lost");
   return [
     ...safer,
-    broken.length > 0 &&
-      `Random faults also broke a constraint of ${broken.slice(0, 3).join("; ")}${broken.length > 3 ? "; and more" : ""}.`,
+    brokenRivals.length > 0 &&
+      `Random faults also broke a constraint of ${brokenRivals.slice(0, 3).join("; ")}${brokenRivals.length > 3 ? "; and more" : ""}.`,
     survive && `${subject} ${claim} ${survive}; the worst case is ${worstText(plan, best)}.`,
     objective.setting && marginOf(best),
-    held && `With ${held.label} the constraints held too, but it is ${overloadText(held)}.`,
+    heldBack && `With ${heldBack.label} the constraints held too, but it is ${overloadText(heldBack)}.`,
     ...huntSentences(plan, ranking),
-    ranking.hunt.length === 0 &&
-      best.runs[0]?.checked?.includes("writes.lost") &&
-      "A few seeds can miss a lost write, so hunt this design before you rely on `writes.lost`.",
+    needsHunt && "A few seeds can miss a lost write, so hunt this design before you rely on `writes.lost`.",
     ...(safer.length === 0 ? rivalsOf(plan, ranking, best) : []),
     ...tiedRisks(plan, ranking),
     unknownText(plan, ranking),
   ].filter((sentence) => typeof sentence === "string");
 }
 
+/** The designs that tie with the winner, the worst value among them, and the next best design. */
 function rivalsOf({ design: { objective, tolerance } }: DesignSweep, { rows }: Ranking, best: RankedCell): string[] {
   const [farthest] = rows
     .filter((row) => row.standing === "tied" && Math.abs(row.objective!.value / best.objective!.value - 1) > tolerance)
@@ -120,21 +133,21 @@ function rivalsOf({ design: { objective, tolerance } }: DesignSweep, { rows }: R
 }
 
 /** The designs with an unknown result that could beat the winner. */
-const openRows = ({ design: { objective } }: DesignSweep, { best, rows }: Ranking): RankedCell[] =>
-  rows.filter(
-    (row) =>
-      row.standing === "unknown" &&
-      !isHeldBack(row) &&
-      (!row.objective || !row.exclusion || objective.sign * (row.objective.value - best!.objective!.value) < 0),
-  );
+const unknownContenders = ({ design: { objective } }: DesignSweep, { best, rows }: Ranking): RankedCell[] =>
+  rows.filter((row) => {
+    if (row.standing !== "unknown" || isHeldBack(row)) return false;
+    if (!row.objective || !row.exclusion) return true;
+    return objective.sign * (row.objective.value - best!.objective!.value) < 0;
+  });
 
 function unknownText(plan: DesignSweep, ranking: Ranking): string | undefined {
-  const open = openRows(plan, ranking);
+  const open = unknownContenders(plan, ranking);
   const [first] = open;
   const which = open.length > 1 ? ", such as" : ":";
   return first && `${countOf(open.length, "design")} with an unknown result might be better${which} ${first.label}.`;
 }
 
+/** A design's figure after its worst loss, such as "12 ms without eu". */
 export function worstText({ design }: DesignSweep, { losses: [worst], hasAllLosses, exclusion }: RankedCell): string {
   if (worst === undefined || !hasAllLosses) return exclusion ? NOTHING : "not run";
   const name = design.objective.setting ? `${design.against.metric} ` : "";
@@ -145,7 +158,8 @@ export function worstText({ design }: DesignSweep, { losses: [worst], hasAllLoss
 export function reasonOf(plan: DesignSweep, ranking: Ranking, row: RankedCell): string {
   const found = row.exclusion ? row.exclusion.outcome.capacity : capacityOf(row.runs);
   const rate = found && row.exclusion ? `at ${rateText(found.rate)}, ` : "";
-  return `${rate}${standingText(plan, ranking, row)}${found?.bottleneck ? `; ${utilizationText(found.bottleneck)}` : ""}`;
+  const bottleneck = found?.bottleneck ? `; ${utilizationText(found.bottleneck)}` : "";
+  return `${rate}${standingText(plan, ranking, row)}${bottleneck}`;
 }
 
 function standingText(plan: DesignSweep, { best, tied, isComplete }: Ranking, row: RankedCell): string {
@@ -158,11 +172,13 @@ function standingText(plan: DesignSweep, { best, tied, isComplete }: Ranking, ro
       : `without ${loss?.name}, `;
     return `${loss ? when : ""}${exclusionText(objective, row.exclusion)} (seed ${seed})`;
   }
+
   if (row.runs.length === 0) return "not run";
   if (best === undefined) return isComplete ? "meets the constraints" : "not finished";
   if (isHeldBack(row)) return overloadText(row);
   if (row.standing === "unknown") return `${objective.metric} is only a lower bound`;
   if (row.standing !== "behind") return tied.length === 0 ? "best" : "tied for best";
+
   const gap = row.objective!.value - best.objective!.value;
   if (objective.setting?.texts) return gap > 0 ? "higher" : "lower";
   return `${estimateText(objective, { value: Math.abs(gap), isLowerBound: false })} ${gap > 0 ? "higher" : "lower"}`;
@@ -191,12 +207,13 @@ function exclusionText({ metric }: Criterion, { kind, outcome }: Exclusion): str
   }
 }
 
+/** A clause for each constraint that the run failed. */
 function missesOf({ qualifiers: { unmet = [], lowerBounds = {} } = {}, metrics, failures }: Outcome): string[] {
   return unmet
     .filter(({ verdict }) => verdict === "fail")
     .map(({ name, limit }) => {
       const value = metrics[resultName(name)];
-      const late = ["converged", "progress"].includes(name) && failures.find((one) => one.name === name);
+      const late = ["converged", "progress"].includes(name) && failures.find((failure) => failure.name === name);
       if (late) return `fails ${name}: ${clause(late.message)}`;
       if (limit === undefined || value == null) return `fails ${name}`;
       return `${name} is ${name in lowerBounds ? "≥" : ""}${formatCompared(name, value, limit.value)}, not ${limit.text}`;
@@ -230,7 +247,7 @@ export function factsOf({ cells, firstSeed }: DesignSweep): string {
   return `${countOf(cells.length, "design")}, starting at seed ${firstSeed}`;
 }
 
-/** What qualifies the recommended cells, or all if there is none. */
+/** The notes on the recommended cells, or on all cells if there is no winner. */
 export function designNotes(
   plan: DesignSweep,
   ranking: Ranking,
@@ -239,13 +256,13 @@ export function designNotes(
 ): NoteText[] {
   const { best, rows } = ranking;
   const constrained = new Set(rows.flatMap(({ runs }) => runs[0]?.checked ?? []));
-  const asked = { ...plan, optional: plan.optional?.filter((metric) => !constrained.has(metric)) ?? [] };
+  const notesPlan = { ...plan, optional: plan.optional?.filter((metric) => !constrained.has(metric)) ?? [] };
   const shown = best ? recommendedIn(ranking).map(({ cell }) => cells[cell]!) : cells;
   const hunted = huntWarnings(plan, ranking);
   const overload = best?.backlog && `The best design's backlog of ${best.backlog} grows. Check it with a longer run.`;
   return [
     ...[overload || [], hunted].flat().map((text) => ({ text, isRoutine: false })),
-    ...sweepNotes(asked, shown, most),
+    ...sweepNotes(notesPlan, shown, most),
     ...hiddenRemarks(best ? [best] : recommendedIn(ranking), cells),
     ...(recommendedIn(ranking).length === 0 ? lossLimits(rows) : []),
   ];
@@ -254,31 +271,40 @@ export function designNotes(
 /** If no design survives, a model's note may have the reason, such as a client that stays with a dead master. */
 function lossLimits(rows: readonly RankedCell[]): NoteText[] {
   const notes = new Map<string, string>();
-  for (const { name, runs } of rows.flatMap(({ losses }) => losses.slice(0, 1)))
-    for (const { kind, text } of new RunTally(runs).remarks)
+  for (const { name, runs } of rows.flatMap(({ losses }) => losses.slice(0, 1))) {
+    for (const { kind, text } of new RunTally(runs).remarks) {
       if (kind === "model.limit" && !notes.has(text)) notes.set(text, `Without ${name}: ${text}.`);
+    }
+  }
   return [...notes.values()].map((text) => ({ text, isRoutine: false }));
 }
 
 /** The remarks of the losses, and the harm that a sweep measures but the ranking does not show. Each appears once. */
 function hiddenRemarks(rows: readonly RankedCell[], cells: readonly SweptCell[]): NoteText[] {
   const known = new Set<string>();
-  const isNew = (one: Remark): boolean => known.size < known.add(remarkKey(one)).size;
+  // Also records the remark, so it is true only once for each.
+  const isNew = (remark: Remark): boolean => {
+    const key = remarkKey(remark);
+    if (known.has(key)) return false;
+    known.add(key);
+    return true;
+  };
   const noteOf = (prefix: string, { text, seed, severity }: RemarkOfRuns): NoteText => ({
     text: `${prefix}: ${text} (seed ${seed}).`,
     isRoutine: severity === "note",
   });
+
   return rows.flatMap(({ cell, label, losses, isolatedLosses }) => {
     const { tally, notes } = cells[cell]!.samples;
     const where = cells.length > 1 ? ` in \`${label}\`` : "";
     const unshown = tally.remarks
-      .filter((one) => isNew(one) && !notes.has(remarkKey(one)) && one.subject !== "faults")
-      .map((one) => noteOf(`No constraint covers this${where}`, one));
-    const notesOf = (shown: readonly RankedLoss[], isWanted: (one: Remark) => boolean): NoteText[] =>
+      .filter((remark) => isNew(remark) && !notes.has(remarkKey(remark)) && remark.subject !== "faults")
+      .map((remark) => noteOf(`No constraint covers this${where}`, remark));
+    const notesOf = (shown: readonly RankedLoss[], isWanted: (remark: Remark) => boolean): NoteText[] =>
       shown.flatMap(({ name, runs }) =>
         new RunTally(runs).remarks
-          .filter((one) => isWanted(one) && isNew(one))
-          .map((one) => noteOf(`Without ${name}${where}`, one)),
+          .filter((remark) => isWanted(remark) && isNew(remark))
+          .map((remark) => noteOf(`Without ${name}${where}`, remark)),
       );
     const lostWrites = notesOf(isolatedLosses, ({ kind }) => kind === "harm.lostWrites");
     return [...unshown, ...notesOf(losses, () => true), ...lostWrites];

@@ -23,7 +23,9 @@ export function zeroLimitsOf(
   written: ScenarioDocument,
   uncertain: readonly string[],
 ): Pick<SweepCell, "huntedLevels" | "zeroLimits" | "hunt" | "unguaranteedZeros"> {
-  const zeroLimits = scenario.expect.flatMap((one) => (one.type === "metric" && isZeroLimit(one) ? one.metric : []));
+  const zeroLimits = scenario.expect.flatMap((expectation) =>
+    expectation.type === "metric" && isZeroLimit(expectation) ? expectation.metric : [],
+  );
   // What is eventual needs a quiet end, which the scenario may not leave after random faults.
   const huntedLevels = uncertain.filter((level) => level !== "converged" && !isEventual(level));
   if (zeroLimits.length + huntedLevels.length === 0) return {};
@@ -35,7 +37,10 @@ export function zeroLimitsOf(
     huntedLevels.length > 0 || zeroLimits.some((metric) => Object.hasOwn(stalenessMetrics, metric));
   // A later write to its key hides a lost one.
   const hidesLosses = zeroLimits.includes("writes.lost") && isRegister(scenario.model) && keys.count < SPARSE_KEYS;
-  const count = needsContention ? keys.count > HUNT_KEYS && HUNT_KEYS : hidesLosses && SPARSE_KEYS;
+  let count: number | undefined;
+  if (needsContention && keys.count > HUNT_KEYS) count = HUNT_KEYS;
+  else if (!needsContention && hidesLosses) count = SPARSE_KEYS;
+
   const isGenerated = script === undefined && transactions === undefined;
   const otherKeys: Override[] = count && isGenerated ? [{ path: "workload.keys", value: `${count}` }] : [];
   const hunt = [...(scenario.random === undefined ? [random] : []), ...otherKeys];
