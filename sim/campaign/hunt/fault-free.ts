@@ -71,11 +71,11 @@ export async function firstFailing(
   return undefined;
 }
 
-export const isAlike = (one: Failure, other: Failure): boolean =>
-  isSameFailure(one, other) && !hasOtherMessage(one, other);
+export const isAlike = (candidate: Failure, other: Failure): boolean =>
+  isSameFailure(candidate, other) && !hasOtherMessage(candidate, other);
 
 export const failsAlike = (result: RunResult, { protocol }: Scenario, failure: Failure): boolean =>
-  failuresOf(result, protocol).some((one) => isAlike(one, failure));
+  failuresOf(result, protocol).some((candidate) => isAlike(candidate, failure));
 
 export const faultFreeText = ({ seed, simultaneous }: FaultFree): string =>
   simultaneous

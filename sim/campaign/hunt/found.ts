@@ -27,9 +27,13 @@ export function withRun(known: FoundFailure, later: FoundFailure): FoundFailure 
   const { seed } = later.job;
   const counted = { ...known, runs: known.runs + 1 };
   if (!hasOtherMessage(known, later)) return counted;
-  const same = variants.find((one) => !hasOtherMessage(one, later));
-  if (same)
-    return { ...counted, variants: variants.map((one) => (one === same ? { ...one, runs: one.runs + 1 } : one)) };
+  const same = variants.find((variant) => !hasOtherMessage(variant, later));
+  if (same) {
+    return {
+      ...counted,
+      variants: variants.map((variant) => (variant === same ? { ...variant, runs: variant.runs + 1 } : variant)),
+    };
+  }
   if (variants.length < MAX_VARIANTS) return { ...counted, variants: [...variants, { ...later, seed }] };
   const needsPosition = unlistedSeeds.length === 0 && (later.walked ?? later.minimal) !== undefined;
   return {

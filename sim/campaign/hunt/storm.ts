@@ -16,7 +16,9 @@ export function putUnderRandomFaults(document: ScenarioDocument, scenario: Scena
   removeDropped(document, gaps);
   const faults = document.resolve(valueOf(document, "faults"));
   const count = isSeq(faults) ? faults.items.length : 0;
-  const limited = expect.flatMap((one) => (one.type === "metric" && limitsMonitoring(one) ? [one.metric] : []));
+  const limited = expect.flatMap((expectation) =>
+    expectation.type === "metric" && limitsMonitoring(expectation) ? [expectation.metric] : [],
+  );
   const long = monitoring !== undefined && limited.some(gradesOutages) ? [longFaults(monitoring)] : [];
   // False alarms come from short faults.
   const items = long.length === 0 || limited.includes("alerts.falseAlarms") ? [...long, "{ random: {} }"] : long;

@@ -1,4 +1,9 @@
-/** Picks the problem of a run to explain: the first violation, or else the clients' longest outage. */
+/**
+ * Picks the one problem of a run to explain (its "trouble"), and tests whether another run still has it.
+ *
+ * In order of preference: the first violated invariant, a failed expectation, an expected violation of a consistency
+ * level, lost writes, and the clients' outages.
+ */
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
 import { outageText, withStatedLength } from "../../explain/outages.ts";
 import type { Waits } from "../../explain/wait.ts";
@@ -23,13 +28,10 @@ export interface Trouble {
 }
 
 /** The run's problem, or undefined if it had none. */
-export function troubleOf(
-  result: RunResult,
-  { first: wait, outages }: Pick<Waits, "first" | "outages">,
-): Trouble | undefined {
+export function troubleOf(result: RunResult, waits: Pick<Waits, "first" | "outages">): Trouble | undefined {
   const [violation] = result.violations;
   const isExpected = result.expectations.every(({ name, verdict }) => name !== "invariants" || verdict === "pass");
-  if (violation !== undefined)
+  if (violation !== undefined) {
     return {
       kind: "violation",
       name: violation.invariant,
@@ -38,11 +40,13 @@ export function troubleOf(
       atNs: violation.atNs,
       isExpected,
     };
+  }
+
   const failed = result.expectations.filter(({ verdict }) => verdict === "fail");
-  const shown = result.expectations.filter(
+  const expectedViolations = result.expectations.filter(
     ({ name, verdict, event }) => verdict === "pass" && event !== undefined && isLevel(name),
   );
-  const worst = failed.find(({ event }) => event !== undefined) ?? failed[0] ?? shown[0];
+  const worst = failed.find(({ event }) => event !== undefined) ?? failed[0] ?? expectedViolations[0];
   if (worst !== undefined) {
     const { name, detail, finding = detail, event, atNs } = worst;
     return {
@@ -55,17 +59,21 @@ export function troubleOf(
       isExpected: worst.verdict === "pass",
     };
   }
+
   const lost = result.metrics["writes.lost"] ?? 0;
-  if (lost > 0)
+  if (lost > 0) {
     return {
       kind: "loss",
       name: "writes.lost",
       message: `${countOf(lost, "acknowledged write")} ${lost === 1 ? "was" : "were"} lost.`,
       isExpected: false,
     };
+  }
+
+  const { first: wait, outages } = waits;
   if (wait === undefined) return undefined;
-  const listed = outages.reduce((most, outage) => (lengthOf(outage) > lengthOf(most) ? outage : most));
-  const longest = withStatedLength(listed, result.facts);
+  const longestListed = outages.reduce((most, outage) => (lengthOf(outage) > lengthOf(most) ? outage : most));
+  const longest = withStatedLength(longestListed, result.facts);
   const totalNs = outages.reduce((sum, outage) => sum + lengthOf(outage), 0);
   const message =
     outages.length === 1
@@ -77,7 +85,10 @@ export function troubleOf(
 function sentence(text: string): string {
   const trimmed = text.trim();
   // A name such as n5 is not capitalized.
-  return `${/^[a-z-]+\d/.test(trimmed) ? trimmed.charAt(0) : trimmed.charAt(0).toUpperCase()}${trimmed.slice(1)}${/[.!?…]$/.test(trimmed) ? "" : "."}`;
+  const startsWithName = /^[a-z-]+\d/.test(trimmed);
+  const initial = startsWithName ? trimmed.charAt(0) : trimmed.charAt(0).toUpperCase();
+  const fullStop = /[.!?…]$/.test(trimmed) ? "" : ".";
+  return `${initial}${trimmed.slice(1)}${fullStop}`;
 }
 
 export interface Remains {
@@ -103,14 +114,19 @@ export function askingFor(
   };
 }
 
+const OUTCOME_BY_VERDICT = { pass: "gone", fail: "remains", unknown: "unknown" } as const;
+
 /** Whether another run has the same trouble. */
 export function remainsIn({ result, levels }: RunOutcome, trouble: Trouble, before: RunResult): Remains {
-  if (result.interrupted === true || result.givenUp !== undefined)
+  if (result.interrupted === true || result.givenUp !== undefined) {
     return { outcome: "unknown", detail: result.givenUp ?? "interrupted" };
+  }
+
   // The digest covers events only, so a change to the nodes' state alone can still fix an invariant.
   const isFixed =
     trouble.kind === "violation" && result.violations.every(({ invariant }) => invariant !== trouble.name);
   if (result.digest === before.digest && !isFixed) return { outcome: "same", detail: "the run is unchanged" };
+
   switch (trouble.kind) {
     case "violation": {
       const found = result.violations.find(({ invariant }) => invariant === trouble.name);
@@ -125,31 +141,29 @@ export function remainsIn({ result, levels }: RunOutcome, trouble: Trouble, befo
         fail: "is still violated",
         unknown: "could not be decided",
       } as const;
-      return {
-        outcome: verdict === "pass" ? "gone" : verdict === "fail" ? "remains" : "unknown",
-        detail: `${trouble.name} ${words[verdict]}`,
-      };
+      return { outcome: OUTCOME_BY_VERDICT[verdict], detail: `${trouble.name} ${words[verdict]}` };
     }
     case "expectation": {
       const found = result.expectations.find(({ name }) => name === trouble.name);
-      return {
-        outcome: found?.verdict === "pass" ? "gone" : found?.verdict === "fail" ? "remains" : "unknown",
-        detail: found?.detail ?? "",
-      };
+      return { outcome: OUTCOME_BY_VERDICT[found?.verdict ?? "unknown"], detail: found?.detail ?? "" };
     }
     case "loss": {
-      const [was, is] = [before, result].map(({ metrics }) => metrics["writes.lost"] ?? 0) as [number, number];
-      return {
-        outcome: is === 0 ? "gone" : is * 2 <= was ? "less" : "remains",
-        detail: `${countOf(is, "acknowledged write")} lost`,
-      };
+      const lostBefore = before.metrics["writes.lost"] ?? 0;
+      const lost = result.metrics["writes.lost"] ?? 0;
+      const detail = `${countOf(lost, "acknowledged write")} lost`;
+      if (lost === 0) return { outcome: "gone", detail };
+      return { outcome: lost * 2 <= lostBefore ? "less" : "remains", detail };
     }
     case "wait": {
-      const [was, is] = [before, result].map(({ metrics }) =>
-        Math.max(metrics["unavailable.longestNs"] ?? 0, metrics["unavailable.totalNs"] ?? 0),
-      ) as [number, number];
-      const outcome = is * 2 > was ? "remains" : is < MIN_OUTAGE_NS || is * 10 < was ? "gone" : "less";
-      return { outcome, detail: `outages last ${formatDuration(is)}` };
+      const beforeNs = unavailableNs(before);
+      const afterNs = unavailableNs(result);
+      const detail = `outages last ${formatDuration(afterNs)}`;
+      if (afterNs * 2 > beforeNs) return { outcome: "remains", detail };
+      const isNegligible = afterNs < MIN_OUTAGE_NS || afterNs * 10 < beforeNs;
+      return { outcome: isNegligible ? "gone" : "less", detail };
     }
   }
 }
+
+const unavailableNs = ({ metrics }: RunResult): number =>
+  Math.max(metrics["unavailable.longestNs"] ?? 0, metrics["unavailable.totalNs"] ?? 0);

@@ -53,17 +53,12 @@ function clientsUseAnyNode({ workload }: Contents, { world }: Scenario): Variati
  */
 function faultsOutlastWorkload(
   { faults, expect, workload }: Contents,
-  { expect: judged, world }: Scenario,
+  { expect: expectations, world }: Scenario,
   checks: object,
 ): Variation[] {
-  const converged = judged.find((one) => one.type === "converged");
-  if (
-    expect?.["progress"] === undefined ||
-    converged === undefined ||
-    !("within" in converged) ||
-    !Array.isArray(faults)
-  )
-    return [];
+  const converged = expectations.find((expectation) => expectation.type === "converged");
+  if (expect?.["progress"] === undefined || !Array.isArray(faults)) return [];
+  if (converged === undefined || !("within" in converged)) return [];
   // Final reads come after healing, and would have no time left.
   if (world.workload.final !== undefined) return [];
   const free = [...faults.keys()].filter((at) => isFreeStorm(faults[at]));

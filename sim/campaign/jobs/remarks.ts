@@ -17,10 +17,13 @@ export function countedRemarks(plan: CampaignPlan, job: Job, scenario: Scenario,
   const scope = scopeOf(plan, job);
   const { remarks = [] } = result;
   if (scope === "written") return remarks;
-  const all = huntingOf(scenario.protocol).remarksOf?.(result, scenario, plan) ?? remarks;
+  const candidates = huntingOf(scenario.protocol).remarksOf?.(result, scenario, plan) ?? remarks;
   // Aimed faults look like the scenario's own, and may miss or outlast the workload. The other runs report on the
   // scenario's faults, and on outages that never end.
   const isOfAimed = ({ kind, subject }: Remark) =>
     (kind.startsWith("fault.") || subject === "progress") && aimsBetweenCalls(plan, job.seed, scenario.protocol);
-  return [...brokenZeroLimits(plan, result), ...all.filter((one) => appliesTo(scope, one) && !isOfAimed(one))];
+  return [
+    ...brokenZeroLimits(plan, result),
+    ...candidates.filter((remark) => appliesTo(scope, remark) && !isOfAimed(remark)),
+  ];
 }

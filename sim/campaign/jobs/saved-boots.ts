@@ -64,11 +64,11 @@ function warningsIfAny(run: () => Result): string[] {
 export class WarningFilter {
   readonly #confirmed = new Set<string>();
 
-  apply<One extends Result>(outcome: One): One {
+  apply<Filtered extends Result>(outcome: Filtered): Filtered {
     const { unconfirmed = [], remarks } = outcome;
     const counts = (key: string): boolean => this.#confirmed.has(key) || !unconfirmed.includes(key);
     for (const key of warningsOf(outcome).filter(counts)) this.#confirmed.add(key);
     if (unconfirmed.length === 0) return outcome;
-    return { ...outcome, remarks: remarks?.filter((one) => counts(remarkKey(one))) };
+    return { ...outcome, remarks: remarks?.filter((remark) => counts(remarkKey(remark))) };
   }
 }

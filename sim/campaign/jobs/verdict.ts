@@ -14,5 +14,6 @@ export function judgeRun(result: RunResult, protocol: object): Pick<Outcome, "ki
     ({ name }) => !isCut || result.violations.some(({ invariant }) => invariant === name),
   );
   const cutKind = huntingOf(protocol).busyNodeOf?.(result) === undefined ? "endless" : "unknown";
-  return { kind: failures.length > 0 ? "fail" : isCut ? cutKind : verdictInCampaign(result), failures };
+  if (failures.length > 0) return { kind: "fail", failures };
+  return { kind: isCut ? cutKind : verdictInCampaign(result), failures };
 }

@@ -1,6 +1,10 @@
 /**
- * Which seeds have a run with long faults, and of which kind. That follows from counts of events, so it is the same on
- * every machine, in every shard, and with any number of workers.
+ * Decides which seeds have an additional run with long faults, and of which kind. Such a run outlasts a long timer
+ * that the seed's own run set. It has either one long outage, or the usual fault patterns scaled to that timer.
+ *
+ * These runs are expensive, so they have a budget of events. The first seeds of a round get an advance on it, which
+ * the next seeds repay by having no such run. The choice follows from counts of events, so it is the same on every
+ * machine, in every shard, and with any number of workers.
  */
 import { expiryNs, type ProtocolTimer } from "../../explain/remarks/checks.ts";
 import { Stream } from "../../kernel/stream.ts";
@@ -29,10 +33,11 @@ const SEQUEL_BUDGET = { early: 4, usual: 0.3 };
 
 /** In multiples of the timer. A periodic timer may notice an outage only when it fires for the second time. */
 const TWICE = 2.25;
-const NEAR = 1.5;
 const LONGER = 1.25;
 const SHORTER = 0.9;
 const OUTAGE_LENGTHS = [SHORTER, LONGER, LONGER, TWICE];
+/** Timers within this factor of each other can share an outage. */
+const NEAR = 1.5;
 /** The share of the budget for runs whose fault patterns are all scaled to the timer. The others have one long outage. */
 const SCALED_SHARE = 0.6;
 /**
@@ -57,8 +62,8 @@ export interface LongRun {
 
 /** A seed takes a run with the probability at which its expected cost is within the budget. */
 export class LongRuns {
-  readonly #own: WatchedJob;
-  readonly #ownEvents: number;
+  readonly #seedJob: WatchedJob;
+  readonly #seedEvents: number;
   readonly #slowStart: Partial<Generation>;
   readonly #dice: Dice;
   readonly #timescaleMs: number;
@@ -68,46 +73,52 @@ export class LongRuns {
   /** One run may not cost more than all the seeds so far could spend, or it would take most of a short hunt. */
   readonly #maxEvents: number;
 
-  constructor(own: WatchedJob, ownEvents: number, slowStart: Partial<Generation> = {}) {
-    const { protocol, world, generated } = own.watched.scenario;
-    this.#own = own;
-    this.#ownEvents = ownEvents;
+  constructor(seedJob: WatchedJob, seedEvents: number, slowStart: Partial<Generation> = {}) {
+    const { protocol, world, generated } = seedJob.watched.scenario;
+    this.#seedJob = seedJob;
+    this.#seedEvents = seedEvents;
     this.#slowStart = slowStart;
-    this.#dice = new Dice(new Stream(`${own.job.seed}/long faults`));
+    this.#dice = new Dice(new Stream(`${seedJob.job.seed}/long faults`));
     this.#timescaleMs = generated?.timescaleMs ?? DEFAULT_TIMESCALE_MS;
     this.#limitMs = assumedLimitNs(protocol, (world.options ?? {}) as Fields, this.#timescaleMs) / NS_PER_MS;
-    this.#position = inRound(positionOf(own.job));
+    this.#position = inRound(positionOf(seedJob.job));
     this.#isEarly = this.#position <= ADVANCE.seeds;
-    const saved = Math.max(this.#position, ADVANCE.seeds) * BUDGET * (SETUP_EVENTS + ownEvents);
-    this.#maxEvents = Math.min(MAX_EVENTS, ADVANCE.seeds * ADVANCE.events + saved);
+    const earnedEvents = Math.max(this.#position, ADVANCE.seeds) * BUDGET * (SETUP_EVENTS + seedEvents);
+    this.#maxEvents = Math.min(MAX_EVENTS, ADVANCE.seeds * ADVANCE.events + earnedEvents);
   }
 
+  /** The seed's first run with long faults, if it has one. */
   first(): LongRun | undefined {
-    const { scenario, timers } = this.#own.watched;
+    const { scenario, timers } = this.#seedJob.watched;
     const dice = this.#dice;
     const reachable = timers.filter((timer) => this.#isLong(timer) && this.#isReachable(timer));
     if (reachable.length === 0) return undefined;
+
     const picked = dice.pick(reachable);
     const timer = this.#isEarly ? longestNear(picked, reachable) : picked;
     if (this.#repaysAdvance(timer)) return undefined;
+
     const scaled = this.#scaled(timer);
     const canScale = scaled !== undefined && scenario.generated !== undefined && !this.#isEarly;
-    const run =
-      canScale && dice.chance(SCALED_SHARE)
-        ? scaled
-        : this.#outage(timer, this.#isEarly ? LONGER : dice.pick(OUTAGE_LENGTHS));
-    return this.#within(BUDGET * (SETUP_EVENTS + this.#ownEvents) + (this.#isEarly ? ADVANCE.events : 0), run);
+    let run: LongRun;
+    if (canScale && dice.chance(SCALED_SHARE)) run = scaled;
+    else run = this.#outage(timer, this.#isEarly ? LONGER : dice.pick(OUTAGE_LENGTHS));
+
+    const advance = this.#isEarly ? ADVANCE.events : 0;
+    return this.#within(BUDGET * (SETUP_EVENTS + this.#seedEvents) + advance, run);
   }
 
   /** The long timers that only `run` set, and that never fired in it: `suspect` expires, and starts `evict`. */
   startedBy(run: LongRun, { timers, fired }: Watched): ProtocolTimer[] {
-    const known = [...this.#own.watched.timers, run.timer].map(({ name }) => name);
-    const expired = [run.timer, ...timers].find((one) => this.#isLong(one) && fired.has(one.name));
+    const known = [...this.#seedJob.watched.timers, run.timer].map(({ name }) => name);
+    const expired = [run.timer, ...timers].find((timer) => this.#isLong(timer) && fired.has(timer.name));
     // No event shows when a handler finds that an option's time has passed.
     if (expired === undefined && !run.timer.isOption) return [];
     return timers
-      .filter((one) => this.#isLong(one) && !one.isOption && !known.includes(one.name) && !fired.has(one.name))
-      .map((one) => ({ ...one, afterNs: expiryNs(expired ?? run.timer) }));
+      .filter(
+        (timer) => this.#isLong(timer) && !timer.isOption && !known.includes(timer.name) && !fired.has(timer.name),
+      )
+      .map((timer) => ({ ...timer, afterNs: expiryNs(expired ?? run.timer) }));
   }
 
   /** The same outage as in `run`, until one of the timers that it started has expired too. */
@@ -120,33 +131,36 @@ export class LongRuns {
 
   /** The seeds after the early ones have no long faults, until those are down to a third of the events. */
   #repaysAdvance({ delayNs }: ProtocolTimer): boolean {
-    const ownEvents = SETUP_EVENTS + this.#ownEvents;
-    const spent = Math.min(this.#costOf((LONGER * delayNs) / NS_PER_MS), BUDGET * ownEvents + ADVANCE.events);
-    return !this.#isEarly && this.#position * ownEvents < 2 * ADVANCE.seeds * spent;
+    const seedCost = SETUP_EVENTS + this.#seedEvents;
+    const spent = Math.min(this.#costOf((LONGER * delayNs) / NS_PER_MS), BUDGET * seedCost + ADVANCE.events);
+    return !this.#isEarly && this.#position * seedCost < 2 * ADVANCE.seeds * spent;
   }
 
   #isLong({ delayNs }: ProtocolTimer): boolean {
     return delayNs / NS_PER_MS > LONG_TIMER * this.#timescaleMs;
   }
 
+  /** Whether an outage can outlast the timer, within the protocol's assumptions and the limit on events. */
   #isReachable(timer: ProtocolTimer): boolean {
     const expiryMs = expiryNs(timer) / NS_PER_MS;
     return expiryMs <= this.#limitMs && this.#costOf(LONGER * expiryMs) <= this.#maxEvents;
   }
 
+  /** The estimated events of a run that is longer than the seed's by `lengthMs`. */
   #costOf(lengthMs: number): number {
-    const { scenario, backgroundEvents } = this.#own.watched;
+    const { scenario, backgroundEvents } = this.#seedJob.watched;
     // A workload that the hunt does not choose keeps its rate throughout.
-    const growing = scenario.generated?.hasOwnPace === false ? backgroundEvents : this.#ownEvents;
-    return SETUP_EVENTS + this.#ownEvents + (growing * lengthMs) / (scenario.world.duration / NS_PER_MS);
+    const growingEvents = scenario.generated?.hasOwnPace === false ? backgroundEvents : this.#seedEvents;
+    return SETUP_EVENTS + this.#seedEvents + (growingEvents * lengthMs) / (scenario.world.duration / NS_PER_MS);
   }
 
+  /** Returns `run` with the probability at which its expected cost is within `budget`. */
   #within(budget: number, run: LongRun): LongRun | undefined {
     return this.#dice.chance(Math.min(1, budget / run.events)) ? run : undefined;
   }
 
   #generated(change: Partial<Generation>): LongRun["scenario"] {
-    return (isQuick) => ifAllowed(regenerated(this.#own, { ...this.#slowStart, ...change }, isQuick));
+    return (isQuick) => ifAllowed(regenerated(this.#seedJob, { ...this.#slowStart, ...change }, isQuick));
   }
 
   #scaled(timer: ProtocolTimer): LongRun | undefined {
@@ -154,28 +168,33 @@ export class LongRuns {
     const [kind, length] = this.#dice.pick(SCALED_KINDS);
     const events = this.#costOf(length * scaledToMs);
     if (length * scaledToMs >= this.#limitMs || events > this.#maxEvents) return undefined;
-    const dice = new Dice(new Stream(`${this.#own.job.seed}/scaled kind`));
-    const change = scaledKind(this.#own.watched.scenario.protocol, kind, dice);
+    const dice = new Dice(new Stream(`${this.#seedJob.job.seed}/scaled kind`));
+    const change = scaledKind(this.#seedJob.watched.scenario.protocol, kind, dice);
     return { timer, events, scenario: this.#generated({ ...change, scaledToMs }) };
   }
 
   /** `length` is in multiples of the timer. */
   #outage(timer: ProtocolTimer, length: number): LongRun {
-    const own = this.#own;
+    const seedJob = this.#seedJob;
     const outageMs = Math.ceil(Math.min((length * expiryNs(timer)) / NS_PER_MS, SHORTER * this.#limitMs));
     const events = this.#costOf(outageMs);
-    if (own.watched.scenario.generated !== undefined)
+
+    if (seedJob.watched.scenario.generated !== undefined) {
       return { timer, events, scenario: this.#generated({ kind: "outlasting", outageMs }) };
-    const written = () => withOutage(own, outageMs, new Dice(new Stream(`${own.job.seed}/long outage`)));
+    }
+    const written = () => withOutage(seedJob, outageMs, new Dice(new Stream(`${seedJob.job.seed}/long outage`)));
     return { timer, events, scenario: (isQuick) => (isQuick ? undefined : ifValid(written)) };
   }
 }
 
-/** A holder resigns after 24 s, and its lease expires after 30 s. One outage can outlast both at about the same cost. */
-const longestNear = (timer: ProtocolTimer, all: readonly ProtocolTimer[]): ProtocolTimer =>
-  all
+/**
+ * The longest timer that is at most `NEAR` times `timer`. If a lease holder resigns after 24 s and its lease expires
+ * after 30 s, one outage can outlast both at about the same cost.
+ */
+const longestNear = (timer: ProtocolTimer, timers: readonly ProtocolTimer[]): ProtocolTimer =>
+  timers
     .filter(({ delayNs }) => delayNs <= NEAR * timer.delayNs)
-    .reduce((longest, one) => (one.delayNs > longest.delayNs ? one : longest), timer);
+    .reduce((longest, candidate) => (candidate.delayNs > longest.delayNs ? candidate : longest), timer);
 
 const scaledKind = (protocol: AnyProtocol, kind: RunKind, dice: Dice): Partial<Generation> =>
   brokenLinksClaim(protocol) !== undefined && dice.chance(BROKEN_LINKS_SHARE)

@@ -1,4 +1,7 @@
-/** A seed's scenario again, with the same cluster and options, and with faults that are sized to a long timer. */
+/**
+ * Builds the scenario of a run with long faults: the seed's cluster and options, with faults that are sized to a long
+ * timer. A hunt of a protocol (`plan.swarm`) generates the scenario again, and a hunt of a written scenario edits it.
+ */
 import { load, type Registry } from "../../scenario/load.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
@@ -22,25 +25,30 @@ export interface WatchedJob {
   readonly watched: Watched;
 }
 
-export const isUnrestricted = ({ random, ...others }: Fields): boolean =>
-  random !== undefined &&
-  Object.keys(others).length === 0 &&
-  !(isFields(random) && ["kinds", "nodes", "atMost", "heal", "length"].some((key) => key in random));
+/** Whether an item of `faults` is only `random`, with no limit on its kinds, targets or length. */
+export function isUnrestricted({ random, ...others }: Fields): boolean {
+  if (random === undefined || Object.keys(others).length > 0) return false;
+  return !isFields(random) || !["kinds", "nodes", "atMost", "heal", "length"].some((key) => key in random);
+}
 
-/** The setting of the user's that a longer run could not keep to. */
+/** The name of a setting that the user fixed and that a longer run could not respect, if there is one. */
 export function fixedTiming(plan: CampaignPlan): string | undefined {
   const stated = statedIn(plan);
   const { faults, workload = {} } = stated;
-  const ofAnyHunt = ["stop", "luck", "schedule", "timing", "alerts", "slo"].find((key) => key in stated);
-  // An expected violation depends on the scenario's timing, and a run without it is no finding.
-  if (plan.swarm === undefined && Object.values(stated.expect ?? {}).includes(false)) return "expect";
-  if (plan.swarm === undefined) return hasFaultLength(stated) ? "random.length" : ofAnyHunt;
+  const timingKey = ["stop", "luck", "schedule", "timing", "alerts", "slo"].find((key) => key in stated);
+
+  if (plan.swarm === undefined) {
+    // An expected violation depends on the scenario's timing, and a run without it is no finding.
+    if (Object.values(stated.expect ?? {}).includes(false)) return "expect";
+    return hasFaultLength(stated) ? "random.length" : timingKey;
+  }
+
   if (plan.swarm.faultLengthMs !== undefined) return "faultLength";
   if (faults !== undefined) return "faults";
   if (Array.isArray(workload["rate"])) return "workload.rate";
-  const ofWorkload = ["script", "bursts", "until", "from"].find((key) => key in workload);
-  if (ofWorkload !== undefined) return `workload.${ofWorkload}`;
-  return ofAnyHunt ?? ("duration" in stated ? "duration" : undefined);
+  const workloadKey = ["script", "bursts", "until", "from"].find((key) => key in workload);
+  if (workloadKey !== undefined) return `workload.${workloadKey}`;
+  return timingKey ?? ("duration" in stated ? "duration" : undefined);
 }
 
 /** Undefined if the protocol rejects the scenario, or its `swarm` was not written for one like it. */
@@ -60,13 +68,16 @@ export function setupOf({ plan, watched }: WatchedJob): SwarmData {
   return { ...statedIn(plan), ...compact({ options, nodes, roles }) };
 }
 
+/** The seed's scenario, generated again with `change`. Undefined if the result is invalid. */
 export function regenerated(
-  own: WatchedJob,
+  seedJob: WatchedJob,
   change: Partial<Generation>,
   isQuick: boolean,
 ): PlannedScenario | undefined {
-  const same = { stated: setupOf(own), defaultOptions: true };
-  return ifValid(() => swarmScenario(own.plan, own.job, own.protocols, isQuick, { ...same, ...change }));
+  const sameSetup = { stated: setupOf(seedJob), defaultOptions: true };
+  return ifValid(() =>
+    swarmScenario(seedJob.plan, seedJob.job, seedJob.protocols, isQuick, { ...sameSetup, ...change }),
+  );
 }
 
 export const ifAllowed = (scenario: PlannedScenario | undefined): PlannedScenario | undefined =>
@@ -83,17 +94,20 @@ export function withOutage(
   leaderFault?: string,
 ): Scenario | undefined {
   const { protocol, source } = watched.scenario;
-  const own: SwarmData = readData(source);
+  const original: SwarmData = readData(source);
   // In the source, the random faults are already generated.
-  const stated = { ...own, faults: statedIn(plan).faults ?? [] };
+  const stated = { ...original, faults: statedIn(plan).faults ?? [] };
   const data =
     leaderFault === undefined
       ? withLongOutage(stated, watched.scenario, outageMs, dice)
       : withLeaderOutage(stated, watched.scenario, { kind: leaderFault, outageMs }, dice);
   if (data === undefined) return undefined;
+
   const { expect } = planChecks({ purpose: "longOutage", scenario: watched.scenario });
+  // The outage must not cost the run any of the protocol's guarantees.
   const guaranteed = guaranteesOf(protocol, data);
-  if (Object.keys(guaranteesOf(protocol, own)).some((name) => !(name in guaranteed))) return undefined;
-  const text = JSON.stringify({ ...data, expect: own.expect && { invariants: true, ...expect } });
+  if (Object.keys(guaranteesOf(protocol, original)).some((name) => !(name in guaranteed))) return undefined;
+
+  const text = JSON.stringify({ ...data, expect: original.expect && { invariants: true, ...expect } });
   return load({ text, file: plan.file, protocols }, { seed: job.seed, mutant: plan.mutant });
 }

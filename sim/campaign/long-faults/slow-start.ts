@@ -20,13 +20,13 @@ const MAX_STEPS = 200_000;
 const STEPS_PER_LOOK = 200;
 
 /** Undefined unless the seed's run served nothing in time, and one without faults first waits for a long timer. */
-export function slowStartOf(own: WatchedJob, guard: Guard | undefined): Partial<Generation> | undefined {
+export function slowStartOf(seedJob: WatchedJob, guard: Guard | undefined): Partial<Generation> | undefined {
   const {
     scenario: { generated, world },
     timers,
     hasServed,
     startupNs,
-  } = own.watched;
+  } = seedJob.watched;
   if (generated === undefined) return undefined;
   // With a long deadline for `progress`, a run may last until the protocol serves, long after its faults.
   const isLate = startupNs / NS_PER_MS > Math.max(LONG_TIMER * generated.timescaleMs, generated.faultsUntilMs);
@@ -40,21 +40,21 @@ export function slowStartOf(own: WatchedJob, guard: Guard | undefined): Partial<
     hasClients ? { think: time(lengthMs / PROBE_OPERATIONS) } : { clients: 0 };
   // The long probe's clients pause for so long that an unrelated timer may fire before their first success.
   const ownMs = Math.ceil(world.duration / NS_PER_MS);
-  const short = hasClients && ownMs < durationMs ? probe(own, ownMs, workloadFor(ownMs), guard) : undefined;
-  const start = short ?? probe(own, durationMs, workloadFor(durationMs), guard);
+  const short = hasClients && ownMs < durationMs ? probe(seedJob, ownMs, workloadFor(ownMs), guard) : undefined;
+  const start = short ?? probe(seedJob, durationMs, workloadFor(durationMs), guard);
   return (start?.scaledToMs ?? 0) > warmUpMs ? start : undefined;
 }
 
 /** A run without faults, up to its first success. Undefined if it has none. */
 function probe(
-  own: WatchedJob,
+  seedJob: WatchedJob,
   durationMs: number,
   workload: Fields,
   guard: Guard | undefined,
 ): Partial<Generation> | undefined {
-  const protocol = own.protocols[own.watched.scenario.protocolName]!;
+  const protocol = seedJob.protocols[seedJob.watched.scenario.protocolName]!;
   const data = {
-    ...omit(setupOf(own), ["expect"]),
+    ...omit(setupOf(seedJob), ["expect"]),
     duration: time(durationMs),
     workload,
     expect: { invariants: true },
@@ -62,7 +62,7 @@ function probe(
   };
   const scenario = ifValid(() => loadFor(protocol, JSON.stringify(data)));
   if (scenario === undefined) return undefined;
-  const watch = new TimerWatch(own.plan, scenario);
+  const watch = new TimerWatch(seedJob.plan, scenario);
   const traffic = new Traffic();
   const cutoff = { everySteps: STEPS_PER_LOOK, isReached: () => watch.hasServed };
   const options: RunOptions = { purpose: "search", sinks: [watch, traffic] };
@@ -70,6 +70,6 @@ function probe(
   const seen = { ...targetsAmong(protocol, rolesIn(run)), routes: traffic.routes(run.world) };
   run.world.supervisor.finish();
   const scaledToMs = Math.ceil(watch.watched().startupNs / NS_PER_MS);
-  const profile = { ...own.plan.swarm!.profile, ...seen };
+  const profile = { ...seedJob.plan.swarm!.profile, ...seen };
   return watch.hasServed ? { scaledToMs, profile } : undefined;
 }

@@ -1,4 +1,7 @@
-/** Makes room for one long outage in a written scenario. Whatever comes after it moves back, and keeps its order. */
+/**
+ * Makes room for one long outage in a written scenario, by inserting time. Every later fault, scripted operation and
+ * end time is delayed by the same amount. With 30 s inserted at 2 s, a crash at 1 s stays, and one at 3 s is at 33 s.
+ */
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -44,23 +47,23 @@ function allowedOutages(data: SwarmData, { protocol, world: { nodes } }: Scenari
   });
 }
 
-/** A time, a range of times, or a list of them. */
-function moved(times: unknown, insertion: Insertion): unknown {
-  if (Array.isArray(times)) return times.map((one) => moved(one, insertion));
+/** Delays a time, a range of times or a list of them, if it starts after the insertion. */
+function delayed(times: unknown, insertion: Insertion): unknown {
+  if (Array.isArray(times)) return times.map((item) => delayed(item, insertion));
   if (typeof times !== "string") return times;
   const [fromNs, untilNs] = parseDurationRange(times);
   const byNs = fromNs / NS_PER_MS > insertion.atMs ? insertion.lengthMs * NS_PER_MS : 0;
   return formatDurationRange([fromNs + byNs, untilNs + byNs]);
 }
 
-const movedItems = (items: unknown, insertion: Insertion): Fields[] =>
+const delayedItems = (items: unknown, insertion: Insertion): Fields[] =>
   itemsOf(items).map((item) => ({
     ...item,
-    ...("at" in item && { at: moved(item["at"], insertion) }),
-    ...("between" in item && { between: moved(item["between"], insertion) }),
+    ...("at" in item && { at: delayed(item["at"], insertion) }),
+    ...("between" in item && { between: delayed(item["between"], insertion) }),
   }));
 
-/** The stage of load that is in progress continues. */
+/** Lengthens the stage of load that is in progress at the insertion. */
 function prolongedStages(stages: Fields[], fromMs: number, { atMs, lengthMs }: Insertion): Fields[] {
   let endMs = fromMs;
   return stages.map((stage) => {
@@ -70,21 +73,22 @@ function prolongedStages(stages: Fields[], fromMs: number, { atMs, lengthMs }: I
   });
 }
 
+/** The scenario with all of its times adjusted for the insertion. */
 function withInsertion(data: SwarmData, { world }: Scenario, insertion: Insertion): SwarmData {
   const { from, until, clients } = world.workload;
   const { script, rate } = data.workload ?? {};
   const workload = {
     ...data.workload,
-    ...(from > 0 && { from: moved(formatDuration(from), insertion) }),
-    until: moved(formatDuration(until), insertion),
-    ...(Array.isArray(script) && { script: movedItems(script, insertion) }),
+    ...(from > 0 && { from: delayed(formatDuration(from), insertion) }),
+    until: delayed(formatDuration(until), insertion),
+    ...(Array.isArray(script) && { script: delayedItems(script, insertion) }),
     ...(Array.isArray(rate) && { rate: prolongedStages(itemsOf(rate), from / NS_PER_MS, insertion) }),
   };
   return {
     ...data,
-    duration: moved(formatDuration(world.duration), insertion),
+    duration: delayed(formatDuration(world.duration), insertion),
     ...(clients > 0 && { workload }),
-    faults: movedItems(data.faults, insertion),
+    faults: delayedItems(data.faults, insertion),
   };
 }
 
@@ -92,8 +96,11 @@ function withInsertion(data: SwarmData, { world }: Scenario, insertion: Insertio
 function insertionFor(data: SwarmData, { world }: Scenario, outageMs: number, dice: Dice): Insertion {
   const { from, until } = world.workload;
   const stepsMs = itemsOf(data.workload?.["script"]).flatMap(({ at }) => millisecondsOf(at) ?? []);
-  if (stepsMs.length === 0)
-    return { atMs: Math.ceil((from + dice.between(...START) * (until - from)) / NS_PER_MS), lengthMs: outageMs };
+  if (stepsMs.length === 0) {
+    const startNs = from + dice.between(...START) * (until - from);
+    return { atMs: Math.ceil(startNs / NS_PER_MS), lengthMs: outageMs };
+  }
+
   const lastMs = Math.max(...stepsMs);
   const atMs = Math.floor(dice.between(0.5, 1) * dice.pick(stepsMs));
   const overlapMs = Math.min(SCRIPT_OVERLAP * outageMs, dice.between(0, 1) * (lastMs - atMs));
@@ -107,24 +114,23 @@ export function withLongOutage(
   outageMs: number,
   dice: Dice,
 ): SwarmData | undefined {
-  const own = itemsOf(data.faults).filter((item) => !("random" in item));
-  const shorter = own.filter(
-    (item) =>
-      OUTAGE_KINDS.some((kind) => kind in item) &&
-      millisecondsOf(item["at"]) !== undefined &&
-      (millisecondsOf(item["for"]) ?? Infinity) < outageMs,
-  );
+  const writtenFaults = itemsOf(data.faults).filter((item) => !("random" in item));
+  const prolongable = writtenFaults.filter((item) => {
+    const isTimedOutage = OUTAGE_KINDS.some((kind) => kind in item) && millisecondsOf(item["at"]) !== undefined;
+    return isTimedOutage && (millisecondsOf(item["for"]) ?? Infinity) < outageMs;
+  });
   const allowed = allowedOutages(data, scenario);
-  if (shorter.length > 0 && (allowed.length === 0 || dice.chance(PROLONGED_SHARE))) {
-    const chosen = dice.pick(shorter);
-    const faults = own.map((item) => (item === chosen ? { ...item, for: time(outageMs) } : item));
+
+  if (prolongable.length > 0 && (allowed.length === 0 || dice.chance(PROLONGED_SHARE))) {
+    const chosen = dice.pick(prolongable);
+    const faults = writtenFaults.map((item) => (item === chosen ? { ...item, for: time(outageMs) } : item));
     const lengthMs = Math.ceil(outageMs - millisecondsOf(chosen["for"])!);
     return withInsertion({ ...data, faults }, scenario, { atMs: millisecondsOf(chosen["at"])!, lengthMs });
   }
-  return allowed.length === 0 ? undefined : withAdded(data, scenario, outageMs, dice, () => dice.pick(allowed));
+  return allowed.length === 0 ? undefined : withAddedOutage(data, scenario, outageMs, dice, () => dice.pick(allowed));
 }
 
-/** The same for the leader. Undefined unless the fault is allowed for every node that may lead. */
+/** An outage of the leader replaces the random faults. Undefined unless it is allowed for every node that may lead. */
 export function withLeaderOutage(
   data: SwarmData,
   scenario: Scenario,
@@ -133,12 +139,18 @@ export function withLeaderOutage(
 ): SwarmData | undefined {
   const victims = allowedOutages(data, scenario).map((outage) => outage[kind]);
   if (!servingNodes(scenario).every((node) => victims.includes(node))) return undefined;
-  return withAdded(data, scenario, outageMs, dice, () => ({ [kind]: "leader" }));
+  return withAddedOutage(data, scenario, outageMs, dice, () => ({ [kind]: "leader" }));
 }
 
-function withAdded(data: SwarmData, scenario: Scenario, outageMs: number, dice: Dice, fault: () => Fields): SwarmData {
-  const own = itemsOf(data.faults).filter((item) => !("random" in item));
+function withAddedOutage(
+  data: SwarmData,
+  scenario: Scenario,
+  outageMs: number,
+  dice: Dice,
+  fault: () => Fields,
+): SwarmData {
+  const writtenFaults = itemsOf(data.faults).filter((item) => !("random" in item));
   const insertion = insertionFor(data, scenario, outageMs, dice);
   const outage = { at: `${insertion.atMs}ms`, for: time(outageMs), ...fault() };
-  return withInsertion({ ...data, faults: [...own, outage] }, scenario, insertion);
+  return withInsertion({ ...data, faults: [...writtenFaults, outage] }, scenario, insertion);
 }

@@ -36,7 +36,10 @@ function runOrAbort(runs: SeedRuns, scenario: Scenario, form: RunForm): Searched
 }
 
 export function withText(outcome: Searched, { source }: Scenario): Searched {
-  return { ...outcome, failures: outcome.failures.map((one) => ({ walked: writeData(readData(source)), ...one })) };
+  return {
+    ...outcome,
+    failures: outcome.failures.map((failure) => ({ walked: writeData(readData(source)), ...failure })),
+  };
 }
 
 /** Adds the checks that a generated run left out because of its commands. */

@@ -30,21 +30,22 @@ interface Folding {
   readonly covers?: readonly string[] | undefined;
 }
 
-/** Adds an additional run to `own`. Only a failure replaces that, and only a pass counts as coverage. */
-export function fold(own: Searched, run: Searched | undefined, how: Folding): Searched {
-  if (run === undefined) return own;
+/** Adds an additional run to the seed's outcome. Only a failure replaces that, and only a pass counts as coverage. */
+export function fold(soFar: Searched, run: Searched | undefined, how: Folding): Searched {
+  if (run === undefined) return soFar;
   const { name, covers = [coveredKey({ kind: "additional", name })] } = how;
   const { kind, digest, outputDigest } = run;
-  if (kind !== "pass" && kind !== "fail") return withGaps(own, [{ name, reason: "discarded", detail: kind }]);
-  const failures = run.failures.map((one) => ({ ...one, ...how.cause }));
-  const counted = { ...withChecksOf(own, name, run), ...actedIn(own, run) };
-  if (kind === "fail" && !how.isAdvisory)
-    return { ...replacedBy(own, run), ...actedIn(own, run), failures, additionalChecks: counted.additionalChecks };
-  const covered = [...own.covered, ...run.covered.filter(isCodePath), ...(kind === "pass" ? covers : [])];
+  if (kind !== "pass" && kind !== "fail") return withGaps(soFar, [{ name, reason: "discarded", detail: kind }]);
+  const failures = run.failures.map((failure) => ({ ...failure, ...how.cause }));
+  const counted = { ...withChecksOf(soFar, name, run), ...actedIn(soFar, run) };
+  if (kind === "fail" && !how.isAdvisory) {
+    return { ...replacedBy(soFar, run), ...actedIn(soFar, run), failures, additionalChecks: counted.additionalChecks };
+  }
+  const covered = [...soFar.covered, ...run.covered.filter(isCodePath), ...(kind === "pass" ? covers : [])];
   return {
     ...counted,
     covered: [...new Set(covered)].sort(),
-    ...(how.sharesTimers && reachOf(own, run)),
+    ...(how.sharesTimers && reachOf(soFar, run)),
     ...(kind === "fail" && { advisory: { failures, digest, ...(outputDigest && { outputDigest }) } }),
   };
 }
@@ -55,7 +56,8 @@ export const actedIn = ({ acted = 0 }: Searched, run: Pick<Searched, "acted">): 
 
 /** One timer may start only when another has expired. Those with a `source` share names such as `setTimeout`. */
 function reachOf({ timers = [], longestFaultNs = 0 }: Searched, run: Searched): Partial<Searched> {
-  const isNew = ({ name, source }: ProtocolTimer) => source !== undefined || !timers.some((one) => one.name === name);
+  const isNew = ({ name, source }: ProtocolTimer) =>
+    source !== undefined || !timers.some((timer) => timer.name === name);
   return {
     timers: [...timers, ...(run.timers ?? []).filter(isNew)],
     longestFaultNs: Math.max(longestFaultNs, run.longestFaultNs ?? 0),
@@ -68,9 +70,9 @@ export function replacedBy({ operations }: Searched, run: Searched): Searched {
   return bareUpdates === undefined ? run : withCounts(run, { bareUpdates, bareMerges });
 }
 
-export const withCounts = (own: Searched, counts: Partial<Operations>): Searched => ({
-  ...own,
-  operations: { invoked: 0, answered: 0, ...own.operations, ...counts },
+export const withCounts = (soFar: Searched, counts: Partial<Operations>): Searched => ({
+  ...soFar,
+  operations: { invoked: 0, answered: 0, ...soFar.operations, ...counts },
 });
 
 /** The name of each additional run and each slice of walks in an outcome. */

@@ -24,13 +24,13 @@ function quickWith(runs: SeedRuns, additional: AdditionalRun, feature: string): 
   return featuresOf(quick.generated!.data).has(feature) ? quick : undefined;
 }
 
-function withRun(runs: SeedRuns, own: Searched, quick: PlannedScenario | undefined): Searched {
-  if (quick === undefined) return own;
+function withRun(runs: SeedRuns, soFar: Searched, quick: PlannedScenario | undefined): Searched {
+  if (quick === undefined) return soFar;
   const additional = quick.change!.additional!;
   const forms = (isQuick: boolean) => (isQuick ? quick : runs.generate({ ...quick.change, isQuick }));
   const run = attempt(runs, forms, { isFull: true });
   const isEvidence = additional === "focused" || run?.checked?.includes("progress");
-  return fold(own, run, { name: additional, cause: { additional }, covers: isEvidence ? undefined : [] });
+  return fold(soFar, run, { name: additional, cause: { additional }, covers: isEvidence ? undefined : [] });
 }
 
 export const brokenLinksTurn = every(3, 2);
@@ -39,7 +39,7 @@ export const brokenLinks: Search = {
   applies: (hunt) =>
     allowsLiveness(hunt, "brokenLinks") &&
     brokenLinksClaim(generationOf(hunt.plan, hunt.protocols).protocol) !== undefined,
-  run: (runs, own) => withRun(runs, own, quickWith(runs, "brokenLinks", "brokenLinks")),
+  run: (runs, soFar) => withRun(runs, soFar, quickWith(runs, "brokenLinks", "brokenLinks")),
   untested: () => "broken links",
 };
 
@@ -51,10 +51,10 @@ export const breaksLinks = (runs: SeedRuns): boolean =>
 /** It costs several usual runs. */
 export const sustainedLoad: Search = {
   applies: (hunt) => allowsLiveness(hunt, "sustainedLoad"),
-  run(runs, own) {
+  run(runs, soFar) {
     const quick = quickWith(runs, "sustainedLoad", "permanentOutage");
     // A rate that the user or the protocol chose was not meant to be kept up for so long.
-    return quick?.generated!.data.workload?.["think"] === undefined ? own : withRun(runs, own, quick);
+    return quick?.generated!.data.workload?.["think"] === undefined ? soFar : withRun(runs, soFar, quick);
   },
   untested: (_, protocol) => (lacksClients(protocol) ? undefined : "a sustained load"),
 };
@@ -75,11 +75,11 @@ export const focused: Search = {
     if ((unkeptSetting(generation.stated) ?? generation.faultLengthMs) !== undefined) return false;
     return hasOwnFocus(generation) || hasSizes(generation);
   },
-  run(runs, own) {
-    if (!hasOwnFocus(generationOf(runs.plan, runs.protocols)) && !optionsTurn(positionOf(runs.job))) return own;
+  run(runs, soFar) {
+    if (!hasOwnFocus(generationOf(runs.plan, runs.protocols)) && !optionsTurn(positionOf(runs.job))) return soFar;
     // The fixed settings may be valid only in a cluster that is too small for a focused run.
     const quick = ifValid(() => runs.generate({ additional: "focused", isQuick: true, hasRealTiming: true }));
-    return withRun(runs, own, quick);
+    return withRun(runs, soFar, quick);
   },
   untested: () => "focused runs",
 };

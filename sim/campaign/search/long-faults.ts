@@ -1,4 +1,11 @@
-/** The searches whose faults are sized to a long timer of the seed's own run. */
+/**
+ * The searches whose faults are sized to a long timer that the seed's own run set:
+ *
+ * - `slowStart` repeats the seed on the timescale of a protocol that serves only after a long timer;
+ * - `failover` takes away a preset's primary for longer than a failover;
+ * - `longFaults` outlasts a long timer, and then the timers that its expiry starts;
+ * - `ownScale` repeats the seed at the scale of a protocol whose periods are all long.
+ */
 import type { ProtocolTimer } from "../../explain/remarks/checks.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
 import { forLongOutage } from "../checks/plan.ts";
@@ -28,16 +35,17 @@ const MOSTLY_IDLE = 300;
 const isExcluded = ({ scenario }: Watched): boolean =>
   scenario.protocol.swarm?.without?.includes("longFaults") === true;
 
-/** `isNeeded` overrides `swarm.without`. */
+/** A search that needs the seed's timers. `swarm.without` can turn it off, unless `isNeeded` is true. */
 const longSearch = (
-  search: (runs: WatchedRuns, own: Searched) => Searched,
-  isNeeded?: (own: Searched) => boolean,
+  search: (runs: WatchedRuns, soFar: Searched) => Searched,
+  isNeeded?: (soFar: Searched) => boolean,
 ): Search => ({
   applies: ({ plan }) => plan.longFaults !== undefined && fixedTiming(plan) === undefined,
-  run(runs, own) {
-    const { watched } = own;
-    if (watched === undefined || (isExcluded(watched) && !isNeeded?.(own))) return own;
-    return search({ ...runs, watched }, own);
+  run(runs, soFar) {
+    const { watched } = soFar;
+    if (watched === undefined) return soFar;
+    if (isExcluded(watched) && !isNeeded?.(soFar)) return soFar;
+    return search({ ...runs, watched }, soFar);
   },
 });
 
@@ -45,8 +53,8 @@ const attemptLong = (runs: WatchedRuns, forms: Forms, events = Infinity): Search
   attempt(runs.under(forLongOutage(runs.plan, runs.watched.scenario)), forms, { mostEvents: MAX_OVERRUN * events });
 
 /** An earlier release may have recorded a violation under long faults as a warning, and that verdict stays. */
-const foldLong = ({ job }: SeedRuns, own: Searched, run: Searched | undefined, longFault: ProtocolTimer): Searched =>
-  fold(own, run, {
+const foldLong = ({ job }: SeedRuns, soFar: Searched, run: Searched | undefined, longFault: ProtocolTimer): Searched =>
+  fold(soFar, run, {
     name: "longFaults",
     cause: { longFault },
     isAdvisory: job.recorded === "pass",
@@ -56,47 +64,53 @@ const foldLong = ({ job }: SeedRuns, own: Searched, run: Searched | undefined, l
 /** Repeats the seed's runs on the timescale at which the protocol serves. */
 export const slowStart = longSearch(withSlowStart, ({ kind }) => kind !== "pass");
 
-function withSlowStart(runs: WatchedRuns, own: Searched): Searched {
+function withSlowStart(runs: WatchedRuns, soFar: Searched): Searched {
   const start = slowStartOf(runs, runs.means.guard);
-  if (start === undefined) return own;
-  const scaled = (change: Partial<Generation>): Searched | undefined => {
+  if (start === undefined) return soFar;
+  const runScaled = (change: Partial<Generation>): Searched | undefined => {
     const forms: Forms = (isQuick) => regenerated(runs, { ...start, ...change }, isQuick);
-    return attemptLong(runs, own.kind === "pass" ? (isQuick) => ifAllowed(forms(isQuick)) : forms);
+    return attemptLong(runs, soFar.kind === "pass" ? (isQuick) => ifAllowed(forms(isQuick)) : forms);
   };
+
   const distance = ({ delayNs }: ProtocolTimer): number => Math.abs(delayNs / NS_PER_MS - start.scaledToMs!);
-  const timer = runs.watched.timers.toSorted((one, other) => distance(one) - distance(other))[0]!;
+  const timer = runs.watched.timers.toSorted((a, b) => distance(a) - distance(b))[0]!;
   // Without `watched`, the seed has no further long faults.
-  const asLast = (base: Searched, last: Searched) => ({ ...foldLong(runs, base, last, timer), watched: undefined });
-  const run = scaled({});
-  if (run === undefined) return own;
-  if (run.kind === "fail" && own.kind !== "pass") return run;
-  if (run.kind !== "pass") return asLast(own, run);
-  const base = { ...replacedBy(own, run), scaledToMs: start.scaledToMs, slowStart: start };
-  const broken = !runs.job.recorded && breaksLinks(runs) ? scaled({ additional: "brokenLinks" }) : undefined;
-  return broken === undefined ? base : asLast(base, broken);
+  const foldAsLast = (base: Searched, last: Searched) => ({ ...foldLong(runs, base, last, timer), watched: undefined });
+
+  const run = runScaled({});
+  if (run === undefined) return soFar;
+  if (run.kind === "fail" && soFar.kind !== "pass") return run;
+  if (run.kind !== "pass") return foldAsLast(soFar, run);
+
+  const base = { ...replacedBy(soFar, run), scaledToMs: start.scaledToMs, slowStart: start };
+  const broken = !runs.job.recorded && breaksLinks(runs) ? runScaled({ additional: "brokenLinks" }) : undefined;
+  return broken === undefined ? base : foldAsLast(base, broken);
 }
 
-export const failover = longSearch((runs, own) => {
-  const long = own.slowStart ? undefined : failoverRun(runs, own.events);
-  return long === undefined ? own : foldLong(runs, own, attemptLong(runs, long.scenario, long.events), long.timer);
+export const failover = longSearch((runs, soFar) => {
+  const longRun = soFar.slowStart ? undefined : failoverRun(runs, soFar.events);
+  return longRun === undefined
+    ? soFar
+    : foldLong(runs, soFar, attemptLong(runs, longRun.scenario, longRun.events), longRun.timer);
 });
 
-export const longFaults = longSearch((runs, own) => {
-  const scaledToMs = own.slowStart ? undefined : idleTimescaleMs(runs.watched);
-  const choice = new LongRuns(runs, own.events, own.slowStart);
-  let all = scaledToMs === undefined ? own : { ...own, scaledToMs };
-  let long = choice.first();
-  for (let count = 0; long !== undefined && count < MAX_CHAIN; count += 1) {
-    const run = attemptLong(runs, long.scenario, long.events);
+export const longFaults = longSearch((runs, soFar) => {
+  const scaledToMs = soFar.slowStart ? undefined : idleTimescaleMs(runs.watched);
+  const choice = new LongRuns(runs, soFar.events, soFar.slowStart);
+
+  let outcome = scaledToMs === undefined ? soFar : { ...soFar, scaledToMs };
+  let longRun = choice.first();
+  for (let count = 0; longRun !== undefined && count < MAX_CHAIN; count += 1) {
+    const run = attemptLong(runs, longRun.scenario, longRun.events);
     if (run === undefined) break;
-    const started = run.watched && run.kind === "pass" ? choice.startedBy(long, run.watched) : [];
-    all = foldLong(runs, all, { ...run, timers: [...(run.timers ?? []), ...started] }, long.timer);
-    long = choice.after(long, started);
+    const started = run.watched && run.kind === "pass" ? choice.startedBy(longRun, run.watched) : [];
+    outcome = foldLong(runs, outcome, { ...run, timers: [...(run.timers ?? []), ...started] }, longRun.timer);
+    longRun = choice.after(longRun, started);
   }
-  return all;
+  return outcome;
 });
 
-/** The run's timescale, if its other timers are far shorter. */
+/** The run's timescale, if the run consists mostly of heartbeats. */
 function idleTimescaleMs({ scenario: { generated, world }, backgroundEvents }: Watched): number | undefined {
   if (!generated?.allowsLongFaults) return undefined;
   const timescales = world.duration / NS_PER_MS / generated.timescaleMs;
@@ -106,18 +120,19 @@ function idleTimescaleMs({ scenario: { generated, world }, backgroundEvents }: W
 /** Beyond the events of the seed's own run. A short timer that only faults start, such as a retry, could add far more. */
 const OWN_SCALE_EVENTS = 2_500;
 
-/** The usual timescale has a ceiling. A protocol whose periods are all above it has its seed again, at their scale. */
-export const ownScale = longSearch((runs, own) => {
+/** The usual timescale has a ceiling. If a protocol's periods are all above it, the seed is rerun at their scale. */
+export const ownScale = longSearch((runs, soFar) => {
   const { protocol, world, generated } = runs.watched.scenario;
-  if (generated === undefined || own.slowStart) return own;
+  if (generated === undefined || soFar.slowStart) return soFar;
   const timer = slowPeriodOf(runs.watched, generated.timescaleMs);
-  if (timer === undefined || !hasOwnTiming(protocol)) return own;
+  if (timer === undefined || !hasOwnTiming(protocol)) return soFar;
+
   const limitMs = assumedLimitNs(protocol, (world.options ?? {}) as Fields, generated.timescaleMs) / NS_PER_MS;
   const forms: Forms = (isQuick) => {
     const scaled = ifAllowed(regenerated(runs, { scaledToMs: Math.ceil(timer.delayNs / NS_PER_MS) }, isQuick));
     return scaled && scaled.generated!.faultsUntilMs < limitMs ? scaled : undefined;
   };
-  return foldLong(runs, own, attemptLong(runs, forms, OWN_SCALE_EVENTS + own.events), timer);
+  return foldLong(runs, soFar, attemptLong(runs, forms, OWN_SCALE_EVENTS + soFar.events), timer);
 });
 
 /** The longest timer near the shortest period. Undefined if that period is a heartbeat, or the timescale covers all. */
@@ -125,9 +140,10 @@ function slowPeriodOf({ scenario, timers, fired }: Watched, timescaleMs: number)
   const isLong = ({ delayNs }: ProtocolTimer): boolean => delayNs > 2 * timescaleMs * NS_PER_MS;
   const repeats = ({ name, delayNs }: ProtocolTimer): boolean =>
     2 * (fired.get(name) ?? 0) * delayNs >= scenario.world.duration;
-  const periods = timers.filter((one) => !one.isOption && (isLong(one) || repeats(one)));
+
+  const periods = timers.filter((timer) => !timer.isOption && (isLong(timer) || repeats(timer)));
   const shortestNs = Math.min(...periods.map(({ delayNs }) => delayNs));
   if (shortestNs <= LONGEST_HEARTBEAT_MS * NS_PER_MS) return undefined;
-  const near = periods.filter((one) => isLong(one) && one.delayNs <= MAX_DELAY_RATIO * shortestNs);
+  const near = periods.filter((timer) => isLong(timer) && timer.delayNs <= MAX_DELAY_RATIO * shortestNs);
   return near.toSorted((a, b) => b.delayNs - a.delayNs)[0];
 }

@@ -17,8 +17,9 @@ export const ownScenario: Search = {
   applies: () => true,
   run(runs, before) {
     const { plan, job, protocols } = runs;
-    if (job.walked !== undefined)
+    if (job.walked !== undefined) {
       return runs.run(load({ text: job.walked, file: plan.file, protocols }), { isFull: !job.lean });
+    }
     return withGaps(replacedBy(before, withAllChecks(runs, runs.runOwn())), before.checkGaps ?? []);
   },
 };

@@ -1,8 +1,12 @@
 /**
- * A hunt shortens long durations, because that reaches their bugs cheaply. A failure with such timing is only a lead. It
- * counts if it recurs with the real ratios: in the same world, or in one that is as much slower as a duration is longer.
- * If such a world costs too much, only a mutant is tried at the largest affordable ratio. That is another design, because
- * counts and constants in the code are not scaled, so the mutant fails only where its protocol passes.
+ * Confirms a failure with the protocol's real timing.
+ *
+ * A hunt shortens long durations, because that reaches their bugs cheaply. A failure with such timing is only a
+ * "lead". It counts if it recurs with the real ratios between durations: in the same job, or in a "slower world",
+ * whose faults are stretched to match a duration's real length. Otherwise it becomes a remark.
+ *
+ * If a slower world costs too much, only a mutant is tried, at the largest affordable ratio. That is another design,
+ * because counts and constants in the code are not scaled, so the mutant fails only where its protocol passes.
  */
 import { remark } from "../../explain/remarks/remark.ts";
 import { Stream } from "../../kernel/stream.ts";
@@ -44,28 +48,35 @@ interface Lead extends Generation {
 
 export const realTiming: Search = {
   applies: ({ plan }) => plan.swarm !== undefined && !plan.swarm.hasRealTiming,
-  run(runs, own) {
-    const failure = own.failures[0] ?? own.advisory?.failures[0];
-    if (failure === undefined || failure.minimal !== undefined) return own;
+  run(runs, soFar) {
+    const failure = soFar.failures[0] ?? soFar.advisory?.failures[0];
+    if (failure === undefined || failure.minimal !== undefined) return soFar;
+
     const plan = runs.means.property?.planOf(runs.job.seed) ?? runs.plan;
     const generation = generationOf(plan, runs.protocols);
-    if (!hasOwnTiming(generation.protocol)) return own;
+    if (!hasOwnTiming(generation.protocol)) return soFar;
+
     const lead: Lead = { ...generation, failure, data: readData(failure.walked ?? runs.generate({}).source) };
     const hasRatios = keepsRatios(lead.protocol, lead.data.options, lead.stated.options);
-    if (hasRatios && !isDeadlineTooShort(lead)) return own;
-    const real = repeated(runs, own);
-    if (hasRatios || real.kind === "fail" || (own.kind !== "fail" && real.advisory !== undefined)) return real;
+    if (hasRatios && !isDeadlineTooShort(lead)) return soFar;
+
+    const realOutcome = repeated(runs, soFar);
+    const recursAsWarning = soFar.kind !== "fail" && realOutcome.advisory !== undefined;
+    if (hasRatios || realOutcome.kind === "fail" || recursAsWarning) return realOutcome;
+
     // A warning under long faults must not become a failure.
-    const mayScale = own.kind === "fail" && (plan.longFaults ?? runs.means.generator) !== undefined;
-    const slower = mayScale && fixedTiming(plan) === undefined ? inSlowerWorlds(runs, lead, real) : undefined;
-    const all = slower ?? real;
-    if (all.kind === "fail") return all;
+    const mayScale = soFar.kind === "fail" && (plan.longFaults ?? runs.means.generator) !== undefined;
+    const slower = mayScale && fixedTiming(plan) === undefined ? inSlowerWorlds(runs, lead, realOutcome) : undefined;
+    const outcome = slower ?? realOutcome;
+    if (outcome.kind === "fail") return outcome;
+
     const lacksLongFaults = shortenedIn(lead).length > 0 && slower === undefined;
     const figures = { name: failure.name, scenario: writeData(lead.data), lacksLongFaults };
-    return { ...all, remarks: [...(all.remarks ?? []), remark("timing.unconfirmed", "", figures)] };
+    return { ...outcome, remarks: [...(outcome.remarks ?? []), remark("timing.unconfirmed", "", figures)] };
   },
 };
 
+/** Whether the lead missed a deadline that is shorter than the protocol's real timing needs. */
 function isDeadlineTooShort({ protocol, profile, failure: { name }, data }: Lead): boolean {
   if (name !== "progress" && name !== "converged") return false;
   const options = readOptions(protocol, data.options ?? {});
@@ -73,16 +84,17 @@ function isDeadlineTooShort({ protocol, profile, failure: { name }, data }: Lead
 }
 
 /** The whole job again. Its options are generated again, because the protocol's plan and guarantees depend on them. */
-function repeated(runs: SeedRuns, own: Searched): Searched {
+function repeated(runs: SeedRuns, soFar: Searched): Searched {
   const real = runs.under({ ...runs.plan, swarm: { ...runs.plan.swarm!, hasRealTiming: true } });
   const again = real.runAll();
   const counted = withChecksOf(again, NAME, again);
   if (again.kind === "fail") return again.failures[0]?.minimal ? counted : withText(counted, real.generate({}));
   // The check of a journal repeats only the seed's own run, so that keeps its digest unless it was the lead.
-  const { kind, digest, message } = own.kind === "fail" ? (own.beforeFailure ?? again) : own;
+  const { kind, digest, message } = soFar.kind === "fail" ? (soFar.beforeFailure ?? again) : soFar;
   return { ...counted, kind, digest, message };
 }
 
+/** The durations that the lead shortened to less than half of their usual length. */
 const shortenedIn = ({ protocol, data, stated }: Lead) =>
   factorsOf(protocol, tiedIn(protocol), data.options ?? {}, stated.options).filter(({ factor }) => factor < 0.5);
 
@@ -90,54 +102,60 @@ const shortenedIn = ({ protocol, data, stated }: Lead) =>
  * The lead's cluster and other options, with faults that are sized to a shortened duration. First with its own seed.
  * Undefined if there was no such run.
  */
-function inSlowerWorlds(runs: SeedRuns, lead: Lead, own: Searched): Searched | undefined {
+function inSlowerWorlds(runs: SeedRuns, lead: Lead, soFar: Searched): Searched | undefined {
   const { protocol, stated, data, failure } = lead;
   const shortened = shortenedIn(lead);
-  const { scenario, backgroundEvents } = own.watched ?? {};
+  const { scenario, backgroundEvents } = soFar.watched ?? {};
   if (shortened.length === 0 || scenario?.generated === undefined || runs.job.recorded) return undefined;
+
   const { timescaleMs, hasOwnPace } = scenario.generated;
-  const eventsPerNs = (hasOwnPace ? own.events : backgroundEvents!) / scenario.world.duration;
+  const eventsPerNs = (hasOwnPace ? soFar.events : backgroundEvents!) / scenario.world.duration;
   const eventsOf = ({ world }: PlannedScenario): number => eventsPerNs * world.duration;
-  const real = mergeOptions(protocol, withoutTied(protocol, data.options ?? {}), stated.options);
+  const realOptions = mergeOptions(protocol, withoutTied(protocol, data.options ?? {}), stated.options);
   const dice = new Dice(new Stream(`${runs.job.seed}/timing`));
   const isMutant = (runs.plan.mutant ?? data.options?.["mutant"] ?? unmutated(protocol)) !== undefined;
-  let all: Searched | undefined;
+
+  let outcome: Searched | undefined;
   let eventsLeft = BUDGET;
-  for (let turn = 0; turn < followUpsAt(positionOf(runs.job)) && all?.kind !== "fail"; turn += 1) {
+  for (let turn = 0; turn < followUpsAt(positionOf(runs.job)) && outcome?.kind !== "fail"; turn += 1) {
     const { path, usualNs, factor } = dice.pick(shortened);
-    const other = turn === 0 ? runs : runs.under(runs.plan, dice.whole(1, 1_000_000));
+    const seedRuns = turn === 0 ? runs : runs.under(runs.plan, dice.whole(1, 1_000_000));
     const worldsAt = (scale: number, options: Fields): SlowerWorld[] =>
-      slowerWorlds(other, lead, options, timescaleMs, [
+      slowerWorlds(seedRuns, lead, options, timescaleMs, [
         { additional: failure.additional, scaledToMs: Math.ceil((scale * timescaleMs) / factor) },
         { kind: "outlasting", outageMs: Math.ceil((OUTAGE * scale * usualNs) / NS_PER_MS) },
       ]);
-    let worlds = worldsAt(1, real);
+
+    let worlds = worldsAt(1, realOptions);
     let scale = 1;
     const leastEvents = Math.min(...worlds.map(({ quick }) => eventsOf(quick)));
+    // The real ratio costs too much, so scale the long durations down. Only a mutant's failure can then count.
     if (worlds.length > 0 && leastEvents > BUDGET) {
       scale = Number((AFFORDABLE / leastEvents).toPrecision(1));
       const scaling = { fromNs: usualNs, factor: scale, timescaleNs: timescaleMs * NS_PER_MS };
-      const scaled = isMutant && scale > factor ? scaledTogether(protocol, real, scaling) : undefined;
-      worlds = scaled === undefined ? [] : worldsAt(scale, mergeOptions(protocol, real, scaled));
+      const scaled = isMutant && scale > factor ? scaledTogether(protocol, realOptions, scaling) : undefined;
+      worlds = scaled === undefined ? [] : worldsAt(scale, mergeOptions(protocol, realOptions, scaled));
     }
+
     const world = worlds.find(({ quick }) => eventsOf(quick) <= eventsLeft);
     if (world === undefined) continue;
     eventsLeft -= eventsOf(world.quick);
-    const run = attempt(other, world.forms, { mostEvents: MAX_OVERRUN * BUDGET });
-    if (scale !== 1 && run?.kind === "fail" && !passesUnmutated(other, protocol, run.failures[0]!)) continue;
+    const run = attempt(seedRuns, world.forms, { mostEvents: MAX_OVERRUN * BUDGET });
+    const isScaledFailure = scale !== 1 && run?.kind === "fail";
+    if (isScaledFailure && !passesUnmutated(seedRuns, protocol, run.failures[0]!)) continue;
     const longFault = { name: path, delayNs: Math.round(scale * usualNs), isOption: true } as const;
-    all = fold(all ?? own, run, { name: NAME, cause: { longFault }, sharesTimers: scale === 1 });
+    outcome = fold(outcome ?? soFar, run, { name: NAME, cause: { longFault }, sharesTimers: scale === 1 });
   }
-  return all;
+  return outcome;
 }
 
+/** Whether the failing scenario passes without the mutant. */
 function passesUnmutated(runs: SeedRuns, protocol: Lead["protocol"], { walked }: Failure): boolean {
   const data = readData(walked!) as SwarmData;
   const text = JSON.stringify({ ...data, options: omit(data.options ?? {}, ["mutant"]) });
   const control = loadFor(unmutated(protocol) ?? protocol, text);
-  return (
-    attempt(runs, (isQuick) => (isQuick ? undefined : control), { mostEvents: MAX_OVERRUN * BUDGET })?.kind === "pass"
-  );
+  const outcome = attempt(runs, (isQuick) => (isQuick ? undefined : control), { mostEvents: MAX_OVERRUN * BUDGET });
+  return outcome?.kind === "pass";
 }
 
 interface SlowerWorld {

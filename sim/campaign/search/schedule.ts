@@ -84,9 +84,9 @@ export const CLOSING = { leastSlices: 16, steps: 4_500 };
 
 /** The slices after a property's last run: all of a basic search, and the rest of a hunt that had only early ones. */
 export function closingSlices(runs: number, isHunt: boolean): number[] {
-  const all = Array.from({ length: Math.max(CLOSING.leastSlices, sliceAt(runs)) }, (_, at) => at + 1);
-  if (!isHunt) return all;
-  return runs < EARLY.untilPosition ? all.slice(Math.floor(runs / 2)) : [];
+  const slices = Array.from({ length: Math.max(CLOSING.leastSlices, sliceAt(runs)) }, (_, at) => at + 1);
+  if (!isHunt) return slices;
+  return runs < EARLY.untilPosition ? slices.slice(Math.floor(runs / 2)) : [];
 }
 
 /** A slice of a property's budget. One in depth takes four times its steps. */

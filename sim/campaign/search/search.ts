@@ -48,8 +48,8 @@ export interface SeedRuns extends HuntSetup {
 export interface Search {
   /** Whether the plan, the protocol's declarations and the user's limits allow it. */
   applies(hunt: HuntSetup): boolean;
-  /** Returns `own`, the seed's outcome so far, with its runs folded in. */
-  run(runs: SeedRuns, own: Searched): Searched;
+  /** Returns the seed's outcome so far, with this search's runs folded in. */
+  run(runs: SeedRuns, soFar: Searched): Searched;
   /** What "Not tested" calls it in a hunt that never tried it. */
   untested?(hunt: HuntSetup, protocol: AnyProtocol): string | undefined;
 }

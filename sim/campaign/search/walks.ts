@@ -1,4 +1,7 @@
-/** Walks as a part of a hunt. The position decides the kind of a slice, and the seed what is random in it. */
+/**
+ * Walks as a part of a hunt. They are taken in slices: batches of walks with a budget of steps. The job's position
+ * in the hunt decides the kind of a slice, and the seed decides what is random in it.
+ */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { WalkObstacle } from "../../explain/remarks/walks.ts";
 import { isAsyncNode } from "../../guests/common/guest.ts";
@@ -15,15 +18,28 @@ import { actedIn, withCounts } from "./fold.ts";
 import { budgetedSlices, CLOSING, closingSlices, positionOf, sliceAt, stepsOfSlice } from "./schedule.ts";
 import type { Search, Searched, SeedRuns } from "./search.ts";
 
-/** One slice in so many says why there are no walks. A shorter hunt would have had few. */
+/** Only one slice in this many remarks on why there are no walks. A shorter hunt would have had few anyway. */
 const REMARK_EVERY = 16;
 
 /** A walk keeps these settings. It would ignore any other. */
-const KEPT = ["version", "name", "description", "protocol", "model", "invariants", "options", "nodes", "roles", "seed"];
+const KEPT_SETTINGS = [
+  "version",
+  "name",
+  "description",
+  "protocol",
+  "model",
+  "invariants",
+  "options",
+  "nodes",
+  "roles",
+  "seed",
+];
 
+/** The first stated setting that a walk would ignore. */
 export const unkeptSetting = (stated: Fields): string | undefined =>
-  Object.keys(stated).find((key) => !KEPT.includes(key));
+  Object.keys(stated).find((key) => !KEPT_SETTINGS.includes(key));
 
+/** Why this protocol or scenario cannot be walked, if it cannot. */
 function obstacleOf({ protocol, stated }: Generation): WalkObstacle | undefined {
   const setting = unkeptSetting(stated);
   const fault = DELAYS.find((kind) => protocol.swarm?.without?.includes(kind));
@@ -42,9 +58,11 @@ export function walkSlice(
   if (isBareSearch(means.generation.protocol.bareSearch)) return { remarks: [] };
   const obstacle = obstacleOf(means.generation);
   if (obstacle !== undefined) return { remarks: [remark("walks.skipped", obstacle.type, obstacle)] };
+
   const walked = takeWalks(slice, steps, means);
   if (walked.walks === 0) return { remarks: [remark("walks.skipped", "clusters", { type: "clusters" })] };
   if (walked.found !== undefined) return { walked, remarks: [] };
+
   const remarks = [...new Set(walked.unconfirmed)].map((name) => remark("walks.unconfirmed", name));
   if (walked.suspected === undefined) return { walked, remarks };
   const { failure, text } = walked.suspected;
@@ -58,27 +76,30 @@ const walkedFailure = ({ text, isTimed, failure }: NonNullable<Walked["found"]>)
   ...(isTimed ? { walked: text } : { minimal: { text, steps: [] } }),
 });
 
-function withSlice(own: Searched, { walked, remarks }: ReturnType<typeof walkSlice>): Searched {
-  const noted = remarks.length === 0 ? own : { ...own, remarks: [...(own.remarks ?? []), ...remarks] };
-  if (walked === undefined) return noted;
-  const { walks: before = 0, walkSteps = 0 } = own.operations ?? {};
+/** Adds a slice's remarks, counts and failure to the seed's outcome. */
+function withSlice(soFar: Searched, { walked, remarks }: ReturnType<typeof walkSlice>): Searched {
+  const withRemarks = remarks.length === 0 ? soFar : { ...soFar, remarks: [...(soFar.remarks ?? []), ...remarks] };
+  if (walked === undefined) return withRemarks;
+
+  const { walks: walksBefore = 0, walkSteps = 0 } = soFar.operations ?? {};
   const counted = {
-    ...withCounts(noted, { walks: before + walked.walks, walkSteps: walkSteps + walked.steps }),
-    additionalChecks: [...(own.additionalChecks ?? []), ...walked.checks],
+    ...withCounts(withRemarks, { walks: walksBefore + walked.walks, walkSteps: walkSteps + walked.steps }),
+    additionalChecks: [...(soFar.additionalChecks ?? []), ...walked.checks],
   };
+
   const { found } = walked;
   if (found === undefined) return counted;
   const { outcome } = found;
   return {
     ...counted,
-    ...actedIn(own, outcome),
+    ...actedIn(soFar, outcome),
     kind: "fail",
     digest: outcome.digest,
     failures: [walkedFailure(found)],
   };
 }
 
-/** It is 0 in a hunt from seed 1. */
+/** The distance between the job's seed and its position. It is 0 in a hunt from seed 1. */
 const seedOffset = (job: Job): number => Math.abs(job.seed - positionOf(job));
 
 function walkMeans({ job, protocols, means, run }: SeedRuns, plan: CampaignPlan, scaledToMs?: number): WalkMeans {
@@ -96,35 +117,43 @@ function walkMeans({ job, protocols, means, run }: SeedRuns, plan: CampaignPlan,
 
 export const walks: Search = {
   applies: ({ plan }) => plan.walks !== undefined && plan.swarm !== undefined,
-  run(runs, own) {
+  run(runs, soFar) {
     const slice = sliceAt(positionOf(runs.job));
-    const taken = walkSlice(slice, walkMeans(runs, runs.plan, own.scaledToMs), stepsOfSlice(slice, own));
-    return taken.walked === undefined && slice % REMARK_EVERY !== 0 ? own : withSlice(own, taken);
+    const sliceResult = walkSlice(slice, walkMeans(runs, runs.plan, soFar.scaledToMs), stepsOfSlice(slice, soFar));
+    const isSilentSkip = sliceResult.walked === undefined && slice % REMARK_EVERY !== 0;
+    return isSilentSkip ? soFar : withSlice(soFar, sliceResult);
   },
   untested: ({ plan, protocols }, { bareSearch }) =>
     isBareSearch(bareSearch) || obstacleOf(generationOf(plan, protocols)) ? undefined : "walks",
 };
 
-/** Each of these slices chooses again among the cluster sizes and the options that the property lists. */
+/**
+ * The walks after a property's last run. Each slice chooses again among the cluster sizes and the options that the
+ * property lists.
+ */
 export const closingWalks: Search = {
   applies: walks.applies,
-  run(runs, own) {
+  run(runs, soFar) {
     const { property, generator } = runs.means;
-    if (property?.runs !== positionOf(runs.job)) return own;
-    let all = own;
+    if (property?.runs !== positionOf(runs.job)) return soFar;
+
+    let outcome = soFar;
     const walk = (slice: number, steps: number): number => {
-      const taken = walkSlice(slice, walkMeans(runs, property.planOf(slice + seedOffset(runs.job))), steps);
-      all = withSlice(all, taken);
+      const sliceResult = walkSlice(slice, walkMeans(runs, property.planOf(slice + seedOffset(runs.job))), steps);
+      outcome = withSlice(outcome, sliceResult);
       // A slice without walks counts too, so that any budget ends.
-      return Math.max(steps, taken.walked?.steps ?? 0);
+      return Math.max(steps, sliceResult.walked?.steps ?? 0);
     };
-    for (const slice of closingSlices(property.runs, generator === undefined))
-      if (all.kind !== "fail") walk(slice, CLOSING.steps);
+
+    for (const slice of closingSlices(property.runs, generator === undefined)) {
+      if (outcome.kind !== "fail") walk(slice, CLOSING.steps);
+    }
+
     let stepsLeft = property.walkSteps ?? 0;
     for (const { slice, steps } of budgetedSlices(property.runs)) {
-      if (stepsLeft <= 0 || all.kind === "fail") break;
+      if (stepsLeft <= 0 || outcome.kind === "fail") break;
       stepsLeft -= walk(slice, Math.min(steps, stepsLeft));
     }
-    return all;
+    return outcome;
   },
 };

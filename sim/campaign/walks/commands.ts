@@ -32,8 +32,10 @@ export function commandItems(context: RunContext, dice: Dice): Fields[] {
   return sampleCommands(names, SAMPLES, { scene, dice }).map((item) => ({ at: "1ms", ...item }));
 }
 
-const namesIn = (selector: Selector): string[] =>
-  selector.type === "list" ? selector.of.flatMap(namesIn) : selector.type === "node" ? [selector.node] : [];
+function namesIn(selector: Selector): string[] {
+  if (selector.type === "list") return selector.of.flatMap(namesIn);
+  return selector.type === "node" ? [selector.node] : [];
+}
 
 /** `items` are the scenario's commands, as it was written. */
 export function walkCommands({ world, protocol }: Scenario, items: readonly Fields[]): WalkCommand[] {
