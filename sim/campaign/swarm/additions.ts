@@ -17,7 +17,7 @@ export function allowsAdditions(protocol: AnyProtocol, stated: Stated): boolean 
   const levels = levelsOf(protocol) ?? [];
   const isLevel = (option: string): boolean => {
     const shape: Shape | undefined = protocol.options?.[synonyms[option] ?? option];
-    return shape?.type === "choice" && shape.of.some((one) => levels.includes(one));
+    return shape?.type === "choice" && shape.of.some((choice) => levels.includes(choice));
   };
   return (
     !Object.keys(stated.workload ?? {}).some((key) => OPERATIONS.includes(key)) &&

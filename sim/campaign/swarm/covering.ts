@@ -53,7 +53,7 @@ export class CoveringArray {
     const row = this.#columns.map(() => 0);
     const chosen: number[] = [];
     this.#triples?.startRow();
-    for (const column of [...shuffled.filter(isGate), ...shuffled.filter((one) => !isGate(one))]) {
+    for (const column of [...shuffled.filter(isGate), ...shuffled.filter((candidate) => !isGate(candidate))]) {
       const below = countBelow(this.#offsets[column]!, chosen);
       this.#triples?.select(chosen, below);
       row[column] = this.#bestLevel(column, row, chosen);
@@ -98,7 +98,7 @@ export class CoveringArray {
   }
 }
 
-const pairOf = (one: number, other: number): number => (one > other ? pairAt(one, other) : pairAt(other, one));
+const pairOf = (level: number, other: number): number => (level > other ? pairAt(level, other) : pairAt(other, level));
 
 function countBelow(level: number, chosen: readonly number[]): number {
   let count = 0;

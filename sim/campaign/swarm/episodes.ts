@@ -38,8 +38,10 @@ const BURST = factor("burst", [2, 4, 4, 8]);
 /** The share of the boundaries that have a burst. */
 const BURST_SHARE = factor("bursts", [0.4, 0.7, 1]);
 
-export const episodeFactors = (kind: RunKind): Factor[] =>
-  kind === "tiny" ? [HOP, RACE] : kind === "phased" ? [HOP, BURST, LONG_SHARE, HANDOVER_SHARE, BURST_SHARE] : [];
+export function episodeFactors(kind: RunKind): Factor[] {
+  if (kind === "tiny") return [HOP, RACE];
+  return kind === "phased" ? [HOP, BURST, LONG_SHARE, HANDOVER_SHARE, BURST_SHARE] : [];
+}
 
 /** For `network.latency`, before it is scaled to a fast protocol. */
 export const hopLatency = (choose: Choose): string => `${time(choose(HOP) / 2)}..${time(1.5 * choose(HOP))}`;
@@ -56,11 +58,12 @@ function episodeAt(context: RunContext, startMs: number, dice: Dice): Episode {
   const long = (): number => timescaleMs * dice.between(0.6, 2);
   const any = (): number => (dice.chance(choose(LONG_SHARE)) ? long() : short());
   const isHandover = kind === "phased" && dice.chance(choose(HANDOVER_SHARE));
-  const lengthsMs = isHandover
-    ? [dice.chance(0.7) ? long() : short(), timescaleMs * dice.between(0.4, 1.2)]
-    : kind === "tiny"
-      ? [raceMs(context), raceMs(context)]
-      : Array.from({ length: dice.whole(2, 4) }, any);
+
+  let lengthsMs: number[];
+  if (isHandover) lengthsMs = [dice.chance(0.7) ? long() : short(), timescaleMs * dice.between(0.4, 1.2)];
+  else if (kind === "tiny") lengthsMs = [raceMs(context), raceMs(context)];
+  else lengthsMs = Array.from({ length: dice.whole(2, 4) }, any);
+
   const boundariesMs = [startMs];
   for (const lengthMs of lengthsMs) boundariesMs.push((boundariesMs.at(-1) as number) + Math.floor(lengthMs));
   return { boundariesMs, isHandover };
@@ -90,8 +93,9 @@ interface BurstInHops {
 
 function burstsOf(context: RunContext, { boundariesMs, isHandover }: Episode, keys: number, dice: Dice): BurstInHops[] {
   const { kind, choose } = context;
-  if (kind === "tiny")
+  if (kind === "tiny") {
     return [{ atMs: boundariesMs[0] as number, hops: choose(RACE), operations: OPERATIONS_PER_KEY * keys }];
+  }
   return boundariesMs.flatMap((boundaryMs, index) => {
     // Clients write on one side and read on the other, for as long as neither may have noticed.
     if (isHandover && index === 1) return { atMs: boundaryMs, hops: dice.pick([20, 50]), operations: 16 };

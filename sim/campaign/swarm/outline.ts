@@ -1,4 +1,7 @@
-/** When the faults of a generated run occur, and how the run ends. */
+/**
+ * The outline of a generated run: a warm-up, a window with faults, and an ending. In the ending the clients either
+ * stop or keep going to show that the cluster recovers, and they may make final reads.
+ */
 import type { FaultWindow, RunContext } from "./context.ts";
 import { clientCount, type Fields } from "./data.ts";
 import { factor, type Factor } from "./design.ts";
@@ -24,8 +27,11 @@ const FAULT_PHASE = factor("fault phase", [3, 5, 5, 8, 8, 12]);
 const LONG_FAULT_PHASE = factor("long fault phase", [30, 50]);
 const CHURN_PHASE = factor("churn phase", [14, 24]);
 const PHASE_BEFORE_OUTAGE = factor("phase before an outage", [3, 3, 5, 8]);
-const faultPhaseOf = (kind: RunKind): Factor<number> =>
-  kind === "long" ? LONG_FAULT_PHASE : kind === "churn" ? CHURN_PHASE : FAULT_PHASE;
+function faultPhaseOf(kind: RunKind): Factor<number> {
+  if (kind === "long") return LONG_FAULT_PHASE;
+  return kind === "churn" ? CHURN_PHASE : FAULT_PHASE;
+}
+
 const ENDING = factor("ending", ["stop and read", "stop and read", "recover", "recover and read"]);
 const WARMS_UP = factor("warm-up", [true, true, true, false, false]);
 
@@ -48,11 +54,10 @@ function faultPhaseMs(context: RunContext): number {
 export function outlineOf(context: RunContext, workload: Fields | undefined, length = 1): Outline {
   const { choose, stated, plan, faults, timescaleMs } = context;
   const canRecover = workload?.["retry"] !== false;
-  const recovers =
-    (canRecover && context.kind !== "tiny" && choose(ENDING) !== "stop and read") ||
-    context.liveness !== undefined ||
-    "progress" in (stated.expect ?? {});
+  const choosesRecovery = canRecover && context.kind !== "tiny" && choose(ENDING) !== "stop and read";
+  const recovers = choosesRecovery || context.liveness !== undefined || "progress" in (stated.expect ?? {});
   const ending = { recovers, readsAtEnd: !recovers || choose(ENDING) !== "recover" };
+
   if (context.load !== undefined) {
     const loadEndMs = context.load.reduce((sumMs, [lengthMs]) => sumMs + lengthMs, 0);
     return { ending, window: { fromMs: 0, untilMs: Math.ceil(loadEndMs) } };
@@ -63,15 +68,15 @@ export function outlineOf(context: RunContext, workload: Fields | undefined, len
     context.additional === "focused" &&
     clientCount(workload) === 0 &&
     Object.keys(context.swarm.actions ?? {}).length === 0;
-  const fromMs =
-    startsAtOnce || (recovers && !hasEpisodes(context.kind) && !choose(WARMS_UP))
-      ? 0
-      : Math.ceil(timescaleMs * (canRecover ? WARM_UP : 2 * WARM_UP));
-  const lastMs = faults && Math.max(fromMs + timescaleMs, faultsEndMs({ faults }));
+  const skipsWarmUp = startsAtOnce || (recovers && !hasEpisodes(context.kind) && !choose(WARMS_UP));
+  const warmUp = canRecover ? WARM_UP : 2 * WARM_UP;
+  const fromMs = skipsWarmUp ? 0 : Math.ceil(timescaleMs * warmUp);
+
+  const statedEndMs = faults && Math.max(fromMs + timescaleMs, faultsEndMs({ faults }));
   const growthMs = context.liveness?.condition === "bandwidth" ? LOG_GROWTH * timescaleMs : 0;
   const startMs = Math.max(fromMs, plan.faultsFromMs ?? 0, growthMs);
   const untilMs = Math.min(
-    lastMs ?? Infinity,
+    statedEndMs ?? Infinity,
     startMs + Math.ceil(faultPhaseMs(context) * length),
     plan.faultsEndMs ?? Infinity,
   );

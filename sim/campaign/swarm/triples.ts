@@ -73,12 +73,13 @@ export class Triples {
     const rarities = this.#rarities;
     let sum = 0;
     let at = from;
-    for (; at < to - 3; at += 4)
+    for (; at < to - 3; at += 4) {
       sum +=
         rarities[counts[positions[at]! + offset]!]! +
         rarities[counts[positions[at + 1]! + offset]!]! +
         rarities[counts[positions[at + 2]! + offset]!]! +
         rarities[counts[positions[at + 3]! + offset]!]!;
+    }
     for (; at < to; at += 1) sum += rarities[counts[positions[at]! + offset]!]!;
     return sum;
   }

@@ -1,4 +1,8 @@
-/** The commands, declared actions and membership changes of a generated run. */
+/**
+ * The operator's activity in a generated run. "Actions" covers three things: the protocol's commands, with random
+ * arguments; membership changes, such as `join` and `leave`; and the generators that it declares in `swarm.actions`.
+ * A declared generator replaces ours for the same name.
+ */
 import { hasEffect } from "../../../faults/kinds.ts";
 import type { AnyProtocol, Shape, SwarmRandom } from "../../../protocol.ts";
 import { insideOf } from "../../../protocol/parts.ts";
@@ -22,10 +26,11 @@ import type { RunKind } from "../run-kinds.ts";
 /** How many of the commands, actions and membership changes a run uses. */
 const ACTIONS = factor("actions", ["none", "none", "some", "some", "some"]);
 /** A Byzantine protocol exists to tolerate twins. */
-const MOSTLY = [false, true, true, true];
+const MOSTLY_ON = [false, true, true, true];
 const FEW_ACTIONS = 3;
 const ACTIONS_AFTER_OUTAGE = factor("actions", ["none", "some", "some", "some"]);
 
+/** For each of the protocol's actions, the factor that decides whether a run uses it. */
 export function actionFactors(protocol: AnyProtocol, kind: RunKind): Factor<boolean>[] {
   const gate = {
     factor: kind === "outlasting" ? ACTIONS_AFTER_OUTAGE : ACTIONS,
@@ -35,7 +40,7 @@ export function actionFactors(protocol: AnyProtocol, kind: RunKind): Factor<bool
   // Many actions in one run would get in each other's way.
   const isFrequent = kind === "outlasting" && names.length <= FEW_ACTIONS;
   const values = isFrequent ? [false, true, true] : [false, false, true];
-  return names.map((name) => ({ name: `actions.${name}`, values: name === "twin" ? MOSTLY : values, gate }));
+  return names.map((name) => ({ name: `actions.${name}`, values: name === "twin" ? MOSTLY_ON : values, gate }));
 }
 
 /** In an outlasting run, actions come this late in the window. */
@@ -44,8 +49,8 @@ const LATE = 0.75;
 const MAX_COMMANDS = { usual: 3, churn: 7 };
 export const SHORTEST_WINDOW = 50;
 
-/** Samples from the end of every range that is long enough to be one of times. */
-function late(dice: Dice, untilMs: number): SwarmRandom {
+/** Random numbers that favour late times. A range that reaches half of `untilMs` is taken to be one of times. */
+function lateRandom(dice: Dice, untilMs: number): SwarmRandom {
   return {
     pick: (list) => dice.pick(list),
     chance: (probability) => dice.chance(probability),
@@ -54,6 +59,7 @@ function late(dice: Dice, untilMs: number): SwarmRandom {
   };
 }
 
+/** The items of `faults` for the actions that this run uses. */
 export function actionItems(
   context: RunContext,
   stage: Stage,
@@ -63,33 +69,44 @@ export function actionItems(
   const { swarm, options, nodes, stated, timescaleMs } = context;
   const { scene, dice, from, until } = stage;
   const isLate = context.kind === "outlasting";
-  const random = isLate ? late(dice, window.untilMs) : dice;
-  const own = isLate
+  const random = isLate ? lateRandom(dice, window.untilMs) : dice;
+  const actionStage = isLate
     ? { ...stage, from: Math.min(until - SHORTEST_WINDOW, Math.floor(from + LATE * (until - from))) }
     : stage;
+
   // Progress is checked after a `leave` only if no fault came before it.
   const stageFor = (name: string): Stage =>
-    name === "leave" && dice.chance(0.5) ? { ...stage, from: 0, until: from + 2 * patterns.SHORTEST } : own;
-  const mostOf = (name: string): number =>
+    name === "leave" && dice.chance(0.5) ? { ...stage, from: 0, until: from + 2 * patterns.SHORTEST } : actionStage;
+  const maxRepeatsOf = (name: string): number =>
     context.kind === "churn" && !hasEffect(name, "membership") ? MAX_COMMANDS.churn : MAX_COMMANDS.usual;
+
   const generated = actions
     .filter((name) => swarm.actions?.[name] === undefined && drawableIn(scene, name)?.lacks?.(scene) === undefined)
     .filter((name) => drawableFor(scene).includes(name))
-    .flatMap((name) =>
-      (name === "upgrade" ? patterns.rollingUpgrade : patterns.repeated(name, mostOf(name)))(stageFor(name)),
-    );
+    .flatMap((name) => {
+      const pattern = name === "upgrade" ? patterns.rollingUpgrade : patterns.repeated(name, maxRepeatsOf(name));
+      return pattern(stageFor(name));
+    });
   if (actions.includes("twin") && swarm.actions?.["twin"] === undefined) generated.push(...twinItems(context, stage));
+
   const declared = actions.flatMap(
     (name) =>
       callDeclared(`actions.${name}`, () =>
         swarm.actions?.[name]?.({ options, nodes, faultsEndMs: window.untilMs }, random),
       ) ?? [],
   );
-  const taken = [...declared, ...(stated.faults ?? [])].flatMap((item) => [item["join"] ?? []].flat() as string[]);
-  return [...scaleTimes(new Members(nodes, taken).settle(generated), timescaleMs / DEFAULT_TIMESCALE_MS), ...declared];
+
+  const reservedNodes = [...declared, ...(stated.faults ?? [])].flatMap(
+    (item) => [item["join"] ?? []].flat() as string[],
+  );
+  const settled = new Members(nodes, reservedNodes).settle(generated);
+  return [...scaleTimes(settled, timescaleMs / DEFAULT_TIMESCALE_MS), ...declared];
 }
 
-/** The commands that may come at any time, with random arguments. A declared action may keep to what is safe. */
+/**
+ * The commands that may come at any time, with random arguments. A command with a declared action is not among them,
+ * because that action may restrict it to what is safe.
+ */
 export const freeCommands = (protocol: AnyProtocol): string[] =>
   actionsOf(protocol, {}).filter(
     (name) =>
@@ -100,7 +117,7 @@ export const freeCommands = (protocol: AnyProtocol): string[] =>
 export const focusedCommands = ({ protocol, allows }: RunContext, dice: Dice): string[] =>
   dice.some(freeCommands(protocol).filter(allows), FEW_ACTIONS);
 
-/** Items of `faults`, without times. */
+/** `count` random commands, as items of `faults` without times. */
 export function sampleCommands(
   names: readonly string[],
   count: number,
@@ -116,11 +133,12 @@ export function sampleCommands(
 /** The operator gives up after so many milliseconds, at the default timescale. */
 const COMMAND_PATIENCE = 1_000;
 
+/** The many commands of a focused run, at random times. */
 export function frequentCommands({ timescaleMs }: RunContext, stage: Stage, names: readonly string[]): Fields[] {
   const { dice, from, until } = stage;
   const commands = sampleCommands(names, dice.whole(...FOCUSED_COMMANDS), stage);
   const times = commands.map(() => dice.whole(from, until - 2 * patterns.SHORTEST)).sort((a, b) => a - b);
-  const items = commands.flatMap((item, at) => patterns.fault(stage, times[at]!, COMMAND_PATIENCE, item));
+  const items = commands.flatMap((item, index) => patterns.fault(stage, times[index]!, COMMAND_PATIENCE, item));
   return scaleTimes(items, timescaleMs / DEFAULT_TIMESCALE_MS);
 }
 
@@ -138,6 +156,7 @@ function needsAction({ parts }: AnyProtocol, command: string): boolean {
   return inside !== undefined && parts?.[inside.part]?.swarm?.actions?.[inside.name] !== undefined;
 }
 
+/** Whether a random argument of this shape can be generated. */
 function canSample(shape: Shape): boolean {
   if (shape.type === "fields") return Object.values(shape.fields).every(canSample);
   if (shape.type === "either") return canSample(shape.scalar) && canSample(shape.map);

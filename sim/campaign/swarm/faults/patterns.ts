@@ -1,6 +1,10 @@
 /**
  * Fault patterns for generated runs. Times are in milliseconds, for a protocol that reacts to a fault within 300 ms;
  * the caller scales them.
+ *
+ * A pattern takes a `Stage` (the cluster, the window for faults and the random stream) and returns items of `faults`.
+ * Every use of `dice` advances that stream, even for a value that is then not used, so reordering them changes the
+ * scenario of every seed.
  */
 import { hasEffect } from "../../../faults/kinds.ts";
 import type { Dice } from "../../../scenario/random/dice.ts";
@@ -28,24 +32,28 @@ export const SHORTEST = 10;
 
 /** Timing keys for a fault, truncated to the window. Undefined if it does not fit. */
 function span({ until }: Stage, at: number, length: number): Fields | undefined {
-  const [start, end] = [Math.floor(at), Math.floor(Math.min(until, at + length))];
+  const start = Math.floor(at);
+  const end = Math.floor(Math.min(until, at + length));
   return end - start < SHORTEST ? undefined : { at: time(start), for: time(end - start) };
 }
 
+/** `item` with its times, or nothing if it does not fit in the window. */
 export function fault(stage: Stage, at: number, length: number, item: Fields): Fields[] {
   const times = span(stage, at, length);
   return times === undefined ? [] : [{ ...times, ...item }];
 }
 
-/** Start times through the window, separated by gaps from this range. */
+/** Start times through the window, separated by gaps from this range. In a window of over 6 s, the gaps are longer. */
 export function starts({ from, until, dice }: Stage, minGap: number, maxGap: number): number[] {
   const stretch = Math.max(1, (until - from) / 6_000);
   const times: number[] = [];
-  for (let at = from + dice.whole(0, minGap); at < until; at += Math.round(stretch * dice.whole(minGap, maxGap)))
+  for (let at = from + dice.whole(0, minGap); at < until; at += Math.round(stretch * dice.whole(minGap, maxGap))) {
     times.push(at);
+  }
   return times;
 }
 
+/** A random node, or more often a leader if there is one. */
 export const anyTarget = ({ scene, leaders, dice }: Stage): string =>
   leaders.length > 0 && dice.chance(0.6) ? dice.pick(leaders) : dice.pick(scene.nodes);
 
@@ -69,6 +77,7 @@ export function independentFaults(stage: Stage, range: readonly [number, number]
   // Only the random schedule keeps permanent damage to a minority.
   const usable = stage.kinds.filter((kind) => !hasEffect(kind, "diskDamage") || !scene.haltsOnDamage);
   if (usable.length === 0) return [];
+
   const kinds = dice.some(usable, dice.whole(1, 3));
   return Array.from({ length: dice.whole(...range) }, () => {
     const kind = dice.pick(kinds);
@@ -84,18 +93,21 @@ export function powerLoss(stage: Stage): Fields[] {
   const slowDisks = dice.pick(["all", "all", "majority", dice.pick(scene.nodes)]);
   const slow = { diskSlow: { nodes: slowDisks, by: dice.pick(["10ms..30ms", "20ms..100ms"]) } };
   const target = dice.pick(["all", "all", "all", "majority"]);
+
   const outages = starts(stage, 400, 1_200).flatMap((at) => {
     const length = dice.whole(SHORTEST, 120);
     if (stage.clients.length === 0 || dice.chance(0.2)) return fault(stage, at, length, crashOf(target, dice));
-    const after = dice.pick([0, 0, 0, dice.whole(1, 30), dice.whole(30, 200)]);
+
+    const delayMs = dice.pick([0, 0, 0, dice.whole(1, 30), dice.whole(30, 200)]);
     const end = Math.min(until, at + 800);
     const trigger = {
       when: "acknowledgement",
-      ...(after > 0 && { after: time(after) }),
+      ...(delayMs > 0 && { after: time(delayMs) }),
       between: [time(at), time(end)],
     };
     return end - at < 2 * length ? [] : [{ ...trigger, for: time(length), ...crashOf(target, dice) }];
   });
+
   return [...(dice.chance(0.5) ? fault(stage, from, until, slow) : []), ...outages];
 }
 
@@ -103,19 +115,22 @@ export function powerLoss(stage: Stage): Fields[] {
 export function heldMessages(stage: Stage): Fields[] {
   const { dice, until } = stage;
   const style = dice.pick(["clog", "clog", "link", "slow", "pause"]);
-  const isReplaced = style === "link" || style === "slow";
+  const removesTarget = style === "link" || style === "slow";
   const rounds = starts(stage, 500, 1_400).flatMap((at) => {
-    const [target, length] = [anyTarget(stage), dice.whole(400, 1_600)];
+    const target = anyTarget(stage);
+    const length = dice.whole(400, 1_600);
     const peer = dice.pick(["random", "random", "minority", "majority"]);
-    const moment = dice.whole(20, 150);
-    const delay = Math.min(length, until - at - moment);
+    const leadMs = dice.whole(20, 150);
+    const delay = Math.min(length, until - at - leadMs);
     const slow = { slow: { link: [target, dice.pick([peer, "rest"])], by: `${time(delay / 2)}..${time(delay)}` } };
-    const held =
-      style === "slow"
-        ? fault(stage, at, delay < 100 ? 0 : moment, slow)
-        : fault(stage, at, length, style === "link" ? { clog: { link: [target, peer] } } : { [style]: target });
+
+    let held: Fields[];
+    if (style === "slow") held = fault(stage, at, delay < 100 ? 0 : leadMs, slow);
+    else if (style === "link") held = fault(stage, at, length, { clog: { link: [target, peer] } });
+    else held = fault(stage, at, length, { [style]: target });
+
     const removal = dice.pick([{ isolate: target }, { pause: target }, crashOf(target, dice)]);
-    return [...held, ...(isReplaced ? fault(stage, at + moment, dice.whole(300, 900), removal) : [])];
+    return [...held, ...(removesTarget ? fault(stage, at + leadMs, dice.whole(300, 900), removal) : [])];
   });
   return [...slowLinks(stage), ...rounds];
 }
@@ -127,10 +142,12 @@ export function crashLoop(stage: Stage): Fields[] {
   const others = dice.shuffle(scene.nodes.filter((other) => other !== node));
   const half = Math.floor(others.length / 2);
   const target = dice.pick([node, node, "random", anyTarget(stage)]);
+
   const crashes = starts(stage, 100, dice.pick([300, 800])).flatMap((at) => {
     const amid = dice.pick([undefined, undefined, "sync", "effects"]);
     return fault(stage, at, dice.whole(SHORTEST, 100), { ...crashOf(target, dice), ...(amid && { amid }) });
   });
+
   // If the node is the only link between two halves, everything that it forgets matters.
   const bridge = { bridge: [others.slice(0, half), node, others.slice(half)] };
   return [...(half > 0 && dice.chance(0.5) ? fault(stage, from, until, bridge) : []), ...crashes];
@@ -141,16 +158,18 @@ export function longOutage(stage: Stage): Fields[] {
   const { scene, dice, from, until } = stage;
   const outage = (target: string): Fields =>
     dice.pick([{ crash: target }, { crash: target }, { isolate: target }, { isolate: target }, { pause: target }]);
+
   const [first, second = first] = dice.shuffle(scene.nodes) as [string, string?];
   const start = from + (until - from) * dice.between(0, 0.3);
   const end = dice.chance(0.3) ? until : start + (until - start) * dice.between(0.4, 0.9);
-  const next = outage(stage.leaders.length > 0 && dice.chance(0.6) ? dice.pick(stage.leaders) : second);
-  return [
-    ...fault(stage, start, end - start, outage(first)),
-    ...(dice.chance(0.7)
-      ? fault(stage, Math.max(start, end + dice.whole(-100, 60)), dice.whole(300, 1_500), next)
-      : []),
-  ];
+  const secondOutage = outage(stage.leaders.length > 0 && dice.chance(0.6) ? dice.pick(stage.leaders) : second);
+
+  const faults = fault(stage, start, end - start, outage(first));
+  if (dice.chance(0.7)) {
+    const secondStart = Math.max(start, end + dice.whole(-100, 60));
+    faults.push(...fault(stage, secondStart, dice.whole(300, 1_500), secondOutage));
+  }
+  return faults;
 }
 
 /** Each leader in turn fails for long enough to be replaced, just after it lost contact with some of the others. */
@@ -188,6 +207,7 @@ export function clientFaults(stage: Stage): Fields[] {
     { block: { from: client, to: dice.pick(["random", "minority", "majority"]) } },
     { clog: { link: [client, dice.pick(["minority", "majority"])] } },
   ];
+
   return starts(stage, 200, 900).flatMap((at) => {
     const client = dice.pick(clients);
     const isProgram = scene.programs?.includes(client) === true;

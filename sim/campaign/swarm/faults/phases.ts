@@ -1,4 +1,8 @@
-/** The faults of episodes, phase by phase. Times are in milliseconds. */
+/**
+ * The faults of episodes (see `episodes.ts`), phase by phase. A phase is the time between two boundaries. An
+ * "ingredient" generates one kind of fault for a phase, and each run chooses how often it uses each ingredient.
+ * Times are in milliseconds. The order in which `dice` is used determines a seed's scenario.
+ */
 import type { Episode, FaultWindow, RunContext } from "../context.ts";
 import { time, type Fields } from "../data.ts";
 import { factor, type Factor } from "../design.ts";
@@ -11,6 +15,7 @@ const MAX_JITTER_HOPS = 60;
 
 interface Phase {
   readonly stage: Stage;
+  /** The mean latency of a message. */
   readonly hop: number;
   readonly timescale: number;
   readonly start: number;
@@ -25,8 +30,10 @@ interface Phase {
 
 type Ingredient = (phase: Phase) => Fields[];
 
-function lasting({ stage }: Phase, start: number, end: number, item: Fields): Fields[] {
-  const [at, until] = [Math.max(stage.from, Math.floor(start)), Math.min(stage.until, Math.floor(end))];
+/** `item` from `start` to `end`, truncated to the window. Empty if no time is left. */
+function faultBetween({ stage }: Phase, start: number, end: number, item: Fields): Fields[] {
+  const at = Math.max(stage.from, Math.floor(start));
+  const until = Math.min(stage.until, Math.floor(end));
   return until > at ? [{ at: time(at), for: time(until - at), ...item }] : [];
 }
 
@@ -50,7 +57,7 @@ function outage(phase: Phase): Fields[] {
     { pause: target },
     crashOf(target, dice),
   ]);
-  return lasting(phase, soonAfter(phase, phase.start), phase.endAfter(dice.pick([0, 0, 0, 1, 2])), item);
+  return faultBetween(phase, soonAfter(phase, phase.start), phase.endAfter(dice.pick([0, 0, 0, 1, 2])), item);
 }
 
 /** Nodes lose their memory, and are back in time for the messages that are released at the boundary. */
@@ -59,7 +66,7 @@ function restart(phase: Phase): Fields[] {
   const several = scene.hasLeader ? "followers" : "majority";
   const target = dice.pick(["random", "random", anyTarget(phase.stage), several]);
   const at = dice.chance(0.5) ? phase.start : soonAfter(phase, phase.start);
-  return lasting(phase, at - 2, at - 1, crashOf(target, dice));
+  return faultBetween(phase, at - 2, at - 1, crashOf(target, dice));
 }
 
 /** A selector for all endpoints that could be this party, or for one of them. */
@@ -69,6 +76,7 @@ function selectorOf({ dice, scene, clients }: Stage, party: Party | undefined, i
   return isOne ? `random(${party.slice("role ".length)})` : "all";
 }
 
+/** Selects a route's messages, from one sender or all, and to one receiver or all. */
 function messagesOf(stage: Stage, { message, from, to }: Route): Fields {
   const [isOneSender, isOneReceiver] = stage.dice.pick([
     [true, true],
@@ -80,8 +88,9 @@ function messagesOf(stage: Stage, { message, from, to }: Route): Fields {
 }
 
 /** A trigger within a window, for a fault of this length. */
-function upon({ stage }: Phase, event: string, start: number, end: number, length = 0): Fields | undefined {
-  const [from, until] = [Math.floor(start), Math.min(stage.until, Math.floor(end + length))];
+function triggerOn({ stage }: Phase, event: string, start: number, end: number, length = 0): Fields | undefined {
+  const from = Math.floor(start);
+  const until = Math.min(stage.until, Math.floor(end + length));
   return until - from > length ? { when: event, between: [time(from), time(until)] } : undefined;
 }
 
@@ -97,21 +106,25 @@ function lateMessages(phase: Phase): Fields[] {
   const { dice } = stage;
   const route = phase.anyRoute();
   if (route === undefined) return [];
+
   const isSingle = dice.chance(0.7);
   const clog = { ...messagesOf(stage, route), ...(isSingle && { count: dice.pick([1, 1, 2]) }) };
-  const later = dice.pick(isSingle ? [0, 1, 1, 2, 3, 5] : [0, 0, 1]);
-  const [releaseFrom, releaseBy] = [laterBoundary(later), laterBoundary(later + 3)];
-  const trigger = dice.chance(0.5) ? upon(phase, releaseEvent(phase, route), releaseFrom, releaseBy) : undefined;
-  if (trigger === undefined) return lasting(phase, start, soonAfter(phase, releaseFrom), { clog });
+  const boundariesLater = dice.pick(isSingle ? [0, 1, 1, 2, 3, 5] : [0, 0, 1]);
+
+  const releaseFrom = laterBoundary(boundariesLater);
+  const releaseBy = laterBoundary(boundariesLater + 3);
+  const trigger = dice.chance(0.5) ? triggerOn(phase, releaseEvent(phase, route), releaseFrom, releaseBy) : undefined;
+  if (trigger === undefined) return faultBetween(phase, start, soonAfter(phase, releaseFrom), { clog });
+
   const name = phase.newName(`late ${route.message}`);
-  return lasting(phase, start, releaseBy, { name, clog }).flatMap((held) => [held, { ...trigger, heal: name }]);
+  return faultBetween(phase, start, releaseBy, { name, clog }).flatMap((held) => [held, { ...trigger, heal: name }]);
 }
 
 /** Half of all messages are late, so that most steps involve a bare quorum and old messages keep arriving. */
 function jitter(phase: Phase): Fields[] {
   const lengthMs = Math.min(phase.end - phase.start, MAX_JITTER_HOPS * phase.hop);
   const by = `mix(50% 0s 50% uniform(0s ${time(lengthMs)}))`;
-  return lasting(phase, phase.start, phase.start + lengthMs, { slow: { nodes: "all", by } });
+  return faultBetween(phase, phase.start, phase.start + lengthMs, { slow: { nodes: "all", by } });
 }
 
 /** A node fails at one step of an exchange, right after it sent or received a type of message. */
@@ -119,15 +132,17 @@ function failureAtStep(phase: Phase): Fields[] {
   const { dice, scene } = phase.stage;
   const route = phase.anyRoute();
   if (route === undefined) return [];
+
   const canFail = (party: Party | undefined): boolean =>
     party !== undefined && (party !== "client" || (scene.programs ?? []).length > 0);
   const steps = [...(canFail(route.from) ? ["sent"] : []), ...(canFail(route.to) ? ["received"] : [])];
   if (steps.length === 0) return [];
+
   const isBrief = dice.chance(0.4);
   const length = isBrief ? dice.whole(1, 2 * phase.hop) : Math.floor(phase.timescale * dice.between(1, 2));
   const crash = crashOf("emitter", dice);
   const item = isBrief ? crash : dice.pick([crash, { isolate: "emitter" }, { clog: "emitter" }, { pause: "emitter" }]);
-  const trigger = upon(phase, `${dice.pick(steps)}(${route.message})`, phase.start, phase.endAfter(1), length);
+  const trigger = triggerOn(phase, `${dice.pick(steps)}(${route.message})`, phase.start, phase.endAfter(1), length);
   if (trigger === undefined) return [];
   return [{ ...trigger, ...(dice.chance(0.3) && { nth: dice.whole(2, 4) }), for: time(length), ...item }];
 }
@@ -140,18 +155,21 @@ function handover(first: Phase): Fields[] {
   const { dice, scene, leaders } = first.stage;
   const nodes = dice.shuffle(scene.nodes);
   const size = Math.max(1, Math.floor((nodes.length - 1) / 2));
-  const part = /^leader(.*)$/.exec(leaders.length > 0 && dice.chance(0.8) ? dice.pick(leaders) : "")?.[1];
+  const leader = leaders.length > 0 && dice.chance(0.8) ? dice.pick(leaders) : "";
+  // What follows `leader` in its selector, which `follower` and `followers` then need too.
+  const part = /^leader(.*)$/.exec(leader)?.[1];
   const [before, between, after] =
     part === undefined
       ? [nodes.slice(0, size), nodes.slice(size, -size), nodes.slice(-size)]
       : [`follower${part}`, `followers${part}`, `leader${part}`];
-  const away = (side: unknown): Fields =>
+
+  const disconnect = (side: unknown): Fields =>
     dice.chance(0.7) ? { clog: { link: [side, "rest"] } } : { partition: [side, "rest"] };
   const restarts = between.length > 0 && dice.chance(0.7);
   return [
-    ...lasting(first, first.start, first.end, away(before)),
-    ...lasting(first, first.end - 2, first.endAfter(1), away(after)),
-    ...(restarts ? lasting(first, first.end - 2, first.end - 1, crashOf(between, dice)) : []),
+    ...faultBetween(first, first.start, first.end, disconnect(before)),
+    ...faultBetween(first, first.end - 2, first.endAfter(1), disconnect(after)),
+    ...(restarts ? faultBetween(first, first.end - 2, first.end - 1, crashOf(between, dice)) : []),
   ];
 }
 
@@ -180,20 +198,24 @@ export function episodeFaults(context: RunContext, scaled: Stage, window: FaultW
   const { dice } = stage;
   const { episodes = [] } = window;
   const routes = routesOf(protocol, profile.routes);
-  const all = episodes.flatMap(({ boundariesMs }) => boundariesMs);
+  const allBoundariesMs = episodes.flatMap(({ boundariesMs }) => boundariesMs);
+
   let names = 0;
   const newName = (prefix: string): string => `${prefix} ${(names += 1)}`;
   const common = { stage, hop: hopMs(context), timescale, newName, anyRoute: () => anyRoute(routes, stage) };
+
   const faultsOf = ({ boundariesMs, isHandover }: Episode): Fields[][] =>
     boundariesMs.slice(0, -1).flatMap((start, index) => {
       const endAfter = (phases: number): number => boundariesMs[index + 1 + phases] ?? (boundariesMs.at(-1) as number);
-      const laterBoundary = (count: number): number => all[all.indexOf(start) + 1 + count] ?? stage.until;
+      const laterBoundary = (count: number): number =>
+        allBoundariesMs[allBoundariesMs.indexOf(start) + 1 + count] ?? stage.until;
       const phase = { ...common, start, end: endAfter(0), endAfter, laterBoundary };
       // Further failures would leave no quorum to hand over to.
       const ingredients = (INGREDIENTS[kind] ?? []).filter(
-        ([one]) => !isHandover || (one === lateMessages && index === 0),
+        ([ingredient]) => !isHandover || (ingredient === lateMessages && index === 0),
       );
       const groups = ingredients.flatMap(([ingredient, mean]) =>
+        // Adding a random fraction before rounding down gives the count this mean.
         Array.from({ length: Math.floor(choose(mean) + dice.between(0, 1)) }, () => ingredient(phase)),
       );
       return isHandover && index === 0 ? [...handover(phase).map((item) => [item]), ...groups] : groups;

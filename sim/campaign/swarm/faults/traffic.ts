@@ -32,7 +32,8 @@ export class Traffic implements TraceSink {
   routes({ nodes, config, topology }: Pick<World, "nodes" | "config" | "topology">): Route[] {
     const partyOf = (endpoint: number): Party => {
       const role = topology.roleOf(endpoint);
-      return endpoint >= nodes.length ? "client" : role ? `role ${role}` : "node";
+      if (endpoint >= nodes.length) return "client";
+      return role ? `role ${role}` : "node";
     };
     const routes = [...this.#sends.values()]
       .filter(({ node, peer }) => Math.max(node, peer) < nodes.length + config.workload.clients)

@@ -25,13 +25,15 @@ export function twinItems(context: RunContext, stage: Stage): Fields[] {
   const count = toleratedBy(context);
   if (!(count >= 1) || stated.faults?.some((item) => "twin" in item) === true) return [];
   const order = dice.chance(FIRST_NODE_SHARE) ? nodes : dice.shuffle(nodes);
-  const [faulty, correct] = [order.slice(0, count), order.slice(count)];
+  const faulty = order.slice(0, count);
+  const correct = order.slice(count);
   const longest = dice.pick(LONGEST_PARTITIONS);
   const times = stage.kinds.includes("partition") ? starts(stage, longest / 4, longest) : [];
   const partitions = times.flatMap((at, nth) => {
     const partition = dice.shuffle([[...faulty], faulty.map(twinOf)]);
-    for (const others of [correct, context.allows("clientFaults") ? clients : []])
+    for (const others of [correct, context.allows("clientFaults") ? clients : []]) {
       for (const [position, name] of dice.shuffle(others).entries()) partition[position % 2]!.push(name);
+    }
     const length = (times[nth + 1] ?? until) - at;
     return fault(stage, at, dice.chance(HEALED_SHARE) ? length / 2 : length, { partition });
   });

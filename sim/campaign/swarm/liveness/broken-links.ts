@@ -32,7 +32,7 @@ export function brokenLinks(context: RunContext, down: number, fromMs: number, d
     if (!isLast && allows("crash") && dice.chance(CRASHED_SHARE)) return [{ at, crash: node }];
     const victim = isLast && profile.hasLeader && dice.chance(LEADER_SHARE) ? "leader" : node;
     const kept = dice.some(quorum, dice.chance(ONE_LINK_SHARE) ? 1 : dice.whole(1, Math.max(1, quorum.length - 1)));
-    const peers = context.nodes.filter((one) => one !== victim && !kept.includes(one));
+    const peers = context.nodes.filter((peer) => peer !== victim && !kept.includes(peer));
     if (peers.length === 0) return [];
     const both = [
       { at, block: { from: victim, to: peers } },
@@ -51,9 +51,9 @@ export function leavesQuorum(
 ): boolean {
   // `leader` is one node, but may be another at another time. Any other selector may be every node.
   const members = (side: unknown, at: unknown): unknown[] =>
-    [side].flat().flatMap((one) => {
-      if (one === "leader") return `leader at ${String(at)}`;
-      return nodes.includes(one as string) ? (one as string) : nodes;
+    [side].flat().flatMap((selector) => {
+      if (selector === "leader") return `leader at ${String(at)}`;
+      return nodes.includes(selector as string) ? (selector as string) : nodes;
     });
   const covers = ([first, ...rest]: readonly Fields[], faulty: ReadonlySet<unknown>): boolean => {
     if (faulty.size > down) return false;
@@ -61,5 +61,5 @@ export function leavesQuorum(
     const { from, to } = first["block"] as Fields;
     return [from, to].some((side) => covers(rest, new Set([...faulty, ...members(side, first["at"])])));
   };
-  return covers(blocks, new Set(stopped.flatMap((one, index) => members(one, `outage ${index}`))));
+  return covers(blocks, new Set(stopped.flatMap((target, index) => members(target, `outage ${index}`))));
 }

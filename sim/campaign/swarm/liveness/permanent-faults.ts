@@ -1,4 +1,8 @@
-/** The faults that stay until the end of a run, and temporary ones that disturb the failover. */
+/**
+ * The faults of a degraded liveness run, which last until its end. As many nodes go down as `swarm.tolerates` allows,
+ * one after another, and the clients may be unable to reach some more. A temporary fault or a command around each
+ * failure disturbs the failover.
+ */
 import type { Dice } from "../../../scenario/random/dice.ts";
 import type { FaultWindow, RunContext } from "../context.ts";
 import { clientCount, isFields, time, type Fields, type SwarmData } from "../data.ts";
@@ -29,30 +33,41 @@ export function withRotatingClients({ liveness, stated, exact = [] }: RunContext
 export function permanentFaults(context: RunContext, data: SwarmData, window: FaultWindow, dice: Dice): Fields[] {
   const { protocol, profile, swarm, stated, timescaleMs, allows } = context;
   if (context.liveness?.isDegraded !== true) return [];
+
   const { down, unreachable } = toleranceOf(protocol, context);
   // A stated `converged` would fail with a paused or isolated node.
   const kinds = ["crash", "crash", ...("expect" in stated ? [] : OUTAGES)].filter(
     (kind) => !swarm.without?.includes(kind),
   );
+
   const isEarly = dice.chance(EARLY_SHARE) && data.faults?.some((item) => "heal" in item) !== true;
   let atMs = isEarly ? 0 : window.untilMs + (window.restMs ?? 0) + 1;
   if (context.additional === "brokenLinks") return brokenLinks(context, down, atMs, dice);
   const nodes = dice.shuffle(context.nodes);
   const clients = Array.from({ length: clientCount(data.workload) }, (_, index) => `c${index + 1}`);
-  const isBlocked = clients.length > 0 && allows("clientFaults") && allows("block") && dice.chance(UNREACHABLE_SHARE);
-  const hidden = isBlocked ? nodes.slice(down, down + unreachable) : [];
-  const items: Fields[] = hidden.length > 0 ? [{ at: time(atMs), block: { from: clients, to: hidden } }] : [];
+
+  const mayBlockClients = clients.length > 0 && allows("clientFaults") && allows("block");
+  const isBlocked = mayBlockClients && dice.chance(UNREACHABLE_SHARE);
+  const unreachableNodes = isBlocked ? nodes.slice(down, down + unreachable) : [];
+  const items: Fields[] =
+    unreachableNodes.length > 0 ? [{ at: time(atMs), block: { from: clients, to: unreachableNodes } }] : [];
+
   const commands = harmlessCommands(protocol).filter(allows);
   for (const node of kinds.length > 0 ? nodes.slice(0, down) : []) {
     atMs += timescaleMs * dice.pick(GAPS);
     const victim = profile.hasLeader && dice.chance(LEADER_SHARE) ? "leader" : node;
-    const others = hidden.length > 0 ? hidden : dice.some(nodes.slice(down), dice.whole(1, nodes.length - down));
-    const choices = disturbances(victim, others, atMs, timescaleMs, dice).filter((item) =>
+    const others =
+      unreachableNodes.length > 0 ? unreachableNodes : dice.some(nodes.slice(down), dice.whole(1, nodes.length - down));
+    const possibleDisturbances = disturbances(victim, others, atMs, timescaleMs, dice).filter((item) =>
       featuresOfFault(item).every(allows),
     );
-    if (commands.length > 0 && atMs > timescaleMs && dice.chance(COMMANDED_SHARE))
+
+    const mayCommand = commands.length > 0 && atMs > timescaleMs;
+    if (mayCommand && dice.chance(COMMANDED_SHARE)) {
       items.push(...lastCommand(context, data, { commands, victim, others, atMs }, dice));
-    else if (choices.length > 0 && dice.chance(DISTURBED_SHARE)) items.push(dice.pick(choices));
+    } else if (possibleDisturbances.length > 0 && dice.chance(DISTURBED_SHARE)) {
+      items.push(dice.pick(possibleDisturbances));
+    }
     items.push({ at: time(atMs), [dice.pick(kinds)]: victim });
   }
   return items;
@@ -65,7 +80,7 @@ interface Outage {
   readonly atMs: number;
 }
 
-/** The victim gets a command just before it fails, and some of the other nodes never hear of that from it. */
+/** The victim gets a command just before it fails, and its messages to some of the other nodes are blocked. */
 function lastCommand(context: RunContext, data: SwarmData, outage: Outage, dice: Dice): Fields[] {
   const { commands, victim, others, atMs } = outage;
   const { timescaleMs, allows } = context;
@@ -74,11 +89,14 @@ function lastCommand(context: RunContext, data: SwarmData, outage: Outage, dice:
   const when = { at: time(atMs - timescaleMs / 4), for: time(timescaleMs / 4), to: victim };
   return [
     ...(allows("block") ? [block] : []),
-    ...sampleCommands(commands, 1, stage).map((one) => ({ ...when, ...one })),
+    ...sampleCommands(commands, 1, stage).map((command) => ({ ...when, ...command })),
   ];
 }
 
-/** The quorum now needs every other node, so each must catch up, and repeat whatever was lost. */
+/**
+ * Temporary faults around the victim's failure, to choose one from. The quorum now needs every other node, so each
+ * must catch up, and repeat whatever was lost.
+ */
 function disturbances(
   victim: string,
   others: readonly string[],

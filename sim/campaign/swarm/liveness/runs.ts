@@ -1,4 +1,8 @@
-/** Which runs test the liveness of a protocol that declares `swarm.tolerates`, and under which condition. */
+/**
+ * Decides which runs test the liveness of a protocol that declares `swarm.tolerates`. Two seeds in seven are such
+ * runs, or every seed with the option `tolerated`. They cycle through conditions: a plain cluster, several regions,
+ * limited bandwidth and overload. Most are "degraded": as many nodes stay down as the protocol tolerates.
+ */
 import type { Generation } from "../generate.ts";
 
 export type Condition = "plain" | "regions" | "bandwidth" | "overload";
@@ -49,23 +53,30 @@ const NEEDS: { readonly [Name in Condition]: readonly string[] } = {
 export const isLoaded = (run: LivenessRun | undefined): boolean =>
   run?.condition === "bandwidth" || run?.condition === "overload";
 
+/** Undefined if this is no liveness run. If the condition that is due is impossible, the run is plain. */
 export function livenessRunOf(
   { protocol, stated, kind, tolerated, additional, faultLengthMs }: Generation,
   seed: number,
 ): LivenessRun | undefined {
   const { tolerates, without = [] } = protocol.swarm ?? {};
-  if (tolerates === undefined || tolerated === false || (kind ?? faultLengthMs) !== undefined) return undefined;
-  if (additional === "focused") return undefined;
+  if (tolerates === undefined || tolerated === false) return undefined;
+  if (kind !== undefined || faultLengthMs !== undefined || additional === "focused") return undefined;
+
   const position = POSITIONS.indexOf(seed % PERIOD);
-  if (tolerated === undefined && ((position < 0 && additional === undefined) || "expect" in stated)) return undefined;
+  const isDue = position >= 0 || additional !== undefined;
+  if (tolerated === undefined && (!isDue || "expect" in stated)) return undefined;
+
   const { workload = {} } = stated;
-  const isTimed =
+  const hasFixedTiming =
     ["duration", "faults", "luck", "stop"].some((key) => key in stated) ||
     ["until", "script", "from", "bursts"].some((key) => key in workload) ||
     Array.isArray(workload["rate"]);
-  if (isTimed || workload["retry"] === false || without.includes("retries")) return undefined;
-  if (additional !== undefined)
+  if (hasFixedTiming || workload["retry"] === false || without.includes("retries")) return undefined;
+
+  if (additional !== undefined) {
     return without.includes(additional) ? undefined : { index: seed, condition: "plain", isDegraded: true };
+  }
+
   const index = tolerated === true ? seed : Math.floor(seed / PERIOD) * POSITIONS.length + position;
   const [condition, isDegraded] = CYCLE[index % CYCLE.length]!;
   const isPossible =
