@@ -31,8 +31,13 @@ const sizeOf = ({ finished, unfinished }: RunSample): number => countUpTo(finish
 
 /** Ranks count from 1. Null outside the sample. */
 function atRank(inOrder: Frequencies, rank: number): number | null {
+  if (rank < 1) return null;
   let seen = 0;
-  return rank < 1 ? null : (inOrder.find(([, count]) => (seen += count) >= rank)?.[0] ?? null);
+  for (const [value, count] of inOrder) {
+    seen += count;
+    if (seen >= rank) return value;
+  }
+  return null;
 }
 
 /** Undefined without operations. As in a single run, unfinished operations rank after all others. */
@@ -59,6 +64,7 @@ function rankMargin(runs: readonly RunSample[], value: number, operations: numbe
   const below = runs.map(({ finished }) => countUpTo(finished, value));
   const share = below.reduce((sum, count) => sum + count) / operations;
   const residuals = runs.map((run, at) => below[at]! - share * sizeOf(run));
-  const variance = (residuals.reduce((sum, one) => sum + one * one, 0) * runs.length) / (runs.length - 1);
+  const variance =
+    (residuals.reduce((sum, residual) => sum + residual * residual, 0) * runs.length) / (runs.length - 1);
   return studentQuantile(runs.length - 1) * Math.sqrt(Math.max(variance, operations * quantile * (1 - quantile)));
 }

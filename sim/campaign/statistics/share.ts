@@ -14,17 +14,19 @@ export function shareInterval(successes: number, count: number, tail = TAIL): In
  * or only the second, succeeded. Each gets half of the error, so the coverage is again at least 95%.
  */
 export function pairedShareInterval(gains: number, losses: number, pairs: number): Interval {
-  const [gained, lost] = [shareInterval(gains, pairs, TAIL / 2), shareInterval(losses, pairs, TAIL / 2)];
+  const gained = shareInterval(gains, pairs, TAIL / 2);
+  const lost = shareInterval(losses, pairs, TAIL / 2);
   return [gained[0] - lost[1], gained[1] - lost[0]];
 }
 
 /** The share at which this many successes or more have the probability `tail`. */
 function lowestShare(successes: number, count: number, tail: number): number {
-  let [low, high] = [0, successes / count];
+  let low = 0;
+  let high = successes / count;
   for (let step = 0; step < BISECTIONS && high > 0; step += 1) {
     const middle = (low + high) / 2;
     const asMany = binomial(count, middle).subarray(successes);
-    if (asMany.reduce((sum, one) => sum + one) < tail) low = middle;
+    if (asMany.reduce((sum, probability) => sum + probability) < tail) low = middle;
     else high = middle;
   }
   return low;

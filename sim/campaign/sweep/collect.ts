@@ -1,4 +1,7 @@
-/** What a sweep keeps of one run: its figures, what limits them, and the operations that are to be pooled. */
+/**
+ * What a sweep keeps of one run: its metrics, their qualifiers, and the samples from which percentiles are pooled.
+ * A qualifier limits what a figure means: it is only a lower bound, it has a caveat, or a check was skipped.
+ */
 import type { Histogram } from "../../metrics/histogram.ts";
 import type { RunOutcome } from "../../run/run.ts";
 import type { RunResult } from "../../result/result.ts";
@@ -8,16 +11,22 @@ import { metricOf, percentileOf, THROUGHPUT } from "./names.ts";
 import { withBounds } from "../../metrics/bounds.ts";
 
 export function collect(
-  { measure: asked, alsoMeasure = [], pools, ranks }: CampaignPlan,
+  { measure: requested, alsoMeasure = [], pools, ranks }: CampaignPlan,
   { keepsBins }: Job,
   { result, levels, sampleOf, overTime, backlog, begunFaults }: RunOutcome,
   isScript = false,
 ): Pick<Outcome, "metrics" | "qualifiers" | "samples" | "overTime" | "load"> {
-  if (asked === undefined) return { metrics: {} };
-  const measure = [...asked, ...alsoMeasure];
+  if (requested === undefined) return { metrics: {} };
+
+  const measure = [...requested, ...alsoMeasure];
   const names = measure.map(metricOf);
   const values = Object.entries(withBounds(result)).filter(([name]) => name === THROUGHPUT || measure.includes(name));
-  const held = Object.entries(levels).map(([level, is]) => [level, is === "unknown" ? null : Number(is === "pass")]);
+  // A consistency level counts as a metric: 1 if it held, 0 if it was violated, and null if that is unknown.
+  const held = Object.entries(levels).map(([level, verdict]) => [
+    level,
+    verdict === "unknown" ? null : Number(verdict === "pass"),
+  ]);
+
   return {
     metrics: Object.fromEntries([...values, ...held]),
     qualifiers: {
@@ -37,20 +46,24 @@ const unmetIn = ({ expectations }: RunResult): NonNullable<Qualifiers["unmet"]> 
   expectations.flatMap(({ name, verdict, limit }) => (verdict === "pass" ? [] : { name, verdict, limit }));
 
 function qualifiersOf(result: RunResult, names: readonly string[], isScript: boolean): Qualifiers {
-  // A script that ends early is no mistake. The list of what was not tested still has it.
+  // A script that ends early is not an error. The list of what was not tested still has it.
   const skipped = result.notAsked?.filter(({ name }) => name !== "progress" || !isScript);
   const { caveats = {}, lowerBounds = {} } = result;
   const discarded = result.metrics["writes.discarded"] || undefined;
+
   const bounds: Record<string, string> = {};
-  const others: Record<string, string> = {};
+  const otherCaveats: Record<string, string> = {};
   for (const name of names) {
-    const [bound, caveat] = [lowerBounds[name], caveats[name]];
+    const bound = lowerBounds[name];
+    const caveat = caveats[name];
     if (bound !== undefined) bounds[name] = bound;
-    else if (caveat !== undefined) (caveat.isLowerBound ? bounds : others)[name] = caveat.text;
+    else if (caveat?.isLowerBound) bounds[name] = caveat.text;
+    else if (caveat !== undefined) otherCaveats[name] = caveat.text;
   }
+
   return {
     ...(Object.keys(bounds).length > 0 && { lowerBounds: bounds }),
-    ...(Object.keys(others).length > 0 && { caveats: others }),
+    ...(Object.keys(otherCaveats).length > 0 && { caveats: otherCaveats }),
     ...(result.checksLastWrites && names.includes("writes.lost") && { checksLastWrites: true }),
     ...(discarded !== undefined && names.includes("writes.lost") && { discardedWrites: discarded }),
     ...(skipped?.length && { skipped }),
@@ -61,8 +74,9 @@ function samplesOf(names: readonly string[], sampleOf: RunOutcome["sampleOf"]): 
   const samples: Record<string, RunSample> = {};
   for (const name of names) {
     const key = percentileOf(name)?.sample;
-    const sample = key === undefined || key in samples ? undefined : sampleOf(name);
-    if (sample) samples[key!] = { finished: rounded(sample.finished), unfinished: rounded(sample.unfinished) };
+    if (key === undefined || key in samples) continue;
+    const sample = sampleOf(name);
+    if (sample) samples[key] = { finished: rounded(sample.finished), unfinished: rounded(sample.unfinished) };
   }
   return samples;
 }
@@ -70,6 +84,6 @@ function samplesOf(names: readonly string[], sampleOf: RunOutcome["sampleOf"]): 
 /** Three digits are what reports print, and limit a journal to 900 values for each power of ten in a sample. */
 function rounded(histogram: Histogram): Frequencies {
   const { values, buckets = [] } = histogram.toJSON();
-  const all: Frequencies = values?.map((value) => [value, 1]) ?? buckets;
-  return combined(all.map(([value, count]) => [Number(value.toPrecision(3)), count]));
+  const frequencies: Frequencies = values?.map((value) => [value, 1]) ?? buckets;
+  return combined(frequencies.map(([value, count]) => [Number(value.toPrecision(3)), count]));
 }

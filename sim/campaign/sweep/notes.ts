@@ -1,4 +1,8 @@
-/** What qualifies a sweep's figures: the warnings, lower bounds and caveats of its runs, each kind counted once. */
+/**
+ * The notes under a sweep's table: the warnings, lower bounds and caveats of its runs. Notes with the same key (their
+ * kind and topic) are merged and counted, first within a cell and then across cells. Each becomes one sentence, such
+ * as "Only a lower bound is known for latency.p99 in 3 of 20 runs".
+ */
 import { countOf, formatCount, listOf } from "../../explain/index.ts";
 import { bySeriousness, remarkKey } from "../../explain/remarks/remark.ts";
 import { MOST_REMARKS } from "../../explain/remarks/words.ts";
@@ -23,14 +27,14 @@ export interface Note {
   readonly text: string;
 }
 
-/** By what makes two notes the same. */
+/** By key. Notes with the same key are merged. */
 export type Notes = Map<string, Note>;
 
 /** A run that reached the event limit has a message, even if it failed before that. */
 export const isAborted = ({ kind, message }: Outcome): boolean =>
   kind === "endless" || kind === "died" || kind === "error" || (kind === "fail" && message !== undefined);
 
-export function addNote<One extends Note>(notes: Map<string, One>, key: string, note: One): void {
+export function addNote<AnyNote extends Note>(notes: Map<string, AnyNote>, key: string, note: AnyNote): void {
   const known = notes.get(key) ?? { ...note, runs: 0 };
   notes.set(key, {
     ...known,
@@ -39,6 +43,7 @@ export function addNote<One extends Note>(notes: Map<string, One>, key: string, 
   });
 }
 
+/** The notes of one run. Its remarks are not among them; see `remarkNotes`. */
 export function notesOf(outcome: Outcome): Notes {
   const { seed, qualifiers } = outcome;
   const notes: Notes = new Map();
@@ -46,9 +51,11 @@ export function notesOf(outcome: Outcome): Notes {
     const key = `${kind} ${topic}`;
     addNote(notes, key, { kind, metrics, runs: notes.has(key) ? 0 : 1, seed, text });
   };
+
   if (isAborted(outcome)) add("aborted");
   else if (qualifiers === undefined) add("outdated");
   if (outcome.hasOtherMetrics) add("redefined");
+
   const { lowerBounds = {}, caveats = {}, skipped = [] } = qualifiers ?? {};
   for (const [name, text] of Object.entries(lowerBounds)) add("lowerBound", splitSlice(name).metric, text, [name]);
   for (const [name, text] of Object.entries(caveats)) add("caveat", splitSlice(name).metric, text, [name]);
@@ -86,31 +93,37 @@ export interface NoteText {
   readonly isRoutine: boolean;
 }
 
-export const noteTexts = (...given: Parameters<typeof sweepNotes>): string[] =>
-  sweepNotes(...given).map(({ text }) => text);
+export const noteTexts = (...args: Parameters<typeof sweepNotes>): string[] =>
+  sweepNotes(...args).map(({ text }) => text);
 
 /** One sentence for each kind of note in any cell, and for each requested metric without a value. */
 export function sweepNotes(plan: SweepPlan, cells: readonly SweptCell[], mostRemarks = MOST_REMARKS): NoteText[] {
   const { measure, cells: planned } = plan;
   const optional = [...(plan.optional ?? []), ...(plan.added ?? [])];
-  const all = new Map<string, Note & { readonly key: string }>();
-  for (const { samples } of cells) for (const [key, note] of samples.notes) addNote(all, key, { ...note, key });
+  const merged = new Map<string, Note & { readonly key: string }>();
+  for (const { samples } of cells) for (const [key, note] of samples.notes) addNote(merged, key, { ...note, key });
   const ranked = cells.flatMap(({ samples }) => samples.tally.remarks).sort(bySeriousness);
-  const remarks = [...new Set(ranked.map(remarkKey))].flatMap((key) => all.get(key) ?? []);
+  const remarks = [...new Set(ranked.map(remarkKey))].flatMap((key) => merged.get(key) ?? []);
+
   const total = cells.reduce((sum, cell) => sum + cell.runs, 0);
+  // If another release recorded every run, the figures do not mix definitions.
   const isUnmixed = ({ kind, runs }: Note): boolean => kind === "redefined" && runs === total;
   const shown = shownMetrics(plan, cells);
   const isHidden = ({ kind, metrics }: Note): boolean =>
-    kind === "lowerBound" && !metrics.some((one) => shown.includes(one));
-  const ofFigures = [...all.values()].filter((note) => note.kind !== "warning" && !isUnmixed(note) && !isHidden(note));
+    kind === "lowerBound" && !metrics.some((metric) => shown.includes(metric));
+  const figureNotes = [...merged.values()].filter(
+    (note) => note.kind !== "warning" && !isUnmixed(note) && !isHidden(note),
+  );
+
   const labelOf = ({ settings }: SweptCell): string =>
-    planned.find((one) => one.settings === settings)?.label ?? Object.values(settings).join(", ");
+    planned.find((cell) => cell.settings === settings)?.label ?? Object.values(settings).join(", ");
   const omitted = remarks.length - mostRemarks;
   const unmeasured = measure.filter((name) => !optional.includes(name) && cells.every(({ metrics }) => !metrics[name]));
   const background = new Set(ranked.filter(({ severity }) => severity === "note").map(remarkKey));
   const isRoutine = ({ kind, key, metrics }: Note & { readonly key: string }): boolean =>
     kind === "caveat" ? metrics.every((metric) => optional.includes(metric)) : background.has(key);
-  const rest = `The JSON result lists ${countOf(omitted, "more warning")}.`;
+  const omittedText = `The JSON result lists ${countOf(omitted, "more warning")}.`;
+
   return [
     ...(plan.settingsRemarks ?? []).map(({ text }) => ({ text, isRoutine: false })),
     ...phaseWarnings(cells).map((text) => ({ text, isRoutine: false })),
@@ -122,14 +135,15 @@ export function sweepNotes(plan: SweepPlan, cells: readonly SweptCell[], mostRem
       text: `${name} has no value in any run. ${metricInfo(name)?.ifUnmeasured ?? ""}`.trim(),
       isRoutine: false,
     })),
-    ...[...remarks.slice(0, mostRemarks), ...ofFigures].map((note) => ({
+    ...[...remarks.slice(0, mostRemarks), ...figureNotes].map((note) => ({
       text: noteText(note, note.key, cells, labelOf),
       isRoutine: isRoutine(note),
     })),
-    ...(omitted > 0 ? [{ text: rest, isRoutine: remarks.slice(mostRemarks).every(isRoutine) }] : []),
+    ...(omitted > 0 ? [{ text: omittedText, isRoutine: remarks.slice(mostRemarks).every(isRoutine) }] : []),
   ];
 }
 
+/** Names the cells whose runs had the same digests with every seed. */
 function identicalNotes(cells: readonly SweptCell[], labelOf: (cell: SweptCell) => string): string[] {
   const recorded = cells.filter(
     ({ runs, samples }) => runs > 0 && samples.outcomes.every(({ digest }) => digest !== ""),
@@ -137,6 +151,7 @@ function identicalNotes(cells: readonly SweptCell[], labelOf: (cell: SweptCell) 
   const byRuns = groupBy(recorded, ({ samples }) => samples.outcomes.map(({ digest }) => digest).join());
   const [first, ...others] = [...byRuns.values()].filter(({ length }) => length > 1);
   if (first === undefined) return [];
+
   const labels = first.slice(0, 3).map((cell) => `\`${labelOf(cell)}\``);
   const named = listOf(first.length > 3 ? [...labels, countOf(first.length - 3, "other cell")] : labels);
   const more = others.length === 0 ? "" : ` So did the cells of ${countOf(others.length, "other group")}.`;
@@ -151,10 +166,12 @@ function noteText(
 ): string {
   const affected = cells.filter(({ samples }) => samples.notes.has(key));
   const total = affected.reduce((sum, cell) => sum + cell.runs, 0);
-  const [first, isOne] = [`\`${labelOf(affected[0]!)}\``, affected.length === 1];
+  const first = `\`${labelOf(affected[0]!)}\``;
+  const isOne = affected.length === 1;
   const where = affected.length === cells.length ? "" : ` of ${isOne ? first : countOf(affected.length, "cell")}`;
   const share = `${formatCount(runs)} of ${countOf(total, "run")}${where}`;
   const example = `${text} (seed ${seed}${isOne ? "" : ` of ${first}`})`;
+
   switch (kind) {
     case "aborted":
       return `The figures leave out ${share}, which did not reach the end.`;

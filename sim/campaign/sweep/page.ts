@@ -1,4 +1,7 @@
-/** The data from which the page of a sweep is rendered. */
+/**
+ * Builds the data from which the HTML page of a sweep is rendered. For each cell and metric it has the summary, the
+ * distribution over the runs, and the command that repeats the worst run.
+ */
 import { comparedWith, comparisonsOf } from "./difference.ts";
 import { besidePublished, type Beside, type PublishedTable } from "./published.ts";
 import { compareWith, curveOf, type Comparison, type Reference } from "./reference.ts";
@@ -55,6 +58,11 @@ export function pageData(planned: PlannedSweep, report: SweepReport, call: Sweep
   const { runs, events, failures, outcomes } = campaign;
   const mutant = scenario.mutant === undefined ? "" : ` with the mutant ${scenario.mutant}`;
   const overTime = overTimeFigure(planned, cells);
+  const passed =
+    outcomes.pass === runs && runs > 1
+      ? `all ${formatCount(runs)} runs`
+      : `${formatCount(outcomes.pass)} of ${countOf(runs, "run")}`;
+
   const page: SweepPage = {
     title: scenario.name,
     description: scenario.description.replace(/\s+/g, " ").trim(),
@@ -64,14 +72,12 @@ export function pageData(planned: PlannedSweep, report: SweepReport, call: Sweep
       `${countOf(runs, "run")}, ${countOf(events, "event")}`,
     ],
     verdict: sweepVerdict(report),
-    outcomes:
-      outcomes.pass === runs && runs > 1
-        ? `all ${formatCount(runs)} runs passed${sweepReservation(report)}`
-        : `${formatCount(outcomes.pass)} of ${countOf(runs, "run")} passed${sweepReservation(report)}`,
-    failures: failures.map(
-      ({ name, message, runs: times, job }) =>
-        `${name}: ${message} (${formatCount(times)} of ${countOf(runs, "run")}, first with seed ${[job.seed, ...Object.values(cells[job.index % cells.length]?.settings ?? {})].join(", ")})`,
-    ),
+    outcomes: `${passed} passed${sweepReservation(report)}`,
+    failures: failures.map(({ name, message, runs: times, job }) => {
+      const settings = Object.values(cells[job.index % cells.length]?.settings ?? {});
+      const firstRun = [job.seed, ...settings].join(", ");
+      return `${name}: ${message} (${formatCount(times)} of ${countOf(runs, "run")}, first with seed ${firstRun})`;
+    }),
     notes: noteTexts(sweep, cells, Infinity),
     axes: experiment.axes.map(axisData),
     cells: cells.map((cell, at) => ({
@@ -84,16 +90,17 @@ export function pageData(planned: PlannedSweep, report: SweepReport, call: Sweep
     plots: plotsFor(experiment, measured, { runs: sweep.repeat, hasFigure: overTime !== undefined }),
     reference: reference && referenceData(reference, compareWith(reference, cells), cells),
     published: published && publishedData(published, besidePublished(published, cells), cells),
-    command: `${call.program} sweep ${shellQuoted(call.scenario)} --runs ${sweep.repeat} --seed ${sweep.firstSeed}${givenText(call)}`,
+    command: `${call.program} sweep ${shellQuoted(call.scenario)} --runs ${sweep.repeat} --seed ${sweep.firstSeed}${callFlags(call)}`,
     program: VERSION,
   };
-  const whole = withDesign(page, planned, report);
+
+  const fullPage = withDesign(page, planned, report);
   // The page of a design search has no verdict line.
   const untested = notTestedText([
     ...(report.ranking ? sweepReservations(report) : []),
     ...sweepGaps(report, protocol),
   ]);
-  return untested === undefined ? whole : { ...whole, notes: [...(whole.notes ?? []), untested] };
+  return untested === undefined ? fullPage : { ...fullPage, notes: [...(fullPage.notes ?? []), untested] };
 }
 
 export function replayData({ plan, sweep }: PlannedSweep): ReplayData {
@@ -126,7 +133,7 @@ function cellData(cell: SweptCell, planned: PlannedSweep, measured: readonly str
   return { at, runs: cell.runs, passed: cell.kinds.pass, figures: Object.fromEntries(figures) };
 }
 
-/** Repeats one run of a cell. */
+/** The command that repeats one run of a cell. */
 export function runCommand(
   call: SweepCall,
   axes: readonly Axis[],
@@ -135,9 +142,9 @@ export function runCommand(
   more: readonly Override[] = [],
 ): string {
   const flags = (overrides: readonly Override[]): string =>
-    overrides.map(({ path, value }) => ` --set ${shellQuoted(`${path}=${plain(value)}`)}`).join("");
+    overrides.map(({ path, value }) => ` --set ${shellQuoted(`${path}=${withoutNeedlessQuotes(value)}`)}`).join("");
   const settings = flags([...settingsOf(axes, cell).filter(({ value }) => value !== ""), ...(cell.lengths ?? [])]);
-  return `${call.program} run ${shellQuoted(call.scenario)} --seed ${seed}${settings}${givenText(call)}${flags(more)}`;
+  return `${call.program} run ${shellQuoted(call.scenario)} --seed ${seed}${settings}${callFlags(call)}${flags(more)}`;
 }
 
 function figuresOf(
@@ -148,6 +155,7 @@ function figuresOf(
 ): Figures | null {
   const summary = cell.metrics[metric];
   if (summary == null) return null;
+
   const { values, bounded } = cell.samples.column(resultName(metric));
   const value = extremeOf(metric) === "least" ? summary.min : summary.max;
   const seed = cell.samples.outcomes[values.indexOf(value)]?.seed ?? sweep.firstSeed;
@@ -157,12 +165,14 @@ function figuresOf(
     ci95: summary[`${name}Ci95`],
     isLowerBound: isLowerBound(summary, name),
   }));
-  const differences = comparisonsOf(sweep.cells, summary).map((one) => one ?? null);
+  const differences = comparisonsOf(sweep.cells, summary).map((difference) => difference ?? null);
+
   const ranked = cell.samples.outcomes
     .map(({ seed }, run) => ({ seed, value: values[run]!, isExact: !bounded.has(run) }))
     .filter((run) => !Number.isNaN(run.value))
     .sort((a, b) => a.value - b.value);
-  const [inOrder, medianSeed] = [ranked.filter(({ isExact }) => isExact), ranked[(ranked.length - 1) >> 1]?.seed];
+  const inOrder = ranked.filter(({ isExact }) => isExact);
+  const medianSeed = ranked[(ranked.length - 1) >> 1]?.seed;
   const command = runCommand(call, experiment.axes, cell, seed);
   return {
     measured,
@@ -179,12 +189,13 @@ function figuresOf(
   };
 }
 
-const levelSummary = (metric: string): string =>
-  isLevel(metric)
-    ? `The share of runs that did not violate this level.${levels[metric] === undefined ? "" : ` ${levels[metric]}`}`
-    : "";
+function levelSummary(metric: string): string {
+  if (!isLevel(metric)) return "";
+  const description = levels[metric] === undefined ? "" : ` ${levels[metric]}`;
+  return `The share of runs that did not violate this level.${description}`;
+}
 
-/** A cell as the command line says it: one that is listed goes by its name. */
+/** A cell's settings as `--set` overrides. A cell that the experiment lists is selected by its name. */
 function settingsOf(axes: readonly Axis[], { settings }: SweptCell): Override[] {
   return axes.map(({ path, values }) =>
     path === CELL
@@ -198,11 +209,12 @@ const extremeOf = (metric: string): Extreme => (isWelcome(metric) ? "least" : "g
 /** More steps than a screen has columns cannot be seen. */
 const MOST_STEPS = 1000;
 
-/** Evenly over the ranks, the last included. */
+/** The steps of a cumulative distribution, sampled evenly over the ranks and including the last. */
 function stepsOf(inOrder: readonly { readonly value: number; readonly seed: number }[], total: number): Steps {
   const count = Math.min(MOST_STEPS, inOrder.length);
   const ranks = Array.from({ length: count }, (_, at) => Math.ceil(((at + 1) / count) * inOrder.length));
-  const [runs, shares] = [ranks.map((rank) => inOrder[rank - 1]!), ranks.map((rank) => rank / total)];
+  const runs = ranks.map((rank) => inOrder[rank - 1]!);
+  const shares = ranks.map((rank) => rank / total);
   return { values: runs.map(({ value }) => value), shares, seeds: runs.map(({ seed }) => seed) };
 }
 
@@ -214,7 +226,7 @@ function referenceData(
   const { title, source, notes, metric } = reference;
   const shown = comparisons.flatMap(({ settings, distance, criticalDistance, quantiles, trials }) => {
     const curve = curveOf(reference, settings);
-    const cell = cells.findIndex((one) => one.settings === settings);
+    const cell = cells.findIndex((candidate) => candidate.settings === settings);
     if (curve === undefined || cell < 0) return [];
     return [
       {
@@ -233,15 +245,15 @@ function referenceData(
 
 function publishedData(
   { title, source, notes, metrics }: PublishedTable,
-  besides: readonly Beside[],
+  comparisons: readonly Beside[],
   cells: readonly SweptCell[],
 ): PublishedData {
   const tables = metrics.map((metric) => ({
     metric,
-    rows: besides
-      .filter((one) => one.metric === metric)
+    rows: comparisons
+      .filter((comparison) => comparison.metric === metric)
       .map(({ settings, published, mean, ci95 }) => ({
-        cell: cells.findIndex((one) => one.settings === settings),
+        cell: cells.findIndex((cell) => cell.settings === settings),
         published,
         mean,
         ci95,
@@ -250,12 +262,15 @@ function publishedData(
   return { title, source, notes, tables: tables.filter(({ rows }) => rows.length > 0) };
 }
 
-/** What was given besides, as it would be typed. */
-function givenText({ mutant, set = [] }: SweepCall): string {
+/** The `--mutant` and `--set` flags of the user's command. */
+function callFlags({ mutant, set = [] }: SweepCall): string {
   const settings = set.map((text) => ` --set ${shellQuoted(text)}`).join("");
   return `${mutant === undefined ? "" : ` --mutant ${shellQuoted(mutant)}`}${settings}`;
 }
 
-/** A JSON text as YAML has it without quotes, where it needs none. */
-const plain = (value: string): string =>
-  /^"[\w.%/()\s-]*"$/.test(value) && !/^"[-\d.]*"$|^"(true|false|null)"$/.test(value) ? value.slice(1, -1) : value;
+/** Removes the quotes of a JSON string, if YAML would still read it as that string. */
+function withoutNeedlessQuotes(value: string): string {
+  const isSimpleString = /^"[\w.%/()\s-]*"$/.test(value);
+  const looksLikeOtherType = /^"[-\d.]*"$|^"(true|false|null)"$/.test(value);
+  return isSimpleString && !looksLikeOtherType ? value.slice(1, -1) : value;
+}

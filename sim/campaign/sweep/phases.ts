@@ -1,6 +1,9 @@
 /**
- * Seeds do not vary where a fixed fault falls in the period of a timer that starts at boot. Control runs shift the
- * faults through one period, and show whether a figure depends on that.
+ * Detects figures that depend on the phase of a periodic timer.
+ *
+ * If a heartbeat starts at boot and fires every 5 s, a crash at 12 s comes 2 s after a heartbeat with every seed. Such
+ * a timer is "locked" to the fault, and more seeds do not average its effect out. Control runs shift the faults
+ * through one period, and show whether a figure depends on that.
  */
 import { formatMeasured } from "../../metrics/index.ts";
 import type { TimerPhase } from "../../result/sweep-facts.ts";
@@ -44,12 +47,13 @@ export function isSamePhase({ name, periodNs, elapsedNs }: TimerPhase, other: Ti
 function shiftOf({ samples }: SweptCell, { faultTimesNs = [], measuredNs: [from, until] }: CellSetup) {
   const times = faultTimesNs.flatMap((time) => time || []);
   if (times.length === 0 || samples.runs < LEAST_RUNS) return undefined;
+
   const atNs = Math.min(...times);
-  const laterNs = until - Math.max(...times, ...(samples.faults ?? []).map(({ untilNs }) => untilNs ?? 0));
+  const roomAfterNs = until - Math.max(...times, ...(samples.faults ?? []).map(({ untilNs }) => untilNs ?? 0));
   const [timer] = samples.lockedTimers
-    .filter(({ periodNs }) => periodNs < Math.max(laterNs, atNs - from))
+    .filter(({ periodNs }) => periodNs < Math.max(roomAfterNs, atNs - from))
     .sort((a, b) => b.periodNs - a.periodNs);
-  return timer && { timer, atNs, byNs: timer.periodNs < laterNs ? timer.periodNs : -timer.periodNs };
+  return timer && { timer, atNs, byNs: timer.periodNs < roomAfterNs ? timer.periodNs : -timer.periodNs };
 }
 
 /** The position of the control that is furthest beyond the noise, if any is. */
@@ -57,14 +61,16 @@ function outlierIn(values: readonly number[], { mean, sd, measured }: Summary): 
   if (sd === null || measured < LEAST_RUNS) return undefined;
   const noise = NOISE_FACTOR * studentQuantile(measured - 1) * sd;
   const excesses = values.map((value, at) => {
+    // The point of the range between the mean and the last control that is nearest to the value.
     const nearest = [mean, values.at(-1)!, value].sort((a, b) => a - b)[1]!;
     return SHIFTS[at] === 1 ? 0 : Math.abs(value - nearest) - Math.max(noise, TOLERANCE * Math.max(value, mean));
   });
   return Math.max(...excesses) > 0 ? excesses.indexOf(Math.max(...excesses)) : undefined;
 }
 
-async function effectIn(cell: SweptCell, at: number, plan: SweepPlan, workers: Workers): Promise<PhaseEffect> {
-  const setup = plan.setups![at]!;
+/** Runs the controls of one cell, and returns the figures that they moved. */
+async function effectIn(cell: SweptCell, cellIndex: number, plan: SweepPlan, workers: Workers): Promise<PhaseEffect> {
+  const setup = plan.setups![cellIndex]!;
   const { timer, atNs, byNs } = shiftOf(cell, setup)!;
   const offsets = SHIFTS.map((share) => Math.round(share * byNs));
   const controls = await Promise.all(
@@ -72,10 +78,11 @@ async function effectIn(cell: SweptCell, at: number, plan: SweepPlan, workers: W
       const shifted = setup.faultTimesNs!.flatMap((time, item) =>
         time ? { path: `faults.${item}.at`, value: formatDuration(time + offset) } : [],
       );
-      const index = (plan.repeat + nth) * plan.cells.length + at;
-      return workers.run({ index, seed: plan.firstSeed, overrides: [...plan.cells[at]!.overrides, ...shifted] });
+      const index = (plan.repeat + nth) * plan.cells.length + cellIndex;
+      return workers.run({ index, seed: plan.firstSeed, overrides: [...plan.cells[cellIndex]!.overrides, ...shifted] });
     }),
   );
+
   const moved = Object.entries(cell.metrics).flatMap(([metric, summary]) => {
     const values = controls.map((control) => control?.metrics[resultName(metric)] ?? NaN);
     const nth = summary && !values.includes(NaN) ? outlierIn(values, summary) : undefined;
@@ -84,49 +91,57 @@ async function effectIn(cell: SweptCell, at: number, plan: SweepPlan, workers: W
   return { timer, atNs, moved };
 }
 
-function withoutClaims(summary: Summary): Summary {
-  const unknown = (one?: Difference): Difference | undefined => one && { ...one, bound: "unknown", ci95: null };
+function withUnknownDifferences(summary: Summary): Summary {
+  const asUnknown = (difference?: Difference): Difference | undefined =>
+    difference && { ...difference, bound: "unknown", ci95: null };
   const { difference, differences } = summary;
   return {
     ...summary,
-    ...(difference && { difference: unknown(difference) }),
+    ...(difference && { difference: asUnknown(difference) }),
     ...(differences && {
-      differences: Object.fromEntries(Object.entries(differences).map(([path, one]) => [path, unknown(one)])),
+      differences: Object.fromEntries(
+        Object.entries(differences).map(([path, difference]) => [path, asUnknown(difference)]),
+      ),
     }),
   };
 }
 
-/** The same figures. For one that depends on the phase in some cell, the differences between cells are unknown. */
+/** The cells with the same figures. If a figure depends on the phase in any cell, its differences become unknown. */
 export async function withPhaseControls(cells: SweptCell[], plan: SweepPlan, workers: Workers): Promise<SweptCell[]> {
   const locked = cells.filter((cell, at) => plan.setups && shiftOf(cell, plan.setups[at]!));
   const effects = new Map<SweptCell, PhaseEffect>();
-  for (const cell of new Set([...locked.slice(0, MOST_CELLS - 1), ...locked.slice(-1)]))
+  for (const cell of new Set([...locked.slice(0, MOST_CELLS - 1), ...locked.slice(-1)])) {
     effects.set(cell, await effectIn(cell, cells.indexOf(cell), plan, workers));
+  }
+
   const moved = new Set([...effects.values()].flatMap((effect) => effect.moved.map(({ metric }) => metric)));
   if (moved.size === 0) return cells;
   return cells.map((cell) => {
-    const metrics = Object.entries(cell.metrics).map(([name, one]) => [
+    const metrics = Object.entries(cell.metrics).map(([name, summary]) => [
       name,
-      one && moved.has(name) ? withoutClaims(one) : one,
+      summary && moved.has(name) ? withUnknownDifferences(summary) : summary,
     ]);
     return { ...cell, metrics: Object.fromEntries(metrics), phaseEffect: effects.get(cell) };
   });
 }
 
+/** The warning about the first figure that depends on the phase, with the change to the scenario that avoids it. */
 export function phaseWarnings(cells: readonly SweptCell[]): string[] {
   const effects = cells.flatMap(({ phaseEffect }) => phaseEffect ?? []);
   const { phaseEffect: first, settings = {} } = cells.find(({ phaseEffect }) => phaseEffect?.moved.length) ?? {};
   if (first === undefined) return [];
+
   const { metric, from, to, atNs } = first.moved[0]!;
-  const all = new Set(effects.flatMap(({ moved }) => moved.map((one) => one.metric)));
+  const affectedMetrics = new Set(effects.flatMap(({ moved }) => moved.map((figure) => figure.metric)));
   const longestNs = Math.max(...effects.map(({ timer }) => timer.periodNs));
   // Several periods of the slowest timer cover those of the others about evenly.
   const spanNs = effects.every(({ timer }) => longestNs % timer.periodNs === 0) ? longestNs : 5 * longestNs;
   const where = cells.length > 1 ? ` of \`${Object.values(settings).join(", ")}\`` : "";
+
   return [
     `With every seed, the fault at ${formatDuration(first.atNs)} meets the same phase of slow timers, such as ` +
       `\`${first.timer.name}\` (every ${formatDuration(first.timer.periodNs)}). At ${formatDuration(atNs)}, ${metric}${where} ` +
-      `is ${formatMeasured(metric, to)} and not ${formatMeasured(metric, from)}, so do not compare ${[...all].join(", ")}. ` +
+      `is ${formatMeasured(metric, to)} and not ${formatMeasured(metric, from)}, so do not compare ${[...affectedMetrics].join(", ")}. ` +
       `Write \`at: ${formatDuration(first.atNs)}..${formatDuration(first.atNs + spanNs)}\`, and add ${formatDuration(spanNs)} ` +
       "to any later fault, `workload.until` and `duration` that you state.",
   ];

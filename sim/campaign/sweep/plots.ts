@@ -35,24 +35,33 @@ const LEAST_RUNS_OF_CDF = 20;
 const MOST_CURVES = 5;
 const METRICS_OF_FIGURE = ["availability", "latency.p50", "latency.p99", "staleness.share"];
 
+/** The default plots of one metric. If the load varies, a latency is also plotted against throughput. */
 function usualPlots(metric: string, axes: readonly Axis[], { runs, hasFigure }: SweepTraits): Plot[] {
   const by = axes.map(({ path }) => path);
   const plot: Plot = { kind: usualKind(axes), metric, by, x: "linear", y: "linear" };
+  // With two settings, the one with more values comes first.
   if (plot.kind === "line" && axes.length === 2 && axes[1]!.values.length > axes[0]!.values.length) by.reverse();
 
   const load = axes.find(isLoad);
-  const hasKnee = load !== undefined && metricInfo(metric)?.kind === "latency";
-  const knee: Plot[] = hasKnee ? [{ ...plot, kind: "line", by: [load.path], against: THROUGHPUT, y: "log" }] : [];
-  if (plot.kind !== "cdf") return [...knee, plot];
+  const isLatencyUnderLoad = load !== undefined && metricInfo(metric)?.kind === "latency";
+  const latencyByThroughput: Plot[] = isLatencyUnderLoad
+    ? [{ ...plot, kind: "line", by: [load.path], against: THROUGHPUT, y: "log" }]
+    : [];
+  if (plot.kind !== "cdf") return [...latencyByThroughput, plot];
 
   // The cells have names, so there is no curve through them, and the table has their means.
   const isInFigure = hasFigure && METRICS_OF_FIGURE.includes(splitSlice(metric).metric);
   const hasDistribution = runs >= LEAST_RUNS_OF_CDF && !isLevel(metric);
-  return hasDistribution && !isInFigure ? [...knee, plot] : knee;
+  return hasDistribution && !isInFigure ? [...latencyByThroughput, plot] : latencyByThroughput;
 }
 
 function usualKind(axes: readonly Axis[]): Plot["kind"] {
-  if (axes.length > 1)
-    return axes.length === 2 && axes.every(({ values }) => values.length > MOST_CURVES) ? "heat" : "line";
-  return numbersOf(axes[0]?.values.map(({ label }) => label) ?? []).numbers === undefined ? "cdf" : "line";
+  if (axes.length > 1) {
+    const isDenseGrid = axes.length === 2 && axes.every(({ values }) => values.length > MOST_CURVES);
+    return isDenseGrid ? "heat" : "line";
+  }
+
+  const labels = axes[0]?.values.map(({ label }) => label) ?? [];
+  const isNumeric = numbersOf(labels).numbers !== undefined;
+  return isNumeric ? "line" : "cdf";
 }

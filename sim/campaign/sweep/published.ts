@@ -1,6 +1,7 @@
 /**
- * Published tables that have one figure for each cell, of one metric or several: a latency at a percentile, a share. Lines `# name: value` say
- * what they are; the first columns are settings, by the paths that the experiment varies, and the others metrics, whose figures have units.
+ * Reads a CSV table of published figures, to show beside a sweep's. Comments such as `# title: …`, `# source: …` and
+ * `# note: …` describe the table. A column whose heading is a metric's name has figures, with their units. Any other
+ * column is a setting, headed by the path that the experiment varies. Each row is compared with the matching cells.
  */
 import { metricInfo } from "../../metrics/index.ts";
 import { readCsv, type Cell } from "../../scenario/values/csv.ts";
@@ -36,50 +37,54 @@ export interface Beside {
 /** Whether a file of published figures is a table. Other files name their metric in a `# metric:` comment. */
 export const isPublishedTable = (text: string): boolean => !/^\s*"?#\s*metric\s*:/im.test(text);
 
-/** Throws an InputError with what is wrong. */
+/** Throws an InputError if the table is invalid. */
 export function readPublished(name: string, file: string, text: string): PublishedTable {
   const source = new Source(file, text);
-  const fail = (at: Cell, message: string): never => {
-    throw new InputError([source.diagnostic(at.at, at.at + at.text.length, message)]);
+  const fail = (cell: Cell, message: string): never => {
+    throw new InputError([source.diagnostic(cell.at, cell.at + cell.text.length, message)]);
   };
   const { rows, comments } = readCsv(text);
-  const facts = (key: string): string[] =>
+  const commentValues = (key: string): string[] =>
     comments.flatMap((comment) => new RegExp(`^${key}:\\s*(.*)$`, "is").exec(comment.text)?.[1] ?? []);
+
   const [heading, ...body] = rows;
   const names = heading?.cells ?? [];
   const isMetric = names.map((cell) => metricInfo(cell.text) !== undefined);
-  if (heading === undefined || !isMetric.includes(true))
+  if (heading === undefined || !isMetric.includes(true)) {
     fail(
       names[0] ?? { text: "", at: 0 },
       "the reference table names no metric: use metric names as column headings, or add a line such as `# metric: election.time`",
     );
+  }
+
   return {
     name,
-    title: facts("title")[0] ?? name,
-    source: facts("source")[0] ?? "",
-    notes: facts("note"),
+    title: commentValues("title")[0] ?? name,
+    source: commentValues("source")[0] ?? "",
+    notes: commentValues("note"),
     metrics: names.filter((_, at) => isMetric[at]).map((cell) => cell.text),
     rows: body.map(({ cells }) => {
-      const own = cells
+      const filled = cells
         .slice(0, names.length)
-        .map((cell, at) => ({ cell, name: names[at]!.text, isFigure: isMetric[at]! }))
+        .map((cell, at) => ({ cell, column: names[at]!.text, isFigure: isMetric[at]! }))
         .filter(({ cell }) => cell.text !== "");
-      return {
-        settings: Object.fromEntries(own.filter(({ isFigure }) => !isFigure).map((one) => [one.name, one.cell.text])),
-        figures: Object.fromEntries(
-          own.filter(({ isFigure }) => isFigure).map((one) => [one.name, figureIn(one.cell, one.name, fail)]),
-        ),
-      };
+      const settings = filled.filter(({ isFigure }) => !isFigure).map(({ column, cell }) => [column, cell.text]);
+      const figures = filled
+        .filter(({ isFigure }) => isFigure)
+        .map(({ column, cell }) => [column, figureIn(cell, column, fail)]);
+      return { settings: Object.fromEntries(settings), figures: Object.fromEntries(figures) };
     }),
   };
 }
 
-function figureIn(cell: Cell, metric: string, fail: (at: Cell, message: string) => never): number {
-  const [, digits, percent] = /^(\d+\.?\d*)\s*(%?)$/.exec(cell.text) ?? [];
-  if (unitOf(metric) !== "duration")
-    return digits === undefined
-      ? fail(cell, `expected a number, found \`${cell.text}\``)
-      : Number(digits) / (percent === "%" ? 100 : 1);
+/** Parses a figure: a duration in nanoseconds, or a number, which may be a percentage. */
+function figureIn(cell: Cell, metric: string, fail: (cell: Cell, message: string) => never): number {
+  if (unitOf(metric) !== "duration") {
+    const [, digits, percent] = /^(\d+\.?\d*)\s*(%?)$/.exec(cell.text) ?? [];
+    if (digits === undefined) return fail(cell, `expected a number, found \`${cell.text}\``);
+    return Number(digits) / (percent === "%" ? 100 : 1);
+  }
+
   try {
     return parseDuration(cell.text);
   } catch (error) {
@@ -88,26 +93,19 @@ function figureIn(cell: Cell, metric: string, fail: (at: Cell, message: string) 
   }
 }
 
-/** Every figure that was published of one of these cells, by metric. */
+/** Pairs each cell's figure with the published one, where both exist. Ordered by metric. */
 export function besidePublished(table: PublishedTable, cells: readonly SweptCell[]): Beside[] {
   return table.metrics.flatMap((metric) =>
     cells.flatMap(({ settings, metrics }): Beside[] => {
-      const row = table.rows.find((one) =>
-        Object.entries(one.settings).every(([path, value]) => settings[path] === value),
+      const row = table.rows.find((candidate) =>
+        Object.entries(candidate.settings).every(([path, value]) => settings[path] === value),
       );
-      const [published, summary] = [row?.figures[metric], metrics[metric]];
-      return published === undefined || summary == null
-        ? []
-        : [
-            {
-              settings,
-              metric,
-              published,
-              mean: summary.mean,
-              ci95: summary.ci95,
-              ...(summary.lowerBounds && { isLowerBound: true }),
-            },
-          ];
+      const published = row?.figures[metric];
+      const summary = metrics[metric];
+      if (published === undefined || summary == null) return [];
+
+      const { mean, ci95, lowerBounds } = summary;
+      return [{ settings, metric, published, mean, ci95, ...(lowerBounds && { isLowerBound: true }) }];
     }),
   );
 }

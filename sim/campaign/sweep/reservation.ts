@@ -14,7 +14,7 @@ function passedCells(report: SweepReport): readonly SweptCell[] {
 }
 
 const counted = (texts: readonly string[]): [text: string, count: number][] =>
-  [...new Set(texts)].map((text) => [text, texts.filter((one) => one === text).length]);
+  [...new Set(texts)].map((text) => [text, texts.filter((other) => other === text).length]);
 
 export function sweepReservations(report: SweepReport): string[] {
   const cells = passedCells(report);
@@ -41,11 +41,12 @@ export function sweepReservation(report: SweepReport): string {
 /** The lesser gaps, with the runs of all cells that have them. `protocol` is a name or a module's path. */
 export function sweepGaps(report: SweepReport, protocol: string): string[] {
   const gaps = new Map<string, CountedGap>();
-  for (const { samples } of passedCells(report))
+  for (const { samples } of passedCells(report)) {
     for (const gap of lesserGaps(samples.gaps.report(), !/[./]/.test(protocol))) {
       const key = `${checkLabel(gap)} ${gap.reason}`;
       const { runs = 0, withinMs = 0 } = gaps.get(key) ?? {};
       gaps.set(key, { ...gap, runs: runs + gap.runs, withinMs: Math.max(withinMs, gap.withinMs ?? 0) });
     }
+  }
   return gapTexts([...gaps.values()]);
 }

@@ -1,4 +1,7 @@
-/** Says what a sweep simulated. A fact that differs between cells is given for each of its values. */
+/**
+ * Describes what a sweep simulated, in rows such as "nodes: 3 nodes (1 in eu, 2 in us)". A fact that differs between
+ * cells has one line for each of its values.
+ */
 import { describeFault } from "../../explain/fault.ts";
 import { countOf, formatDuration, listOf } from "../../explain/index.ts";
 import type { BegunFault } from "../../result/sweep-facts.ts";
@@ -10,13 +13,14 @@ const MOST_LABELS = 3;
 
 function nodesText({ nodes }: CellSetup): string {
   const roles = [...new Set(nodes.map(({ role }) => role))];
-  const each = roles.map((role) => {
-    const own = nodes.filter((one) => one.role === role);
-    const total = own.reduce((sum, { count }) => sum + count, 0);
-    const places = own.filter(({ zone }) => zone !== "").map(({ zone, count }) => `${count} in ${zone}`);
-    return `${countOf(total, role === "" ? "node" : `${role} node`)}${places.length > 0 ? ` (${places.join(", ")})` : ""}`;
+  const roleTexts = roles.map((role) => {
+    const groups = nodes.filter((group) => group.role === role);
+    const total = groups.reduce((sum, { count }) => sum + count, 0);
+    const places = groups.filter(({ zone }) => zone !== "").map(({ zone, count }) => `${count} in ${zone}`);
+    const noun = role === "" ? "node" : `${role} node`;
+    return `${countOf(total, noun)}${places.length > 0 ? ` (${places.join(", ")})` : ""}`;
   });
-  return listOf(each);
+  return listOf(roleTexts);
 }
 
 function distancesText({ roundTripNs, zones }: CellSetup): string {
@@ -39,7 +43,9 @@ function routingText({ clientZones, target }: CellSetup): string {
 
 function clientsText({ clients, clientZones, zones, timeoutNs }: CellSetup): string {
   if (clients === 0) return "no clients";
-  const where = clientZones.length > 0 ? ` in ${listOf(clientZones)}` : zones > 1 ? " in no zone" : "";
+  let where = "";
+  if (clientZones.length > 0) where = ` in ${listOf(clientZones)}`;
+  else if (zones > 1) where = " in no zone";
   return `${countOf(clients, "client")}${where}, with a deadline of ${formatDuration(timeoutNs)} for each operation`;
 }
 
@@ -61,8 +67,9 @@ function faultsText(faults: readonly BegunFault[] | undefined): string {
   if (faults === undefined || faults.length === 0) return "none";
   return faults
     .map(({ kind, data, nodes, fromNs, untilNs }) => {
-      const lasts =
-        untilNs === fromNs ? "" : untilNs === null ? " until the end" : ` for ${formatDuration(untilNs - fromNs)}`;
+      let lasts = "";
+      if (untilNs === null) lasts = " until the end";
+      else if (untilNs !== fromNs) lasts = ` for ${formatDuration(untilNs - fromNs)}`;
       return `at ${formatDuration(fromNs)}${lasts}: ${describeFault(kind, data, nodes)}`;
     })
     .join("; then ");
@@ -73,8 +80,9 @@ function variants(texts: readonly string[], labels: readonly string[]): string[]
   const distinct = [...new Set(texts)];
   if (distinct.length === 1) return distinct;
   const lines = distinct.slice(0, MOST_VARIANTS).map((text) => {
-    const own = labels.filter((_, at) => texts[at] === text);
-    return `${text} (${own.length > MOST_LABELS ? countOf(own.length, "cell") : own.map((one) => `\`${one}\``).join(", ")})`;
+    const matching = labels.filter((_, at) => texts[at] === text);
+    if (matching.length > MOST_LABELS) return `${text} (${countOf(matching.length, "cell")})`;
+    return `${text} (${matching.map((label) => `\`${label}\``).join(", ")})`;
   });
   const more = distinct.length - MOST_VARIANTS;
   return more > 0 ? [...lines, `and ${countOf(more, "other variant")}`] : lines;
@@ -99,19 +107,20 @@ export function setupRows({ setups, firstSeed }: SweepPlan, cells: readonly Swep
   ];
 }
 
-/** What probably differs from what the user meant to compare. */
+/** Notes on settings that are probably not what the user meant to compare. */
 export function setupNotes({ setups = [] }: SweepPlan): string[] {
   const lengths = setups.flatMap(({ hasDefaultDuration, durationNs }) => (hasDefaultDuration ? durationNs : []));
-  const [shortest, longest] = [Math.min(...lengths), Math.max(...lengths)];
-  const flat = setups.find(({ lacksDistances }) => lacksDistances);
-  const [one, other] = new Set(flat?.nodes.map(({ zone }) => zone));
+  const shortest = Math.min(...lengths);
+  const longest = Math.max(...lengths);
+  const withoutDistances = setups.find(({ lacksDistances }) => lacksDistances);
+  const [firstZone, secondZone] = new Set(withoutDistances?.nodes.map(({ zone }) => zone));
   return [
     shortest < longest &&
       `The cells differ in duration, from ${formatDuration(shortest)} to ${formatDuration(longest)}, so their ` +
         "availability and counts are not comparable. Set `duration`, or write `version: 2`.",
-    flat !== undefined &&
-      `The zones have no distances, so a round trip between them takes ${formatDuration(flat.roundTripNs[1])}, as ` +
-        `within one. Write \`network: { zones: { ${one}-${other}: 40ms } }\` with every pair, or name cloud regions ` +
+    withoutDistances !== undefined &&
+      `The zones have no distances, so a round trip between them takes ${formatDuration(withoutDistances.roundTripNs[1])}, as ` +
+        `within one. Write \`network: { zones: { ${firstZone}-${secondZone}: 40ms } }\` with every pair, or name cloud regions ` +
         "and write `network: { regions: aws }`.",
   ].filter((note) => note !== false);
 }

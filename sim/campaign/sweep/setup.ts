@@ -1,4 +1,7 @@
-/** What the cells of a sweep simulate: their nodes, distances, clients and length. */
+/**
+ * A summary of what one cell of a sweep simulates: its nodes, distances, clients and length. `setup-words.ts` turns it
+ * into text.
+ */
 import { isProgram } from "../../runtime/program.ts";
 import { median } from "../../kernel/distribution.ts";
 import { pairsAmong } from "../../scenario/regions/pairs.ts";
@@ -6,7 +9,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { linkConfig } from "../../world/network/link.ts";
 import { defaultTimesOf } from "./lengths.ts";
 
-/** The work grows with the square. */
+/** Limits the pairs whose round trips are computed, because their number grows with the square. */
 const MOST_ZONES = 30;
 
 export interface CellSetup {
@@ -15,10 +18,10 @@ export interface CellSetup {
   /** The least and the greatest median round trip between zones, or between any two nodes if there are no zones. */
   readonly roundTripNs: readonly [number, number];
   readonly zones: number;
-  /** Nothing in the scenario tells the links between zones from those within one. */
+  /** There are several zones, but the links between them are configured like those within one. */
   readonly lacksDistances: boolean;
   readonly clients: number;
-  /** Those of the clients. */
+  /** The distinct zones that have clients. */
   readonly clientZones: readonly string[];
   /** Operations per second, or what decides their times in place of a constant rate. */
   readonly pace: number | "script" | "closedLoop" | "varying";
@@ -41,36 +44,46 @@ function paceOf({ script, rate, bursts }: Scenario["world"]["workload"]): CellSe
   return typeof rate === "number" && bursts === undefined ? rate : "varying";
 }
 
+/** The configured number of keys, or the distinct keys that a script uses. */
+function keyCountOf({ script, keys }: Scenario["world"]["workload"]): number {
+  if (!script) return keys.count;
+  return new Set(script.flatMap(({ key, steps }) => steps?.map(([, stepKey]) => stepKey) ?? key)).size;
+}
+
 export function setupOf(scenario: Scenario): CellSetup {
   const { nodes, newcomers = 0, roles = [], zones, network, workload, duration } = scenario.world;
-  const founders = nodes.slice(0, nodes.length - newcomers);
+  const initialNodes = nodes.slice(0, nodes.length - newcomers);
   const counts = new Map<string, CellSetup["nodes"][number]>();
-  for (const at of founders.keys()) {
-    const place = { role: roles[at] ?? "", zone: zones[at] ?? "" };
+  for (const index of initialNodes.keys()) {
+    const place = { role: roles[index] ?? "", zone: zones[index] ?? "" };
     const key = `${place.role} ${place.zone}`;
     counts.set(key, { ...place, count: (counts.get(key)?.count ?? 0) + 1 });
   }
-  const distinct = [...new Set(zones.slice(0, founders.length))].filter(Boolean);
-  const endpoint = (at: number) => ({ name: nodes[at]!, zone: zones[at] ?? "", isClient: false });
+
+  const distinctZones = [...new Set(zones.slice(0, initialNodes.length))].filter(Boolean);
+  const endpoint = (index: number) => ({ name: nodes[index]!, zone: zones[index] ?? "", isClient: false });
   const oneWay = (from: number, to: number) =>
     median(linkConfig(network, network, endpoint(from), endpoint(to)).latency);
+  // Pairs of node indexes: one node for each zone or, without several zones, the nodes themselves.
   const pairs =
-    distinct.length > 1
-      ? pairsAmong(distinct.slice(0, MOST_ZONES)).map((pair) => pair.map((zone) => zones.indexOf(zone)))
-      : pairsAmong(founders.slice(0, MOST_ZONES)).map((pair) => pair.map((node) => nodes.indexOf(node)));
-  const trips = pairs.map(([a, b]) => oneWay(a!, b!) + oneWay(b!, a!));
-  const usual = 2 * median(network.latency);
+    distinctZones.length > 1
+      ? pairsAmong(distinctZones.slice(0, MOST_ZONES)).map((pair) => pair.map((zone) => zones.indexOf(zone)))
+      : pairsAmong(initialNodes.slice(0, MOST_ZONES)).map((pair) => pair.map((node) => nodes.indexOf(node)));
+  const roundTripsNs = pairs.map(([a, b]) => oneWay(a!, b!) + oneWay(b!, a!));
+  const defaultRoundTripNs = 2 * median(network.latency);
+
   return {
     nodes: [...counts.values()],
-    roundTripNs: trips.length === 0 ? [usual, usual] : [Math.min(...trips), Math.max(...trips)],
-    zones: distinct.length,
-    lacksDistances: distinct.length > 1 && network.zones.length + network.links.length === 0 && !network.regions,
+    roundTripNs:
+      roundTripsNs.length === 0
+        ? [defaultRoundTripNs, defaultRoundTripNs]
+        : [Math.min(...roundTripsNs), Math.max(...roundTripsNs)],
+    zones: distinctZones.length,
+    lacksDistances: distinctZones.length > 1 && network.zones.length + network.links.length === 0 && !network.regions,
     clients: workload.clients,
     clientZones: [...new Set(zones.slice(nodes.length, nodes.length + workload.clients))].filter(Boolean),
     pace: paceOf(workload),
-    keys: workload.script
-      ? new Set(workload.script.flatMap(({ key, steps }) => steps?.map(([, one]) => one) ?? key)).size
-      : workload.keys.count,
+    keys: keyCountOf(workload),
     measuredNs: [workload.from + (scenario.warmupNs ?? 0), workload.until],
     stopsAt: scenario.stop?.event,
     timeoutNs: workload.timeout,

@@ -21,7 +21,7 @@ export interface PooledEvidence {
 }
 
 const sorted = <Value>(map: ReadonlyMap<string, Value>): [string, Value][] =>
-  [...map].sort(([one], [other]) => (one < other ? -1 : 1));
+  [...map].sort(([a], [b]) => (a < b ? -1 : 1));
 
 export class EvidenceTally {
   #checked: Map<string, number> | undefined;
@@ -33,8 +33,9 @@ export class EvidenceTally {
       const counts = (this.#checked ??= new Map<string, number>());
       for (const name of new Set(checked)) counts.set(name, (counts.get(name) ?? 0) + 1);
     }
-    for (const one of ownInvariants)
-      this.#invariants.set(one.name, pooledEvidence(one, this.#invariants.get(one.name)));
+    for (const evidence of ownInvariants) {
+      this.#invariants.set(evidence.name, pooledEvidence(evidence, this.#invariants.get(evidence.name)));
+    }
     for (const { name, hasSucceeded } of actions) {
       const { runs = 0, succeeded = 0 } = this.#actions.get(name) ?? {};
       this.#actions.set(name, { name, runs: runs + 1, succeeded: succeeded + Number(hasSucceeded) });
@@ -42,13 +43,13 @@ export class EvidenceTally {
   }
 
   report(): PooledEvidence {
-    const gaps = sorted(this.#invariants).flatMap(([, one]) => invariantGaps(one));
-    const doubts = sorted(this.#invariants).flatMap(([, one]) => doubtRemarks(one));
+    const gaps = sorted(this.#invariants).flatMap(([, evidence]) => invariantGaps(evidence));
+    const doubts = sorted(this.#invariants).flatMap(([, evidence]) => doubtRemarks(evidence));
     return {
       ...(this.#checked && { checked: Object.fromEntries(sorted(this.#checked)) }),
       ...(gaps.length > 0 && { invariantGaps: gaps }),
       ...(doubts.length > 0 && { invariantDoubts: doubts }),
-      ...(this.#actions.size > 0 && { actions: sorted(this.#actions).map(([, one]) => one) }),
+      ...(this.#actions.size > 0 && { actions: sorted(this.#actions).map(([, action]) => action) }),
     };
   }
 }

@@ -1,4 +1,8 @@
-/** What the runs of a campaign left out together: checks that they dropped or relaxed, and timers beyond their faults. */
+/**
+ * Counts the gaps of a campaign's runs: the checks that they dropped or relaxed, and the timers that no fault
+ * outlasted. A gap is "total" if no run made the check. Additional runs have a separate tally for each kind. A "lesser"
+ * gap is left out of the verdict line.
+ */
 import { knownLevel } from "../../check/known-levels.ts";
 import { implies } from "../../check/lattice.ts";
 import {
@@ -42,6 +46,7 @@ export class GapTally {
   readonly #gaps = new Map<string, CheckGap & { runs: number }>();
   /** By check: the runs that made it. */
   readonly #evaluated = new Map<string, number>();
+  /** The checks that some run made without any gap. */
   readonly #onTime = new Set<string>();
   /** By check, invariant or hook: the runs that dropped it. */
   readonly #droppingRuns = new Map<string, number>();
@@ -56,33 +61,38 @@ export class GapTally {
       this.#additional.get(additional)!.add(checks);
     }
     if (checked === undefined) return;
+
     this.#runs += 1;
     for (const name of checked) {
       const effects = checkGaps.filter((gap) => gap.name === name && gap.hook === undefined).map(effectOf);
       if (!effects.includes("dropped")) this.#evaluated.set(name, (this.#evaluated.get(name) ?? 0) + 1);
       if (effects.length === 0) this.#onTime.add(name);
     }
-    for (const label of new Set(checkGaps.filter((gap) => effectOf(gap) === "dropped").map(checkLabel)))
+
+    for (const label of new Set(checkGaps.filter((gap) => effectOf(gap) === "dropped").map(checkLabel))) {
       this.#droppingRuns.set(label, (this.#droppingRuns.get(label) ?? 0) + 1);
+    }
     for (const gap of checkGaps) {
       const key = `${checkLabel(gap)} ${gap.reason} ${gap.reason === "exempt" ? gap.detail : ""}`;
       const known = this.#gaps.get(key) ?? { ...gap, runs: 0 };
       const longest = (gap.withinMs ?? 0) > (known.withinMs ?? 0) ? gap : known;
       this.#gaps.set(key, { ...longest, runs: known.runs + 1 });
     }
+
     this.#longestFaultNs = Math.max(this.#longestFaultNs, longestFaultNs);
-    for (const timer of timers)
-      if (expiryNs(timer) >= expiryNs(this.#timers.get(timerKey(timer)) ?? timer))
-        this.#timers.set(timerKey(timer), timer);
+    for (const timer of timers) {
+      const key = timerKey(timer);
+      if (expiryNs(timer) >= expiryNs(this.#timers.get(key) ?? timer)) this.#timers.set(key, timer);
+    }
   }
 
   report(): PooledGaps {
-    const own = this.#counted();
-    const gaps = [...own, ...this.#additionalGaps(own)];
+    const seedGaps = this.#counted();
+    const gaps = [...seedGaps, ...this.#additionalGaps(seedGaps)];
     const longestFaultNs = this.#longestFaultNs;
     const longerTimers = [...this.#timers.values()]
       .filter((timer) => expiryNs(timer) >= longestFaultNs)
-      .sort((one, other) => other.delayNs - one.delayNs);
+      .sort((a, b) => b.delayNs - a.delayNs);
     return {
       ...(gaps.length > 0 && { checkGaps: gaps }),
       ...(longestFaultNs > 0 && { longestFaultNs }),
@@ -91,16 +101,18 @@ export class GapTally {
   }
 
   #counted(): CountedGap[] {
-    const gaps = [...this.#gaps.values()].sort((one, other) => other.runs - one.runs);
+    const gaps = [...this.#gaps.values()].sort((a, b) => b.runs - a.runs);
     return gaps.map((gap) => ({ ...gap, isTotal: this.#isTotal(gap) }));
   }
 
-  /** Leaves out what `own`, the gaps of the seeds' own runs, already say. */
-  #additionalGaps(own: readonly CountedGap[]): CountedGap[] {
+  /** The gaps of the additional runs, without those that the seeds' usual runs have too. */
+  #additionalGaps(seedGaps: readonly CountedGap[]): CountedGap[] {
     const isKnown = (gap: CountedGap): boolean => {
-      const same = own.filter((one) => checkLabel(one) === checkLabel(gap) && effectOf(one) === effectOf(gap));
-      if (effectOf(gap) === "dropped" && gap.isTotal) return same.some((one) => one.isTotal);
-      return same.some((one) => whyText(one) === whyText(gap));
+      const same = seedGaps.filter(
+        (seedGap) => checkLabel(seedGap) === checkLabel(gap) && effectOf(seedGap) === effectOf(gap),
+      );
+      if (effectOf(gap) === "dropped" && gap.isTotal) return same.some((seedGap) => seedGap.isTotal);
+      return same.some((seedGap) => whyText(seedGap) === whyText(gap));
     };
     return [...this.#additional.keys()].sort().flatMap((additional) =>
       this.#additional
@@ -114,17 +126,22 @@ export class GapTally {
   #isTotal(gap: CheckGap): boolean {
     if (effectOf(gap) === "note") return false;
     if (effectOf(gap) === "extended") return !this.#onTime.has(gap.name);
+
     const dropping = this.#droppingRuns.get(checkLabel(gap));
     if (dropping === this.#runs) return true;
     if (gap.hook !== undefined && !gap.isInvariant) return dropping === this.#evaluated.get(gap.name);
     // Every run has every invariant, but `swarm.guarantees` may add a guarantee to only some of them.
     const { name, isInvariant } = gap;
-    const covers = (one: string): boolean =>
-      one === name || ([one, name].every((level) => knownLevel(level)) && implies(one, name));
+    // A stronger consistency level covers a weaker one.
+    const covers = (evaluated: string): boolean => {
+      if (evaluated === name) return true;
+      return [evaluated, name].every((level) => knownLevel(level)) && implies(evaluated, name);
+    };
     return !isInvariant && ![...this.#evaluated.keys()].some(covers);
   }
 }
 
+/** Whether a check was skipped because its event or hook never occurred. */
 export const isIdle = ({ reason }: CheckGap): boolean => reason === "noEvent" || reason === "noCall";
 
 /** A scenario about a bundled protocol usually studies one of its guarantees, and leaves out the others on purpose. */
@@ -150,20 +167,25 @@ export function isLesser(gap: CheckGap): boolean {
 
 /** Each check that no run made, with its main reason. */
 export function neverChecked({ checkGaps = [] }: PooledGaps): CountedGap[] {
-  const rank = (gap: CheckGap): number =>
-    isLesser(gap) ? 3 : CHOSEN.includes(gap.reason) ? 2 : Number(BY_CHANCE.includes(gap.reason));
+  // The lowest rank is the most informative reason.
+  const rank = (gap: CheckGap): number => {
+    if (isLesser(gap)) return 3;
+    if (CHOSEN.includes(gap.reason)) return 2;
+    return BY_CHANCE.includes(gap.reason) ? 1 : 0;
+  };
   return checkGaps
     .filter((gap) => gap.isTotal && effectOf(gap) === "dropped")
-    .sort((one, other) => rank(one) - rank(other))
+    .sort((a, b) => rank(a) - rank(b))
     .filter(
-      (gap, at, all) => all.findIndex(({ name, hook }) => name === gap.name && (!hook || hook === gap.hook)) === at,
+      (gap, index, sorted) =>
+        sorted.findIndex(({ name, hook }) => name === gap.name && (!hook || hook === gap.hook)) === index,
     );
 }
 
 /** One remark for the checks that share a reason. */
 export function remarksOfGaps(gaps: readonly CheckGap[]): Remark[] {
   return gaps.flatMap(({ name, reason, detail }) => {
-    const names = gaps.filter((one) => whyText(one) === whyText({ reason, detail })).map((one) => one.name);
+    const names = gaps.filter((gap) => whyText(gap) === whyText({ reason, detail })).map((gap) => gap.name);
     return names[0] === name ? remark("checks.never", names.join(), { names, reason, ...(detail && { detail }) }) : [];
   });
 }

@@ -43,33 +43,34 @@ export function huntVerdict(
 
 /** `given` were known before any run. A remark of the scenario as written is left out if the hunt has it anyway. */
 export function huntRemarks(report: HuntReport, given: readonly CountedRemark[]): CountedRemark[] {
-  const unchecked =
-    report.failures.length > 0 || report.outcomes.pass === 0
-      ? []
-      : [...advisoryRemarks(report), ...neverCheckedRemarks(report)];
-  const all = [
+  const isPassing = report.failures.length === 0 && report.outcomes.pass > 0;
+  const unchecked = isPassing ? [...advisoryRemarks(report), ...neverCheckedRemarks(report)] : [];
+  const remarks = [
     ...unchecked,
     ...given,
     ...(report.invariantDoubts ?? []),
-    ...ofAllRuns(report),
+    ...summaryRemarks(report),
     ...(report.remarks ?? []),
   ];
-  const known = new Set(all.map(remarkKey));
-  const others = (report.asWritten?.remarks ?? []).filter(
-    (one) => !known.has(remarkKey(one)) && !rowOf(one).needsEveryRun,
+
+  const known = new Set(remarks.map(remarkKey));
+  const writtenOnly = (report.asWritten?.remarks ?? []).filter(
+    (written) => !known.has(remarkKey(written)) && !rowOf(written).needsEveryRun,
   );
-  return [...all, ...others.map((one): CountedRemark => ({ ...one, isAsWritten: true }))];
+  return [...remarks, ...writtenOnly.map((written): CountedRemark => ({ ...written, isAsWritten: true }))];
 }
 
+/** An advisory is a failure of an additional run that only qualifies the pass. */
 const advisoryRemarks = ({ advisories = [] }: HuntReport): CountedRemark[] =>
-  advisories.flatMap((one) => {
-    const { name, message, longFault: timer, resetService, scenario: file } = one;
+  advisories.flatMap((advisory) => {
+    const { name, message, longFault: timer, resetService, scenario: file } = advisory;
     const facts = { message, ...(timer ? { longFault: timer } : { resetService }), ...(file && { file }) };
     if (timer && timer.source === undefined) return remark("hunt.longFault", name, { timer, ...(file && { file }) });
-    return (timer ?? resetService) ? remark("hunt.additionalRun", advisoryGroupOf(one), facts) : [];
+    return (timer ?? resetService) ? remark("hunt.additionalRun", advisoryGroupOf(advisory), facts) : [];
   });
 
-function ofAllRuns({
+/** The remarks that follow from the totals of all runs. */
+function summaryRemarks({
   failures,
   invariantGaps = [],
   onlyFixedFaults,
@@ -81,6 +82,7 @@ function ofAllRuns({
   if (failures.some(({ inputError }) => inputError !== undefined)) return [];
   // Without a failure, these gaps are the reason for an unknown verdict.
   if (failures.length > 0) return invariantGaps.map((gap) => remark("invariant.gap", gap, gap));
+
   const isSuspicious = partlyUnfinished !== undefined && partlyUnfinished.runs > SUSPICIOUS_UNFINISHED * runs;
   return [
     ...(onlyFixedFaults && finishedRuns(outcomes) > 0 ? [remark("hunt.onlyFixedFaults", "")] : []),

@@ -22,12 +22,12 @@ export class RunTally {
     this.runs += 1;
     this.outcomes[kind] += 1;
     const before = this.#remarks.size;
-    const own = new Set<string>();
+    const seenInRun = new Set<string>();
     for (const remark of remarks) {
       const key = remarkKey(remark);
       const known = this.#remarks.get(key) ?? { ...remark, seed, runs: 0 };
-      if (!own.has(key)) this.#remarks.set(key, { ...known, runs: known.runs + 1 });
-      own.add(key);
+      if (!seenInRun.has(key)) this.#remarks.set(key, { ...known, runs: known.runs + 1 });
+      seenInRun.add(key);
     }
     return this.#remarks.size - before;
   }
@@ -40,8 +40,8 @@ export class RunTally {
   get remarks(): RemarkOfRuns[] {
     const judged = this.runs - this.outcomes.died - this.outcomes.error;
     return [...this.#remarks.values()]
-      .filter((one) => rowOf(one).needsEveryRun !== true || one.runs >= judged)
-      .sort((one, other) => bySeverity(one, other) || other.runs - one.runs);
+      .filter((remark) => rowOf(remark).needsEveryRun !== true || remark.runs >= judged)
+      .sort((a, b) => bySeverity(a, b) || b.runs - a.runs);
   }
 }
 
